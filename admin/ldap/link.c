@@ -21,9 +21,10 @@ static const struct command_option OPTIONS[] = {
 };
 
 struct match {
-    struct managed_account account; /* Its user comes first, for sorting. */
+    /* Must come first, because compare_users treats a match as the string `account.user`. */
+    struct managed_account account;
     const struct ldap_person *person;
-    const char *obstacle; /* Why they cannot be linked, or NULL. */
+    const char *obstacle; /* Why the account cannot be linked to `person`, or NULL. */
 };
 
 static int read_account(struct cli *cli, struct person_view *user, struct managed_account *account)
@@ -33,7 +34,7 @@ static int read_account(struct cli *cli, struct person_view *user, struct manage
     memcpy(account->user, user->id, sizeof(account->user));
     int err = managed_read(cli->link->task, account, 1);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", user->id, err_text(err));
-    /* A restore can keep the link of an account that it loses. */
+    /* Also accept a user who has an LDAP link but no account, which can happen after a restore. */
     if (account->has_account || account->id.len > 0) return 0;
     return cli_fail(EXIT_FAILED, "%s has no Parley account", user->id);
 }
@@ -48,7 +49,8 @@ static int match_named(struct cli *cli, const struct ldap_request *found, struct
                         found->people_count == 0 ? "no" : "more than one", cli->words[1]);
     struct person_view *user = person_new(cli->link->task);
     int rv = read_account(cli, user, &match.account);
-    /* Users choose their own names and logins, so anyone may have taken this person's. */
+    /* Require the account's id. Users choose their own names and logins, so an account found by
+     * either could belong to an impostor. */
     if (rv == 0 && strcmp(cli->words[0], user->id) != 0) {
         char *name = person_text(user);
         rv = cli_fail(
@@ -90,7 +92,7 @@ static int match_by_email(struct task *task, const struct ldap_request *found, s
 
 /* ---- linking ---- */
 
-/* This sets the obstacle if it finds one. */
+/* Link one account to its LDAP entry. On a conflict, this sets match->obstacle and returns 0. */
 static int link_one(struct cli *cli, const struct ldap_settings *settings, struct match *match)
 {
     const struct link_flags *flags = cli->options;

@@ -1,4 +1,4 @@
-/* admin/ldap/settings.h -- how the commands of `parley ldap` start. */
+/* admin/ldap/settings.h -- startup code that the `parley ldap` commands share. */
 #ifndef ADMIN_LDAP_SETTINGS_H_
 #define ADMIN_LDAP_SETTINGS_H_
 
@@ -7,8 +7,9 @@
 
 #define CONFIG_HELP "Read the LDAP settings from FILE (default: " SETTINGS_INSTALLED ")"
 
-/* Connect to the cluster, and read a front-end's LDAP settings into the memory of the link's task.
- * `path` is the value of --config. Returns 0, or an exit code after printing an error. */
+/* Connect to the cluster, and read a front-end's LDAP settings, which are allocated from
+ * cli->link->task. `path` is the value of --config. Returns 0, or an exit code after printing an
+ * error. */
 MUST_CHECK int ldap_command_begin(struct cli *cli, const char *path, bool dry_run,
                                   const struct ldap_settings **settings);
 

@@ -25,7 +25,7 @@ static void add_rows(struct task *task, struct output_table *table, const struct
 {
     const struct task_block *mark = task_mark(task);
     const char *user = step->account.user;
-    /* In the order of the bits of enum managed_change. */
+    /* changes[i] describes bit i of enum managed_change. */
     const char *changes[] = {"deactivate",
                              "reactivate",
                              task_format(task, "make %s", managed_role_name(step->role)).data,
@@ -33,7 +33,7 @@ static void add_rows(struct task *task, struct output_table *table, const struct
                              "log out",
                              "finish"};
     struct item_view item = {0};
-    /* After an error, the row has only the id. */
+    /* If the name cannot be read, the row shows only the user's id. */
     (void)!db_get(task, KEY(USER_STREAM, slice_str(user)), slice_str(USER_NAME), &item);
     struct slice name = task_copy(task, item.value);
     for (unsigned i = 0; i < ARRAY_COUNT(changes); i++)
@@ -92,7 +92,8 @@ static int run(struct cli *cli)
         record_end(cli->link, audit, sync.why == NULL ? 0 : ERR_REJECTED);
     }
     print(task, &sync, flags->dry_run);
-    /* If this fails, the next sync of a front-end ends the health condition. */
+    /* Report the success, to clear any health warning about LDAP sync. Errors are ignored, because
+     * the next sync by a front-end also clears the warning. */
     if (!flags->dry_run && sync.why == NULL) (void)!sync_report(task, &sync);
     return sync.why == NULL ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", sync.why);
 }

@@ -1,9 +1,12 @@
 /* admin/log/dump.c -- parley log dump: print a node's data directory, one item per line.
  *
  * Each partition's stored rows come first, then the transactions that are only in the write-ahead
- * log. Those are not applied, because the directory does not record which were committed. Given a
- * node's `overwritten` file, the command prints its transactions. Text lines are `what key=value
- * ...`; JSON has one object per line, with the same keys. */
+ * log. The transactions are not applied to the rows, because the directory does not record which of
+ * them were committed. Given a node's `overwritten` file, the command prints the transactions in
+ * that file.
+ *
+ * Text lines have the form `what key=value ...`. JSON output has one object per line, with the same
+ * keys. */
 #include <sys/stat.h>
 
 #include "admin/cold/reader.h"
@@ -23,8 +26,10 @@ struct dump {
     struct data_keys keys;
     struct stream_head head; /* The current stream's head. */
     struct objects objects;
-    struct piece_reader cold; /* cold.objects is NULL if no bucket was given, or it has failed. */
-    uint64_t cold_count, cold_printed; /* The cold pieces found and printed. */
+    /* Reads cold history. cold.objects is NULL if no bucket was given, or after a bucket error. */
+    struct piece_reader cold;
+    /* How many pieces of cold history were found, and how many had their records printed. */
+    uint64_t cold_count, cold_printed;
 };
 
 /* ---- lines ---- */
@@ -93,7 +98,7 @@ static void quoted_put(struct dump *dump, struct slice bytes, bool text)
     text_put(dump, "\"");
 }
 
-/* In JSON, binary data is hex-encoded under KEY_hex. */
+/* Add a field to the line. In JSON, binary data is hex-encoded, and "_hex" is appended to `key`. */
 static void bytes_put(struct dump *dump, const char *key, struct slice bytes)
 {
     char name[32];
@@ -128,7 +133,7 @@ static bool line_end(struct dump *dump)
     return !ferror(stdout);
 }
 
-/* ---- what is stored ---- */
+/* ---- stored rows ---- */
 
 static bool head_print(void *arg, struct slice stream, const struct stream_head *head)
 {
@@ -182,7 +187,8 @@ static bool record_print(void *arg, struct slice stream, const struct record_vie
 
 /* ---- cold history ---- */
 
-/* Print a piece without its key, or a saved dump could decrypt records that are erased later. */
+/* Print where a piece of cold history is stored. Its encryption key is left out, so that a saved
+ * dump cannot be used to decrypt records that are erased later. */
 static bool piece_line(struct dump *dump, const char *what, const struct piece_view *view)
 {
     char object[COLD_NAME_TEXT_BYTES];
@@ -266,7 +272,7 @@ static int cold_close(struct dump *dump, const struct cold_options *options, int
     return rv;
 }
 
-/* ---- what is in the write-ahead log ---- */
+/* ---- transactions in the write-ahead log ---- */
 
 static bool txn_attributes_print(struct dump *dump, const struct txn *txn)
 {
@@ -351,7 +357,7 @@ static int folder_dump(struct dump *dump, struct env *env, const char *dir)
     for (unsigned i = 0; i < count && err != ERR_CANCELED; i++) {
         if (dump->only.len > 0 && partition_of(dump->only, count) != i) continue;
         err = part_dump(dump, &offline, i, why);
-        /* The other partitions may be intact. */
+        /* Report the error and continue, because the other partitions may be intact. */
         if (err != 0 && err != ERR_CANCELED) rv = cli_fail(EXIT_FAILED, "%s", why);
     }
     offline_close(&offline);

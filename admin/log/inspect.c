@@ -1,5 +1,5 @@
-/* admin/log/inspect.c -- parley log stat, parley log verify: a node's data directory, while its
- * logd is stopped. */
+/* admin/log/inspect.c -- parley log stat and log verify: inspect the data directory of a stopped
+ * node. */
 
 #include "admin/cli/dates.h"
 #include "admin/cli/key_option.h"
@@ -10,7 +10,7 @@
 
 enum { WHY_BYTES = 1600 };
 
-/* Read one partition. A damaged one is reported, and the caller goes on with the others. */
+/* Read one partition. If it is damaged, print the error and return false. */
 static bool read_partition(struct offline *node, unsigned part, bool verify,
                            struct store_inspect *look)
 {
@@ -73,7 +73,8 @@ static bool stop_at_cold_rule(void *arg, struct slice stream, const struct item_
     return !slice_starts(item->key, KEEP_HOT);
 }
 
-/* A partition has a rule for as long as it has cold history. */
+/* Whether the partition may have cold history. This looks for a KEEP_HOT rule, because a partition
+ * keeps such a rule for as long as it has cold history. */
 static bool has_cold_rule(struct offline *node, unsigned part)
 {
     char name[SYNC_STREAM_BYTES], why[WHY_BYTES];

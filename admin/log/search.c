@@ -1,10 +1,10 @@
-/* admin/log/search.c -- parley log search: check whether any file under a folder contains a text.
+/* admin/log/search.c -- parley log search: check whether any file under a folder contains a string.
  *
  * Each file is decrypted if necessary, and searched both raw and decompressed. Search indexes are
- * also queried. Matching ignores ASCII case and tries three forms of the text: literal,
- * JSON-escaped, and normalized like names in the directory. Anything that cannot be searched is
- * reported, and never counts as clean. Each daemon's folder is locked, because a running daemon
- * moves rows between files. */
+ * also queried. Matching ignores ASCII case and tries three forms of the string: literal,
+ * JSON-escaped, and normalized like the names in the user directory. Anything that cannot be
+ * searched is reported, and makes the command fail. Each daemon's folder is locked during the
+ * search, because a running daemon moves rows between files, which could hide a match. */
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
@@ -25,21 +25,25 @@
 
 enum {
     TEXTS_MAX = COMMAND_WORDS_MAX - 1,
-    TEXT_BYTES_MIN = 4, /* Shorter texts would match random bytes. */
+    TEXT_BYTES_MIN = 4, /* A shorter search string would match random bytes. */
     TEXT_BYTES_MAX = 1024,
     FORMS = 3,
-    PIECE_BYTES = 1024 * 1024,          /* The size of the chunks in which a file is searched. */
-    OVERLAP_BYTES = 6 * TEXT_BYTES_MAX, /* Pieces overlap by the longest possible form. */
+    PIECE_BYTES = 1024 * 1024, /* The size of the chunks in which a file is searched. */
+    /* Chunks overlap by the maximum length of an escaped search string, so that a match across a
+     * chunk boundary is found. */
+    OVERLAP_BYTES = 6 * TEXT_BYTES_MAX,
     WHERE_BYTES = 96,
-    /* Larger files are not decrypted whole. Only runs are that large, and their rows are searched
-     * anyway. */
+    /* The largest file that is decrypted in memory to search its raw bytes. Only LSM run files can
+     * be larger, and they are still searched row by row. */
     DECRYPT_BYTES_MAX = 1 << 30,
 };
 
 struct text {
     const char *given;
-    struct buf forms[FORMS]; /* In lowercase. Empty forms are skipped. */
-    uint64_t count;          /* Matching rows and transactions in this file. */
+    /* The literal, JSON-escaped and normalized forms of `given`, in lowercase. Empty forms are
+     * skipped. */
+    struct buf forms[FORMS];
+    uint64_t count;          /* The number of matching rows and transactions in the current file. */
     char where[WHERE_BYTES]; /* The location of the first match. */
 };
 
@@ -51,13 +55,14 @@ struct search {
     struct buf lower, decrypted;
     struct output_table table;
     uint64_t files_count, bytes, found_count, failed_count;
-    unsigned folders_count; /* Data directories and index folders. */
+    unsigned folders_count; /* The number of data directories and index folders found. */
     struct objects objects;
-    struct piece_reader cold; /* cold.objects is NULL if no bucket was given, or it has failed. */
+    /* Reads cold history. cold.objects is NULL if no bucket was given, or after a bucket error. */
+    struct piece_reader cold;
     uint64_t pieces_count, pieces_searched;
 };
 
-/* ---- texts ---- */
+/* ---- search strings ---- */
 
 static void lower_keep(struct buf *out, struct slice bytes)
 {
@@ -117,7 +122,7 @@ static void report_unsearchable(struct search *search, const char *path, const c
     search->failed_count++;
 }
 
-/* ---- a file ---- */
+/* ---- searching a file ---- */
 
 static void content_take(void *arg, struct slice stream, struct slice bytes)
 {
@@ -151,8 +156,8 @@ static void piece_take(void *arg, struct slice stream, const struct cold_piece *
                                         &(struct piece_view){.stream = stream, .piece = *piece}));
 }
 
-/* Search the raw bytes for the texts not yet found. For an encrypted index, `key` is set, and `wal`
- * says whether the file is its WAL. */
+/* Search the file's raw bytes for the strings that have not been found in it yet. For an encrypted
+ * search index, `key` is set, and `wal` says whether the file is the index's WAL. */
 static void bytes_search(struct search *search, struct slice file, const struct index_key *key,
                          bool wal)
 {
@@ -246,7 +251,7 @@ static void file_search(struct search *search, const char *path, size_t bytes)
     if (fd >= 0) close(fd);
 }
 
-/* ---- a folder ---- */
+/* ---- searching a folder ---- */
 
 /* Lock a data directory or index folder. fts_number holds the descriptor until folder_leave. */
 static void folder_enter(struct search *search, FTS *tree, FTSENT *folder)
@@ -268,7 +273,8 @@ static void folder_enter(struct search *search, FTS *tree, FTSENT *folder)
     folder->fts_number = fd;
 }
 
-/* Query an index only after searching its files, because SQLite may clean them up on opening. */
+/* Query the folder's search index, if any, and unlock the folder. The query must come after the
+ * files are searched, because SQLite may clean them up when it opens the index. */
 static void folder_leave(struct search *search, const FTSENT *folder)
 {
     int err = 0;

@@ -5,7 +5,7 @@
 #include "chatd/streams/usage.h"
 
 enum { QUOTA_DEFAULT_BYTES = 1 << 30 };
-#define QUOTA_BYTES_MAX (1ull << 52) /* A JavaScript number holds it. */
+#define QUOTA_BYTES_MAX (1ull << 52) /* Small enough to be exact as a JavaScript number. */
 
 /* ---- options and errors ---- */
 
@@ -53,7 +53,8 @@ static int fail(const char *name, int err)
     return cli_fail(EXIT_FAILED, "namespace %s: %s", name, err_text(err));
 }
 
-/* Connect, and read the namespace that the argument names. It need not exist. */
+/* Connect, and read the namespace given on the command line. A missing namespace is not an
+ * error. */
 static int connect_and_read(struct cli *cli, struct namespace *out)
 {
     const char *name = cli->words[0];
@@ -68,7 +69,8 @@ static int connect_and_read(struct cli *cli, struct namespace *out)
     return err == 0 || err == ERR_NOT_FOUND ? 0 : fail(name, err);
 }
 
-/* For the audit log, where a bare name could be taken for a user's id. */
+/* Return the namespace's name for the audit log, prefixed so that it cannot be mistaken for a user
+ * id. */
 static const char *subject(const struct cli *cli)
 {
     return db_name(cli->link->task, APP_STREAM, slice_str(cli->words[0])).data;

@@ -1,7 +1,8 @@
-/* admin/namespaces/stream_append.c -- parley stream append: records from standard input.
+/* admin/namespaces/stream_append.c -- parley stream append: append records from standard input.
  *
- * Whatever input has arrived becomes the next batch, so a slow pipe is not delayed. The batches are
- * numbered, which lets the client library resend them after a failover. */
+ * Whatever input has arrived becomes the next batch, so records from a slow pipe are not delayed.
+ * The batches are numbered, which lets the client library resend them after a failover without
+ * creating duplicates. */
 #include <errno.h>
 #include <poll.h>
 #include <unistd.h>
@@ -13,8 +14,10 @@
 #include "log/base/bytes.h"
 
 enum {
-    BATCH_BYTES = 192 * 1024, /* With the records' headers, this fits into a transaction. */
-    LINE_BYTES_MAX = 7 * APP_RECORD_BYTES_MAX, /* JSON may take six bytes for one. */
+    /* The maximum payload bytes per batch. This leaves space in the transaction for the record
+     * headers. */
+    BATCH_BYTES = 192 * 1024,
+    LINE_BYTES_MAX = 7 * APP_RECORD_BYTES_MAX, /* JSON escaping can turn one byte into six. */
     MEASURE_MS = 5000,
 };
 
@@ -46,27 +49,28 @@ struct appender {
     const struct stream_append_options *options;
     struct task *task;
     struct stream_target target;
-    bool atomic; /* All input is one batch. */
+    bool atomic; /* All input must be appended as a single batch. */
 
     struct buf *input, *decoded;
     bool input_ended;
     int read_errno;
     uint64_t line;
-    const char *bad_input; /* Why that line cannot be appended, or NULL. */
+    const char *bad_input; /* Why the current line cannot be appended, or NULL. */
 
     struct app_append batch;
     struct buf *payloads;
     int err;
     uint64_t measured_ms;
 
-    uint64_t count; /* The records that were acknowledged. */
+    uint64_t count; /* The number of records acknowledged so far. */
     seq_t first, last;
     bool duplicate;
 };
 
 /* ---- batches ---- */
 
-/* If this fails, the stream's next measurement makes up for it. */
+/* Update the stream's recorded size. A failure is only a warning, because the next measurement
+ * corrects the size. */
 static void measure(struct appender *a)
 {
     int err = usage_measure_stream(a->task, a->target.stream);
@@ -114,7 +118,8 @@ static void add_record(struct appender *a, struct slice payload)
     if (payload.len > APP_RECORD_BYTES_MAX) a->bad_input = TOO_LONG;
     if (a->bad_input != NULL) return;
     if (full) flush(a);
-    /* The buffer has room for BATCH_BYTES, so it never moves. */
+    /* Pointers into `payloads` stay valid: BATCH_BYTES were reserved, so it is never
+     * reallocated. */
     a->batch.records[a->batch.records_count++] =
         (struct txn_record){.payload = {a->payloads->data + a->payloads->len, payload.len}};
     buf_append(a->payloads, payload);
@@ -158,7 +163,8 @@ static bool has_failed(const struct appender *a)
     return a->err != 0 || a->bad_input != NULL || a->read_errno != 0;
 }
 
-/* An incomplete line stays in the input, unless it is already too long. */
+/* Consume the complete lines in the input buffer. A partial line stays in the buffer, unless the
+ * input has ended or the line is already too long. */
 static void take_lines(struct appender *a)
 {
     struct slice rest = buf_bytes(a->input);

@@ -1,7 +1,8 @@
 /* admin/namespaces/stream_read.c -- parley stream read and tail.
  *
- * Both read a page, write it out, and only then save the consumer's position. A slow reader of the
- * output therefore holds one page in memory, and misses nothing. */
+ * Both commands read a page of records, write it to stdout, and only then save the consumer's
+ * position. So even if stdout is drained slowly, only one page is held in memory, and no record is
+ * skipped. */
 #include <errno.h>
 #include <poll.h>
 #include <unistd.h>
@@ -41,9 +42,9 @@ struct stream_reader {
     const struct stream_read_options *options;
     struct cli_link *link;
     struct stream_target target;
-    struct stream_head head; /* As last read. */
+    struct stream_head head; /* The stream's head, as of the latest read. */
     uint64_t epoch;
-    seq_t next, to; /* next is 0 for the oldest retained record. */
+    seq_t next, to; /* The range to read. A `next` of 0 means the oldest retained record. */
     uint64_t left;
     struct buf *out;
     int write_errno, tail_err;
@@ -60,7 +61,8 @@ static void format_json(const struct record_view *record, struct buf *out)
     buf_free(&line);
 }
 
-/* A pipe often ends in a terminal too, so this always escapes. Tabs stay, for cut and awk. */
+/* Format a record as a line of text. Control characters are escaped even if stdout is a pipe,
+ * because piped output often reaches a terminal. Tabs are kept, for cut and awk. */
 static void format_line(struct stream_reader *reader, const struct record_view *record)
 {
     size_t start = reader->out->len;
@@ -155,11 +157,12 @@ static void head_changed(void *arg, const struct stream_head *head)
 static void tail_ended(void *arg, int err)
 {
     struct stream_reader *reader = arg;
-    reader->tail_err = err == ERR_RESET ? 0 : err; /* The next read finds the reason. */
+    /* Ignore ERR_RESET here, because the next read detects and reports its cause. */
+    reader->tail_err = err == ERR_RESET ? 0 : err;
     reader->changed = true;
 }
 
-/* Wait until the stream changes, or the reader of the output is gone. */
+/* Wait until the stream changes, or the other end of stdout is closed. */
 static int await_change(struct stream_reader *reader)
 {
     static const struct tail_handlers HANDLERS = {
@@ -193,7 +196,8 @@ static int choose_range(struct stream_reader *reader, bool follow)
     reader->left = reader->to == 0 ? 0 : options->limit;
     reader->epoch = client_epoch(reader->link->client);
     if (options->consumer[0] == '\0' || last == OPTION_UNSET) return 0;
-    /* Otherwise the next run would count from a later end, and skip the records in between. */
+    /* With --consumer and --last, save the starting position now. Otherwise, if this run prints
+     * nothing, the next run would apply --last again and could skip records appended in between. */
     if (reader->next == 0) reader->next = info.first;
     err = app_stream_create(reader->link->task, reader->target.stream);
     return err != 0 ? err : save_position(reader);

@@ -1,19 +1,20 @@
 /* admin/namespaces/stream_target.h -- the NAMESPACE/STREAM argument of the `parley stream`
  * commands.
  *
- * Errors: 0, or an exit code after its message. Tests: stream_command_test. */
+ * Errors: 0, or an exit code after printing an error. Tests: stream_command_test. */
 #ifndef ADMIN_NAMESPACES_STREAM_TARGET_H_
 #define ADMIN_NAMESPACES_STREAM_TARGET_H_
 
 #include "admin/cli/cli.h"
 #include "chatd/streams/app_stream.h"
 
-enum { STREAM_DEADLINE_MS = 60000 }; /* How long a running pipeline waits for a leader. */
+/* How long a command waits for a leader once it has started to read or append records. */
+enum { STREAM_DEADLINE_MS = 60000 };
 
 struct stream_target {
-    const char *text; /* As it was typed. */
+    const char *text; /* The argument as the operator typed it. */
     struct app_stream stream;
-    struct slice path; /* Its name in the log store; also a C string. */
+    struct slice path; /* The stream's name in the log store. NUL-terminated. */
 };
 
 /* Parse the first argument, connect, and check that the namespace exists. */

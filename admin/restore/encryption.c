@@ -24,8 +24,9 @@ static int drop_prefix(struct task *task, struct slice stream, const char *prefi
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* Expire the devices whose logins have ended. The cluster that ended a login may never have had the
- * device, and so could not remove it. An expired device keeps its secrets. */
+/* Expire the user's encryption devices whose login sessions have ended. A session may have been
+ * ended in a cluster that never had the device, in which case no removal of the device was
+ * recorded. An expired device keeps its secrets. */
 static int expire_logged_out(struct task *task, struct slice user, struct user_keys *keys)
 {
     struct slice rows = {0};
@@ -37,9 +38,11 @@ static int expire_logged_out(struct task *task, struct slice user, struct user_k
     return 0;
 }
 
-/* Drop the devices and identity listed in KEYS_REMOVED and KEYS_EARLIER, which the revocations have
- * updated. Keep a dehydrated device even if it was replaced: the restored data lacks its successor,
- * and the restored key backup lacks its keys. */
+/* Drop the user's devices that are listed in KEYS_REMOVED. If the identity is listed in
+ * KEYS_EARLIER, drop it with all its devices. Reapplying the revocations has updated both lists.
+ *
+ * A dehydrated device is kept even if KEYS_REMOVED lists it, because the restored data has neither
+ * the device that replaced it nor a backup of its keys. */
 static int drop_revoked(struct task *task, struct slice user)
 {
     struct user_keys *keys;
@@ -52,7 +55,9 @@ static int drop_revoked(struct task *task, struct slice user)
         if (replaced || (!device->dehydrated && keys_list_find(removed, device->id).id.len > 0))
             keys_drop_device(keys, device, false);
     if (replaced) keys_drop_identity(keys);
-    keys->removed = removed; /* Do not bar the device that replaced the identity. */
+    /* Undo what keys_drop_device added to the list of removed devices. One of the dropped devices
+     * may be the one that replaced the identity, and it must not be locked out. */
+    keys->removed = removed;
     err = expire_logged_out(task, user, keys);
     if (err == 0 && keys->txn->txn.sets_count > 0) err = keys_commit(keys);
     /* Without an identity, drop any secrets: they belong to an identity that the backup lacks. */
@@ -67,7 +72,8 @@ static int restore_stream(void *task, struct slice stream, const struct stream_h
         int err = drop_revoked(task, user);
         return err != 0 ? err : drop_prefix(task, stream, KEYS_ONE_TIME);
     }
-    /* Skip chats with only messages (last == ordinal): they have no `encrypt` event. */
+    /* Skip chats that contain only messages (last == ordinal). They have no `encrypt` event, so
+     * they are not encrypted. */
     if (chat_parse(stream, NULL, NULL) == CHAT_INVALID || head->last == head->ordinal) return 0;
     return roster_restore(task, stream);
 }
@@ -79,7 +85,8 @@ int encryption_restore(struct restoring *restoring)
     bool unknown = restoring->backup.number == 0 && restoring->nodes_count == 0;
     bool older = restoring->backup.level < LEVEL_ENCRYPTION;
     int err = older || unknown ? encryption_turn_off(task) : 0;
-    /* Check the keys at any level, because the level may have been raised during the backup. */
+    /* Check the keys even if the backup's cluster level predates encryption, because the level may
+     * have been raised while the backup ran. */
     for (unsigned part = 0; part < client_partitions(task->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part};
         output_progress("checking encryption keys: partition %u", part);

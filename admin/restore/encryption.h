@@ -6,14 +6,14 @@
  * - It repairs each member's list of encrypted chats, and rewrites each roster.
  * - It turns encryption off if the backup is from before that feature, as an upgrade does.
  *
- * Thread: runs the link's loop. Tests: encryption_test. */
+ * Thread: calls block while they run the CLI's event loop. Tests: encryption_test. */
 #ifndef ADMIN_RESTORE_ENCRYPTION_H_
 #define ADMIN_RESTORE_ENCRYPTION_H_
 
 #include "admin/restore/restore.h"
 
-/* Call it after the revocations were applied, and before front-ends are let in. It may be repeated.
- * Returns 0 or an ERR_*. */
+/* Run the steps above. Call this after reapplying the revocations, and before front-ends may use
+ * the cluster. It is safe to repeat. Returns 0 or an ERR_*. */
 MUST_CHECK int encryption_restore(struct restoring *restoring);
 
 #endif /* ADMIN_RESTORE_ENCRYPTION_H_ */

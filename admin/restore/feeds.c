@@ -1,4 +1,5 @@
-/* admin/restore/feeds.c -- see feeds.h. The streams are those of raft/client/client_feed.c. */
+/* admin/restore/feeds.c -- see feeds.h. raft/client/client_feed.c defines the format of the streams
+ * that hold the cursors. */
 #include "admin/restore/feeds.h"
 
 #include "admin/cli/sync.h"

@@ -1,8 +1,9 @@
 /* admin/restore/layout.c -- gives a restored cluster the replica count and the preferred regions of
  * the old one; see restore.h.
  *
- * They are in the cluster map, which partition 0 stores from its first change on. A map that never
- * changed has no regions, and its replica count follows from the members of the Raft groups. */
+ * Both settings are in the cluster map, but partition 0 stores the map only once it has been
+ * changed. If the map was never changed, the old cluster had no preferred regions, and its replica
+ * count is inferred from the members of the Raft groups. */
 #include <stdlib.h>
 #include <strings.h>
 
@@ -55,7 +56,7 @@ static int file_fail(const struct restoring *restoring, part_t part, uint64_t nu
     return folder_fail_salvage(&restoring->folder, path, err);
 }
 
-/* Leaves out->version 0 if partition 0 has no map. */
+/* Read the cluster map from the backup of partition 0. If there is none, out->version stays 0. */
 static int stored_map_read(const struct restoring *restoring, struct identity *out)
 {
     char why[256];
@@ -82,7 +83,8 @@ static int stored_map_read(const struct restoring *restoring, struct identity *o
     return rv;
 }
 
-/* Sets only the numbers of nodes and replicas. */
+/* Infer the old cluster's node and replica counts from the Raft configurations in the backup. The
+ * other fields of *out are not set. */
 static int first_map_infer(const struct restoring *restoring, struct identity *out)
 {
     const struct backup_folder *folder = &restoring->folder;

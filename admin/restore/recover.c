@@ -1,10 +1,12 @@
-/* admin/restore/recover.c -- parley cluster recover: a new cluster from the data directories of the
- * nodes that survived the loss of a majority.
+/* admin/restore/recover.c -- parley cluster recover: build a new cluster from the data directories
+ * of the nodes that survived the loss of a majority.
  *
- * Each partition comes from the source whose log is the most up to date, as Raft defines that in
- * section 5.4.1: the later term, then the higher index. The rest is a restore (restore.h).
- * Failure modes: a damaged source, or a partition without one, stops the command before any node
- * is changed, unless --salvage accepts the loss. */
+ * Each partition comes from the source with the most up-to-date log, as defined in section 5.4.1 of
+ * the Raft paper: the later term wins, then the higher index. From there on, the command works like
+ * a restore (restore.h).
+ *
+ * Failure modes: if a source is damaged, or a partition has no source, the command stops before it
+ * changes any node, unless --salvage is given. */
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
@@ -42,7 +44,7 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-/* ---- the folders ---- */
+/* ---- opening the data directories ---- */
 
 static bool is_same_folder(const char *a, const char *b)
 {
@@ -75,7 +77,8 @@ static int node_open(struct restoring *restoring, const char *name, const struct
     return 0;
 }
 
-/* All sources must belong to the same cluster. */
+/* Check that the node belongs to the same cluster as the other sources, and record its cluster
+ * level. */
 static int node_admit(struct restoring *restoring, const struct offline *node)
 {
     struct backup *backup = &restoring->backup;
@@ -95,7 +98,7 @@ static int node_admit(struct restoring *restoring, const struct offline *node)
         backup->cluster);
 }
 
-/* ---- the source of a partition ---- */
+/* ---- choosing the source of each partition ---- */
 
 static int damage_report(const struct restoring *restoring, int err, const char *why)
 {

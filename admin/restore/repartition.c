@@ -30,7 +30,8 @@ static int attributes_copy(struct task *task, struct slice from, struct slice to
     return sync_commit(txn);
 }
 
-/* One child has received the parent's stream of rules, and needs no copy. */
+/* Copy the retention and cold history rules of the parent partition to `part`. The child that
+ * already received the parent's rule stream needs no copy. */
 static int rules_inherit(struct cli_link *link, unsigned old_count, part_t part)
 {
     char from_name[SYNC_STREAM_BYTES], to_name[SYNC_STREAM_BYTES];
@@ -47,7 +48,8 @@ struct inheriting {
     unsigned old_count;
 };
 
-/* Without a cursor, a feed would process the partition's whole history again. */
+/* If `stream` holds a feed cursor of an old partition, copy the cursor to that partition's
+ * children. Without a cursor, the feed would process their whole history again. */
 static int cursor_inherit(void *arg, struct slice stream, const struct stream_head *head)
 {
     const struct inheriting *inheriting = arg;

@@ -1,9 +1,10 @@
 /* admin/restore/repartition.h -- what `parley restore --partitions` does besides moving streams.
  *
- * With P partitions in the backup and a multiple of P in the new cluster, the streams of partition
- * q all come from partition q mod P, its parent, and q continues at the parent's commit index.
+ * If the backup has P partitions, the new cluster must have a multiple of P. All streams of new
+ * partition q then come from old partition (q mod P), which is called its parent. The log of q
+ * continues from the parent's commit index.
  *
- * Thread: runs the link's loop. Tests: repartition_test.py. */
+ * Thread: calls block while they run the CLI's event loop. Tests: repartition_test.py. */
 #ifndef ADMIN_RESTORE_REPARTITION_H_
 #define ADMIN_RESTORE_REPARTITION_H_
 

@@ -4,8 +4,9 @@
 
 enum {
     LOOK_MS = 250,
-    SILENT_MS = 15 * 1000,  /* A node counts as down after this long without an answer. */
-    BLOCKED_MS = 60 * 1000, /* The restore fails after this long without a possible majority. */
+    SILENT_MS = 15 * 1000, /* A node counts as down after this long without an answer. */
+    /* The restore fails if some partition lacks a leader or a working majority for this long. */
+    BLOCKED_MS = 60 * 1000,
     ADMIT_STEP_MS = 3000,
     ADMIT_TRIES = 40, /* Attempts to admit a node, LOOK_MS apart. */
 };
@@ -52,10 +53,14 @@ static int node_admit(struct restoring *restoring, uint64_t node)
 }
 
 struct progress {
-    uint64_t heard_ms[NODES_MAX];                /* Indexed like cli->nodes. */
-    const char *problems[IDENTITY_NODE_MAX + 1]; /* Why each node cannot copy data, by number. */
-    /* Counts of partitions. A partition is whole if all its replicas vote, and viable if it has a
-     * leader and a working majority. It is ready if a majority and all working replicas vote. */
+    /* When each node last responded and was connected to its peers. Indexed like cli->nodes. */
+    uint64_t heard_ms[NODES_MAX];
+    /* Why each node cannot copy data, or NULL. Indexed by node number. */
+    const char *problems[IDENTITY_NODE_MAX + 1];
+    /* The number of partitions in each state:
+     * - `whole_count`: all replicas are voters.
+     * - `ready_count`: all working replicas are voters, and they form a majority.
+     * - `viable_count`: there is a leader, and a majority of the replicas are working. */
     unsigned whole_count, ready_count, viable_count;
 };
 

@@ -1,12 +1,16 @@
 /* admin/restore/restore.c -- parley restore: build a new cluster from a backup; see restore.h.
  *
- * Happy path: one replica of each partition gets its rows, in the steps of raft/wire/seed.h -> it
- * becomes the only member of a new Raft group -> the other replicas join and copy the rows -> later
- * revocations are reapplied -> encryption keys are made safe to use -> pending notifications are
- * skipped -> RESTORE_DONE admits the front-ends.
+ * Happy path:
+ * 1. One replica of each partition receives its rows, using the protocol in raft/wire/seed.h.
+ * 2. That replica becomes the only member of a new Raft group.
+ * 3. The other replicas join the group and copy the rows.
+ * 4. Revocations made after the backup are reapplied.
+ * 5. Stale encryption keys are dropped, and pending notifications are skipped.
+ * 6. RESTORE_DONE is written, which allows the front-ends to use the cluster.
  *
- * After a failure, run the command again. It starts over unless the first node has been
- * bootstrapped. Otherwise it continues with that cluster and adds the missing nodes. */
+ * After a failure, the operator runs the command again. If the first node has already been
+ * bootstrapped, the command continues with that cluster and adds the missing nodes. Otherwise it
+ * starts over. */
 #include "admin/restore/restore.h"
 
 #include <stdlib.h>
@@ -31,10 +35,11 @@
 #include "log/base/pack.h"
 #include "raft/client/restored.h"
 
-/* Stored next to RESTORE_DONE. Three u64s: the new cluster id, the old one, and plan_id. */
+/* The attribute of RESTORE_STREAM that identifies the restore's source. Its value is three u64s:
+ * the new cluster id, the old cluster id, and the result of plan_id. */
 #define RESTORE_OF "of"
 
-/* ---- before anything is served ---- */
+/* ---- steps before the front-ends may use the cluster ---- */
 
 static int cluster_fail(int err)
 {
@@ -65,7 +70,7 @@ static int mark_write(struct cli_link *link, const char *key, struct slice value
     return err == 0 ? 0 : cluster_fail(err);
 }
 
-/* Whether the first node belongs to a cluster that a restore has formed, and not finished. */
+/* Set *unfinished if the first node belongs to a cluster that an interrupted restore created. */
 static int unfinished_find(struct restoring *restoring, bool *unfinished)
 {
     struct survey survey;
@@ -98,8 +103,8 @@ static uint64_t plan_id(const struct restoring *restoring)
     return id;
 }
 
-/* Record the source of the restore, and check that a resumed restore uses the same one. With a
- * later backup, it would skip revocations that the restored data still needs. */
+/* Record the source of the restore, and check that a resumed restore uses the same source. Resuming
+ * with a newer backup would skip revocations that the data already restored still needs. */
 static int origin_keep(struct restoring *restoring)
 {
     uint8_t origin[24];
@@ -146,9 +151,10 @@ static int nodes_retire(struct restoring *restoring)
     return 0;
 }
 
-/* Reapply the revocations. A deposed leader's last entries may differ from those that the cluster
- * committed at the same indexes. So if the revocations are newer than a surviving node's data,
- * reapply all that were made since that node's checkpoint. */
+/* Reapply the revocations. A surviving node may be a deposed leader, whose last entries differ from
+ * those that the cluster committed at the same indexes. So if the revocations are newer than the
+ * node's data, reapply every revocation since the node's checkpoint, not just since its last
+ * entry. */
 static int revocations_apply(struct restoring *restoring)
 {
     index_t certain[PARTITIONS_MAX];
@@ -162,8 +168,9 @@ static int revocations_apply(struct restoring *restoring)
                             &restoring->redone);
 }
 
-/* Save the fork point (fork.h). Skip this if a source node was rolled back, because it is then
- * unknown where its history diverged from the backups. */
+/* Save the point where the new cluster's history diverges from the old one's (admin/backup/fork.h).
+ * Skip this if a source node was rolled back, because it is then unknown where its history diverged
+ * from the backups. */
 static int fork_keep(struct restoring *restoring)
 {
     const struct backup *backup = &restoring->backup;
@@ -304,7 +311,7 @@ static void result_print(const struct restoring *restoring)
             "If a lost machine returns, empty its data directory before logd starts\n");
 }
 
-/* These warnings are printed with --json too. */
+/* Warn about problems with cold history. The warnings go to stderr, even with --json. */
 static void cold_warn(struct restoring *restoring)
 {
     struct hot_rule rules[HOT_KINDS];
@@ -327,7 +334,7 @@ static void cold_warn(struct restoring *restoring)
     survey_free(&survey);
 }
 
-/* ---- which files of a backup ---- */
+/* ---- choosing the backup files to restore ---- */
 
 /* If no manifest is readable, take the cluster id and partition count from the revocations. */
 static int backup_guess(struct restoring *restoring)
@@ -358,7 +365,9 @@ static int part_salvage(struct restoring *restoring, struct chain_reader *reader
     term_t term;
     int64_t time_ms = 0;
     int rv = chain_trim(reader, part, chain, "salvaging the partition from other files");
-    if (backup_part_end(chain) != listed_end) { /* An older chain may reach further. */
+    /* The manifest's chain of files is damaged. Start again from the oldest backup, because another
+     * chain may reach a later index. */
+    if (backup_part_end(chain) != listed_end) {
         chain->links_count = 0;
         first = 0;
     }
@@ -391,7 +400,8 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
 
 /* ---- the whole restore ---- */
 
-/* Reject --revocations from the other side of a rollback, where seqs refer to other messages. */
+/* Reject the --revocations folder if the cluster was rolled back between it and the backup. The
+ * same seqs would then refer to different messages in the two folders. */
 static int history_check(struct restoring *restoring, const char *other)
 {
     struct revocations own = {0};
@@ -414,7 +424,7 @@ static bool is_same_series(const struct backup_folder *a, const struct backup_fo
     return slice_equal((struct slice){a->path, a->root_len}, (struct slice){b->path, b->root_len});
 }
 
-/* Whether the other folder belongs to a cluster that replaced the backup's. */
+/* Whether `other` holds backups of a later cluster, which replaced the one being restored. */
 static bool is_of_successor(const struct restoring *restoring, const struct backup_folder *other)
 {
     struct revocations own = {0}, later = {0};
@@ -522,7 +532,8 @@ int restore_open(struct cli *cli, const struct restore_options *options, struct 
 {
     *out = (struct restoring){.cli = cli, .options = *options};
     out->options.folder.has_second = options->revocations[0] != '\0';
-    int rv = cli->nodes_count < 3 ? form_check_nodes(cli) : 0; /* layout.c checks the rest. */
+    /* With 3 or more nodes, replicas_choose in layout.c validates the node count instead. */
+    int rv = cli->nodes_count < 3 ? form_check_nodes(cli) : 0;
     return rv == 0 ? cli_open(cli, &out->link, false) : rv;
 }
 

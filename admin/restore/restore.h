@@ -1,9 +1,11 @@
-/* admin/restore/restore.h -- building a new cluster from old data: what `parley restore` and
- * `parley cluster recover` share.
+/* admin/restore/restore.h -- builds a new cluster from old data. Shared by `parley restore` and
+ * `parley cluster recover`.
  *
- * A command opens a struct restoring, decides where each partition comes from, and calls
- * restore_run. Thread: runs the link's loop. Errors: 0, or an exit code after printing an error,
- * unless noted. Tests: backup_test, backup_damage_test, recover_test, web_restore_test. */
+ * A command calls restore_open, decides where each partition comes from, and calls restore_run.
+ *
+ * Thread: calls block while they run the CLI's event loop.
+ * Errors: 0, or an exit code after printing an error, unless noted.
+ * Tests:  backup_test, backup_damage_test, recover_test, web_restore_test. */
 #ifndef ADMIN_RESTORE_RESTORE_H_
 #define ADMIN_RESTORE_RESTORE_H_
 
@@ -18,7 +20,7 @@ struct restore_options {
     const char *revocations; /* A folder, "none", or empty to use the backup's folder. */
     const char *objects;     /* The folder with the buckets' settings; may be NULL or empty. */
     bool salvage;
-    int64_t until_ms;    /* Only `parley restore` sets it. */
+    int64_t until_ms;    /* The value of --until, or 0. Only `parley restore` has this option. */
     uint64_t partitions; /* The new partition count, or 0 to keep the old one. */
     uint64_t replicas;   /* Replicas per partition, or 0 to keep the old number. */
 };
@@ -27,39 +29,41 @@ struct restoring {
     struct cli *cli;
     struct restore_options options;
     struct cli_link link;
-    struct backup_folder folder; /* env is NULL without a backup. */
-    /* The data to restore. A partition that comes from a node has one link, with number 0. */
+    struct backup_folder folder; /* The backup folder. folder.env is NULL if no backup is used. */
+    /* The data to restore. For a partition that comes from a surviving node, the chain has a single
+     * placeholder link, with backup number 0. */
     struct backup backup;
     struct restore_source {
         struct offline *node; /* Borrowed. NULL unless the source is a surviving node. */
         /* The source has all writes acknowledged before this time (0 if unknown). */
         int64_t complete_ms;
-        int64_t last_ms;   /* The time of a node's last entry. */
-        index_t committed; /* A node's entries after this one may not be committed. */
+        int64_t last_ms;   /* If `node` is set, the time of its last log entry. */
+        index_t committed; /* If `node` is set, its entries after this index may be uncommitted. */
     } sources[PARTITIONS_MAX];
     bool mixed;            /* The partitions do not all come from one backup manifest. */
     struct offline *nodes; /* The open folders of surviving nodes. Owned. */
     unsigned nodes_count;
-    struct revocations revocations; /* time_ms is 0 if no revocations are applied. */
+    struct revocations revocations; /* revocations.time_ms is 0 if there are none to reapply. */
     struct redone redone;
     json_t *returned; /* The accounts and bots that the operator must review. Owned. */
     struct refill refill;
-    unsigned parts_count;      /* In the new cluster. */
+    unsigned parts_count;      /* The number of partitions in the new cluster. */
     unsigned place;            /* The index in cli->nodes of the node that is receiving data. */
     bool too_small[NODES_MAX]; /* Whether each of cli->nodes lacks disk space for its share. */
     uint64_t sent_bytes;
     struct transfer_sender senders[NODES_MAX]; /* Indexed like cli->nodes. */
-    uint64_t cluster; /* The new cluster's id, or 0 if an earlier run formed the cluster. */
+    uint64_t cluster; /* The new cluster's id, or 0 when resuming an interrupted restore. */
 };
 
-/* *out is large. On success, the caller must call restore_close. */
+/* Initialize *out, which is a large struct. On success, the caller must call restore_close. */
 MUST_CHECK int restore_open(struct cli *cli, const struct restore_options *options,
                             struct restoring *out);
 void restore_close(struct restoring *restoring);
 
-/* Select a backup in `folder` by the options, and make it the source of every partition. */
+/* Select a backup in `folder` according to the options, and make it the source of every
+ * partition. */
 MUST_CHECK int restore_plan_backup(struct restoring *restoring, const char *folder);
-/* Form the cluster, or continue an interrupted run, and print the result. */
+/* Create the cluster, or resume an interrupted restore, and print the result. */
 MUST_CHECK int restore_run(struct restoring *restoring);
 
 /* ---- layout.c ---- */
@@ -80,13 +84,15 @@ MUST_CHECK int restore_layout_save(struct restoring *restoring);
 
 /* ---- returned.c ---- */
 
-/* Set restoring->returned, after the revocations were applied. Returns 0 or an ERR_*. */
+/* Deactivate the accounts that the operator must review, and list them in the `returned` field.
+ * Call this after reapplying the revocations. Returns 0 or an ERR_*. */
 MUST_CHECK int restore_find_returned(struct restoring *restoring);
 void restore_print_returned(const struct restoring *restoring);
 
 /* ---- rolled_back.c ---- */
 
-/* Fail if a backup job has reported that this folder and a surviving node have diverged. */
+/* Fail if a backup job has reported that a surviving node was rolled back, so that its history
+ * differs from the one in `folder`. */
 MUST_CHECK int restore_check_rollback(struct restoring *restoring,
                                       const struct backup_folder *folder);
 
@@ -95,8 +101,9 @@ bool restore_is_from_rollback(struct restoring *restoring);
 
 /* ---- space.c ---- */
 
-/* Check the nodes' free space, and choose among those that have enough. This is a form_filled
- * callback, and `arg` is a struct restoring. */
+/* For each partition, choose a node with enough free disk space to receive it, and store the node's
+ * index in `places`. This is a form_filled callback, and `arg` is the struct that restore_open
+ * initialized. */
 MUST_CHECK int restore_choose_nodes(void *arg, const struct survey *survey, uint8_t *places);
 
 /* ---- replication.c ---- */
@@ -106,7 +113,8 @@ MUST_CHECK int restore_await_replicas(struct restoring *restoring);
 
 /* ---- restore_seed.c ---- */
 
-/* Send every partition to its node. This is a form_filled callback; `arg` is a struct restoring. */
+/* Send every partition to the node chosen in `places`. This is a form_filled callback, and `arg` is
+ * the struct that restore_open initialized. */
 MUST_CHECK int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *places);
 
 #endif /* ADMIN_RESTORE_RESTORE_H_ */

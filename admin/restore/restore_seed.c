@@ -1,5 +1,5 @@
-/* admin/restore/restore_seed.c -- sends the partitions to the nodes of a new cluster, in the
- * steps of raft/wire/seed.h; see restore.h. */
+/* admin/restore/restore_seed.c -- sends the partitions to the nodes of a new cluster, using the
+ * protocol in raft/wire/seed.h; see restore.h. */
 #include <stdlib.h>
 
 #include "admin/cli/sync.h"
@@ -10,11 +10,12 @@
 
 enum { STEP_MS = 30 * 1000, AGAIN_MS = 10 };
 
-/* ---- one step ---- */
+/* ---- sending one protocol step ---- */
 
 SYNC_FUNCTION(ask_seed, client_seed)
 
-/* Send one step, and retry while the node is busy, so that its disk limits the rate. */
+/* Send one step, and retry while the node is busy. This throttles the restore to the speed of the
+ * node's disk. */
 static int step_take(struct restoring *restoring, const struct seed *seed)
 {
     for (;; cli_sleep(&restoring->link, AGAIN_MS)) {
@@ -31,7 +32,7 @@ static int step_finish(struct restoring *restoring, const struct seed *seed)
     return err == 0 ? step_take(restoring, &(struct seed){.step = SEED_WAIT}) : err;
 }
 
-/* ---- the rows ---- */
+/* ---- sending rows ---- */
 
 static int link_begin(struct restoring *restoring, index_t from, const struct store_facts *facts)
 {
@@ -50,7 +51,8 @@ static int bytes_send(struct restoring *restoring, part_t part, struct slice byt
                          restoring->place, bytes);
 }
 
-/* End a link. If `complete` is set, all its bytes were sent, and the node is told to apply them. */
+/* Finish sending one file of a backup chain. `complete` says that all its bytes were sent, in which
+ * case the node is told to apply them. */
 static int link_end(struct restoring *restoring, bool complete)
 {
     int err = transfer_flush(restoring->link.task, &restoring->senders[restoring->place]);
@@ -65,7 +67,8 @@ static int node_fail(const struct restoring *restoring, part_t part, int err)
                     ADDRESS_TEXT(node), err_text(err));
 }
 
-/* Report a failure of the local file (`here`) or of the node (`there`). */
+/* Report an error in reading the local file (`here`) or, if that is 0, in sending it to the node
+ * (`there`). */
 static int fail(const struct restoring *restoring, const char *path, int here, int there)
 {
     const struct env_address *node = &restoring->cli->nodes[restoring->place];
@@ -146,7 +149,8 @@ static int part_send(struct restoring *restoring, part_t source, part_t part, un
     return err == 0 ? 0 : node_fail(restoring, source, err);
 }
 
-/* Split the rows in parts[0] among `parts`. Work backward, so that parts[0] is reduced last. */
+/* Tell the node to split the rows that it stored in parts[0] among all of `parts`. Work backward,
+ * so that parts[0] keeps every row until the other partitions have their copies. */
 static int part_divide(struct restoring *restoring, const part_t *parts, unsigned count)
 {
     while (count > 0) {
@@ -163,7 +167,9 @@ static int part_divide(struct restoring *restoring, const part_t *parts, unsigne
     return 0;
 }
 
-/* Give the node at restoring->place its partitions that descend from the old partition `source`. */
+/* Send the old partition `source` to the current node, if `places` assigns it any of the new
+ * partitions that come from `source`. If the partition count grows, the node then splits the
+ * rows. */
 static int children_send(struct restoring *restoring, part_t source, unsigned level,
                          const uint8_t *places)
 {

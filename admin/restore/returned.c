@@ -1,6 +1,9 @@
-/* admin/restore/returned.c -- deactivates and lists the accounts that come back with a second
- * restore, because nobody could revoke their access while they were lost, and those whose
- * credentials are disputed; see restore.h. */
+/* admin/restore/returned.c -- deactivates and lists the accounts that the operator must review
+ * after a restore; see restore.h.
+ *
+ * There are two kinds. An account that an earlier restore lost and this restore brings back is
+ * unsafe, because nobody could revoke its access while it was missing. The other kind is an account
+ * with conflicting credentials (admin/backup/dispute.h). */
 #include "admin/backup/dispute.h"
 #include "admin/restore/restore.h"
 #include "chatd/admin/identity.h"
@@ -8,7 +11,9 @@
 #include "chatd/admin/user_state.h"
 #include "log/base/bytes.h"
 
-/* Single sign-on and LDAP create a lost account again under the same id, but at another time. */
+/* Whether an account or bot that exists in `then` is missing from `now` without having been erased.
+ * Single sign-on and LDAP recreate a lost account under the same id, so an account with a different
+ * creation time also counts as lost. */
 static bool was_lost(const struct buf *then, const struct buf *now)
 {
     struct txn_set before, after;
@@ -26,7 +31,7 @@ static int revoke_access(struct task *task, struct slice user, bool password)
     int err = user_state_commit(txn, &off);
     if (err != 0) return err;
     err = identity_log_out(task, (struct identity_logout){.user = user, .password = password});
-    return err == ERR_NOT_FOUND ? 0 : err; /* The user is erased. */
+    return err == ERR_NOT_FOUND ? 0 : err; /* ERR_NOT_FOUND means that the user was erased. */
 }
 
 static json_t *names_of(json_t *dispute)
@@ -37,8 +42,9 @@ static json_t *names_of(json_t *dispute)
     return names;
 }
 
-/* This removes the user from the disputes. A recreated account had none of its former credentials,
- * so their removal left no trace. */
+/* Deactivate and log out the user, add them to `returned`, and remove them from `disputes`. A
+ * `recreated` account also loses its password and passkeys: the new account never had them, so
+ * there is no record of whether the user would have revoked them. */
 static int suspend(struct restoring *restoring, struct slice user, bool recreated)
 {
     struct task *task = restoring->link.task;

@@ -8,9 +8,12 @@
 enum { WHY_BYTES = 1600 };
 
 struct search {
-    uint64_t cluster;   /* A restored cluster also has the reports that were in its backup. */
-    const char *folder; /* Without its parents, because it may be mounted elsewhere now. */
-    int64_t written_ms; /* When that folder was last updated; 0: unknown. */
+    /* Only this cluster's reports count, not those that it inherited from a backup. */
+    uint64_t cluster;
+    /* The backup folder's base name. The full path is not compared, because the folder may be
+     * mounted elsewhere now. */
+    const char *folder;
+    int64_t written_ms; /* When the backup folder was last updated, or 0 if unknown. */
     bool found;
 };
 
@@ -19,8 +22,9 @@ static void attribute_take(struct search *search, struct slice key, struct slice
     if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
     json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
     const char *where = json_string_value(json_object_get(report, "where"));
-    /* Only a folder that was written after the report can have the node's history. The name
-     * counts too, because the clock may have been wrong. */
+    /* A backup folder has a different history from the node unless it was written after the
+     * rollback was reported. The folder that the report names always counts as different, in case
+     * the clock was wrong. */
     bool other = search->written_ms <= health_number(report, "time_ms") ||
                  (where != NULL && strcmp(basename(where), search->folder) == 0);
     search->found = other && (uint64_t)health_number(report, "cluster") == search->cluster;
@@ -62,7 +66,8 @@ static bool has_report(struct offline *node, const char *path, int64_t written_m
         .cluster = node->identity.cluster, .folder = basename(path), .written_ms = written_ms};
     const struct store_rows rows = {skip_head, item_take, stop_at_record, .arg = &search};
     part_t part = partition_of(slice_str(HEALTH_STREAM), node->identity.parts_count);
-    /* Damage is reported later, and the rest may still have the report. */
+    /* Ignore read errors. Damage is reported elsewhere, and the readable data may still contain the
+     * rollback report. */
     (void)!offline_rows(node, part, slice_str(HEALTH_STREAM), &rows, why, sizeof(why));
     (void)!offline_txns(node, part, txn_take, &search, why, sizeof(why));
     return search.found;

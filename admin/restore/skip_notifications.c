@@ -28,7 +28,8 @@ static int skip_pending_push(struct cli_link *link, part_t part)
     return err != 0 ? err : attributes_forget(link->task, retries);
 }
 
-/* Call each for the attributes with this prefix. What it allocates is freed when it returns. */
+/* Call `each` for every attribute with this prefix. The task memory that `each` allocates is freed
+ * after every call. */
 static int for_attributes(struct task *task, struct slice stream, const char *prefix,
                           int (*each)(struct task *task, struct slice stream,
                                       const struct item_view *item))
@@ -49,7 +50,8 @@ static int unread_drop(struct task *task, struct slice stream, const struct item
     return sync_commit(txn);
 }
 
-/* Front-ends take a user without unread chats off the list for email. */
+/* Cancel a user's pending email digest by dropping their USER_UNREAD entries. The front-ends then
+ * remove the user from WAITERS_STREAM. */
 static int skip_pending_email(struct task *task, struct slice stream,
                               const struct item_view *waiter)
 {
@@ -58,8 +60,9 @@ static int skip_pending_email(struct task *task, struct slice stream,
     return for_attributes(task, KEY(USER_STREAM, waiter->key), USER_UNREAD, unread_drop);
 }
 
-/* A user is put on that list only after their unread chat is written, and a backup can fall in
- * between. Users without digests keep their unread chats, for the badge of their app. */
+/* Cancel the digest of a user who may be missing from WAITERS_STREAM. A user is added there only
+ * after their USER_UNREAD entry is written, and the backup may have run between the two writes.
+ * Users without digests keep their entries, which provide the unread count on the app icon. */
 static int skip_unlisted_email(struct task *task, struct slice stream, const struct item_view *item)
 {
     struct item_view waiter = {0}, digests;
@@ -94,7 +97,7 @@ int skip_notifications(struct cli_link *link)
     if (err == 0)
         err =
             for_attributes(link->task, slice_str(HOOKS_STREAM), HOOKS_TARGET, skip_pending_webhook);
-    /* A response URL may have been used up since the backup. */
+    /* Invalidate all response URLs, because they may have been used up since the backup. */
     if (err == 0) err = attributes_forget(link->task, slice_str(RESPONSES_STREAM));
     for (unsigned part = 0; part < client_partitions(link->client) && err == 0; part++)
         err = skip_pending_push(link, (part_t)part);

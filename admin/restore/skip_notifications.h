@@ -1,7 +1,9 @@
-/* admin/restore/skip_notifications.h -- suppress notifications for restored data.
+/* admin/restore/skip_notifications.h -- suppresses notifications for restored data.
  *
  * A backup records the progress of push, email and webhooks, but the old cluster kept sending after
- * that point. Thread: runs the link's loop. Tests: web_restore_test. */
+ * the backup. Resuming from the recorded positions would therefore send duplicates.
+ *
+ * Thread: calls block while they run the CLI's event loop. Tests: web_restore_test. */
 #ifndef ADMIN_RESTORE_SKIP_NOTIFICATIONS_H_
 #define ADMIN_RESTORE_SKIP_NOTIFICATIONS_H_
 

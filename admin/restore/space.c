@@ -2,10 +2,11 @@
  * restore.h. */
 #include "admin/restore/restore.h"
 
-/* A node takes no writes without room for two files of its write-ahead log. */
+/* A node rejects writes unless it has free space for two write-ahead log files. */
 enum { RESERVE_BYTES = 2 * WAL_FILE_BYTES, WHY_BYTES = 1600 };
 
-/* A map without rows has every partition on every node. */
+/* Whether the node at index `place` stores a replica of `part`. If the cluster map lists no
+ * replicas for the partition, every node stores it. */
 static bool holds(const struct survey *survey, unsigned place, unsigned part)
 {
     const struct replicas *row = &survey->map.placement.parts[part];
@@ -26,7 +27,8 @@ static uint64_t source_bytes(const struct restoring *restoring, unsigned part)
     return bytes;
 }
 
-/* Add up the data of each node. An old partition is assumed to split evenly. */
+/* Estimate how many bytes each node will store. When repartitioning, assume that each old partition
+ * splits evenly. */
 static void shares_sum(const struct restoring *restoring, const struct survey *survey,
                        uint64_t shares[NODES_MAX])
 {
@@ -39,7 +41,7 @@ static void shares_sum(const struct restoring *restoring, const struct survey *s
     }
 }
 
-/* Returns whether the node's disk is too small, after saying so. */
+/* If the node's disk has too little free space, print a warning and return true. */
 static bool is_too_small(const struct survey *survey, const uint64_t shares[NODES_MAX],
                          unsigned place)
 {
@@ -50,7 +52,8 @@ static bool is_too_small(const struct survey *survey, const uint64_t shares[NODE
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const json_t *other = survey->nodes[i].tree;
         if (i != place && !(has_id && survey_same(status, other, "disk_id"))) continue;
-        /* An interrupted run passed this check, and its data is about to be deleted. */
+        /* Skip the check if an interrupted restore has left data on this disk. That restore already
+         * passed the check, and its data is about to be deleted. */
         if (json_is_true(json_object_get(other, "restoring"))) return false;
         needed_bytes += shares[i];
     }

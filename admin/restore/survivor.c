@@ -1,7 +1,8 @@
 /* admin/restore/survivor.c -- see survivor.h.
  *
- * Every entry of the log is applied, whether or not it was committed: one node cannot tell which of
- * its last entries the lost majority acknowledged, and no client was told that they failed. */
+ * Every log entry is applied, whether or not it was committed, because a single node cannot know
+ * which of its last entries the lost majority acknowledged. This is safe, because no client was
+ * told that those writes failed. */
 #include "admin/restore/survivor.h"
 
 #include <errno.h>
@@ -10,7 +11,9 @@
 enum {
     MEMORY_BYTES = 256 * 1024 * 1024,
     DIRTY_BYTES_MAX = MEMORY_BYTES / 4,
-    YIELD_ENTRIES = 1024, /* Running the loop keeps its clock current and its connections alive. */
+    /* Run the event loop after this many entries, to update its clock and keep connections
+     * alive. */
+    YIELD_ENTRIES = 1024,
 
     PATH_BYTES = 2 * CLI_PATH_BYTES,
 };
@@ -38,7 +41,7 @@ static int scratch_make(struct survivor_copy *copy, const struct offline *node, 
     char from[CLI_PATH_BYTES + 16];
     struct linking linking = {.from = from, .to = copy->dir};
     snprintf(from, sizeof(from), "%s/part-%03u", node->dir, (unsigned)part);
-    (void)cli_remove_tree(copy->dir); /* An interrupted run leaves it behind. */
+    (void)cli_remove_tree(copy->dir); /* Remove any scratch folder left by an interrupted run. */
     int err = env_dir_make(copy->link->env, copy->dir);
     if (err == 0) err = env_dir_list(copy->link->env, from, file_link, &linking);
     if (err == 0 && linking.error == 0) return 0;
@@ -46,9 +49,9 @@ static int scratch_make(struct survivor_copy *copy, const struct offline *node, 
                     err != 0 ? err_text(err) : strerror(linking.error));
 }
 
-/* ---- the store's calls, one at a time ---- */
+/* ---- synchronous calls to the store ---- */
 
-/* They have no deadline: the size of the partition decides how long the local disk needs. */
+/* These calls have no timeout, because their duration depends on the size of the partition. */
 
 static void fetch_done(struct store_fetch *fetch, int err)
 {

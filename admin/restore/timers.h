@@ -1,14 +1,16 @@
-/* admin/restore/timers.h -- makes the front-ends look at all timers of a restored cluster.
+/* admin/restore/timers.h -- makes the front-ends recheck all timers of a restored cluster.
  *
- * The index of due times may be older or newer than the timers, because it is in other partitions.
- * Authors must also learn that their scheduled messages are held back (chatd/db/timers.h).
- * Thread: runs the link's loop. */
+ * The index of due times is stored in other partitions than the timers, so after a restore the two
+ * may disagree. The recheck also informs authors that their scheduled messages are on hold
+ * (chatd/db/timers.h).
+ *
+ * Thread: calls block while they run the CLI's event loop. */
 #ifndef ADMIN_RESTORE_TIMERS_H_
 #define ADMIN_RESTORE_TIMERS_H_
 
 #include "chatd/task/task.h"
 
-/* Returns 0 or an ERR_*. It may be repeated. */
+/* Schedule a check of every user's timers. It is safe to repeat. Returns 0 or an ERR_*. */
 MUST_CHECK int timers_restore(struct task *task);
 
 #endif /* ADMIN_RESTORE_TIMERS_H_ */

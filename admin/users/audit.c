@@ -13,7 +13,7 @@ enum {
     PAGE_ENTRIES = 1000,
     DEFAULT_DAYS = 30,
     DAY_MS = 24 * 3600 * 1000,
-    NAMES_MAX = 10000, /* Display names that are cached. */
+    NAMES_MAX = 10000, /* The maximum number of cached display names. */
 };
 
 struct audit_options {
@@ -37,14 +37,14 @@ static const struct command_option OPTIONS[] = {
 struct audit_log {
     const struct audit_options *options;
     struct cli_link *link;
-    json_t *names;             /* By user id: {name, guest}. The name is optional. */
+    json_t *names; /* A cache that maps a user id to {name, guest}. `name` is optional. */
     struct output_table table; /* The current page. */
-    char login_owner[ID_BYTES_MAX +
-                     1]; /* The user whose login is --user, once name_of has seen them. */
+    /* The id of the user whose login matches --user. Empty until name_of has read that user. */
+    char login_owner[ID_BYTES_MAX + 1];
     uint64_t printed_count;
 };
 
-/* NULL: the user has no name, or it is not a user. */
+/* Return the display name of `user`, or NULL if it has none or is not a user id. */
 static const char *name_of(struct audit_log *log, const char *user)
 {
     if (!id_valid(slice_str(user))) return NULL;
@@ -52,7 +52,8 @@ static const char *name_of(struct audit_log *log, const char *user)
     if (json_object_get(log->names, user) == NULL) {
         struct person_view person = {0};
         snprintf(person.id, sizeof(person.id), "%s", user);
-        (void)!people_read(log->link->task, &person, 1); /* Without a name, the id is printed. */
+        /* If this fails, only the id is printed. */
+        (void)!people_read(log->link->task, &person, 1);
         json_object_set_new(
             log->names, user,
             json_pack("{s:o*, s:b}", "name", json_string(person.name), "guest", person.guest));
@@ -63,8 +64,9 @@ static const char *name_of(struct audit_log *log, const char *user)
     return json_string_value(json_object_get(json_object_get(log->names, user), "name"));
 }
 
-/* "Anna (u3kdkqz6vnx2c5ab)", or who itself if that has no name, with a label for a guest. A
- * bot's id shows what it is. The result is in the task's memory. */
+/* Format `who` as "Anna (u3kdkqz6vnx2c5ab)", or leave it as is if it has no display name. Guests
+ * also get " (guest)"; bots need no label, because their ids are recognizable. A formatted result
+ * is in the task's memory. */
 static const char *label_of(struct audit_log *log, const char *who)
 {
     struct person_view person = {.name = (char *)name_of(log, who)};
@@ -76,7 +78,8 @@ static const char *label_of(struct audit_log *log, const char *who)
     return guest ? task_format(log->link->task, "%s (guest)", label).data : label;
 }
 
-/* "2026-12-24 18:30  Anna (u...)  deactivated Ben (u...), from 192.0.2.7" */
+/* Add a table row such as:
+ * "2026-12-24 18:30  Anna (u...)  deactivated Ben (u...), from 192.0.2.7" */
 static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entry)
 {
     struct task *task = log->link->task;
@@ -93,7 +96,7 @@ static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entr
     const char *on = label_of(log, json_member_text(entry, "on"));
     if (end[0] == '\0' || strcmp(end, "done") == 0) {
         audit_describe(what, on, how, text);
-    } else { /* audit_describe describes completed actions. */
+    } else { /* Do not use audit_describe, whose wording implies that the action succeeded. */
         buf_printf(text, "attempted %s", what);
         if (on[0] != '\0') buf_printf(text, " on %s", on);
         if (how[0] != '\0') buf_printf(text, " (%s)", how);
@@ -107,7 +110,7 @@ static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entr
     output_row(&log->table, NULL, "%s\t%s\t%s", date, by, (const char *)text->data);
 }
 
-/* The entry as it was recorded, with the names of its users. */
+/* Print the entry as it was recorded, adding its id, its time and the users' display names. */
 static void print_json(struct audit_log *log, const struct record_view *record, json_t *entry)
 {
     static const char *const USERS[][2] = {{"by", "by_name"}, {"on", "on_name"}};
@@ -142,7 +145,8 @@ static int print_page(struct audit_log *log, struct store_query *query)
     int err = db_query(log->link->task, query);
     struct slice rows = buf_bytes(&query->rows);
     for (struct record_view record; next_record(&rows, &record);) {
-        /* An erased record is empty. The one with the action's result has replaced it. */
+        /* Skip erased records, which are empty. An action's first record is erased when a second
+         * one with the outcome replaces it. */
         json_t *entry = json_loadb(record.payload.data, record.payload.len, 0, NULL);
         bool wanted = entry != NULL && is_wanted(log, entry);
         log->printed_count += wanted;

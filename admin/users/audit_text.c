@@ -3,8 +3,9 @@
 
 #include "log/base/bytes.h"
 
-/* The first matching row is used. `what` must equal the action. `how`, unless NULL, must be a
- * prefix of the details, whose remainder replaces {how}. A row with {on} requires a target. */
+/* The text template for each audit action. The first matching row is used. A row matches if `what`
+ * equals the action, and `how` is NULL or a prefix of the event's details. The rest of the details
+ * replaces {how}. A template with {on} matches only events that have a target. */
 static const struct line {
     const char *what, *how, *words;
 } LINES[] = {
@@ -126,7 +127,8 @@ static void fill(const char *words, const char *on, const char *how, struct buf 
         buf_str(out, starts_with(at, "{on}") ? on : how);
         at = strchr(at, '}') + 1;
     }
-    if (out->data[out->len - 1] == ' ') out->len--; /* The last placeholder was empty. */
+    /* Remove the trailing space that an empty placeholder leaves. */
+    if (out->data[out->len - 1] == ' ') out->len--;
 }
 
 void audit_describe(const char *what, const char *on, const char *how, struct buf *out)

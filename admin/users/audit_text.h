@@ -1,4 +1,4 @@
-/* admin/users/audit_text.h -- what an administrator or an operator did, in words. */
+/* admin/users/audit_text.h -- describes audit events in readable English. */
 #ifndef ADMIN_USERS_AUDIT_TEXT_H_
 #define ADMIN_USERS_AUDIT_TEXT_H_
 

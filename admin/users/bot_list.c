@@ -29,7 +29,7 @@ static int run(struct cli *cli)
     struct output_table table = {0};
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
-    /* The directory has an entry for each, by id. */
+    /* The user directory has one entry per bot, keyed by id, so scan for the prefix of bot ids. */
     struct db_scan *scan =
         db_scan(cli->link->task,
                 query_attributes(slice_str(DIRECTORY_PEOPLE),

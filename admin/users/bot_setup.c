@@ -118,7 +118,7 @@ int bot_print_slack_app(const struct bot_setup *setup)
 {
     char verification[SECRET_HASH_BYTES + 1], api[CLI_PATH_BYTES + sizeof(SLACK_API_PATH)];
     const char *id = setup->bot.id.data, *token = setup->bot.token.data;
-    if (token == NULL) /* The app has its settings already. */
+    if (token == NULL) /* With --app, the existing Slack app needs no new settings. */
         return output_result(json_pack("{s:s}", "user", id), "added to %s\n", id);
     (void)slack_verification_token(slice_str(setup->secret), verification);
     snprintf(api, sizeof(api), "%s" SLACK_API_PATH, setup->page);

@@ -38,13 +38,17 @@ int bot_format_set(void *slack, const char *value, const char **why);
     }
 
 struct bot_setup {
-    const char *action; /* For the audit log. */
-    struct bot bot;     /* Named by the command's first argument. With --app, only the id is set. */
-    /* Optional: store an attribute of HOOKS_STREAM once the bot is a member. Returns an ERR_*. */
+    const char *action; /* The action's name in the audit log. */
+    /* The bot to create, named by the command's first argument. With --app, the bot already exists,
+     * and no token is set. */
+    struct bot bot;
+    /* Optional callback that adds the bot's settings to `txn`, a transaction on HOOKS_STREAM. It
+     * runs after the bot has joined its groups. Returns 0 or an ERR_*. */
     int (*configure)(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn);
     char page[CLI_PATH_BYTES];          /* The web client's URL, if the command needs it. */
     const char *groups[BOT_GROUPS_MAX]; /* The groups' ids, set by bot_setup_begin. */
-    seq_t joined; /* The bot's join event in the last group, or 0 if it was already a member. */
+    /* The seq of the bot's join event in the last group, or 0 if it was already a member. */
+    seq_t joined;
     char secret[SLACK_KEY_BYTES + 1]; /* Signs the requests to the bot's server. */
 };
 
@@ -57,7 +61,8 @@ MUST_CHECK int bot_check_options(const struct cli *cli, bool needs_server);
 MUST_CHECK int bot_setup_begin(struct cli *cli, struct bot_setup *setup);
 /* Create the bot, add it to the groups and configure it. */
 MUST_CHECK int bot_setup_finish(struct cli *cli, struct bot_setup *setup);
-/* Print the settings of a Slack app, as the environment variables that Bolt reads. */
+/* Print the settings of a Slack app, as the environment variables that Slack's Bolt framework
+ * reads. */
 MUST_CHECK int bot_print_slack_app(const struct bot_setup *setup);
 
 #endif /* ADMIN_USERS_BOT_SETUP_H_ */

@@ -25,7 +25,8 @@ static int change_bot(struct cli *cli, const char *action, struct bot *bot,
                     err == ERR_NOT_FOUND ? "no such bot, or it was removed" : err_text(err));
 }
 
-/* The operator becomes the bot's owner. A webhook keeps its URL, and so its owner. */
+/* Issue a new token, and make the operator the bot's owner. A webhook's bot keeps its owner,
+ * because the webhook's URL does not change. */
 static int replace_token(struct task *task, struct bot *bot)
 {
     int err = bot_adopt(task, bot);

@@ -33,7 +33,7 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
         (const char *)url.data);
 }
 
-/* A Slack app has one webhook in each group, so a new one replaces the old. */
+/* A Slack app can have only one webhook per group, so drop the one that `target` replaces. */
 static int drop_app_webhook(struct db_txn *txn, const struct relay_to *target)
 {
     struct db_scan *scan = db_scan(
@@ -59,7 +59,9 @@ static int store_target(const struct cli *cli, const struct bot_setup *setup, st
                               .from = setup->joined,
                               .bot = setup->bot.id};
     struct slice id = setup->bot.id;
-    if (setup->bot.token.len == 0) { /* The app exists, and may have a webhook with its own id. */
+    /* An existing app (--app) may already have a webhook stored under its bot id, so generate a new
+     * id for this one. */
+    if (setup->bot.token.len == 0) {
         struct stream_head head;
         int err = db_head(txn->task, target.chat, &head);
         if (err == 0) err = drop_app_webhook(txn, &target);

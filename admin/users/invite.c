@@ -25,7 +25,7 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-/* New users are added to the group in its owner's name. */
+/* Find the group's owner, on whose behalf the invited users will be added to the group. */
 static int find_owner(struct task *task, const char *group, struct slice *owner)
 {
     struct db_scan *scan =

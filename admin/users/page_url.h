@@ -12,8 +12,8 @@ int page_url_check(void *field, const char *value, const char **why);
             OPTION_NONEMPTY(tag, url), .set = page_url_check                                     \
     }
 
-/* Write `url` to `out` without a trailing slash. If `url` is empty, use the first front-end of
- * `parley dev`. Returns 0, or an exit code after printing an error. */
+/* Write `url` to `out` without a trailing slash. If `url` is empty, use the URL of the first
+ * front-end of the `parley dev` cluster. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int page_url(struct cli *cli, const char *url, char out[CLI_PATH_BYTES]);
 
 #endif /* ADMIN_USERS_PAGE_URL_H_ */

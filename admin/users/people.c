@@ -63,11 +63,17 @@ static int refuse(const char *typed, const char *why, const struct people_named 
     return rv;
 }
 
-/* When an argument that matches no known id may be treated as a new user's id. */
-enum newcomer { NEWCOMER_NEVER, NEWCOMER_NOT_PREFIX, NEWCOMER_NOT_NAME, NEWCOMER_OR_NAME };
+/* Whether an argument that matches no known id may be taken as the id of a new user. */
+enum newcomer {
+    NEWCOMER_NEVER,
+    NEWCOMER_NOT_PREFIX, /* Yes, unless it matches a login, a name or the start of a name. */
+    NEWCOMER_NOT_NAME,   /* Yes, but it is an error if it matches a login or name. */
+    NEWCOMER_OR_NAME     /* Yes, but a user with that login or name takes precedence. */
+};
 
-/* No user has this id, so search names and logins. A name does not prove identity, so with
- * NEWCOMER_NOT_NAME a match that could also be a new id is only suggested. */
+/* Search names and logins for `typed`, which is not a known id. With NEWCOMER_NOT_NAME, if `typed`
+ * is also valid as an id, a match is only suggested in an error, because anyone could have chosen
+ * that name. */
 static int find_named(struct cli_link *link, const char *typed, enum newcomer newcomer,
                       struct people_named *page, struct person_view *out)
 {

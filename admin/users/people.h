@@ -1,6 +1,6 @@
-/* admin/users/people.h -- find the user that an operator names.
+/* admin/users/people.h -- finds the user that a command's USER argument refers to.
  *
- * Thread: runs the link's loop until it is done. */
+ * Thread: the lookups block, running the CLI's event loop until they finish. */
 #ifndef ADMIN_USERS_PEOPLE_H_
 #define ADMIN_USERS_PEOPLE_H_
 
@@ -10,16 +10,18 @@
 #define USER_ARGUMENT_HELP \
     "USER is an id, a login or a display name. Write u/ID to match only an id."
 
-/* Find the user whose id, login or display name is `typed`. Names ignore case, accents and spaces;
- * u/ID matches only an id. new_too also accepts the id of a user who has never logged in. Returns
- * 0, or prints an error with the candidates and returns an exit code. */
+/* Find the user whose id, login or display name is `typed`. Name matching ignores case, accents and
+ * spaces. The form u/ID matches only an id. With `new_too`, the id of a user who has never logged
+ * in is also accepted. Returns 0, or prints an error with the candidates and returns an exit
+ * code. */
 MUST_CHECK int people_find(struct cli_link *link, const char *typed, bool new_too,
                            struct person_view *out);
-/* Like people_find with new_too, for revoking rights. A new id is refused if it is a prefix of a
- * user's name, because the operator probably meant that user. */
+/* Like people_find with `new_too`, but for commands that revoke rights. An unknown id is refused if
+ * it is a prefix of a user's name, because the operator probably meant that user. */
 MUST_CHECK int people_find_to_restrict(struct cli_link *link, const char *typed,
                                        struct person_view *out);
-/* For read-only commands: find a matching user, or fall back to an id with `known` false. */
+/* Like people_find, but for read-only commands. If no user matches, `typed` is taken as an id, and
+ * out->known is false. */
 MUST_CHECK int people_find_any(struct cli_link *link, const char *typed, struct person_view *out);
 
 /* Returns a C string like "Zoe (u3kdkqz6vnx2c5ab)", escaped for a terminal. The caller frees it. */

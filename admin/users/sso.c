@@ -1,6 +1,7 @@
 /* admin/users/sso.c -- parley sso issuers, move, link and unlink.
  *
- * These decide for good who can log in to an account, so administrators have no such operations. */
+ * These commands permanently change who can log in to an account. They are therefore only for
+ * operators, and the API has no equivalent for administrators. */
 #include "admin/cli/audit.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/account.h"
@@ -58,7 +59,8 @@ static int list_issuers(struct cli *cli)
     return EXIT_FINE;
 }
 
-/* This also removes what came with former. */
+/* Undo `sso move`: remove the URL of `former`, and all its earlier URLs, from the history of
+ * `issuer`. */
 static void disinherit(struct issuer *issuer, const struct issuer *former)
 {
     unsigned kept = 0;
@@ -109,7 +111,7 @@ static int move(struct cli *cli)
             : "; no login through that URL is on record, so check its spelling");
 }
 
-/* ---- one user ---- */
+/* ---- linking and unlinking a user ---- */
 
 static int find_account(struct cli *cli, struct person_view **user)
 {
@@ -118,7 +120,8 @@ static int find_account(struct cli *cli, struct person_view **user)
     *user = person_new(cli->link->task);
     rv = people_find(cli->link, cli->words[0], false, *user);
     if (rv != 0 || (*user)->joined_ms > 0) return rv;
-    /* An account that a restore has lost keeps its link. */
+    /* Also accept a user who has a single sign-on link but no account, which can happen after a
+     * restore. */
     struct slice links;
     int err = db_list(cli->link->task, KEY(USER_STREAM, slice_str((*user)->id)),
                       slice_str(LOGIN_OIDC), 1, &links);
@@ -127,8 +130,9 @@ static int find_account(struct cli *cli, struct person_view **user)
     return cli_fail(EXIT_FAILED, "%s: the user has no Parley account", cli->words[0]);
 }
 
-/* Commit txn, and remove the user's logins at the provider other than keep, with their sessions.
- * The user's own keys go last, so that another run finds what an interrupted one has left. */
+/* Commit `txn`, and remove all of the user's single sign-on links except `keep`. If any link is
+ * removed, the user is logged out. The links are dropped from the user's own stream last, so that a
+ * rerun after an interruption can still find them. */
 static int replace_links(struct db_txn *txn, struct slice user, struct slice keep)
 {
     struct task *task = txn->task;
@@ -147,7 +151,8 @@ static int replace_links(struct db_txn *txn, struct slice user, struct slice kee
     db_if_absent(txn, slice_str(USER_ERASED));
     account_put_notice(txn, USER_LOGIN_NOTICE, slice_str(""));
     err = db_commit(txn);
-    /* Until this commit, a login that had already found the account could still get a session. */
+    /* Log out again, because a login that was in progress could still create a session until the
+     * commit. */
     return err == 0 && removed ? identity_log_out(task, (struct identity_logout){.user = user})
                                : err;
 }

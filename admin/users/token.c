@@ -49,7 +49,8 @@ static int print_token(struct task *task, const struct token_options *options, c
     return EXIT_FINE;
 }
 
-/* Signing needs no cluster, so this is skipped if none is named or it does not answer. */
+/* Warn if `user` is the login of an account with a different id. Signing a token needs no cluster,
+ * so the check is skipped if no cluster is configured or it does not respond. */
 static void warn_if_login(struct cli *cli, const char *dir, const char *user)
 {
     struct cli_cluster dev;

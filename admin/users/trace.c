@@ -1,8 +1,8 @@
 /* admin/users/trace.c -- parley trace.
  *
- * The command stores the user's id in the organization's settings for LEASE_MS at a time, so
- * tracing ends by itself if the command is killed. Front-ends report each request with a signal
- * (chatd/live/request_log.h). */
+ * The command stores the user's id in the organization's settings, with a lease of LEASE_MS that it
+ * keeps renewing. So tracing stops by itself if the command is killed. Front-ends report each
+ * request as a signal, a message that is not stored, on TRACE_STREAM (chatd/live/request_log.h). */
 #include <time.h>
 
 #include "admin/cli/audit.h"
@@ -137,7 +137,8 @@ static int run(struct cli *cli)
                     user->id);
     if (rv == 0) rv = record_begin(cli, cli->link, "trace", user->id, "", &audit);
     if (rv != 0) return rv;
-    /* Not on the stack, because a signal may arrive after this function returns. */
+    /* `trace` must not be on the stack, because a signal callback may use it after this function
+     * returns. */
     struct trace *trace = task_alloc(cli->link->task, sizeof(*trace));
     *trace = (struct trace){.link = cli->link, .user = user->id};
     int err = follow(trace, options->seconds);

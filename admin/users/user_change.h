@@ -8,20 +8,20 @@
 struct user_change {
     const char *action, *details; /* For the audit log. */
     struct user_state state;
-    unsigned level;       /* The cluster level that the change needs. */
-    bool new_too;         /* The user need not have logged in yet. */
-    bool restricts;       /* See people_find_to_restrict. */
+    unsigned level; /* The cluster level that the change needs. */
+    bool new_too;   /* The user need not have logged in yet. */
+    bool restricts; /* The change revokes rights, so find the user with people_find_to_restrict. */
     const char *result;   /* Printed after the user's name. */
     const char *json_key; /* With --json, printed next to the user's id. */
     json_t *json_value;   /* user_change takes ownership. */
-    /* Optional: the condition under which the LDAP sync undoes the change. */
+    /* Optional text that says when the LDAP sync will undo the change, starting with "if". */
     const char *ldap_undoes;
     /* Optional: runs after a successful change. */
     void (*then)(struct task *task, const char *user);
 };
 
-/* Find the user that the first argument names, record the change, make it, and print the result.
- * `cli` must be connected. Returns the exit code. */
+/* Find the user that the first argument names, record the change in the audit log, apply it, and
+ * print the result. `cli` must be connected. Returns the exit code. */
 int user_change(struct cli *cli, const struct user_change *change);
 
 #endif /* ADMIN_USERS_USER_CHANGE_H_ */

@@ -6,7 +6,8 @@
 
 /* Return the user's JSON object for --json output. */
 json_t *user_json(const struct person_view *user, int64_t now_ms);
-/* The user's status, such as "administrator, silenced until ...", or "". Points into out. */
+/* Return the user's status, such as "administrator, silenced until ...", or "". The result points
+ * into `out`. */
 enum { USER_STATE_BYTES = 128 };
 const char *user_state(const struct person_view *user, int64_t now_ms, char out[USER_STATE_BYTES]);
 /* Return the time when the user was last online, or "never". */

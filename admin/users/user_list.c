@@ -46,7 +46,8 @@ static int run(struct cli *cli)
     output_table_print(&list.table);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     fflush(stdout);
-    /* The key has no quotes in it. Scripts need this line too, so --json does not hide it. */
+    /* Print this even with --json, because scripts need it to fetch the next page. The key contains
+     * no quotes, so it needs no escaping. */
     if (next[0] != '\0')
         fprintf(stderr, "parley: there are more users; continue with --after '%s'\n", next);
     return EXIT_FINE;

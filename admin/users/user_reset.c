@@ -72,7 +72,8 @@ static int user_add(struct cli *cli)
     int err = account_create(task, &account);
     if (err == 0) {
         directory_update(task->client, KEY(USER_STREAM, account.user), task_wake, task);
-        (void)task_wait(task); /* If this fails, their first login does it. */
+        /* Ignore errors, because the user's first login also updates the user directory. */
+        (void)task_wait(task);
         err = reset_link_create(task, &link);
     }
     record_end(cli->link, audit, err);

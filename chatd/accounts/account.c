@@ -34,7 +34,9 @@ static struct db_txn *creation(struct task *task, const struct account *account,
     buf_slice(origin, account->by);
     buf_slice(origin, account->chat);
 
-    txn->txn.producer = producer; /* Numbering lets the log client retry safely. */
+    /* With a producer id and a number, the log client can resend the transaction without applying
+     * it twice. */
+    txn->txn.producer = producer;
     txn->txn.n = 1;
     db_if_absent(txn, slice_str(USER_ACCOUNT));
     db_set(txn, slice_str(USER_ACCOUNT), buf_bytes(origin));

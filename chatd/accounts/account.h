@@ -1,8 +1,9 @@
-/* chatd/accounts/account.h -- accounts: users who log in here, and not with a token from another
- * application. Also the helpers that the files of this folder share.
+/* chatd/accounts/account.h -- creates accounts, and provides the helpers that this folder shares.
  *
- * An account is a user whose stream has the attribute USER_ACCOUNT (chatd/db/schema.h). Its id is
- * random, because names change, get reused and come from several sources.
+ * A user with an account logs in to Parley itself, instead of presenting a token from another
+ * application. Such a user's stream has the attribute USER_ACCOUNT (chatd/db/schema.h). Account ids
+ * are random, because names change, get reused and come from several sources.
+ *
  * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_ACCOUNT_H_
 #define CHATD_ACCOUNTS_ACCOUNT_H_
@@ -12,31 +13,35 @@
 
 enum {
     ACCOUNT_ID_BYTES = 16,
-    ACCOUNT_NAME_BYTES_MAX = 256, /* The limit of me.set. It allows 85 Thai or Hindi letters. */
+    /* The same limit as in the me.set operation. It allows 85 three-byte letters, as in Thai or
+     * Hindi. */
+    ACCOUNT_NAME_BYTES_MAX = 256,
 };
 
 #define WHY_NO_ACCOUNT "this user has no Parley account: another application authenticates them"
 
-/* Write a new id as a C string. If seed is not empty, the same seed always gives the same id. */
+/* Write a new account id as a C string. The id is derived from `seed`, or random if `seed` is
+ * empty. */
 void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1]);
 
 /* A new account. `user`, `came` and `name` are required; the other fields may be empty. */
 struct account {
-    struct slice user; /* From account_id. */
+    struct slice user; /* The id, from account_id. */
     struct slice came; /* The account's source: "invitation", or the name of a provider. */
     struct slice by;   /* The inviter. */
-    struct slice chat; /* The group that the invitation leads to. */
+    struct slice chat; /* The group that the invitation adds the user to. */
     struct slice name; /* The display name. */
     struct slice rank;
-    /* The login as typed, and its stream. The caller has already claimed the login (login.h). */
+    /* The login as typed, and the name of its stream. The caller must already have reserved the
+     * login with login_claim. */
     struct slice login, login_stream;
-    struct slice password; /* A hash. */
+    struct slice password; /* The password's hash. */
     struct slice managed;  /* The id of the account's entry in the company directory. */
     bool confirmed;        /* `login` is an email address that is known to be the user's. */
     bool off;              /* The account starts deactivated. */
 };
-/* Create the account in one transaction, so that no account is ever incomplete. ERR_NOT_FOUND: the
- * transaction was rejected, because the account exists already. */
+/* Create the account in one transaction, so that no account is ever incomplete. If the account
+ * already exists, the transaction is rejected, and this returns ERR_NOT_FOUND. */
 MUST_CHECK int account_create(struct task *task, const struct account *account);
 /* Like account_create, for a user who signs up. Only one of several concurrent calls succeeds, and
  * it writes an audit entry if it can. The entry has no IP address, because the audit log is kept
@@ -47,8 +52,8 @@ MUST_CHECK int account_sign_up(struct task *task, const struct account *account,
 
 /* Return a new NUL-terminated secret (chatd/proto/secret.h). It is wiped when the task ends. */
 struct slice account_secret(struct task *task);
-/* Build a cookie or reset code, <user>.<secret>, for cookie_read. It is also a C string, and is
- * wiped with the task. */
+/* Build a cookie or reset code of the form <user>.<secret>, which cookie_read parses. The result is
+ * NUL-terminated, and is wiped when the task ends. */
 struct slice account_token(struct task *task, struct slice user, struct slice secret);
 /* Return prefix + hash(secret), in the task's memory. Secrets are stored only in this form. */
 struct slice account_key(struct task *task, const char *prefix, struct slice secret);
@@ -61,16 +66,16 @@ static inline struct db_txn *account_txn(struct task *task, struct slice user)
 /* Add two checks to `txn`, in this order: the user has an account, and it is not deactivated. */
 void account_if_active(struct db_txn *txn);
 
-/* Tell the user's devices that `by` (an operator if empty) has changed the account. key:
- * USER_RESET_NOTICE or USER_LOGIN_NOTICE. Notices cannot be removed, so that an intruder cannot
- * hide a takeover of the account. */
+/* Add a security notice to `txn`, which shows the user that `by` (an operator if empty) has changed
+ * their account. `key` is USER_RESET_NOTICE or USER_LOGIN_NOTICE. Notices cannot be removed, so
+ * that an intruder cannot hide a takeover of the account. */
 void account_put_notice(struct db_txn *txn, const char *key, struct slice by);
 
-/* Read one page of attributes from the stream of txn, provided that its checks hold at the read
- * point. ERR_NOT_FOUND: a check failed, or the stream does not exist. */
+/* Read one page of attributes from the stream of `txn`, evaluating the transaction's checks as part
+ * of the read. Returns ERR_NOT_FOUND if a check fails or the stream does not exist. */
 MUST_CHECK int account_read(struct db_txn *txn, const char *prefix, uint32_t limit,
                             struct slice *rows);
-/* Like db_commit, but returns ERR_NOT_FOUND in the same cases as account_read. */
+/* Like db_commit, but returns ERR_NOT_FOUND if a check fails or the stream does not exist. */
 MUST_CHECK int account_commit(struct db_txn *txn);
 
 /* Write an audit entry for the action that a user at `address` is about to take. If this fails, the

@@ -66,9 +66,12 @@ static bool revoke_matching(struct db_txn *txn, struct slice rows,
     return count == ACCESS_FORGET_MAX;
 }
 
-/* End the sessions that did not fit into the first commit (`more`) or that began between its read
- * and its commit. The first commit has already succeeded, so an error is returned only if sessions
- * are known to remain. The loop repeats only if a pass ends more sessions than a user may have. */
+/* After `first` has committed, revoke the matching sessions that it missed: those that did not fit
+ * into it (`more` is then set), and those created between its read and its commit.
+ *
+ * Because `first` has already succeeded, an error is returned only if sessions are known to remain.
+ * The loop normally runs once, since a transaction can revoke more sessions than a user may
+ * have. */
 static int revoke_rest(struct db_txn *first, const struct browser_filter *which, bool more)
 {
     int err;
@@ -96,7 +99,8 @@ void sessions_cut(struct db_txn *txn, struct slice rows)
 {
     enum {
         SECOND_MS = 1000,
-        /* Rows deleted per transaction. The cutoff also revokes any rows that remain. */
+        /* The most rows that the transaction deletes. Any sessions that remain are still
+         * invalidated by the cutoff time in USER_CUT. */
         DROPS_MAX = ACCESS_DEVICES_MAX + ACCESS_BROWSERS_MAX + 2 * ACCESS_FORGET_MAX + 2,
     };
     struct item_view item, before = find_item(rows, slice_str(USER_CUT));
@@ -110,7 +114,8 @@ void sessions_cut(struct db_txn *txn, struct slice rows)
     db_if_version(txn, slice_str(USER_CUT), before.version);
     db_set(txn, slice_str(USER_CUT), db_time(txn->task, cut_ms));
     db_put(txn, reset_links_cut(txn->task));
-    /* Cancel any pending account linking, which could otherwise finish without a session. */
+    /* Cancel any pending attempt to link single sign-on, which could otherwise complete after the
+     * logout. */
     db_drop(txn, slice_str(USER_LINKING));
 }
 
@@ -173,7 +178,8 @@ static int audit_login(struct rpc *rpc, const struct txn *txn, struct slice user
     return account_audit(rpc->task, rpc->address, act, audit);
 }
 
-/* Record the action if txn removes an existing attribute whose key starts with prefix. */
+/* Write `action` to the audit log if `txn` removes an existing attribute whose key starts with
+ * `prefix`. */
 static int audit_removal(struct rpc *rpc, const struct txn *txn, const char *prefix,
                          const char *action, struct audit **audit)
 {

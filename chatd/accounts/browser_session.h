@@ -1,11 +1,12 @@
 /* chatd/accounts/browser_session.h -- logging browsers in and out.
  *
- * A session is the attribute USER_BROWSER <hash of the cookie> of the user's stream; a bot's token
- * is stored the same way. Ending one also lists its hash as revoked, which closes its connections
- * on every front-end (chatd/live/access.h).
+ * A session is an attribute of the user's stream, whose key is USER_BROWSER followed by the hash of
+ * the cookie. A bot's token is stored the same way. Ending a session also lists its hash as
+ * revoked, which closes its connections on every front-end (chatd/live/access.h).
  *
  * Each function takes a transaction on the user's stream (account_txn), so that the caller's own
- * checks and changes commit together with the session's.
+ * checks and changes commit atomically with the change to the sessions.
+ *
  * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_BROWSER_SESSION_H_
 #define CHATD_ACCOUNTS_BROWSER_SESSION_H_
@@ -15,10 +16,10 @@
 struct rpc;
 
 struct browser_login {
-    const char *how;  /* For the audit log: "by a passkey". */
+    const char *how;  /* The login method for the audit log, such as "by a passkey". */
     struct slice via; /* The hash of the identity provider's session, for single sign-on. */
     bool exclusive;   /* Log out all other browsers. */
-    bool by_ldap;     /* The directory has just accepted the password, so it is not asked again. */
+    bool by_ldap; /* The LDAP server has just accepted the password, so skip ldap_check_login. */
     /* A user who has a second factor must provide `otp`, unless the login came through the identity
      * provider, or `by_passkey` or `reset_factor` is set. */
     struct slice otp;  /* The request's OTP_FIELD, if it has one. */
@@ -27,24 +28,29 @@ struct browser_login {
 };
 /* Commit `txn` with a new session, set the browser's cookie, and reset the login throttle. Call
  * this only from an HTTP route. An audit entry is written first if the user is an administrator, or
- * if `txn` changes their administrator role or removes a second factor. ERR_NOT_FOUND: the account
- * does not exist or is deactivated, or a check of txn failed. ERR_PERM: the request has been
- * refused because of the second factor (second_factor.h). */
+ * if `txn` changes their administrator role or removes a second factor.
+ *
+ * Returns ERR_NOT_FOUND if the account does not exist or is deactivated, or if a check of `txn`
+ * failed. Returns ERR_PERM if the second factor check (second_factor.h) or the LDAP check
+ * (ldap_check.h) has already refused the request. */
 MUST_CHECK int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login);
 
-/* Add the changes that revoke all of the user's sessions, tokens and reset links to txn. rows: from
- * access_rows_get. The commit is rejected if USER_CUT has changed since that read. */
+/* Add changes to `txn` that revoke all of the user's sessions, tokens and reset links. `rows` must
+ * come from access_rows_get. The commit is rejected if USER_CUT has changed since `rows` was
+ * read. */
 void sessions_cut(struct db_txn *txn, struct slice rows);
 
-/* Return the hash of the request's cookie if it once belonged to user, or else empty. A browser
- * that logged out keeps its cookie, which is then listed as revoked. */
+/* Recognize a browser that was previously logged in as `user`. Returns the hash of its cookie, or
+ * an empty slice for any other browser. This works because a browser keeps its cookie after logout,
+ * and the user's stream lists the cookie as revoked. */
 struct slice browser_known(struct rpc *rpc, struct slice user);
 
 #define BROWSER_VIA_ANY "*"
 
 /* Selects the sessions to end. A zeroed filter matches all sessions. */
 struct browser_filter {
-    struct slice only, except; /* Hashes of cookies. */
+    /* If set, the cookie hash of the only session to end, or of a session to keep. */
+    struct slice only, except;
     /* Match only logins from this identity provider session. BROWSER_VIA_ANY matches all logins
      * through the provider. */
     struct slice via;
@@ -52,13 +58,14 @@ struct browser_filter {
      * commit, to catch a browser that logged in with the old credential in the meantime. */
     bool recheck;
 };
-/* Commit txn and end the sessions that match `which`. ERR_NOT_FOUND: there is no such user, a check
- * of txn failed, or there was nothing to write. */
+/* Commit `txn` and end the sessions that match `which`. Returns ERR_NOT_FOUND if there is no such
+ * user, a check of `txn` failed, or there was nothing to write. */
 MUST_CHECK int browser_log_out(struct db_txn *txn, struct browser_filter which);
 
-/* Start a transaction on the caller's stream, for a request from a browser session. Its first
- * checks repeat the operation's guards at the commit point: this browser is still logged in to an
- * active account, and the password is still the one that was verified. */
+/* Start a transaction on the requesting user's stream, for a request from a browser session. The
+ * transaction commits only if the browser is still logged in to an active account. If the request
+ * verified a password, the password must also be unchanged. These checks precede any that the
+ * caller adds. */
 struct db_txn *browser_txn(struct rpc *rpc);
 
 #endif /* CHATD_ACCOUNTS_BROWSER_SESSION_H_ */

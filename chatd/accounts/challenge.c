@@ -9,7 +9,7 @@
 enum { RAW_BYTES = CHALLENGE_ID_BYTES + crypto_auth_BYTES };
 _Static_assert(CHALLENGE_BYTES * 3 / 4 == RAW_BYTES, "base64url");
 
-/* If another front-end creates the secret first, its secret wins. */
+/* Create the shared MAC secret, unless another front-end has already done so. */
 static int create_secret(struct task *task)
 {
     struct db_txn *txn = db_txn(task, slice_str(CHALLENGES_STREAM));

@@ -27,7 +27,8 @@ static struct cbor_item read_item(struct reader *r)
     uint8_t head = read_u8(r), size = head & 31;
     struct cbor_item item = {.type = head >> 5};
     int64_t argument = size < 24 ? size : 0;
-    if (size > 26) r->failed = true; /* No key has a 64-bit number or an indefinite length. */
+    /* Reject 64-bit numbers and indefinite lengths, which no supported key uses. */
+    if (size > 26) r->failed = true;
     for (int i = 0; !r->failed && size >= 24 && i < 1 << (size - 24); i++)
         argument = argument << 8 | read_u8(r);
     if (item.type == CBOR_BYTES || item.type == CBOR_TEXT)
@@ -37,7 +38,8 @@ static struct cbor_item read_item(struct reader *r)
     return item;
 }
 
-/* The value under a label. It is empty if there is none, or if the map is malformed. */
+/* Look up `label` in a CBOR map. Returns a zeroed item if the label is missing or the map is
+ * malformed. */
 static struct cbor_item member(struct slice cbor, int label)
 {
     struct reader r = reader_of(cbor);

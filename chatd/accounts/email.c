@@ -33,7 +33,7 @@ struct outbox {
 struct delivery {
     struct worker *worker;
     struct budget_waiter place;   /* The entry in the fair queue, where users take turns. */
-    struct delivery *prev, *next; /* In the queue. */
+    struct delivery *prev, *next; /* Links in outbox->queue. */
     struct email_thread *thread;
     struct env_work work;
     struct env_timer retry;
@@ -54,8 +54,9 @@ struct slice email_address(struct slice rows)
     if (!login_unconfirmed(rows, &name, &confirm) && name.key.len > 0 &&
         mail_address_valid(name.value))
         return name.value;
-    /* Use the verified address only while a provider is linked, because version 0.2 does not delete
-     * the address when it unlinks the provider. */
+    /* Fall back to the address that the identity provider or LDAP verified, but only while the
+     * account is still linked, because Parley 0.2 leaves the address behind when it unlinks an
+     * account. */
     struct slice verified = find_item(rows, slice_str(LOGIN_EMAIL)).value;
     for (struct item_view item; next_item(&rows, &item);)
         if ((slice_starts(item.key, LOGIN_OIDC) || slice_starts(item.key, LOGIN_MANAGED)) &&

@@ -7,8 +7,10 @@
 #include "raft/program/cert.h"
 
 enum {
-    ATTEMPTS_MAX = 50, /* An attempt fails only if another user redeems the same invitation. */
-    PRUNE_MAX = 16,    /* The most expired invitations that one transaction deletes. */
+    /* How many times to try redeeming an invitation. A retry is needed only if another user redeems
+     * it concurrently. */
+    ATTEMPTS_MAX = 50,
+    PRUNE_MAX = 16, /* The most expired invitations that one transaction deletes. */
     ALL_BYTES = 512 * 1024,
 };
 
@@ -113,7 +115,8 @@ int invite_redeem(struct task *task, struct found_invite *found, struct slice us
     for (unsigned attempt = 1;; attempt++) {
         struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
         struct invite after = found->invite;
-        /* Numbering lets the log client retry safely, so a leader change does not waste a use. */
+        /* Number the transaction, so that resending it after a leader change does not redeem the
+         * invitation twice. */
         txn->txn.producer = user;
         txn->txn.n = attempt;
         db_if_version(txn, found->key, found->version);

@@ -14,8 +14,8 @@ enum {
     INVITES_MAX = 200, /* Limited because creating an invitation reads them all. */
     INVITE_USES_MAX = 1000,
     INVITE_DAYS_MAX = 365,
-    INVITE_DAYS = 7,       /* The default. */
-    INVITE_DAYS_ADMIN = 1, /* The default for admin invitations, since a link may leak. */
+    INVITE_DAYS = 7,       /* The default lifetime. */
+    INVITE_DAYS_ADMIN = 1, /* Admin invitations expire sooner by default, in case the link leaks. */
     INVITE_NOTE_BYTES_MAX = 256,
 };
 
@@ -23,25 +23,27 @@ struct invite {
     int64_t made_ms, until_ms;
     uint64_t left;    /* Remaining uses. */
     bool by_operator; /* Created by `parley invite`. */
-    /* The creator. If `by_operator` is set, this is the user who adds new users to `chat`. */
+    /* The user who created the invitation. If `by_operator` is set, this is instead the user on
+     * whose behalf new users are added to `chat`. */
     struct slice by;
     struct slice chat; /* The group that new users join; may be empty. */
     struct slice rank; /* The role of new users: RANK_ADMIN, RANK_GUEST, or empty. */
     struct slice note;
 };
-/* The result borrows from value. Returns 0 or ERR_CORRUPT. */
+/* Decode a stored invitation. *out points into `value`. Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int invite_decode(struct slice value, struct invite *out);
 /* A description for the audit log: "3 uses until 2026-12-31 07:40 UTC, for administrators". */
 enum { INVITE_WORDS_BYTES = 96 };
 void invite_describe(const struct invite *invite, char out[INVITE_WORDS_BYTES]);
 
-/* Read all invitations, expired ones included, for next_item. */
+/* Read all invitations, including expired ones. Iterate over *rows with next_item. */
 MUST_CHECK int invites_read(struct task *task, struct slice *rows);
 
-/* Store an invitation. *code is also a C string. ERR_BUSY: there are INVITES_MAX already. */
+/* Store an invitation, and set *code to its NUL-terminated code. Returns ERR_BUSY if there are
+ * already INVITES_MAX invitations. */
 MUST_CHECK int invite_create(struct task *task, const struct invite *invite, struct slice *code);
 
-/* A valid invitation, as it was read. */
+/* A valid invitation, as returned by invite_find. */
 struct found_invite {
     struct invite invite;
     struct slice by_name; /* The display name of invite.by. */

@@ -1,8 +1,9 @@
 /* chatd/accounts/ldap_check.h -- login checks against the LDAP server, for the accounts that it
  * manages (chatd/provision/managed.h).
  *
- * Errors: ERR_PERM: no server answered, and the request has been refused with 503.
- * Thread: the worker's. Bounds: a few requests at a time for each worker; the others wait. */
+ * Errors: if no server responds, a function refuses the request with 503 and returns ERR_PERM.
+ * Thread: the worker's.
+ * Bounds: each worker runs a few LDAP requests at a time, and the rest wait. */
 #ifndef CHATD_ACCOUNTS_LDAP_CHECK_H_
 #define CHATD_ACCOUNTS_LDAP_CHECK_H_
 
@@ -11,12 +12,13 @@
 
 struct rpc;
 
-/* Look up a person in the directory. *person is in the task's memory. ERR_NOT_FOUND: nobody
- * matches, or more than one person does. */
+/* Look up a person in the LDAP directory. *person is in the task's memory. Returns ERR_NOT_FOUND
+ * unless exactly one person matches. */
 MUST_CHECK int ldap_check_person(struct rpc *rpc, enum ldap_question question, struct slice value,
                                  const struct ldap_person **person);
-/* Count a guess at the person's password, and verify it. `browser` is as in struct login_guess.
- * ERR_NOT_FOUND: the password is wrong, or there have been too many guesses. */
+/* Count the attempt against the login throttle, and verify the person's password. `browser` is as
+ * in struct login_guess. Returns ERR_NOT_FOUND if the password is wrong, or there have been too
+ * many attempts. */
 MUST_CHECK int ldap_check_password(struct rpc *rpc, const struct ldap_person *person,
                                    struct slice browser, struct slice password);
 /* Combines ldap_check_person and ldap_check_password for a managed account. */

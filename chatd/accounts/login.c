@@ -9,7 +9,9 @@
 #include "log/base/level.h"
 
 enum {
-    ATTEMPTS_MAX = 4, /* An attempt fails only if another user claims the login concurrently. */
+    /* How many times to try reserving a login. An attempt fails only if the login is already
+     * reserved, or changes concurrently. */
+    ATTEMPTS_MAX = 4,
     NAMESAKES_MAX = 8,
 };
 
@@ -35,8 +37,8 @@ struct spellings {
     char unicode[MAIL_ENCODED_BYTES], ascii[MAIL_ENCODED_BYTES];
 };
 
-/* Compute both spellings of `typed`. Returns false if it is not an email address, or has only
- * one. */
+/* Compute the Unicode and punycode spellings of `typed`. Returns false if it is not an email
+ * address, or if the two spellings are identical. */
 static bool spellings_of(struct slice typed, struct spellings *out)
 {
     char address[MAIL_ADDRESS_BYTES_MAX + 1] = "";
@@ -54,8 +56,8 @@ static bool survives_folding(const struct spellings *address)
     return strstr(domain, "\u00df") == NULL && strstr(domain, "\u03c2") == NULL;
 }
 
-/* Version 0.2 stored each spelling as a login of its own, so two users may have the same address.
- * The spelling that was typed is tried first, which lets both log in. */
+/* Parley 0.2 treated the Unicode and punycode spellings of an address as different logins, so each
+ * may belong to a different user. Try the typed spelling first, so that both users can log in. */
 int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_BYTES],
                   struct slice *stream)
 {
@@ -68,9 +70,9 @@ int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_B
         int err = login_find(task, *stream, &user);
         if (err != ERR_NOT_FOUND) return err;
     }
-    /* For a new login, use the Unicode spelling's stream, so that only one of two concurrent claims
-     * succeeds. While version 0.2 may still run, use the typed spelling instead, because 0.2 looks
-     * up no other. */
+    /* The login is new. Use the stream of the Unicode spelling, so that two users cannot
+     * concurrently reserve different spellings of one address. But while Parley 0.2 may still be
+     * running, use the typed spelling, which is the only one that 0.2 looks up. */
     CHECK(login_typed(all[client_level(task->client) >= LEVEL_NORMALIZED], out, stream));
     return 0;
 }
@@ -109,7 +111,7 @@ bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_vi
     return confirm->key.len > 0;
 }
 
-/* ---- claiming ---- */
+/* ---- reserving and releasing logins ---- */
 
 int login_check_display_names(struct task *task, struct slice typed, struct slice user)
 {
@@ -128,7 +130,8 @@ int login_check_display_names(struct task *task, struct slice typed, struct slic
     return err;
 }
 
-/* Returns ERR_EXISTS unless the claim is old and its holder's account never got the login. */
+/* Return 0 if `holder` has abandoned the login: the reservation is older than LOGIN_CLAIM_MS, and
+ * the holder's account does not have the login. Otherwise return ERR_EXISTS. */
 static int check_expired(struct task *task, struct slice stream, struct slice holder,
                          struct slice claimed_at)
 {
@@ -148,7 +151,8 @@ int login_claim(struct task *task, struct slice typed, struct slice stream, stru
     for (unsigned attempt = 1; err == 0; attempt++) {
         struct db_txn *txn = db_txn(task, stream);
         txn->txn.producer = (struct slice){&producer, sizeof(producer)};
-        txn->txn.n = attempt; /* Numbering lets the log client retry safely. */
+        /* Number the transaction, so that the log client can safely resend it. */
+        txn->txn.n = attempt;
         db_if_version(txn, slice_str(LOGIN_USER), holder.version);
         db_set(txn, slice_str(LOGIN_USER), user);
         db_set(txn, slice_str(LOGIN_CLAIMED_AT), db_time(task, env_wall_ms(task->env)));
@@ -195,7 +199,7 @@ int login_find(struct task *task, struct slice stream, struct slice *user)
     return err == 0 && !id_valid(*user) ? ERR_NOT_FOUND : err;
 }
 
-/* ---- changing ---- */
+/* ---- changing a user's login ---- */
 
 int login_change_read(struct db_txn *txn, struct slice typed, struct login_change *out)
 {
@@ -219,7 +223,9 @@ void login_change_put(struct db_txn *txn, const struct login_change *change, boo
     struct task *task = txn->task;
     struct slice before = change->before.key, none = slice_str("");
     db_if_version(txn, slice_str(USER_RESET_CUT), change->fence);
-    if (before.len > 0) db_if_present(txn, before); /* Version 0.2 does not write the fence. */
+    /* Also check that the old login is still there, because Parley 0.2 changes logins without
+     * updating USER_RESET_CUT. */
+    if (before.len > 0) db_if_present(txn, before);
     db_put(txn, reset_links_cut(task));
     if (change->after.len == 0) return;
     db_set(txn, change->after, change->typed);

@@ -1,15 +1,17 @@
-/* chatd/accounts/login.h -- logins: the names, email addresses and provider subjects that identify
- * an account.
+/* chatd/accounts/login.h -- logins: the names, email addresses and single sign-on subjects that
+ * identify an account.
  *
- * Each login has a stream of its own that names its user. The user's stream in turn has that
- * stream's name as a key, with the login as it was typed (chatd/db/schema.h). A login is claimed
- * before the account is written. If a front-end dies in between, the claim expires after
- * LOGIN_CLAIM_MS.
+ * Each login has its own stream, which holds the user's id. In the other direction, the user's
+ * stream has an attribute whose key is the name of the login's stream, and whose value is the login
+ * as typed (chatd/db/schema.h). A login is reserved ("claimed") before the account is written. If
+ * the front-end dies between the two writes, the reservation expires after LOGIN_CLAIM_MS.
  *
- * To prevent impersonation, a new login may not be another user's display name, whatever its case,
- * accents and punctuation, and may not mix alphabets. In an email address, the alphabet rule
+ * To prevent impersonation, a new login may not match another user's display name (ignoring case,
+ * accents and punctuation), and may not mix alphabets. In an email address, the alphabet rule
  * applies separately to the local part and to each label of the domain. Existing logins are not
- * checked again. Thread: the task's. */
+ * checked again.
+ *
+ * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_LOGIN_H_
 #define CHATD_ACCOUNTS_LOGIN_H_
 
@@ -29,19 +31,19 @@ struct slice login_stream(const char *prefix, struct slice value, char out[LOGIN
 /* Compute the stream name of a login that a user typed, ignoring case and surrounding white space.
  * Returns false if the login is blank. */
 MUST_CHECK bool login_typed(struct slice typed, char out[LOGIN_STREAM_BYTES], struct slice *stream);
-/* Like login_typed, except that an email address is one login whether its domain is spelled in
- * Unicode or in punycode: *stream is the stream of the spelling in use, if there is one. Use this
- * to look up or to claim a login. ERR_NOT_FOUND: the login is blank. */
+/* Like login_typed, but treats the Unicode and punycode spellings of an email address as the same
+ * login. If either spelling is already in use, *stream is set to its stream. Call this before
+ * looking up or reserving a login. Returns ERR_NOT_FOUND if the login is blank. */
 MUST_CHECK int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_BYTES],
                              struct slice *stream);
 
 /* Return the reason why `typed` is not a valid new login, or NULL if it is valid. */
 const char *login_validate(struct slice typed);
 
-/* Return the change that accompanies adding the login `name` (a stream name) to a user's stream. If
- * `typed` is an email address, the change marks it as unconfirmed (route_confirm.c). Otherwise it
- * clears that mark, so pass an empty `typed` when removing a login. The result borrows from
- * `key`. */
+/* Return the attribute change that sets or clears a login's "unconfirmed" flag (route_confirm.c) in
+ * the user's stream. `name` is the name of the login's stream. The flag is set if `typed` is an
+ * email address, and cleared otherwise, so pass an empty `typed` when removing a login. The result
+ * points into `key`. */
 struct txn_set login_confirm(struct slice name, struct slice typed, char key[LOGIN_STREAM_BYTES]);
 /* Return whether the user's login is an unconfirmed email address. `rows` holds the user's
  * attributes under LOGIN_STREAMS. *name receives the login attribute, and *confirm the attribute
@@ -50,26 +52,31 @@ bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_vi
 
 /* Return ERR_EXISTS if `typed` is the display name of anyone but `user`. `user` may be empty. */
 MUST_CHECK int login_check_display_names(struct task *task, struct slice typed, struct slice user);
-/* Claim the login that `stream` represents for `user`. Returns ERR_EXISTS if it is another user's
- * login or display name. Pass an empty `typed` to skip the display name check. */
+/* Reserve a login for `user`. `stream` is the login's stream. Returns ERR_EXISTS if the login is
+ * another user's login or display name. Pass an empty `typed` to skip the display name check. */
 MUST_CHECK int login_claim(struct task *task, struct slice typed, struct slice stream,
                            struct slice user);
-/* Release the login if user still holds it. This is best effort, and does not wait. */
+/* Release the login if `user` still holds it. This is best effort, and does not wait. */
 void login_release(struct task *task, struct slice stream, struct slice user);
 /* Like login_release, but waits for the result. */
 MUST_CHECK int login_release_now(struct task *task, struct slice stream, struct slice user);
 /* Find the user who holds the login. Returns ERR_NOT_FOUND if the login is unclaimed. */
 MUST_CHECK int login_find(struct task *task, struct slice stream, struct slice *user);
 
-/* A change of the name or email address that a user logs in with. Call login_change_read, claim
- * `after` if `renamed` is set, call login_change_put, commit, and call login_change_finish. */
+/* A change of the name or email address that a user logs in with. The steps are:
+ * 1. Call login_change_read.
+ * 2. If `renamed` is set, reserve `after` with login_claim.
+ * 3. Call login_change_put, and commit the transaction.
+ * 4. Call login_change_finish. */
 struct login_change {
     struct slice typed;      /* The new login, or empty to keep the current one. */
     struct slice rows;       /* The user's attributes under LOGIN_STREAMS. */
     struct item_view before; /* The current login in `rows`, or zeroes. */
     struct slice after;      /* The stream of the new login, or empty. */
     bool renamed;            /* The new login has a different stream. */
-    uint64_t fence;          /* The version of USER_RESET_CUT, which every change rewrites. */
+    /* The version of USER_RESET_CUT when it was read. Every login change rewrites that attribute,
+     * so this detects a concurrent change. */
+    uint64_t fence;
 };
 /* Read the user's current login and fill in *out. `txn` must be on the user's stream, and `typed`
  * must stay valid until the commit. */
@@ -78,7 +85,8 @@ MUST_CHECK int login_change_read(struct db_txn *txn, struct slice typed, struct 
  * one commits. A new email address, or a new spelling of one, is unconfirmed unless `confirmed` is
  * set. */
 void login_change_put(struct db_txn *txn, const struct login_change *change, bool confirmed);
-/* Make the former login available to others. If that fails, its claim expires. */
+/* Release the old login, so that others can use it. Errors are ignored, because an unused
+ * reservation expires by itself. */
 void login_change_finish(struct task *task, const struct login_change *change, struct slice user);
 
 #endif /* CHATD_ACCOUNTS_LOGIN_H_ */

@@ -5,11 +5,14 @@
 #include "log/base/pack.h"
 
 enum {
-    ATTEMPTS_MAX = 10,   /* A commit fails only if another guess is counted concurrently. */
+    /* How many times to try the commit. A retry is needed only if another guess is counted
+     * concurrently. */
+    ATTEMPTS_MAX = 10,
     CONTENDED_MS = 1000, /* How long the client must wait after ATTEMPTS_MAX failed commits. */
 };
 
-/* As in rates.c, a count is stored as the time at which the whole burst is available again. */
+/* Each counter is a token bucket. As in rates.c, it is stored as the time at which the bucket will
+ * be full again. */
 uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out)
 {
     int64_t most_ms = now_ms + (int64_t)(who == 0 ? TRIES_ALL : TRIES_OWN) * TRIES_PAUSE_MS;
@@ -49,7 +52,8 @@ int throttle_count(struct task *task, struct login_guess *guess)
     if (guess->login.len > 0) db_if_present(account, guess->login);
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         struct slice rows;
-        int err = account_read(account, USER_PASSWORD, 2, &rows); /* The hash, and USER_TRIES. */
+        /* The prefix USER_PASSWORD matches both the password hash and USER_TRIES. */
+        int err = account_read(account, USER_PASSWORD, 2, &rows);
         if (err != 0 && (err != ERR_NOT_FOUND || guess->entry.len == 0)) return err;
         struct item_view counts = find_item(rows, slice_str(USER_TRIES));
         struct buf *value = task_buf(task);

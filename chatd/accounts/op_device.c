@@ -1,8 +1,9 @@
-/* chatd/accounts/op_device.c -- me.devices and me.device.drop: where the user has logged in.
+/* chatd/accounts/op_device.c -- me.devices and me.device.drop: list and log out a user's devices.
  *
- * Dropping a device revokes its id and its latest token or cookie for good, in one transaction that
- * commits only if that token is still the latest. Every front-end follows the user's stream, and
- * closes the device's connections (chatd/live/access.h).
+ * Dropping a device permanently revokes its id and its latest token or cookie, in one transaction
+ * that commits only if that token is still the latest. Front-ends watch the user's stream, and
+ * close the device's connections when they see the change (chatd/live/access.h).
+ *
  * Tests: device_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/access_rows.h"
@@ -39,8 +40,9 @@ static int op_me_devices(struct rpc *rpc)
     return 0;
 }
 
-/* Beyond ACCESS_DROPPED_MAX, delete the oldest revocations under prefix. The floor rises to their
- * time, so that the tokens they refused stay refused. */
+/* If the revocations under `prefix` have reached ACCESS_DROPPED_MAX, delete the oldest, and raise
+ * *floor_ms to their time. Tokens issued before that time (USER_FLOOR) are refused, so the revoked
+ * ones stay invalid. */
 static void prune_oldest(struct db_txn *txn, struct slice rows, const char *prefix,
                          int64_t *floor_ms)
 {
@@ -49,14 +51,15 @@ static void prune_oldest(struct db_txn *txn, struct slice rows, const char *pref
     while (next_item(&rows, &item)) {
         if (!slice_starts(item.key, prefix)) continue;
         if (strcmp(prefix, USER_REVOKED_TOKEN) == 0 && item.value.len < DROPPED_TOKEN_BYTES)
-            continue; /* A browser that logged out; browser_session.c prunes those. */
+            continue; /* Skip revocations from browser logouts, which browser_session.c prunes. */
         if (count < 2 || item.version < oldest[1].version) oldest[count == 0 ? 0 : 1] = item;
         if (++count >= 2 && oldest[1].version < oldest[0].version) {
             oldest[1] = oldest[0];
             oldest[0] = item;
         }
     }
-    /* Two at a time, so that the list shrinks again after concurrent drops. */
+    /* Delete up to two, so that the list shrinks again if concurrent requests pushed it over the
+     * limit. */
     for (unsigned i = 0; i < 2 && count >= ACCESS_DROPPED_MAX + i; i++) {
         db_drop(txn, oldest[i].key);
         if (access_row_ms(&oldest[i]) > *floor_ms) *floor_ms = access_row_ms(&oldest[i]);
@@ -75,7 +78,7 @@ static void prune(struct db_txn *txn, struct slice rows)
     db_set(txn, slice_str(USER_FLOOR), db_time(txn->task, floor_ms));
 }
 
-/* A device that has never logged in is revoked too. */
+/* Add the revocation of `device` to `txn`, even if the device has never logged in. */
 static void drop_one(struct db_txn *txn, struct slice rows, struct slice device, int64_t now_ms)
 {
     struct task *task = txn->task;
@@ -104,7 +107,8 @@ static int op_me_device_drop(struct rpc *rpc)
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
         int err = access_rows_get(rpc->task, rpc->user_stream, &rows, NULL);
-        if (err != 0 && err != ERR_NO_STREAM) return err; /* A new user may ask over HTTP. */
+        /* A new user who has made only HTTP requests may have no stream yet. */
+        if (err != 0 && err != ERR_NO_STREAM) return err;
         if (all)
             sessions_cut(txn, rows);
         else
@@ -112,7 +116,8 @@ static int op_me_device_drop(struct rpc *rpc)
         err = key_logins_before(rpc->task, rpc_session(rpc), &txn->txn, &own);
         if (err == 0) err = account_commit(txn);
         if (err == 0) return key_logins_after(rpc->task, rpc->worker, rpc->user, own);
-        if (err != ERR_NOT_FOUND) return err; /* Otherwise something changed since the read. */
+        /* ERR_NOT_FOUND means that the rows changed after they were read, so retry. */
+        if (err != ERR_NOT_FOUND) return err;
     }
     return ERR_BUSY;
 }

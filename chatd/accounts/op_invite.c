@@ -1,8 +1,8 @@
 /* chatd/accounts/op_invite.c -- invite.new, invites and invite.end: managing invitations.
  *
  * Invitations create accounts, so only administrators of the organization manage them. New users
- * are added to a group in the inviter's name, so the inviter must be allowed to add members both
- * now and when the link is used (route_join.c). */
+ * are added to a group on the inviter's behalf, so the inviter must be allowed to add members both
+ * when the link is created and when it is used (route_join.c). */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/group_dm.h"
@@ -126,7 +126,8 @@ static int op_invite_end(struct rpc *rpc)
     struct db_txn *txn = db_txn(rpc->task, slice_str(INVITES_STREAM));
     db_drop(txn, db_name(rpc->task, INVITE_KEY, id));
     int err = account_commit(txn);
-    return err == ERR_NOT_FOUND ? 0 : err; /* There has never been an invitation. */
+    /* If INVITES_STREAM does not exist yet, there is nothing to revoke. */
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 const struct op_row INVITE_OPS[] = {

@@ -9,7 +9,7 @@
 #include "chatd/limits/quotas.h"
 #include "log/base/level.h"
 
-/* ERR_NOT_FOUND: the user has no account. */
+/* Read the user's passkeys. Returns ERR_NOT_FOUND if the user has no account. */
 static int read_passkeys(struct rpc *rpc, struct slice user, struct slice *rows)
 {
     struct db_txn *account = account_txn(rpc->task, user);
@@ -42,7 +42,8 @@ struct new_passkey {
     struct slice key, value;
 };
 
-/* This function never yields, so origin may be short-lived. */
+/* Parse the new passkey in the request. This never yields, so `origin` may point into a connection
+ * that could close during a wait. */
 static int parse_passkey(struct rpc *rpc, struct slice origin, struct new_passkey *added)
 {
     struct task *task = rpc->task;

@@ -13,7 +13,7 @@
                  .max = PASSKEY_FIELD_BYTES_MAX),                                       \
         OLD_PASSWORD_FIELD
 
-/* The handler: add the passkey in the request's NEW_PASSKEY_FIELDS to the caller's account. */
+/* Add the passkey in the request's NEW_PASSKEY_FIELDS to the requesting user's account. */
 MUST_CHECK int op_me_passkey_new(struct rpc *rpc);
 
 #endif /* CHATD_ACCOUNTS_OP_PASSKEY_H_ */

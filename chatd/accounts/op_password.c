@@ -1,6 +1,6 @@
-/* chatd/accounts/op_password.c -- me.password: set the login name and password of one's account.
+/* chatd/accounts/op_password.c -- me.password: set the user's own login name and password.
  *
- * This logs out all other browsers and voids all reset links. */
+ * This logs out all other browsers and invalidates all reset links. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reauth.h"
@@ -21,7 +21,8 @@ static int read_names(struct rpc *rpc, struct slice login, struct login_change *
     return why != NULL ? rpc_bad_field(rpc, "login", why) : 0;
 }
 
-/* The owner of a confirmed address may change its spelling. */
+/* A confirmed email address stays confirmed if the user changes only its spelling, such as its
+ * case. */
 static bool stays_confirmed(const struct login_change *names)
 {
     struct item_view name, confirm;
@@ -61,7 +62,9 @@ static int op_me_password(struct rpc *rpc)
     db_set(txn, slice_str(USER_PASSWORD), hash);
     login_change_put(txn, &names, stays_confirmed(&names));
     err = browser_log_out(txn, (struct browser_filter){.except = rpc->browser, .recheck = true});
-    if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* Another tab was faster. */
+    /* ERR_NOT_FOUND means that the account changed concurrently, for example in another browser
+     * tab. */
+    if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err;
     login_change_finish(task, &names, rpc->user);
     return key_logins_expire(task, rpc->worker, rpc->user);
 }

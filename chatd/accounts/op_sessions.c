@@ -1,6 +1,7 @@
-/* chatd/accounts/op_sessions.c -- me.sessions and me.session.end: the browsers that are logged in.
+/* chatd/accounts/op_sessions.c -- me.sessions and me.session.end: list and log out a user's
+ * browsers.
  *
- * Another application's token is not a session; me.devices lists where those were used. */
+ * A client that uses another application's token has no session. me.devices lists such clients. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/db/access_rows.h"
@@ -47,7 +48,8 @@ static int op_me_sessions(struct rpc *rpc)
 {
     struct slice sessions, logins;
     int err = access_rows_get(rpc->task, rpc->user_stream, &sessions, NULL);
-    if (err != 0 && err != ERR_NO_STREAM) return err; /* A new user may ask over HTTP. */
+    /* A new user who has made only HTTP requests may have no stream yet. */
+    if (err != 0 && err != ERR_NO_STREAM) return err;
     err = db_list(rpc->task, rpc->user_stream, slice_str(LOGIN_STREAMS), LOGIN_ROWS_MAX, &logins);
     if (err != 0) return err;
     if (rpc_session(rpc) == NULL) return ERR_CANCELED;
@@ -56,7 +58,7 @@ static int op_me_sessions(struct rpc *rpc)
     return 0;
 }
 
-/* This succeeds if there is no such session. */
+/* Log out one browser, or all other browsers. An unknown session is not an error. */
 static int op_me_session_end(struct rpc *rpc)
 {
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);

@@ -14,12 +14,14 @@
 #include "log/base/bytes.h"
 
 enum {
-    FLAGS_AT = 32, /* The offset of the flags in the authenticator data, section 6.1. */
+    FLAGS_AT = 32, /* The offset of the flags in the authenticator data (WebAuthn, section 6.1). */
     USER_PRESENT = 0x01,
     USER_VERIFIED = 0x04,
     HAS_KEY = 0x40,
     HEAD_BYTES = 37,
-    AAGUID_BYTES = 16,    /* The AAGUID before a new credential's id, section 6.5.1. */
+    /* The size of the authenticator's model id, which precedes a new credential's id (WebAuthn,
+     * section 6.5.1). */
+    AAGUID_BYTES = 16,
     HOST_BYTES_MAX = 253, /* The longest DNS name. */
 };
 
@@ -101,7 +103,8 @@ const char *passkey_client(struct slice client, enum passkey_ceremony ceremony, 
     return why;
 }
 
-/* Check the head of the authenticator data. Returns what is wrong with it, or NULL. */
+/* Check the host hash and the flags at the start of the authenticator data. Returns NULL or an
+ * error message. */
 static const char *check_head(struct slice data, struct slice host)
 {
     uint8_t hash[crypto_hash_sha256_BYTES];
@@ -154,9 +157,10 @@ const char *passkey_parse_new(struct slice data, struct slice origin, struct pas
 
 /* ---- signing in ---- */
 
-/* Return whether the signature was made on the passkey's exact host. Browsers also let
- * blog.example.org use the passkeys of example.org. The owner of such a page could relay its
- * signatures to us, with any Origin and Host header. */
+/* Return whether the signature was made on a page of the passkey's exact host. Browsers also let a
+ * subdomain, such as blog.example.org, use the passkeys of example.org. Without this check, the
+ * subdomain's owner could collect signatures and relay them to us with forged Origin and Host
+ * headers. */
 static bool own_page(const struct passkey *passkey, struct slice client)
 {
     json_t *said = json_loadb(client.data, client.len, 0, NULL);
@@ -184,8 +188,8 @@ bool passkey_signed(const struct passkey *passkey, struct slice client, struct s
     return good;
 }
 
-/* A front-end with a slow clock accepts a challenge for longer. Remembering used challenges for
- * twice their lifetime tolerates clock skew of up to CHALLENGE_MS. */
+/* Used challenges are remembered for twice their lifetime, because a front-end whose clock is
+ * behind accepts a challenge for longer. This tolerates clock skew of up to CHALLENGE_MS. */
 int passkey_use(const struct passkey *passkey, const uint8_t id[CHALLENGE_ID_BYTES], int64_t now_ms,
                 struct buf *used)
 {

@@ -13,26 +13,29 @@
 #include "chatd/proto/secret.h"
 
 enum {
-    PASSKEYS_MAX = 20, /* Per user. */
+    PASSKEYS_MAX = 20, /* The most passkeys that one user can have. */
     PASSKEY_NAME_BYTES_MAX = 128,
-    PASSKEY_ID_BYTES_MAX = 1364,    /* Base64url for 1023 bytes, the standard's limit. */
+    /* WebAuthn allows ids of 1023 bytes, which take this many characters in base64url. */
+    PASSKEY_ID_BYTES_MAX = 1364,
     PASSKEY_FIELD_BYTES_MAX = 4096, /* The limit for each of `client`, `data` and `signature`. */
     PASSKEY_USED_MAX = 32,          /* Used challenges remembered per passkey. */
     PASSKEY_KEY_BYTES = 8 + SECRET_HASH_BYTES,
 };
 
 struct passkey {
-    int64_t made_ms, last_ms; /* last_ms: the latest login, or else the creation time. */
-    uint32_t algorithm;       /* A COSE algorithm id. */
+    /* When the passkey was created, and when it was last used. Until the first login, both are
+     * equal. */
+    int64_t made_ms, last_ms;
+    uint32_t algorithm; /* A COSE algorithm id. */
     struct slice host, key;
     struct slice id;   /* In base64url. */
     struct slice name; /* The label that the user sees. */
     struct slice used; /* The ids of recently signed challenges, oldest first. */
 };
 void passkey_encode(const struct passkey *passkey, struct buf *out);
-/* The result borrows from value. Returns 0 or ERR_CORRUPT. */
+/* Decode a stored passkey. *out points into `value`. Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int passkey_decode(struct slice value, struct passkey *out);
-/* Return the attribute key for this credential id. It borrows from out. */
+/* Write the attribute key for this credential id to `out`, and return it. */
 struct slice passkey_key(struct slice id, char out[PASSKEY_KEY_BYTES]);
 
 enum passkey_ceremony { PASSKEY_MADE, PASSKEY_SIGNED };
@@ -53,8 +56,9 @@ const char *passkey_parse_new(struct slice data, struct slice origin, struct pas
 MUST_CHECK bool passkey_signed(const struct passkey *passkey, struct slice client,
                                struct slice data, struct slice signature);
 
-/* Record a login with challenge id, and write the new list of used challenges to *used. ERR_EXISTS:
- * this is a replay. ERR_BUSY: the list is full of unexpired challenges. */
+/* Record that the challenge `id` was used to log in, and write the new list of used challenges to
+ * *used. Returns ERR_EXISTS if it was used before (a replay), or ERR_BUSY if the list is full of
+ * unexpired challenges. */
 MUST_CHECK int passkey_use(const struct passkey *passkey, const uint8_t id[CHALLENGE_ID_BYTES],
                            int64_t now_ms, struct buf *used);
 

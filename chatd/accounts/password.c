@@ -6,12 +6,13 @@
 #include "chatd/accounts/text.h"
 #include "chatd/rpc/rpc.h"
 
-/* A hash of the usual cost that matches no password, for logins that do not exist. */
+/* A hash that matches no password. It is verified when a login does not exist, so that the response
+ * takes as long as for a real account. */
 static const char DUMMY_HASH[] =
     "$argon2id$v=19$m=65536,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$"
     "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/* Common passwords. They are compared without case, and without trailing digits and symbols. */
+/* Common passwords. The comparison ignores case, and any trailing digits and symbols. */
 static const char *const COMMON[] = {
     "password",   "passwort",   "passw0rd",   "p@ssw0rd", "p@ssword", "motdepasse", "contrasena",
     "contraseña", "senha",      "wachtwoord", "haslo",    "parola",   "parley",     "qwerty",
@@ -46,7 +47,7 @@ const char *password_validate(struct slice password, struct slice login)
     if (name.len > 0 && slice_equal(buf_bytes(&text), buf_bytes(&name)))
         why = "must not be the same as the login name";
     size_t word = text.len, digits_min = 12;
-    while (word > 0 && text.data[word - 1] < 'a') /* Digits and symbols. */
+    while (word > 0 && text.data[word - 1] < 'a') /* Strip trailing digits and symbols. */
         word--;
     if (word == 0 && text.len < digits_min)
         why = "must be longer if it contains only digits and symbols";
@@ -133,8 +134,8 @@ static int run_job(struct rpc *rpc, struct slice payer, uint64_t address, struct
 
     worker->signins.hashing++;
     await_turn(rpc->task, budget, &payer_turn);
-    /* Also queue fairly by IP address, but do not charge the address: a whole office may share
-     * it. */
+    /* Also queue fairly by IP address. The work is not charged to the address's budget, because a
+     * whole office may share one address. */
     await_turn(rpc->task, address == 0 ? NULL : open_budget(rpc, (struct slice){key, sizeof(key)}),
                &address_turn);
     budget_charge(budget, (uint64_t)WORK_PASSWORD_US * 1000);
@@ -143,7 +144,8 @@ static int run_job(struct rpc *rpc, struct slice payer, uint64_t address, struct
     worker->signins.hashing--;
     budget_leave(&payer_turn.place);
     budget_leave(&address_turn.place);
-    (void)budgets_switch(&worker->budgets, budget); /* The task keeps its payer until it ends. */
+    /* Charge the rest of the request to the payer too. */
+    (void)budgets_switch(&worker->budgets, budget);
     return job->computed ? 0 : ERR_BUSY;
 }
 
@@ -152,7 +154,8 @@ int password_hash(struct rpc *rpc, struct slice payer, struct slice password, st
     struct hash_job job = {0};
     int err = run_job(rpc, payer, 0, password, &job);
     *hash = task_copy(rpc->task, slice_str(job.hash));
-    return err == 0 && !job.good ? ERR_BUSY : err; /* There was not enough memory. */
+    /* Hashing fails only if there is not enough memory, so report that as ERR_BUSY. */
+    return err == 0 && !job.good ? ERR_BUSY : err;
 }
 
 int password_verify(struct rpc *rpc, struct slice payer, uint64_t address, struct slice password,

@@ -1,13 +1,15 @@
 /* chatd/accounts/password.h -- password rules and Argon2id hashes.
  *
- * A hash takes 64 MiB and about 60 ms of a core, on purpose. It runs on another thread, one or two
- * at a time per process (struct memory_plan), and one at a time per payer. A password is any text,
- * compared in one Unicode normal form.
+ * A password can be any text, and is normalized to NFKC before hashing. A hash deliberately takes
+ * 64 MiB and about 60 ms of CPU time. Hashes run on background threads, one or two at a time per
+ * process (struct memory_plan).
  *
- * The payer is the owner of a budget (chatd/limits/budget.h). That budget pays for the hash and for
- * the rest of the request. Thread: the worker's. Bounds: PASSWORD_JOBS_MAX per worker and
- * PASSWORD_PAYER_JOBS_MAX per payer. Calls return ERR_BUSY beyond these limits, and while the
- * worker is stopping. */
+ * The `payer` argument names the work budget (chatd/limits/budget.h) that is charged for the hash
+ * and for the rest of the request. Each payer runs one hash at a time.
+ *
+ * Thread: the worker's.
+ * Bounds: PASSWORD_JOBS_MAX hashes per worker and PASSWORD_PAYER_JOBS_MAX per payer. Calls return
+ * ERR_BUSY beyond these limits, and while the worker is stopping. */
 #ifndef CHATD_ACCOUNTS_PASSWORD_H_
 #define CHATD_ACCOUNTS_PASSWORD_H_
 
@@ -19,7 +21,8 @@ enum {
     PASSWORD_LETTERS_MIN = 8,
     PASSWORD_BYTES_MAX = 1024,
     PASSWORD_JOBS_MAX = 256,
-    PASSWORD_PAYER_JOBS_MAX = 32, /* A payer's last queued job waits at most eight seconds. */
+    /* The most queued hashes per payer, which limits the wait to eight seconds. */
+    PASSWORD_PAYER_JOBS_MAX = 32,
 };
 
 /* Return the reason why the password is too easy to guess for this login, or NULL if it is fine. */

@@ -22,11 +22,12 @@
 
 struct forgot {
     struct worker *worker;
-    struct slice typed; /* The login. */
+    struct slice typed; /* The login that the user entered. */
 };
 
-/* Email a link if the login is a confirmed address. The email goes to the address as its owner
- * typed it: logins are case-insensitive, so the spelling in the request may be another mailbox. */
+/* Email a reset link if the login is a confirmed address. Send it to the stored address, not to the
+ * one in the request: logins are case-insensitive, but a different spelling may be a different
+ * mailbox. */
 static void email_link(struct task *task, void *arg)
 {
     struct forgot *forgot = arg;
@@ -65,8 +66,9 @@ static int may_email(struct rpc *rpc)
     return rate_mail(rpc->worker, rpc->address, &fault) ? 0 : rpc_refuse(rpc, fault);
 }
 
-/* Another task does the work, so that neither the answer nor its timing reveals whether the account
- * exists. That task counts as a queued email, which bounds the number of such tasks. */
+/* Reply at once and send the email from a background task, so that neither the response nor its
+ * timing reveals whether the account exists. The task counts as a queued email, which bounds the
+ * number of such tasks. */
 static int route_forgot(struct rpc *rpc)
 {
     struct worker *worker = rpc->worker;
@@ -133,11 +135,12 @@ static int op_user_reset(struct rpc *rpc)
 
 /* ---- POST /v1/reset ---- */
 
-/* Remove all passkeys: they may belong to a stranger who joined with this user's email address. */
+/* Remove all passkeys, because they may have been added by an impostor who signed up with this
+ * user's email address. */
 static int drop_passkeys(struct db_txn *txn)
 {
     struct slice rows;
-    /* Read more than PASSKEYS_MAX rows, so that no passkey is missed. */
+    /* Read more than PASSKEYS_MAX rows, in case the user has exceeded that limit. */
     int err = db_list(txn->task, txn->txn.stream, slice_str(USER_PASSKEY), 2 * PASSKEYS_MAX, &rows);
     for (struct item_view item; next_item(&rows, &item);)
         db_drop(txn, item.key);

@@ -19,7 +19,7 @@ static int verify_password(struct rpc *rpc, struct slice password)
     if (err == ERR_NOT_FOUND)
         return rpc_fail(rpc, FAULT_DENIED, "the current password is incorrect");
     if (err != 0) return err;
-    /* The password is correct, so reset the count even if the request fails later. */
+    /* The password is correct, so reset the login throttle now, even if the request fails later. */
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     db_drop(txn, slice_str(USER_TRIES));
     (void)!db_commit(txn);

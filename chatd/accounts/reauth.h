@@ -1,9 +1,12 @@
-/* chatd/accounts/reauth.h -- reauthentication: some changes need the current password, because a
- * browser may have been left open.
+/* chatd/accounts/reauth.h -- reauthentication: some changes require the current password, in case a
+ * logged-in browser was left unattended.
  *
- * A row names one of these rules as its `reauth`, and has OLD_PASSWORD_FIELD. The dispatcher
- * applies the rule (chatd/rpc/guard.h), and browser_txn checks at the commit point that the
- * password has not changed since. Thread: the worker's. Tests: guards_test. */
+ * To require it, an operation sets `reauth` in its struct op_row to one of the policies below, and
+ * includes OLD_PASSWORD_FIELD in its fields. The dispatcher enforces the policy
+ * (chatd/rpc/guard.h), and browser_txn makes the commit fail if the password has changed since it
+ * was verified.
+ *
+ * Thread: the worker's. Tests: guards_test. */
 #ifndef CHATD_ACCOUNTS_REAUTH_H_
 #define CHATD_ACCOUNTS_REAUTH_H_
 
@@ -13,17 +16,19 @@
 #define OLD_PASSWORD_FIELD \
     OPTIONAL("old", STRING, "the current password, if there is one", .max = PASSWORD_BYTES_MAX)
 
-enum { REAUTH_RECENT_MS = 10 * 60 * 1000 }; /* For how long a login counts as recent. */
+enum { REAUTH_RECENT_MS = 10 * 60 * 1000 }; /* How long a login counts as recent. */
 
-/* The password, if the account has one. */
+/* Requires the current password, if the account has one. */
 extern const struct reauth REAUTH_PASSWORD;
-/* The same, unless the login is recent. */
+/* Like REAUTH_PASSWORD, but skipped if the browser logged in within REAUTH_RECENT_MS. */
 extern const struct reauth REAUTH_PASSWORD_UNLESS_RECENT;
-/* REAUTH_PASSWORD for adding a login method. A user who logs in only through the identity provider
- * is refused, because the new method would still work after they leave the company. */
+/* Like REAUTH_PASSWORD, for operations that add a login method. It also refuses users who log in
+ * only through the identity provider, because the new method would still work after they leave the
+ * company. */
 extern const struct reauth REAUTH_NEW_METHOD;
-/* A recent login or the password, so a user who has no password must log in again. Bots pass, and
- * so do tokens of users without a password, since their issuer vouches for them. */
+/* Requires a recent login or the password, so a user who has no password must log in again. Bots
+ * are exempt. A request with a token is checked as for REAUTH_NEW_METHOD instead: if the user has
+ * no password and no single sign-on, the token's issuer is trusted. */
 extern const struct reauth REAUTH_RECENT;
 
 #endif /* CHATD_ACCOUNTS_REAUTH_H_ */

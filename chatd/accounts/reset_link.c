@@ -8,7 +8,9 @@
 enum {
     HOUR_MS = 3600 * 1000,
     DAY_MS = 24 * HOUR_MS,
-    ROWS_MAX = 1 + 2 * RESETS_MAX, /* USER_RESET_CUT, plus slack for concurrent requests. */
+    /* The read limit: one row for USER_RESET_CUT, and twice the allowed links, because concurrent
+     * requests can exceed RESETS_MAX. */
+    ROWS_MAX = 1 + 2 * RESETS_MAX,
 };
 
 /* Read the user's links, and the version of USER_RESET_CUT. */
@@ -21,7 +23,7 @@ static int read_links(struct task *task, struct slice user, struct slice *rows, 
     return err;
 }
 
-/* Decode item into *link, and return whether the link is still valid. */
+/* Decode `item` into *link, and return whether the link is still valid. */
 static bool link_valid(struct task *task, const struct item_view *item, uint64_t cut,
                        struct reset_link *link)
 {
@@ -32,8 +34,8 @@ static bool link_valid(struct task *task, const struct item_view *item, uint64_t
     return !value.failed && link->until_ms > env_wall_ms(task->env) && item->version > cut;
 }
 
-/* Delete the links that are no longer valid, and at the limit also the oldest. Returns whether the
- * limit was reached. */
+/* Delete the links that are no longer valid. If RESETS_MAX valid links remain, also delete the
+ * oldest and return true. */
 static bool make_room(struct db_txn *txn, struct slice rows, uint64_t cut)
 {
     struct item_view item, oldest = {.version = UINT64_MAX};

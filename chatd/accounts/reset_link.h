@@ -1,12 +1,14 @@
-/* chatd/accounts/reset_link.h -- how password reset links are stored; password_reset.c uses them.
+/* chatd/accounts/reset_link.h -- stores and validates the links that password_reset.c uses.
  *
- * A link is the attribute USER_RESET <hash of its secret> of the user's stream. Its code has the
- * form of a cookie, and the web client finds it after #reset=. A link from an administrator works
- * only while that user remains an administrator, and never for an administrator's account.
+ * A link is an attribute of the user's stream, whose key is USER_RESET followed by the hash of the
+ * link's secret. The link's code has the form <user>.<secret>, like a cookie, and follows #reset=
+ * in the URL. A link created by an administrator works only while its creator remains an
+ * administrator, and never for an administrator's account.
  *
- * Thread: the task's. Bounds: RESETS_MAX links per account. Anyone can request a link by email, so
- * such requests are refused at the limit instead of invalidating a link that was already sent.
- * Other kinds replace the oldest link. */
+ * Thread: the task's.
+ * Bounds: RESETS_MAX links per account. At the limit, a new link replaces the oldest. But a request
+ * for a link by email is refused instead, because anyone can make one, and could otherwise
+ * invalidate a link that was already sent. */
 #ifndef CHATD_ACCOUNTS_RESET_LINK_H_
 #define CHATD_ACCOUNTS_RESET_LINK_H_
 
@@ -14,10 +16,11 @@
 
 enum { RESETS_MAX = 5 };
 
-#define RESET_WITH_FACTOR "with the second factor" /* For the audit log. */
+/* The audit log details for a link that also removes the second factor. */
+#define RESET_WITH_FACTOR "with the second factor"
 
 enum reset_kind {
-    RESET_MAIL,     /* Valid for an hour. */
+    RESET_MAIL,     /* Emailed by /v1/forgot; valid for an hour. */
     RESET_ADMIN,    /* Created by user.reset; valid for a day. */
     RESET_OPERATOR, /* Created by `parley user reset`; valid for a day. */
     RESET_FIRST,    /* For a new account; valid for a week, like an invitation. */
@@ -26,20 +29,21 @@ enum reset_kind {
 struct reset_link {
     enum reset_kind kind;
     struct slice user;
-    struct slice by;    /* For RESET_ADMIN: the administrator. */
+    struct slice by;    /* The administrator who created the link. Set only for RESET_ADMIN. */
     struct slice login; /* Optional: the stream of a login that the user must still have. */
-    bool factor;        /* The link also removes the second factor (LEVEL_WORKPLACE). */
+    bool factor;        /* The link also removes the second factor. Requires LEVEL_WORKPLACE. */
     struct slice code;  /* NUL-terminated. reset_link_create sets `code` and `until_ms`. */
     int64_t until_ms;
 };
-/* Create and store a link. ERR_NOT_FOUND: the account does not exist or is deactivated. ERR_PERM: a
- * RESET_ADMIN link was requested for an administrator's account. ERR_BUSY: a RESET_MAIL link was
- * requested, and the account already has RESETS_MAX links. */
+/* Create and store a link. Returns:
+ * - ERR_NOT_FOUND if the account does not exist or is deactivated.
+ * - ERR_PERM for a RESET_ADMIN link if the account is an administrator's.
+ * - ERR_BUSY for a RESET_MAIL link if the account already has RESETS_MAX links. */
 MUST_CHECK int reset_link_create(struct task *task, struct reset_link *link);
 
-/* Validate a code, and start a transaction on its user's stream that deletes all their links and
- * commits only if this link is still valid. This fills in `user`, `by`, `factor` and `until_ms` of
- * *link. ERR_NOT_FOUND: the code is used, expired or unknown. */
+/* Validate a reset code, and fill in `user`, `by`, `factor` and `until_ms` of *link. *txn receives
+ * a transaction that deletes all of the user's links, and commits only if this link is still valid.
+ * Returns ERR_NOT_FOUND if the code is used, expired or unknown. */
 MUST_CHECK int reset_link_redeem(struct task *task, struct slice code, struct reset_link *link,
                                  struct db_txn **txn);
 

@@ -1,12 +1,12 @@
-/* chatd/accounts/route_confirm.c -- POST /v1/confirm: confirming a user's login email address.
- * Without a code it emails a link. With the code of the latest link it confirms the address.
+/* chatd/accounts/route_confirm.c -- POST /v1/confirm: confirming a user's login email address. A
+ * request without a code emails a link. A request with the latest link's code confirms the address.
  *
  * Anyone with access to the mailbox can reset the password (password_reset.c), so the mailbox must
  * belong to the account's owner. The link therefore works only in a browser that is logged in to
- * the account, and not for a stranger who got it because the address was mistyped.
+ * the account. A stranger who receives it because the address was mistyped cannot use it.
  *
- * While the address is unconfirmed, the user has a LOGIN_CONFIRM attribute (login.h). After the
- * first email its value holds the link's expiry time and the hash of the code. */
+ * While the address is unconfirmed, the user has a LOGIN_CONFIRM attribute (login.h). Once a link
+ * has been emailed, the attribute holds the link's expiry time and the hash of its code. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
 #include "chatd/limits/rates.h"
@@ -35,7 +35,9 @@ static int may_email(struct rpc *rpc, struct slice user, int64_t sent_ms)
 static int commit(struct db_txn *txn)
 {
     int err = account_commit(txn);
-    return err == ERR_NOT_FOUND ? ERR_BUSY : err; /* Another tab was faster. */
+    /* ERR_NOT_FOUND means that the account changed concurrently, for example in another browser
+     * tab. */
+    return err == ERR_NOT_FOUND ? ERR_BUSY : err;
 }
 
 static int email_link(struct rpc *rpc, struct db_txn *txn, struct slice key, struct slice user,

@@ -1,8 +1,9 @@
 /* chatd/accounts/route_factor.c -- POST /v1/factor and the routes below it: setting up and removing
  * a second factor. PROTOCOL.md describes them under "Two-factor authentication".
  *
- * These are routes, because a session that lacks a required second factor is refused every
- * operation.
+ * They are HTTP routes instead of ordinary operations, because a session that lacks a required
+ * second factor may not run any operation.
+ *
  * Tests: second_factor_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/op_passkey.h"
@@ -18,12 +19,13 @@
 struct caller {
     struct db_txn *txn; /* From browser_txn. */
     struct totp *totp;
-    uint64_t totp_version; /* 0: the user has no authenticator app. */
+    /* The version of USER_TOTP, or 0 if the user has no authenticator app. */
+    uint64_t totp_version;
     bool has_password, has_passkey;
     bool required; /* The organization requires a second factor of this user. */
-    bool missing;  /* It is required, and this session has not presented one. */
+    bool missing;  /* A second factor is required, but this session has not presented one. */
     bool recent;   /* The session began less than REAUTH_RECENT_MS ago. */
-    bool by_reset; /* A reset link began the session, in the transaction that set the password. */
+    bool by_reset; /* The session was created by redeeming a password reset link. */
 };
 
 static int read_session(struct rpc *rpc, struct caller *caller, uint64_t password_version)
@@ -60,13 +62,16 @@ static int read_caller(struct rpc *rpc, struct caller *caller)
     return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN) : err;
 }
 
-/* A user who is sent from the login form straight to the setup has just entered the password. */
+/* Whether the user must reenter their password. A user who is sent straight from the login form to
+ * a mandatory setup is not asked, because they have just entered it. */
 static bool needs_password(const struct caller *caller)
 {
     return caller->has_password && !(caller->missing && caller->recent);
 }
 
-/* A reset link removes passkeys but not single sign-on, and must still let the user back in. */
+/* Reauthenticate the user before a second factor is changed. If the session lacks a required
+ * factor, and the user has a passkey or single sign-on, they must log in that way first. Single
+ * sign-on is ignored for a session from a reset link, so that the link can still restore access. */
 static int check_change(struct rpc *rpc)
 {
     struct caller caller;
@@ -94,7 +99,8 @@ static int commit_change(struct rpc *rpc, struct caller *caller, bool log_out_ot
     return err == 0 && log_out_others ? key_logins_expire(rpc->task, rpc->worker, rpc->user) : err;
 }
 
-/* Store the state with new recovery codes, and put those into the answer. */
+/* Generate new recovery codes, add the updated TOTP state to the transaction, and write the codes
+ * to the reply. */
 static void put_recovery_codes(struct rpc *rpc, struct caller *caller)
 {
     char codes[RECOVERY_CODES][RECOVERY_TEXT_BYTES + 1];
@@ -120,7 +126,8 @@ static int put_names(struct rpc *rpc, const struct caller *caller)
     return 0;
 }
 
-/* The suggested secret is not stored, so a setup that is abandoned leaves nothing behind. */
+/* Report the user's second factor status, and suggest a new TOTP secret. The secret is not stored,
+ * so an abandoned setup leaves nothing behind. */
 static int route_factor(struct rpc *rpc)
 {
     struct caller caller;
@@ -144,8 +151,9 @@ static int route_factor(struct rpc *rpc)
     return 0;
 }
 
-/* The other browsers are logged out because they have not presented a code. An older reset link
- * may be one that removes the second factor, so the links are revoked too. */
+/* Enable an authenticator app. This logs out the user's other browsers, because they have not
+ * presented a code. It also revokes existing reset links, because such a link might remove the new
+ * factor. */
 static int route_enable(struct rpc *rpc)
 {
     struct caller caller;
@@ -164,7 +172,7 @@ static int route_enable(struct rpc *rpc)
     return commit_change(rpc, &caller, true);
 }
 
-/* This succeeds if the user has no authenticator app. */
+/* Remove the user's authenticator app. It is not an error if there is none. */
 static int route_disable(struct rpc *rpc)
 {
     struct caller caller;

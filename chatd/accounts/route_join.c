@@ -1,12 +1,13 @@
 /* chatd/accounts/route_join.c -- POST /v1/invitation and /v1/join: creating an account from an
  * invitation.
  *
- * Each step is one transaction. If the front-end dies between two steps, at most one use of the
- * invitation is lost, and a login name that was claimed expires soon (login.h). The inviter adds
- * the new user to the group if they still have permission; otherwise only the account is created.
+ * Joining takes several transactions. If the front-end dies between two of them, at most one use of
+ * the invitation is lost, and the reserved login name is freed after a timeout (login.h). The new
+ * user is added to the invitation's group on the inviter's behalf. If the inviter no longer has
+ * that permission, only the account is created.
  *
- * A client that got no answer, or a user who clicked twice, repeats the request with the same key
- * and gets the account that the first request made, or is still making. */
+ * After a lost response or a double click, the client repeats the request with the same idempotency
+ * key, and gets the account that the first request created or is still creating. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/accounts/password.h"
@@ -18,13 +19,13 @@
 #include "log/base/bytes.h"
 
 enum {
-    /* The minimum key length. The key must be hard to guess, because the key and the code together
-     * give access to the account for REPEAT_MS. */
+    /* The minimum length of the idempotency key. The key must be hard to guess, because together
+     * with the invitation code it gives access to the account for REPEAT_MS. */
     KEY_MIN = 16,
     KEY_MAX = 64,
     REPEAT_MS = 10 * 60 * 1000,
     RETRIES_MAX = 10, /* Retries while another request may be creating the account. */
-    RETRY_MS = 200,   /* The retry delay, about ten times as long as creating an account takes. */
+    RETRY_MS = 200,   /* The retry delay: about ten times the time needed to create an account. */
 };
 
 static const struct fault INVITE_ENDED = {.kind = FAULT_INVITE};
@@ -62,7 +63,8 @@ static int route_invitation(struct rpc *rpc)
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
     struct slice chat = found.invite.chat;
     struct roster roster;
-    /* If the group was encrypted after the invitation was issued, the user will not join it. */
+    /* Do not show a group that was encrypted after the invitation was issued, because the user will
+     * not be added to it. */
     if (chat.len > 0 && roster_read(rpc->task, chat, &roster) == 0 && roster.since != 0)
         chat.len = 0;
     if (found.by_name.len > 0) out_key_string(rpc->reply, "by", found.by_name);
@@ -81,7 +83,9 @@ static int read_fields(struct rpc *rpc, struct account *account)
     struct slice key = arg_text(rpc->args, "key"), password = arg_text(rpc->args, "password");
     struct buf *seed = task_secret_buf(rpc->task);
     char *id = task_alloc(rpc->task, ACCOUNT_ID_BYTES + 1);
-    if (key.len > 0) { /* The code and the key are secrets, and together they determine the id. */
+    /* Derive the account id from the invitation code and the idempotency key, so that a repeated
+     * request gets the same id. Both are secret, so nobody else can predict it. */
+    if (key.len > 0) {
         buf_slice(seed, arg_text(rpc->args, "code"));
         buf_slice(seed, key);
     }
@@ -114,7 +118,7 @@ static int find_account(struct rpc *rpc, struct account *account, bool *found)
                      slice_str(USER_ACCOUNT), &item);
     struct reader reader = reader_of(item.value);
     int64_t made_ms = (int64_t)read_u64(&reader);
-    (void)read_slice(&reader, ID_BYTES_MAX); /* "invitation" */
+    (void)read_slice(&reader, ID_BYTES_MAX); /* Skip the account's source, which is "invitation". */
     account->by = read_slice(&reader, ID_BYTES_MAX);
     account->chat = read_slice(&reader, CHAT_BYTES_MAX);
     *found = !reader.failed;
@@ -123,7 +127,8 @@ static int find_account(struct rpc *rpc, struct account *account, bool *found)
     return err;
 }
 
-/* ERR_NOT_FOUND: the invitation is used up or has expired. */
+/* Redeem the invitation and create the account. Returns ERR_NOT_FOUND if the invitation is used up
+ * or has expired. */
 static int create_account(struct rpc *rpc, struct account *account, bool keyed)
 {
     struct task *task = rpc->task;
@@ -140,8 +145,8 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
             return err == ERR_EXISTS ? rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN}) : err;
     }
     err = invite_redeem(task, &found, account->user);
-    /* Release the login only if the request has no key. Another request with the same key may be
-     * further along, and its account needs the login. */
+    /* On failure, release the login, unless the request has an idempotency key. A concurrent
+     * request with the same key may have succeeded, and its account needs the login. */
     if (err != 0 && account->login.len > 0 && !keyed)
         login_release(task, account->login_stream, account->user);
     if (err != 0) return err;
@@ -151,7 +156,8 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
     account->rank = found.invite.rank;
     err = account_sign_up(task, account, "by an invitation");
     if (err != 0) return err;
-    /* If this fails, the directory gets the name later (chatd/db/directory.h). */
+    /* Add the name to the user directory. Errors are ignored, because the entry is repaired later
+     * (chatd/db/directory.h). */
     directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
     (void)task_wait(task);
     return 0;

@@ -1,7 +1,9 @@
 /* chatd/accounts/route_passkey.c -- POST /v1/challenge and /v1/passkey: logging in with a passkey.
  *
- * A signature cannot be guessed, so tries are not throttled. A request with an unknown passkey
- * costs two reads. Tests: passkey_test. */
+ * A signature cannot be guessed, so these logins skip the account's login throttle. A request with
+ * an unknown passkey costs the server only two reads.
+ *
+ * Tests: passkey_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/rpc/rpc.h"
@@ -17,8 +19,9 @@ static int route_challenge(struct rpc *rpc)
     return err;
 }
 
-/* The passkey remembers the challenge, so that a signature cannot be replayed. ERR_NOT_FOUND: this
- * is a replay, or the passkey has been used or removed since it was read. */
+/* Store the challenge's id with the passkey, so that the signature cannot be replayed. Returns
+ * ERR_NOT_FOUND if the challenge was already used, or if the passkey has been used or removed since
+ * it was read. */
 static int record_use(struct db_txn *txn, const struct item_view *item, struct passkey *passkey,
                       const uint8_t challenge_id[CHALLENGE_ID_BYTES])
 {

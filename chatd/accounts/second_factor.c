@@ -1,8 +1,8 @@
 /* chatd/accounts/second_factor.c -- see second_factor.h.
  *
  * The result of each guess is committed before the client learns it, and the commit requires that
- * USER_TOTP has not changed since it was read. So concurrent requests on any front-ends use a code
- * only once, and each of their wrong guesses counts. */
+ * USER_TOTP has not changed since it was read. So even with concurrent requests on different
+ * front-ends, a code is accepted only once, and every wrong guess is counted. */
 #include "chatd/accounts/second_factor.h"
 
 #include "chatd/accounts/account.h"
@@ -10,7 +10,9 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only because of a concurrent guess. */
+/* How many times to try the commit. A retry is needed only if another code is checked
+ * concurrently. */
+enum { ATTEMPTS_MAX = 10 };
 
 int second_factor_required(struct task *task, struct slice user, bool *required)
 {
@@ -58,14 +60,15 @@ static int refuse_code(struct rpc *rpc, enum totp_result result, uint32_t wait_m
     return rpc_refuse(rpc, fault);
 }
 
-/* ERR_NOT_FOUND: another request changed the state first. */
+/* Verify `otp`, and commit the updated TOTP state. Returns ERR_NOT_FOUND if another request changed
+ * the state first, in which case the caller retries. */
 static int use_code(struct rpc *rpc, struct slice user, struct slice otp, const char **how)
 {
     struct totp *totp;
     uint64_t version;
     int err = second_factor_read(rpc->task, user, &totp, &version);
     if (err != 0) return err;
-    if (version == 0) return ERR_BUSY; /* The app was removed a moment ago. */
+    if (version == 0) return ERR_BUSY; /* The authenticator app was removed during this request. */
     int64_t now_ms = env_wall_ms(rpc->task->env);
     enum totp_result result = totp_verify(totp, otp, now_ms);
     if (result != TOTP_UNKNOWN && result != TOTP_THROTTLED) {

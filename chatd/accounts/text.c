@@ -52,7 +52,8 @@ struct slice text_trim_name(struct slice text)
 
 static void put_made(uint8_t *made, size_t bytes, struct buf *out)
 {
-    CHECK(made != NULL); /* NULL means out of memory: arg_string has validated the UTF-8. */
+    /* The input is already validated as UTF-8, so NULL can only mean out of memory. */
+    CHECK(made != NULL);
     buf_put(out, made, bytes);
     free(made);
 }

@@ -43,8 +43,9 @@ int totp_decode(struct slice value, struct totp *out)
     return 0;
 }
 
-/* Lowercase the input, and remove blanks and dashes. Codes are ASCII, so other characters are
- * dashes or spaces that an editor substituted. The result is empty if the input is too long. */
+/* Lowercase the input, and remove white space and dashes. Non-ASCII bytes are removed too, because
+ * codes never contain them, and an editor may have substituted Unicode dashes or spaces. The result
+ * is empty if the input is too long. */
 static struct slice normalize(struct slice input, char out[TOTP_INPUT_BYTES_MAX])
 {
     const uint8_t *bytes = input.data;
@@ -90,7 +91,8 @@ bool totp_init(struct totp *totp, struct slice secret)
 
 /* ---- recovery codes ---- */
 
-/* Codes never contain 0 or 1, so treat those as misread letters. */
+/* Hash a recovery code. Codes never contain the digits 0 and 1, so read those as the letters o and
+ * l. */
 static void recovery_hash(struct slice letters, uint8_t out[RECOVERY_HASH_BYTES])
 {
     uint8_t code[RECOVERY_LETTERS], hash[crypto_hash_sha256_BYTES];
@@ -127,7 +129,7 @@ static bool use_recovery_code(struct totp *totp, struct slice letters)
     return false;
 }
 
-/* ---- the app's codes ---- */
+/* ---- codes from the authenticator app ---- */
 
 /* This is HOTP (RFC 4226, section 5.3), with the time step as its counter. */
 static uint32_t code_at(const struct totp *totp, uint64_t step)
@@ -176,7 +178,8 @@ uint32_t totp_wait_ms(const struct totp *totp, int64_t now_ms)
     for (uint32_t i = TOTP_FAILURES_FREE; i < totp->failures && wait_ms < TOTP_WAIT_MAX_MS; i++)
         wait_ms *= 2;
     if (wait_ms > TOTP_WAIT_MAX_MS) wait_ms = TOTP_WAIT_MAX_MS;
-    if (passed_ms < 0) return (uint32_t)wait_ms; /* Another front-end's clock is ahead. */
+    /* The failure is in the future, so the front-end that recorded it has a clock ahead of ours. */
+    if (passed_ms < 0) return (uint32_t)wait_ms;
     return passed_ms < wait_ms ? (uint32_t)(wait_ms - passed_ms) : 0;
 }
 

@@ -11,12 +11,13 @@
 
 enum {
     TOTP_SECRET_BYTES = 20,
-    TOTP_SECRET_LETTERS = 32, /* In base32. */
+    TOTP_SECRET_LETTERS = 32, /* The length of the secret in base32. */
     TOTP_STEP_MS = 30 * 1000,
-    TOTP_INPUT_BYTES_MAX = 64, /* A code or a secret as it was typed. */
+    TOTP_INPUT_BYTES_MAX = 64, /* The longest code or secret that a user may type. */
 
-    /* After this many wrong codes in a row, each further one doubles the wait. Someone who has the
-     * password gets about 380 guesses a year, each with a chance of 3 in a million. */
+    /* The number of consecutive wrong codes after which the user must wait. Each further wrong code
+     * doubles the wait. An attacker who has the password gets about 380 guesses a year, each with a
+     * chance of 3 in a million. */
     TOTP_FAILURES_FREE = 5,
     TOTP_WAIT_FIRST_MS = 30 * 1000,
     TOTP_WAIT_MAX_MS = 24 * 3600 * 1000,
@@ -28,36 +29,39 @@ enum {
 
 struct totp {
     uint8_t secret[TOTP_SECRET_BYTES];
-    uint64_t used_step; /* The codes up to this time step are refused. */
-    uint32_t failures;  /* Wrong codes since the last right one. */
-    int64_t failed_ms;  /* When the last of them was entered. */
+    /* The time step of the last accepted code. Codes up to and including this step are refused. */
+    uint64_t used_step;
+    uint32_t failures; /* The number of consecutive wrong codes. */
+    int64_t failed_ms; /* When the latest wrong code was entered. */
     uint8_t recovery_count;
     uint8_t recovery[RECOVERY_CODES][RECOVERY_HASH_BYTES]; /* The hashes of the unused codes. */
 };
 void totp_encode(const struct totp *totp, struct buf *out);
-MUST_CHECK int totp_decode(struct slice value, struct totp *out); /* ERR_CORRUPT. */
+MUST_CHECK int totp_decode(struct slice value, struct totp *out); /* Returns 0 or ERR_CORRUPT. */
 
 /* Write a random secret in base32, as a C string. */
 void totp_secret_create(char out[TOTP_SECRET_LETTERS + 1]);
-/* Start a state with a secret in base32. Case, spaces and dashes are ignored. False: it is not a
- * secret of TOTP_SECRET_BYTES. */
+/* Initialize *totp with a base32 secret, ignoring case, spaces and dashes. Returns false unless
+ * `secret` decodes to exactly TOTP_SECRET_BYTES bytes. */
 MUST_CHECK bool totp_init(struct totp *totp, struct slice secret);
 
 /* Replace all recovery codes. The new ones are written as C strings. */
 void totp_recovery_create(struct totp *totp, char codes[RECOVERY_CODES][RECOVERY_TEXT_BYTES + 1]);
 
-/* The first three change the state. The caller must store it before it reveals the result. */
+/* The result of totp_verify. After TOTP_ACCEPTED, TOTP_RECOVERED or TOTP_WRONG, the struct totp has
+ * changed, and the caller must store it before revealing the result to the client. */
 enum totp_result {
     TOTP_ACCEPTED,
     TOTP_RECOVERED, /* A recovery code was accepted. */
     TOTP_WRONG,     /* A code that is wrong, too old or already used. */
     TOTP_UNKNOWN,   /* Neither six digits nor one of the recovery codes. */
-    TOTP_THROTTLED, /* The code was not looked at; see totp_wait_ms. */
+    TOTP_THROTTLED, /* The code was not checked, because of too many failures; see totp_wait_ms. */
 };
-/* Verify a code or a recovery code, and use it up. Case, spaces and dashes are ignored. Recovery
- * codes are too long to guess, so they are not throttled, and guessing cannot lock the user out. */
+/* Verify and consume a TOTP code or a recovery code. Case, spaces and dashes are ignored. Recovery
+ * codes are too long to guess, so they are not throttled. The user can therefore still log in after
+ * an attacker has triggered the throttle. */
 enum totp_result totp_verify(struct totp *totp, struct slice input, int64_t now_ms);
-/* How long codes from the app are still refused; 0 if they are not. */
+/* Return how long the user must wait before trying another TOTP code, or 0. */
 uint32_t totp_wait_ms(const struct totp *totp, int64_t now_ms);
 
 #endif /* CHATD_ACCOUNTS_TOTP_H_ */

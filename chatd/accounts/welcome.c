@@ -5,7 +5,8 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-#define GENERAL_KEY "general" /* With the same key, a repeated request finds the same group. */
+/* The idempotency key for chat.new, so that a repeated request creates no second group. */
+#define GENERAL_KEY "general"
 #define GENERAL_FIELDS                                                                 \
     "{\"key\":\"" GENERAL_KEY                                                          \
     "\",\"title\":\"general\",\"settings\":"                                           \
@@ -22,7 +23,8 @@ int welcome_is_new(struct task *task, const struct org_profile *org, bool *is_ne
     return err;
 }
 
-/* An operator may have chosen a rule before the first user joined. */
+/* Set the organization's default notification rule to `mentions`, unless an operator has already
+ * chosen one. */
 static int set_default_notifications(struct task *task)
 {
     struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));

@@ -1,8 +1,10 @@
 /* chatd/accounts/welcome.h -- setup after an account is created: the first administrator sets up
  * the organization, and every new member joins its default channels.
  *
- * Both are ordinary requests in the new user's name, so all permissions and limits apply. Thread:
- * the task's. Tests: welcome_test. */
+ * Both steps run as ordinary requests on the new user's behalf, so all permissions and limits
+ * apply.
+ *
+ * Thread: the task's. Tests: welcome_test. */
 #ifndef CHATD_ACCOUNTS_WELCOME_H_
 #define CHATD_ACCOUNTS_WELCOME_H_
 
@@ -10,7 +12,7 @@
 
 struct rpc;
 
-/* Whether the organization is new: neither it nor any user has a name. */
+/* Set *is_new if the organization has no name yet, and no user has a display name. */
 MUST_CHECK int welcome_is_new(struct task *task, const struct org_profile *org, bool *is_new);
 
 /* Name the organization, and create the default channel "general" with `user` as its owner. This
@@ -18,8 +20,9 @@ MUST_CHECK int welcome_is_new(struct task *task, const struct org_profile *org, 
  * can be repeated. */
 MUST_CHECK int welcome_set_up(struct rpc *rpc, struct slice user, struct slice name);
 
-/* Add the user to the default channels, and return the first that they are in, or an empty slice.
- * This is best effort: full channels and those no longer open are skipped. Guests join none. */
+/* Add the user to the default channels, and return the id of the first channel joined, or an empty
+ * slice. This is best effort: channels that are full or no longer open are skipped. Guests are not
+ * added to any. */
 struct slice welcome_join_channels(struct rpc *rpc, struct slice user);
 
 #endif /* CHATD_ACCOUNTS_WELCOME_H_ */

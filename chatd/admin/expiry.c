@@ -13,7 +13,8 @@ static int count_older(struct task *task, struct slice stream, uint64_t keep_ms,
     if (keep_ms == 0 || keep_ms >= now_ms) return 0;
     struct store_query query = query_page(STORE_RECORDS_AT, stream, 1);
     query.from = now_ms - keep_ms;
-    struct item_view imported; /* Imported records expire by their original times. */
+    /* The original timestamps of imported records, which determine when those records expire. */
+    struct item_view imported;
     int err = db_query(task, &query);
     if (err == 0) err = db_get(task, stream, slice_str(KEEP_TIMES), &imported);
     if (err != 0) return err;
@@ -26,7 +27,9 @@ static int count_older(struct task *task, struct slice stream, uint64_t keep_ms,
     return 0;
 }
 
-/* Reads backwards until the bytes are used up. The nodes keep up to 1/16 more than that. */
+/* Count the records that a size limit of `bytes` would delete, by reading backward from the newest
+ * record until the limit is reached. This is an estimate, because the nodes keep up to 1/16 more
+ * than the limit. */
 static int count_beyond(struct task *task, struct slice stream, uint64_t bytes, uint64_t *count)
 {
     const struct task_block *mark = task_mark(task);

@@ -1,4 +1,4 @@
-/* chatd/admin/expiry.h -- counts the records that a new retention policy would delete at once.
+/* chatd/admin/expiry.h -- counts the records that a new retention policy would delete immediately.
  *
  * Thread: the task's. Errors: those of db_query. Tests: deletion_test. */
 #ifndef CHATD_ADMIN_EXPIRY_H_
@@ -6,7 +6,8 @@
 
 #include "chatd/admin/retention.h"
 
-/* Starts zeroed. After an error, it holds the partial count. */
+/* The result of a count. The caller must zero it first. After an error, it holds the count so
+ * far. */
 struct expiry_count {
     uint64_t records, chats;
     bool partial; /* The time ran out before all chats were counted. */

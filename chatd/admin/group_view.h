@@ -1,7 +1,9 @@
 /* chatd/admin/group_view.h -- what an administrator of the organization may know about a group.
  *
- * The role gives no access to private groups: an administrator sees those that are open, and those
- * of which they are a member. Thread: the task's. Errors: those of db_query. */
+ * Being an administrator gives no access to private groups. An administrator sees only open groups,
+ * and groups that they are a member of.
+ *
+ * Thread: the task's. Errors: those of db_query. */
 #ifndef CHATD_ADMIN_GROUP_VIEW_H_
 #define CHATD_ADMIN_GROUP_VIEW_H_
 

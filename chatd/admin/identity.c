@@ -16,9 +16,11 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only because of a concurrent change. */
+/* How many times to try a transaction. A retry is needed only after a concurrent change. */
+enum { ATTEMPTS_MAX = 10 };
 
-/* Require that `by` may change the user, now and at the commit point. */
+/* Check that `by` (an operator if empty) may change the user, and add the same checks to `txn`. The
+ * user must not be erased, and only an operator may change an administrator. */
 static int require_target(struct db_txn *txn, struct slice by)
 {
     db_if_absent(txn, slice_str(USER_ERASED));
@@ -33,7 +35,7 @@ static int require_target(struct db_txn *txn, struct slice by)
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
 }
 
-/* ---- the login ---- */
+/* ---- changing the login ---- */
 
 const char *identity_validate(struct slice *login)
 {
@@ -80,7 +82,8 @@ int identity_set_login(struct task *task, struct identity_login *request)
 
 /* ---- sessions ---- */
 
-/* Remove the password and all passkeys: an intruder who knew the password may have added one. */
+/* Remove the password and all passkeys, because an intruder who knew the password may have added a
+ * passkey. */
 static int drop_credentials(struct db_txn *txn)
 {
     struct item_view fence, managed;
@@ -93,8 +96,8 @@ static int drop_credentials(struct db_txn *txn)
     db_if_version(txn, slice_str(USER_PASSKEYS), fence.version);
     for (struct item_view item; next_item(&rows, &item);)
         db_drop(txn, item.key);
-    /* Keep PASSWORD_MANAGED on a managed account. Without it, the user would never be asked to
-     * reenter their password. */
+    /* An LDAP-managed account keeps its placeholder password, PASSWORD_MANAGED. Otherwise it would
+     * appear to have no password, and reauthentication would never ask for one. */
     db_if_version(txn, slice_str(USER_MANAGED), managed.version);
     if (managed.version == 0) db_drop(txn, slice_str(USER_PASSWORD));
     return 0;
@@ -114,7 +117,7 @@ static int try_cut(struct task *task, const struct identity_logout *request)
 
 /* Remove the user's encryption devices, and mark them as expired so that they keep their secrets
  * for the next login. Otherwise an administrator could destroy the only keys to a user's history.
- * ERR_NOT_FOUND: no keys exist. */
+ * Returns ERR_NOT_FOUND if the user has no keys. */
 static int try_expire_devices(struct task *task, struct slice user)
 {
     struct user_keys *keys;
@@ -174,8 +177,8 @@ int identity_log_out(struct task *task, struct identity_logout request)
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
         err = try_cut(task, &request);
     if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
-    /* Delete the rows of sessions that began between the read and the cutoff. Those sessions are
-     * already refused. */
+    /* Clean up any sessions that were created between the read and the commit in `try_cut`. The
+     * cutoff time already invalidates them, but their rows remain. */
     err = browser_log_out(account_txn(task, request.user), (struct browser_filter){0});
     if (err == 0 || err == ERR_NOT_FOUND) err = expire_devices(task, request.user);
     if (err == 0) err = timers_hold(task, request.user);

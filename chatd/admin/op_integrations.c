@@ -1,8 +1,9 @@
 /* chatd/admin/op_integrations.c -- integrations: list bots, webhooks and slash commands.
  *
- * Each of them has a bot. Outgoing webhooks and commands are listed from HOOKS_STREAM. The others
- * are the remaining bots of the directory. Secrets are never returned, and only the host of a URL
- * is returned, because the rest may contain a secret. */
+ * Every integration has a bot user. Outgoing webhooks and slash commands are listed from
+ * HOOKS_STREAM. Plain bots and incoming webhooks are found by scanning the bots in the user
+ * directory. Secrets are never returned. URLs are reduced to their host, because the rest may
+ * contain a secret. */
 #include "chatd/admin/group_view.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/relay.h"
@@ -21,7 +22,7 @@ struct integration {
     struct slice bot, name, chat, url, help;
 };
 
-/* ---- candidates: ERR_NOT_FOUND means that the entry is not one of this kind ---- */
+/* ---- parsing entries (each function returns ERR_NOT_FOUND to skip the entry) ---- */
 
 static int from_command(const struct item_view *item, struct integration *out)
 {
@@ -85,7 +86,7 @@ static int from_directory(struct task *task, const struct item_view *item, enum 
     return exclude_command(task, out);
 }
 
-/* ---- the answer ---- */
+/* ---- the reply ---- */
 
 static struct slice host_of(struct task *task, struct slice url)
 {

@@ -1,8 +1,8 @@
 /* chatd/admin/op_retention.c -- retention, retention.count and retention.set: how long messages are
  * kept.
  *
- * The audit log has these changes under the same actions as those of `parley retention` and
- * `parley org retention`. */
+ * Changes are recorded in the audit log under the same action names that `parley retention` and
+ * `parley org retention` use. */
 #include "chatd/admin/expiry.h"
 #include "chatd/admin/group_view.h"
 #include "chatd/db/group_dm.h"
@@ -20,7 +20,8 @@ static int require_visible(struct rpc *rpc, struct slice chat)
     return err != 0 || group.visible ? err : rpc_refuse(rpc, (struct fault){.kind = FAULT_NOCHAT});
 }
 
-/* A limit that is not a whole number of days must not read as 0, which means forever. */
+/* Round up to whole days, so that a limit of less than a day is not reported as 0, which means
+ * forever. */
 static void write_days(struct buf *out, const char *key, uint64_t ms)
 {
     out_key_uint(out, key, ms / DAY_MS + (ms % DAY_MS != 0));
@@ -50,7 +51,8 @@ static int set_default(struct rpc *rpc, uint64_t days)
     int err =
         rpc_audit_as(rpc, "org.keep", slice_str(""), retention_default_text(rpc->task, kind, days));
     if (err != 0) return err;
-    /* After any error some partitions may have the rule, so the client must repeat the request. */
+    /* After an error, only some partitions may have the new default. Return ERR_UNKNOWN, so that
+     * the client repeats the request. */
     return retention_set_default(rpc->task, kind, days) == 0 ? 0 : ERR_UNKNOWN;
 }
 

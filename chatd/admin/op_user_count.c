@@ -1,12 +1,13 @@
-/* chatd/admin/op_user_count.c -- admin.users.count: the totals above the console's list of people.
+/* chatd/admin/op_user_count.c -- admin.users.count: the user totals in the admin console.
  *
- * They come from the directory, so a thousand users cost one read. */
+ * The totals are computed from the user directory, which takes only one read per thousand users. */
 #include "chatd/db/directory.h"
 #include "chatd/rpc/rpc.h"
 
 enum {
     PAGE_ENTRIES = 1000,
-    ENTRIES_MAX = 5000, /* ENTRIES_MAX and LOOKUPS_MAX are per request. */
+    /* The most directory entries, and reads of individual users, in one request. */
+    ENTRIES_MAX = 5000,
     LOOKUPS_MAX = 100,
 };
 
@@ -22,7 +23,9 @@ static int count_user(struct task *task, struct slice user, struct slice entry,
 {
     bool named;
     unsigned lists = directory_lists_of(entry, &named);
-    if ((lists & DIRECTORY_DEACTIVATED) && !named) { /* An erased user looks the same. */
+    /* In the directory, an erased user looks like a deactivated user without a name. Check the
+     * user's stream, because erased users are not counted. */
+    if ((lists & DIRECTORY_DEACTIVATED) && !named) {
         struct item_view erased;
         totals->lookups++;
         int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_ERASED), &erased);

@@ -1,7 +1,7 @@
 /* chatd/admin/op_users.c -- admin.users, user.role, user.deactivate and user.activate.
  *
- * An administrator cannot change another one, which is checked at the commit point. Otherwise they
- * could demote that user, reset their password, and act as them. */
+ * One administrator cannot change another, or they could demote the other, reset their password,
+ * and log in as them. The transaction that makes the change enforces this. */
 #include "chatd/admin/people.h"
 #include "chatd/admin/user_state.h"
 #include "chatd/db/lock.h"
@@ -104,8 +104,8 @@ static int check_person(struct rpc *rpc)
     return bot ? rpc_bad_field(rpc, "user", "must not be a bot") : 0;
 }
 
-/* Audit and apply a change to a user. The user may be an administrator only if `of_admins` is
- * set. */
+/* Audit and apply a change to the request's `user`. The change is refused if that user is an
+ * administrator, unless `of_admins` is set. */
 static int change_user(struct rpc *rpc, const char *how, struct user_state state, bool of_admins)
 {
     enum { CHECK_NOT_ERASED, CHECK_NOT_ADMIN };
@@ -175,8 +175,8 @@ static int op_user_role(struct rpc *rpc)
     if (strcmp(role, RANK_GUEST) == 0 && client_level(rpc->task->client) < LEVEL_GUESTS)
         return rpc_bad_field(rpc, "rank", "cannot be guest until the cluster upgrade is finalized");
     bool own = slice_equal(arg_text(rpc->args, "user"), rpc->user);
-    /* Promoting another user twice is allowed. Promoting oneself is refused, because it could undo
-     * a demotion that an operator has just made. */
+    /* Promoting another administrator again is harmless, but administrators may not promote
+     * themselves, because that could undo a concurrent demotion by an operator. */
     if (own && strcmp(role, RANK_ADMIN) == 0)
         return rpc_bad_field(rpc, "user", "is an administrator already");
     if (own) return resign(rpc, role);

@@ -5,13 +5,15 @@
 #include "chatd/db/group_state.h"
 #include "log/base/bytes.h"
 
-enum { GROUPS_MAX = 2000 }; /* Each costs one read. */
+enum { GROUPS_MAX = 2000 }; /* The most groups to examine, since each takes one read. */
 
 static int add_if_channel(struct task *task, struct slice chat, struct owned *out)
 {
     struct group_state state;
     int err = group_state_read(task, chat, &state);
-    struct item_view imported = {0}; /* Without settings, it is a direct message of version 0.3. */
+    /* Skip an imported group that has no settings, which is how Parley 0.3 stored imported group
+     * direct messages. */
+    struct item_view imported = {0};
     if (err == 0 && state.settings.len == 0)
         err = db_get(task, chat, slice_str(CHAT_IMPORT), &imported);
     if (err != 0 || state.archived || imported.version != 0) return err == ERR_NO_STREAM ? 0 : err;

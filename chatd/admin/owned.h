@@ -1,6 +1,6 @@
-/* chatd/admin/owned.h -- finds the channels that a user owns, for chatd and parley.
+/* chatd/admin/owned.h -- finds the channels that a user owns. Used by chatd and by `parley`.
  *
- * Thread: the task's, whose memory has the result. Errors: those of chatd/db/db.h. */
+ * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_ADMIN_OWNED_H_
 #define CHATD_ADMIN_OWNED_H_
 
@@ -11,9 +11,10 @@ enum { OWNED_MAX = 50 };
 struct owned {
     struct slice chats[OWNED_MAX], titles[OWNED_MAX];
     unsigned count;
-    bool more; /* The search stopped at a limit, so there may be others. */
+    bool more; /* The search stopped at a limit, so the user may own more channels. */
 };
-/* Archived groups and groups without a title are left out. */
+/* List the user's channels in the task's memory, except those that are archived or have no
+ * title. */
 MUST_CHECK int owned_find(struct task *task, struct slice user, struct owned *out);
 
 #endif /* CHATD_ADMIN_OWNED_H_ */

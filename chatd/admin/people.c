@@ -14,9 +14,9 @@ enum {
     CANDIDATE_WORDS_MAX = 4,
 };
 
-/* ---- one user ---- */
+/* ---- reading a user ---- */
 
-/* The attributes that a view is made of, each with the number of rows to read. */
+/* The attribute prefixes that make up a struct person_view, and how many rows to read for each. */
 static const struct {
     const char *prefix;
     uint32_t count;
@@ -137,7 +137,8 @@ static struct slice user_of(const struct page_entry *at)
     return slice_from(at->entry.subject, strlen(USER_STREAM));
 }
 
-/* Read a view for each entry of the page. The caller must zero `people` first. */
+/* Fill in one element of `people` for each entry of the page. The caller must zero `people`
+ * first. */
 static int read_views(struct task *task, const struct page *page, struct person_view people[])
 {
     for (unsigned i = 0; i < page->count; i++)
@@ -185,7 +186,7 @@ struct search {
     void (*each)(void *arg, const struct person_view *person);
     void *arg;
     unsigned count, scanned;
-    bool full; /* The page has ended, and the list goes on after `next`. */
+    bool full; /* The result page is complete. The next page starts after the key in `next`. */
     char *next;
 };
 
@@ -203,7 +204,8 @@ static bool name_matches(const struct search *search, struct slice name, struct 
            (directory_first_word(name, search->word, word) && words_match(name, asked));
 }
 
-/* Return whether a directory entry may match the query. Unlike the word index, a list has one entry
+/* Return whether a directory entry may match the query. In the word index, deactivated users have
+ * no name to compare, so `view_matches` checks them later. A list (wanted->list) has just one entry
  * per user, and includes the names of deactivated users. */
 static bool entry_matches(const struct search *search, const struct page_entry *at)
 {
@@ -216,13 +218,14 @@ static bool entry_matches(const struct search *search, const struct page_entry *
 
 static bool view_matches(const struct search *search, const char *name, struct slice word)
 {
-    /* A user who has just gained or lost a name may be in both parts of the directory. */
+    /* A user who has just gained or lost a name may be listed both in the word index and among the
+     * nameless users. Skip the outdated entry. */
     if ((name == NULL) != (word.data == NULL)) return false;
     return name == NULL || name_matches(search, slice_str(name), word);
 }
 
-/* Drop the entries that can be ruled out with at most one read, because loading a view takes nine
- * reads. The entry of a deactivated user has no title. */
+/* Drop the entries that fail the name match or wanted->checks. This takes at most one read per
+ * entry, whereas loading a struct person_view takes nine. */
 static int filter_page(struct search *search, struct page *page)
 {
     const struct people_wanted *wanted = search->wanted;
@@ -264,7 +267,7 @@ static int list_page(struct search *search, const struct page *page)
     return err;
 }
 
-/* List the users whose keys start with prefix. */
+/* List the users whose directory keys start with `prefix`. */
 static int list_part(struct search *search, struct slice prefix)
 {
     const struct people_wanted *wanted = search->wanted;
@@ -329,7 +332,8 @@ int people_list(struct task *task, const struct people_wanted *wanted,
     char prefix[DIRECTORY_KEY_BYTES];
     struct search search = {.task = task, .wanted = wanted, .each = each, .arg = arg, .next = next};
     struct item_view complete = {0};
-    /* A listing that began before the lists were complete keeps using the same index. */
+    /* If the previous page came from the word index, keep using that index, even if wanted->list
+     * has been built in the meantime. */
     bool may_use_list = wanted->list != 0 &&
                         (wanted->after[0] == '\0' || starts_with(wanted->after, DIRECTORY_LIST));
     int err = may_use_list ? db_get(task, slice_str(DIRECTORY_PEOPLE),

@@ -1,7 +1,8 @@
 /* chatd/admin/people.h -- users as administrators and operators see them, including deactivated
  * users and those without a name.
  *
- * Owns: the texts of a view, until people_free. Thread: the task's. Errors: those of db_query. */
+ * Owns:   a struct person_view owns its strings, which people_free releases.
+ * Thread: the task's. Errors: those of db_query. */
 #ifndef CHATD_ADMIN_PEOPLE_H_
 #define CHATD_ADMIN_PEOPLE_H_
 
@@ -22,16 +23,18 @@ struct person_view {
     int64_t silent_ms; /* When the user's silence expires; 0 if they are not silenced. */
 };
 
-/* Fill in views whose ids are set. */
+/* Read the details of `count` users. The caller sets the `id` of each element of `people`. */
 MUST_CHECK int people_read(struct task *task, struct person_view *people, unsigned count);
 void people_free(struct person_view *people, unsigned count); /* Frees the views' strings. */
-struct person_view *person_new(struct task *task); /* An empty view that the task frees. */
+/* Allocate an empty view, which is freed when the task ends. */
+struct person_view *person_new(struct task *task);
 
 /* Copy the id of the user who has this login to `id`. If there is no such user, `id` is empty. */
 MUST_CHECK int people_by_login(struct task *task, struct slice login, char id[ID_BYTES_MAX + 1]);
 
-/* Read the first users who have this name in any spelling, or whose name begins with it. The
- * caller frees the views, even after an error. */
+/* people_by_name reads up to PAGE_PEOPLE users whose name matches `name` after normalization.
+ * Unless `exact` is set, it matches names that start with `name`. The caller must call people_free
+ * on the result, even after an error. */
 struct people_named {
     unsigned count;
     bool more;
@@ -48,13 +51,15 @@ struct people_wanted {
     unsigned limit;
     unsigned scan_max; /* Optional: end the page after about this many directory entries. */
     bool no_bots;
-    /* Optional: a list that contains every user who passes the checks. Used only if complete. */
+    /* Optional: a directory list, such as DIRECTORY_ADMINS, to scan instead of all users. It must
+     * contain every user who passes `checks`. It is ignored until the lists have been fully
+     * built. */
     enum directory_list list;
     const struct txn_check *checks; /* Optional: conditions on each user's stream. */
     unsigned checks_count;
 };
-/* Call `each` for the matching users in name order, with nameless users last. `next` is empty at
- * the end of the list. */
+/* Call `each` for the matching users in name order, with nameless users last. `next` receives the
+ * key for requesting the next page, or an empty string after the last page. */
 MUST_CHECK int people_list(struct task *task, const struct people_wanted *wanted,
                            void (*each)(void *arg, const struct person_view *person), void *arg,
                            char next[DIRECTORY_KEY_BYTES + 1]);

@@ -4,7 +4,7 @@
 #include "chatd/db/partition_stream.h"
 #include "log/base/bytes.h"
 
-enum { ATTEMPTS_MAX = 4 }; /* A write is retried while its outcome is unknown. */
+enum { ATTEMPTS_MAX = 4 }; /* The most attempts for a write whose outcome is unknown. */
 
 static const char *const RULE_KEYS[RETENTION_KINDS] = {KEEP_RULE GROUP_STREAM,
                                                        KEEP_RULE DIRECT_STREAM};
@@ -78,7 +78,8 @@ struct slice retention_default_text(struct task *task, enum retention_kind kind,
 
 void retention_put(struct db_txn *txn, struct retention policy)
 {
-    /* An explicit "0" overrides the organization's default. */
+    /* Store "forever" as an explicit "0", because a missing attribute would select the
+     * organization's default. */
     db_set_or_drop(txn, slice_str(KEEP_MS),
                    policy.forever ? slice_str("0") : keep_value(txn->task, policy.days * DAY_MS));
     db_set_or_drop(txn, slice_str(KEEP_BYTES), keep_value(txn->task, policy.bytes));

@@ -18,11 +18,11 @@ static inline struct slice keep_value(struct task *task, uint64_t limit)
     return limit == 0 ? slice_str("") : task_format(task, "%" PRIu64, limit);
 }
 
-/* ---- the defaults, which need LEVEL_TOLD ---- */
+/* ---- organization defaults (require cluster level LEVEL_TOLD) ---- */
 
-/* Where a function takes RETENTION_KINDS, it means both kinds. */
+/* Passing RETENTION_KINDS as a kind selects both kinds, except in retention_default. */
 enum retention_kind { RETENTION_GROUPS, RETENTION_DIRECT, RETENTION_KINDS };
-const char *retention_kind_name(enum retention_kind kind); /* In static storage. */
+const char *retention_kind_name(enum retention_kind kind); /* Returns a static string. */
 
 /* Read the default retention period. *ms is 0 if there is no limit. *partial is set if the
  * partitions differ, because a change was interrupted; *ms is then the shortest limit. */
@@ -34,19 +34,19 @@ MUST_CHECK int retention_default_of(struct task *task, struct slice chat, uint64
 /* Set the default retention period; 0 days means no limit. After an error, only some partitions may
  * have the new rule. */
 MUST_CHECK int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days);
-/* Describe a new default for the audit log: a C string in the task's memory. */
+/* Describe a new default for the audit log. The result is a C string in the task's memory. */
 struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days);
 
-/* ---- the policy of one stream, which needs LEVEL_TRIM ---- */
+/* ---- per-stream policies (require cluster level LEVEL_TRIM) ---- */
 
 /* A zeroed policy means that the stream follows the default. */
 struct retention {
     uint64_t days, bytes;
     bool forever;
 };
-/* Add the policy to a transaction on its stream. It replaces the previous one. */
+/* Make `txn` replace its stream's retention policy with `policy`. */
 void retention_put(struct db_txn *txn, struct retention policy);
-/* Describe the policy for the audit log: a C string in the task's memory. */
+/* Describe the policy for the audit log. The result is a C string in the task's memory. */
 struct slice retention_text(struct task *task, struct retention policy);
 
 #endif /* CHATD_ADMIN_RETENTION_H_ */

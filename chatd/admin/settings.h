@@ -1,6 +1,6 @@
-/* chatd/admin/settings.h -- the settings of the organization that have one of a few values.
+/* chatd/admin/settings.h -- the organization's multiple-choice settings.
  *
- * They are attributes of ORG_STREAM, which every worker follows (chatd/live/org.h).
+ * The settings are attributes of ORG_STREAM, which every worker watches (chatd/live/org.h).
  * Thread: the task's. Errors: those of db_query and db_commit. */
 #ifndef CHATD_ADMIN_SETTINGS_H_
 #define CHATD_ADMIN_SETTINGS_H_
@@ -22,10 +22,10 @@ struct org_value {
 
 struct org_setting {
     const char *key;
-    const char *action;         /* For the audit log. */
-    const char *expected;       /* The values, for error messages. */
+    const char *action;         /* The action name that the audit log records for a change. */
+    const char *expected;       /* The allowed values, as text for error messages. */
     struct org_value values[4]; /* Terminated by an entry without a name. */
-    unsigned level;             /* Below this cluster level, only the first value exists. */
+    unsigned level;             /* Below this cluster level, only values[0] is allowed. */
     unsigned initial;           /* The default value's index once the cluster is at `level`. */
 };
 extern const struct org_setting ORG_SETTINGS[SETTINGS_COUNT];
@@ -36,7 +36,7 @@ const struct org_value *setting_value(const struct org_setting *setting, struct 
 bool setting_available(const struct client *client, const struct org_setting *setting,
                        const struct org_value *value);
 
-/* *value is in static storage. */
+/* Read or write a setting. setting_read sets *value to an element of setting->values. */
 MUST_CHECK int setting_read(struct task *task, const struct org_setting *setting,
                             const struct org_value **value);
 MUST_CHECK int setting_write(struct task *task, const struct org_setting *setting,

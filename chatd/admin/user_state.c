@@ -35,13 +35,14 @@ int user_state_commit(struct db_txn *txn, const struct user_state *state)
     struct task *task = txn->task;
     for (size_t i = 0; i < ARRAY_COUNT(state->sets); i++)
         if (state->sets[i].key.len > 0) db_put(txn, state->sets[i]);
-    /* A new version of the profile makes the user's devices read it again. */
+    /* Bump the profile version, so that the user's devices reload the profile. */
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err == 0 && state->fences)
         err = roster_fence_account(task, slice_from(txn->txn.stream, strlen(USER_STREAM)));
     if (err != 0) return err;
-    /* The directory shows who is active. If this fails, the next login or change updates it. */
+    /* Update the user's status in the user directory. Errors are ignored, because the next login or
+     * change updates it again. */
     directory_update(task->client, txn->txn.stream, task_wake, task);
     (void)task_wait(task);
     return 0;

@@ -10,15 +10,19 @@
 #define RANK_MEMBER "member" /* Never stored: a member has no role attribute. */
 
 struct user_state {
-    struct txn_set sets[2]; /* The second is optional. */
-    bool fences;            /* The change hides or shows the user's encryption devices. */
+    struct txn_set sets[2]; /* The attribute changes. sets[1] is optional. */
+    /* The change hides or shows the user's encryption devices, so the rosters of their encrypted
+     * chats must be updated. */
+    bool fences;
 };
 
-/* role: RANK_ADMIN, RANK_MEMBER, or RANK_GUEST, which needs LEVEL_GUESTS. */
+/* Build the change that sets a role, or that activates or deactivates the user. `role` is
+ * RANK_ADMIN, RANK_MEMBER or RANK_GUEST. RANK_GUEST requires LEVEL_GUESTS. */
 struct user_state user_state_role(struct task *task, const char *role);
 struct user_state user_state_active(struct task *task, bool active);
 
-/* Errors: those of db_commit. After an error, repeating the change is safe. */
+/* Add `state` to `txn` and commit it. Returns the errors of db_commit. After an error, the change
+ * can safely be repeated. */
 MUST_CHECK int user_state_commit(struct db_txn *txn, const struct user_state *state);
 
 #endif /* CHATD_ADMIN_USER_STATE_H_ */
