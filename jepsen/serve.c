@@ -17,7 +17,7 @@ struct server {
     struct rig *rig;
     struct env_uv *uv;
     uint32_t faults; /* The set of faults, from fault_choose. */
-    uint64_t seed;   /* The next schedule's seed. */
+    uint64_t seed;   /* The random seed for the next fault schedule. */
     int err;         /* The current command's error. */
     char why[RIG_WHY_BYTES];
 };
@@ -146,8 +146,8 @@ static void print_addresses(const struct rig *rig)
     }
 }
 
-/* Choose the rig and the faults. Disks that simulate power loss are slow to create, so they are
- * used only for faults that need them. */
+/* Choose the test cluster's network and disks, and the faults. Disks that simulate power loss are
+ * slow to create, so they are used only for faults that need them. */
 static int choose(struct server *server, const char *faults, const char *net,
                   struct rig_config *rig)
 {

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 
-enum { MESSAGES_MIN = 50 }; /* In each chat and step. */
+enum { MESSAGES_MIN = 50 }; /* The messages that each chat must acknowledge in each step. */
 
 static void message_acknowledged(void *arg, name_t log, int64_t sent_ns)
 {

@@ -15,7 +15,7 @@ struct smoke {
     struct load *load;
     const struct rooms *rooms;
     int64_t since_ns;             /* Messages that were first sent before this do not count. */
-    unsigned counts[ROOMS_COUNT]; /* Acknowledged messages. */
+    unsigned counts[ROOMS_COUNT]; /* The number of acknowledged messages in each chat. */
     unsigned victim;              /* The killed node. */
 };
 
@@ -25,7 +25,7 @@ void smoke_begin(struct smoke *smoke);
 bool smoke_chatted(const struct smoke *smoke);
 /* Kills the node that leads the most chats. Returns false if no node reports leading any. */
 bool smoke_kill(struct smoke *smoke);
-/* Restart the killed node. The rig records any failure. */
+/* Restart the killed node. A failure to start is recorded in smoke->rig. */
 void smoke_restart(struct smoke *smoke);
 
 #endif /* JEPSEN_SMOKE_H_ */

@@ -1,8 +1,8 @@
 /* jepsen/check/availability.c -- the share of sends that were acknowledged within a second.
  *
- * A message counts once, from its first attempt to the first answer to any attempt, so retries make
- * it neither better nor worse. A permanent rejection is not a cluster failure, and is excluded if
- * it came in time. */
+ * Each message counts once, however often it was retried. Its latency runs from the first attempt
+ * to the first response to any attempt. A message that was permanently rejected within the second
+ * is not counted, because a rejection is not a failure of the cluster. */
 #include "jepsen/check/finding.h"
 
 #define SECOND 1000000000
@@ -10,7 +10,8 @@
 void availability_measure(struct verdict *verdict)
 {
     const struct history *h = verdict->history;
-    struct map first_ns = {0}; /* Maps a message key to the time of its first send, plus 1. */
+    /* Maps a message key to the time of its first send, plus 1 because 0 means absent. */
+    struct map first_ns = {0};
     struct map answered = {0};
     for (size_t i = 0; i < h->ops_count; i++) {
         const struct op *op = &h->ops[i];

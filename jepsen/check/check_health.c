@@ -1,8 +1,8 @@
 /* jepsen/check/check_health.c -- checks that reported health agrees with what clients see.
  *
  * The run is divided into seconds. For each second, the sends show whether writes were attempted
- * and served, and the health samples say what `parley status`, /readyz and the alerts reported. A
- * finding is a period in which sends and samples disagree for longer than monitoring needs to
+ * and answered, and the health samples show what `parley status`, /readyz and the alerts reported.
+ * The check fails if the sends and the samples disagree for longer than monitoring needs to
  * react. */
 #include <stdlib.h>
 
@@ -10,16 +10,18 @@
 
 #define SECOND 1000000000
 enum {
-    SECONDS_MAX = 2 * 86400, /* Longer than any run; bounds the times read from a file. */
-    PENDING_S_MAX = 60,      /* The longest time for which a send counts as pending. */
-    OUTAGE_S = 2,            /* A stall this long makes connections time out. */
-    LOGS_MIN = 8,            /* With fewer logs than this, all could be in one partition. */
+    /* Longer than any run. This limits memory use if a history file has a bogus end time. */
+    SECONDS_MAX = 2 * 86400,
+    PENDING_S_MAX = 60, /* The longest time for which a send counts as pending. */
+    OUTAGE_S = 2,       /* If the harness stalls for this long, connections time out. */
+    LOGS_MIN = 8,       /* With fewer logs than this, all of them might be in the same partition. */
 };
 
-/* Per-second flags. TRIED and SERVED come from sends, and SAID_* from health samples. */
+/* Flags for one second of the run. TRIED means that a send was pending, and SERVED that a send was
+ * answered. SAID_GOOD and SAID_BAD are what the health samples reported. */
 enum { TRIED = 1, SERVED = 2, SAID_GOOD = 4, SAID_BAD = 8 };
 
-/* Per-second flags for each log, front-end or source. Each array is allocated on first use. */
+/* An array of per-second flags for each log or front-end, allocated on first use. */
 struct timelines {
     uint8_t **by_name;
     size_t seconds;
@@ -47,11 +49,11 @@ static void send_note(struct timelines *t, name_t name, const struct op *op)
 struct view {
     struct verdict *verdict;
     struct timelines logs, fronts;
-    /* The status command's verdict each second. A failed /readyz also sets SAID_BAD. */
+    /* What `parley status` reported in each second. A failed /readyz also sets SAID_BAD. */
     uint8_t *status;
-    uint8_t *alerts;  /* The alerts' verdict each second, as SAID_* flags. */
+    uint8_t *alerts;  /* What the alerts reported in each second, as SAID_* flags. */
     uint8_t *readyz;  /* The SAID_* flags of all front-ends, combined. */
-    uint32_t *served; /* The number of logs served in each second. */
+    uint32_t *served; /* For each second, the number of logs on which a send was answered. */
     uint8_t *scratch;
 };
 
@@ -86,8 +88,9 @@ static void view_fill(struct view *view)
     }
 }
 
-/* Return the start of a stretch of limit_s seconds, or -1. Throughout it, the TRIED and SERVED
- * flags must equal `seen`. Most seconds must have a `said` sample, and none the opposite. */
+/* Search view->scratch for a period of `limit_s` seconds in which the TRIED and SERVED flags always
+ * equal `seen`, most seconds have the flag `said`, and none has the opposite SAID_* flag. Returns
+ * the start of the period in nanoseconds, or -1. */
 static int64_t stretch_find(const struct view *view, uint8_t seen, uint8_t said, uint64_t limit_s)
 {
     const uint8_t *flags = view->scratch;
@@ -160,8 +163,9 @@ static int64_t last_outage_end(const struct history *h, int64_t calm_ns)
     return calm_ns;
 }
 
-/* Once the last fault is long over, each source must report good health at least once. The patience
- * factor only extends the grace period, for busy machines. */
+/* Check that each health source reports good health at least once after the last fault and a grace
+ * period. On a busy machine, the timeout factor (limits.patience) extends the time in which bad
+ * samples are ignored, but good samples still count after the normal grace period. */
 static void false_alarms(struct verdict *v)
 {
     const struct history *h = v->history;

@@ -1,7 +1,8 @@
-/* jepsen/check/check_keys.c -- claim, queue and roster: the server's part of guarantee G12.
+/* jepsen/check/check_keys.c -- checks the server's part of end-to-end encryption (guarantee G12):
+ * one-time keys, key queues and rosters.
  *
- * The server does no cryptography, so neither do these checks: keys and messages are numbers. The
- * maps below hold indexes into the book's operations plus one, because 0 means absent. */
+ * The server does no cryptography, so these checks treat keys and messages as numbers. Where a map
+ * refers to an operation, it stores the index in `struct book` plus 1, because 0 means absent. */
 #include "jepsen/check/finding.h"
 #include "jepsen/check/sweep.h"
 
@@ -10,7 +11,7 @@ static bool succeeded(const struct op *op, enum op_f f)
     return op->f == f && op->outcome == OP_OK;
 }
 
-/* Return the first operation that was remembered under key. If there is none, remember the i-th. */
+/* Return the operation that `map` has for `key`. If it has none, store and return operation `i`. */
 static const struct op *first_with(struct map *map, uint64_t key, const struct book *book, size_t i)
 {
     if (map_get(map, key) == 0) map_put(map, key, i + 1);
@@ -28,7 +29,7 @@ static void contradiction(struct verdict *verdict, enum check check, const struc
 
 void check_claims(struct verdict *verdict, const struct book *book)
 {
-    struct map claimed = {0}; /* By one-time key. */
+    struct map claimed = {0}; /* Maps a one-time key to the first request that received it. */
     for (size_t i = 0; i < book->ops_count; i++) {
         const struct op *op = book_op(book, i);
         if (!succeeded(op, OP_CLAIM) || op->keys.value == 0) continue;
@@ -46,9 +47,9 @@ void check_claims(struct verdict *verdict, const struct book *book)
 struct queue {
     struct verdict *verdict;
     const struct book *book;
-    struct map sent;      /* By message: the first attempt that may have succeeded. */
-    struct map positions; /* By message: its position in the queue, from 1. */
-    struct map messages;  /* By position: the message. */
+    struct map sent; /* Maps a message to the first attempt to send it that may have succeeded. */
+    struct map positions; /* Maps a message to its position in the queue, starting at 1. */
+    struct map messages;  /* Maps a position to the message that was read there. */
     uint64_t length;      /* The highest position that any reader saw. */
 };
 
@@ -79,7 +80,8 @@ static void queue_read(struct queue *queue, const struct op *op)
     }
 }
 
-/* The queue must be linearizable; sweep.h explains the even and odd positions. */
+/* Check that the queue is linearizable. A write to position n is ordered at 2n, and a read that
+ * ends at position n is ordered at 2n + 1 (see sweep.h). */
 static void queue_order(struct queue *queue)
 {
     const struct book *book = queue->book;
@@ -89,7 +91,7 @@ static void queue_order(struct queue *queue)
         uint64_t floor = sweep_floor(&sweep, op->invoked_ns), at;
         if (op->f == OP_ENQUEUE && op->outcome != OP_FAIL) {
             uint64_t position = map_get(&queue->positions, op->keys.id);
-            /* A message that nobody read can only be after all those that were read. */
+            /* If nobody read the message, it must come after all messages that were read. */
             at = 2 * (position != 0 ? position : queue->length + 1);
             if (position != 0 && map_get(&queue->sent, op->keys.id) == i + 1 && at < floor)
                 contradiction(queue->verdict, CHECK_QUEUE, op, sweep.witness,
@@ -125,11 +127,13 @@ void check_queue(struct verdict *verdict, const struct book *book)
 
 /* ---- Rosters ---- */
 
-/* A version that was read before a change began is out of date once the change is acknowledged. The
- * sweep's floor is therefore a time: the latest start of any acknowledged change. */
+/* Check that no message is accepted with an outdated roster version. A version is outdated once a
+ * change that began after the version was read has been acknowledged. So sweep_floor() returns a
+ * time here: the latest start of any acknowledged change. */
 void check_roster(struct verdict *verdict, const struct book *book)
 {
-    struct map reads = {0}, changes = {0}; /* By version, and by id. */
+    /* The first read of each roster version, and the first attempt of each change. */
+    struct map reads = {0}, changes = {0};
     struct sweep sweep = {0};
     for (size_t i = 0; i < book->ops_count; i++) {
         const struct op *op = book_op(book, i);

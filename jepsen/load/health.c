@@ -1,4 +1,4 @@
-/* jepsen/load/health.c -- see health.h. A probe that is still waiting skips its turn. */
+/* jepsen/load/health.c -- see health.h. A probe sends no new request while one is pending. */
 #include "jepsen/load/health.h"
 
 #include <stdio.h>
@@ -11,8 +11,8 @@ enum { ROUND_MS = 1000, HTTP_ROUNDS_MAX = 2, HTTP_BYTES_MAX = 1024 * 1024 };
 struct http_probe {
     struct health_probes *probes;
     struct env_address address;
-    name_t front;          /* 0 for the Prometheus probe. */
-    struct env_conn *conn; /* NULL between two requests. */
+    name_t front;          /* The front-end's name, or 0 for the Prometheus probe. */
+    struct env_conn *conn; /* NULL while no request is pending. */
     unsigned rounds;       /* How many rounds this request has been open. */
     struct buf answer;
 };

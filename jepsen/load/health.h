@@ -1,6 +1,6 @@
-/* jepsen/load/health.h -- records once a second what an operator is told: the verdict of `parley
- * status`, /readyz of each front-end, and the alerts. jepsen/check/check_health.c compares that
- * with what clients saw.
+/* jepsen/load/health.h -- records once a second what an operator would see: the result of `parley
+ * status`, /readyz of each front-end, and the alerts. jepsen/check/check_health.c compares these
+ * samples with what clients saw.
  *
  * Thread: the env's loop. Errors: a missing response is recorded as bad health. */
 #ifndef JEPSEN_LOAD_HEALTH_H_
@@ -14,7 +14,7 @@ struct health_probes;
  * if it is NULL, alerts are not sampled. */
 struct health_probes *health_open(struct load *load, unsigned nodes_count,
                                   const struct env_address *prometheus);
-/* Stop recording. Closing finishes asynchronously; watch load->devices_open. */
+/* Stop recording. The probes close asynchronously, and then decrement load->devices_open. */
 void health_close(struct health_probes *probes);
 
 #endif /* JEPSEN_LOAD_HEALTH_H_ */

@@ -1,11 +1,14 @@
-/* jepsen/load/keys.c -- workload keys: the server's part of end-to-end encryption.
+/* jepsen/load/keys.c -- the "keys" workload, which tests the server's part of end-to-end
+ * encryption.
  *
- * Three users publish keys, and the owner encrypts a group. Then the owner and the guest claim the
- * member's one-time keys and write to the member's key queue. The member's devices and the guest's
- * membership keep changing while users send to the group. The server verifies no keys, so they are
- * only numbers here. The workload does nothing if the cluster has encryption off.
+ * Three users (an owner, a guest and a member) publish keys, and the owner encrypts a group. Then
+ * the owner and the guest claim the member's one-time keys and write to the member's key queue. The
+ * member's devices and the guest's membership keep changing while users send to the group. The
+ * server verifies no keys, so they are only numbers here. The workload does nothing if the cluster
+ * has encryption off.
  *
- * A visitor's `known` is the id of the request that it is retrying, or 0. */
+ * Each client is a `struct visitor`. Its `known` field holds the id of the request that it is
+ * retrying, or 0. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -19,11 +22,12 @@ enum {
     VISITORS = 16,
     REPEAT_ONE_IN = 5,
     UPLOAD_KEYS = 4, /* New one-time keys per upload. The previous batch is sent again too. */
-    /* Add keys only below this count, so that claims race with repeated uploads. */
+    /* New keys are uploaded only when the server has fewer than this. Until then the same upload is
+     * repeated, so that it races with keys.claim requests. */
     STOCK_LOW = 8,
 };
 
-/* The state that a visitor keeps between turns. */
+/* The state that a client keeps between requests. */
 struct actor {
     struct keys *keys;
     enum user user;
@@ -43,7 +47,8 @@ struct keys {
     struct actor actors[VISITORS];
 };
 
-/* The public keys of a device. The second signature is that of its owner, by SIGNING_KEY. */
+/* The public keys of a device. The second signature stands for the one that the device's owner
+ * makes with SIGNING_KEY. */
 #define DEVICE_KEYS \
     "{\"keys\":{},\"signatures\":{\"@u\":{\"ed25519:a\":\"s\",\"ed25519:k\":\"s\"}}}"
 #define SIGNING_KEY "{\"keys\":{\"ed25519:k\":\"k\"}}"
@@ -58,7 +63,8 @@ static uint64_t number_of(json_t *object, const char *key)
     return (uint64_t)json_integer_value(json_object_get(object, key));
 }
 
-/* Begin an attempt at the visitor's current request, on the group or on a stream of the member. */
+/* Begin an attempt at the client's current request. `stream` is the prefix of one of the member's
+ * streams, such as "k/", or NULL if the operation belongs to the group chat. */
 static void attempt(struct visitor *v, enum op_f f, const char *stream)
 {
     char log[LOAD_CHAT_BYTES];
@@ -78,8 +84,9 @@ static void finished(struct visitor *v, json_t *ok)
     load_op_done(v->load, &v->op, OP_OK, WHY_NONE);
 }
 
-/* Complete a request, or repeat it as if the response were lost, which faults alone rarely cause.
- * The first request is always repeated, so that short runs cover this case too. */
+/* Complete a request, but sometimes have it sent again as if the response had been lost, because
+ * faults rarely lose one. The first request is always repeated, so that short runs cover this
+ * too. */
 static void finished_or_repeated(struct visitor *v, json_t *ok)
 {
     bool first = !actor_of(v)->has_repeated;
@@ -202,8 +209,8 @@ static void receive_told(struct visitor *v, json_t *ok)
 
 /* ---- The roster ---- */
 
-/* The member adds a device and removes it again. Ids are not reused, so each request is a change.
- */
+/* The member alternately adds a device and removes it. Device ids are never reused, so every
+ * request changes the roster. */
 static void device_turn(struct visitor *v)
 {
     const struct actor *actor = actor_of(v);
@@ -217,8 +224,9 @@ static void device_turn(struct visitor *v)
         visitor_ask(v, "keys.remove", "\"device\":\"d%lu\"", actor->count / 2);
 }
 
-/* The owner adds or removes the guest. A delayed earlier request may have done so already, so each
- * change begins by reading the members, which the history shows as an attempt without effect. */
+/* The owner adds or removes the guest. A delayed earlier request may have done that already, so the
+ * owner first reads the member list. The history records that read as a failed attempt at the
+ * change. */
 static void guest_turn(struct visitor *v)
 {
     const struct actor *actor = actor_of(v);
@@ -247,7 +255,7 @@ static void guest_told(struct visitor *v, json_t *ok)
     load_op_done(v->load, &v->op, OP_FAIL, WHY_NONE);
 }
 
-/* Like a real client, a sender keeps its roster until the server refuses it. */
+/* Like a real client, a sender reuses its roster version until the server refuses a message. */
 static void send_turn(struct visitor *v)
 {
     const struct actor *actor = actor_of(v);

@@ -1,8 +1,10 @@
-/* jepsen/load/streams.c -- workload streams: an application's streams, through the front-ends.
+/* jepsen/load/streams.c -- the "streams" workload, which uses an application's streams through the
+ * front-ends.
  *
- * Writers append batches under a key or a producer's number, some with an expected position. They
- * repeat each until it has an outcome, and sometimes drop the connection before the response, or
- * repeat one that succeeded. Readers read, follow, and commit a shared consumer's position. */
+ * Writers append batches with an idempotency key or a producer sequence number, and sometimes with
+ * an expected position. They retry each append until its outcome is known. Sometimes they drop the
+ * connection before the response, or repeat an append that succeeded. Readers read and follow the
+ * streams, and commit the position of a shared consumer. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,11 +15,12 @@
 
 enum {
     STREAMS = 2,
-    WRITERS = 4,          /* For each stream. */
-    ACTORS = WRITERS + 2, /* The others are readers. */
+    WRITERS = 4,          /* Writers per stream. */
+    ACTORS = WRITERS + 2, /* Clients per stream: the writers and two readers. */
     EVERY_MS = 250,
     RECORDS_MAX = 3,
-    /* One in this many appends has an expected position, is repeated, or loses its response. */
+    /* On average, 1 append in CONDITIONAL has an expected position, 1 in REPEATED is sent again,
+     * and 1 in LOST loses its response. */
     CONDITIONAL = 3,
     REPEATED = 6,
     LOST = 20,
@@ -63,7 +66,8 @@ static bool one_in(struct visitor *v, uint64_t count)
     return splitmix_below(&v->chance, count) == 0;
 }
 
-/* Without a user, the checkers apply no rules of membership or of read receipts. */
+/* Begin an operation that has no user, so that the checkers skip their rules about membership and
+ * read receipts. */
 static void op_begin(struct visitor *v, enum op_f f)
 {
     v->op = visitor_op(v, f);
@@ -198,7 +202,8 @@ static void reader_turn(struct visitor *v)
         page_ask(v, actor->next, PAGE_RECORDS, true);
 }
 
-/* Complete the operation. The caller frees the entries. */
+/* Record the page of records in `ok` as the result of the read. The caller frees the returned
+ * entries. */
 static struct entry *page_take(struct visitor *v, json_t *ok)
 {
     json_t *records = json_object_get(ok, "records");
@@ -299,7 +304,8 @@ static void streams_stop(void *work)
     ((struct streams *)work)->stopped = true;
 }
 
-/* Once every append has its outcome, each stream's last reader reads all of it. */
+/* Once the outcome of every append is known, have one reader per stream read the whole stream.
+ * Returns true when these final reads are done. */
 static bool streams_settled(void *work)
 {
     struct streams *all = work;

@@ -12,8 +12,8 @@ enum {
     QUICK_SYNC_US = 250 * 1000,
     SLOW_SYNC_US = 2000 * 1000,
     SLOW_TURN_US = 100 * 1000,
-    /* The longest delay before the kill. The nodes may or may not notice the slowness in that
-     * time. */
+    /* The longest delay between slowing the nodes down and killing the leader. The delay is random,
+     * so the nodes may or may not have noticed the slowness by then. */
     HEAD_START_MS_MAX = 2000,
 };
 
@@ -23,7 +23,8 @@ static void slowness_set(struct rig *rig, uint32_t sync_us, uint32_t turn_us)
         __atomic_store_n(&rig->procs[i].shim->sync_delay_us, sync_us, __ATOMIC_RELAXED);
         __atomic_store_n(&rig->procs[i].shim->turn_delay_us, turn_us, __ATOMIC_RELAXED);
     }
-    /* Unless syncs take SLOW_SYNC_US, the cluster must still acknowledge a write every second. */
+    /* Mark the disks as faulty only if syncs take SLOW_SYNC_US. With shorter delays, the cluster
+     * must still acknowledge a write every second. */
     rig_mark(rig, rig_all_nodes(rig), RIG_ILL_DISK, sync_us == SLOW_SYNC_US);
 }
 
@@ -40,7 +41,8 @@ int fault_gray(struct rig *rig, const struct blow *fault, struct fault_hit *hit)
     return 0;
 }
 
-/* "replace" changes the membership of every partition while the disks are still slow. */
+/* End the fault. The "replace" variant replaces the killed node first, so that the membership of
+ * every partition changes while the disks are still slow. */
 void fault_gray_end(struct rig *rig, const struct blow *fault, struct fault_hit *hit)
 {
     bool replaces = strcmp(fault->how, "replace") == 0;

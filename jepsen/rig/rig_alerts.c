@@ -1,7 +1,8 @@
-/* jepsen/rig/rig_alerts.c -- a real Prometheus that watches a rig from the clients' network.
+/* jepsen/rig/rig_alerts.c -- runs a real Prometheus on the clients' network to monitor the test
+ * cluster.
  *
- * Faults last seconds, while the alerts wait for minutes. So their `for` clauses are dropped, and a
- * range of N minutes becomes N seconds. */
+ * Faults last only seconds, but the alert rules wait for minutes. So this file removes the rules'
+ * `for` clauses, and turns each range of N minutes into N seconds. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

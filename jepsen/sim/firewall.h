@@ -1,16 +1,20 @@
-/* jepsen/sim/firewall.h -- a phase of a run in which a firewall blocks one port of a leader: its
- * client port for all clients or for one, or its peer port. In runs that resize the cluster, a
- * membership change begins just before.
+/* jepsen/sim/firewall.h -- a phase of a run in which a firewall blocks one port of a leader. It
+ * blocks either the peer port, the client port, or the client port for just one client. In runs
+ * that resize the cluster, a membership change begins just before this phase.
  *
- * The history does not list the firewall as a fault, so the checks treat the cluster as healthy:
- * every log must accept writes within 5 s. Borrows: the grid and the trace. */
+ * The history does not list the firewall as a fault, so the checks treat the cluster as healthy,
+ * and require every log to accept writes within 5 s.
+ *
+ * Borrows: `grid` and `trace`. */
 #ifndef JEPSEN_SIM_FIREWALL_H_
 #define JEPSEN_SIM_FIREWALL_H_
 
 #include "jepsen/sim/grid.h"
 #include "jepsen/sim/trace.h"
 
-enum { FIREWALL_US = 8000000 }; /* The phase's duration, which exceeds the allowed write delay. */
+/* How long the port stays blocked. This is longer than a write may take, so the cluster cannot pass
+ * by waiting for the port to reopen. */
+enum { FIREWALL_US = 8000000 };
 
 /* Begins a membership change that leaves at least three nodes. The cluster must be healthy. */
 void firewall_resize(struct grid *grid, struct trace *trace, uint64_t dice);

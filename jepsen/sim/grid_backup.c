@@ -1,8 +1,9 @@
 /* jepsen/sim/grid_backup.c -- see grid_backup.h.
  *
- * For each partition: get its current index (POINT), OPEN the delta since the last link, READ it,
- * release it (GIVE) and append it to the chain. A busy node is retried. After any other error, the
- * partition starts over on the next node. */
+ * A partition's backup is a chain of deltas (`struct link`). Adding a delta takes four phases: get
+ * the partition's current index (POINT), open the changes since the previous delta (OPEN), read
+ * them (READ), and release them on the node (GIVE). A busy node is retried. After any other error,
+ * the partition starts over on the next node. */
 #include "jepsen/sim/grid_backup.h"
 
 #include <stdio.h>
@@ -11,7 +12,8 @@
 #include "log/base/level.h"
 
 enum { LINKS_MAX = 8, ASK_MS = 500, AGAIN_US = 20000, WAIT_US = 20000000, TRIES_MAX = 1000 };
-static const uint64_t RESTORED = 0xb0; /* New cluster id; even, as identity.h requires. */
+/* The id of the restored cluster. identity.h requires restored clusters to have even ids. */
+static const uint64_t RESTORED = 0xb0;
 
 struct link {
     index_t from, to;
@@ -27,7 +29,7 @@ struct grid_backup {
     enum { POINT, OPEN, READ, GIVE } phase;
     struct client_point point; /* point.part is the current partition. */
     struct client_rows rows;
-    struct link link; /* The link being read. */
+    struct link link; /* The delta that is being read. */
     bool asking, ended;
     uint64_t ask_us; /* Earliest time of the next request. */
 };

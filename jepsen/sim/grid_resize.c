@@ -1,6 +1,6 @@
-/* jepsen/sim/grid_resize.c -- an operator adds nodes, removes them, and moves replicas.
+/* jepsen/sim/grid_resize.c -- a simulated operator who adds and removes nodes, and moves replicas.
  *
- * Like `parley cluster add` and related commands, it calls client_resize until the change is
+ * Like `parley cluster add` and related commands, this code calls client_resize until the change is
  * complete. Refused requests are retried. */
 #include <stdio.h>
 
@@ -9,8 +9,8 @@
 
 enum {
     ASK_MS = 500,
-    AGAIN_US = 50000, /* The polling interval, per 1,024 units of grid_status_size. */
-    UNUSED_MAX = 7,   /* The maximum number of unused machines in a large grid. */
+    AGAIN_US = 50000, /* The polling interval is AGAIN_US * (1 + nodes * partitions / 1024). */
+    UNUSED_MAX = 7,   /* The maximum number of unused machines in a large cluster. */
 };
 
 bool grid_is_large(const struct grid *grid)
@@ -61,7 +61,7 @@ static bool is_allowed(const struct grid *grid, enum resize_kind kind, nodes_t n
            (nodes_size(members) == 1 && (members & drained) == 0);
 }
 
-/* Returns up to `count` of the nodes in `from`. */
+/* Return up to `count` randomly chosen nodes of the set `from`. */
 static nodes_t some_of(nodes_t from, unsigned count, struct splitmix *chance)
 {
     while (nodes_size(from) > count)
@@ -69,7 +69,7 @@ static nodes_t some_of(nodes_t from, unsigned count, struct splitmix *chance)
     return from;
 }
 
-/* Returns a node together with the rest of its node group. */
+/* Return the node in the set `one`, plus the other members of its node group. */
 static nodes_t with_its_group(const struct grid *grid, nodes_t one)
 {
     const struct identity *map = grid_map(grid);

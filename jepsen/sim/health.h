@@ -1,8 +1,10 @@
-/* jepsen/sim/health.h -- records once a second what `parley status` says of a simulated cluster,
- * and whether each client library would make its front-end ready, for jepsen/check/check_health.c.
- * Very large clusters are polled too rarely to find undetected outages.
+/* jepsen/sim/health.h -- samples the health of a simulated cluster for jepsen/check/check_health.c.
  *
- * Borrows: all arguments. The sim_health must outlive the grid's client. Thread: one. */
+ * Once a second, it records the result of `parley status` and, for each client, whether a front-end
+ * that used that client would report ready. Very large clusters are polled less often, too rarely
+ * to check that `parley status` notices outages.
+ *
+ * Borrows: all arguments. The `struct sim_health` must outlive grid->client. Thread: one. */
 #ifndef JEPSEN_SIM_HEALTH_H_
 #define JEPSEN_SIM_HEALTH_H_
 

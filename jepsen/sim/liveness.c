@@ -1,6 +1,4 @@
-/* jepsen/sim/liveness.c -- see liveness.h.
- *
- *     SLOW -> CRASHED -> RESTARTED -> OVER */
+/* jepsen/sim/liveness.c -- see liveness.h. The phases run in the order of `enum phase`. */
 #include "jepsen/sim/liveness.h"
 
 #include <stdio.h>
@@ -14,25 +12,30 @@ enum {
     MS = 1000,
     SECOND_US = 1000 * MS,
     CHANCE_LIVENESS = 0x11,
-    /* The guarantee: writes within 5 s with syncs of up to 250 ms, and otherwise within 30 s. */
+    /* Writes must succeed within 5 s if syncs take at most 250 ms, and within 30 s otherwise. */
     QUICK_SYNC_US = 250 * MS,
     QUICK_BOUND_US = 5 * SECOND_US,
     BOUND_US = 30 * SECOND_US,
     /* A membership change's timeout, as a multiple of the write timeout. */
     RESIZE_BOUNDS = 20,
     CATCH_UP_US = 15 * SECOND_US, /* The longest wait for the restarted node to catch up. */
-    /* Writes required after the crash. The second shows that the new leader is stable. */
+    /* How many writes each partition must accept after the crash. The second write shows that the
+     * new leader is stable. */
     PROBES_AFTER_CRASH = 2,
     PROBE_PAUSE_US = 50 * MS, /* The delay between write attempts. */
-    /* The minimum downtime, after which the new leaders are ready to transfer leadership back. */
+    /* The crashed node stays down for at least this long, so that the new leaders are ready to
+     * transfer leadership back when it restarts. */
     DOWN_US = 4 * SECOND_US,
-    BACKLOG_SETS = 200,  /* Sets per entry; a turn applies about a dozen such entries. */
-    UNAPPLIED_MAX = 128, /* Maximum unapplied entries on a handover's target. */
+    /* Attribute updates per entry when building a backlog. One event loop iteration applies about a
+     * dozen such entries. */
+    BACKLOG_SETS = 200,
+    /* The target of a leadership transfer may have at most this many unapplied entries. */
+    UNAPPLIED_MAX = 128,
 };
 
 enum phase { PHASE_SLOW, PHASE_CRASHED, PHASE_RESTARTED, PHASE_OVER };
 
-/* The writer of one partition. */
+/* A client that keeps writing to one partition. */
 struct probe {
     char stream[16];
     uint64_t since_us;       /* When the write timeout started. */
@@ -54,7 +57,7 @@ struct liveness {
     struct trace *trace;
     struct splitmix chance;
     enum phase phase;
-    uint64_t phase_us; /* When the crash is due; afterwards, when the phase began. */
+    uint64_t phase_us; /* In PHASE_SLOW, when the crash is due. Otherwise, when the phase began. */
     uint64_t sync_us, bound_us;
     bool all_slow;       /* Every disk is slow. */
     uint64_t slowest_us; /* The longest time that a probe took. */
@@ -98,7 +101,8 @@ static void probe_step(struct liveness *l, part_t part)
             "partition %u accepted no write for %u s, with a majority up and syncs of up to %u ms",
             (unsigned)part, (unsigned)(l->bound_us / SECOND_US), (unsigned)(l->sync_us / MS));
     if (probe->attempt != NULL || now_us(l) < probe->next_us) return;
-    /* Number the write, like a chat message, so that the client can resend it to a new leader. */
+    /* Give the write a producer and a sequence number, as a chat message has, so that the client
+     * can safely resend it to a new leader. */
     char producer[16];
     snprintf(producer, sizeof(producer), "probe%u", l->attempts_count++);
     struct txn_set sets[BACKLOG_SETS];
@@ -215,7 +219,7 @@ static bool victim_caught_up(struct liveness *l)
     return caught_up;
 }
 
-/* ---- the phase ---- */
+/* ---- phase transitions ---- */
 
 static void phase_move(struct liveness *l, enum phase phase)
 {
@@ -223,8 +227,9 @@ static void phase_move(struct liveness *l, enum phase phase)
     l->phase_us = now_us(l);
 }
 
-/* A slow node may never catch up with the load of a fast leader. So a membership change has to
- * finish during the phase only if all disks are equally slow. */
+/* Wait for the restarted node and any membership change, and then end the slowness. The change has
+ * to finish first only if all disks are equally slow, because a slow node may never catch up with a
+ * fast leader under load. */
 static void recovery_step(struct liveness *l)
 {
     bool resizing = l->grid->resizing.on;
@@ -258,7 +263,8 @@ bool liveness_step(struct liveness *l)
         phase_move(l, PHASE_CRASHED);
     } else if (l->phase == PHASE_CRASHED) {
         if (!probes_succeeded(l) || now_us(l) - l->phase_us < DOWN_US) return false;
-        /* Applying takes no virtual time, so only a slow CPU keeps the node behind for a while. */
+        /* Applying entries takes no virtual time, so slow down the node's CPU to keep it behind for
+         * a while after its restart. */
         if (l->victim >= 0 && l->sync_us == 0) cpu_slow_down(l, (unsigned)l->victim);
         for (part_t p = 0; p < l->grid->parts_count; p++)
             l->probes[p].builds_backlog = false;
@@ -287,14 +293,14 @@ struct liveness *liveness_begin(struct grid *grid, struct faults *faults, struct
     }
     probes_restart(l);
     faults_inject(faults, FAULT_gray, 0, 0);
-    /* Of four runs, two have slow disks, one has a slow CPU, and one has both. */
+    /* Half of the runs have slow disks, a quarter have a slow CPU, and a quarter have both. */
     uint64_t kind = splitmix_below(&l->chance, 4);
     if (kind != 0) disks_slow_down(l);
     if (kind <= 1) cpu_slow_down(l, (unsigned)splitmix_below(&l->chance, grid->nodes_count));
     if (resizes) resize_begin(l);
     /* Crash at a random time, before or after the nodes notice the slow syncs. */
     l->phase_us = now_us(l) + splitmix_below(&l->chance, SECOND_US + 5 * l->sync_us);
-    /* Delay the crash so that the balancer's cooldown has expired by the restart. */
+    /* Delay the crash, so that the leader balancer's cooldown is over when the node restarts. */
     if (l->sync_us == 0) l->phase_us += BALANCE_AGAIN_MS * MS - DOWN_US;
     return l;
 }

@@ -26,7 +26,8 @@ void regions_prefer(struct grid *grid, unsigned round_trip_ms)
         .lead_zones = {"z1", "z2"}, .lead_zones_count = 2, .round_trip_ms = round_trip_ms};
 }
 
-/* A leader that is cut off may not know yet that it was replaced, so every node is asked. */
+/* Check every node of the region instead of looking for a single leader, because an isolated leader
+ * elsewhere may not know yet that it was replaced. */
 bool region_leads(struct grid *grid, unsigned region)
 {
     for (part_t p = 0; p < grid->parts_count; p++) {
@@ -55,8 +56,8 @@ struct region_writer {
     struct client_txn req;
     struct env_timer pause;
     char stream[24];
-    uint64_t n;        /* The number of its next record, */
-    uint64_t since_us; /* and when that was first sent; 0: not yet. */
+    uint64_t n;        /* The sequence number of the writer's next record. */
+    uint64_t since_us; /* When record `n` was first sent, or 0 if it has not been sent. */
     bool served;
 };
 
@@ -66,7 +67,8 @@ struct region_writers {
     bool stopped;
     uint64_t reset_us;
     struct region_writes writes;
-    uint64_t latencies[LATENCY_MS_MAX + 1]; /* How many writes took each number of ms. */
+    /* A histogram of write latencies, indexed by milliseconds. */
+    uint64_t latencies[LATENCY_MS_MAX + 1];
     struct region_writer each[];
 };
 

@@ -1,6 +1,7 @@
 /* jepsen/sim/region_loss.c -- see region_loss.h.
  *
- *     GATHERING -> LOST -> BACK */
+ * First the leaders move to their preferred region (PHASE_GATHERING). Then a region is lost
+ * (PHASE_LOST), and finally it returns (PHASE_BACK). */
 #include "jepsen/sim/region_loss.h"
 
 #include <stdio.h>
@@ -31,7 +32,7 @@ struct region_loss {
     struct region_writers *writers;
     enum phase phase;
     uint64_t since_us; /* When the phase began. */
-    unsigned home;     /* The region that should lead now. */
+    unsigned home;     /* The region in which the leaders should be now. */
     char violation[256];
 };
 
@@ -82,8 +83,8 @@ struct region_loss *region_loss_begin(struct grid *grid, struct faults *faults, 
     return loss;
 }
 
-/* Power off or isolate a region. Clients can still reach the isolated nodes, which would expose any
- * stale responses. */
+/* Power off or isolate a region. Clients can still reach isolated nodes, so that the history would
+ * show any stale responses from them. */
 static void region_lose(struct region_loss *loss)
 {
     static const unsigned CHOICES[] = {0, 0, 0, 0, 1, 2};

@@ -1,11 +1,11 @@
 /* jepsen/sim/region_loss.h -- the phase of a simulated run in which a whole region is lost.
  *
- * It begins with a healthy cluster in three regions (region.h). The nodes of one region, mostly the
- * leaders', lose their power or are cut off, and later come back. The phase checks that:
- * - every partition accepts writes again within REGION_FAILOVER_US, and loses none;
- * - the leaders are in the best region that is left, and then return, within REGION_RETURN_US.
+ * It begins with a healthy cluster in three regions (region.h). One region, usually the one with
+ * the leaders, loses power or is cut off, and later comes back. The phase checks that:
+ * - every partition accepts writes again within REGION_FAILOVER_US, and loses no write;
+ * - the leaders move to the best remaining region, and later back, each within REGION_RETURN_US.
  *
- * Borrows: grid, faults and trace. Thread: one. */
+ * Borrows: `grid`, `faults` and `trace`. Thread: one. */
 #ifndef JEPSEN_SIM_REGION_LOSS_H_
 #define JEPSEN_SIM_REGION_LOSS_H_
 
@@ -13,15 +13,18 @@
 
 struct region_loss; /* Opaque. Made by region_loss_begin, freed by region_loss_free. */
 
-/* Give a new grid its preferred zones, if its level allows them. */
+/* Set the preferred leader zones of a new cluster, if its cluster level supports them. */
 void region_loss_prepare(struct grid *grid);
-/* Once the clients' machines exist: add late packets, and round trips of 30, 80 and 150 ms. */
+/* Give each pair of regions a round-trip time of 30, 80 or 150 ms, and make some packets late. Call
+ * this after the clients' machines have been created. */
 void region_loss_separate(struct grid *grid, struct trace *trace, uint64_t seed);
 
 struct region_loss *region_loss_begin(struct grid *grid, struct faults *faults, struct trace *trace,
                                       uint64_t seed);
-bool region_loss_step(struct region_loss *loss); /* Call it every few ms. True: it is over. */
-const char *region_loss_violation(const struct region_loss *loss); /* NULL: none so far. */
-void region_loss_free(struct region_loss *loss);                   /* After the grid is gone. */
+/* Call this every few ms. Returns true once the phase is over. */
+bool region_loss_step(struct region_loss *loss);
+/* Return a description of the violation, or NULL if there is none so far. */
+const char *region_loss_violation(const struct region_loss *loss);
+void region_loss_free(struct region_loss *loss); /* Destroy the simulated cluster first. */
 
 #endif /* JEPSEN_SIM_REGION_LOSS_H_ */

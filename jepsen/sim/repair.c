@@ -69,7 +69,7 @@ bool repair_step(struct repair *repair)
         if (repair->runs[p] != 0 && !has_run(env, p, repair->runs[p])) repair->runs[p] = 0;
         if (repair->runs[p] == 0) continue;
         done = false;
-        /* The node's own scrubbing would take minutes to get there. */
+        /* Scrub now, because the node's background scrub would take minutes to find the damage. */
         struct store *store = part_store(grid_part(repair->grid, repair->node, p));
         if (!store_damaged(store, &from, &to)) (void)store_scrub(store);
     }

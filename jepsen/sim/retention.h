@@ -1,15 +1,15 @@
-/* jepsen/sim/retention.h -- checks that wrong clocks make no record expire early.
+/* jepsen/sim/retention.h -- checks that wrong clocks do not make records expire early.
  *
- * Two streams get one record each: one is kept for 30 days (longer than any run), and the other for
- * a millisecond. The second one shows that retention works in this run.
+ * Two streams get one record each. The first stream keeps records for 30 days, which is longer than
+ * any run. The second keeps them for a millisecond, to show that retention is working at all.
  *
- * Both functions run the world, and need a cluster without faults. */
+ * Both functions advance the simulation, and must not be called while faults are active. */
 #ifndef JEPSEN_SIM_RETENTION_H_
 #define JEPSEN_SIM_RETENTION_H_
 
 #include "jepsen/sim/grid.h"
 
-/* Writes the records and their policies. Call it while the clocks are right. */
+/* Write the two records and their retention policies. Call this while the clocks are correct. */
 void retention_begin(struct grid *grid);
 /* Return an error message, or NULL. *active is set if the short-lived record has expired. */
 const char *retention_check(struct grid *grid, bool *active);

@@ -1,8 +1,8 @@
 /* jepsen/sim/scenario.h -- the scenarios that occur in only some simulated runs.
  *
- * What a seed does changes whenever the simulator or the product changes. So each run records its
- * scenarios, and a test with a fixed seed requires the ones that it is meant to cover.
- * A set of scenarios has one bit for each. */
+ * The same seed produces a different run whenever the simulator or the product changes. So each run
+ * records which scenarios occurred, and a test with a fixed seed can check that it still covers the
+ * intended ones. A set of scenarios is a bitmap, indexed by `enum scenario`. */
 #ifndef JEPSEN_SIM_SCENARIO_H_
 #define JEPSEN_SIM_SCENARIO_H_
 

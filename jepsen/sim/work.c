@@ -10,9 +10,9 @@ enum {
     SECOND_US = 1000000,
     GROUP_NODES = 3,
     GROUP_PARTS = 48,
-    FRONTS_MAX = GRID_NODES_MAX / GROUP_NODES, /* One for each node group. */
+    FRONTS_MAX = GRID_NODES_MAX / GROUP_NODES, /* One front-end per node group. */
     FRONT_WRITES_PER_S = 300,
-    PART_STREAMS = 10, /* On average. */
+    PART_STREAMS = 10, /* The average number of streams per partition. */
     PAYLOAD_BYTES = 200,
     BALANCE_S_MAX = 60,
     WARM_UP_S = 2,
@@ -24,7 +24,7 @@ enum {
 enum { IDLE, LOADED, PHASES };
 enum { STEPS, BYTES, MEASURES };
 
-/* What a node does in a second. */
+/* Loop steps and bytes sent per second, for the average node and for the busiest one. */
 struct work {
     double mean[MEASURES], busiest[MEASURES];
 };
@@ -135,7 +135,8 @@ static struct work measure(struct grid *grid)
     return work;
 }
 
-/* Returns false if the cluster did not become balanced, or did not carry the load. */
+/* Measure a cluster while idle and under load. Returns false if its leaders did not become
+ * balanced, or if any write failed or did not finish. */
 static bool cluster_measure(uint64_t seed, struct plan_size size, struct work out[PHASES])
 {
     struct bench *bench = mem_zero(sizeof(*bench));
@@ -166,7 +167,7 @@ static bool cluster_measure(uint64_t seed, struct plan_size size, struct work ou
     return balanced && carried;
 }
 
-/* Returns whether the ratio is within the limit. */
+/* Print one row of the comparison. Returns whether large / small is within the limit. */
 static bool row_print(const char *phase, const char *measure, const char *node, double small,
                       double large)
 {

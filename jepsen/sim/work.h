@@ -1,8 +1,8 @@
 /* jepsen/sim/work.h -- checks that a node's work does not grow with the size of its cluster.
  *
- * It runs a large cluster and one of three nodes, without faults. Both have about as many
- * partitions, front-ends and writes for each node, and every front-end writes to all partitions.
- * Loop steps are counted only in builds with mutants (log/base/cost.h).
+ * It compares a large cluster with a three-node cluster, without faults. Both have about the same
+ * number of partitions, front-ends and writes per node, and every front-end writes to all
+ * partitions. Loop steps are counted only in builds for mutation testing (see log/base/cost.h).
  *
  * Thread: one. */
 #ifndef JEPSEN_SIM_WORK_H_

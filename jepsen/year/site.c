@@ -16,9 +16,11 @@
 
 enum {
     LOOK_MS = 10,
-    START_S = 60,    /* The startup timeout, which allows for log replay. */
-    STOP_S = 30,     /* The shutdown timeout, as in the systemd units. */
-    COMMAND_S = 600, /* The command timeout. Copying an hour's writes takes a minute. */
+    START_S = 60, /* The startup timeout, which allows for log replay. */
+    STOP_S = 30,  /* The shutdown timeout, as in the systemd units. */
+    /* The command timeout. The slowest commands copy an hour of writes, which takes about a
+     * minute. */
+    COMMAND_S = 600,
     COMMAND_BYTES = 1024,
     OUTPUT_BYTES = 256 * 1024, /* Command output beyond this is ignored. */
 };
@@ -26,12 +28,13 @@ enum {
 static const char TRANSCRIPT[] = "operator.log";
 static const struct {
     const char *name;
-    uint16_t port; /* Client port; for logd and chatd, as set by `parley setup`. */
+    /* The client port. For logd and chatd, it must match what `parley setup` writes. */
+    uint16_t port;
 } DAEMON_ROWS[DAEMONS] = {
     [LOGD] = {"logd", 7001}, [CHATD] = {"chatd", 8001}, [MINIO] = {"minio", 9000}};
 
 struct machine {
-    unsigned place; /* The machine's index in the network. */
+    unsigned place; /* The index of the machine's address in the test network. */
     char host[64];
     enum build build;
     struct proc procs[DAEMONS];
@@ -39,7 +42,7 @@ struct machine {
 
 struct site {
     struct site_config config;
-    char programs[PATH_MAX]; /* The folder of BUILD_THIS. */
+    char programs[PATH_MAX]; /* The directory with the current build's programs. */
     struct net *net;
     struct keeper *keeper;
     struct env_uv *uv;
@@ -47,7 +50,7 @@ struct site {
     struct machine machines[1 + SITE_MACHINES]; /* Indexed by machine number, from 1. */
     unsigned places_used;
     bool failed;
-    char command[COMMAND_BYTES], output[OUTPUT_BYTES]; /* The latest command. */
+    char command[COMMAND_BYTES], output[OUTPUT_BYTES]; /* The latest command and its output. */
 };
 
 /* ---- failures and time ---- */
@@ -131,7 +134,8 @@ static bool has_ended(void *proc)
     return proc_ended(proc, 0);
 }
 
-/* Reap an exited process. As in a shell, death by a signal returns 128 plus its number. */
+/* Reap an exited process and return its exit code. As in a shell, the code is 128 + N if signal N
+ * killed the process. */
 static int exit_code(struct proc *proc)
 {
     int status;
@@ -139,7 +143,8 @@ static int exit_code(struct proc *proc)
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-/* Reap the daemon. Report an unexpected exit code even after a failure, which it may explain. */
+/* Reap the daemon, and fail unless its exit code is `wanted`. This is reported even after an
+ * earlier failure, because the exit may have caused that failure. */
 static void daemon_reap(struct site *site, unsigned machine, enum daemon daemon, int wanted)
 {
     const char *name = DAEMON_ROWS[daemon].name;
@@ -249,7 +254,8 @@ static int shell_run(struct site *site)
     snprintf(path, sizeof(path), "PATH=%s:/usr/bin:/bin", site->programs);
     snprintf(earlier, sizeof(earlier), "EARLIER=%s",
              site->config.earlier == NULL ? "" : site->config.earlier);
-    /* Use env to override variables: given duplicates, bash would use the inherited value. */
+    /* Set the variables through env(1). If they were appended to the environment, bash would prefer
+     * an inherited variable of the same name. */
     char env[] = "/usr/bin/env";
     char *argv[] = {env,   config, nodes,    path,          earlier, patience,
                     shell, flags,  pipefail, site->command, NULL};
@@ -309,7 +315,7 @@ void site_expect_no_output(struct site *site, const char *text)
 
 /* ---- open and close ---- */
 
-/* Use network namespaces if the rig can, and plain loopback otherwise. */
+/* Use network namespaces if they are available, and plain loopback otherwise. */
 static int network_make(struct site *site, char why[RIG_WHY_BYTES])
 {
     struct rig_config best;
@@ -324,7 +330,7 @@ static int network_make(struct site *site, char why[RIG_WHY_BYTES])
     return err;
 }
 
-/* Create the directory, or reuse an earlier site's directory, and change into it. */
+/* Create the directory, or reuse one from an earlier run, and change into it. */
 static int folder_enter(const char *dir, char why[RIG_WHY_BYTES])
 {
     bool made = mkdir(dir, 0700) == 0;

@@ -14,7 +14,7 @@
 #include "jepsen/rig/rig.h"
 #include "log/env/env_uv.h"
 
-enum { SITE_MACHINES = 5 }; /* Numbered from 1, as their nodes are. */
+enum { SITE_MACHINES = 5 }; /* Machines are numbered from 1, and machine N runs node N. */
 
 enum daemon { LOGD, CHATD, MINIO, DAEMONS };
 enum build { BUILD_THIS, BUILD_EARLIER };
@@ -22,10 +22,12 @@ enum build { BUILD_THIS, BUILD_EARLIER };
 struct site; /* Opaque. Made by site_open, freed by site_close. */
 
 struct site_config {
-    const char *dir; /* Created if missing. If it exists, it must be an old site, and is emptied. */
-    const char *earlier; /* The folder of BUILD_EARLIER, or NULL; borrowed until site_close. */
-    const char *minio;   /* Path of the MinIO binary, or NULL; borrowed until site_close. */
-    unsigned patience;   /* Multiplies all timeouts. */
+    /* Created if missing. An existing directory must come from an earlier run, and is emptied. */
+    const char *dir;
+    /* The directory with the older version's programs, or NULL. Borrowed until site_close. */
+    const char *earlier;
+    const char *minio; /* Path of the MinIO binary, or NULL; borrowed until site_close. */
+    unsigned patience; /* Multiplies all timeouts. */
     void (*failed)(void *arg, const char *why);
     void *arg;
 };
@@ -44,8 +46,8 @@ PRINTF_LIKE(2, 3) void site_fail(struct site *site, const char *format, ...);
 bool site_failed(const struct site *site);
 /* Report each daemon that exited unexpectedly, even after a failure. */
 void site_check(struct site *site);
-void site_pause(struct site *site, uint64_t ms); /* Works even after a failure. */
-/* Wait until over(arg), even after a failure. Returns false on timeout. */
+void site_pause(struct site *site, uint64_t ms); /* Run the loop for `ms`, even after a failure. */
+/* Run the loop until `over(arg)` returns true, even after a failure. Returns false on timeout. */
 bool site_wait(struct site *site, bool (*over)(void *arg), void *arg, unsigned seconds);
 
 /* ---- machines ---- */
@@ -57,21 +59,22 @@ void site_move(struct site *site, unsigned machine);
 /* Choose the build for future starts of the machine's daemons. The default is BUILD_THIS. */
 void site_install(struct site *site, unsigned machine, enum build build);
 
-/* Start a daemon with machine-N/logd.ini or chatd.ini, and wait until it listens. MINIO serves
- * machine-N/s3, with the key in machine-N/minio.env. */
+/* Start a daemon with machine-N/logd.ini or chatd.ini, and wait until it listens. MinIO stores its
+ * data in machine-N/s3, and reads its credentials from machine-N/minio.env. */
 void site_start(struct site *site, unsigned machine, enum daemon daemon);
-/* Send SIGTERM (expecting exit code 0) or SIGKILL, and wait. Ignores a stopped daemon. */
+/* Send SIGTERM or SIGKILL, and wait for the daemon to exit. After SIGTERM, the exit code must be 0.
+ * Does nothing if the daemon is not running. */
 void site_stop(struct site *site, unsigned machine, enum daemon daemon, int signal);
-void site_reload(struct site *site, unsigned machine, enum daemon daemon); /* SIGHUP. */
+void site_reload(struct site *site, unsigned machine, enum daemon daemon); /* Sends SIGHUP. */
 /* Wait for the daemon to exit on its own with this code. */
 void site_ends(struct site *site, unsigned machine, enum daemon daemon, int code);
 bool site_runs(const struct site *site, unsigned machine, enum daemon daemon);
 
 /* ---- the operator's shell ---- */
 
-/* Run a line of bash once; every command in it must succeed. `parley` is from BUILD_THIS and uses
- * machine-1/parley.ini. $EARLIER and $PATIENCE come from the config. Returns the output, which is
- * valid until the next call. */
+/* Run a line of bash, in which every command must succeed. `parley` is the current build, and reads
+ * machine-1/parley.ini. The variables $EARLIER and $PATIENCE are set from `struct site_config`.
+ * Returns the output, which is valid until the next call. */
 PRINTF_LIKE(2, 3) const char *site_do(struct site *site, const char *format, ...);
 /* Require that the last command did, or did not, print this text. */
 void site_expect_output(struct site *site, const char *text);

@@ -1,5 +1,5 @@
 /* jepsen/year/steps.c -- see steps.h. Each step follows the manual in admin/docs/, and checks that
- * the result is as described there. No command is run twice unless a page says to. */
+ * the result is as described there. A command is retried only where the manual says to retry it. */
 #include "jepsen/year/steps.h"
 
 #include <signal.h>
@@ -16,8 +16,9 @@ enum {
 };
 
 #define ERASED_CHAT "d/yan/zoe"
-#define LATE_CHAT "d/wim/yan"  /* Wim is erased after the last backup. */
-#define SHORT_CHAT "d/xia/yan" /* Retains only the last few of 40 messages. */
+#define LATE_CHAT "d/wim/yan" /* The user "wim" is erased after the last backup. */
+/* This chat's retention policy keeps only the last few of its 40 messages. */
+#define SHORT_CHAT "d/xia/yan"
 
 /* ---- shared helpers ---- */
 
@@ -49,7 +50,7 @@ static const char *nodes_list(const struct site *site, char out[LIST_BYTES])
     return out;
 }
 
-/* Bring `nodes` up to date in all settings. */
+/* Update the `nodes` setting in all configuration files. */
 static void nodes_note(struct site *site)
 {
     char list[LIST_BYTES];
@@ -74,7 +75,7 @@ void step_fronts(const struct site *site, struct env_address fronts[STEP_FRONTS]
         fronts[i] = site_address(site, i + 1, CHATD);
 }
 
-/* Restart the daemons as the packages do, once `upgrade-check` allows it. */
+/* Restart a machine's daemons as a package upgrade does, after `parley upgrade-check` passes. */
 static void restart(struct site *site, unsigned machine)
 {
     until(site, "parley upgrade-check");
@@ -84,7 +85,7 @@ static void restart(struct site *site, unsigned machine)
     }
 }
 
-/* ---- the first day ---- */
+/* ---- installation ---- */
 
 /* Install the output of `parley setup` on machines 1 to 3. Replace system paths with each machine's
  * directory, and make each machine listen on its own address to avoid collisions on loopback. */
@@ -128,7 +129,7 @@ static void people_come(const struct scene *scene)
     person_says(scene->site, scene->load, "xia", SHORT_CHAT, 40);
 }
 
-/* ---- a newer build, and certificates ---- */
+/* ---- upgrades and certificates ---- */
 
 static void build_change(struct site *site, unsigned first, unsigned last, enum build build)
 {
@@ -184,8 +185,8 @@ static void certificates_renew(const struct scene *scene)
     }
 }
 
-/* Machines 1 and 4 share a zone, as do 2 and 5. Nodes 1 and 2 are restarted by later steps, before
- * their zones matter. */
+/* Assign a zone to machines 1 to 3; machines 4 and 5 later copy the zones of 1 and 2. Only node 3
+ * is restarted here, because later steps restart the other two before their zones matter. */
 static void zones_name(const struct scene *scene)
 {
     site_do(scene->site, "for n in 1 2 3; do echo \"zone = rack$n\" >>machine-$n/logd.ini; done");
@@ -336,7 +337,7 @@ static void export_chat(const struct scene *scene)
                   (unsigned long long)before);
 }
 
-/* Check that the erased user's messages are gone and Yan's remain. */
+/* Check that the erased user's messages are gone, and that those of the user "yan" remain. */
 static void erased_look(struct site *site, const char *chat, const char *gone)
 {
     site_do(site, "parley chat tail %s", chat);
@@ -373,7 +374,8 @@ static void retention(const struct scene *scene)
 
 /* ---- backups ---- */
 
-/* Run `parley WORDS FOLDER OPTIONS MORE` on the backup folder or bucket. */
+/* Run a backup or restore command, such as `parley backup verify`, on the backup directory or
+ * bucket. `words` is the subcommand, and `more` holds extra options. */
 static void with_backups(const struct scene *scene, const char *words, const char *more)
 {
     struct env_address at = site_address(scene->site, STORE_MACHINE, MINIO);
@@ -413,8 +415,9 @@ static void backup_first(const struct scene *scene)
     backup(scene);
 }
 
-/* Restore onto new machines. The front-ends stop first, so the last backup has every acknowledged
- * write. A later erasure is recorded only in the revocations. Then the old cluster is destroyed. */
+/* Destroy the cluster and restore it onto new machines. The front-ends stop first, so that the last
+ * backup has every acknowledged write. One user is erased after that backup, to check that `parley
+ * backup revocations` keeps the user erased after the restore. */
 static void restore(const struct scene *scene)
 {
     struct site *site = scene->site;

@@ -70,7 +70,8 @@ struct waited waits_take(struct waits *waits)
 {
     int64_t *all = (int64_t *)(void *)waits->all.data, now_ns = load_now_ns(waits->load);
     struct waited waited = {waits->all.len / sizeof(*all), 0, waits->silence_ns};
-    for (unsigned i = 0; i < ROOMS_COUNT; i++) /* A gap may still be in progress. */
+    /* Also count the gap since each chat's latest acknowledgment. */
+    for (unsigned i = 0; i < ROOMS_COUNT; i++)
         if (now_ns - waits->rooms[i].acknowledged_ns > waited.silence_ns)
             waited.silence_ns = now_ns - waits->rooms[i].acknowledged_ns;
     if (waited.count > 0) {

@@ -1,7 +1,7 @@
-/* jepsen/year/waits.h -- send latencies in the workload's chats, per interval.
+/* jepsen/year/waits.h -- measures send latencies in the workload's chats, one interval at a time.
  *
- * Latency runs from a message's first attempt to its acknowledgment, across refusals and
- * reconnects. A silence is the gap between two acknowledgments in one chat.
+ * Latency runs from a message's first attempt to its acknowledgment, including any retries and
+ * reconnects. `silence_ns` is the longest gap between two acknowledgments in the same chat.
  * Thread: the env's loop. Memory: 8 bytes per message in the current interval. */
 #ifndef JEPSEN_YEAR_WAITS_H_
 #define JEPSEN_YEAR_WAITS_H_
@@ -11,7 +11,7 @@
 struct waits; /* Opaque. Made by waits_open, freed by waits_close. */
 
 struct waited {
-    size_t count; /* Messages that were acknowledged. */
+    size_t count; /* The number of acknowledged messages. */
     int64_t p99_ns, silence_ns;
 };
 
@@ -21,7 +21,9 @@ void waits_close(struct waits *waits);
 
 /* Whether every chat has acknowledged a message that was first sent after this time. */
 bool waits_served(const struct waits *waits, int64_t after_ns);
-uint64_t waits_count(const struct waits *waits, unsigned room); /* Total acknowledged. */
-struct waited waits_take(struct waits *waits); /* Ends the interval and starts the next. */
+/* Return how many messages the chat with index `room` has acknowledged in all intervals. */
+uint64_t waits_count(const struct waits *waits, unsigned room);
+/* Return the statistics of the current interval, and start the next interval. */
+struct waited waits_take(struct waits *waits);
 
 #endif /* JEPSEN_YEAR_WAITS_H_ */

@@ -1,8 +1,8 @@
 /* jepsen/year/year.c -- see year.h.
  *
- * There is one thread: the operator's steps are plain calls, and the clients run while a step
- * waits. The history records each step as a fault, so the report shows it above throughput and
- * latency. */
+ * There is only one thread. The operator's steps are plain function calls, and the clients run
+ * whenever a step waits. The history records each step as a fault, so that the report marks the
+ * steps on its throughput and latency charts. */
 #include "jepsen/year/year.h"
 
 #include <signal.h>
@@ -14,9 +14,12 @@
 #include "raft/tls/tls.h"
 
 enum {
-    SERVED_S = 30, /* Timeout for sends after a step; the checkers are stricter. */
+    /* How long to wait for sends to succeed after a step. The checkers apply a stricter limit. */
+    SERVED_S = 30,
     CLOSE_S = 20,
-    FAILED_S = 10,  /* Timeout per final phase after a failure: the cluster may be gone. */
+    /* After a failure, each wait in read_back uses this short timeout, because the cluster may be
+     * down. */
+    FAILED_S = 10,
     ASKED_MS = 100, /* How often to check for Ctrl-C between steps. */
 };
 
@@ -30,12 +33,13 @@ struct year {
     struct history *history;
     void *works[ARRAY_COUNT(CHOSEN)];
     const char *doing; /* The current step, for error messages. */
-    int64_t served_ns; /* A message sent after this time must be acknowledged. */
+    /* The current step ends once every chat has acknowledged a message sent after this time. */
+    int64_t served_ns;
     bool asked_to_end;
     /* For polling the nodes' replica status. */
     struct tls_keys *keys;
     struct tls *tls;
-    struct watch *watch; /* NULL, like load->client, when not polling. */
+    struct watch *watch; /* Both `watch` and load->client are NULL when not polling. */
     bool client_closed;
 };
 
@@ -167,7 +171,8 @@ static bool has_read(void *arg)
     return rooms_have_read(((struct year *)arg)->scene.rooms);
 }
 
-/* Runs even after a failure, to read whatever the cluster still serves. */
+/* Stop the workloads and read all chats. This runs even after a failure, to check whatever the
+ * cluster still serves. */
 static void read_back(struct year *year)
 {
     static const struct {
@@ -187,7 +192,8 @@ static void read_back(struct year *year)
     for (size_t i = 0; i < ARRAY_COUNT(ENDS); i++)
         if (!site_wait(site, ENDS[i].over, year, site_failed(site) ? FAILED_S : ENDS[i].seconds))
             site_fail(site, "%s", ENDS[i].late);
-    site_pause(site, 1000 * year->config->patience); /* "limit catch_up_s": receipts may lag. */
+    /* Give read receipts the time to arrive that "limit catch_up_s" allows them. */
+    site_pause(site, 1000 * year->config->patience);
     for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
         CHOSEN[i]->end(year->works[i]);
 }
@@ -212,7 +218,8 @@ static void talk_end(struct year *year)
         site_stop(scene->site, machine, LOGD, SIGTERM);
     }
     if (scene->waits != NULL) waits_close(scene->waits);
-    if (left) load_destroy(scene->load); /* With open connections, leak the load until exit. */
+    /* If connections are still open, leak scene->load instead of freeing it under them. */
+    if (left) load_destroy(scene->load);
 }
 
 /* ---- running the steps ---- */
@@ -227,7 +234,7 @@ static void step_note(struct year *year, const struct step *step, bool begins)
     history_fault(year->history, &fault);
 }
 
-/* A step lasts until every chat has accepted a new message. */
+/* Run a step, wait until every chat has accepted a new message, and print the latencies. */
 static void step_run(struct year *year, const struct step *step)
 {
     struct scene *scene = &year->scene;
@@ -288,10 +295,12 @@ static int year_live(struct year *year)
 {
     struct scene *scene = &year->scene;
     if (env_uv_on_term(site_loop(scene->site), asked_to_end, year) != 0) return EXIT_FAILED;
-    /* The steps should lose no responses, so require no unknown outcomes or retries. */
+    /* The checker normally requires some unknown outcomes and retries, as evidence that the faults
+     * had an effect. Waive that, because these steps should not lose responses. */
     history_about(year->history, "limit unknown", "0");
     history_about(year->history, "limit retries", "0");
-    history_about(year->history, "limit catch_up_s", "1"); /* read_back waits for catch-up. */
+    /* One second is enough, because read_back first waits for the clients to catch up. */
+    history_about(year->history, "limit catch_up_s", "1");
     step_install(scene);
     if (!site_failed(scene->site)) watch_prepare(year);
     talk_begin(year);

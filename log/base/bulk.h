@@ -1,5 +1,7 @@
-/* log/base/bulk.h -- streams of large payloads (files). Their data is written once, rarely read and
- * deleted as a whole, so the store keeps it in separate runs, which merges do not copy.
+/* log/base/bulk.h -- identifies bulk streams, which hold the contents of files.
+ *
+ * Such data is written once, rarely read, and deleted as a whole. So the store keeps it in separate
+ * runs, which compaction does not have to copy.
  *
  * Thread: any. Tests: bulk_test. */
 #ifndef LOG_BASE_BULK_H_

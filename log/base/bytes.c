@@ -5,7 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { PRINTF_GUESS_BYTES = 128 }; /* Most formatted pieces fit, so they are formatted once. */
+/* Most output of buf_printf fits in a buffer of this size, and needs only one vsnprintf call. */
+enum { PRINTF_GUESS_BYTES = 128 };
 
 bool slice_in(struct slice s, const struct slice list[], size_t count)
 {
@@ -25,7 +26,7 @@ struct slice slice_split(struct slice *s, char separator)
 
 int64_t slice_integer(struct slice s)
 {
-    char digits[24] = ""; /* More digits than that overflow anyway. */
+    char digits[24] = ""; /* A longer number would overflow anyway. */
     if (s.len > 0) memcpy(digits, s.data, s.len < sizeof(digits) ? s.len : sizeof(digits) - 1);
     return strtoll(digits, NULL, 10);
 }

@@ -5,7 +5,7 @@
 
 enum { REPLACEMENT = 0xfffd };
 
-/* Returns the length of the character at `at` and its code point, or 0 if it is not valid UTF-8. */
+/* Decode one UTF-8 character into *point. Returns its length in bytes, or 0 if it is invalid. */
 static size_t decode(const uint8_t *at, size_t left, uint32_t *point)
 {
     static const uint32_t SMALLEST[] = {[2] = 0x80, [3] = 0x800, [4] = 0x10000};
@@ -22,7 +22,7 @@ static size_t decode(const uint8_t *at, size_t left, uint32_t *point)
     return *point < SMALLEST[bytes] || *point > 0x10ffff || surrogate ? 0 : bytes;
 }
 
-/* The Unicode categories Cc, Zl and Zp, and the property Bidi_Control. */
+/* Whether the code point is in Unicode category Cc, Zl or Zp, or has the property Bidi_Control. */
 static bool is_control(uint32_t point)
 {
     return point < 0x20 || (point >= 0x7f && point <= 0x9f) || point == 0x61c || point == 0x200e ||

@@ -9,10 +9,10 @@
 
 #include "log/base/codec.h"
 
-/* Append the escaped text to out. The result is a single line. */
+/* Append the escaped text to `out`. The result is a single line. */
 void escape_text(struct slice text, struct buf *out);
 
-/* Append valid JSON text to out as a single line that parses to the same value. */
+/* Append `json`, which must be valid JSON, to `out` as one line that parses to the same value. */
 void escape_json(struct slice json, struct buf *out);
 
 #endif /* LOG_BASE_ESCAPE_H_ */

@@ -8,8 +8,9 @@
 #include "log/base/base.h"
 
 enum {
-    HISTOGRAM_FIRST_US = 100, /* Upper bound of the first bucket: a fast disk's latency. */
-    HISTOGRAM_CLASSES = 18,   /* The last bucket holds everything above 6.6 s. */
+    /* The upper bound of the first bucket, which is about the latency of a fast disk. */
+    HISTOGRAM_FIRST_US = 100,
+    HISTOGRAM_CLASSES = 18, /* The number of buckets. The last holds everything above 6.6 s. */
 };
 
 struct histogram {

@@ -1,7 +1,7 @@
-/* log/cold/bucket.h -- the object store that holds cold history, as the log store sees it.
+/* log/cold/bucket.h -- the log store's interface to the object store that holds cold history.
  *
- * Thread: both calls block. They run on ENV_CLASS_REMOTE, several at a time. Reads for queries take
- *         at most COLD_REQUESTS_MAX of its workers, so the others remain free for uploads.
+ * Thread: `put` and `get` block. They run concurrently on the ENV_CLASS_REMOTE worker threads.
+ * Queries use at most COLD_REQUESTS_MAX of these threads, which leaves the rest free for uploads.
  * Errors: ERR_NOT_FOUND means that the object does not exist. Any other error is temporary. */
 #ifndef LOG_COLD_BUCKET_H_
 #define LOG_COLD_BUCKET_H_
@@ -9,8 +9,10 @@
 #include "log/stream/piece.h"
 
 enum {
-    COLD_REQUESTS_MAX = 8,   /* Concurrent reads of all stores that share a budget. */
-    COLD_DEADLINE_MS = 3500, /* For one query, including the time that it waits for a worker. */
+    /* The limit on concurrent reads, across all stores that share a `struct store_budget`. */
+    COLD_REQUESTS_MAX = 8,
+    /* The timeout for one query, including the wait for a worker thread. */
+    COLD_DEADLINE_MS = 3500,
     COLD_WHY_BYTES = 320,
 };
 
@@ -34,7 +36,7 @@ struct cold_bucket {
                size_t bytes, struct buf *out);
     /* An optional callback, run on the event loop when a piece is missing or corrupt. */
     void (*lost)(struct cold_bucket *bucket, struct slice stream, const struct cold_piece *piece);
-    const char *url, *region; /* For operators; may be NULL. */
+    const char *url, *region; /* Only for display to operators. Both may be NULL. */
 };
 
 #endif /* LOG_COLD_BUCKET_H_ */

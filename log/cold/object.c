@@ -1,9 +1,12 @@
 /* log/cold/object.c -- see object.h.
  *
- * Every key encrypts exactly one message, so the nonce is constant. A key is the SHA-256 of the
- * object's seed and the piece's offset and content: it reveals neither the seed nor any other key.
- * A machine that resumes twice from one memory snapshot draws the same random numbers twice, so the
- * content goes into each key, and all keys into the object's name. */
+ * Every key encrypts exactly one piece, so the nonce can be constant. A key is the SHA-256 of the
+ * object's random seed and the piece's offset, stream and content, so it reveals neither the seed
+ * nor any other key.
+ *
+ * Randomness is not enough to keep keys and object names unique, because a virtual machine that is
+ * resumed twice from one snapshot repeats its random numbers. That is why each key depends on the
+ * piece's content, and the object's name depends on all its keys. */
 #include "log/cold/object.h"
 
 #include <inttypes.h>
@@ -17,7 +20,9 @@ enum {
     PIECE_VERSION = 1,
     NONCE_BYTES = 12,
     GCM_TAG_BYTES = 16,
-    RECALL_BYTES_MAX = TXN_BYTES_MAX - 1024, /* The rest is for the stream's name and the counts. */
+    /* The limit on records in one recall transaction. It leaves 1 KiB for the stream name and
+     * counts. */
+    RECALL_BYTES_MAX = TXN_BYTES_MAX - 1024,
 };
 _Static_assert(COLD_PIECE_RECORDS *(ROW_VALUE_BYTES_MAX + 1024) < COLD_PIECE_BYTES_MAX,
                "any 64 records fit into a piece, even if packing enlarges them");
@@ -60,8 +65,8 @@ bool cold_name_parse(struct slice text, struct cold_name *out)
 
 /* ---- encryption ---- */
 
-/* Encrypt or decrypt `bytes` bytes in place; the tag follows them. False: the tag does not match.
- */
+/* Encrypt or decrypt `data` in place. The GCM tag is at data + bytes. Returns false if the tag does
+ * not match. */
 static bool piece_crypt(struct slice stream, const struct cold_piece *piece, uint8_t *data,
                         size_t bytes, bool encrypt)
 {
@@ -140,7 +145,9 @@ static int records_scan(struct reader *r, struct cold_piece *piece)
         cold_record_decode(r, &record);
         if (r->failed || (next != 0 && record.seq != next)) return ERR_INVAL;
         uint64_t bit = cold_bit(record.seq);
-        if (next == 0) /* Any earlier records of the piece were trimmed. */
+        /* This is the first record. If it is not at the start of the piece, the earlier ones were
+         * trimmed. */
+        if (next == 0)
             *piece =
                 (struct cold_piece){.last = cold_piece_last(record.seq),
                                     .omitted = (uint8_t)(record.seq - cold_piece_first(record.seq)),
@@ -189,7 +196,7 @@ void cold_object_finish(struct cold_object *object)
 
 /* ---- reading ---- */
 
-/* Whether these are exactly the records that the piece's row describes. */
+/* Whether `records` holds exactly the records that `piece` describes. */
 static bool records_match(struct slice records, const struct cold_piece *piece)
 {
     struct reader r = reader_of(records);

@@ -1,13 +1,17 @@
-/* log/cold/object.h -- builds and reads the objects in the bucket.
+/* log/cold/object.h -- builds and reads the bucket objects that hold cold history.
  *
- * An object is a sequence of pieces of any streams, and never changes. Each piece is packed, and
- * encrypted under its own key, which is stored only in its row.
+ * An object is an immutable sequence of pieces, which may belong to different streams. Each piece
+ * holds up to 64 records. It is compressed and then encrypted with its own key, which is stored
+ * only in the piece's row on the nodes.
  *
- * To move records: read them with STORE_RECORDS from the piece of cold_first_hot on
- * (cold_read_from), call cold_object_add for each piece, finish and upload the object, read it
- * back, and then propose one TXN_COLD_PIECE transaction for each piece, in order. A piece that is
- * due for a rewrite takes the same steps. To recall records: read them with STORE_RECORDS backwards
- * from head.cold, and propose TXN_COLD_RECALL transactions (cold_recall_next), in order.
+ * To move records to the bucket, or to rewrite a piece:
+ * 1. Read the records with STORE_RECORDS (see cold_first_hot and cold_read_from for the start).
+ * 2. Call cold_object_add for each piece, and then cold_object_finish.
+ * 3. Upload the object, and read it back to verify it.
+ * 4. Propose one TXN_COLD_PIECE transaction per piece, in order.
+ *
+ * To recall records from the bucket, read them with STORE_RECORDS backwards from head.cold, split
+ * them with cold_recall_next, and propose TXN_COLD_RECALL transactions in that order.
  *
  * Thread: any, except where noted. Format: log/FORMAT.md, "Cold history". */
 #ifndef LOG_COLD_OBJECT_H_
@@ -32,15 +36,16 @@ struct cold_object {
     uint8_t seed[COLD_KEY_BYTES];   /* Private: the seed for piece keys. It is never stored. */
     uint8_t digest[COLD_KEY_BYTES]; /* Private: a hash of the keys so far. */
 };
-/* Generate a new name and new keys. Call this on the event loop. */
+/* Start an empty object with a random name and key seed. Call this on the event loop. */
 void cold_object_init(struct cold_object *object, struct env *env, uint64_t cluster);
 void cold_object_close(struct cold_object *object);
 
-/* Take the records of one piece from `records`, the rows of a forward STORE_RECORDS, and append the
- * piece to the object. The records must start at the piece's first record, or at the stream's first
- * record if that is later. On an error nothing changes. ERR_NOT_FOUND: the records end before the
- * piece does. ERR_INVAL: the records are malformed or not consecutive. ERR_TOO_BIG: the object is
- * full. */
+/* Consume one piece's records from `records`, and append the piece to the object. `records` is the
+ * result of a forward STORE_RECORDS query. It must start at the piece's first record, or at the
+ * stream's first record if that is later.
+ *
+ * Returns ERR_NOT_FOUND if the records end before the piece does, ERR_INVAL if they are malformed
+ * or not consecutive, and ERR_TOO_BIG if the object is full. On error, nothing changes. */
 MUST_CHECK int cold_object_add(struct cold_object *object, struct slice stream,
                                struct reader *records, struct cold_piece *out);
 
@@ -48,15 +53,16 @@ MUST_CHECK int cold_object_add(struct cold_object *object, struct slice stream,
  * adding the last piece, and then copy the new name into the pieces. */
 void cold_object_finish(struct cold_object *object);
 
-/* Decrypt and check `sealed`, the piece's range of its object, and append its records to `out`, as
- * record_encode writes them. The records reflect the time when the piece was written, so the caller
- * must still honor piece->erased and the stream's head. ERR_COLD_LOST: the bytes are not this
- * piece's; `out` is unchanged. */
+/* Decrypt and verify a piece, and append its records to `out` in the format of record_encode.
+ * `sealed` is the piece's byte range of the object. Records may have been erased or trimmed since
+ * the piece was written, so the caller must still check piece->erased and the stream's head.
+ * Returns ERR_COLD_LOST, and leaves `out` unchanged, if the bytes do not match `piece`. */
 MUST_CHECK int cold_piece_open(struct slice stream, const struct cold_piece *piece,
                                struct slice sealed, struct buf *out);
 
-/* Take as many records as fit into one TXN_COLD_RECALL from `records`, the rows of a backward
- * STORE_RECORDS, and return them. The result is empty if none are left or they are malformed. */
+/* Consume and return as many records as fit into one TXN_COLD_RECALL transaction. `records` is the
+ * result of a backward STORE_RECORDS query. Returns an empty slice if no records are left or they
+ * are malformed. */
 struct slice cold_recall_next(struct reader *records);
 
 #endif /* LOG_COLD_OBJECT_H_ */

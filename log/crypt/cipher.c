@@ -1,8 +1,9 @@
 /* log/crypt/cipher.c -- see cipher.h.
  *
- * A cipher expands its keys once, and each message only sets a nonce. The nonce is the message's
- * number followed by a fingerprint of its content. The fingerprint is a seeded XXH3 hash, which is
- * encrypted with a second key because the hash itself could be used to confirm a guess. */
+ * The AES key schedule is computed once per `struct cipher`; only the nonce changes per message.
+ * The nonce is the message's number followed by a fingerprint of its content. The fingerprint is a
+ * seeded XXH3 hash. It is encrypted with a second key, because the bare hash could let an attacker
+ * confirm a guess at the plaintext. */
 #include "log/crypt/cipher.h"
 
 #include <assert.h>
@@ -18,14 +19,14 @@
 static const char magic[8] = "parlseal";
 
 enum {
-    VERSION = 2, /* Version 1 is a backup file (log/store/sealed.h). */
+    VERSION = 2, /* Version 1 of this header is used by backup files (log/store/sealed.h). */
     HEADER_VERSION = 8,
     HEADER_ID = 12,
     HEADER_SALT = 16,
     HEADER_CHECK = 48,
     HEADER_SUM = 56,
 
-    /* The parts of the derived key material, after the AES-256-GCM key. */
+    /* Offsets into the derived key material. The AES-256-GCM key is at offset 0. */
     DERIVED_CHECK = 32,
     DERIVED_SEED = 40,
     DERIVED_MASK_KEY = 48,
@@ -37,7 +38,7 @@ enum {
 static_assert(FINGERPRINT_BYTES + TAG_BYTES == CIPHER_TRAILER_BYTES, "the trailer has both");
 static_assert(HEADER_SUM + 8 == KEY_HEADER_BYTES, "the checksum ends the header");
 
-/* ---- the key of a file ---- */
+/* ---- per-file keys ---- */
 
 static void key_derive(const struct data_key *key, struct file_key *out)
 {
@@ -85,16 +86,17 @@ int file_key_open(const struct data_keys *keys, struct slice header, struct file
     if (key == NULL) return MUTANT(wrong_key_damage) ? ERR_CORRUPT : ERR_DATA_KEY;
     memcpy(out->header, header.data, KEY_HEADER_BYTES);
     key_derive(key, out);
-    /* An id has only 32 bits, so a different key may have the same one. */
+    /* Key ids have only 32 bits and may collide, so also compare the header's check value. */
     bool same = memcmp(out->header + HEADER_CHECK, out->derived + DERIVED_CHECK, 8) == 0;
     return same ? 0 : ERR_DATA_KEY;
 }
 
-/* ---- messages ---- */
+/* ---- encryption and decryption ---- */
 
 struct cipher {
     EVP_CIPHER_CTX *gcm;
-    EVP_CIPHER_CTX *mask; /* Encrypts fingerprints. Created on first use: readers need none. */
+    /* Encrypts fingerprints. It is created on first use, because decryption does not need it. */
+    EVP_CIPHER_CTX *mask;
     uint8_t derived[DATA_KEY_DERIVED_BYTES];
 };
 
@@ -138,7 +140,7 @@ static void fingerprint_make(struct cipher *cipher, uint64_t number, struct slic
     memcpy(out, block, FINGERPRINT_BYTES);
 }
 
-/* Set the nonce and the direction, and run the cipher over text. */
+/* Set the nonce, and encrypt or decrypt `text` into `out`. */
 static void gcm_run(struct cipher *cipher, uint64_t number, const uint8_t *trailer, bool encrypt,
                     struct slice text, uint8_t *out)
 {

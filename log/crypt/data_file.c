@@ -1,7 +1,7 @@
 /* log/crypt/data_file.c -- see data_file.h.
  *
- * All pieces but the last are full, so the position of each can be computed. A plain file has no
- * header and no pieces, and its reads and writes go straight to env. */
+ * All encrypted pieces but the last have the same size, so their file offsets can be computed. An
+ * unencrypted file has no header and no pieces, and is read and written directly through `env`. */
 #include "log/crypt/data_file.h"
 
 #include <stdio.h>
@@ -37,7 +37,7 @@ struct data_writer {
     uint64_t offset;       /* File offset of the next write. */
     uint64_t pieces_count;
     struct buf partial; /* Content that does not fill a piece yet. */
-    struct buf sealed;  /* Ready to be written. */
+    struct buf sealed;  /* Encrypted bytes that are waiting to be written. */
     bool ended;         /* Set by data_writer_finish, or by an error. */
 };
 
@@ -121,7 +121,7 @@ void data_writer_close(struct data_writer *writer)
     free(writer);
 }
 
-/* ---- the key of a file ---- */
+/* ---- finding a file's key ---- */
 
 int data_file_key(struct env *env, const char *path, const struct data_keys *keys,
                   struct file_key *out)
@@ -190,7 +190,8 @@ int data_reader_size(struct data_reader *reader, uint64_t *bytes)
 }
 
 /* Fill `out` with decrypted content, starting at `offset`. `stored` must begin with the piece that
- * contains that offset. Partially needed pieces are decrypted in place. */
+ * contains that offset. If only part of a piece is needed, the piece is decrypted in place, which
+ * modifies `stored`. */
 static int pieces_open(struct cipher *cipher, struct buf stored, uint64_t offset, struct buf *out)
 {
     uint64_t number = offset / DATA_PIECE_BYTES;

@@ -1,13 +1,13 @@
-/* log/crypt/data_file.h -- a file that is written once from front to back and read at any offset,
- * either plain or encrypted.
+/* log/crypt/data_file.h -- an optionally encrypted file that is written once, sequentially, and can
+ * be read at any offset.
  *
- * An encrypted file is a sealed file of version 2: a key header, followed by pieces that are
- * encrypted separately. All offsets and lengths in this interface refer to the content.
+ * An encrypted file consists of a key header and separately encrypted pieces (version 2 of the
+ * "sealed file" format). All offsets and lengths in this interface refer to the plaintext.
  *
- * Owns:   the open file. Borrows: env.
+ * Owns:   the open file. Borrows: `env`.
  * Thread: every call blocks. A reader or writer is used by one thread at a time.
- * Errors: those of env's files; ERR_CORRUPT; ERR_VERSION; ERR_DATA_KEY. After a write error, the
- *         writer can only be closed.
+ * Errors: I/O errors from `env`, ERR_CORRUPT, ERR_VERSION and ERR_DATA_KEY. After a write error,
+ * the writer can only be closed.
  * Format: log/FORMAT.md, "Encryption at rest". */
 #ifndef LOG_CRYPT_DATA_FILE_H_
 #define LOG_CRYPT_DATA_FILE_H_
@@ -27,22 +27,24 @@ struct data_writer; /* Opaque. */
  * file_key_create, or NULL for a plain file. */
 MUST_CHECK int data_writer_open(struct env *env, const char *path, const struct file_key *key,
                                 struct data_writer **out);
-/* Append bytes, which are copied. An incomplete piece stays in memory until data_writer_finish. */
+/* Append a copy of `bytes`. A partial last piece is buffered until it fills up or the file is
+ * finished. */
 MUST_CHECK int data_writer_put(struct data_writer *writer, struct slice bytes);
 /* Sync what has been written, to limit the amount of dirty data. */
 MUST_CHECK int data_writer_sync(struct data_writer *writer);
 /* Write the last piece and sync the file. Nothing can be appended afterwards. */
 MUST_CHECK int data_writer_finish(struct data_writer *writer);
-void data_writer_close(struct data_writer *writer); /* Keeps the file. Accepts NULL. */
+void data_writer_close(struct data_writer *writer); /* Does not delete the file. Accepts NULL. */
 
 /* ---- reading ---- */
 
-/* Read the start of a file and derive its key, which is all zeros for a plain file. After
- * ERR_DATA_KEY, out->id says which key the ring lacks. ERR_CORRUPT: the key header is damaged. */
+/* Read the start of a file and derive its key, which is all zeros for an unencrypted file. Returns
+ * ERR_CORRUPT if the key header is damaged, and ERR_DATA_KEY if `keys` lacks the data key, whose id
+ * is then in out->id. */
 MUST_CHECK int data_file_key(struct env *env, const char *path, const struct data_keys *keys,
                              struct file_key *out);
-/* Return ERR_DATA_KEY, with a message in `why`, if the file needs a key that the ring lacks. A
- * missing or damaged file is not an error here. Transient errors (err_passes) are returned. */
+/* Return ERR_DATA_KEY, with a message in `why`, if the file needs a key that is not in `keys`.
+ * Transient errors (see err_passes) are also returned, but a missing or damaged file returns 0. */
 MUST_CHECK int data_file_check_key(struct env *env, const char *path, const struct data_keys *keys,
                                    char *why, size_t why_bytes);
 
@@ -59,11 +61,13 @@ MUST_CHECK int data_reader_size(struct data_reader *reader, uint64_t *bytes);
  * ERR_CORRUPT if a piece fails authentication. */
 MUST_CHECK int data_reader_read(struct data_reader *reader, void *out, size_t bytes,
                                 uint64_t offset, size_t *got);
-void data_reader_close(struct data_reader *reader);   /* Accepts NULL. */
-void data_reader_abandon(struct data_reader *reader); /* Frees only memory, after env is gone. */
+void data_reader_close(struct data_reader *reader); /* Accepts NULL. */
+/* Free the reader without closing its file. Use this when the env has already been destroyed. */
+void data_reader_abandon(struct data_reader *reader);
 
 /* Decrypt an in-memory file and append its content to `out`. Pieces that fail authentication are
- * included, because disk searches must see everything. Errors are those of file_key_open. */
+ * included, so that a search for erased data misses nothing. Returns the errors of
+ * file_key_open. */
 MUST_CHECK int data_file_decrypt(const struct data_keys *keys, struct slice file, struct buf *out);
 
 #endif /* LOG_CRYPT_DATA_FILE_H_ */

@@ -50,9 +50,9 @@ static struct slice line_trim(struct slice line)
     return slice_range(line, from, to);
 }
 
-/* Returns what is wrong with a secret, or NULL. Spaces are refused because a title or a PEM header
- * would otherwise become a key that anyone can guess. Other characters are refused because they may
- * be invisible, or change with the encoding of the file. */
+/* Validate a secret, and return an error message or NULL. Spaces are rejected, because a title or a
+ * PEM header would otherwise become a key that anyone can guess. Control and non-ASCII characters
+ * are rejected, because they may be invisible or depend on the file's encoding. */
 static const char *secret_problem(struct slice line)
 {
     const uint8_t *bytes = line.data;
@@ -67,7 +67,7 @@ static const char *secret_problem(struct slice line)
     return "a key must have at least 32 characters; create one with `openssl rand -hex 32`";
 }
 
-/* Add the secret of one line. Returns what is wrong with it, or NULL. */
+/* Add the secret on this line to `keys`. Returns an error message, or NULL. */
 static const char *secret_add(struct data_keys *keys, struct slice line, bool first)
 {
     struct data_key key;
@@ -118,7 +118,7 @@ int data_keys_parse(struct slice text, const char *path, struct data_keys *out, 
     return problem != NULL || first ? ERR_INVAL : 0;
 }
 
-/* ---- the ring ---- */
+/* ---- the key ring ---- */
 
 void data_keys_wipe(struct data_keys *keys)
 {
@@ -153,7 +153,7 @@ int data_keys_missing(const struct data_keys *keys, key_id_t id, const char *pat
     return ERR_DATA_KEY;
 }
 
-/* ---- usage ---- */
+/* ---- bytes stored under each key ---- */
 
 void key_usage_add(struct key_usage *usage, key_id_t id, uint64_t bytes)
 {

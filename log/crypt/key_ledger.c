@@ -1,5 +1,4 @@
-/* log/crypt/key_ledger.c -- see key_ledger.h. A folder has few files, so a linear search will do.
- */
+/* log/crypt/key_ledger.c -- see key_ledger.h. A directory has few files, so lookups are linear. */
 #include "log/crypt/key_ledger.h"
 
 #include <stdlib.h>

@@ -1,16 +1,19 @@
-/* log/env/env_uv_brief.c -- runs short work on the loop's own thread, with a standby thread.
+/* log/env/env_uv_brief.c -- runs short blocking work on the event loop's own thread, with a standby
+ * thread in case the work hangs.
  *
- * Handing a write to a lane and getting its completion costs two wake-ups and five system calls, as
- * much as the write itself on a fast disk. So env_uv_run does the work between loop iterations. A
- * hung disk must not stall the loop: a second thread waits for an alarm, and runs the loop until
- * the first thread returns. Each work item postpones the alarm, so on a busy node with a healthy
- * disk the second thread never wakes up.
+ * Handing a write to a worker thread and getting its completion costs two wake-ups and five system
+ * calls, which is as much as the write itself on a fast disk. So env_uv_run does such work itself,
+ * between loop iterations (BRIEF_AWAY).
  *
- *     HERE <-> AWAY -> STOOD_IN -> HERE
+ * A hung disk must not stall the loop. So a standby thread waits on a timer, and if the timer
+ * expires during the work, runs the loop until the main thread returns (BRIEF_STOOD_IN). New work
+ * resets the timer, so the standby thread never wakes up on a busy node with a healthy disk.
  *
- * The second thread handles signals, which must neither interrupt an fdatasync nor wait for one.
- * Invariant: only one thread at a time touches the loop and its handles; ownership changes under
- * the mutex. */
+ *     BRIEF_HERE <-> BRIEF_AWAY -> BRIEF_STOOD_IN -> BRIEF_HERE
+ *
+ * The standby thread also receives signals, which must neither interrupt an fdatasync nor wait for
+ * one. Only one thread at a time touches the loop and its handles, and ownership changes under the
+ * mutex. */
 #include <pthread.h>
 #include <signal.h>
 #include <sys/timerfd.h>
@@ -19,8 +22,10 @@
 #include "log/env/env_uv_impl.h"
 
 enum {
-    ALARM_NS = 20 * 1000 * 1000, /* Longest loop stall; less than a heartbeat. */
-    REARM_NS = 5 * 1000 * 1000,  /* The minimum interval between resets of the alarm. */
+    /* The standby thread takes over the loop after this long, which is less than a Raft
+     * heartbeat. */
+    ALARM_NS = 20 * 1000 * 1000,
+    REARM_NS = 5 * 1000 * 1000, /* The minimum interval between resets of the alarm. */
 };
 
 static void alarm_set(struct env_uv_brief *brief, long delay_ns)
@@ -58,9 +63,9 @@ void env_uv_brief_woken(struct env_uv *uv)
     if (uv->brief.back) uv_stop(uv->loop);
 }
 
-/* ---- the thread of env_uv_run ---- */
+/* ---- the main thread, which calls env_uv_run ---- */
 
-/* Returns false if no file descriptor is free. */
+/* Start the standby thread. Returns false if no file descriptor is free for its timer. */
 static bool standby_begin(struct env_uv *uv)
 {
     struct env_uv_brief *brief = &uv->brief;
@@ -126,7 +131,8 @@ static void brief_do(struct env_uv *uv, struct env_work *work)
     env_uv_work_do(work);
     loop_come_back(uv);
     if (uv->brief.stopped) {
-        CHECK(uv_async_send(&uv->works.async) == 0); /* The next run reports the completion. */
+        /* The loop was stopped, so leave the completion callback to the next run of the loop. */
+        CHECK(uv_async_send(&uv->works.async) == 0);
         return;
     }
     env_uv_work_tell(uv);

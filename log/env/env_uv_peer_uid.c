@@ -18,7 +18,7 @@ struct question {
 struct answer {
     struct nlmsghdr head;
     struct inet_diag_msg body;
-    char more[1024]; /* Space for unrequested attributes. */
+    char more[1024]; /* Space for attributes that the kernel appends. */
 };
 
 /* Convert one endpoint to the sock_diag format. */
@@ -37,7 +37,7 @@ static bool ask(const struct question *question, struct answer *answer)
 {
     int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_SOCK_DIAG);
     if (fd < 0) return false;
-    /* The reply is ready when send returns. */
+    /* The kernel queues its reply before send() returns, so a nonblocking recv() is enough. */
     bool told = send(fd, question, sizeof(*question), 0) == (ssize_t)sizeof(*question) &&
                 recv(fd, answer, sizeof(*answer), 0) >= (ssize_t)offsetof(struct answer, more) &&
                 answer->head.nlmsg_type == SOCK_DIAG_BY_FAMILY;
@@ -62,7 +62,8 @@ bool env_uv_own(int fd)
                  .id.idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
     end_put(&peer, question.body.id.idiag_src, &question.body.id.idiag_sport);
     end_put(&here, question.body.id.idiag_dst, &question.body.id.idiag_dport);
-    /* The kernel reports an orphaned socket with user 0 and no inode. */
+    /* Require an inode, because the kernel reports an orphaned socket with uid 0, as if root owned
+     * it. */
     return ask(&question, &answer) && answer.body.idiag_inode != 0 &&
            (answer.body.idiag_uid == geteuid() || answer.body.idiag_uid == 0);
 }

@@ -9,8 +9,9 @@
 
 #include "log/env/env_uv.h"
 
-/* Run one turn. Unlike UV_RUN_ONCE, it does not go on to wait after a timer or task has run, since
- * that may have met the condition. The clock keeps running between steps. */
+/* Run one loop iteration. Unlike UV_RUN_ONCE, this does not block for I/O after a timer or task has
+ * run, because the caller's condition may already be true. The env's clock keeps running between
+ * calls. */
 void env_uv_step(struct env_uv *uv);
 
 #endif /* LOG_ENV_ENV_UV_STEP_H_ */

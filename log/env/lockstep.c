@@ -1,8 +1,8 @@
 /* log/env/lockstep.c -- see lockstep.h.
  *
- * In a round, each loop in order fires its due timers, completes the work that it submitted in the
- * last round, and runs one iteration if a timer, a completion or a socket gave it something to do.
- * Loopback delivers synchronously, so each loop sees what the previous one sent. */
+ * In each round, the loops run in order. A loop fires its due timers and runs the work that it has
+ * submitted. Then it runs one libuv iteration, unless it is idle. Loopback sockets deliver
+ * synchronously, so each loop sees what the previous loop sent. */
 #include "log/env/lockstep.h"
 
 #include <poll.h>
@@ -18,7 +18,7 @@ struct loop {
     struct lockstep *lockstep;
     struct env_uv *uv;
     struct timer_heap timers;
-    struct env_work *works; /* Submitted, oldest first. */
+    struct env_work *works; /* Work that has not run yet, oldest first. */
     uint64_t chance;
 };
 
@@ -27,7 +27,7 @@ struct lockstep {
     unsigned loops_count;
     uint64_t now_us;
     struct lockstep_counts counts;
-    bool (*guest)(uint64_t *due_us); /* NULL if there is none. */
+    bool (*guest)(uint64_t *due_us); /* Set by lockstep_set_guest, or NULL. */
 };
 
 static struct loop *loop_of(const struct env *env)
@@ -161,7 +161,7 @@ bool lockstep_run(struct lockstep *lockstep, const bool *done, uint64_t ms)
 struct lockstep *lockstep_create(void)
 {
     struct lockstep *lockstep = mem_zero(sizeof(*lockstep));
-    lockstep->now_us = 1000 * 1000; /* Many callers treat 0 as "never". */
+    lockstep->now_us = 1000 * 1000; /* Do not start at 0, which many callers treat as "never". */
     return lockstep;
 }
 

@@ -7,8 +7,8 @@
 
 #include "log/env/env.h"
 
-/* Fire at the last multiple of grid_ms on the clock that is at most delay_ms away. delay_ms is at
- * least grid_ms. */
+/* Start a timer for now + `delay_ms`, rounded down to a multiple of `grid_ms`. `delay_ms` must be
+ * at least `grid_ms`. */
 static inline void env_timer_start_aligned(struct env *env, struct env_timer *timer,
                                            uint64_t delay_ms, uint64_t grid_ms)
 {

@@ -12,28 +12,37 @@ struct change {
     const struct txn *txn;
     index_t index;
     int64_t time_ms;
-    const uint8_t *seed;     /* The entry's salt seed; NULL in version 1, which has no salts. */
-    uint64_t salts_count;    /* Salts derived from the seed so far. */
-    struct stream_head head; /* Updated in place. Version 0: the stream does not exist. */
-    uint64_t version;        /* The stream's new version, if anything changes. */
+    /* The seed from which the records' salts are derived. NULL for version 1 entries, which have no
+     * salts. */
+    const uint8_t *seed;
+    uint64_t salts_count; /* Salts derived from the seed so far. */
+    /* The stream's head, updated in place. head.version is 0 if the stream does not exist. */
+    struct stream_head head;
+    uint64_t version; /* The stream's new version, if anything changes. */
     bool changed;
     seq_t last_after; /* The stream's last seq after the transaction. */
     uint64_t ordinal_after;
     struct slice producer; /* The producer's previous row, or empty. */
     struct buf kept;       /* A copy of the producer's row, made when applying pauses. */
-    struct seqs repeated;  /* Returned by apply_repeated. */
+    /* If the transaction is a retry, the records of the original that must be read from disk. See
+     * apply_repeated. */
+    struct seqs repeated;
     struct outcome outcome;
-    size_t erased_count; /* Dependents of the current record erased so far. */
-    uint64_t work;       /* Work done since this call began. */
+    /* How many dependents of the record being erased have been erased so far. */
+    size_t erased_count;
+    /* Units of work since applying last resumed. Applying pauses when this reaches store->pace. */
+    uint64_t work;
 };
 
 /* ---- cold/apply.c ---- */
 
-/* Build a placeholder for a cold record. The piece's row has only the seq, flags and ordinal. */
+/* Build a placeholder for a cold record. It has only the seq, flags and ordinal, because the rest
+ * of the record is in the bucket. */
 struct record_view cold_placeholder(struct change *c, seq_t seq);
 /* Mark the records in `bits` as erased, in the piece that contains record `seq`. */
 void cold_erase(struct change *c, seq_t seq, uint64_t bits);
-/* Apply the transaction's cold part; the caller writes the head. Returns false on rejection. */
+/* Apply the transaction's cold history operation to `c`. The caller must then write c->head.
+ * Returns false if the operation is rejected. */
 bool cold_apply(struct change *c);
 
 /* ---- rows ---- */
@@ -42,7 +51,7 @@ static inline bool get(struct change *c, const struct row_key *key, struct row *
 {
     c->work++;
     int found = reading_get(&c->reading, row_key_bytes(key), out);
-    CHECK(found >= 0); /* store_fetch has preloaded the row. */
+    CHECK(found >= 0); /* The read cannot fail, because store_fetch has preloaded the row. */
     return found == 1;
 }
 
@@ -68,8 +77,9 @@ static inline struct buf *value_begin(struct change *c)
     return &c->store->applier.value;
 }
 
-/* Returns false for a record that retention removed, even if its row still exists: replicas drop
- * rows at different times. For the same reason, a cold record has only its flags and ordinal. */
+/* Load a record. Returns false for a record that retention removed, even if its row still exists,
+ * because replicas drop such rows at different times but must all get the same result. For the same
+ * reason, a cold record always loads as a placeholder with only its flags and ordinal. */
 static inline bool record_load(struct change *c, seq_t seq, struct record_view *out)
 {
     struct row_key key;

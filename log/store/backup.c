@@ -1,8 +1,8 @@
 /* log/store/backup.c -- see backup.h.
  *
- * Rows are validated as they are written to a ".new" file, which is renamed once it is complete and
- * synced. The list is written last, in the same way. A failure leaves existing files intact, but
- * may leave rows files that no list references. */
+ * Each .rows file is validated while it is written under a ".new" name, and is renamed once it is
+ * complete and synced. The list file (.backup) is written last, in the same way. A failure leaves
+ * existing files intact, but may leave .rows files that no list file refers to. */
 #include "log/store/backup.h"
 
 #include <stdio.h>
@@ -16,12 +16,13 @@ static const uint8_t list_magic[8] = "parlback", rows_magic[8] = "parlrows";
 
 enum {
     VERSION = 1,
-    LIST_BYTES_MAX = 64 * 1024 * 1024, /* 1,024 partitions with 128 links take 4 MiB. */
+    /* The largest valid list file (1,024 partitions with 128 deltas each) is about 4 MiB. */
+    LIST_BYTES_MAX = 64 * 1024 * 1024,
     ROWS_HEAD_BYTES_MAX = STORE_CONFIGURATION_BYTES_MAX + 1024,
     NUMBER_DIGITS = 8,
 };
 
-/* ---- the list ---- */
+/* ---- the list file (.backup) ---- */
 
 void backup_free(struct backup *backup)
 {
@@ -52,7 +53,8 @@ void backup_encode(const struct backup *backup, struct buf *out)
     buf_u64(out, hash64((struct slice){out->data + start, out->len - start}));
 }
 
-/* Whether the first link is a full copy, and each later one starts where the previous ends. */
+/* Whether the partition's chain starts with a full copy, and each later delta starts where the
+ * previous one ends. */
 static bool links_follow(const struct backup_part *part, uint64_t number)
 {
     for (unsigned i = 0; i < part->links_count; i++) {
@@ -106,7 +108,7 @@ int backup_decode(struct slice bytes, struct backup *out)
     return 0;
 }
 
-/* ---- the header of a rows file ---- */
+/* ---- the header of a .rows file ---- */
 
 void backup_rows_encode(const struct backup_rows *rows, struct buf *out)
 {
@@ -136,7 +138,7 @@ int backup_rows_decode(struct slice bytes, struct backup_rows *out)
     return 0;
 }
 
-/* ---- names ---- */
+/* ---- file names ---- */
 
 static void path_make(char out[BACKUP_PATH_BYTES], const char *dir, const char *name)
 {
@@ -272,7 +274,7 @@ void backup_tidy(struct env *env, const char *dir)
         struct slice one = read_slice(&r, sizeof(name) - 1);
         snprintf(name, sizeof(name), "%.*s", (int)one.len, (const char *)one.data);
         path_make(path, dir, name);
-        (void)!env_unlink(env, path); /* A leftover file only wastes space. */
+        (void)!env_unlink(env, path); /* Ignore errors: a leftover file only wastes space. */
     }
     buf_free(&names);
 }
@@ -285,7 +287,7 @@ static int file_name(struct env *env, const char *dir, const char *path)
     return env_replace(env, dir, half, path);
 }
 
-/* ---- small files, and the list on disk ---- */
+/* ---- loading and saving list files and other small files ---- */
 
 int backup_file_load(struct env *env, const char *path, const struct sealed_key *key,
                      size_t bytes_max, struct buf *out)
@@ -421,7 +423,7 @@ void backup_rows_drop(struct backup_writer *writer)
     if (writer == NULL) return;
     sealed_drop(writer->file);
     snprintf(half, sizeof(half), "%s.new", writer->path);
-    (void)!env_unlink(writer->env, half); /* Already gone if it was renamed. */
+    (void)!env_unlink(writer->env, half); /* Fails harmlessly if the file was renamed. */
     run_stream_free(&writer->run);
     free(writer->dir);
     free(writer);
@@ -432,7 +434,7 @@ void backup_rows_drop(struct backup_writer *writer)
 struct backup_reader {
     struct sealed_reader *file;
     struct buf head;
-    struct backup_rows rows; /* Borrows from head. */
+    struct backup_rows rows; /* Points into `head`. */
     struct run_stream run;
 };
 

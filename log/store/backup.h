@@ -1,11 +1,13 @@
 /* log/store/backup.h -- reads and writes the files in a backup directory.
  *
- * A backup is a list (struct backup) of rows files for each partition. The first file is a full
- * copy up to some entry, and each later one is incremental. Files are immutable. An interrupted
- * backup leaves files that no list references, and the next backup resumes after them.
+ * A backup consists of a list file (`struct backup`), which names a chain of .rows files for each
+ * partition. The first file of a chain is a full copy up to some Raft entry, and each later file is
+ * incremental. Files are immutable. An interrupted backup leaves .rows files that no list file
+ * refers to, and the next backup continues from where they end.
  *
- * Owns:   struct backup's memory, until backup_free. Thread: any; calls that take env block.
- * Errors: ERR_CORRUPT, ERR_VERSION, ERR_PERM (as sealed.h), ERR_NOT_FOUND, ERR_IO, ERR_NO_SPACE.
+ * Owns:   a `struct backup` owns its memory until backup_free.
+ * Thread: any. Functions that take an `env` block.
+ * Errors: ERR_CORRUPT, ERR_VERSION, ERR_PERM (see sealed.h), ERR_NOT_FOUND, ERR_IO, ERR_NO_SPACE.
  * Format: log/FORMAT.md, chapter "A backup". */
 #ifndef LOG_STORE_BACKUP_H_
 #define LOG_STORE_BACKUP_H_
@@ -15,15 +17,16 @@
 #include "log/store/store.h"
 
 enum {
-    /* The most files per partition before a new full copy is made. A restore must read them all. */
+    /* When a partition's chain has this many files, the next backup makes a new full copy. This
+     * limits how many files a restore must read. */
     BACKUP_LINKS_MAX = 128,
     BACKUP_PATH_BYTES = 1100,
 };
 
-/* One file with rows of one partition. */
+/* One .rows file in a partition's chain. */
 struct backup_link {
     uint64_t number;  /* The backup that wrote the file. */
-    index_t from, to; /* Rows written by entries in (from, to]. */
+    index_t from, to; /* The file has the rows that Raft entries (from, to] wrote. */
     uint64_t file_bytes;
 };
 
@@ -32,7 +35,7 @@ struct backup_part {
     struct backup_link links[BACKUP_LINKS_MAX];
 };
 
-/* Return the last entry that the files cover; 0 if there are none. */
+/* Return the index of the last entry that the partition's files cover, or 0 if it has no files. */
 static inline index_t backup_part_end(const struct backup_part *part)
 {
     return part->links_count == 0 ? 0 : part->links[part->links_count - 1].to;
@@ -49,21 +52,22 @@ struct backup {
 
 void backup_free(struct backup *backup);
 void backup_encode(const struct backup *backup, struct buf *out);
-/* Decode a list into *out, which need not be initialized. On success, call backup_free. */
+/* Decode a list file into *out, which need not be initialized. On success, call backup_free. */
 MUST_CHECK int backup_decode(struct slice bytes, struct backup *out);
 
-/* The header of a rows file. */
+/* The header of a .rows file. */
 struct backup_rows {
     uint64_t cluster;
     part_t part;
     index_t from;
-    uint64_t run_bytes;       /* Length of the run that follows. */
-    struct store_facts facts; /* The resulting state; its configuration is borrowed. */
+    uint64_t run_bytes; /* Length of the run that follows. */
+    /* The store's state once the run is applied. facts.configuration is borrowed. */
+    struct store_facts facts;
 };
 void backup_rows_encode(const struct backup_rows *rows, struct buf *out);
 MUST_CHECK int backup_rows_decode(struct slice bytes, struct backup_rows *out);
 
-/* ---- the folder ---- */
+/* ---- the backup directory ---- */
 
 /* Build the final file paths. A file has the extra suffix ".new" while it is being written. */
 void backup_list_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number);
@@ -71,17 +75,17 @@ void backup_rows_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t num
 
 /* The highest backup numbers in a directory. */
 struct backup_numbers {
-    uint64_t list; /* The newest list; 0: there is none. */
+    uint64_t list; /* The number of the newest list file, or 0 if there is none. */
     uint64_t any;  /* The highest number of any file. */
 };
 MUST_CHECK int backup_numbers(struct env *env, const char *dir, struct backup_numbers *out);
-/* Get the numbers of all lists, oldest first; the caller frees *numbers. */
+/* Get the numbers of all completed backups, oldest first. The caller frees *numbers. */
 MUST_CHECK int backup_lists(struct env *env, const char *dir, uint64_t **numbers, unsigned *count);
 struct backup_file {
     uint64_t number;
     part_t part;
 };
-/* List all rows files, ordered by partition and then by number; the caller frees *files. */
+/* List all .rows files, ordered by partition and then by number. The caller frees *files. */
 MUST_CHECK int backup_rows_files(struct env *env, const char *dir, struct backup_file **files,
                                  size_t *count);
 /* Delete incomplete files. */
@@ -94,14 +98,15 @@ MUST_CHECK int backup_file_load(struct env *env, const char *path, const struct 
 MUST_CHECK int backup_file_save(struct env *env, const char *dir, const char *path,
                                 const struct sealed_key *key, struct slice bytes);
 
-/* Read list `number` into *out, which need not be initialized. On success, call backup_free. */
+/* Read the list file of backup `number` into *out, which need not be initialized. On success, call
+ * backup_free. */
 MUST_CHECK int backup_load(struct env *env, const char *dir, const struct sealed_key *key,
                            uint64_t number, struct backup *out);
-/* Write the list, which completes the backup. */
+/* Write the list file, which completes the backup. */
 MUST_CHECK int backup_save(struct env *env, const char *dir, const struct sealed_key *key,
                            const struct backup *backup);
 
-/* A file with rows, being written. */
+/* A .rows file that is being written. */
 struct backup_writer; /* Made by backup_rows_create, freed by backup_rows_end or _drop. */
 MUST_CHECK int backup_rows_create(struct env *env, const char *dir, const struct sealed_key *key,
                                   uint64_t number, const struct backup_rows *rows,
@@ -112,17 +117,19 @@ MUST_CHECK int backup_rows_put(struct backup_writer *writer, struct slice bytes)
 MUST_CHECK int backup_rows_end(struct backup_writer *writer, struct backup_link *out);
 void backup_rows_drop(struct backup_writer *writer); /* Deletes the file. NULL is fine. */
 
-/* A rows file being read. */
+/* A .rows file that is being read. */
 struct backup_reader; /* Made by backup_rows_open, freed by backup_rows_close. */
-/* Open a rows file, which must match `link` if one is given. *rows borrows from the reader. */
+/* Open a .rows file, which must match `link` unless that is NULL. *rows receives the file's header,
+ * and is valid until the reader is closed. */
 MUST_CHECK int backup_rows_open(struct env *env, const char *dir, const struct sealed_key *key,
                                 uint64_t number, part_t part, const struct backup_link *link,
                                 struct backup_reader **out, const struct backup_rows **rows);
-/* Have backup_rows_next pass each row to `each`, which may be NULL. Call this first. */
+/* Have backup_rows_next pass each row to `each`, which may be NULL. Call this before reading. */
 struct row;
 void backup_rows_watch(struct backup_reader *reader, void (*each)(void *arg, const struct row *row),
                        void *arg);
-/* Get the run's next validated bytes, borrowed until the next call. They are empty at the end. */
+/* Read and validate the next bytes of the run. *out is valid until the next call, and is empty at
+ * the end of the file. */
 MUST_CHECK int backup_rows_next(struct backup_reader *reader, struct slice *out);
 void backup_rows_close(struct backup_reader *reader); /* NULL is fine. */
 /* Return the list entry that describes this file. */

@@ -1,8 +1,9 @@
 /* log/store/clear.c -- resets a store to its empty initial state.
  *
- * A worker installs a manifest without runs, then the loop drops the in-memory state. Each run's
- * file is deleted when its last reader is done. A failure before the manifest's rename leaves the
- * store unchanged. After a later crash, the next start deletes the unreferenced runs. */
+ * A worker thread writes a manifest that lists no runs, and then the loop drops the in-memory
+ * state. Each run's file is deleted when its last reader is done. A failure before the manifest is
+ * renamed into place leaves the store unchanged. If the process crashes after the rename, the next
+ * start deletes the leftover runs. */
 #include <stdlib.h>
 
 #include "log/store/store_impl.h"
@@ -16,7 +17,7 @@ struct clear_job {
     void *arg;
 };
 
-static void clear_run(struct job *base) /* On a worker. */
+static void clear_run(struct job *base) /* Runs on a worker thread. */
 {
     struct clear_job *job = CONTAINER_OF(base, struct clear_job, job);
     job->err = manifest_write(job->store->env, job->store->folder.path, &job->manifest);

@@ -26,7 +26,8 @@ static void txn_unpack(const struct contents_visitor *taker, struct slice stream
     txn_free(&txn);
 }
 
-/* Skips entries that do not parse: they are Raft's own, or torn. */
+/* Visit the transactions of a WAL entry. An entry that does not parse is skipped, because it is
+ * either internal to Raft or only partly written. */
 static void entry_unpack(void *arg, struct slice entry)
 {
     const struct contents_visitor *taker = arg;
@@ -61,7 +62,7 @@ static int run_unpack(struct env *env, const char *path, const struct file_key *
 {
     struct reader head = reader_of(start);
     if (!slice_equal(read_bytes(&head, 8), slice_str("parlyrun"))) return 0;
-    (void)read_u64(&head); /* The version. */
+    (void)read_u64(&head); /* Skip the version. */
     uint64_t id = read_u64(&head);
     struct store_budget budget = {.limit_bytes = CACHE_BYTES};
     struct cache *cache = cache_join(&budget);
@@ -76,7 +77,8 @@ static int run_unpack(struct env *env, const char *path, const struct file_key *
     return err;
 }
 
-/* Runs can be huge, so only the first piece is decrypted in memory. */
+/* Decode an encrypted run. Runs can be huge, so only the header is decrypted here, and run_unpack
+ * reads the rest block by block. */
 static int sealed_unpack(struct env *env, const char *path, const struct file_key *key,
                          const struct contents_visitor *taker)
 {

@@ -8,10 +8,11 @@
 
 enum { DELTA_WINDOW_BYTES = 8 * 1024 * 1024 };
 
-/* Like store_delta_make, but the delta reaches the last applied entry without a checkpoint, and has
- * no file. Its rows are merged twice: first to find its size, and again while it is read. So reads
- * must not overlap in time, and fail with ERR_INVAL if they start more than DELTA_WINDOW_BYTES from
- * the furthest one so far. The store's current runs and memtables are kept until it is released. */
+/* Like store_delta_make, but writes no file and needs no checkpoint to include the last applied
+ * entry. The delta is generated twice: once to find its size, and again while it is read. So only
+ * one read may be pending at a time, and a read fails with ERR_INVAL if it starts more than
+ * DELTA_WINDOW_BYTES away from the furthest position read so far. The store's current runs and
+ * memtables are kept until the delta is released. */
 MUST_CHECK int store_delta_stream(struct store *store, index_t from, const bool *unwanted,
                                   void (*done)(void *arg, int err, struct store_delta *delta),
                                   void *arg);

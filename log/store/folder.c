@@ -17,7 +17,7 @@ static void name_note(void *arg, const char *name)
 {
     struct names *names = arg;
     size_t len = strlen(name);
-    if (len >= sizeof(names->list[0])) return; /* Not a store file. */
+    if (len >= sizeof(names->list[0])) return; /* Too long to be one of the store's files. */
     if (names->count == names->room) {
         names->room = names->room == 0 ? 16 : names->room * 2;
         names->list = mem_resize(names->list, names->room * sizeof(names->list[0]));
@@ -36,7 +36,7 @@ static bool is_numbered(const char *name, const char *front, const char *end, ui
     return true;
 }
 
-/* Delete the file only if it belongs to the store. */
+/* Delete a file that the manifest does not list, if its name shows that the store created it. */
 static void file_tidy(struct store *store, const char *name)
 {
     struct folder *folder = &store->folder;
@@ -89,7 +89,7 @@ static int fresh_check(struct env *env, const char *dir)
     return err == 0 && has_runs ? ERR_CORRUPT : err;
 }
 
-/* Sync the parent directory, so that dir itself survives a power failure. */
+/* Sync the parent directory, so that `dir` itself survives a power failure. */
 static int parent_sync(struct env *env, const char *dir)
 {
     char above[STORE_PATH_BYTES_MAX];
@@ -97,11 +97,12 @@ static int parent_sync(struct env *env, const char *dir)
     CHECK(dir[0] == '/' && end[1] != 0);
     int len = snprintf(above, sizeof(above), "%.*s/", (int)(end - dir), dir);
     CHECK(len > 0 && (size_t)len < sizeof(above));
-    if (len > 1) above[len - 1] = 0; /* Only the root keeps its slash. */
+    if (len > 1) above[len - 1] = 0; /* Remove the trailing slash, unless the parent is "/". */
     return env_dir_sync(env, above);
 }
 
-/* Read the manifest, or write the first one. The caller frees it, even after an error. */
+/* Read the manifest, or create it for a new store. The caller frees *manifest, even after an
+ * error. */
 static int manifest_establish(struct env *env, const struct store_config *config,
                               struct manifest *manifest, const char **what)
 {
@@ -116,8 +117,9 @@ static int manifest_establish(struct env *env, const struct store_config *config
     if (err != 0) return err;
     if (manifest->owner != config->owner || manifest->part != config->part) return ERR_FOREIGN;
     *what = fresh ? "manifest (missing, but run files exist)" : "directory";
-    /* The previous process may have died before its rename was durable. Sync now, because log files
-     * and runs are about to be deleted on the basis of this manifest. */
+    /* The previous process may have died after renaming the manifest but before syncing the
+     * directory. Sync it now, because WAL files and runs that this manifest does not need are about
+     * to be deleted. */
     if (!fresh) return env_dir_sync(env, config->dir);
     err = fresh_check(env, config->dir);
     if (err == 0) err = parent_sync(env, config->dir);
@@ -163,7 +165,7 @@ void folder_written(struct store *store, const struct manifest *manifest)
 {
     store->folder.writing = false;
     if (manifest == NULL) return;
-    CHECK(manifest->run_next <= store->folder.run_next); /* Numbers are never reused. */
+    CHECK(manifest->run_next <= store->folder.run_next); /* File numbers are never reused. */
     manifest_free(&store->folder.manifest);
     manifest_copy(&store->folder.manifest, manifest);
     for (unsigned i = 0; i < manifest->runs_count; i++)

@@ -103,8 +103,8 @@ int store_inspect(struct env *env, const char *dir, const struct data_keys *keys
 
 /* ---- rows ---- */
 
-/* Pass a live row to its callback. `head` is the stream's head row, which sorts first and
- * determines which rows are obsolete. */
+/* Pass a row to the matching callback, unless it is obsolete. A stream's head row sorts first, and
+ * is saved in *head to decide which of the following rows are obsolete. */
 static int row_give(const struct row *row, struct stream_head *head, const struct store_rows *rows)
 {
     struct slice stream, rest;

@@ -1,8 +1,10 @@
 /* log/store/inspect.h -- reads the directory of a store that is not open.
  *
- * Thread: blocks; any. Nothing is written. Errors: ERR_NOT_FOUND: there is no manifest;
- * ERR_CORRUPT, ERR_VERSION, ERR_DATA_KEY, ERR_IO. `why` names the file and what is wrong with it.
- * `keys` may be NULL. */
+ * `keys` may be NULL in all functions.
+ *
+ * Thread: any. The functions block, and write nothing.
+ * Errors: ERR_NOT_FOUND if there is no manifest, ERR_CORRUPT, ERR_VERSION, ERR_DATA_KEY and ERR_IO.
+ * `why` receives the file's name and the problem. */
 #ifndef LOG_STORE_INSPECT_H_
 #define LOG_STORE_INSPECT_H_
 
@@ -11,7 +13,7 @@
 
 struct store_inspect {
     uint64_t owner;
-    index_t index;    /* The manifest's last entry; later ones are in the write-ahead log. */
+    index_t index;    /* The last Raft entry that the runs include. Later entries are in the WAL. */
     term_t term;      /* The term of the entry at `index`. */
     int64_t time_ms;  /* The time of the entry at `index`. */
     batch_t wal_from; /* Entries in earlier WAL batches are obsolete. */
@@ -24,23 +26,24 @@ struct store_inspect {
 MUST_CHECK int store_inspect(struct env *env, const char *dir, const struct data_keys *keys,
                              bool verify, struct store_inspect *out, char *why, size_t why_bytes);
 
-/* Return ERR_DATA_KEY if a run of the manifest needs a key that the ring lacks. Missing and damaged
- * files are not errors here. Transient errors (err_passes) are returned. */
+/* Return ERR_DATA_KEY if a run in the manifest needs a key that is not in `keys`. Transient errors
+ * (see err_passes) are also returned, but missing and damaged files are ignored. */
 MUST_CHECK int store_check_keys(struct env *env, const char *dir, const struct data_keys *keys,
                                 char *why, size_t why_bytes);
 
-/* Callbacks get the data that a query would see, borrowed for the call. Return false to stop. */
+/* Callbacks for store_inspect_rows. They receive the data that a query would see, which is valid
+ * only during the call. A callback returns false to stop the scan. */
 struct store_rows {
     bool (*head)(void *arg, struct slice stream, const struct stream_head *head);
     bool (*item)(void *arg, struct slice stream, const struct item_view *item);
     bool (*record)(void *arg, struct slice stream, const struct record_view *record);
     void *arg;
-    /* An optional callback for cold pieces, which follow the stream's other records. Cold records
-     * are not passed to `record`. */
+    /* Optional. Called for each cold piece, after the stream's local records. Cold records are not
+     * passed to `record`. */
     bool (*piece)(void *arg, struct slice stream, const struct cold_piece *piece);
 };
-/* Visit the streams in the manifest's runs, or just `only` if it is not empty. Returns ERR_CANCELED
- * if a callback stopped the scan. */
+/* Visit all streams in the manifest's runs. If `only` is not empty, visit just the stream with that
+ * name. Returns ERR_CANCELED if a callback stopped the scan. */
 MUST_CHECK int store_inspect_rows(struct env *env, const char *dir, const struct data_keys *keys,
                                   struct slice only, const struct store_rows *rows, char *why,
                                   size_t why_bytes);

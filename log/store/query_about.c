@@ -1,8 +1,10 @@
-/* log/store/query_about.c -- see query.h: records selected by number, and their dependents.
+/* log/store/query_about.c -- the queries STORE_PICKED, STORE_ABOUT and STORE_LISTED (see query.h),
+ * which read records by sequence number, and the records that refer to them.
  *
- * Each dependent of a record has a small cross-reference row without a payload, so listing
- * thousands is cheap, and the caller chooses which to read. A list has a head row and one row per
- * position, so every page costs the same. */
+ * A dependent is a record that refers to another record, such as an edit. Each has a small
+ * cross-reference row without a payload, so listing thousands is cheap, and the caller then chooses
+ * which to read. A record can also have a list, such as the replies of a thread. A list has a head
+ * row and one row per position, so every page of it costs the same to read. */
 #include <limits.h>
 #include <stdlib.h>
 
@@ -11,10 +13,10 @@
 #include "log/store/lookup.h"
 #include "log/store/query.h"
 
-/* ---- dependents of selected records ---- */
+/* ---- STORE_ABOUT: the dependents of selected records ---- */
 
-/* Build the key at which to resume reading the rows of record `ref`. Returns false if earlier pages
- * covered them all. */
+/* Build the key at which to resume reading the cross-reference rows of record `ref`. Returns false
+ * if earlier pages of the query covered all of these rows. */
 static bool about_from(const struct store_query *ask, seq_t ref, struct row_key *key)
 {
     const uint8_t *after = ask->after.data;
@@ -27,7 +29,7 @@ static bool about_from(const struct store_query *ask, seq_t ref, struct row_key 
     return true;
 }
 
-/* Return the key prefix shared by all rows about one record. */
+/* Return the key prefix that all cross-reference rows of one record share. */
 static struct slice about_front(const struct row_key *from)
 {
     return (struct slice){from->bytes, from->len - sizeof(seq_t)};
@@ -47,7 +49,7 @@ static void ref_give(struct store_query *ask, const struct ref_view *ref)
     buf_free(&bytes);
 }
 
-/* Returns false if there are too many kinds. */
+/* Record `ref` as the latest dependent of its kind. Returns false if there are too many kinds. */
 static bool latest_note(struct latest *latest, const struct ref_view *ref)
 {
     unsigned kept = 0;
@@ -59,7 +61,8 @@ static bool latest_note(struct latest *latest, const struct ref_view *ref)
     return true;
 }
 
-/* Add the results for one record; the merge must be at its first row. *passed counts the rows. */
+/* Add one record's dependents to the result. `merge` must be positioned at the first row to read,
+ * and `front` is the rows' key prefix. *passed is incremented for each row scanned. */
 static int about_give(const struct reading *reading, struct merge *merge, struct slice front,
                       struct store_query *ask, unsigned *passed)
 {
@@ -85,7 +88,8 @@ static int about_give(const struct reading *reading, struct merge *merge, struct
     return 0;
 }
 
-/* Advance the merge to `from`. `stands` is false if it has no position yet. */
+/* Advance `merge` to the key `from`. `stands` is false on the first call, which needs a full
+ * seek. */
 static void merge_forward(struct merge *merge, struct slice from, bool stands)
 {
     if (!stands)
@@ -117,9 +121,10 @@ int query_about(struct reading *reading, struct store_query *ask)
     return err;
 }
 
-/* ---- rows in the order of their keys ---- */
+/* ---- looking up rows in ascending key order ---- */
 
-/* Uses point lookups in memory or, on a worker, a single pass over each run. */
+/* Looks up a series of rows with ascending keys. On the loop, each is a point lookup in memory. On
+ * a worker thread, they share a single pass over each run. */
 struct finder {
     struct reading *reading;
     struct lookup lookup;
@@ -145,9 +150,9 @@ static void finder_end(struct finder *finder)
     if (finder->reading->wait) lookup_end(&finder->lookup);
 }
 
-/* ---- the list of one record ---- */
+/* ---- STORE_LISTED: a page of one record's list ---- */
 
-/* Get the list's length. Returns 0 or an error. */
+/* Get the length of the list that belongs to record ask->to. Returns 0 or an error. */
 static int list_count(struct reading *reading, const struct store_query *ask, uint64_t *count)
 {
     struct row_key key;
@@ -177,7 +182,7 @@ static bool list_window(const struct store_query *ask, uint64_t count, uint64_t 
     return *lo <= *hi;
 }
 
-/* Read the sequence numbers at positions lo .. hi. */
+/* Read the sequence numbers at list positions `lo` to `hi`, inclusive. */
 static int places_read(struct reading *reading, const struct store_query *ask, uint64_t lo,
                        uint64_t hi, seq_t *seqs)
 {
@@ -218,7 +223,7 @@ int query_listed(struct reading *reading, struct store_query *ask)
     return err;
 }
 
-/* ---- chosen records ---- */
+/* ---- STORE_PICKED: records selected by sequence number ---- */
 
 static int hot_picked(struct finder *finder, struct slice stream, seq_t seq,
                       struct record_view *out)
@@ -257,9 +262,10 @@ int query_picked(struct reading *reading, struct store_query *ask)
     return err;
 }
 
-/* ---- copying from the active memtable for a worker ---- */
+/* ---- copying rows from the active memtable, for a query that runs on a worker thread ---- */
 
-/* Copies one row beyond the limit, to detect whether there are more. */
+/* Copy the rows for a STORE_ABOUT query. One row beyond its limit is included, so that the query
+ * can tell whether there are more. */
 static bool about_copy(const struct memtable *active, const struct store_query *ask, unsigned pace,
                        struct memtable *copy)
 {
@@ -284,7 +290,8 @@ static bool about_copy(const struct memtable *active, const struct store_query *
     return true;
 }
 
-/* If the memtable lacks the list's head row, it has none of the list's items either. */
+/* Copy the rows for a STORE_LISTED query. If the memtable lacks the list's head row, it has none of
+ * the list's items either, so there is nothing to copy. */
 static bool list_copy(const struct memtable *active, const struct store_query *ask, unsigned pace,
                       struct memtable *copy)
 {
@@ -305,9 +312,9 @@ static bool list_copy(const struct memtable *active, const struct store_query *a
     return true;
 }
 
-/* Copy the selected records, up to limit_bytes, where the query stops reading. A query that skips
- * records may read further. In that case, copy all records if `all` is set, or else return false at
- * the limit. */
+/* Copy the records for a STORE_PICKED query. Copying normally stops at ask->limit_bytes, as the
+ * query does. But with ask->skip_listed, the query may read past that point. In that case, copy all
+ * records if `all` is set, and otherwise return false at the limit. */
 static bool picks_copy(const struct memtable *active, const struct store_query *ask,
                        const struct stream_head *head, bool all, struct memtable *copy)
 {

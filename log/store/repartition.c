@@ -1,9 +1,11 @@
 /* log/store/repartition.c -- see repartition.h.
  *
- * Happy path: step by step, a worker merges the source's runs and writes each row to the new runs
- * of its target. It then writes the targets' manifests, and the loop switches their views.
- * Invariant: the source's manifest is written last, because writing it drops the other targets'
- * rows from the source. */
+ * A worker thread merges the source store's runs in short steps, and writes each row to a new run
+ * in the row's target store. It then writes the targets' manifests, and the loop switches the
+ * targets to their new runs.
+ *
+ * If the source is itself a target, its manifest is written last, because that discards the
+ * source's copy of the other targets' rows. */
 #include "log/store/repartition.h"
 
 #include <stdlib.h>
@@ -15,7 +17,7 @@
 
 enum {
     STEP_BYTES = 2 * 1024 * 1024, /* Row bytes per step: about 10 ms of CPU. */
-    SKIP_BYTES = 1024,            /* The cost charged for skipping a stream. */
+    SKIP_BYTES = 1024, /* Skipping a stream counts as this many bytes toward STEP_BYTES. */
 };
 
 struct target {
@@ -32,18 +34,19 @@ struct repartition_job {
     struct merge merge;
     struct trim_walk trim;
     struct target targets[REPARTITION_TARGETS_MAX];
-    struct target *by_part[PARTITIONS_MAX]; /* NULL: not a target of this call. */
+    /* The target for each partition, or NULL if this job skips the partition's streams. */
+    struct target *by_part[PARTITIONS_MAX];
     bool begun, unfinished;
     int err;
 };
 
-/* ---- worker ---- */
+/* ---- on the worker thread ---- */
 
 static void stream_skip(struct merge *merge, size_t name_bytes)
 {
     struct row_key end = {.len = 1 + name_bytes + 1};
     memcpy(end.bytes, merge->row.key.data, 1 + name_bytes);
-    end.bytes[1 + name_bytes] = UINT8_MAX; /* Above every row class. */
+    end.bytes[1 + name_bytes] = UINT8_MAX; /* This key sorts after all rows of the stream. */
     merge_skip(merge, row_key_bytes(&end));
 }
 
@@ -113,7 +116,7 @@ static void step_run(struct job *base)
     if (job->err == 0 && !job->unfinished) job->err = targets_commit(job);
 }
 
-/* ---- loop ---- */
+/* ---- on the event loop ---- */
 
 static void target_switch(struct target *target)
 {

@@ -11,7 +11,7 @@
 enum { REPARTITION_TARGETS_MAX = 16 };
 
 struct repartition {
-    /* Stores of different partitions. The source may be one of them. */
+    /* Each target must belong to a different partition. The source store may be a target too. */
     struct store *targets[REPARTITION_TARGETS_MAX];
     unsigned targets_count;
     unsigned parts_count; /* The number of partitions in the new cluster. */
@@ -19,11 +19,13 @@ struct repartition {
     void *arg;
 };
 
-/* Replace the state of each target with the source's last checkpoint, reduced to the streams that
- * partition_of assigns to that target. Rows keep their commit indexes, and targets get the source's
- * facts. The stores must not be used until `done` is called, and no target may be closed before the
- * source or from inside `done`. `plan` is copied. `done` may receive ERR_CORRUPT, ERR_NO_SPACE or
- * ERR_IO; the source is then unchanged, and the other targets may only be closed. */
+/* Replace each target's contents with those streams of the source's last checkpoint that
+ * partition_of assigns to the target. Rows keep their commit indexes, and each target gets the
+ * source's `struct store_facts`. `plan` is copied.
+ *
+ * The stores must not be used until plan->done is called. No target may be closed before the
+ * source, or from inside the callback. If the callback receives an error (ERR_CORRUPT, ERR_NO_SPACE
+ * or ERR_IO), the source is unchanged, and the other targets can only be closed. */
 void store_repartition(struct store *source, const struct repartition *plan);
 
 #endif /* LOG_STORE_REPARTITION_H_ */

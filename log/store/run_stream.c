@@ -15,8 +15,8 @@ static int footer_take(struct run_stream *stream, struct slice frame)
     return err;
 }
 
-/* Pass a frame's rows to the callback. The frame is already verified, so a frame that does not
- * decode as rows is of another kind, and is skipped. */
+/* Pass a frame's rows to stream->each. The frame's checksum has been verified, so if it does not
+ * decode as a block of rows, it is another kind of block and is skipped. */
 static int rows_give(const struct run_stream *stream, struct slice frame)
 {
     struct run_place place = {stream->id, stream->offset, RUN_BLOCK_ROWS};

@@ -15,15 +15,17 @@ struct run_stream {
     /* An optional callback that receives each row in order. The row is valid only for the call. */
     void (*each)(void *arg, const struct row *row);
     void *arg;
-    struct buf pending; /* Unchecked input. Private from here on. */
-    uint64_t offset;    /* Offset of `pending` in the run. */
+    /* Input that is not validated yet. This and the following fields are private. */
+    struct buf pending;
+    uint64_t offset; /* Offset of `pending` in the run. */
     uint64_t id, footer_at;
     struct run_footer footer; /* footer.top is always empty. */
     bool ended;
 };
 /* Feed the next bytes, which are copied. */
 MUST_CHECK int run_stream_put(struct run_stream *stream, struct slice bytes);
-/* Call at the end of input. Gets the run's footer, with `top` empty. */
+/* Call this at the end of the input, to check that the run is complete and to get its footer.
+ * footer->top is left empty. */
 MUST_CHECK int run_stream_end(const struct run_stream *stream, struct run_footer *footer);
 void run_stream_free(struct run_stream *stream);
 

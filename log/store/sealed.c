@@ -1,8 +1,8 @@
 /* log/store/sealed.c -- see sealed.h.
  *
- * Each file's key is derived from the operator's key and the file's salt (HMAC-SHA-512), so the
- * piece number is a safe nonce. Without a key the tag is a checksum, seeded with the salt and the
- * piece's number. */
+ * Each file has its own key, derived with HMAC-SHA-512 from the operator's key and the file's salt.
+ * That makes it safe to use the piece number as the nonce. In an unencrypted file, a checksum takes
+ * the place of each piece's GCM tag. It is seeded with the salt and the piece number. */
 #include "log/store/sealed.h"
 
 #include <openssl/evp.h>
@@ -22,7 +22,8 @@ enum {
     /* The offset of the key check value, which distinguishes a wrong key from corruption. */
     MARK_AT = 48,
     SUM_AT = 56,
-    SYNC_BYTES = 8 * 1024 * 1024, /* Limit on unsynced data: a node may share the disk. */
+    /* Sync after this many bytes, so that one huge sync cannot stall a node on the same disk. */
+    SYNC_BYTES = 8 * 1024 * 1024,
     PIECE_MAX = PIECE_HEAD_BYTES + SEALED_PIECE_BYTES + SEALED_TAG_BYTES,
 };
 static const uint32_t last_flag = 1u << 31;
@@ -32,7 +33,7 @@ enum cipher { CIPHER_NONE, CIPHER_AES_256_GCM };
 /* Per-file state common to readers and writers. */
 struct seal {
     uint8_t head[SEALED_HEAD_BYTES];
-    EVP_CIPHER_CTX *run; /* NULL: not encrypted. */
+    EVP_CIPHER_CTX *run; /* NULL if the file is not encrypted. */
     uint8_t key[SEALED_KEY_BYTES];
     uint64_t number; /* The next piece's number. */
 };
@@ -219,7 +220,8 @@ struct sealed_reader {
     struct env_file *file;
     struct seal seal;
     uint64_t file_bytes, offset;
-    size_t bytes, given; /* Content bytes in the current piece, and those consumed. */
+    /* The content size of the current piece, and how much of it sealed_next has returned. */
+    size_t bytes, given;
     bool last;
     uint8_t piece[PIECE_MAX];
 };
@@ -272,7 +274,8 @@ static int piece_read(struct sealed_reader *reader)
     reader->bytes = bytes;
     reader->given = 0;
     reader->offset += PIECE_HEAD_BYTES + bytes + SEALED_TAG_BYTES;
-    /* Writers never produce an empty piece before the last, and reading one could loop forever. */
+    /* Reject an empty piece unless it is the last. Writers never produce one, and sealed_next would
+     * return it as an empty slice, which means the end of the file. */
     if (!reader->last && bytes == 0) return ERR_CORRUPT;
     return reader->last && reader->offset != reader->file_bytes ? ERR_CORRUPT : 0;
 }

@@ -53,7 +53,8 @@ static int run_end(struct split *split, unsigned i, int64_t time_ms)
         err = run_open(store->env, store->blocks, path, &run->key, run->named.id, run->named.bytes,
                        &store->damage_count, &run->run);
     if (err != 0) return err;
-    run_doom(run->run, &store->folder.remover); /* Undone by split_keep. */
+    /* Mark the file for deletion until split_keep is called. */
+    run_doom(run->run, &store->folder.remover);
     run_writer_close(run->writer);
     run->writer = NULL;
     return 0;

@@ -1,7 +1,8 @@
-/* log/stream/piece.h -- what stays on local disks when 64 records move to the bucket.
+/* log/stream/piece.h -- the metadata that stays on the nodes when records move to the bucket.
  *
- * A piece is the records 64k + 1 to 64k + 64 of a stream. The records from a stream's first one up
- * to head.cold are stored in the bucket, and each piece that has some of them has a row.
+ * Records move in pieces of 64: records 1 to 64 of a stream, then 65 to 128, and so on. The records
+ * from head.first to head.cold are in the bucket. Each piece that contains any of them has a row on
+ * the nodes, which holds a `struct cold_piece`.
  *
  * Owns:   nothing.
  * Thread: any.
@@ -12,39 +13,48 @@
 #include "log/stream/record.h"
 
 enum {
-    COLD_PIECE_RECORDS = 64, /* Each has one bit in a u64. */
-    COLD_HOT_RECORDS = 16,   /* A stream's latest records never move: chat lists preview them. */
+    COLD_PIECE_RECORDS = 64, /* A uint64_t bitmap has one bit per record of a piece. */
+    /* This many of a stream's latest records always stay on the nodes, for previews in chat
+     * lists. */
+    COLD_HOT_RECORDS = 16,
     COLD_KEY_BYTES = 32,
-    COLD_PIECE_BYTES_MAX = 5 * 1024 * 1024, /* 64 of the largest records, packed or not. */
+    /* Enough for 64 records of the maximum size, compressed or not. */
+    COLD_PIECE_BYTES_MAX = 5 * 1024 * 1024,
 };
 
 /* The name of an object in the bucket. */
 struct cold_name {
-    uint64_t cluster; /* The cluster that wrote it. A restored cluster has a different id. */
+    /* The id of the cluster that wrote the object. After a restore, this differs from the current
+     * id. */
+    uint64_t cluster;
     uint8_t random[16];
 };
 
-/* In each set of bits, the lowest bit stands for the piece's first record. */
+/* The location, key and metadata of one piece. In each bitmap, bit 0 is the piece's first
+ * record. */
 struct cold_piece {
-    seq_t last; /* The seq of its last record: a multiple of COLD_PIECE_RECORDS. */
+    seq_t last; /* The seq of the piece's last record, a multiple of COLD_PIECE_RECORDS. */
     struct cold_name object;
-    uint32_t offset, bytes; /* Its range in the object. */
-    uint32_t plain_bytes;   /* The size of its records once they are unpacked. */
+    uint32_t offset, bytes; /* The piece's byte range in the object. */
+    uint32_t plain_bytes;   /* The uncompressed size of the records. */
     uint8_t omitted; /* How many leading records were trimmed, and so are not in the object. */
     uint8_t key[COLD_KEY_BYTES];
-    int64_t first_ms, last_ms; /* The times of the first and last record in the object. */
-    uint64_t ordinal;          /* The stream's ordinal after the last record. */
-    uint64_t counted;          /* Records with RECORD_COUNTED. */
-    uint64_t dependent;        /* Records with RECORD_DEPENDENT. */
-    uint64_t wiped;            /* Records whose payload is not in the object. */
+    int64_t first_ms, last_ms; /* The times of the piece's first and last stored records. */
+    /* The number of RECORD_COUNTED records in the stream, up to and including record `last`. */
+    uint64_t ordinal;
+    uint64_t counted;   /* Bitmap of the records with RECORD_COUNTED. */
+    uint64_t dependent; /* Bitmap of the records with RECORD_DEPENDENT. */
+    uint64_t wiped;     /* Bitmap of the records whose payload is not in the object. */
 
-    /* The store maintains these two, and ignores them in a transaction. */
-    uint64_t erased; /* Records that are erased or trimmed. It includes `wiped`. */
-    int64_t due_ms;  /* When the piece became due, or 0. A due piece must be recalled or written
-                        again under a new key, because its key may open an erased payload. */
+    /* The store sets `erased` and `due_ms` itself, and ignores the values in a transaction. */
+    uint64_t erased; /* Bitmap of the erased or trimmed records; a superset of `wiped`. */
+    /* When the piece became due for a rewrite, or 0. Such a piece must be recalled or rewritten
+     * with a new key, because its current key may decrypt an erased payload. */
+    int64_t due_ms;
 };
 
-/* The last and first seq of the piece that contains record seq, and the record's bit. */
+/* For record `seq`, these three functions return the last and the first seq of its piece, and its
+ * bit in the piece's bitmaps. */
 static inline seq_t cold_piece_last(seq_t seq)
 {
     return (seq + COLD_PIECE_RECORDS - 1) / COLD_PIECE_RECORDS * COLD_PIECE_RECORDS;
@@ -58,45 +68,48 @@ static inline uint64_t cold_bit(seq_t seq)
     return (uint64_t)1 << (seq - 1) % COLD_PIECE_RECORDS;
 }
 
-/* The flags of record seq that the piece's row stores, plus RECORD_COLD. */
+/* Return the flags that the piece's bitmaps store for record `seq`, plus RECORD_COLD. */
 uint8_t cold_flags(const struct cold_piece *piece, seq_t seq);
-/* The stream's ordinal after record seq, which must not have been trimmed when it moved. */
+/* Return the number of RECORD_COUNTED records in the stream, up to and including record `seq`. That
+ * record must not have been trimmed before the piece moved to the bucket. */
 uint64_t cold_ordinal(const struct cold_piece *piece, seq_t seq);
 
-/* Whether record seq of the stream is stored in the bucket. */
+/* Whether record `seq` of the stream is stored in the bucket. */
 static inline bool cold_has(const struct stream_head *head, seq_t seq)
 {
     return seq >= head->first && seq <= head->cold;
 }
-/* Whether the piece that ends at `last` has such a record. Other rows of pieces are obsolete. */
+/* Whether the piece that ends at record `last` still has cold records. If not, its row is
+ * obsolete. */
 static inline bool cold_piece_live(const struct stream_head *head, seq_t last)
 {
     return last >= head->first && cold_piece_first(last) <= head->cold;
 }
-/* The first record on local disks. Its piece is the next one to move. */
+/* The first record that is stored on the nodes. Its piece is the next to move to the bucket. */
 static inline seq_t cold_first_hot(const struct stream_head *head)
 {
     return head->cold >= head->first ? head->cold + 1 : head->first;
 }
-/* The first record of seq's piece that has not been trimmed. */
+/* The first untrimmed record of the piece that contains record `seq`. */
 static inline seq_t cold_read_from(const struct stream_head *head, seq_t seq)
 {
     return cold_piece_first(seq) > head->first ? cold_piece_first(seq) : head->first;
 }
-/* The last record that may move now; 0 if none may. */
+/* The last record that may move to the bucket now, or 0 if there is none. */
 static inline seq_t cold_movable(const struct stream_head *head)
 {
     if (head->last < COLD_HOT_RECORDS) return 0;
     return (head->last - COLD_HOT_RECORDS) / COLD_PIECE_RECORDS * COLD_PIECE_RECORDS;
 }
 
-/* One encoding serves rows, transactions and STORE_PIECES. Invalid bytes fail the reader. */
+/* Encode or decode a piece. Rows, transactions and STORE_PIECES results all use this encoding.
+ * Invalid input sets r->failed. */
 void cold_piece_encode(const struct cold_piece *piece, struct buf *out);
 void cold_piece_decode(struct reader *r, struct cold_piece *out);
 /* Decode a piece that fills `value` exactly, such as the value of a ROW_PIECE row. */
 bool cold_piece_get(struct slice value, struct cold_piece *out);
 
-/* As record_decode, but it also fails the reader unless the record could be stored as a row. */
+/* Like record_decode, but also sets r->failed if the record is not valid for storing as a row. */
 void cold_record_decode(struct reader *r, struct record_view *out);
 
 #endif /* LOG_STREAM_PIECE_H_ */

@@ -1,7 +1,8 @@
 /* log/stream/times.h -- the original times of records that were imported from another system.
  *
- * Format: the stream's attribute KEEP_TIMES is a list of pieces, from the first record on. Each
- * piece is two varints: the differences of `last` and `time_ms` from the previous piece, or from 0.
+ * Format: the stream's attribute KEEP_TIMES is a list of `struct keep_time` entries, in record
+ * order. Each entry is two varints: `last` and `time_ms`, as differences from the previous entry
+ * (or from 0, for the first entry).
  * Thread: any; no state. */
 #ifndef LOG_STREAM_TIMES_H_
 #define LOG_STREAM_TIMES_H_
@@ -10,8 +11,8 @@
 
 #define KEEP_TIMES "keep_times"
 
-/* The records up to `last` were first written at time_ms or before. Neither field decreases from
- * one piece to the next. */
+/* The records up to `last` were originally written at or before `time_ms`. Neither field decreases
+ * from one entry of the list to the next. */
 struct keep_time {
     seq_t last;
     uint64_t time_ms;
@@ -25,8 +26,8 @@ static inline void keep_time_put(struct buf *out, struct keep_time *before, stru
     *before = next;
 }
 
-/* Advance *piece, which must start zeroed, to the next piece. At the end, return false and leave
- * *piece unchanged. */
+/* Read the next entry into *piece, which must hold the previous entry, or zeros at the start. At
+ * the end of the list, returns false and leaves *piece unchanged. */
 static inline bool keep_time_next(struct reader *r, struct keep_time *piece)
 {
     if (reader_left(r) == 0) return false;
@@ -36,7 +37,8 @@ static inline bool keep_time_next(struct reader *r, struct keep_time *piece)
     return !r->failed;
 }
 
-/* Return the first record not known to predate time_ms. `value` is a KEEP_TIMES attribute. */
+/* Return the first record that may have been written at or after `time_ms`. `value` is a KEEP_TIMES
+ * attribute. */
 static inline seq_t keep_time_first(struct slice value, uint64_t time_ms)
 {
     struct reader r = reader_of(value);

@@ -1,5 +1,5 @@
 /* log/wal/wal_entries.c -- see wal_entries.h. A valid batch may follow a torn one, so every aligned
- * offset is tried. */
+ * offset is checked for a batch header. */
 #include "log/wal/wal_entries.h"
 
 #include "log/wal/wal_format.h"
@@ -8,7 +8,7 @@ struct batches {
     struct slice file;
     struct wal_head head;
     struct cipher *cipher; /* NULL for a plain file. */
-    size_t at;             /* Where the search continues. */
+    size_t at;             /* The offset at which to look for the next batch. */
     struct buf plain;
 };
 

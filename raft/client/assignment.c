@@ -1,10 +1,11 @@
 /* raft/client/assignment.c -- see assignment.h.
  *
- * Silence is measured in rounds instead of time. A round ends when this member receives its own
- * heartbeat back from the stream's leader. So no member is dropped because of an election, or
- * because this member was paused or cut off.
+ * A member is dropped after SILENT_ROUNDS rounds without a heartbeat. A round ends when this member
+ * receives its own heartbeat back from the stream's leader. Counting rounds instead of time means
+ * that nobody is dropped just because there was an election, or because this member was paused or
+ * disconnected.
  *
- * A member that is alone has nobody to watch, and sends heartbeats only rarely. */
+ * A member that knows of no other members sends heartbeats only rarely. */
 #include "raft/client/assignment.h"
 
 #include <stdlib.h>
@@ -16,13 +17,15 @@
 enum {
     HEARTBEAT_MS = 500,
     ALONE_MS = 30000,
-    SILENT_ROUNDS = 5, /* A member may miss three heartbeats in a row. */
+    /* Drop a member after this many rounds of silence, which tolerates three lost heartbeats in a
+     * row. */
+    SILENT_ROUNDS = 5,
 };
 
 struct member {
     uint64_t id;
     uint64_t heard_round;
-    uint64_t changes_count; /* How many members it has added or dropped. */
+    uint64_t changes_count; /* How often this member has seen another join, or has dropped one. */
     uint32_t skills;
     bool leaving;
 };
@@ -30,13 +33,16 @@ struct member {
 struct assignment {
     struct client *client;
     struct slice stream;
-    struct client_tail *tail; /* NULL: it has ended, and the next heartbeat opens it again. */
+    /* The subscription to the heartbeats. NULL if it has ended; the timer then reopens it. */
+    struct client_tail *tail;
     struct env_timer timer;
     struct member self;
-    struct member others[ASSIGNMENT_MEMBERS_MAX]; /* Those with the lowest ids. */
+    /* The other members. If there are too many, only those with the lowest ids are kept. */
+    struct member others[ASSIGNMENT_MEMBERS_MAX];
     unsigned others_count;
     uint64_t round;
-    uint64_t announce_round; /* Until this round, even a lone member sends every heartbeat. */
+    /* Until this round, send heartbeats at the full rate even if no other member is known. */
+    uint64_t announce_round;
     uint64_t generation;
     struct list watches;
     unsigned feeds_held;
@@ -52,7 +58,7 @@ static void notify_watches(struct assignment *assignment)
     }
 }
 
-/* Returns others_count if the id is unknown. */
+/* Return the member's index in `others`, or `others_count` if the id is unknown. */
 static unsigned find_other(const struct assignment *assignment, uint64_t id)
 {
     unsigned at = 0;
@@ -69,7 +75,9 @@ static unsigned highest_other(const struct assignment *assignment)
     return highest;
 }
 
-/* Every member receives every heartbeat, so their cost grows with the square of the senders. */
+/* Whether ASSIGNMENT_MEMBERS_MAX other members have lower ids. This member then gets no work and
+ * sends no heartbeats. That bounds the heartbeat traffic, which is quadratic in the number of
+ * senders. */
 static bool is_surplus(const struct assignment *assignment)
 {
     return assignment->others_count == ASSIGNMENT_MEMBERS_MAX &&
@@ -90,7 +98,7 @@ static void send_heartbeat(struct assignment *assignment)
     buf_free(&payload);
 }
 
-/* Heartbeats go out on the same ticks as the polls of idle feeds, and so share their wakeups. */
+/* Align the heartbeat timer with the polls of idle feeds, so that both need only one wake-up. */
 static void schedule_heartbeat(struct assignment *assignment)
 {
     struct env *env = assignment->client->env;
@@ -110,7 +118,9 @@ static void announce(struct assignment *assignment)
 
 static void end_round(struct assignment *assignment)
 {
-    bool changed = ++assignment->round == SILENT_ROUNDS; /* See assignment_gone. */
+    /* Notify the watches at round SILENT_ROUNDS, because assignment_gone starts to report missing
+     * members then. */
+    bool changed = ++assignment->round == SILENT_ROUNDS;
     for (unsigned i = assignment->others_count; i-- > 0;) {
         if (assignment->round - assignment->others[i].heard_round < SILENT_ROUNDS) continue;
         assignment->others[i] = assignment->others[--assignment->others_count];
@@ -149,9 +159,10 @@ static void on_signal(void *arg, struct slice payload)
     member.skills = (uint32_t)read_varint(&r);
     member.leaving = read_u8(&r) != 0;
     if (r.failed || !assignment_is_member_id(member.id)) return;
-    if (member.id != assignment->self.id)
-        heard_other(assignment, &member);
-    else if (round == assignment->round) /* Heartbeats that were held up together count once. */
+    if (member.id != assignment->self.id) heard_other(assignment, &member);
+    /* Only our heartbeat for the current round ends it, so a burst of delayed heartbeats counts
+     * once. */
+    else if (round == assignment->round)
         end_round(assignment);
 }
 
@@ -178,7 +189,8 @@ static void open_tail(struct assignment *assignment)
                                         (struct tail_position){0, 0}, false, &TAIL, assignment);
 }
 
-/* A surplus member gets no heartbeats of its own back, so its rounds go by the clock. */
+/* Send a heartbeat. A surplus member (see is_surplus) sends none and so gets none back, which is
+ * why the timer ends its rounds instead. */
 static void timer_fired(struct env_timer *timer)
 {
     struct assignment *assignment = CONTAINER_OF(timer, struct assignment, timer);
@@ -211,7 +223,8 @@ enum assignment_role assignment_role(const struct assignment *assignment, struct
     return (enum assignment_role)ahead;
 }
 
-/* A member that has just started does not know yet who else is alive. */
+/* For the first SILENT_ROUNDS rounds, this member may not have heard from all live members yet, so
+ * it does not report an unknown owner as gone. */
 bool assignment_gone(const struct assignment *assignment, uint64_t owner)
 {
     if (owner == ASSIGNMENT_NOBODY) return true;

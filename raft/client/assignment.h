@@ -1,16 +1,18 @@
-/* raft/client/assignment.h -- divides background work among the clients that are running.
+/* raft/client/assignment.h -- divides background work among the running clients (the members).
  *
- * The members send each other heartbeats, as signals on one stream, so nothing is written to disk.
- * Each member then computes by itself who has a piece of work (rendezvous hashing). When a member
- * joins or leaves, only its share moves. A member that dies is dropped within 2.5 seconds.
+ * The members exchange heartbeats as signals on one stream, so nothing is written to disk. Each
+ * member then computes the owner of each job independently, by rendezvous hashing. When a member
+ * joins or leaves, only its own share of the work moves. A member that dies is dropped within 2.5
+ * seconds.
  *
- * Members can disagree for a moment, so an assignment is only advice. Work that must not be done
- * twice still needs a lease or a conditional write.
+ * Members can briefly disagree, so an assignment is only advisory. Work that must not be done twice
+ * still needs a lease or a conditional write.
  *
  * Borrows: the client. Thread: the client's. Tests: grid_assignment_test.
- * Bounds:  ASSIGNMENT_MEMBERS_MAX members get work. Further ones stay silent until there is room.
- * Format:  a heartbeat is u64 id, varints round, changes and skills, and u8 leaving. Readers
- *          ignore the rest. */
+ * Bounds: at most ASSIGNMENT_MEMBERS_MAX members get work. Any others wait for a free slot, and
+ * send no heartbeats.
+ * Format: a heartbeat is `id` (u64), `round`, `changes_count` and `skills` (varints), and `leaving`
+ * (u8). Readers ignore any trailing bytes. */
 #ifndef RAFT_CLIENT_ASSIGNMENT_H_
 #define RAFT_CLIENT_ASSIGNMENT_H_
 
@@ -23,33 +25,34 @@ enum {
     ASSIGNMENT_STANDBY_HOLD_MS = 60000,
 };
 
-/* The owner of a lease that was released. Every member's id starts with the same 24 bits, which
- * distinguishes it from the random ids of clients that send no heartbeats. */
+/* The owner id of a released lease. All member ids have the same top 24 bits as this value, which
+ * distinguishes them from the random lease owner ids of clients that send no heartbeats. */
 #define ASSIGNMENT_NOBODY UINT64_C(0xa551600000000000)
 
 enum assignment_role {
     ASSIGNED_PRIMARY, /* This member does the work. */
-    ASSIGNED_STANDBY, /* It takes over if the primary is alive but leaves the work undone. */
+    ASSIGNED_STANDBY, /* This member takes over if the primary is alive but stuck. */
     ASSIGNED_NONE,
 };
 
 struct assignment;
 
-/* Join the members of stream, which is borrowed. Until it hears of others, a member is the primary
- * of everything. */
+/* Join the group whose heartbeats use `stream`, which is borrowed. Until it hears from other
+ * members, the new member is the primary for all work. */
 struct assignment *assignment_open(struct client *client, struct slice stream);
-/* Announce what this member is equipped for, as bits that the caller defines. */
+/* Announce this member's capabilities, as a bitmap whose meaning the caller defines. */
 void assignment_set_skills(struct assignment *assignment, uint32_t skills);
 /* Give up all work, before a planned stop. */
 void assignment_leave(struct assignment *assignment);
-/* Before client_destroy, and after all watches are removed and all feeds are closed. */
+/* Call this after removing all watches and closing all feeds, and before client_destroy. */
 void assignment_close(struct assignment *assignment);
 
-/* This member's role for the work that key names. Members that have more of the wanted skills are
- * preferred. */
+/* Return this member's role for the job that `key` identifies. Members that have more of the
+ * capability bits in `wanted` are preferred (see assignment_set_skills). */
 enum assignment_role assignment_role(const struct assignment *assignment, struct slice key,
                                      uint32_t wanted);
-uint64_t assignment_self(const struct assignment *assignment); /* An id for leases. */
+/* Return this member's id, for use as the owner of a lease. */
+uint64_t assignment_self(const struct assignment *assignment);
 static inline bool assignment_is_member_id(uint64_t id)
 {
     return id >> 40 == ASSIGNMENT_NOBODY >> 40;
@@ -57,27 +60,30 @@ static inline bool assignment_is_member_id(uint64_t id)
 /* Whether a lease with this owner is free: it was released, or its owner's heartbeats stopped. */
 bool assignment_gone(const struct assignment *assignment, uint64_t owner);
 
-/* Embedded by the caller, who ends it with list_remove(&watch->link). */
+/* A subscription to changes, embedded by the caller. To cancel it, call
+ * list_remove(&watch->link). */
 struct assignment_watch {
-    /* Roles, or the results of assignment_gone, may have changed. It must not remove a watch. */
+    /* Called when the result of assignment_role or assignment_gone may have changed. The callback
+     * must not remove any watch. */
     void (*changed)(struct assignment_watch *watch);
     struct list link;
 };
 void assignment_watch(struct assignment *assignment, struct assignment_watch *watch);
 
-/* Like client_feed_open, but the feed works only while it is assigned to this member, and makes no
- * requests while another member is its standby. A lease moves without repeating a batch when the
- * assignment changes, and at once when its holder is gone. wanted: as for assignment_role. */
+/* Like client_feed_open, but the feed runs only while it is assigned to this member. It makes no
+ * requests if this member is neither its primary nor its standby. When the assignment changes, the
+ * feed's lease is handed over without repeating a batch. If the holder dies, the lease is taken
+ * over without waiting for it to expire. For `wanted`, see assignment_role. */
 struct client_feed *assignment_feed_open(struct assignment *assignment, struct slice name,
                                          part_t part, uint32_t wanted,
                                          const struct feed_handlers *handlers, void *arg);
-/* The number of those feeds whose lease this member holds. */
+/* Return how many feeds from assignment_feed_open this member holds the lease for. */
 unsigned assignment_feeds_held(const struct assignment *assignment);
 
 /* ---- for client_feed.c ---- */
 struct client *assignment_client(const struct assignment *assignment);
-/* It grows when another member reports that members came or went. That member may have dropped this
- * one for a while, and taken its leases. */
+/* Return a counter that increases whenever another member's view of the membership changes. The
+ * other member may have dropped this member for a while, and taken over its leases. */
 uint64_t assignment_generation(const struct assignment *assignment);
 void assignment_count_feed(struct assignment *assignment, bool held);
 

@@ -1,8 +1,9 @@
 /* raft/client/bulk.h -- flow control for reading and writing bulk streams (log/base/bulk.h).
  *
- * Files share their connection with messages. For each connection, the client keeps one window
- * (raft/wire/window.h) for reads of bulk streams and one for writes. It holds back no request by
- * itself: a caller sends its first few requests at once, and asks here before it sends more.
+ * File transfers share their connection with chat messages, and must not delay them. So for each
+ * connection, the client keeps one flow control window (raft/wire/window.h) for bulk reads and one
+ * for bulk writes. The client does not enforce these windows. A caller sends its first few requests
+ * immediately, and checks client_bulk_has_room before it sends more.
  *
  * Thread: the loop's. */
 #ifndef RAFT_CLIENT_BULK_H_

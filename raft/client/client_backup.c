@@ -1,8 +1,8 @@
 /* raft/client/client_backup.c -- requests for backup and restore: get a partition's index, read its
  * rows from a node's disk, and load them into a new node.
  *
- * Rows use the same protocol as between nodes (raft/node/install.h): a request gets at most one
- * response, and is retried if it gets none. */
+ * Rows are read with the protocol that nodes use to send each other snapshots
+ * (raft/node/install.h). A request gets at most one response, and is retried if it gets none. */
 #include <stdlib.h>
 
 #include "raft/client/client_impl.h"
@@ -25,7 +25,8 @@ static void pointed(struct client_changed *changed, int err)
     req->done(req, err);
 }
 
-/* Request the changes after the highest possible index, so that no stream is scanned. */
+/* Get the index from the response to a client_changed request. Asking for the changes after
+ * INT64_MAX ensures that the node scans no streams. */
 void client_point(struct client *client, struct client_point *req)
 {
     struct pointing *pointing = mem_zero(sizeof(*pointing));
@@ -57,7 +58,8 @@ static int data_take(struct client_rows *req, struct reader *r)
     uint64_t offset = read_u64(r);
     size_t bytes = reader_left(r);
     if (r->failed || bytes == 0 || bytes > req->run_bytes - req->offset) return ERR_CORRUPT;
-    if (id != req->id || offset != req->offset) return ERR_TIMEOUT; /* A stale response. */
+    /* This is a late response to an earlier request. */
+    if (id != req->id || offset != req->offset) return ERR_TIMEOUT;
     buf_put(&req->answer, r->at, bytes);
     return 0;
 }

@@ -1,8 +1,9 @@
 /* raft/client/client_bulk.c -- see bulk.h. */
 #include "raft/client/client_impl.h"
 
-/* A leader runs one confirmation round at a time, so a read may wait for two of its round trips
- * instead of one even when nothing is queued. */
+/* Allow reads one extra round trip before their latency counts as queuing. Each read waits for the
+ * leader to confirm its leadership, and may first have to wait for a confirmation already in
+ * progress. */
 enum { READ_SLACK_PERCENT = 100 + WINDOW_SLACK_PERCENT };
 
 static struct window *window_of(const struct call *call)
@@ -14,7 +15,8 @@ bool client_bulk_has_room(struct client *client, struct slice stream,
                           enum client_bulk_direction direction, size_t bytes)
 {
     const struct route *route = route_of(client, stream);
-    /* Requests that wait in the route are in no window yet. */
+    /* Report no room while requests wait in the partition's queue, because the windows do not count
+     * them yet. */
     struct client_node *node =
         route == NULL || route->queue.first != NULL ? NULL : route_node(route);
     if (node == NULL) return false;

@@ -1,20 +1,23 @@
-/* raft/client/client_call.c -- the lifecycle of a call; see the diagram in client_impl.h.
+/* raft/client/client_call.c -- the lifecycle of a pending request (`struct call`). client_impl.h
+ * has the state diagram.
  *
  * Calls are taken from a pool that keeps their buffers, so that a busy client allocates nothing per
  * request.
  *
- * Invariants: a call is in the list of its state, or in none while its callback runs. Its body must
- * not change while it waits, because waiting_bytes counts it. Only call_move changes waiting_bytes
- * and inflight_bytes. */
+ * Invariants: a call is in the list that belongs to its state, or in no list while its callback
+ * runs. The body of a waiting call must not change, because its length is counted in
+ * `waiting_bytes`. Only call_move changes `waiting_bytes` and `inflight_bytes`. */
 #include <stdlib.h>
 
 #include "raft/client/client_impl.h"
 
 enum {
     CALL_KEEP_BYTES = 4096, /* The largest buffer that a pooled call keeps. */
-    CALL_COST_BYTES = 256,  /* Size of a response without rows. */
-    CALLS_MAX = 1 << 24,    /* Slots that fit in an id; the byte limits are hit first. */
-    BUSY_AFTER_MS = 20,     /* Retry delay for ERR_BUSY from this client's own limit. */
+    CALL_COST_BYTES = 256,  /* The assumed size of a response that has no rows. */
+    /* A request id has 24 bits for the call's pool index. The byte limits keep the pool smaller
+     * than this. */
+    CALLS_MAX = 1 << 24,
+    BUSY_AFTER_MS = 20, /* The suggested retry delay when the client's own queue is full. */
 };
 
 /* ---- states and lists ---- */
@@ -30,9 +33,9 @@ static void list_remove(struct call *call)
     call->list = NULL;
 }
 
-/* Return the last call that is older than `call`, or NULL. The list must contain a newer call.
- * Calls are put back in long ascending or descending runs, so the search starts at the list's
- * hint. */
+/* Return the last call in `list` that is older than `call`, or NULL. The list must contain a newer
+ * call. The search starts at the previous insertion (list->hint), because calls are usually
+ * requeued in long ascending or descending sequences. */
 static struct call *list_search(const struct call_list *list, const struct call *call)
 {
     uint64_t *steps = &call->client->calls.search_steps;
@@ -44,8 +47,9 @@ static struct call *list_search(const struct call_list *list, const struct call 
     return next->prev;
 }
 
-/* Append a sent call, and insert any other in the order of submission. Keeping sent calls in that
- * order would be expensive, because a backlog is sent one partition after another. */
+/* Insert a call, keeping the list in submission order. A sent call is simply appended instead.
+ * Sorting sent calls would be expensive, because a backlog is sent partition by partition, not in
+ * submission order. */
 static void list_insert(struct call_list *list, struct call *call)
 {
     struct call *after = list->last;
@@ -198,7 +202,8 @@ void call_send(struct call *call, struct client_node *node)
 {
     CHECK(node->state == NODE_UP);
     CHECK(call->state == CALL_WAITING);
-    /* The low bits hold the call's slot; the counter above them makes each send unique. */
+    /* The low 24 bits are the call's pool index. The counter above them gives each send a unique
+     * id. */
     call->id = ++call->client->calls.sends << 24 | call->slot;
     call->node = node;
     wire_set_id(&call->body, call->id);
@@ -281,8 +286,8 @@ void calls_init(struct client *client)
     deadlines_init(&client->calls.deadlines, client->env, deadline_passed);
 }
 
-/* Complete the calls that have already ended. New calls made by their callbacks complete in a later
- * loop iteration. */
+/* Run the callbacks of the calls in the `ended` list. If a callback makes a new call that fails at
+ * once, that call completes in a later loop iteration. */
 void calls_tell(struct client *client)
 {
     const struct call_list *ended = &client->calls.ended;

@@ -1,8 +1,11 @@
-/* raft/client/client_claim.c -- signals and session claims.
+/* raft/client/client_claim.c -- sends signals and claims.
  *
- * A claim is sent to the leader of its stream at once, again every CLAIM_MS, to each new leader,
- * and when a connection is UP again; these repeats go out in batches. A signal is lost while its
- * stream has no leader. */
+ * A signal is a best-effort message to a stream's subscribers. It is dropped if the stream has no
+ * known leader.
+ *
+ * A claim is a key and payload that the stream's leader keeps in memory for as long as this client
+ * renews it (see client_claim). It is sent immediately. It is then resent, in batches, every
+ * CLAIM_MS, after a leader change, and after a reconnect. */
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
@@ -12,7 +15,8 @@
 
 enum {
     CLAIM_MS = 5000,
-    /* Claims resent per batch. Claims get no response, so a timer paces them. */
+    /* Claims resent per batch. Claims get no response that could provide flow control, so a timer
+     * paces the batches. */
     BATCH_CLAIMS = 500,
     BATCH_MS = 5, /* The interval between batches, which allows 100,000 claims a second. */
 };
@@ -22,7 +26,7 @@ struct claim {
     struct list part_link; /* Links the claim into its partition's `sent` or `due` list. */
     struct buf payload;
     uint8_t stream_len, key_len;
-    char names[]; /* Stream and key. */
+    char names[]; /* The stream name, followed by the key. */
 };
 
 static struct slice claim_stream(const struct claim *claim)
@@ -38,9 +42,9 @@ struct client_claims {
     uint64_t signals_dropped;
     struct client *client;
     struct table table;
-    struct env_timer repeat; /* Resends all claims. */
-    struct env_timer batch;  /* Delays the next batch of due claims. */
-    struct list unrouted;    /* Claims made before the map was known. */
+    struct env_timer repeat; /* Resends all claims every CLAIM_MS. */
+    struct env_timer batch;  /* Sends the next batch from the `due` lists. */
+    struct list unrouted;    /* Claims made before the cluster map was known. */
     struct {
         struct list sent, due;
     } parts[PARTITIONS_MAX];
@@ -107,8 +111,8 @@ static struct claim *claim_first(const struct list *list)
     return CONTAINER_OF(list->next, struct claim, part_link);
 }
 
-/* Send at most `limit` of a partition's due claims, in as few frames as possible. Returns how
- * many. */
+/* Resend up to `limit` claims from a partition's `due` list, in as few frames as possible. Returns
+ * the number sent. */
 static unsigned part_send(struct client *client, part_t part, unsigned limit)
 {
     struct list *due = &client->claims->parts[part].due;

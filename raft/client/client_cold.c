@@ -1,8 +1,9 @@
-/* raft/client/client_cold.c -- queries that have to wait for the bucket of cold history.
+/* raft/client/client_cold.c -- limits the queries that have to read cold history from the bucket.
  *
- * A query is first sent with no_wait, so it never holds the connection's budget for long. If it
- * needs the bucket, it is sent again without that flag. Such queries get only half of the budget,
- * and any that do not fit wait here, so a hung bucket delays no other request. */
+ * Every query is first sent with `no_wait`, so that the node responds quickly instead of waiting
+ * for the bucket. If the query needs the bucket, it is sent again without that flag. Together,
+ * these slow queries may use only half of CLIENT_INFLIGHT_BYTES_MAX, and the excess is queued here.
+ * So a hung bucket delays no other requests. */
 #include "raft/client/client_impl.h"
 
 enum { COLD_INFLIGHT_BYTES_MAX = CLIENT_INFLIGHT_BYTES_MAX / 2 };
@@ -34,7 +35,8 @@ void cold_call_finished(struct call *call, int err)
     struct cold_calls *cold = &call->client->calls.cold;
     if (call->answers.cold != COLD_ADMITTED) return;
     cold->admitted_bytes -= call->cost;
-    /* Fail the waiting queries now, since they would only fail in the same way later. */
+    /* If the bucket is unavailable, fail the queued queries too, since they would only fail
+     * later. */
     while (err == ERR_COLD && cold->waiting.first != NULL)
         call_end_later(cold->waiting.first, ERR_COLD, 0);
     if (!call->client->closing) admit_waiting(call->client);

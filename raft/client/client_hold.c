@@ -1,13 +1,16 @@
-/* raft/client/client_hold.c -- a client waits for the end of a restore; see restored.h.
+/* raft/client/client_hold.c -- holds back a client's requests until a restore has finished; see
+ * restored.h.
  *
- * During the hold, route_node returns NULL, so calls, tails and claims wait as if there were no
- * leader. Only the query for RESTORE_DONE is sent, every ASK_MS. */
+ * During the hold, route_node returns NULL, so all requests and subscriptions wait as if there were
+ * no leader. The client sends only one query, every ASK_MS, to check for the RESTORE_DONE
+ * attribute. */
 #include "raft/client/client_impl.h"
 #include "raft/client/restored.h"
 
 enum { ASK_MS = 250 };
 
-/* Forget the leaders to trigger leader discovery, whose responses flush the waiting requests. */
+/* End the hold. Forgetting all leaders restarts leader discovery, which sends each partition's
+ * waiting requests once its leader is found. */
 static void hold_end(struct client *client)
 {
     client->hold.on = client->hold.pending = false;

@@ -1,28 +1,29 @@
-/* raft/client/client_relay.c -- reaches a node through another one when the direct path is broken.
+/* raft/client/client_relay.c -- reaches a node through another node when the direct path is broken.
  *
- * A firewall can block a node's client port while its peers still reach it. The node then keeps
- * leading, because Raft sees nothing wrong. Moving its leaderships would let one client with a bad
- * network disturb all others, so the client takes a detour instead:
+ * A firewall can block a node's client port while its peers still reach it. The node then stays the
+ * leader, because Raft sees nothing wrong. Transferring leadership away would let one client with a
+ * bad network disturb all other clients, so the client uses a relay instead:
  *
- * 1. A node that is needed has gone silent: connect to another node, and send WIRE_RELAY.
- * 2. The silent node welcomes the relayed connection: drop the direct one, and use the relay. A
- *    node that is down or merely slow does not get this far, so nothing changes for it.
- * 3. The direct connection has worked again for RETURN_TICKS: send nothing new on the relay, and
- *    close it once its requests are answered.
+ * 1. When a possible leader stops responding, connect to another node and send WIRE_RELAY.
+ * 2. If the target completes the handshake through the relay, drop the direct connection and use
+ *    the relay. A target that is down or just slow never gets this far.
+ * 3. Once the direct connection has worked again for RETURN_TICKS, stop sending on the relay, and
+ *    close the relay when its pending requests are answered.
  *
- * Requests for one particular node, such as its status, always go directly. */
+ * Requests for a specific node, such as a status request, always use the direct connection. */
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/client/client_impl.h"
 
 enum {
     RELAY_TICK_MS = 500,
-    /* A connected node is unreachable after this much silence: a probe unanswered for 1 s. */
+    /* A connected node counts as unreachable once it has left a probe unanswered for 1 s. */
     UP_SILENT_MS = CLIENT_PROBE_MS + 1000,
-    /* A disconnected node is unreachable after this long: several failed connection attempts. */
+    /* A disconnected node counts as unreachable after this long, which allows several connection
+     * attempts. */
     DOWN_SILENT_MS = 1000,
-    /* Healthy ticks required before returning to the direct path, because switching reopens
-     * tails. */
+    /* The direct connection must work for this many ticks before the client switches back to it.
+     * Switching is costly, because it reopens all subscriptions on that node. */
     RETURN_TICKS = 10,
 };
 
@@ -58,7 +59,7 @@ static bool is_unreachable(const struct client *client, const struct wire_node *
             err == ERR_NAME);
 }
 
-/* Return whether the node may lead a partition, which includes any whose leader is unknown. */
+/* Return whether the node leads a partition, or might do so because some leader is unknown. */
 static bool may_lead(const struct client *client, uint8_t number)
 {
     for (unsigned i = 0; i < client_partitions(client); i++) {
@@ -77,7 +78,8 @@ static bool has_relay(const struct client *client, uint8_t number)
     return false;
 }
 
-/* Rotate through the relays, because a node that answers may not reach the target either. */
+/* Choose a node to relay through. Take turns, because a node that we can reach may itself be unable
+ * to reach the target. */
 static const struct client_node *next_via(struct client *client)
 {
     for (unsigned i = 0; i < client->nodes.count; i++) {
@@ -110,7 +112,8 @@ void relay_answered(struct client_node *node)
 
 static void relay_check(struct client_node *node)
 {
-    /* Resend requests that are still open after a full tick, so that they do not block others. */
+    /* Drop the relay if it is silent, or still draining after a full tick. Its pending requests are
+     * then resent, so that they do not block later requests. */
     if (!answers(node) || relay_draining(node)) {
         client_node_drop(node, ERR_TIMEOUT);
         return;

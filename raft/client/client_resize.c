@@ -1,8 +1,10 @@
-/* raft/client/client_resize.c -- one step of a change of nodes or replicas; see resize.h.
+/* raft/client/client_resize.c -- performs one step of adding or removing nodes, or of moving
+ * replicas; see resize.h.
  *
- * Polls the status of all nodes in parallel. resize.c then decides whether to update the map, send
- * it to a new node, or wait. If the map changes meanwhile (the transaction checks its version), or
- * a message or process is lost, the next call resumes from the current state. */
+ * Each call polls the status of all nodes in parallel. resize.c then decides whether to update the
+ * cluster map, send the map to a new node, or wait. An update is conditional on the map's version.
+ * If the map has changed meanwhile, a message is lost or a process dies, the next call simply
+ * resumes from the current state. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -15,7 +17,7 @@ struct resizing {
     struct asked {
         struct client_status status;
         struct resizing *resizing;
-        json_t *said; /* Owned. */
+        json_t *said; /* The node's status response (owned), or NULL. */
     } asked[ROLL_MAX];
     unsigned pending_count;
     uint64_t version; /* The map version when the poll began. */
@@ -39,7 +41,7 @@ static struct client_node *node_at(struct client *client, const struct env_addre
     return found != NULL ? found : client_node_create(client, address);
 }
 
-/* ---- the step ---- */
+/* ---- performing the chosen step ---- */
 
 static void form_told(struct client_form *form, int err, struct slice text)
 {
@@ -48,7 +50,9 @@ static void form_told(struct client_form *form, int err, struct slice text)
     if (err != 0)
         snprintf(r->step.why, sizeof(r->step.why), "node %u did not accept the cluster map: %.*s",
                  (unsigned)r->req->numbers[r->step.to], (int)text.len, (const char *)text.data);
-    end(r, err == 0 ? 0 : ERR_BUSY); /* The node may have restarted; the next call checks. */
+    /* Report any failure as ERR_BUSY, so that the caller retries. The node may just have
+     * restarted. */
+    end(r, err == 0 ? 0 : ERR_BUSY);
 }
 
 static void txn_told(struct client_txn *txn, int err, const struct outcome *outcome,

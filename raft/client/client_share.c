@@ -1,9 +1,11 @@
-/* raft/client/client_share.c -- keeps one payer's queries from holding up everybody else's calls.
+/* raft/client/client_share.c -- keeps one payer's queries from delaying all other requests. A payer
+ * is whoever a request is charged to, such as a user (see meter.h).
  *
- * A route's queue is first come, first served. So a payer (meter.h) may have only SHARE_BYTES_MAX
- * of queries in that queue or in flight. Its further queries wait here, and join the end of the
- * queue as earlier ones finish. Each partition has its own shares, so that a leaderless partition
- * does not delay the others. Transactions never wait here, because they must keep their order. */
+ * Each partition's request queue is first come, first served. So one payer may have at most
+ * SHARE_BYTES_MAX of queries in that queue or in flight. Further queries wait here, and join the
+ * end of the queue as earlier ones finish. The limit applies per partition, so that a leaderless
+ * partition does not delay the others. Transactions never wait here, because they must keep their
+ * order. */
 #include <stdlib.h>
 
 #include "log/base/pack.h"
@@ -11,7 +13,8 @@
 
 enum { SHARE_BYTES_MAX = CLIENT_INFLIGHT_BYTES_MAX / 2 };
 
-/* Shares are looked up by hash only. A collision merely puts two payers under one limit. */
+/* The queries of one payer for one partition. Lookups compare only the hash, since a collision
+ * merely puts two payers under one limit. */
 struct share {
     struct table_link link;
     struct call_list waiting;
@@ -41,7 +44,7 @@ static bool admit(struct share *share, struct call *call)
 
 void share_submit(struct call *call, struct route *route)
 {
-    /* Bulk reads bypass the shares, because they have their own flow control window. */
+    /* Bulk reads bypass the per-payer limit, because they have their own flow control window. */
     if (call->payer == NULL || call->bulk || route == NULL) {
         route_put(call, route);
         return;

@@ -13,7 +13,7 @@ enum {
     SAVED_BYTES = OVERLAP_SAVED_MAX * ENTRY_BYTES,
 };
 
-/* The list is sorted by hash. *at is where the entry is, or where it belongs. */
+/* Binary search for `hash`. Sets *at to the byte offset of its entry, or of the insertion point. */
 static bool search(const struct buf *list, uint64_t hash, size_t *at)
 {
     size_t low = 0, high = list->len / ENTRY_BYTES;
@@ -76,7 +76,7 @@ static int compare_hashes(const void *a, const void *b)
     return (get_u64(a) > get_u64(b)) - (get_u64(a) < get_u64(b));
 }
 
-/* The stored entries may be in any order. */
+/* The saved entries may be in any order, so sort them for binary search. */
 void overlap_load(struct buf *list, struct slice bytes)
 {
     list->len = 0;

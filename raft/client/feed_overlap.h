@@ -1,12 +1,14 @@
-/* raft/client/feed_overlap.h -- the records that a feed has delivered, but would read again.
+/* raft/client/feed_overlap.h -- remembers which records a feed has delivered, so that the next scan
+ * does not deliver them again.
  *
- * A scan starts at the cursor's time, so it also reads the records of that millisecond, and those
- * that arrived during the scan before it. This list lets the feed skip them. It is passed on with a
- * released lease, so that the next holder does not notify users a second time.
+ * A feed's scans overlap. Each starts at the time in the feed's cursor, so it rereads the records
+ * of that millisecond, and any that arrived during the previous scan. This list lets the feed skip
+ * such records. The list is saved when the feed releases its lease, so that the next holder does
+ * not notify users a second time.
  *
- * Bounds: OVERLAP_STREAMS_MAX streams, of which a lease carries OVERLAP_SAVED_MAX. The records of
- *         further ones are delivered again.
- * Format: for each stream, the u64 hash of its name, and u64 seq and time of its last record.
+ * Bounds: the list tracks OVERLAP_STREAMS_MAX streams, and OVERLAP_SAVED_MAX of them are saved with
+ * the lease. Records of any other streams are delivered again.
+ * Format: three u64 per stream: its name's hash, and the seq and time of its last delivered record.
  * Thread: any, one at a time. Tests: grid_feed_test, grid_assignment_test. */
 #ifndef RAFT_CLIENT_FEED_OVERLAP_H_
 #define RAFT_CLIENT_FEED_OVERLAP_H_
@@ -15,22 +17,22 @@
 
 enum { OVERLAP_STREAMS_MAX = 16384, OVERLAP_SAVED_MAX = 256 };
 
-/* A stream's records up to this seq were delivered. The time identifies a stream that has since
- * been created again. */
+/* The last delivered record of a stream. `time_ms` is used to detect that the stream has since been
+ * recreated. */
 struct overlap_end {
     seq_t seq;
     int64_t time_ms;
 };
 
-/* Returns zeros if the stream is not listed. */
+/* Return the stream's last delivered record, or zeros if the stream is not in the list. */
 struct overlap_end overlap_find(const struct buf *list, struct slice stream);
-/* Add the stream or update its entry, unless the list is full. */
+/* Update the stream's entry, or add one if the list is not full. */
 void overlap_note(struct buf *list, struct slice stream, struct overlap_end end);
-/* Remove the entries that a scan from this time does not reach. */
+/* Remove the entries older than `from_ms`, whose records a scan from that time will not reread. */
 void overlap_prune(struct buf *list, int64_t from_ms);
-/* Append as much of the list to out as a lease carries. */
+/* Append up to OVERLAP_SAVED_MAX entries to `out`, to be stored with the lease. */
 void overlap_save(const struct buf *list, struct buf *out);
-/* Replace the list with a copy of bytes, or empty it if they are malformed. */
+/* Replace the list with a copy of `bytes`, or empty the list if `bytes` is malformed. */
 void overlap_load(struct buf *list, struct slice bytes);
 
 #endif /* RAFT_CLIENT_FEED_OVERLAP_H_ */

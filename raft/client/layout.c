@@ -48,9 +48,9 @@ static unsigned machines_count(const struct spread *spread, bool usable_only)
     return (unsigned)__builtin_popcountll(machines);
 }
 
-/* Return whether a partition's replicas must be on different machines. A cluster on one or two
- * machines is exempt, because no layout lets it survive losing either machine. The commands warn
- * about such clusters. */
+/* Return whether a partition's replicas must be on different machines. A cluster on only one or two
+ * machines is exempt, because no placement lets it survive every machine failure. The `parley`
+ * commands warn about such clusters instead. */
 static bool separates_machines(const struct spread *spread)
 {
     return spread->grouped || machines_count(spread, false) >= REPLICAS_MIN;
@@ -171,8 +171,9 @@ static int level_check(const struct identity *map, bool needs_rows, char why[ROL
                   level, map->level);
 }
 
-/* Add node `holder` as a leaving replica of each partition that is not planned for it. The node
- * drops its copy once the planned replicas have the data. */
+/* Node `holder` starts with all the data. Where the plan gives it no replica of a partition, add
+ * one that is marked as leaving, so that the node keeps its copy until the planned replicas have
+ * the data. */
 static void holder_add(struct identity *map, uint8_t holder)
 {
     for (unsigned p = 0; p < map->parts_count; p++) {

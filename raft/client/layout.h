@@ -1,12 +1,12 @@
-/* raft/client/layout.h -- applies the planner (spread.h, node_groups.h) to a cluster map.
+/* raft/client/layout.h -- applies the placement planner (spread.h, node_groups.h) to a cluster map.
  *
- * This file decides how many replicas a partition gets and whether the cluster has node groups. It
- * has them exactly when more than REPLICAS_MAX nodes stay in it.
+ * This file decides how many replicas a partition gets, and whether the cluster uses node groups.
+ * Groups are used with more than REPLICAS_MAX nodes, not counting nodes that are being removed.
  *
  * Nodes are on the same machine if their peer addresses have the same host. Nodes on 127.0.0.1, ::1
- * or localhost belong to a trial cluster, and count as separate machines.
+ * or localhost are assumed to form a test cluster, and count as separate machines.
  *
- * Thread: any. Errors: why explains each one to the operator. Tests: layout_test. */
+ * Thread: any. Errors: `why` receives a message for the operator. Tests: layout_test. */
 #ifndef RAFT_CLIENT_LAYOUT_H_
 #define RAFT_CLIENT_LAYOUT_H_
 
@@ -16,28 +16,30 @@
 /* Whether two hosts are known to be the same machine. */
 bool layout_same_machine(const char *a, const char *b);
 
-/* Describe the map's nodes for the planner. zones has an entry for each node, in the map's order;
- * an entry or the array may be NULL. The sizes and loads of the partitions are left 0. */
+/* Build the planner's input from a cluster map. `zones` has an entry for each node, in the map's
+ * order. Any entry, or the whole array, may be NULL. The partitions' sizes and loads are left at
+ * 0. */
 void layout_read(const struct identity *map, const char *const zones[], struct spread *out);
 
-/* Plan the groups in spread, which layout_read made from map, and then the rows in `to`. New
- * replicas get the given generation. *differs tells whether the plan changes anything. ERR_INVAL:
- * no plan is possible for these nodes. ERR_TOO_BIG: an earlier change must finish first. */
+/* Plan the node groups and the replica placement, and store them in `spread` and `to` respectively.
+ * `spread` must come from layout_read for the same `map`. New replicas get `generation`. *differs
+ * is set to whether the plan changes anything. Returns ERR_INVAL if no plan is possible with these
+ * nodes, and ERR_TOO_BIG if an earlier change must finish first. */
 MUST_CHECK int layout_plan(const struct identity *map, struct spread *spread, uint32_t generation,
                            struct placement *to, bool *differs, char why[ROLL_WHY_BYTES]);
 
-/* Write a plan's groups and rows into the map. */
+/* Write the node groups and the placement from layout_plan into the map. */
 void layout_write(struct identity *map, const struct spread *spread, const struct placement *rows);
 
-/* Complete the first map of a cluster, which has everything but groups and rows. A cluster in which
- * every node can hold every partition, and no zone is preferred, needs neither, and its map stays
- * as it is. holder is the number of the node that starts with all the data, as after a restore, or
- * 0. ERR_INVAL; ERR_LEVEL: the map's level is too low. */
+/* Add the node groups and the replica placement to a new cluster's map. The map is left unchanged
+ * if every node holds every partition and no zone is preferred for leaders. `holder` is the number
+ * of the node that starts with all the data, as after a restore, or 0 if there is none. Returns
+ * ERR_INVAL if no plan is possible, and ERR_LEVEL if the map's cluster level is too low. */
 MUST_CHECK int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t holder,
                                   char why[ROLL_WHY_BYTES]);
 
-/* Whether some node shares a machine and a partition with the node of this number, if that node
- * were on `host`. Returns the other node's number, or 0. */
+/* Check whether moving node `number` to `host` would put two replicas of a partition on one
+ * machine. Returns the number of the conflicting node, or 0. */
 uint8_t layout_clash(const struct identity *map, uint8_t number, const char *host);
 
 #endif /* RAFT_CLIENT_LAYOUT_H_ */

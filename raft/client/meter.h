@@ -1,9 +1,11 @@
-/* raft/client/meter.h -- attributes the work that a client causes in the cluster to its payers.
+/* raft/client/meter.h -- accounts for the cluster work that a client's requests cause.
  *
- * The application sets `payer` before it makes a request. The client charges the request and its
- * answer to that payer, and restores `payer` while the request's callback runs, so follow-up
- * requests are charged to the same one. A tail is charged until it has caught up; after that its
- * handlers run without a payer.
+ * A payer is an opaque pointer that identifies whom to charge, such as a user. The application sets
+ * meter->payer before it makes a request, and the client charges the request and its response to
+ * that payer. The client sets meter->payer again while the request's callback runs, so follow-up
+ * requests are charged to the same payer. A tail (subscription) is charged until it has caught up.
+ * After that, its handlers run without a payer.
+ *
  * Thread: the client's. */
 #ifndef RAFT_CLIENT_METER_H_
 #define RAFT_CLIENT_METER_H_
@@ -13,23 +15,23 @@
 struct client;
 
 struct client_usage {
-    uint32_t reads, writes, signals; /* Requests. Opening a tail is a read. */
+    uint32_t reads, writes, signals; /* Request counts. Opening a tail counts as a read. */
     uint64_t read_rows, written_rows;
     uint64_t sent_bytes;
-    /* A read is charged for its largest possible answer at first. This is negative when the unused
-     * part is refunded. */
+    /* A read is first charged for its largest possible response. The unused part is later refunded
+     * as a negative value. */
     int64_t read_bytes;
 };
 
 struct client_meter {
-    void *payer; /* NULL: nobody is charged. */
+    void *payer; /* Who is charged for new requests, or NULL for nobody. */
     void (*charge)(void *payer, const struct client_usage *usage);
     /* The client holds a reference to a payer for as long as it may charge it. */
     void (*retain)(void *payer);
     void (*release)(void *payer);
 };
 
-/* Call this before the first request. meter: borrowed until the client is gone. */
+/* Call this before the first request. `meter` is borrowed until the client is destroyed. */
 void client_set_meter(struct client *client, struct client_meter *meter);
 
 /* How many signals were not sent, because there was no leader or its connection was full. */

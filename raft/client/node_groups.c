@@ -1,30 +1,33 @@
 /* raft/client/node_groups.c -- see node_groups.h.
  *
- * First choose the members: as many nodes as fill whole groups, with no more from one machine or
- * zone than the groups can keep apart. Then assign the members to groups, keeping their old groups
- * where possible. Finally swap pairs of nodes for as long as that helps.
+ * 1. Choose just enough nodes to fill whole groups. Take no more nodes from one machine or zone
+ *    than can be spread over the groups.
+ * 2. Assign the chosen nodes to groups, keeping their old groups where possible.
+ * 3. Swap pairs of nodes between groups for as long as that lowers the total cost.
  *
- * The swaps always separate two nodes of one machine. A machine has at most as many members as
- * there are groups, so some other group has no node from that machine, and that group has a node to
- * give in return whose move creates no additional conflict. */
+ * Step 3 always separates two nodes that share a machine and a group. Step 1 chose no more nodes
+ * from that machine than there are groups, so some other group has none of them. That group always
+ * has a node that can be swapped without creating a new conflict. */
 #include "raft/client/node_groups.h"
 
 #include <stdlib.h>
 
-/* The cost of putting two nodes into one group. Each kind outweighs all costs of the next kind. */
+/* The costs of putting two nodes into the same group. Each cost outweighs any sum of the smaller
+ * ones. SHARED_PARTITION is negative, to keep nodes with the same data together. */
 static const int64_t SAME_MACHINE = 1LL << 40, SAME_ZONE = 1LL << 20, SHARED_PARTITION = -1;
 
 struct forming {
     struct spread *spread;
-    unsigned size;            /* Nodes in a group. */
-    uint8_t order[NODES_MAX]; /* The usable nodes, the most established first. */
+    unsigned size;            /* The number of nodes per group. */
+    uint8_t order[NODES_MAX]; /* The indexes of the usable nodes, as sorted by order_find. */
     unsigned usable_count;    /* The length of `order`. */
     /* For each node, the index of the first node on its machine. */
     uint8_t machines[NODES_MAX];
     /* For each node, the index of the first node in its zone. */
     uint8_t zones[NODES_MAX];
-    bool members[NODES_MAX];             /* The nodes that get a place in a group. */
-    int64_t costs[NODES_MAX][NODES_MAX]; /* Symmetric, and 0 on the diagonal. */
+    bool members[NODES_MAX]; /* Whether each node was chosen to be in a group. */
+    /* The cost of putting nodes i and k into the same group. Symmetric, and 0 on the diagonal. */
+    int64_t costs[NODES_MAX][NODES_MAX];
 };
 
 /* ---- the current layout ---- */
@@ -91,10 +94,10 @@ static void order_find(struct forming *f, const struct placement *from)
     }
 }
 
-/* ---- members ---- */
+/* ---- choosing the nodes that will be in groups ---- */
 
-/* Choose members for this many groups, each with at most per_zone nodes in one zone. Returns false
- * if there are too few. */
+/* Choose nodes for `groups_count` groups, such that no group needs more than `per_zone` nodes from
+ * one zone. Returns false if there are not enough suitable nodes. */
 static bool members_choose(struct forming *f, unsigned groups_count, unsigned per_zone)
 {
     unsigned on_machine[NODES_MAX] = {0}, in_zone[NODES_MAX] = {0};
@@ -111,8 +114,8 @@ static bool members_choose(struct forming *f, unsigned groups_count, unsigned pe
     return missing == 0;
 }
 
-/* Choose the members, and return the number of groups. Zone spread takes priority over capacity, as
- * it does when placing individual replicas. */
+/* Choose the nodes that will be in groups, and return the number of groups. Spreading each group
+ * over zones takes priority over using more nodes, as it does when placing individual replicas. */
 static unsigned members_find(struct forming *f)
 {
     unsigned per_zone = 1, count = f->usable_count / f->size;
@@ -173,7 +176,8 @@ static int64_t seat_cost(const struct forming *f, unsigned out, unsigned in)
     return cost;
 }
 
-/* Make the swap that gains the most. Returns false if none gains. */
+/* Swap the pair of nodes that lowers the total cost the most. Returns false if no swap lowers
+ * it. */
 static bool swap_best(struct forming *f)
 {
     struct spread_node *nodes = f->spread->nodes;

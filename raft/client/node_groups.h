@@ -11,9 +11,9 @@
 
 #include "raft/client/spread.h"
 
-/* Set the group of every node in spread, changing the existing groups as little as possible. Nodes
- * that share partitions in `from` stay together where they can. The usable nodes must be on at
- * least replicas_count machines. */
+/* Set the group of every node in `spread`, changing the existing groups as little as possible.
+ * Nodes that share partitions in `from` stay together if possible. The usable nodes must be on at
+ * least spread->replicas_count machines. */
 void node_groups_form(struct spread *spread, const struct placement *from);
 
 #endif /* RAFT_CLIENT_NODE_GROUPS_H_ */

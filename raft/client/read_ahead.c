@@ -5,8 +5,9 @@
 
 #include "raft/client/client_impl.h"
 
-/* A queue may always have `own` queries, and up to `each` while the total of all queues is below
- * `all`. That is about 2 MiB of pages, and 8 MiB of files. */
+/* Limits on outstanding queries. A queue may always have `own` queries. It may have up to `each` as
+ * long as the client's queues of that kind have fewer than `all` in total. `all` amounts to about 2
+ * MiB for READ_AHEAD_STREAMS and 8 MiB for READ_AHEAD_FILE. */
 static const struct {
     unsigned own, each, all;
 } LIMITS[READ_AHEAD_KINDS] = {
@@ -14,9 +15,10 @@ static const struct {
     [READ_AHEAD_FILE] = {1, 64, 64},
 };
 
-/* A pool is freed once the client and all of the pool's queries are gone. */
+/* Counts a client's read-ahead queries of one kind. The pool is freed once the client and all these
+ * queries are gone. */
 struct read_ahead_pool {
-    unsigned count; /* Queries in flight, and those whose answers were not taken yet. */
+    unsigned count; /* Queries that are in flight, or whose results have not been consumed yet. */
     bool orphaned;
 };
 

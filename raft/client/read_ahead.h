@@ -1,9 +1,11 @@
 /* raft/client/read_ahead.h -- a queue of queries that run in parallel and are consumed in order.
  *
- * The owner may drop the queue at any time: queries that are still in flight then free themselves.
+ * The owner may call read_ahead_clear at any time. Queries that are still in flight then free
+ * themselves when they complete.
  *
- * Owns:   its queries and their rows. Borrows: the client, but not for read_ahead_clear.
- * Bounds: the queues of one kind share a limit for each client; see read_ahead_has_room.
+ * Owns:   its queries and their rows.
+ * Borrows: the client. Only read_ahead_clear may be called after the client is destroyed.
+ * Bounds: all of a client's queues of one kind share a limit; see read_ahead_has_room.
  * Thread: the loop's. `ready` never runs from inside a function of this file. */
 #ifndef RAFT_CLIENT_READ_AHEAD_H_
 #define RAFT_CLIENT_READ_AHEAD_H_
@@ -16,15 +18,16 @@ enum read_ahead_kind {
     READ_AHEAD_KINDS
 };
 
-/* The size limit of a page. It is small because it counts against the connection's budget. */
+/* The byte limit of a READ_AHEAD_STREAMS query. It is small, because each query reserves this much
+ * of the connection's limit on bytes in flight. */
 enum { READ_AHEAD_PAGE_BYTES = 8 * 1024 };
 
 /* The owner sets the first three fields, and zeroes the rest. */
 struct read_ahead {
     struct client *client;
     enum read_ahead_kind kind;
-    void (*ready)(struct read_ahead *queue); /* Called when the first query has completed. */
-    unsigned count;                          /* Read-only. */
+    void (*ready)(struct read_ahead *queue); /* Called when the oldest query has completed. */
+    unsigned count;                          /* The number of queries in the queue. Read-only. */
     struct queued_read *first, *last;        /* Private. */
 };
 
@@ -32,11 +35,12 @@ struct read_ahead {
 bool read_ahead_has_room(const struct read_ahead *queue);
 /* Send a query. Its inputs are copied. */
 void read_ahead_add(struct read_ahead *queue, const struct store_query *query);
-/* Return the first query, or NULL if there is none. Its only valid slice is `stream`. */
+/* Return the oldest query, or NULL if the queue is empty. Of its slices, only `stream` is valid. */
 const struct store_query *read_ahead_first(const struct read_ahead *queue);
-bool read_ahead_is_ready(const struct read_ahead *queue); /* The first query has its answer. */
-/* Remove the first query, which is ready, and return its result. The caller frees out->rows;
- * out->stream is empty. */
+/* Whether the oldest query has completed. */
+bool read_ahead_is_ready(const struct read_ahead *queue);
+/* Remove the oldest query, which must have completed, and return its error code. *out receives the
+ * result, with out->stream empty. The caller frees out->rows. */
 MUST_CHECK int read_ahead_take(struct read_ahead *queue, struct store_query *out);
 void read_ahead_clear(struct read_ahead *queue);
 

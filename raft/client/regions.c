@@ -4,15 +4,17 @@
 #include <limits.h>
 
 enum {
-    PER_S_MIN = 10,    /* Added to each partition's load, so that idle ones are spread too. */
-    GAIN_PERCENT = 10, /* Loads that differ by less count as equal. */
+    /* Added to each partition's load, so that the leaders of idle partitions are spread out too. */
+    PER_S_MIN = 10,
+    GAIN_PERCENT = 10, /* A leader moves only if the two nodes' loads differ by more than this. */
     PASSES_MAX = 64,
 };
 
 /* Both arrays are indexed by node number. */
 struct ordering {
     unsigned ranks[IDENTITY_NODE_MAX + 1];
-    uint64_t loads[IDENTITY_NODE_MAX + 1]; /* Summed over the partitions that it leads. */
+    /* The total load of the partitions that the node leads. */
+    uint64_t loads[IDENTITY_NODE_MAX + 1];
 };
 
 unsigned regions_rank(const struct identity *map, const char *zone)
@@ -51,7 +53,7 @@ static void row_sort(const struct ordering *o, struct replicas *row, unsigned fi
     }
 }
 
-/* The end of the run of equally ranked replicas that starts at `first`. */
+/* Return the index after the last replica that has the same zone rank as the replica at `first`. */
 static unsigned peers_end(const struct ordering *o, const struct replicas *row, unsigned first)
 {
     unsigned end = first + 1;
@@ -121,8 +123,9 @@ static void leaders_choose(struct ordering *o, const struct spread *spread,
 
 /* ---- followers ---- */
 
-/* Equally ranked replicas take turns at coming first, so that they share what they take over.
- * counts: how often each node has come first so far. */
+/* Sort a partition's followers by zone rank. Among followers of equal rank, put first the node that
+ * has come first least often, so that a failover spreads the new leaders evenly. `counts` tracks
+ * that number for each node. */
 static void followers_order(const struct ordering *o, struct replicas *row,
                             unsigned counts[IDENTITY_NODE_MAX + 1])
 {

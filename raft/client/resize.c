@@ -1,7 +1,8 @@
 /* raft/client/resize.c -- see resize.h and resize_impl.h.
  *
- * The polled status may be stale by the time the map is written. At worst the change then has to
- * wait, because each leader protects its own majority. */
+ * The polled status may be stale by the time the new map is written. That is safe, because each
+ * partition's leader checks for itself that a membership change keeps its majority. At worst, the
+ * change has to wait. */
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -10,7 +11,8 @@
 #include "raft/client/regions.h"
 #include "raft/client/resize_impl.h"
 
-enum { MAP_SPARE_BYTES = 1024 }; /* Map space reserved for growth, such as longer addresses. */
+/* Bytes left free in the encoded cluster map for later changes, such as longer addresses. */
+enum { MAP_SPARE_BYTES = 1024 };
 
 int resize_refuse(struct resize_step *step, int err, const char *format, ...)
 {
@@ -28,13 +30,15 @@ static bool is_usable(const struct identity_node *node)
 
 /* ---- the requested change ---- */
 
-/* Update the named nodes' flags in the map. Sets *fresh if any flag changed. */
+/* Set or clear the `leaving` or `drained` flag of the nodes in `req`. Sets *fresh if a flag
+ * changed. */
 static int nodes_mark(struct identity *map, const struct client_resize *req,
                       struct resize_step *step, bool *fresh)
 {
     for (unsigned i = 0; i < req->count; i++) {
         struct identity_node *node = identity_find(map, req->numbers[i]);
-        if (node == NULL && req->kind == RESIZE_REMOVE && !req->dry) continue; /* Already gone. */
+        /* The node has already been removed. */
+        if (node == NULL && req->kind == RESIZE_REMOVE && !req->dry) continue;
         if (node == NULL)
             return resize_refuse(step, ERR_NOT_FOUND, "the cluster has no node %u",
                                  (unsigned)req->numbers[i]);
@@ -77,7 +81,7 @@ static int regions_note(struct identity *map, const struct resize_regions *regio
     return 0;
 }
 
-/* Apply the request to roll->map. Sets *fresh if the change is new. */
+/* Apply the request to roll->map. Sets *fresh unless this change has already been started. */
 static int request_apply(struct roll *roll, struct client_resize *req, struct resize_step *step,
                          bool *fresh)
 {
@@ -157,7 +161,9 @@ static int others_healthy(const struct roll *roll, const struct client_resize *r
     return 0;
 }
 
-/* Allow only one change at a time, except that a node lost during a change can be removed. */
+/* Return ERR_BUSY if a replica from an earlier change is not yet a voter, so that only one change
+ * runs at a time. A removal is exempt, so that a node that is lost during a change can be
+ * removed. */
 static int others_vote(const struct roll *roll, const struct client_resize *req,
                        struct resize_step *step)
 {
@@ -182,8 +188,9 @@ static const json_t *said_by(const struct roll *roll, const struct client_resize
         ->said[(const uint8_t *)memchr(req->numbers, node->number, req->count) - req->numbers];
 }
 
-/* Estimate a partition's size and load. Use the highest rate among the replicas. Rates are averaged
- * over a node's uptime, so they are too low on a node that got the partition later. */
+/* Estimate a partition's size and request rate. Use the highest rate of any replica, because the
+ * rate is averaged over a node's whole uptime, and so is too low on a node that got its replica
+ * recently. */
 static struct spread_part part_weigh(const struct roll *roll, unsigned p)
 {
     const json_t *store = json_object_get(roll_leader(roll, p), "store");
@@ -235,9 +242,9 @@ static int room_check(const struct roll *roll, const struct client_resize *req,
     return 0;
 }
 
-/* Check that the new map fits and parses. Parsing can fail because a plan from an earlier call may
- * name a node that no longer answers at its address. If `grows` is set, leave space for later
- * changes. */
+/* Check that the encoded map is within the size limit, and can be parsed again. Parsing can fail if
+ * the plan comes from an earlier call, and names a node that no longer responds at its address. If
+ * `grows` is set, MAP_SPARE_BYTES must also remain free. */
 static int map_check(const struct identity *map, bool grows, struct resize_step *step)
 {
     struct identity next = *map;
@@ -253,8 +260,9 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
                          map->level < LEVEL_SCALE ? "upgrade" : "replicas 3");
 }
 
-/* A drained node can replace a node that is down, so allow undraining it without a plan. The
- * undrained node gets replicas when the failed node is drained or removed. */
+/* Return whether this request undrains a node while another node is down. That is allowed, so that
+ * the undrained node can stand in for the failed node, but it moves no replicas yet. They move when
+ * the failed node is drained or removed. */
 static bool undrains_only(const struct roll *roll, const struct client_resize *req)
 {
     bool down = false;
@@ -313,8 +321,8 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
 
 /* ---- progress ---- */
 
-/* Return whether a partition's replicas match the map. Do not wait for a stopped replica: it
- * remains until its node is restarted or replaced. */
+/* Return whether a partition's replicas are where the map says. Ignore an unwanted replica that has
+ * stopped after an error, because it stays on its node until that node is restarted or replaced. */
 static bool is_in_place(const struct roll *roll, unsigned p)
 {
     const struct replicas *row = &roll->map.placement.parts[p];
@@ -347,7 +355,8 @@ static bool map_retire(struct identity *map)
 
 static void change_watch(struct roll *roll, struct client_resize *req, struct resize_step *step)
 {
-    if (req->plan.spread.parts_count == 0) { /* A resuming caller also needs the target layout. */
+    /* A caller that resumes a change has no plan, so fill one in from the map. */
+    if (req->plan.spread.parts_count == 0) {
         spread_read(roll, req, &req->plan.spread);
         req->plan.from = req->plan.to = roll->map.placement;
     }

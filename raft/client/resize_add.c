@@ -1,6 +1,7 @@
 /* raft/client/resize_add.c -- validates new nodes and assigns their Raft ids.
  *
- * A logd that restarts before it receives the map is admitted again, as the next incarnation. */
+ * If a new node restarts before it has received the cluster map, it is added again with the next
+ * incarnation number. */
 #include "log/base/level.h"
 #include "raft/client/resize_impl.h"
 #include "raft/program/options.h"
@@ -11,7 +12,8 @@ static bool address_read(const json_t *said, const char *key, struct env_address
     return text != NULL && option_address(text, out, &allowed) == 0;
 }
 
-/* Return whether at least one member responded, and all that did have certificates. */
+/* Return whether at least one member responded, and every member that responded has a
+ * certificate. */
 static bool members_encrypt(const struct roll *roll)
 {
     bool any = false;
@@ -77,8 +79,10 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
                              "node %u is still starting; if this persists, check its log",
                              (unsigned)out->number);
     if (known != NULL) out->group = known->group;
-    /* Never assign incarnation 1, which would make the node bootstrap, even if the first map names
-     * this folder. A logd that was restarted before it got the map has a new random folder id. */
+    /* Choose the node's incarnation. It must never be 1, even if the cluster's first map names this
+     * data directory, because a node with incarnation 1 bootstraps instead of joining. Otherwise,
+     * keep the map's incarnation if the directory id (`folder`) is unchanged. A node that restarts
+     * before it gets the map has a new random id, and so gets the next incarnation. */
     if (known == NULL)
         out->incarnation = (map->retired > 0 ? map->retired : 1) + 1;
     else if (known->incarnation > 1 && known->folder == out->folder)

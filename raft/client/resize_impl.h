@@ -9,14 +9,15 @@
 
 struct resize_step {
     enum { RESIZE_WAIT, RESIZE_PUT_MAP, RESIZE_GIVE_MAP } act;
-    unsigned to; /* RESIZE_GIVE_MAP: an index into req->at. */
+    unsigned to; /* For RESIZE_GIVE_MAP, the index in req->at of the node to send the map to. */
     char why[ROLL_WHY_BYTES];
 };
 
 /* ---- resize.c ---- */
 
-/* When adding nodes, the first req->count responses in `roll` must be from req->at. On return,
- * roll->map is the map to write or send, and req's outputs are set. Errors: see client_resize. */
+/* Decide the next step from the status responses in `roll`. When adding nodes, the first req->count
+ * responses must be from the nodes in req->at. On return, roll->map is the map to write or send,
+ * and the output fields of `req` are set. See `struct client_resize` for the errors. */
 MUST_CHECK int resize_decide(struct roll *roll, struct client_resize *req,
                              struct resize_step *step);
 /* Format a message into step->why and return err. */
@@ -24,9 +25,9 @@ PRINTF_LIKE(3, 4) int resize_refuse(struct resize_step *step, int err, const cha
 
 /* ---- resize_add.c ---- */
 
-/* Put the nodes at req->at into roll->map, and their numbers into req. Sets *fresh if any number is
- * new. Sets step->act to RESIZE_PUT_MAP if the map changed, or to RESIZE_GIVE_MAP if a new node
- * lacks the map. */
+/* Add the nodes at req->at to roll->map, and store their numbers in req->numbers. Sets *fresh if
+ * any number was not in the map before. Sets step->act to RESIZE_PUT_MAP if the map changed, or to
+ * RESIZE_GIVE_MAP if a new node has not received the map yet. */
 MUST_CHECK int newcomers_admit(struct roll *roll, struct client_resize *req,
                                struct resize_step *step, bool *fresh);
 

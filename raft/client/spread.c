@@ -1,9 +1,12 @@
 /* raft/client/spread.c -- see spread.h.
  *
- * A local search. Each partition has a size weight and a load weight, scaled so that the average
- * node has 1 of each. The cost is the sum of the nodes' squared deviations from 1. A step moves one
- * replica, or swaps two when no single move helps. Steps that improve zone spread or need no extra
- * copying come first. The others are kept only if they gain enough. */
+ * The planner is a local search. Each partition has two weights, for its size and its load. Both
+ * are scaled so that the partitions of an average node sum to 1. The search minimizes the total of
+ * (sum - 1)^2 over all nodes and both weights.
+ *
+ * A step moves one replica or, if no single move helps, swaps two. The search first takes the steps
+ * that improve zone spread or need no extra copying. It then tries steps that do need copying, and
+ * keeps them only if together they improve the balance enough. */
 #include "raft/client/spread.h"
 
 #include <limits.h>
@@ -12,36 +15,44 @@
 
 enum { BYTES, LOAD, MEASURES };
 enum {
-    BYTES_MIN = 1024 * 1024, /* Added to each partition, so tiny ones count as equal. */
+    /* BYTES_MIN and PER_S_MIN are added to each partition's size and load, so that tiny or idle
+     * partitions all weigh about the same. */
+    BYTES_MIN = 1024 * 1024,
     PER_S_MIN = 10,
     STEPS_MAX = PARTITIONS_MAX * NODES_MAX,
-    /* The most swaps that a search evaluates. Their number is quadratic in the partition count, and
-     * they gain little when there are many partitions. */
+    /* The limit on swaps that one search evaluates. The number of possible swaps is quadratic in
+     * the number of partitions, and swaps gain little when there are many partitions. */
     SWAPS_MAX = 16 * 1024 * 1024,
-    MACHINE_WEIGHT = REPLICAS_MOVING_MAX, /* Sharing a machine is worse than sharing any zone. */
+    /* Large enough that two replicas on one machine count as worse than any number in one zone. */
+    MACHINE_WEIGHT = REPLICAS_MOVING_MAX,
 };
-static const double EVEN = 0.1;      /* Tolerated deviation from the mean. */
-static const double WORTH = 0.03;    /* The smallest worthwhile reduction in standard deviation. */
+static const double EVEN = 0.1; /* Nodes within 10% of the mean count as balanced. */
+/* Extra copying must reduce the standard deviation, or an overloaded node's share, by this much. */
+static const double WORTH = 0.03;
 static const double STEP_MIN = 1e-9; /* The smallest gain that is not rounding error. */
 
 struct search {
     const struct spread *spread;
-    uint64_t usable;                /* Node sets are bitmaps over spread->nodes. */
-    uint64_t zones[NODES_MAX];      /* Per node: the nodes in its zone. */
-    uint64_t machines[NODES_MAX];   /* Per node: the nodes on its machine. */
-    uint64_t has[PARTITIONS_MAX];   /* Per partition: nodes that have a replica. */
-    uint64_t allow[PARTITIONS_MAX]; /* Per partition: nodes that may get a replica. */
-    uint64_t sets[PARTITIONS_MAX];  /* Per partition: nodes that the plan gives a replica. */
+    /* The nodes that may hold replicas. All node sets here are bitmaps, indexed like
+     * spread->nodes. */
+    uint64_t usable;
+    uint64_t zones[NODES_MAX];      /* For each node, the nodes in its zone. */
+    uint64_t machines[NODES_MAX];   /* For each node, the nodes on its machine. */
+    uint64_t has[PARTITIONS_MAX];   /* For each partition, the nodes that have a replica now. */
+    uint64_t allow[PARTITIONS_MAX]; /* For each partition, the nodes that may get a replica. */
+    uint64_t sets[PARTITIONS_MAX];  /* For each partition, the nodes in the plan so far. */
     unsigned swaps_count;           /* Swaps evaluated so far. */
     double weights[PARTITIONS_MAX][MEASURES];
     double sums[NODES_MAX][MEASURES];
 };
 
-/* Moves `part` between two nodes and, if `swaps` is set, `other` in the opposite direction. */
+/* A search step. It moves a replica of partition `part` from node `from` to node `to`. If `swaps`
+ * is set, it also moves a replica of partition `other` in the opposite direction. */
 struct step {
     unsigned part, other, from, to;
     bool swaps;
-    int crowding; /* Change in zone and machine sharing. */
+    /* The change in how many replicas share a zone or a machine. Negative is better. */
+    int crowding;
     double cost;
 };
 
@@ -80,8 +91,8 @@ static void set_flip(struct search *s, unsigned part, unsigned place)
         s->sums[place][m] += (is_in(s->sets[part], place) ? 1 : -1) * s->weights[part][m];
 }
 
-/* Start a search with `copies` replicas per partition. With by_bytes, balance size as well as
- * load. */
+/* Start a search with `copies` replicas per partition. It balances load, and also size if
+ * `by_bytes` is set. */
 static void search_begin(struct search *s, const struct spread *spread, unsigned copies,
                          bool by_bytes)
 {
@@ -149,8 +160,8 @@ static bool is_better(const struct step *a, const struct step *b)
     return a->crowding != b->crowding ? a->crowding < b->crowding : a->cost < b->cost - STEP_MIN;
 }
 
-/* Count a partition's other replicas in a node's zone, with extra weight for those on its
- * machine. */
+/* Count the other nodes of `set` that are in the same zone as the node with index `place`. Each
+ * that is also on the same machine adds MACHINE_WEIGHT. */
 static int neighbours(const struct search *s, uint64_t set, unsigned place)
 {
     set &= ~(1ull << place);
@@ -159,7 +170,7 @@ static int neighbours(const struct search *s, uint64_t set, unsigned place)
                  MACHINE_WEIGHT * count_of(set & s->machines[place]));
 }
 
-/* Add a replica to a partition or drop one, until it has `count`. */
+/* Greedily add or drop replicas of partition `p` until it has `count`. */
 static void set_fill(struct search *s, unsigned p, unsigned count)
 {
     while (count_of(s->sets[p]) != count) {
@@ -176,8 +187,9 @@ static void set_fill(struct search *s, unsigned p, unsigned count)
     }
 }
 
-/* Whether the move is allowed. It must not worsen zone spread. A move that needs an extra copy must
- * improve zone spread, unless `copies` is set. */
+/* Whether partition `p` may move from step->from to step->to, or the other way if `back` is set. A
+ * move must not worsen zone spread. Unless `copies` is set, a move that needs extra copying must
+ * also improve zone spread. */
 static bool may_move(const struct search *s, unsigned p, const struct step *step, bool back,
                      bool copies)
 {
@@ -219,7 +231,8 @@ static void held_find(const struct search *s, unsigned place, struct held *out)
     }
 }
 
-/* Evaluate every step from step.from to step.to. `held` lists the partitions on step.from. */
+/* Evaluate every move or swap from node step.from to node step.to, and update *best. `held` lists
+ * the partitions on step.from. */
 static void pair_weigh(struct search *s, struct step step, const struct held *held, bool copies,
                        struct step *best)
 {
@@ -345,7 +358,8 @@ static void search_nodes(const struct spread *spread, const struct placement *fr
     memcpy(sets, s->sets, sizeof(s->sets));
 }
 
-/* Treat each leadership as a partition with one copy, which any of its replicas may get. */
+/* Choose the leaders with the same search. Each partition's leadership is placed like a single
+ * replica, which may go to any of the partition's planned nodes in `sets`. */
 static void search_leaders(const struct spread *spread, const struct placement *from,
                            struct search *leaders, const uint64_t sets[PARTITIONS_MAX])
 {
@@ -362,7 +376,8 @@ static void search_leaders(const struct spread *spread, const struct placement *
     search_run(leaders);
 }
 
-/* Returns true if the new row differs from the old one. */
+/* Build a partition's replica list from its planned nodes, with the leader first. Old replicas that
+ * are not in `set` are marked as leaving. Returns whether the list differs from `old`. */
 static bool row_make(const struct spread *spread, uint64_t set, uint64_t leader,
                      const struct replicas *old, uint32_t generation, struct replicas *row)
 {

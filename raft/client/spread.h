@@ -1,11 +1,15 @@
 /* raft/client/spread.h -- plans replica placement, starting from the current placement.
  *
- * The goals, by priority: the requested number of replicas, on usable nodes; as many zones as
- * possible; even size and load per node; little copying. Leaders are then balanced by load. Nothing
- * moves for a small gain, so planning again after a completed plan changes nothing.
+ * The goals, from most to least important, are:
+ * 1. Each partition has the requested number of replicas, on usable nodes.
+ * 2. A partition's replicas are on different machines.
+ * 3. A partition's replicas are in as many zones as possible.
+ * 4. All nodes have about the same amount of data and load.
+ * 5. Little data is copied.
  *
- * Keeping a partition's replicas on different machines comes before zones. In a cluster with node
- * groups (node_groups.h), whole partitions are spread over the groups instead.
+ * Leaders are then balanced by load. Nothing moves for only a small gain, so planning again after a
+ * completed plan changes nothing. In a cluster with node groups (node_groups.h), the planner
+ * assigns whole partitions to groups instead of replicas to nodes.
  *
  * Thread: any; no I/O. Tests: spread_test. */
 #ifndef RAFT_CLIENT_SPREAD_H_
@@ -14,12 +18,13 @@
 #include "raft/wire/placement.h"
 
 enum {
-    /* A node is overloaded above this percentage of the mean, and any relief is worth a move. */
+    /* A node above this percentage of the mean size or load is overloaded. The planner moves
+     * replicas to relieve it even if the overall balance barely improves. */
     SPREAD_PEAK_PERCENT = 130,
 };
 
 struct spread {
-    unsigned replicas_count; /* Per partition: from 1 to the number of usable nodes. */
+    unsigned replicas_count; /* Replicas per partition, from 1 to the number of usable nodes. */
     unsigned nodes_count, parts_count;
     struct spread_node {
         uint8_t number;
@@ -32,18 +37,22 @@ struct spread {
         uint64_t bytes;
         uint64_t per_s; /* Transactions and reads per second. */
     } parts[PARTITIONS_MAX];
-    bool grouped; /* Every group has replicas_count usable nodes, and other nodes get nothing. */
+    /* The cluster uses node groups. Each group has `replicas_count` usable nodes, and nodes outside
+     * any group get no replicas. */
+    bool grouped;
 };
 
 /* Whether the nodes at these two indexes in spread->nodes are on one machine. */
 bool spread_same_machine(const struct spread *spread, unsigned i, unsigned k);
-/* Return a row's nodes as a bitmap over spread->nodes, optionally with leaving replicas. */
+/* Return the nodes that hold the replicas in `row`, as a bitmap indexed like spread->nodes.
+ * Replicas that are being removed are included only if `leaving` is set. */
 uint64_t spread_holders(const struct spread *spread, const struct replicas *row, bool leaving);
 
-/* Plan the placement `to`, starting from `from`. New replicas get `generation`. Unwanted replicas
- * stay in their rows, marked as leaving; a replica that was leaving may be kept. All nodes of
- * `from` must be in `spread`. *differs reports whether anything changed. ERR_TOO_BIG: a row would
- * have more than REPLICAS_MOVING_MAX replicas. */
+/* Compute the placement `to` from the current placement `from`, whose nodes must all be in
+ * `spread`. New replicas get `generation`. Unwanted replicas stay in the placement, marked as
+ * leaving, and a replica that was leaving may be kept after all. *differs is set to whether
+ * anything changed. Returns ERR_TOO_BIG if a partition would have more than REPLICAS_MOVING_MAX
+ * replicas. */
 MUST_CHECK int spread_plan(const struct spread *spread, const struct placement *from,
                            uint32_t generation, struct placement *to, bool *differs);
 

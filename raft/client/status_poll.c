@@ -16,9 +16,10 @@ uint64_t roll_hex(const json_t *said, const char *key)
     return text == NULL ? 0 : strtoull(text, NULL, 16);
 }
 
-/* ---- the map ---- */
+/* ---- the cluster map ---- */
 
-/* Above cluster level 1, the version is a JSON string. */
+/* Return the version of the map in a node's status. It is a JSON number at cluster level 1, and a
+ * string at higher levels. */
 static uint64_t map_version(const json_t *said)
 {
     const json_t *map = json_object_get(said, "map");
@@ -38,7 +39,8 @@ static const json_t *member_find(const struct roll *roll, uint64_t raft_id)
     return NULL;
 }
 
-/* An isolated node briefly still claims to be the leader, so the highest term wins. */
+/* Record the partitions that this node reports leading. An isolated node may not know yet that it
+ * was replaced, so the report with the highest term wins. */
 static void leaders_note(struct roll *roll, const json_t *said)
 {
     for (unsigned p = 0; p < roll->map.parts_count; p++) {
@@ -115,9 +117,10 @@ bool roll_votes(const struct roll *roll, const struct identity_node *node, unsig
                identity_replica_id(&roll->map, part, node->number);
 }
 
-/* ---- what is wrong with a node ---- */
+/* ---- node health ---- */
 
-/* Return an active node that this node is not connected to, or 0. */
+/* Return the number of an active node that the node with status `said` is not connected to, or
+ * 0. */
 static unsigned node_missed(const struct roll *roll, const json_t *said)
 {
     const json_t *other;
@@ -126,7 +129,8 @@ static unsigned node_missed(const struct roll *roll, const json_t *said)
     {
         const struct identity_node *node =
             identity_find(&roll->map, (uint8_t)roll_number(other, "node"));
-        /* An unresponsive node is reported as down instead, which is more useful. */
+        /* Also skip a peer that did not respond to the poll. Reporting that peer as down is more
+         * useful than reporting a missing connection to it. */
         if (node == NULL || node->leaving || node->drained || roll_member(roll, node) == NULL)
             continue;
         if (!json_is_true(json_object_get(other, "connected"))) return node->number;

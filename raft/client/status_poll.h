@@ -14,11 +14,12 @@ enum {
 };
 
 struct roll {
-    const json_t *said[ROLL_MAX]; /* NULL: no answer. */
-    int errs[ROLL_MAX];           /* The error, if there is no answer. */
+    const json_t *said[ROLL_MAX]; /* Each node's status, or NULL if it did not respond. */
+    int errs[ROLL_MAX];           /* The error for each node that did not respond. */
     unsigned count;
     struct identity map; /* The newest map in any response. */
-    /* Private: results for roll_member and roll_leader, cached by roll_read_map. */
+    /* The remaining fields are private. roll_read_map fills them in, for roll_member and
+     * roll_leader. */
     struct roll_member {
         const json_t *said;
         uint64_t raft_id;
@@ -30,11 +31,12 @@ struct roll {
  * responded, or ERR_VERSION (and sets `why`) if the map's level is unsupported. */
 MUST_CHECK int roll_read_map(struct roll *roll, uint64_t cluster, char why[ROLL_WHY_BYTES]);
 
-/* Read a numeric field, or a string field of 16 hex digits. Returns 0 if it is missing. */
+/* Read a field of a status object: a JSON number for roll_number, or a string of 16 hex digits for
+ * roll_hex. Both return 0 if the field is missing. */
 uint64_t roll_number(const json_t *said, const char *key);
 uint64_t roll_hex(const json_t *said, const char *key);
 
-/* Return the status of this incarnation of a node, or NULL if it did not respond as a member. */
+/* Return the node's status, or NULL if no response matched its cluster and current incarnation. */
 const json_t *roll_member(const struct roll *roll, const struct identity_node *node);
 /* Return the status of a node's replica of a partition, or NULL. */
 const json_t *roll_replica(const json_t *said, unsigned part);

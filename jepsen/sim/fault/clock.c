@@ -1,4 +1,4 @@
-/* jepsen/sim/fault/clock.c -- faults of clocks: jumps, drift, and wrong clocks at start. */
+/* jepsen/sim/fault/clock.c -- clock faults: jumps, drift, and booting with the wrong time. */
 #include "jepsen/sim/fault/fault_impl.h"
 
 enum { HOUR_MS = 3600 * 1000 };

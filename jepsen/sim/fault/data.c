@@ -1,5 +1,5 @@
-/* jepsen/sim/fault/data.c -- faults of a node's data: lost, damaged, outdated, copied, swapped or
- * without its key. */
+/* jepsen/sim/fault/data.c -- faults in which a node's data is lost, damaged, outdated, copied or
+ * swapped, or its encryption key is missing. */
 #include "jepsen/sim/damage.h"
 #include "jepsen/sim/fault/fault_impl.h"
 
@@ -25,7 +25,8 @@ nodes_t fault_lost_nodes(const struct faults *faults)
 /* Whether one more disk may be lost: the nodes with intact disks must remain a majority. */
 bool fault_may_lose(const struct faults *faults, unsigned node)
 {
-    if (faults->swapped) return false; /* With swapped disks, the owner is ambiguous. */
+    /* While two disks are swapped, it would be unclear which node loses its data. */
+    if (faults->swapped) return false;
     if (faults->grid->nodes[node].spare) return false;
     return nodes_size(fault_lost_nodes(faults) | nodes_one(node)) <=
            grid_tolerated_failures(faults->grid);
@@ -66,7 +67,7 @@ static void damage_strikes(void *arg)
     fault_note(f->faults, f->faults->grid->nodes[node].name, what);
 }
 
-/* Checkpoint first, so that there are runs to damage as well as the log. */
+/* Checkpoint first, so that there are runs (SSTables) to damage as well as the WAL. */
 static void damage_begin(struct act *f)
 {
     for (part_t p = 0; p < f->faults->grid->parts_count; p++) {
@@ -94,7 +95,7 @@ static void wrongkey_strikes(void *arg)
     sim_keys_start_wrong(faults->keys, node, f->plan->dice);
 }
 
-/* Half of these faults strike during a rotation, when only some files need the missing key. */
+/* Half of these faults occur during a key rotation, when only some files need the missing key. */
 static void wrongkey_begin(struct act *f)
 {
     if (f->plan->dice & 1) sim_keys_rotate(f->faults->keys, f->plan->node);
@@ -133,8 +134,9 @@ static bool knows(const struct grid_node *node, const struct seen_place *place)
     return false;
 }
 
-/* Record whether all other nodes have seen this node's log advance past the copy. This runs
- * WROTE_US early, because a crash could make them forget what they have not yet persisted. */
+/* Record whether all other nodes know that this node's WAL has advanced since its disk was copied.
+ * This runs WROTE_US before the copy is restored, so that they have time to persist what they know
+ * and cannot forget it in a crash. */
 static void past_known(void *arg)
 {
     struct act *f = arg;
@@ -168,7 +170,8 @@ static void past_end(struct act *f)
     struct disk *was = f->was;
     f->was = NULL;
     if (was == NULL) return;
-    /* Skip a copy that predates a node replacement: its old id exposes it, so no vote is lost. */
+    /* Do not restore the copy if the node has been replaced since. The copy would be recognized by
+     * its old Raft id, so it could not make the node forget a vote. */
     struct node_view view = {0};
     if (faults->grid->nodes[node].node != NULL) node_view(faults->grid->nodes[node].node, &view);
     if (!f->known || faults->over || fault_is_lost(faults, node) || !fault_may_lose(faults, node) ||
@@ -190,7 +193,8 @@ static void copy_begin(struct act *f)
     if (node->node == NULL || f->faults->copying || f->faults->swapped) return;
     struct node_view view;
     node_view(node->node, &view);
-    /* The copy of a lone node has no peers to detect it, and forms its own cluster. */
+    /* Skip a single-node cluster. With no peers to detect it, the copy would run as a cluster of
+     * its own. */
     if (view.identity != NULL && view.identity->nodes_count == 1) return;
     f->harmed = f->faults->copying = true;
     grid_copy_start(f->faults->grid, f->plan->node);

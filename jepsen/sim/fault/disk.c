@@ -1,8 +1,9 @@
-/* jepsen/sim/fault/disk.c -- faults of disks that keep their data: slow, hung, full or failing. */
+/* jepsen/sim/fault/disk.c -- disk faults that lose no data: slow, hung, full or failing disks. */
 #include "jepsen/sim/fault/fault_impl.h"
 #include "raft/node/links.h"
 
-enum { UNLED_MAX_US = 2000000 }; /* The longest allowed leaderless period: several elections. */
+/* How long a partition may be without a leader. This is enough for several elections. */
+enum { UNLED_MAX_US = 2000000 };
 
 static void stall_begin(struct act *f)
 {
@@ -47,7 +48,8 @@ static void full_end(struct act *f)
     fault_set_capacity(f->faults, f->plan->node);
 }
 
-/* Stop the node's replicas by feeding them mismatching history hashes from their peers. */
+/* Stop the node's replicas by reporting wrong history hashes from their peers, so that they
+ * conclude that they have diverged. */
 static void replicas_stop(struct faults *faults, unsigned node)
 {
     struct node_view view;
@@ -83,8 +85,8 @@ static void scarce_begin(struct act *f)
     /* Require the partitions to keep their leaders only if the cluster was otherwise healthy. */
     f->alone = f->faults->on_count == 1 && faults_all_well(f->faults) &&
                grid_tolerated_failures(f->faults->grid) > 0;
-    /* A disk that is known to be slow counts as stalled only after 5 s, which outlasts the fault.
-     */
+    /* Do not require leaders if the disk that will stall is already known to be slow. Such a disk
+     * counts as stalled only after 5 s, when this fault is already over. */
     if ((f->plan->dice & 1) && known_as_slow(f->faults, f->plan->node, other)) f->alone = false;
     full_begin(f);
     if (f->plan->dice & 1)

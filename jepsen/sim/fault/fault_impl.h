@@ -11,22 +11,23 @@
 
 enum { INJECTED_MAX = GRID_NODES_MAX + 16 };
 
-/* Link endpoints other than the nodes. */
+/* Indexes into faults->cuts for the link endpoints that are not nodes. */
 enum { ALL_CLIENTS = GRID_NODES_MAX, LAST_CLIENT, ENDS };
 
 struct act {
     struct faults *faults;
     const struct fault_planned *plan;
     uint32_t id;
-    unsigned leader;         /* FAULT_deaf: the isolated leader, or GRID_NODES_MAX. */
-    struct sim_node *client; /* FAULT_client: the killed client, or NULL. */
-    bool alone;              /* FAULT_scarce: the cluster was healthy at the start. */
-    bool harmed;             /* The fault took effect, so its end must clean up. */
-    struct disk *was;        /* FAULT_past: the saved copy of the disk; owned. */
-    struct data_keys keys;   /* FAULT_past: the key file when the disk was copied. */
-    struct seen_place place; /* FAULT_past: an upper bound on the copy's WAL position. */
-    unsigned resizes_count;  /* The number of resizes before the copy. */
-    bool known;              /* All other nodes saw the log advance past the copy. */
+    unsigned leader; /* For FAULT_deaf, the isolated leader, or GRID_NODES_MAX if there is none. */
+    struct sim_node *client; /* For FAULT_client, the killed client, or NULL. */
+    bool alone;              /* For FAULT_scarce, whether the cluster was healthy at the start. */
+    bool harmed;             /* The fault took effect, so its `end` function must clean up. */
+    struct disk *was;        /* For FAULT_past, the saved copy of the disk (owned). */
+    struct data_keys keys;   /* For FAULT_past, the node's keys when the disk was copied. */
+    struct seen_place place; /* For FAULT_past, an upper bound on the copy's WAL position. */
+    unsigned resizes_count;  /* For FAULT_past, how many resizes preceded the copy. */
+    /* For FAULT_past, whether all other nodes have seen the WAL advance since the copy. */
+    bool known;
     bool on;
 };
 
@@ -36,20 +37,21 @@ struct faults {
     struct history *history;
     struct sim_keys *keys;
     bool over;
-    bool moves_groups; /* A node group is to be added, and one removed. */
+    bool moves_groups; /* The run must add one whole node group and remove one. */
     unsigned on_count;
     bool deaf; /* A FAULT_deaf is active. */
     unsigned begun_count;
     unsigned held[GRID_NODES_MAX]; /* The number of faults that keep the node down. */
     /* A sync failure is pending, or has occurred since the process started. */
     bool eio[GRID_NODES_MAX];
-    bool damaged[GRID_NODES_MAX];    /* The node is damaged, and not yet replaced. */
-    bool past[GRID_NODES_MAX];       /* The node runs on an undetected old disk copy. */
+    bool damaged[GRID_NODES_MAX]; /* The node is damaged, and not yet replaced. */
+    /* The node runs on an old copy of its disk, and has not detected that yet. */
+    bool past[GRID_NODES_MAX];
     unsigned full[GRID_NODES_MAX];   /* The number of faults that fill the node's disk. */
     bool copying, swapped;           /* A FAULT_copy or FAULT_swap is active. */
     uint8_t cuts[ENDS][ENDS];        /* The number of faults that cut each directed link. */
     uint64_t led_us[PARTITIONS_MAX]; /* When each partition was last seen with a leader. */
-    const char *wrong;               /* Returned by faults_wrong. */
+    const char *wrong; /* A description of the violation, or NULL. See faults_wrong. */
     struct act all[PLAN_MAX + INJECTED_MAX];
     struct fault_planned injected[INJECTED_MAX];
     unsigned injected_count;
@@ -57,7 +59,7 @@ struct faults {
 };
 
 struct fault_action {
-    void (*begin)(struct act *f); /* NULL: the fault belongs to another table. */
+    void (*begin)(struct act *f); /* NULL if another table implements this fault. */
     void (*end)(struct act *f);   /* NULL if the fault ends by itself. */
 };
 extern const struct fault_action fault_process_actions[FAULT_KINDS];
@@ -73,7 +75,8 @@ struct sim_node *fault_sim(const struct faults *faults, unsigned node);
 void fault_note(struct faults *faults, const char *who, const char *what); /* Adds to the trace. */
 
 /* ---- process.c ---- */
-/* Call this before killing a node. A node with a pending I/O error is then not freed. */
+/* Call this before killing a node. If the node has a pending I/O error, its memory is leaked on
+ * purpose, because freeing it could abort. */
 void fault_leave_heap(struct faults *faults, unsigned node);
 /* Crash the node, unless it is already down. */
 void fault_crash(struct act *f, unsigned node, enum sim_crash how);
@@ -96,10 +99,11 @@ bool fault_may_lose(const struct faults *faults, unsigned node);
 void fault_forget_disk(struct faults *faults, unsigned node);
 /* Replace the node's disk with an empty one. */
 void fault_replace(struct faults *faults, unsigned node);
-/* Replace the node if it reports an outdated disk copy. Call this regularly. */
+/* Replace the node if it reports that it runs on an old copy of its disk. Call this regularly. */
 void fault_check_old_copy(struct faults *faults, unsigned node);
 
 /* ---- membership.c ---- */
-bool fault_is_resizing(const struct faults *faults); /* A membership change is under way. */
+/* Return whether a membership change is in progress. */
+bool fault_is_resizing(const struct faults *faults);
 
 #endif /* JEPSEN_SIM_FAULT_FAULT_IMPL_H_ */

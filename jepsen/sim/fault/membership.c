@@ -1,5 +1,5 @@
-/* jepsen/sim/fault/membership.c -- an operator adds nodes, removes them and moves replicas amid the
- * other faults. */
+/* jepsen/sim/fault/membership.c -- adds nodes, removes nodes and moves replicas while other faults
+ * are active. */
 #include "jepsen/sim/fault/fault_impl.h"
 
 bool fault_is_resizing(const struct faults *faults)
@@ -19,9 +19,9 @@ static void nodes_add(struct faults *faults, uint64_t dice)
     grid_add(faults->grid, nodes);
 }
 
-/* Start removing nodes if that is safe. The smaller cluster must tolerate all lost disks, including
- * those of leaving nodes: a node with undetected damage may be one of the last two voters when its
- * disk is wiped. */
+/* Start removing nodes, but only if the smaller cluster can tolerate all the disks that are
+ * currently lost. Disks of departing nodes count too, because such a node may be one of the last
+ * two voters when its damaged disk is wiped. */
 static void nodes_remove(struct faults *faults, uint64_t dice)
 {
     nodes_t nodes = grid_pick(faults->grid, RESIZE_REMOVE, dice);
@@ -39,8 +39,8 @@ bool faults_owe_group_move(const struct faults *faults)
     return faults->moves_groups && (resizing->added_count == 0 || resizing->removed_count == 0);
 }
 
-/* A run has time for only a few changes, so the first two add and remove a whole node group.
- * Returns false once both are done. */
+/* Start adding or removing a whole node group, if the run still has to do so. These two changes
+ * come first, because a run has time for only a few. Returns false if neither is needed. */
 static bool group_move(struct act *f)
 {
     const struct grid *grid = f->faults->grid;
@@ -66,7 +66,8 @@ static void remove_begin(struct act *f)
     if (!group_move(f)) nodes_remove(f->faults, f->plan->dice);
 }
 
-/* Start moving replicas, unless more than one disk is lost: three replicas tolerate only one. */
+/* Start moving replicas, unless more than one disk is lost. A partition may end up with three
+ * replicas, which tolerate only one failure. */
 static void place_begin(struct act *f)
 {
     static const enum resize_kind kinds[] = {RESIZE_REPLICAS, RESIZE_REPLICAS, RESIZE_DRAIN,

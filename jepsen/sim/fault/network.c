@@ -1,5 +1,5 @@
-/* jepsen/sim/fault/network.c -- faults of links: cuts, partitions, loss, latency and low bandwidth.
- */
+/* jepsen/sim/fault/network.c -- network faults: cut links, partitions, packet loss, latency and low
+ * bandwidth. */
 #include "jepsen/sim/fault/fault_impl.h"
 #include "jepsen/sim/splitmix.h"
 
@@ -48,7 +48,8 @@ static void isolate_set(struct act *f, int by)
 }
 
 /* Isolate a leader and slow its clock, so that it still acts as leader after being replaced. The
- * last client, which only reads, can reach no other node, so an unconfirmed read is stale. */
+ * last client, which only reads, can reach only this node. It gets stale data if the node serves a
+ * read without confirming its leadership. */
 static void deaf_set(struct act *f, int by)
 {
     for (unsigned i = 0; i < f->faults->grid->nodes_count; i++) {
@@ -116,7 +117,7 @@ static void halves_end(struct act *f)
     halves_set(f, -1);
 }
 
-/* Degrade each link by a different amount. The latest such fault wins. */
+/* Give each link a random delay or loss rate. This overrides any earlier fault of this kind. */
 static void links_change(struct act *f, uint64_t delay_us_max, uint32_t loss_ppm_max)
 {
     struct world *world = f->faults->grid->world;

@@ -78,13 +78,14 @@ static void slowcpu_end(struct act *f)
     sim_node_slow_turns(fault_sim(f->faults, f->plan->node), 0);
 }
 
-/* This fault only marks the phase in the history; jepsen/sim/liveness.c does the rest. */
+/* This fault only marks the gray-failure phase in the history. jepsen/sim/liveness.c causes the
+ * actual slowness. */
 static void gray_begin(struct act *f)
 {
     (void)f;
 }
 
-/* The fault moves either one node, or all of them at once. */
+/* Return whether `node` gets a new address. The fault affects either one node or all of them. */
 static bool moves(const struct act *f, unsigned node)
 {
     return f->plan->dice & 1 || node == f->plan->node;
@@ -106,7 +107,7 @@ static void move_end(struct act *f)
         if (moves(f, i)) f->faults->held[i]--;
 }
 
-/* The last machine of the world is for copies of nodes. */
+/* The last simulated machine is not a client. It is reserved for running a copy of a node. */
 unsigned fault_clients_end(const struct faults *faults)
 {
     return world_nodes_count(faults->grid->world) - 1;

@@ -25,7 +25,8 @@ static bool is_down(const struct sim_bucket *bucket)
     return bucket->faults.refuses || bucket->faults.hangs;
 }
 
-/* Make the caller wait for the answer. Returns `result` if the answer arrives in time. */
+/* Make the caller wait for the simulated response. Returns `result`, or an error if the request is
+ * refused, times out or loses its response. */
 static int answer(struct sim_bucket *bucket, const struct cold_request *request, int result)
 {
     const struct sim_bucket_faults *faults = &bucket->faults;

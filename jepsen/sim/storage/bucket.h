@@ -13,15 +13,17 @@
 #include "jepsen/sim/world.h"
 #include "log/cold/bucket.h"
 
-/* All zeros is a healthy bucket, which answers within 1 to 5 ms. */
+/* The faults to inject. If all fields are zero, the bucket is healthy and responds in 1 to 5 ms. */
 struct sim_bucket_faults {
-    uint64_t delay_us;            /* Each request takes up to this much longer, and may time out. */
-    bool refuses;                 /* Requests fail at once. */
-    bool hangs;                   /* Requests time out, and have no effect. */
-    uint64_t hang_max_us;         /* If not 0, a request that hangs fails after this long. */
-    unsigned lost_percent;        /* These requests take effect, but their answer never arrives. */
-    unsigned altered_put_percent; /* These objects are stored with a flipped bit, or cut short. */
-    unsigned altered_get_percent; /* These answers are altered in the same way. */
+    uint64_t delay_us;     /* Each request takes up to this much longer, and may time out. */
+    bool refuses;          /* Requests fail at once. */
+    bool hangs;            /* Requests time out, and have no effect. */
+    uint64_t hang_max_us;  /* If not 0, a request that hangs fails after this long. */
+    unsigned lost_percent; /* The share of requests that take effect but lose their response. */
+    /* The share of objects that are stored truncated or with a flipped bit. */
+    unsigned altered_put_percent;
+    /* The share of responses that are truncated or have a flipped bit. */
+    unsigned altered_get_percent;
 };
 
 struct sim_bucket_counts {
@@ -32,12 +34,12 @@ struct sim_bucket_counts {
 
 struct sim_object {
     struct cold_name name;
-    struct buf bytes; /* Tests may change them. */
-    bool deleted;     /* Tests may set it. */
+    struct buf bytes; /* The contents, which tests may modify. */
+    bool deleted;     /* Tests may set this to delete the object. */
 };
 
 struct sim_bucket {
-    struct cold_bucket bucket;       /* For store_config and node_config. */
+    struct cold_bucket bucket;       /* Pass this in store_config or node_config. */
     struct sim_bucket_faults faults; /* May be changed at any time. */
     struct sim_bucket_counts counts;
     struct sim_object *versions; /* Oldest first. */
@@ -46,7 +48,7 @@ struct sim_bucket {
     struct splitmix chance; /* Private. */
 };
 
-/* world may be NULL: requests then take no time. */
+/* Create an empty bucket. If `world` is NULL, requests take no virtual time. */
 void sim_bucket_init(struct sim_bucket *bucket, struct world *world, uint64_t seed);
 void sim_bucket_close(struct sim_bucket *bucket);
 /* The latest version of an object, borrowed until the next put. NULL if it is absent or deleted. */

@@ -13,8 +13,9 @@
 enum {
     CHANCE_COLD = 0xc0,
     DEADLINE_MS = 1500,
-    AGAIN_US = 100000,      /* The interval between stream listings, and between rule writes. */
-    IDLE_AGAIN_US = 700000, /* The listing interval after the writers have stopped. */
+    /* How often to list a stream's pieces, and to retry writing a cold history rule. */
+    AGAIN_US = 100000,
+    IDLE_AGAIN_US = 700000, /* How often to list pieces after the writers have stopped. */
     RULE_PAUSE_MAX_US = 2000000,
     AGE_MAX_MS = 1500,
     BUCKET_PHASE_MAX_US = 2000000,
@@ -23,25 +24,26 @@ enum {
     VALUE_BYTES = 16,
 };
 
-/* The stream that holds one partition's rules. Its writes are numbered, so a delayed write cannot
- * overwrite a newer one. */
+/* Writes the cold history rule, which says when records move to the bucket, to one partition. The
+ * writes have sequence numbers, so a delayed write cannot overwrite a newer one. */
 struct rule {
     struct sim_cold *cold;
     char stream[16];
-    char value[VALUE_BYTES]; /* The value of write n. */
+    char value[VALUE_BYTES]; /* The value that write number `n` sets. */
     uint64_t n;
     bool open, settled;
     uint64_t next_us;
     struct client_txn req;
 };
 
-/* What the latest listing said about a stream's pieces. */
+/* A stream's cold pieces, as of the latest STORE_PIECES query. */
 struct piece_list {
     struct sim_cold *cold;
     struct load_stream *stream;
     char name[sizeof(((struct load_stream *)0)->name)];
     struct stream_head head;
-    uint64_t keys[PIECES_MAX]; /* The first word of each piece's key; 0 if it is not cold. */
+    /* The first 8 bytes of each piece's encryption key, or 0 if the piece is not in the bucket. */
+    uint64_t keys[PIECES_MAX];
     bool open;
     /* When the latest request was sent, and when the latest successful request was sent. */
     uint64_t asked_us, listed_us;
@@ -49,7 +51,8 @@ struct piece_list {
 };
 
 struct built_piece {
-    /* The piece's last bytes, which identify its object. The object had no final name yet. */
+    /* The last 8 bytes of the piece. They are used to find the object that contains the piece,
+     * because the object's final name is not known while it is being built. */
     uint64_t tail;
     char stream[24];
     struct cold_piece piece;
@@ -58,13 +61,13 @@ struct built_piece {
 struct sim_cold {
     struct scene *scene;
     struct splitmix chance;
-    char value[VALUE_BYTES]; /* The rule that the operator wants. */
+    char value[VALUE_BYTES]; /* The cold history rule that all partitions should have. */
     uint64_t rule_us, bucket_us, finish_us;
     struct rule rules[PARTITIONS_MAX];
     struct piece_list listings[LOAD_STREAMS_MAX];
     unsigned listings_count;
     struct buf built; /* An array of built_piece. */
-    struct map keys;  /* The first word of every built piece's key. */
+    struct map keys;  /* The first 8 bytes of every piece key so far, to detect reuse. */
     size_t objects_searched;
 };
 
@@ -75,8 +78,8 @@ static uint64_t now_us(const struct sim_cold *cold)
 
 /* ---- pieces ---- */
 
-/* The context for __wrap_cold_object_add, which sees every piece as it is built. A listing would
- * miss pieces that are replaced quickly, or never committed. */
+/* The context for __wrap_cold_object_add, which sees every piece as it is built. Polling with
+ * STORE_PIECES would miss pieces that are replaced quickly or never committed. */
 static struct sim_cold *observing;
 
 static uint64_t piece_tail(const struct cold_piece *piece, const struct buf *object)
@@ -190,7 +193,7 @@ static void listing_step(struct piece_list *l)
     client_query(l->cold->scene->grid->client, &l->req);
 }
 
-/* ---- rules ---- */
+/* ---- cold history rules ---- */
 
 static void rule_done(struct client_txn *req, int err, const struct outcome *outcome,
                       uint32_t after_ms)
@@ -208,8 +211,8 @@ static bool rule_is_set(const struct rule *rule)
     return rule->settled && strcmp(rule->value, rule->cold->value) == 0;
 }
 
-/* Write the desired rule. It also covers the streams of load_heavy.c, in order to test large
- * entries, reactions and lists. */
+/* Write the desired cold history rule to a partition, unless it is already set. The rule also
+ * covers the streams of load_heavy.c, so that large entries, reactions and lists are tested too. */
 static void rule_step(struct rule *rule)
 {
     if (rule->open || rule_is_set(rule) || now_us(rule->cold) < rule->next_us) return;

@@ -1,5 +1,5 @@
-/* jepsen/sim/storage/counts.h -- how often a run used encryption at rest and cold history. A zero
- * shows which checks had nothing to check. */
+/* jepsen/sim/storage/counts.h -- counts how often a run used encryption at rest and cold history. A
+ * count of zero reveals that a check was never exercised. */
 #ifndef JEPSEN_SIM_STORAGE_COUNTS_H_
 #define JEPSEN_SIM_STORAGE_COUNTS_H_
 

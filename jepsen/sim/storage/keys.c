@@ -20,7 +20,8 @@ struct machine {
     struct grid_node *node;
     /* The node has had a key and the required cluster level from the start. */
     bool always_encrypted;
-    bool encrypted; /* The node has reported no plaintext, and must not write any again. */
+    /* The node has reported that it stores no plaintext, so it must not write any again. */
+    bool encrypted;
     unsigned boots_count, disks_count; /* The node's counters at the last plaintext search. */
     struct data_keys right;            /* The correct keys, saved during a start with wrong keys. */
     uint64_t disk_hash;                /* The disk's hash before a start with wrong keys. */
@@ -38,7 +39,7 @@ struct sim_keys {
     struct map nonces;
 };
 
-/* ---- rings ---- */
+/* ---- key rings ---- */
 
 static void ring_add(struct sim_keys *keys, struct data_keys *ring)
 {
@@ -62,7 +63,7 @@ static struct data_keys ring_without(const struct data_keys *ring, key_id_t id)
     return shorter;
 }
 
-/* ---- what is written ---- */
+/* ---- checking disk writes ---- */
 
 /* Return whether the node must write only ciphertext. A node that gets another disk or rejoins is
  * exempt, because it may not know the cluster's level yet. */
@@ -112,8 +113,8 @@ static struct sim_keys *observing;
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(cipher_seal) __real_cipher_seal, __wrap_cipher_seal;
 
-/* A nonce is the message's number and the first word of its trailer. That word is random under each
- * key, so no nonce may occur twice even across keys. */
+/* Check that no nonce is used twice. A nonce consists of `number` and the first 8 bytes after the
+ * ciphertext. Those bytes are random for each key, so nonces must be unique even across keys. */
 void __wrap_cipher_seal(struct cipher *cipher, uint64_t number, struct slice plain, uint8_t *out)
 {
     __real_cipher_seal(cipher, number, plain, out);
@@ -219,7 +220,7 @@ static void unused_delete(struct machine *m, const struct key_usage *usage)
 }
 
 /* Search the node's disk for plaintext. Repeat the search after each start, because a power failure
- * can bring files back. */
+ * can bring deleted files back. */
 static void plaintext_search(struct machine *m)
 {
     if (m->encrypted && m->boots_count == m->node->boots_count) return;
@@ -232,7 +233,8 @@ static void plaintext_search(struct machine *m)
                       m->node->name);
 }
 
-/* Returns false unless the node is a running member, whose status the operator would see. */
+/* Get the node's key usage and cluster level, as an operator would see them in its status. Returns
+ * false if the node is not a running member of the cluster. */
 static bool usage_get(const struct grid_node *node, struct key_usage *usage, unsigned *level)
 {
     struct node_view view;
@@ -290,7 +292,7 @@ bool sim_keys_settled(const struct sim_keys *keys, char *why, size_t bytes)
     return true;
 }
 
-/* ---- a wrong key ---- */
+/* ---- starting with a wrong key ---- */
 
 struct choice {
     struct env *env;
@@ -299,7 +301,8 @@ struct choice {
     key_id_t id;
 };
 
-/* A node needs its log and the runs in its manifests. It may discard other files unread. */
+/* Return whether the node needs this file to start. It needs its WAL and the runs that its
+ * manifests list, and may delete other files without reading them. */
 static bool is_needed(struct env *env, const char *path)
 {
     struct manifest manifest;

@@ -1,13 +1,14 @@
-/* log/store/cold/apply.c -- applies moves, recalls and erasures of cold records.
+/* log/store/cold/apply.c -- applies the transactions that move records to the bucket, recall them
+ * from it, or erase cold records.
  *
- * Invariant: the result never depends on the bucket, on the local rows of cold records or on the
- * rows of obsolete pieces, because replicas drop those rows at different times. */
+ * All replicas must get the same result. So this code never reads the bucket. Nor does it read the
+ * leftover rows of cold records or of obsolete pieces, which replicas drop at different times. */
 #include "log/base/mutant.h"
 #include "log/store/apply_impl.h"
 
-/* ---- the rows of pieces ---- */
+/* ---- loading and storing piece rows ---- */
 
-/* The piece of the cold record seq. */
+/* Load the row of the piece that contains cold record `seq`. */
 static void piece_load(struct change *c, seq_t seq, struct cold_piece *out)
 {
     struct row_key key;
@@ -16,8 +17,9 @@ static void piece_load(struct change *c, seq_t seq, struct cold_piece *out)
     CHECK(get(c, &key, &row) && cold_piece_get(row.value, out));
 }
 
-/* A piece is due if its key opens an erased payload. One that is partly recalled is due as well,
- * because erasing its local records does not update its row. */
+/* Write the piece's row. Mark the piece as due for a rewrite if its key can still decrypt an erased
+ * payload. Also mark a partly recalled piece, because a later erasure of a recalled record would
+ * not update this row. */
 static void piece_store(struct change *c, struct cold_piece *piece)
 {
     struct row_key key;
@@ -49,8 +51,9 @@ void cold_erase(struct change *c, seq_t seq, uint64_t bits)
 
 /* ---- moving records to the bucket and back ---- */
 
-/* Check the piece against the stream's current state, and set its erased bits, because records may
- * have been erased during the upload. The object may lack a payload only if that is erased. */
+/* Return whether an uploaded piece is consistent with the stream's current state. In particular, it
+ * may omit only payloads that are erased. Also update piece->erased, because more records may have
+ * been erased during the upload. */
 static bool piece_fits(struct change *c, struct cold_piece *piece)
 {
     struct record_view record = {0};
@@ -75,7 +78,7 @@ static bool piece_fits(struct change *c, struct cold_piece *piece)
 static bool piece_set(struct change *c)
 {
     struct cold_piece piece;
-    CHECK(cold_piece_get(c->txn->cold, &piece)); /* txn_decode has checked it. */
+    CHECK(cold_piece_get(c->txn->cold, &piece)); /* txn_decode has validated the piece. */
     if (!piece_fits(c, &piece)) return false;
     if (piece.last > c->head.cold) {
         c->head.cold = piece.last;
@@ -87,7 +90,8 @@ static bool piece_set(struct change *c)
     return true;
 }
 
-/* Whether these are the last cold records, and none has lost its payload without being erased. */
+/* Return whether a recall is valid. Its records must count down from the stream's newest cold
+ * record, and may lack a payload only if the piece's row says that it was erased. */
 static bool recall_fits(struct change *c, struct cold_piece *piece)
 {
     struct reader r = reader_of(c->txn->cold);
@@ -101,7 +105,8 @@ static bool recall_fits(struct change *c, struct cold_piece *piece)
     return true;
 }
 
-/* Each row is written again, because a compaction may have dropped the old one. */
+/* Apply a recall. Each record's row is written again, because compaction may have dropped it while
+ * the record was cold. */
 static bool recall_do(struct change *c)
 {
     struct reader r = reader_of(c->txn->cold);

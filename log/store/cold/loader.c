@@ -1,12 +1,16 @@
 /* log/store/cold/loader.c -- see loader.h.
  *
- * Happy path: a query's missing pieces are grouped into loads, one for each request. Loads wait in
- * the queue until fewer than COLD_REQUESTS_MAX run. A worker reads the range, opens the pieces and
- * adds them to the cache. When the last load is back, the query goes on.
- * Failure modes: the first failure, or the deadline, ends the wait and cancels its other loads.
- * While the bucket hangs, queries fail at once instead of joining the queue, so that they do not
- * use up the capacity that reads of recent history need.
- * Invariant: a load in the queue has a wait; a running load's wait may have ended. */
+ * The pieces that a query is missing are grouped into loads (`struct cold_load`), each of which is
+ * one request to the bucket. Loads are queued, and at most COLD_REQUESTS_MAX run at a time. A
+ * worker thread reads the byte range, decrypts the pieces and adds them to the cache. The query
+ * resumes when its last load is done.
+ *
+ * If a load fails or the deadline passes, the query fails and its other loads are canceled. While
+ * the bucket hangs, new queries fail immediately instead of queuing, so that they do not use up the
+ * capacity that reads of recent history need.
+ *
+ * Invariant: load->wait is never NULL for a queued load. For a running load, it becomes NULL if the
+ * query stops waiting. */
 #include "log/store/cold/loader.h"
 
 #include <stdlib.h>
@@ -15,19 +19,21 @@
 
 enum {
     WAITS_MAX = 1024,
-    GAP_BYTES_MAX = 32 * 1024, /* Reading a gap of this size is cheaper than another request. */
+    /* Pieces at most this far apart share a request, because reading the gap is cheaper than a
+     * second request. */
+    GAP_BYTES_MAX = 32 * 1024,
 };
 
 struct cold_load {
     struct job job;
-    struct cold_load *next; /* In the queue. */
+    struct cold_load *next; /* The next load in the queue. */
     struct cold_loader *loader;
     struct cold_bucket *bucket;
-    struct cold_wait *wait; /* Only the loop uses it. */
+    struct cold_wait *wait; /* The waiting query, or NULL. Used only on the loop. */
     _Atomic bool canceled;
     uint64_t timeout_ms;
     struct buf stream;
-    struct cold_set set; /* In the order of their offsets. */
+    struct cold_set set; /* The pieces to read, sorted by offset. */
     bool requested;
     size_t read_bytes;
     int err;
@@ -41,9 +47,10 @@ struct cold_loader {
     bool stalled; /* A query timed out, and the bucket has not answered since. */
 };
 
-/* ---- sets ---- */
+/* ---- sets of pieces ---- */
 
-/* A key is random, and belongs to one version of one piece, so it identifies the block. */
+/* Look up a piece in the block cache. The start of its encryption key serves as the cache key,
+ * because it is random and unique to this version of the piece. */
 static struct block *block_find(struct cache *cache, const struct cold_piece *piece)
 {
     return cache_find(cache, get_u64(piece->key), get_u64(piece->key + 8));
@@ -87,9 +94,10 @@ bool cold_near(const struct cold_piece *a, const struct cold_piece *b)
            high->offset <= low->offset + low->bytes + GAP_BYTES_MAX;
 }
 
-/* ---- worker ---- */
+/* ---- on the worker thread ---- */
 
-/* range: the object's bytes from `offset` on. It is too short if the object was truncated. */
+/* Decrypt one piece and add it to the cache. `range` holds the object's bytes starting at `offset`,
+ * and is shorter than requested if the object was truncated. */
 static int slot_open(struct cold_load *load, struct cold_slot *slot, struct slice range,
                      uint32_t offset)
 {
@@ -106,7 +114,8 @@ static int slot_open(struct cold_load *load, struct cold_slot *slot, struct slic
     return err;
 }
 
-/* Another query may have loaded the same pieces while this load was in the queue. */
+/* Return whether any required piece is still missing from the cache. Another query may have loaded
+ * the same pieces while this load was queued. */
 static bool load_needed(struct cold_load *load)
 {
     bool needed = false;
@@ -141,7 +150,7 @@ static void load_run(struct job *job)
     buf_free(&range);
 }
 
-/* ---- loop ---- */
+/* ---- on the event loop ---- */
 
 static struct cold_load **running_find(struct cold_loader *loader, const struct cold_load *load)
 {
@@ -198,7 +207,8 @@ static void loads_cancel(struct cold_loader *loader, const struct cold_wait *wai
     }
 }
 
-/* The caller has stopped the wait's timer. */
+/* Cancel the query's remaining loads and call wait->done. The caller must have stopped
+ * wait->timer. */
 static void wait_end(struct cold_wait *wait, int err)
 {
     struct cold_source *source = wait->source;
@@ -219,7 +229,7 @@ static void wait_expired(struct env_timer *timer)
     wait_end(wait, ERR_COLD);
 }
 
-/* The query takes over the blocks that it needs. */
+/* Move the references to the loaded blocks into the query's `set`, except for read-ahead blocks. */
 static void blocks_hand_over(struct cold_load *load, struct cold_set *set)
 {
     for (unsigned i = 0; i < load->set.count; i++) {
@@ -233,7 +243,8 @@ static void blocks_hand_over(struct cold_load *load, struct cold_set *set)
     }
 }
 
-/* The first piece that is needed and was not loaded is the one that failed. */
+/* Report a missing or corrupt piece to bucket->lost. Loading stops at the first failure, so the
+ * culprit is the first required piece that has no block. */
 static void lost_report(const struct cold_load *load)
 {
     for (unsigned i = 0; i < load->set.count && load->bucket->lost != NULL; i++) {
@@ -288,7 +299,8 @@ static struct cold_load *load_queue(struct cold_loader *loader, struct cold_wait
     return load;
 }
 
-/* Group the missing pieces into loads. Those that are read ahead leave the query's set. */
+/* Group the query's missing pieces into loads, and queue the loads. Read-ahead pieces are then
+ * removed from wait->set, because this query does not use them. */
 static void loads_queue(struct cold_loader *loader, struct cold_wait *wait)
 {
     struct cold_set *set = wait->set;

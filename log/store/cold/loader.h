@@ -1,11 +1,11 @@
-/* log/store/cold/loader.h -- loads the pieces that queries lack from the bucket into the block
- * cache.
+/* log/store/cold/loader.h -- loads pieces of cold history from the bucket into the block cache, for
+ * the queries that need them.
  *
- * All stores that share a budget share one queue of requests. Pieces that are neighbors in an
- * object take one request. A query that times out leaves its requests behind: they touch only their
- * own memory, and are canceled.
+ * All stores with the same `struct store_budget` share one request queue. Pieces that are close
+ * together in an object are read with a single request. A query that times out cancels its requests
+ * without waiting for them, which is safe because they use only their own memory.
  *
- * Thread: the loop's, except for cold_set_* and cold_near, which a query's worker calls too. */
+ * Thread: the loop's. A query's worker thread may also call cold_set_* and cold_near. */
 #ifndef LOG_STORE_COLD_LOADER_H_
 #define LOG_STORE_COLD_LOADER_H_
 
@@ -16,19 +16,21 @@
 /* A piece that a query uses. */
 struct cold_slot {
     struct cold_piece piece;
-    struct block *block; /* Its records, held in the cache; NULL until they are loaded. */
-    bool ahead;          /* Only a later query will need it, so it may fail to load. */
+    struct block *block; /* The piece's records, pinned in the cache. NULL until loaded. */
+    bool ahead; /* The piece is only being read ahead, so it is not an error if it is corrupt. */
 };
 
-/* The pieces of one query. They are held until it ends, so eviction cannot make it start over. */
+/* The pieces that one query uses. They stay pinned in the cache until the query ends, so that it
+ * never has to load a piece twice. */
 struct cold_set {
     struct cache *cache;
     struct cold_slot *slots;
     unsigned count;
     size_t plain_bytes;
-    bool lacking; /* The query stopped at a slot without a block. */
+    bool lacking; /* The query stopped at a piece that is not loaded yet. */
 };
-/* Add a slot, with its block if the cache has it. It is valid until the next one is added. */
+/* Add a slot for `piece`, and pin its block if that is cached. The returned pointer is valid until
+ * the next slot is added. */
 struct cold_slot *cold_set_add(struct cold_set *set, const struct cold_piece *piece, bool ahead);
 bool cold_set_cached(const struct cold_set *set, const struct cold_piece *piece);
 void cold_set_close(struct cold_set *set);
@@ -36,7 +38,7 @@ void cold_set_close(struct cold_set *set);
 /* Whether two pieces are so close in one object that one request should read both. */
 bool cold_near(const struct cold_piece *a, const struct cold_piece *b);
 
-/* One store's use of the loader; embedded in the store. */
+/* The loader's per-store state, embedded in the store. */
 struct cold_source {
     struct env *env;
     struct cold_bucket *bucket; /* May be NULL. */
@@ -46,26 +48,29 @@ struct cold_source {
 };
 void cold_source_open(struct cold_source *source, struct env *env,
                       const struct store_config *config);
-/* Ends every wait with ERR_CLOSED, and cancels its requests. Only the last source of a budget
- * waits for those that are running. abandon: as in store_abandon. */
+/* Fail the store's waiting queries with ERR_CLOSED, and cancel their requests. This blocks until
+ * running requests end only if no other store shares the loader. Pass `abandon` if the env is
+ * already gone (see store_abandon). */
 void cold_source_close(struct cold_source *source, bool abandon);
 
-/* A query that waits for its pieces, in the caller's memory until done runs. */
+/* A query that waits for its pieces. The caller must keep this struct alive until `done` runs. */
 struct cold_wait {
     struct slice stream;  /* Borrowed. */
     struct cold_set *set; /* Borrowed. */
-    uint64_t deadline_ms; /* By env_now_ms. */
-    /* 0: every slot has its block. Otherwise ERR_COLD, ERR_COLD_LOST or ERR_CLOSED. */
+    uint64_t deadline_ms; /* An absolute time on the env_now_ms clock. */
+    /* `err` is 0 if all pieces are loaded, and otherwise ERR_COLD, ERR_COLD_LOST or ERR_CLOSED. */
     void (*done)(struct cold_wait *wait, int err);
 
-    struct cold_source *source; /* Private, as is the rest. */
+    struct cold_source *source; /* This and the following fields are private. */
     struct cold_wait *next, **link;
     struct env_timer timer;
     unsigned loads_count;
 };
-/* Load what the set lacks; done runs on a later turn. ERR_COLD, and done does not run: there is no
- * bucket, the deadline has passed, or too many queries are waiting. */
+/* Load the missing pieces of wait->set, and call wait->done in a later loop iteration. Returns
+ * ERR_COLD without calling it if there is no bucket, the deadline has passed, or too many queries
+ * are waiting. */
 MUST_CHECK int cold_load(struct cold_source *source, struct cold_wait *wait);
-void cold_source_stop(struct cold_source *source); /* See store_stop_cold_reads. */
+/* Make waiting and future loads fail with ERR_COLD. See store_stop_cold_reads. */
+void cold_source_stop(struct cold_source *source);
 
 #endif /* LOG_STORE_COLD_LOADER_H_ */

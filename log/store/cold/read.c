@@ -1,14 +1,16 @@
 /* log/store/cold/read.c -- see read.h.
  *
- * A range query reads ahead by as many pieces as are cached directly before its start. So a single
- * page loads only what it needs, and the requests of a long sequential read double in size. */
+ * If the N pieces just before a range query's start are already cached, the query reads N more
+ * pieces ahead. So a query for a single page loads only what it needs, while each request of a long
+ * sequential read is twice as large as the previous one. */
 #include "log/store/cold/read.h"
 
 #include "log/store/cold/loader.h"
 #include "log/store/query.h"
 
 enum {
-    /* A query stops with `more` rather than hold more than this. */
+    /* Limits on the pieces that one query pins in the cache. At a limit, the query returns a
+     * partial result with `more` set. */
     HELD_PIECES_MAX = 128,
     HELD_BYTES_MAX = 16 * 1024 * 1024,
     AHEAD_PIECES_MAX = 64,
@@ -27,7 +29,7 @@ int cold_row(struct reading *reading, struct slice stream, seq_t seq, struct col
 
 /* ---- which pieces to load ---- */
 
-/* Find or add the slot for record seq. */
+/* Find or add the slot for the piece that contains record `seq`. */
 static int slot_get(struct reading *reading, struct slice stream, seq_t seq, struct cold_slot **out)
 {
     struct cold_set *set = reading->cold;
@@ -43,14 +45,16 @@ static int slot_get(struct reading *reading, struct slice stream, seq_t seq, str
     return err;
 }
 
-/* Move *seq to the nearest record of the next piece. False: that record is not cold. */
+/* Move *seq to the nearest record of the next piece, or of the previous piece if `backwards` is
+ * set. Returns false if that record is not cold. */
 static bool piece_step(const struct stream_head *head, bool backwards, seq_t *seq)
 {
     *seq = backwards ? cold_piece_first(*seq) - 1 : cold_piece_last(*seq) + 1;
     return cold_has(head, *seq);
 }
 
-/* Count the cached pieces directly before seq's piece, in the query's direction. */
+/* Count the consecutive cached pieces that precede the piece of `seq` in the query's reading
+ * order. */
 static unsigned cached_behind(struct reading *reading, const struct store_query *ask, seq_t seq)
 {
     struct cold_piece piece;
@@ -62,8 +66,8 @@ static unsigned cached_behind(struct reading *reading, const struct store_query 
     return count;
 }
 
-/* Add up to `count` pieces after `edge`, if they need no additional request. Any errors are left to
- * the query that needs these pieces. */
+/* Add up to `count` pieces after `edge` for read-ahead, if they can be read in the same request.
+ * Errors are ignored here; a query that really needs the piece will report them. */
 static void plan_ahead(struct reading *reading, const struct store_query *ask,
                        struct cold_piece edge, unsigned count)
 {
@@ -72,7 +76,9 @@ static void plan_ahead(struct reading *reading, const struct store_query *ask,
     size_t bytes = 0;
     for (; count > 0 && piece_step(&ask->head, ask->backwards, &seq); count--) {
         if (cold_row(reading, ask->stream, seq, &piece) != 0) return;
-        if (!cold_near(&edge, &piece)) continue; /* It was rewritten, or the object has ended. */
+        /* Skip a piece that is stored elsewhere, because it was rewritten or is in the next
+         * object. */
+        if (!cold_near(&edge, &piece)) continue;
         bytes += piece.plain_bytes;
         if (bytes > AHEAD_BYTES_MAX) return;
         (void)cold_set_add(reading->cold, &piece, true);
@@ -80,7 +86,8 @@ static void plan_ahead(struct reading *reading, const struct store_query *ask,
     }
 }
 
-/* Add the pieces after `edge`, which is missing, that the query's limits let it reach. */
+/* The piece `edge` must be loaded. Add the following pieces that the query will also need, up to
+ * record `until` or its byte limit, so that they are all loaded together. */
 static int plan_range(struct reading *reading, const struct store_query *ask,
                       struct cold_piece edge, seq_t until)
 {
@@ -99,7 +106,7 @@ static int plan_range(struct reading *reading, const struct store_query *ask,
     return 0;
 }
 
-/* Add the pieces of the picks from `place` on. */
+/* Add the pieces that a STORE_PICKED query will need, starting at index `place` of ask->picks. */
 static int plan_picks(struct reading *reading, const struct store_query *ask, size_t place)
 {
     const uint8_t *picks = ask->picks.data;
@@ -176,16 +183,18 @@ int cold_late(struct reading *reading, const struct store_query *ask, seq_t seq)
     int err = cold_row(reading, ask->stream, seq, &piece);
     if (err != 0) return err;
     if (piece.last_ms < time_ms) return 0;
-    /* With hot_only, the search need only end at some cold record, which then fails the query. */
+    /* A `hot_only` query fails if its search ends at any cold record, so there is no need to load
+     * the piece for an exact answer. */
     if (piece.first_ms >= time_ms || ask->hot_only) return 1;
     err = cold_cursor_open(&cursor, reading, ask, seq, 0);
     if (err == 0) err = cold_cursor_get(&cursor, seq, &record);
     return err != 0 ? err : record.time_ms >= time_ms;
 }
 
-/* ---- the rows of pieces ---- */
+/* ---- listing and copying piece rows ---- */
 
-/* Whether row is a piece of the same stream as `from` that starts at or before `hi`. */
+/* Whether `row` is a piece row of the same stream as `from`, and the piece starts at or before
+ * record `hi`. */
 static bool piece_within(const struct row *row, const struct row_key *from, seq_t hi)
 {
     return slice_begins(row->key, (struct slice){from->bytes, from->len - sizeof(seq_t)}) &&
@@ -216,7 +225,8 @@ int cold_pieces(struct reading *reading, struct store_query *ask)
     return err;
 }
 
-/* Copy the pieces with records lo to hi; false: there are more than *left. */
+/* Copy the rows of the pieces that cover records `lo` to `hi`, decrementing *left for each. Returns
+ * false if there are more than *left rows. */
 static bool range_copy(const struct memtable *active, struct slice stream, seq_t lo, seq_t hi,
                        unsigned *left, struct memtable *copy)
 {
@@ -232,7 +242,8 @@ static bool range_copy(const struct memtable *active, struct slice stream, seq_t
     return true;
 }
 
-/* The cold records that a STORE_RECORDS may reach, or look at to read ahead. False: none. */
+/* Set [*lo, *hi] to the records whose pieces a STORE_RECORDS query may use, including read-ahead.
+ * Returns false if the query reads no cold records. */
 static bool records_reach(const struct store_query *ask, const struct stream_head *head, seq_t *lo,
                           seq_t *hi)
 {
