@@ -7,8 +7,8 @@
 #include "chatd/rpc/openapi.h"
 #include "chatd/sync/features.h"
 
-/* The table of each op_*.c file. A lookup goes through them in this order, so the most frequent
- * come first. reference_test runs their examples in this order too. */
+/* The operation tables, one per op_*.c file. Lookups search them in this order, so the most
+ * frequently used come first. reference_test runs their examples in this order too. */
 #define OP_TABLES(X)                       \
     X(HELLO_OPS)         /* sync/ */       \
     X(SEND_OPS)          /* messages/ */   \
@@ -88,7 +88,7 @@ static const struct op_row *const TABLES[] = {OP_TABLES(LIST)};
 
 enum { ROWS_MAX = 256 };
 
-/* The tables are joined once, and never change afterwards. */
+/* All operation tables, concatenated on first use and never changed afterwards. */
 static struct {
     pthread_once_t once;
     struct op_row rows[ROWS_MAX];
@@ -135,7 +135,7 @@ void ops_reference(struct buf *out)
     reference_write(out, rows, count);
 }
 
-/* It is written on first use, and never changes afterwards. */
+/* The OpenAPI description, generated on first use and never changed afterwards. */
 static struct {
     pthread_once_t once;
     struct buf text;

@@ -8,9 +8,10 @@
  * operation with this name, or NULL. */
 const struct op_row *op_rows(size_t *count);
 const struct op_row *op_row_find(const char *name);
-/* The route at this position among all routes, or NULL after the last one. */
+/* Return the HTTP route at `index`, or NULL if `index` is past the last route. */
 const struct op_row *route_row(size_t index);
-/* The operations that hello always announces (chatd/sync/features.h), in static storage. */
+/* Return the operations that every `hello` response lists as features (chatd/sync/features.h). The
+ * result is in static storage. */
 struct slice ops_announced(void);
 /* Append the generated part of REFERENCE.md. */
 void ops_reference(struct buf *out);

@@ -19,7 +19,7 @@
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 
-enum { AGENT_BYTES = 128 }; /* The maximum length of hello's `ua`. */
+enum { AGENT_BYTES = 128 }; /* The maximum length of the user agent (`ua` in `hello`). */
 
 static const struct {
     const char *path, *op;
@@ -38,7 +38,7 @@ static const struct op_row OPENAPI_ROUTES[] = {
     {0},
 };
 
-/* The routes, from each feature that has some. */
+/* The route tables that the features define. */
 extern const struct op_row LOGIN_ROUTES[], PASSKEY_ROUTES[], JOIN_ROUTES[], CONFIRM_ROUTES[],
     RESET_ROUTES[], FACTOR_ROUTES[];
 extern const struct op_row OIDC_LOGIN_ROUTES[], OIDC_LINK_ROUTES[], OIDC_SESSION_ROUTES[];
@@ -99,8 +99,8 @@ static const struct op_row *route(const char *path, bool post, struct fault *fau
 
 /* ---- credentials ---- */
 
-/* Return the request's device id. If there is none, derive it from the token, so that the send
- * numbers of different tokens do not collide. */
+/* Return the request's device id. If there is none, derive one from the token. Each device numbers
+ * its messages, so tokens that shared a device id would produce conflicting numbers. */
 static struct slice device_of(struct worker *worker, const struct asked *asked, struct slice token,
                               char out[ID_BYTES_MAX + 1])
 {
@@ -112,7 +112,8 @@ static struct slice device_of(struct worker *worker, const struct asked *asked, 
     return slice_str(out);
 }
 
-/* Returns false if the request has neither a token nor a cookie. */
+/* Extract the caller's credentials. Returns false if the request has neither a token nor a
+ * cookie. */
 static bool visitor_of(struct worker *worker, const struct asked *asked, struct visitor *out,
                        char device[ID_BYTES_MAX + 1])
 {
@@ -121,7 +122,8 @@ static bool visitor_of(struct worker *worker, const struct asked *asked, struct 
     size_t skip = strlen(BEARER);
     *out =
         (struct visitor){.token = asked->cookie, .address = asked->address, .kind = VISIT_BROWSER};
-    /* Other schemes, such as Basic, are meant for a proxy in front of this server. */
+    /* Ignore schemes other than Bearer, such as Basic, because they are meant for a reverse
+     * proxy. */
     bool bearer = asked->authorization.len >= skip - 1 && strncasecmp(text, BEARER, skip - 1) == 0;
     if (!bearer && asked->cookie.len == 0) return false;
     if (bearer) {
@@ -139,10 +141,10 @@ static bool visitor_of(struct worker *worker, const struct asked *asked, struct 
     return true;
 }
 
-/* ---- fields ---- */
+/* ---- request arguments ---- */
 
-/* Write an untyped query value as JSON. The value is quoted if the field has a string type, or if
- * the value is not valid JSON. */
+/* Write a query string value as JSON. The value is quoted if the field has a string type, or if the
+ * value is not valid JSON. */
 static void put_value(const struct op_row *row, struct slice name, struct slice value,
                       struct buf *out)
 {

@@ -44,7 +44,8 @@ struct slice decode_compressed(struct slice body, size_t bytes_max, struct buf *
                        .next_out = buf_grow(storage, bytes_max),
                        .avail_out = (uInt)bytes_max};
     CHECK(inflateInit2(&stream, MAX_WBITS + GZIP_OR_ZLIB) == Z_OK);
-    (void)inflate(&stream, Z_SYNC_FLUSH); /* The start of a truncated page is enough. */
+    /* Ignore errors, because the page may be truncated and only its start is needed. */
+    (void)inflate(&stream, Z_SYNC_FLUSH);
     storage->len = stream.total_out;
     (void)inflateEnd(&stream);
     return storage->len > 0 ? buf_bytes(storage) : body;
@@ -84,8 +85,8 @@ void decode_text(struct slice text, const char *charset, struct buf *out)
     for (bool flushed = false; !flushed;) {
         char chunk[4096], *to = chunk;
         size_t space = sizeof(chunk);
-        flushed =
-            text.len == 0; /* Some converters hold back a letter, in case an accent follows. */
+        /* Flush at the end, because some converters hold a letter in case an accent follows. */
+        flushed = text.len == 0;
         size_t result = iconv(converter, flushed ? NULL : &from, &text.len, &to, &space);
         bool invalid = result == (size_t)-1 && errno != E2BIG && text.len > 0;
         buf_put(out, chunk, utf8_valid_bytes((struct slice){chunk, sizeof(chunk) - space}));

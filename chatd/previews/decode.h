@@ -1,4 +1,4 @@
-/* chatd/previews/decode.h -- undoes the compression and the character encoding of a web page.
+/* chatd/previews/decode.h -- decompresses a web page and converts it to UTF-8.
  *
  * Thread: any; no state. Tests: preview_test, page_fuzz. */
 #ifndef CHATD_PREVIEWS_DECODE_H_
@@ -8,15 +8,16 @@
 
 enum { CHARSET_BYTES = 32 };
 
-/* Return the first bytes_max bytes of the content of a gzip or zlib stream, which are stored in the
- * empty buffer storage. Any other body is returned as it is. */
+/* If `body` is a gzip or zlib stream, decompress up to `bytes_max` bytes into `storage`, which must
+ * be empty, and return them. Otherwise return `body` unchanged. */
 struct slice decode_compressed(struct slice body, size_t bytes_max, struct buf *storage);
 
-/* Find "charset=LABEL" in text, and write iconv's name for the encoding that browsers use for that
- * label. False: there is no label, or it is unknown. */
+/* Find "charset=LABEL" in `text`, and write to `out` iconv's name for the encoding that browsers
+ * use for that label. Returns false if the label is missing or unknown. */
 bool decode_find_charset(const char *text, char out[CHARSET_BYTES]);
 
-/* Append text as UTF-8, with U+FFFD for each invalid byte. */
+/* Convert `text` from `charset` to UTF-8 and append it to `out`. Each invalid byte becomes
+ * U+FFFD. */
 void decode_text(struct slice text, const char *charset, struct buf *out);
 
 #endif /* CHATD_PREVIEWS_DECODE_H_ */

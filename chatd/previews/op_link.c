@@ -1,8 +1,8 @@
-/* chatd/previews/op_link.c -- link.get: the title, description and picture of a web page.
+/* chatd/previews/op_link.c -- link.get, which returns a web page's title, description and image.
  *
- * Every request goes through chatd/net/outgoing.h, which decides where it may connect. A failure
- * only leaves a part out of the answer and gives no reason, so that users cannot probe the network.
- * The picture is passed on unchanged. Tests: preview_test. */
+ * Every request goes through chatd/net/outgoing.h, which restricts the addresses it may connect to.
+ * If a request fails, the affected fields are omitted without an error, so that users cannot probe
+ * the network. The image is returned unmodified. Tests: preview_test. */
 #include "chatd/net/outgoing.h"
 #include "chatd/previews/decode.h"
 #include "chatd/previews/page.h"
@@ -12,11 +12,12 @@
 #include "raft/http/url.h"
 
 enum {
-    LINKS_MAX = 32,           /* Concurrent previews per worker. */
-    LINK_MS = 8000,           /* Total timeout, including queueing. Clients wait 10 s. */
-    REQUESTS_MAX = 8,         /* Requests per preview, including the picture and redirects. */
-    PAGE_BYTES = 1024 * 1024, /* Some pages have their tags after 600 KB of scripts. */
-    IMAGE_BYTES = 512 * 1024, /* The largest picture that fits in a frame as base64. */
+    LINKS_MAX = 32,   /* Concurrent previews per worker. */
+    LINK_MS = 8000,   /* Total timeout, including queueing. Clients wait 10 s. */
+    REQUESTS_MAX = 8, /* Requests per preview, including the image and redirects. */
+    /* The download limit for a page. Some pages have 600 KB of scripts before their meta tags. */
+    PAGE_BYTES = 1024 * 1024,
+    IMAGE_BYTES = 512 * 1024, /* The largest image that fits in a frame as base64. */
 };
 
 struct fetcher {

@@ -1,6 +1,7 @@
 /* chatd/previews/page.c -- see page.h. Calls libxml2.
  *
- * The title and meta tags are extracted first, because the parser takes superlinear time. */
+ * libxml2 takes superlinear time, so a simple scan first extracts the title and meta tags, and only
+ * those tags are parsed. */
 #include "chatd/previews/page.h"
 
 #include <libxml/HTMLparser.h>
@@ -14,7 +15,8 @@
 enum {
     TAG_BYTES = 4096,
     TAGS_BYTES = 32 * 1024,
-    WHOLE_BYTES = 128 * 1024, /* The limit for a page that must be decoded before parsing. */
+    /* How much of a page is used if it must be converted to UTF-8 before its tags can be found. */
+    WHOLE_BYTES = 128 * 1024,
 };
 
 /* The meta tags for each field, in order of preference. */
@@ -84,8 +86,8 @@ static const char *charset_of(struct slice html, struct slice tags, const char *
     if (memmem(tags.data, tags.len, "\x1B$B", 3) != NULL) return "ISO-2022-JP-3";
     if (utf8_valid_bytes(tags) == tags.len) return NULL;
 
-    /* Many servers label every page as UTF-8 or Latin-1, so the page's own label overrides those.
-     */
+    /* Many servers declare every page as UTF-8 or Latin-1 in Content-Type. For those two, prefer
+     * the charset in the page's meta tag. */
     bool named = decode_find_charset(type, label);
     if (!named || starts_with(label, "UTF-") || strcmp(label, "CP1252") == 0) {
         char own[CHARSET_BYTES], *text = mem_string(tags);

@@ -10,13 +10,14 @@
 
 enum page_field { PAGE_TITLE, PAGE_TEXT, PAGE_SITE, PAGE_IMAGE, PAGE_FIELDS };
 
-/* Each field is one line of UTF-8, truncated to fit a preview card, or empty if missing. PAGE_IMAGE
- * is a URL, which may be relative. Free it with page_free. */
+/* A page's metadata, which page_free frees. Each field is one line of UTF-8, truncated to fit a
+ * preview card, or empty if missing. PAGE_IMAGE is a URL, which may be relative. */
 struct page {
     struct buf fields[PAGE_FIELDS];
 };
 
-void page_prepare(void); /* Call it once, before any other thread reads a page. */
+/* Initialize libxml2. Call this once, before any other thread calls page_read. */
+void page_prepare(void);
 
 /* Extract the metadata from `html`, which may be truncated. `type` is the page's Content-Type. */
 void page_read(struct slice html, const char *type, struct page *out);

@@ -11,7 +11,7 @@ void base64_encode(enum base64_variant variant, struct slice bytes, struct buf *
 {
     size_t size = sodium_base64_encoded_len(bytes.len, VARIANTS[variant]);
     sodium_bin2base64((char *)buf_grow(out, size), size, bytes.data, bytes.len, VARIANTS[variant]);
-    out->len--; /* The size includes a terminator. */
+    out->len--; /* Drop the terminating NUL. */
 }
 
 bool base64_decode(enum base64_variant variant, struct slice text, struct buf *out)
@@ -29,10 +29,11 @@ void base64_encode_bulk(struct slice bytes, struct buf *out)
 {
     CHECK(bytes.len < INT32_MAX / 2);
     (void)EVP_EncodeBlock(buf_grow(out, (bytes.len + 2) / 3 * 4 + 1), bytes.data, (int)bytes.len);
-    out->len--; /* The size includes a terminator. */
+    out->len--; /* Drop the terminating NUL. */
 }
 
-/* OpenSSL accepts padding anywhere, so libsodium decodes the last group. */
+/* OpenSSL accepts padding anywhere, so libsodium, which is strict, decodes the last 4
+ * characters. */
 bool base64_decode_bulk(struct slice text, struct buf *out)
 {
     if (text.len <= 4 || text.len % 4 != 0) return base64_decode(BASE64, text, out);

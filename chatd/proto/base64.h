@@ -1,4 +1,4 @@
-/* chatd/proto/base64.h -- base64 and base64url (RFC 4648), by libsodium.
+/* chatd/proto/base64.h -- base64 and base64url (RFC 4648), using libsodium.
  *
  * Borrows: every argument until return. Thread: any; no state. */
 #ifndef CHATD_PROTO_BASE64_H_
@@ -11,14 +11,14 @@ enum base64_variant {
     BASE64_URL, /* The URL-safe alphabet, without padding. */
 };
 
-/* Append the encoding of bytes to out. */
+/* Encode `bytes` and append the result to `out`. */
 void base64_encode(enum base64_variant variant, struct slice bytes, struct buf *out);
-/* Append the bytes that text encodes. False, with nothing appended, if the text is not the
- * canonical encoding of any bytes. */
+/* Decode `text` and append the result to `out`. Returns false, and appends nothing, if `text` is
+ * not canonical base64. */
 MUST_CHECK bool base64_decode(enum base64_variant variant, struct slice text, struct buf *out);
 
-/* The same for BASE64, by OpenSSL. These are several times faster, but do not take constant time,
- * so they are not for keys or tokens. */
+/* Like base64_encode and base64_decode with BASE64, but using OpenSSL. They are several times
+ * faster but not constant-time, so do not use them for keys or tokens. */
 void base64_encode_bulk(struct slice bytes, struct buf *out);
 MUST_CHECK bool base64_decode_bulk(struct slice text, struct buf *out);
 

@@ -1,4 +1,4 @@
-/* chatd/proto/duration.h -- a length of time in words, for operators. Thread: any; no state. */
+/* chatd/proto/duration.h -- formats a duration for operators to read. Thread: any; no state. */
 #ifndef CHATD_PROTO_DURATION_H_
 #define CHATD_PROTO_DURATION_H_
 
@@ -7,7 +7,7 @@
 
 enum { DURATION_TEXT_BYTES = 32 };
 
-/* "45 s" or "3 days", rounded down. Returns out. */
+/* Format `ms` as text such as "45 s" or "3 days", rounded down. Returns `out`. */
 static inline const char *duration_text(uint64_t ms, char out[DURATION_TEXT_BYTES])
 {
     unsigned long long s = ms / 1000;
@@ -22,7 +22,7 @@ static inline const char *duration_text(uint64_t ms, char out[DURATION_TEXT_BYTE
     return out;
 }
 
-/* The same in a temporary that lasts until the end of the block. */
+/* Call duration_text with a temporary buffer that lasts until the end of the enclosing block. */
 #define DURATION_TEXT(ms) duration_text((uint64_t)(ms), (char[DURATION_TEXT_BYTES]){0})
 
 #endif /* CHATD_PROTO_DURATION_H_ */

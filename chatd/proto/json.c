@@ -1,7 +1,8 @@
 /* chatd/proto/json.c -- see json.h. */
 #include "chatd/proto/json.h"
 
-/* Whether \uD800 ... \uDFFF is at i, with one of these as its second digit. */
+/* Whether a surrogate escape (\uD800 to \uDFFF) starts at offset `i`, and its second hex digit is
+ * one of `digits`. */
 static bool is_half(const struct buf *text, size_t i, const char *digits)
 {
     const char *at = (const char *)text->data + i;

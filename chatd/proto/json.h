@@ -1,4 +1,5 @@
-/* chatd/proto/json.h -- parsing other programs' JSON, and strings in jansson trees.
+/* chatd/proto/json.h -- a lenient parser for other programs' JSON, and string accessors for jansson
+ * trees.
  *
  * Every accessor accepts NULL and values of another type, and treats them as "not a string".
  * Borrows: results point into the tree. Thread: any; no state. */
@@ -9,12 +10,12 @@
 
 #include "log/base/bytes.h"
 
-/* json_loadb that accepts more of what is valid JSON. An unpaired surrogate or an escaped zero
- * becomes U+FFFD, in text too. If an integer is too large, all numbers become reals. error is
- * required. */
+/* Like json_loadb, but accepts some valid JSON that jansson rejects. Unpaired surrogates and \u0000
+ * are replaced with U+FFFD, which modifies `text`. If an integer is too large, all numbers are
+ * parsed as reals. `error` must not be NULL. */
 json_t *json_load_lenient(struct buf *text, size_t flags, json_error_t *error);
 
-/* The text of a string, which a zero byte follows. Empty if the value is not a string. */
+/* Return the NUL-terminated text of a JSON string, or an empty slice if `value` is not a string. */
 static inline struct slice json_slice(const json_t *value)
 {
     return (struct slice){json_is_string(value) ? json_string_value(value) : "",

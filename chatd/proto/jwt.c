@@ -31,8 +31,9 @@ static int base64_digit(char c)
     return c == '-' ? 62 : c == '_' ? 63 : -1;
 }
 
-/* Decode text into out[0 .. size) and return the length, or 0 if it is invalid or too long. Unlike
- * base64_decode, this ignores the unused bits of the last digit, which issuers need not clear. */
+/* Decode `text` into out[0 .. size) and return the length, or 0 if `text` is invalid or too long.
+ * Unlike base64_decode, this ignores the unused bits of the last digit, because token issuers may
+ * leave them set. */
 static size_t decode(struct slice text, bool padded, uint8_t *out, size_t size)
 {
     size_t len = 0;
@@ -164,7 +165,8 @@ json_t *jwt_header(const struct jwt_parts *jwt)
 json_t *jwt_claims(const struct jwt_parts *jwt)
 {
     json_t *claims = decode_object(jwt->claims, jwt->lenient, JSON_REJECT_DUPLICATES);
-    /* A subject that was repaired could equal that of another user. */
+    /* json_load_lenient replaces invalid characters with U+FFFD, which could make the subjects of
+     * two users equal. Drop a subject that contains U+FFFD. */
     if (strstr(json_member_text(claims, "sub"), "\xef\xbf\xbd") != NULL)
         json_object_del(claims, "sub");
     return claims;
@@ -190,7 +192,7 @@ static struct slice hs256(struct slice secret, struct slice text, uint8_t out[EV
     return (struct slice){out, len};
 }
 
-/* A token has the two numbers of an ECDSA signature side by side, and OpenSSL wants them in DER. */
+/* Verify an ECDSA signature. A JWT concatenates r and s, so convert them to DER for OpenSSL. */
 static bool ecdsa_matches(EVP_PKEY *pkey, const EVP_MD *hash, const struct jwt_parts *jwt,
                           struct slice signature)
 {
@@ -211,7 +213,7 @@ static bool ecdsa_matches(EVP_PKEY *pkey, const EVP_MD *hash, const struct jwt_p
     return valid;
 }
 
-/* The hash that ends an algorithm's name, or NULL. */
+/* Return the hash function of an algorithm, such as SHA-256 for "RS256", or NULL if unknown. */
 static const EVP_MD *hash_of(const char *algorithm)
 {
     if (strlen(algorithm) != 5) return NULL;
@@ -226,13 +228,13 @@ bool jwt_verify(const struct jwt_parts *jwt, const char *algorithm, const struct
     struct slice signature = {bytes, decode(jwt->signature, jwt->lenient, bytes, sizeof(bytes))};
     const EVP_MD *hash = hash_of(algorithm);
     if (signature.len == 0) return false;
-    /* RFC 9864 replaces the name EdDSA with that of the curve. */
+    /* RFC 9864 replaces the algorithm name "EdDSA" with the curve's name, so accept both. */
     if (strcmp(algorithm, "EdDSA") == 0 || is_edwards_curve(algorithm))
         return key->pkey != NULL && is_edwards_curve(EVP_PKEY_get0_type_name(key->pkey)) &&
                public_key_verify(key->pkey, NULL, false, jwt->signed_text, signature);
     if (hash == NULL) return false;
 
-    /* The type of the key selects the method, so a public key is never used as a secret. */
+    /* Choose the method by the key's type, so that a public key is never used as an HMAC secret. */
     if (key->pkey == NULL)
         return strcmp(algorithm, "HS256") == 0 &&
                hs256(key->secret, jwt->signed_text, mac).len == signature.len &&
@@ -257,7 +259,8 @@ static struct slice sign(const struct jwt_key *key, struct slice text,
     EVP_MD_CTX_free(context);
     if (EVP_PKEY_base_id(key->pkey) == EVP_PKEY_RSA) return (struct slice){out, len};
 
-    const uint8_t *der = out; /* See ecdsa_matches. */
+    /* Convert OpenSSL's DER signature to the JWT format, which concatenates r and s. */
+    const uint8_t *der = out;
     ECDSA_SIG *pair = d2i_ECDSA_SIG(NULL, &der, (long)len);
     CHECK(pair != NULL);
     CHECK(BN_bn2binpad(ECDSA_SIG_get0_r(pair), out, P256_BYTES) == P256_BYTES);

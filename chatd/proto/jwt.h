@@ -1,4 +1,4 @@
-/* chatd/proto/jwt.h -- JSON Web Tokens: parsing, verifying and signing, on OpenSSL.
+/* chatd/proto/jwt.h -- JSON Web Tokens: parsing, verifying and signing, using OpenSSL.
  *
  * This module checks signatures only. The caller decides which algorithms, keys and claims it
  * accepts: client/auth.h for user tokens, sso/oidc_keys.h for those of an identity provider.
@@ -18,49 +18,51 @@ enum { JWT_RSA_BITS_MIN = RSA_BITS_MIN };
 
 /* An RSA or elliptic-curve key, or else a shared secret. */
 struct jwt_key {
-    char *id;            /* The kid, or NULL. */
-    EVP_PKEY *pkey;      /* NULL for a secret. */
-    struct slice secret; /* Only if pkey is NULL. */
+    char *id;            /* The key id (`kid`), or NULL. */
+    EVP_PKEY *pkey;      /* NULL if the key is a shared secret. */
+    struct slice secret; /* Used only if `pkey` is NULL. */
 };
 
-/* Free all three members, which must then be heap memory or NULL. */
+/* Free the key's three members. Each must be heap-allocated or NULL. */
 void jwt_key_close(struct jwt_key *key);
 
-/* Read a key; the caller frees it with EVP_PKEY_free. NULL: the input is not such a key, or needs
- * a passphrase. A JWK may be RSA of RSA_BITS_MIN or more, P-256, P-384, P-521, Ed25519 or Ed448. */
+/* Parse a key, which the caller frees with EVP_PKEY_free. Returns NULL if the input is not a key of
+ * the expected kind, or needs a passphrase. A JWK may be RSA (at least RSA_BITS_MIN bits), P-256,
+ * P-384, P-521, Ed25519 or Ed448. */
 EVP_PKEY *jwt_read_public_pem(struct slice pem);
 EVP_PKEY *jwt_read_private_pem(struct slice pem);
 EVP_PKEY *jwt_read_public_jwk(const json_t *jwk);
 
-/* The algorithm that Parley uses with a key: "HS256", "RS256" or "ES256". NULL: the key is too
- * weak, or of another type. The length of a secret is not checked. */
+/* Return the algorithm that Parley uses with `key`: "HS256", "RS256" or "ES256". Returns NULL if
+ * the key is too weak or of an unsupported type. The length of a shared secret is not checked. */
 const char *jwt_key_algorithm(const struct jwt_key *key);
 
 /* The parts of a token, still encoded. They point into the token. */
 struct jwt_parts {
     struct slice header, claims, signature;
     struct slice signed_text; /* The header and the claims, with the dot between them. */
-    /* Also accept base64 padding, a header that repeats a key, and ECDSA numbers of another
-     * length than the curve's. Some identity providers are this careless. */
+    /* Also accept base64 padding, duplicate keys in the header, and ECDSA signatures of the wrong
+     * length for the curve, because some identity providers issue such tokens. */
     bool lenient;
 };
 
-/* False unless the token has exactly three parts and a signature. */
+/* Split a token. Returns false unless it has exactly three parts and a non-empty signature. */
 MUST_CHECK bool jwt_split(struct slice token, bool lenient, struct jwt_parts *out);
 
-/* Decode a part without verifying anything; the caller releases it with json_decref. NULL: the
- * part is not a JSON object. */
+/* Decode the header or the claims, without verifying anything. The caller releases the result with
+ * json_decref. Returns NULL if that part of the token is not a JSON object. */
 json_t *jwt_header(const struct jwt_parts *jwt);
 json_t *jwt_claims(const struct jwt_parts *jwt);
 
-/* Whether the header has a crit member. It lists extensions that must be understood, and none is,
- * so the token must be refused (RFC 7515, section 4.1.11). */
+/* Whether the header has a `crit` member, which lists required extensions. Parley supports no
+ * extensions, so such a token must be rejected (RFC 7515, section 4.1.11). */
 bool jwt_is_critical(const json_t *header);
-/* False if the header and the key both have a kid, and the two differ. */
+/* Whether `key` may be tried for this token. False if both have a `kid` and the ids differ. */
 bool jwt_may_use(const json_t *header, const struct jwt_key *key);
 
-/* Whether key signed the token with the named algorithm: HS256, EdDSA, or RS, PS or ES with 256,
- * 384 or 512. An algorithm for another type of key never verifies, and neither does "none". */
+/* Whether the token was signed with `key` and `algorithm`, which may be HS256, EdDSA,
+ * RS256/384/512, PS256/384/512 or ES256/384/512. Returns false for "none", and for an algorithm
+ * that does not match the key's type. */
 MUST_CHECK bool jwt_verify(const struct jwt_parts *jwt, const char *algorithm,
                            const struct jwt_key *key);
 

@@ -1,8 +1,9 @@
 /* chatd/proto/normalize.c -- see normalize.h.
  *
- * The text is normalized one cluster at a time, so that each result can be traced to its bytes for
- * highlighting. A cluster is decomposed and folded, its marks are put in canonical order, and what
- * remains is composed again: Korean syllables, and kana with their voicing marks. */
+ * Text is normalized one cluster (a character and its combining marks) at a time, so that each
+ * output character can be traced to its input bytes for highlighting. A cluster is decomposed and
+ * folded, its marks are put in canonical order, and it is then recomposed. Recomposing restores
+ * Korean syllables, and kana with voicing marks. */
 #include "chatd/proto/normalize.h"
 
 #include <unicase.h>
@@ -47,7 +48,7 @@ static size_t decode(struct slice text, size_t at, uint32_t *c)
     return bytes < 0 ? 1 : (size_t)bytes;
 }
 
-/* ---- one code point ---- */
+/* ---- normalizing one code point ---- */
 
 static bool is_invisible(uint32_t c)
 {
@@ -94,7 +95,9 @@ static void append_folded(struct normalize_cluster *cluster, uint32_t c)
         {0x06CC, 0x064A},                     /* The Persian yeh. */
         {0x06D5, 0x0647}};                    /* The base letter of the Persian heh with yeh. */
     if (is_invisible(c) || (is_optional(c) && c != BREVE)) return;
-    c = uc_tolower(uc_toupper(c)); /* Uppercase first, for the final sigma and the dotless i. */
+    /* Convert to uppercase first, so that the final sigma and the dotless i fold to their usual
+     * forms. */
+    c = uc_tolower(uc_toupper(c));
     for (size_t i = 0; i < ARRAY_COUNT(REPLACED) && REPLACED[i][0] <= c; i++) {
         if (REPLACED[i][0] != c) continue;
         append(cluster, REPLACED[i][1]);
@@ -114,7 +117,8 @@ static void expand(struct normalize_cluster *cluster, uint32_t c)
         append_folded(cluster, c);
         return;
     }
-    /* Put spaces around a spelled-out symbol, such as the trademark sign, so it joins no word. */
+    /* Put spaces around a symbol that expands to text, such as the trademark sign, so that it does
+     * not merge with an adjacent word. */
     bool apart =
         tag == UC_DECOMP_FRACTION || uc_is_general_category_withtable(c, UC_CATEGORY_MASK_So);
     if (apart) append(cluster, ' ');
@@ -123,7 +127,7 @@ static void expand(struct normalize_cluster *cluster, uint32_t c)
     if (apart) append(cluster, ' ');
 }
 
-/* ---- one cluster ---- */
+/* ---- normalizing one character with its combining marks ---- */
 
 static uint32_t ascii_lower(uint32_t c)
 {
@@ -144,7 +148,7 @@ static void cluster_read(struct normalizer *normalizer)
         uint32_t c;
         size_t bytes = decode(normalizer->text, normalizer->end, &c);
         if (cluster->count == 0) normalizer->at = normalizer->end;
-        if (c < NORMALIZE_HIDDEN) { /* The fast path. */
+        if (c < NORMALIZE_HIDDEN) { /* The fast path for ASCII. */
             if (cluster->count > 0) return;
             append(cluster, ascii_lower(c));
         } else {
@@ -185,7 +189,7 @@ static void cluster_compose(struct normalize_cluster *cluster)
     cluster->count = count;
 }
 
-/* ---- a text ---- */
+/* ---- normalizing a whole text ---- */
 
 /* Whether the next cluster is a single ASCII character, which is the common case. */
 static bool at_ascii(const struct normalizer *normalizer)
@@ -254,7 +258,7 @@ void normalize_phrase(struct slice text, struct buf *out, struct buf *accents)
         }
         if (gap) buf_u8(out, ' ');
         gap = false;
-        if (c == 0x2018 || c == 0x2019) c = '\''; /* Phones type these apostrophes. */
+        if (c == 0x2018 || c == 0x2019) c = '\''; /* Phones type curly apostrophes. */
         buf_put(out, bytes, char_encode(c, bytes));
         if (accents == NULL) continue;
         for (uint8_t hash = accents_hash(&normalizer); accents->len < out->len;)

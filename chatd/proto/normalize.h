@@ -4,13 +4,13 @@
  * It is NFKC with case folding, and in addition:
  * - Invisible characters, accents, Hebrew points, Arabic vowels and the tatweel are removed.
  * - The digits of all scripts become ASCII digits.
- * - Letters that keyboards type differently become one, such as the Arabic and the Persian kaf.
+ * - Variants of a letter on different keyboards are merged, such as the Arabic and Persian kaf.
  * - Letters with a stroke and ligatures become what people type for them: "o" for ø, "ss" for ß.
  *
  * Thread: any. Errors: none; a byte that is not UTF-8 reads as a space. Tests: query_test.
  * Format: the search index stores the results, so a change needs a new INDEX_FORMAT
  *         (chatd/search/index_store.c). chatd/js/base/words.js does the same for the web client,
- * and both must pass tests/lib/words.json. */
+ *         and both must pass tests/lib/words.json. */
 #ifndef CHATD_PROTO_NORMALIZE_H_
 #define CHATD_PROTO_NORMALIZE_H_
 
@@ -19,12 +19,13 @@
 #define NORMALIZE_END UINT32_MAX /* Returned instead of a character at the end of a text. */
 
 enum {
-    /* DEL is ignored, so callers can overwrite a byte with it without changing any offsets. */
+    /* Normalization skips DEL. To hide a byte without changing offsets, overwrite it with DEL. */
     NORMALIZE_HIDDEN = 0x7F,
-    NORMALIZE_CLUSTER_MAX = 48, /* Code points per cluster. One expands to at most 20. */
+    /* The most code points in a cluster. One input code point expands to at most 20. */
+    NORMALIZE_CLUSTER_MAX = 48,
 };
 
-/* A character and the marks that follow it. */
+/* A character and the combining marks that follow it. */
 struct normalize_cluster {
     unsigned count;
     uint32_t chars[NORMALIZE_CLUSTER_MAX];
@@ -53,13 +54,13 @@ void normalize_phrase(struct slice text, struct buf *out, struct buf *accents);
  * as ASCII. Case is kept. */
 uint32_t normalize_syntax_take(struct slice *text);
 
-/* The version of the Unicode tables, which the results depend on. */
+/* The version of libunistring's Unicode tables. Normalized text can differ between versions. */
 unsigned normalize_tables_version(void);
 
-/* Whether c is in one of these inclusive ranges, which are in ascending order. */
+/* Whether `c` is in one of `ranges`, which are inclusive and in ascending order. */
 bool char_in(uint32_t c, const uint32_t ranges[][2], size_t count);
 
-/* Write c as UTF-8, and return how many bytes that took. */
+/* Write `c` as UTF-8, and return the number of bytes written. */
 size_t char_encode(uint32_t c, char out[4]);
 
 #endif /* CHATD_PROTO_NORMALIZE_H_ */

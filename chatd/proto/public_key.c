@@ -10,7 +10,8 @@
 
 #include "log/base/codec.h"
 
-/* Frees the builder. NULL: OpenSSL rejects the parameters, such as a point off the curve. */
+/* Build a key from the parameters in `builder`, and free `builder`. Returns NULL if OpenSSL rejects
+ * them, for example because a point is not on the curve. */
 static EVP_PKEY *public_key_build(const char *type, OSSL_PARAM_BLD *builder)
 {
     EVP_PKEY *pkey = NULL;
@@ -29,7 +30,8 @@ EVP_PKEY *public_key_rsa(struct slice modulus, struct slice exponent)
     EVP_PKEY *pkey = NULL;
     BIGNUM *n = BN_bin2bn(modulus.data, (int)modulus.len, NULL);
     BIGNUM *e = BN_bin2bn(exponent.data, (int)exponent.len, NULL);
-    /* Whole bytes count, because some generators make a modulus of 2047 bits. */
+    /* Compare the size in bytes rather than bits, because some key generators produce a 2047-bit
+     * modulus. */
     if (BN_num_bytes(n) >= RSA_BITS_MIN / 8 && !BN_is_zero(e)) {
         OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
         CHECK(OSSL_PARAM_BLD_push_BN(builder, OSSL_PKEY_PARAM_RSA_N, n) == 1);

@@ -1,6 +1,8 @@
-/* chatd/proto/public_key.h -- public keys from their raw numbers, and signature checks, on OpenSSL.
+/* chatd/proto/public_key.h -- builds public keys from their raw parameters and verifies signatures,
+ * using OpenSSL.
  *
- * JSON Web Keys (jwt.h) and passkeys (accounts/cose.h) carry the same numbers in two encodings.
+ * JSON Web Keys (jwt.h) and passkeys (accounts/cose.h) share this code, because they only encode
+ * the parameters differently.
  * Borrows: every argument until return. Thread: any; no state. */
 #ifndef CHATD_PROTO_PUBLIC_KEY_H_
 #define CHATD_PROTO_PUBLIC_KEY_H_
@@ -11,13 +13,15 @@
 
 enum { RSA_BITS_MIN = 2048 };
 
-/* Numbers are big-endian. The caller frees the key with EVP_PKEY_free. NULL: the numbers are not a
- * key, or the modulus is shorter than RSA_BITS_MIN. */
+/* Build an RSA key from big-endian numbers. The caller frees it with EVP_PKEY_free. Returns NULL if
+ * the key is invalid, or the modulus is shorter than RSA_BITS_MIN. */
 EVP_PKEY *public_key_rsa(struct slice modulus, struct slice exponent);
-/* curve: a NIST name such as "P-256". xy: both coordinates, each padded to the curve's size. */
+/* Build an elliptic-curve key. `curve` is a NIST name such as "P-256". `xy` holds both coordinates,
+ * each padded to the curve's size. */
 EVP_PKEY *public_key_ec(const char *curve, struct slice xy);
 
-/* Whether the signature of text is valid. An ECDSA signature is in DER. hash is NULL for EdDSA. */
+/* Whether `signature` is valid for `text`. An ECDSA signature must be in DER. `hash` is NULL for
+ * EdDSA. */
 MUST_CHECK bool public_key_verify(EVP_PKEY *pkey, const EVP_MD *hash, bool pss, struct slice text,
                                   struct slice signature);
 

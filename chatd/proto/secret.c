@@ -70,7 +70,7 @@ void secret_hmac(struct slice key, struct slice text, char out[SECRET_HMAC_BYTES
     sodium_bin2hex(out, SECRET_HMAC_BYTES + 1, digest, sizeof(digest));
 }
 
-/* A random nonce, then XChaCha20-Poly1305. */
+/* secret_seal writes a random nonce, followed by the XChaCha20-Poly1305 ciphertext and tag. */
 enum {
     NONCE_BYTES = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES,
     SEAL_BYTES = NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES,

@@ -28,7 +28,8 @@ void secret_challenge(struct slice secret, char out[SECRET_BYTES + 1]);
 enum { SECRET_KEY_BYTES = 6 + 44, SECRET_SIGNATURE_BYTES = 3 + 44 };
 void secret_key_make(char out[SECRET_KEY_BYTES + 1]);
 void secret_sign(struct slice key, struct slice text, char out[SECRET_SIGNATURE_BYTES + 1]);
-/* The HMAC-SHA256 of text in hex digits, as a C string. The key is used as it is. */
+/* Write the HMAC-SHA256 of `text` in hex, as a C string. Unlike secret_sign, this does not decode
+ * `key`. */
 enum { SECRET_HMAC_BYTES = 64 };
 void secret_hmac(struct slice key, struct slice text, char out[SECRET_HMAC_BYTES + 1]);
 

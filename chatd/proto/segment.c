@@ -1,5 +1,6 @@
-/* chatd/proto/segment.c -- see segment.h. ICU's dictionaries split the scripts without spaces. Its
- * rules for other scripts are not used, because they make one word of "outage's" and "db.prod". */
+/* chatd/proto/segment.c -- see segment.h. ICU's dictionaries find the words in scripts that are
+ * written without spaces. ICU is not used for other scripts, because it treats "outage's" and
+ * "db.prod" as single words. */
 #include "chatd/proto/segment.h"
 
 #include <unicode/ubrk.h>
@@ -27,7 +28,8 @@ static bool is_letter(enum char_kind kind)
     return kind == CHAR_KIND_LETTER || kind == CHAR_KIND_UNSPACED;
 }
 
-/* Korean joins particles to words, and given names to family names. */
+/* Whether `c` is a Korean syllable. Any syllable may start a word, because Korean attaches
+ * particles to words, and given names to family names, without a space. */
 static bool is_korean(uint32_t c)
 {
     return c >= 0xAC00 && c <= 0xD7A3;

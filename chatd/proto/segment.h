@@ -11,14 +11,14 @@
 
 enum char_kind {
     CHAR_KIND_SEPARATOR,
-    CHAR_KIND_LETTER,   /* Digits and marks, too. */
+    CHAR_KIND_LETTER,   /* A letter, digit or combining mark. */
     CHAR_KIND_UNSPACED, /* A letter of a script that has no spaces between words. */
     CHAR_KIND_SYMBOL,   /* An emoji, for example. */
 };
 
 /* Private: the slow path of char_kind. */
 enum char_kind char_kind_beyond_ascii(uint32_t c);
-/* NORMALIZE_END is a separator. */
+/* Classify a character. NORMALIZE_END counts as a separator. */
 static inline enum char_kind char_kind(uint32_t c)
 {
     if (c >= 0x80) return char_kind_beyond_ascii(c);
@@ -27,14 +27,16 @@ static inline enum char_kind char_kind(uint32_t c)
 
 /* The kind of boundary at a position in a text. */
 enum boundary {
-    BOUNDARY_NONE,     /* It is inside a word or a character. */
-    BOUNDARY_COMPOUND, /* It is inside a word of a script without spaces. */
-    BOUNDARY_UNMARKED, /* It is between two such words, or next to a Korean syllable. */
-    BOUNDARY_CLEAR,    /* There is no letter on one side. */
+    BOUNDARY_NONE,     /* Inside a word, or inside a multibyte character. */
+    BOUNDARY_COMPOUND, /* Inside a word of a script that is written without spaces. */
+    /* Between two words that no space separates, or next to a Korean syllable. */
+    BOUNDARY_UNMARKED,
+    BOUNDARY_CLEAR, /* At least one of the adjacent characters is not a letter. */
 };
 
-/* Append an enum boundary for each byte of text, which is valid UTF-8, and one for its end.
- * Without the dictionary, each run of a script without spaces is one compound. */
+/* Append one `enum boundary` for each byte of `text`, which must be valid UTF-8, and one for its
+ * end. If `dictionary` is false, consecutive letters of a script without spaces count as one
+ * word. */
 void segment(struct slice text, bool dictionary, struct buf *boundaries);
 
 #endif /* CHATD_PROTO_SEGMENT_H_ */

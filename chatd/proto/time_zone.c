@@ -1,9 +1,9 @@
 /* chatd/proto/time_zone.c -- see time_zone.h.
  *
- * The system's tzdata gets updates, and ICU's copy does not. The C library reads it for only one
- * zone per process, so its TZif files (RFC 8536) are read here. ICU covers what they lack: old
- * names that browsers still report, and daylight saving time after the last listed change, which on
- * Debian is in 2037. */
+ * The system's tzdata is preferred, because it gets updates and ICU's copy does not. The C library
+ * supports only one zone per process, so this module parses the TZif files (RFC 8536) itself. It
+ * falls back to ICU for old zone names that browsers still report, and for daylight saving time
+ * after a file's last transition, which on Debian is in 2037. */
 #include "chatd/proto/time_zone.h"
 
 #include <fcntl.h>
@@ -17,12 +17,13 @@
 
 enum {
     ZONE_BYTES_MAX = 64,
-    ZONE_FILE_BYTES_MAX = 16 * 1024, /* The largest has 4 KB. */
+    ZONE_FILE_BYTES_MAX = 16 * 1024, /* The largest TZif file is 4 KB. */
     TYPE_BYTES = 6,
     CACHED_MAX = 256,
 };
 
-/* A data block of a TZif file. Each change has a time and the index of a type. */
+/* A data block of a TZif file. Each transition has a time, and an index into `types`, which holds
+ * the UTC offsets. */
 struct block {
     struct slice times, indexes, types;
 };
@@ -54,7 +55,7 @@ static struct block read_block(struct reader *r, size_t time_bytes)
 static bool offset_in_file(struct slice file, int64_t time_s, int32_t *offset_s)
 {
     struct reader r = reader_of(file);
-    (void)read_block(&r, 4); /* The same data with 32-bit times. */
+    (void)read_block(&r, 4); /* Skip the first block, which has the same data with 32-bit times. */
     struct block block = read_block(&r, 8);
     struct slice footer = read_bytes(&r, reader_left(&r));
     if (r.failed) return false;
@@ -73,7 +74,8 @@ static bool offset_in_file(struct slice file, int64_t time_s, int32_t *offset_s)
 static bool offset_from_system(const char *zone, int64_t time_ms, int32_t *offset_s)
 {
     char path[32 + ZONE_BYTES_MAX], file[ZONE_FILE_BYTES_MAX];
-    /* Users choose the name. Lowercase files, such as localtime, are not zones. */
+    /* The name comes from a user, so reject path traversal, and lowercase files such as
+     * "localtime", which are not zones. */
     if (zone[0] < 'A' || zone[0] > 'Z' || strchr(zone, '.') != NULL) return false;
     snprintf(path, sizeof(path), "/usr/share/zoneinfo/%s", zone);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -101,7 +103,8 @@ static bool offset_from_icu(const char *zone, int64_t time_ms, int32_t *offset_s
 
 bool time_zone_offset(const char *zone, int64_t time_ms, int32_t *offset_s)
 {
-    /* A large channel must not cost a file for each member. Offsets change on whole minutes. */
+    /* Cache results per zone and minute, so that notifying a large channel does not read a file for
+     * each member. Offsets change only on whole minutes. */
     static _Thread_local struct cached {
         uint64_t key;
         int32_t offset_s;

@@ -14,7 +14,9 @@
 
 enum {
     VALUES_FIRST = 20, /* The initial capacity, enough for a typical request. */
-    KEYS_FEW = 16,     /* Up to this many keys are compared pairwise; more are sorted first. */
+    /* The duplicate check compares up to this many keys pairwise, and sorts larger objects'
+     * keys. */
+    KEYS_FEW = 16,
     SURROGATE_HIGH = 0xd800,
     SURROGATE_LOW = 0xdc00,
     SURROGATE_END = 0xe000,
@@ -130,7 +132,8 @@ static bool skip_digits(struct pass *pass)
     return pass->at > first;
 }
 
-/* Parse an integer, or return false on overflow. The sum is negative, so that INT64_MIN fits. */
+/* Parse an integer, or return false on overflow. The digits are accumulated as a negative number,
+ * so that INT64_MIN can be represented. */
 static bool integer_of(const char *text, int64_t *out)
 {
     bool negative = *text == '-';

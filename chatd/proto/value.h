@@ -16,7 +16,7 @@ enum value_kind {
     VALUE_FALSE,
     VALUE_TRUE,
     VALUE_INTEGER,
-    VALUE_REAL, /* Has a fraction or an exponent. Only its text is available. */
+    VALUE_REAL, /* A number with a fraction or an exponent. Only its source text is available. */
     VALUE_STRING,
     VALUE_ARRAY,
     VALUE_OBJECT,
@@ -42,12 +42,14 @@ struct values {
     size_t strings_bytes;
 };
 
-/* Parse an object or array nested at most depth_max deep. The caller frees *out with values_free.
- * Returns NULL, with nothing to free, for other input or if a rule above is broken. */
+/* Parse an object or array that is nested at most `depth_max` deep, and return the root. The caller
+ * frees *out with values_free. Returns NULL, with nothing to free, for any other input, including
+ * JSON that breaks the rules at the top of this file. */
 MUST_CHECK const struct value *values_read(struct slice text, unsigned depth_max,
                                            struct values *out);
 void values_free(struct values *values);
-void values_wipe(struct values *values);          /* Overwrite the strings, before values_free. */
+/* Zero the strings, in case they hold secrets. Call this before values_free. */
+void values_wipe(struct values *values);
 size_t values_bytes(const struct values *values); /* Memory usage. */
 
 /* The accessors below accept NULL or a value of the wrong kind, and return NULL, 0, false or "". */
@@ -93,7 +95,7 @@ static inline const struct value *value_next(const struct value *value, const st
     return next < value + value->span ? next : NULL;
 }
 
-/* The member of an object that has this key. */
+/* Return the member of `object` named `key`, or NULL. */
 const struct value *value_member(const struct value *object, const char *key);
 
 #endif /* CHATD_PROTO_VALUE_H_ */

@@ -12,9 +12,9 @@ struct word {
 
 enum char_class {
     CHAR_SEPARATOR,
-    CHAR_IGNORED, /* An accent, for example: the word continues after it. */
+    CHAR_IGNORED, /* Skipped without ending the word, like a combining accent. */
     CHAR_LETTER,
-    CHAR_SINGLE, /* A word by itself. */
+    CHAR_SINGLE, /* A character that is a whole word, as in Chinese. */
 };
 
 /* Decode the next code point and its length. An invalid byte counts as a space. */
@@ -34,10 +34,10 @@ static uint32_t peek(struct slice text, size_t *bytes)
     return c;
 }
 
-/* ---- basic words ----
+/* ---- basic word splitting (words_of) ----
  *
- * These rules use fixed ranges, not a locale or a Unicode library: all front-ends must agree on
- * them, whatever their machines have installed. */
+ * These rules use fixed ranges instead of a locale or a Unicode library, because all front-ends
+ * must produce the same words, whatever is installed on their machines. */
 
 /* The letters from U+00C0 to U+017F without their accents. */
 static const char LATIN[] =
@@ -67,7 +67,7 @@ static uint32_t plain_letter(uint32_t c)
         {0xFF3B, 0xFF40}, {0xFF5B, 0xFF65}, {0xFFF0, 0xFFFF}, {0x1F000, 0x1FFFF}};
     if (c >= 'A' && c <= 'Z') return c + 'a' - 'A';
     if (c < 0x80) return is_alnum((char)c) ? c : ' ';
-    if ((c >= 0xD800 && c <= 0xDFFF) || c > 0x10FFFF) return ' '; /* These are not characters. */
+    if ((c >= 0xD800 && c <= 0xDFFF) || c > 0x10FFFF) return ' '; /* Invalid code points. */
     if (c < 0x180) return c < 0xC0 ? ' ' : (uint32_t)LATIN[c - 0xC0];
     if (c >= 0x370 && c <= 0x3FF) return greek(c);
     if (c == 0x401 || c == 0x451) return 0x435;    /* Russian yo is often written as e. */
@@ -117,7 +117,8 @@ void words_of(struct slice text, struct words *out)
 {
     struct word word;
     *out = (struct words){.count = 0};
-    /* Reserve all space now, since the words point into the buffer. Folding only adds spaces. */
+    /* Reserve all the space now, because out->at points into the buffer, so it must not move. The
+     * output is longer than the input only by the spaces added between words. */
     buf_reserve(&out->text, 2 * text.len + 1);
     while (out->count < WORDS_MAX && word_next(&text, &word)) {
         if (out->count > 0) buf_u8(&out->text, ' ');
@@ -158,8 +159,8 @@ void words_normalized(struct slice text, struct words *out)
     buf_free(&letters);
 }
 
-/* Append the words that segmentation finds inside runs of letters, which words_of does not
- * split. */
+/* Append the words that start in the middle of a sequence of letters, as in Thai or Korean.
+ * words_of alone would not find them. */
 static void add_inner_words(struct slice letters, struct buf *out)
 {
     struct buf boundaries = {0};

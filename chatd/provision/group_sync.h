@@ -1,15 +1,16 @@
-/* chatd/provision/group_sync.h -- the part of the LDAP sync that fills user groups.
+/* chatd/provision/group_sync.h -- the part of the LDAP sync that updates the members of user
+ * groups.
  *
- * If an LDAP group cannot be read, its user group keeps its members, and the accounts are still
- * synced.
- * Thread: the task's; the plan is in its memory. Tests: ldap_test. */
+ * If an LDAP group cannot be read, the linked user group keeps its members, and the accounts are
+ * still synced.
+ * Thread: the task's. The plan is allocated in the task's memory. Tests: ldap_test. */
 #ifndef CHATD_PROVISION_GROUP_SYNC_H_
 #define CHATD_PROVISION_GROUP_SYNC_H_
 
 #include "chatd/db/user_groups.h"
 #include "chatd/ldap/request.h"
 
-/* The plan for user groups. Zero it, and call the functions below in order. */
+/* The planned changes to user groups. Zero the struct, and call the functions below in order. */
 struct group_sync {
     struct user_group *stored, *planned;
     size_t count;
@@ -18,14 +19,15 @@ struct group_sync {
 /* Read the user groups that have a DN, and add them to the LDAP request. */
 MUST_CHECK int group_sync_begin(struct task *task, struct group_sync *sync,
                                 struct ldap_request *request);
-/* Add `user` (copied) to the groups of their LDAP entry. Call this for each active account after
- * the LDAP response. */
+/* Add `user` (copied) to each planned group that their LDAP entry, `person`, belongs to. Call this
+ * for each active account once the LDAP response has arrived. */
 void group_sync_add(struct task *task, struct group_sync *sync, const struct ldap_request *request,
                     const struct ldap_person *person, struct slice user);
-/* Reduce `planned` and `count` to the groups that change. */
+/* Remove the unchanged groups from `planned`, and update `count`. */
 void group_sync_compare(struct group_sync *sync, const struct ldap_request *request);
-/* Audit and store the changed groups, and keep only the stored ones in the plan. A group that has
- * changed meanwhile is left to the next sync. `source` names the directory in the audit log. */
+/* Write and audit the planned groups. Afterwards `planned` holds only the groups that were written.
+ * A group that was modified concurrently is skipped until the next sync. `source` is the
+ * directory's name in the audit log. */
 MUST_CHECK int group_sync_apply(struct task *task, struct group_sync *sync, const char *source);
 
 #endif /* CHATD_PROVISION_GROUP_SYNC_H_ */

@@ -7,7 +7,9 @@
 
 enum {
     POLL_MS = 1000,
-    IDLE_POLL_MS = 10000, /* The poll interval while LDAP is off; a reload may enable it. */
+    /* The poll interval while LDAP is disabled. Polling continues because a configuration reload
+     * may enable it. */
+    IDLE_POLL_MS = 10000,
     /* The time limit for applying a sync, so that mass renames do not delay later deactivations. */
     APPLY_BUDGET_MS = 60000,
 };
@@ -32,7 +34,8 @@ static void sync_once(struct task *task, struct worker *worker, bool primary)
                   run.people_count, run.accounts_count, changed,
                   (unsigned)(env_now_ms(task->env) - start_ms));
     if (run.why != NULL) diag_warn(&worker->diag, "ldap", "the sync failed reason=\"%s\"", run.why);
-    if (primary) (void)!sync_report(task, &run); /* On failure, the next sync reports again. */
+    /* Ignore a failure to store the health report, because the next sync writes it again. */
+    if (primary) (void)!sync_report(task, &run);
     worker->stats.health.ldap.syncs++;
     worker->stats.health.ldap.failures += run.why != NULL;
     worker->stats.health.ldap.changes += changed;
@@ -56,7 +59,7 @@ static void run(struct task *task, void *arg)
         const struct ldap_settings *settings = &worker->front->config->ldap;
         enum assignment_role before = role;
         if (settings->urls_count == 0 || !client_is_serving(task->client)) continue;
-        /* A front-end that takes over starts at once. */
+        /* If this front-end has just taken over the job, sync without waiting for the interval. */
         role = assignment_role(worker->jobs.assignment, slice_str(LOCK_LDAP), SKILL_LDAP);
         if (role == before && env_now_ms(task->env) - last_ms < settings->interval_s * 1000)
             continue;

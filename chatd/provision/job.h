@@ -1,7 +1,8 @@
 /* chatd/provision/job.h -- the background job that runs the LDAP sync (ldap_sync.h).
  *
- * One of the front-ends that have ldap-url runs it. While its syncs fail, a second one tries too,
- * because it may still reach the server. Tests: ldap_test. */
+ * The job runs on one of the front-ends that have the ldap-url setting. While that front-end's
+ * syncs are failing, a standby front-end also syncs, in case it can still reach the LDAP server.
+ * Tests: ldap_test. */
 #ifndef CHATD_PROVISION_JOB_H_
 #define CHATD_PROVISION_JOB_H_
 

@@ -13,8 +13,8 @@ enum {
     COMPARE_ACCOUNTS = 256,
     PAUSE_MS = 3,
     LIST_ROWS = 256,
-    /* Deactivations need confirmation if they exceed both limits, because a filter or an access
-     * rule is then probably wrong. */
+    /* If the number of accounts to deactivate exceeds both limits, an operator must confirm,
+     * because the likely cause is a wrong LDAP filter or access rule. */
     LEAVERS_MAX = 5,
     LEAVERS_PERCENT_MAX = 10,
 };
@@ -38,7 +38,7 @@ static int rest(struct task *task, const struct sync_run *run)
     return run->stop != NULL && *run->stop ? ERR_CANCELED : task_sleep(task, PAUSE_MS);
 }
 
-/* ---- the plan ---- */
+/* ---- planning the changes ---- */
 
 static void free_steps(void *steps)
 {
@@ -110,7 +110,8 @@ static void plan_step(struct sync_run *run, struct sync_step *step)
     run->guests_kept += step->role != by_groups && !step->account.off;
 }
 
-/* Compare the accounts with the directory, and move the steps that have changes to the front. */
+/* Compare the accounts with the directory, and move the steps that change something to the start of
+ * run->steps. */
 static int compare(struct task *task, struct sync_run *run, const struct ldap_request *everyone)
 {
     size_t active = 0, leavers = 0;
@@ -166,8 +167,8 @@ bool sync_plan(struct task *task, struct sync_run *run)
 
 /* ---- applying the plan ---- */
 
-/* Apply one step. A departed user is looked up again first, because a paged search can miss an
- * entry that moves during the search. */
+/* Apply one step. Before deactivating or logging out a user who is missing from the directory, look
+ * them up again, because a paged search can miss an entry that moves during the search. */
 static int take_step(struct task *task, struct sync_run *run, struct sync_step *step)
 {
     struct managed_entry entry = sync_entry(run->settings, step->person);

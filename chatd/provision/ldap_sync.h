@@ -1,8 +1,10 @@
-/* chatd/provision/ldap_sync.h -- bring the managed accounts in line with the LDAP directory.
+/* chatd/provision/ldap_sync.h -- updates the managed accounts to match the LDAP directory.
  *
- * A sync first makes a plan, which writes nothing, and then applies it under a lease. It reads the
- * accounts before the directory, so a person who joins in between is not taken for a leaver.
- * Thread: the task's; the plan is in its memory. Tests: ldap_test, tests/bench/ldap_sync. */
+ * A sync first plans its changes without writing anything, and then applies them under a lease. It
+ * reads the accounts before the directory, so that a person who joins in between is not mistaken
+ * for one who has left.
+ * Thread: the task's. The plan is allocated in the task's memory.
+ * Tests: ldap_test, tests/bench/ldap_sync. */
 #ifndef CHATD_PROVISION_LDAP_SYNC_H_
 #define CHATD_PROVISION_LDAP_SYNC_H_
 
@@ -20,28 +22,32 @@ struct sync_step {
     bool done;
 };
 
-/* The caller sets the first group of fields, and zeroes the rest. */
+/* The state of one sync. The caller sets `settings` through `promote_guests`, and zeroes the
+ * rest. */
 struct sync_run {
     const struct ldap_settings *settings;
     const atomic_bool *stop; /* Optional: give up once this is true. */
     uint64_t budget_ms;      /* An optional time limit. The next sync runs the remaining steps. */
-    bool force;              /* Deactivate any number of accounts. */
+    bool force;              /* Skip the safety limit on the number of deactivations. */
     bool promote_guests;     /* See may_promote in managed.h. */
 
     struct group_sync groups;
-    struct sync_step *steps; /* Deactivations come first, and then roles. */
+    struct sync_step *steps; /* Sorted with deactivations first, and then role changes. */
     size_t steps_count, people_count, accounts_count;
-    size_t server;      /* The server that responded. */
-    bool held;          /* So many people are missing that none of them will be deactivated. */
-    size_t guests_kept; /* Active guests whom only promote_guests would promote. */
-    const char *why;    /* The reason for a failure or for `held`; otherwise NULL. */
+    size_t server; /* The index of the LDAP server that responded. */
+    /* Deactivations are on hold, because too many people are missing from the directory. */
+    bool held;
+    /* The number of active guests who would be promoted if `promote_guests` were set. */
+    size_t guests_kept;
+    const char *why; /* The reason for a failure or for `held`; otherwise NULL. */
 };
 
-/* Returns false and sets run->why on failure. */
+/* Plan the changes, without writing anything. Returns false and sets run->why on failure. */
 MUST_CHECK bool sync_plan(struct task *task, struct sync_run *run);
-/* Apply the plan, skipping accounts that have changed since. Sets run->why on failure. */
+/* Apply the plan, skipping accounts that changed after it was made. Sets run->why on failure. */
 void sync_apply(struct task *task, struct sync_run *run);
-/* Raise or clear the health condition, depending on run->why. */
+/* Report the sync as failing to the health checks if run->why is set; otherwise clear the
+ * report. */
 MUST_CHECK int sync_report(struct task *task, const struct sync_run *run);
 
 /* Convert an LDAP person to a managed entry. The result borrows from `person`, which may be

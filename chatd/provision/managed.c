@@ -11,7 +11,8 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-/* An administrator deactivated the user, and the sync has ended their sessions since. */
+/* A reason stored in USER_OFF. An administrator deactivated the user, who later left the directory,
+ * so the sync has ended their sessions. */
 enum { OFF_LOGGED_OUT = OFF_LEFT_DIRECTORY + 1 };
 
 const char *managed_role_name(enum managed_role role)
@@ -63,7 +64,7 @@ int managed_read(struct task *task, struct managed_account accounts[], size_t co
     struct buf *picks = task_buf(task);
     for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++) {
         buf_varint(picks, 1 + strlen(KEYS[i]));
-        buf_u8(picks, 0); /* An attribute, not a cursor. */
+        buf_u8(picks, 0); /* Select an attribute rather than a cursor. */
         buf_str(picks, KEYS[i]);
     }
     for (size_t i = 0; i < count; i++)
@@ -90,7 +91,7 @@ static int read_user(struct task *task, struct slice user, struct managed_accoun
     return managed_read(task, account, 1);
 }
 
-/* Read the user who has claimed a login. */
+/* Load the account that owns the login whose stream is `stream`. */
 static int read_holder(struct task *task, struct slice stream, struct managed_account *account)
 {
     struct slice user;
@@ -121,9 +122,10 @@ int managed_find_local(struct task *task, struct slice login, struct managed_acc
     return slice_equal(own.key, stream) ? 0 : ERR_NOT_FOUND;
 }
 
-/* ---- comparing ---- */
+/* ---- comparing an account with its directory entry ---- */
 
-/* Hash the entry's profile. The result is never 0, which means "not copied yet". */
+/* Hash the entry's login, name and email address. Never returns 0, because 0 means that the profile
+ * has not been copied to the account yet. */
 static uint64_t profile_hash(const struct managed_entry *entry)
 {
     uint8_t parts[3][sizeof(uint64_t)];
@@ -157,7 +159,7 @@ unsigned managed_changes(const struct managed_account *account, const struct man
     return changes;
 }
 
-/* ---- changing ---- */
+/* ---- updating an account ---- */
 
 static struct db_txn *txn_if_unchanged(struct task *task, const struct managed_account *account)
 {
@@ -183,9 +185,10 @@ static int end_logins_if_unchanged(struct db_txn *txn, struct slice user)
     return end_logins(txn->task, user);
 }
 
-/* Claim a login name for `user`, so that operators can find the user and local accounts cannot take
- * the name. Logging in does not depend on the claim, so an active local account that already holds
- * the name keeps it. A managed account loses the name, because the directory has reassigned it. */
+/* Reserve a login name for `user`, so that operators can find the user and local accounts cannot
+ * take the name. A managed user can log in without the reservation, so an active local account that
+ * already holds the name keeps it. If another managed account holds the name, take it over, because
+ * the directory has reassigned it. */
 static int claim_name(struct task *task, struct slice stream, struct slice user)
 {
     struct managed_account holder;
@@ -259,7 +262,7 @@ static void audit_ended(void *task)
 static int commit_audited(struct db_txn *txn, unsigned changes, enum managed_role role,
                           const char *source)
 {
-    /* In the order of the bits of enum managed_change. */
+    /* The audit action for each bit of enum managed_change, lowest bit first. */
     static const char *const ACTIONS[] = {"user.deactivate", "user.activate", "user.role",
                                           "user.sync", "user.logout"};
     struct audit *audits[ARRAY_COUNT(ACTIONS)];
@@ -282,8 +285,8 @@ static int commit_audited(struct db_txn *txn, unsigned changes, enum managed_rol
     return err;
 }
 
-/* Update the list of people, and then clear the pending flag. A failed update is an error, because
- * the sync finds accounts through that list. */
+/* Update the user's entry in Parley's people directory, and then clear USER_MANAGED_PENDING. The
+ * update must succeed, because the sync lists the accounts from that directory. */
 static int finish(const struct db_txn *change)
 {
     struct task *task = change->task;
@@ -295,7 +298,8 @@ static int finish(const struct db_txn *change)
     db_if_version(txn, slice_str(USER_MANAGED_PENDING), change->outcome.version);
     db_drop(txn, slice_str(USER_MANAGED_PENDING));
     err = db_commit(txn);
-    return err == ERR_REJECTED ? 0 : err; /* A later change repeats the steps. */
+    /* ERR_REJECTED means that a newer change has set the flag again, and will clear it itself. */
+    return err == ERR_REJECTED ? 0 : err;
 }
 
 int managed_update(struct task *task, const struct managed_account *account,
@@ -315,7 +319,8 @@ int managed_update(struct task *task, const struct managed_account *account,
     put_state(txn, account, changes, role);
     db_set(txn, slice_str(USER_MANAGED), account->id);
     db_set(txn, slice_str(USER_MANAGED_PENDING), slice_str(leaves ? PENDING_LOG_OUT : VALUE_SET));
-    /* Do not audit the first copy of the profile: the sign-up or link has its own audit record. */
+    /* Do not audit the initial copying of the profile, because creating or linking the account
+     * already has an audit record. */
     if (account->profile == 0) changes &= ~(unsigned)CHANGE_PROFILE;
     if (err == 0) err = commit_audited(txn, changes, role, source);
     if (err == 0 && former.len > 0) login_release(task, former, user);
@@ -333,8 +338,8 @@ int managed_create(struct task *task, const struct managed_entry *entry, const c
     struct managed_account holder = {0};
     struct slice stream = entry_stream(task, entry->id);
     int err = read_holder(task, stream, &holder);
-    /* Reuse a claim that has no account yet. It comes from a concurrent login, or from a front-end
-     * that crashed. */
+    /* If the entry is already reserved for a user id that has no account yet, reuse that id. The
+     * reservation was made by a concurrent login, or by a front-end that crashed. */
     if (err == ERR_NOT_FOUND || holder.has_account || holder.erased) {
         account_id(slice_str(""), holder.user);
         err = login_claim(task, slice_str(""), stream, slice_str(holder.user));
@@ -374,7 +379,7 @@ int managed_link(struct task *task, const struct managed_account *account,
     if (err == 0) err = read_user(task, user, &linked);
     if (err != 0 || !slice_equal(linked.id, entry->id)) return err != 0 ? err : ERR_REJECTED;
     err = managed_update(task, &linked, entry, source);
-    return err == ERR_REJECTED ? 0 : err; /* On a conflict, the sync completes the link. */
+    return err == ERR_REJECTED ? 0 : err; /* On a conflict, the next sync finishes the update. */
 }
 
 int managed_unlink(struct task *task, const struct managed_account *account)
@@ -390,5 +395,6 @@ int managed_unlink(struct task *task, const struct managed_account *account)
     if (err == 0) err = db_commit(txn);
     if (err != 0) return err;
     login_release(task, stream, user);
-    return end_logins(task, user); /* The user may have logged in meanwhile. */
+    /* Log the user out again, in case they logged in just before the commit. */
+    return end_logins(task, user);
 }

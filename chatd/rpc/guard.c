@@ -6,7 +6,7 @@
 #include "chatd/net/sock.h"
 #include "chatd/rpc/rpc_impl.h"
 
-/* Muting an administrator does not suspend their role. */
+/* A muted administrator may still use the administrator-only operations. */
 bool guard_refuses_muted(const struct op_row *row)
 {
     if (row->flags & OP_SPEAKS) return true;
@@ -54,7 +54,7 @@ void rpc_audit_end(struct rpc *rpc, int err)
     rpc_impl(rpc)->audit = NULL;
 }
 
-/* ---- the caller ---- */
+/* ---- authenticating and authorizing the caller ---- */
 
 static int check_cookie(struct rpc *rpc)
 {
@@ -69,7 +69,8 @@ static int check_cookie(struct rpc *rpc)
     memcpy(permit.credential.mark, claims.mark, sizeof(permit.credential.mark));
     int err = permit_await(rpc->task, &permit, rpc->worker, rpc->user);
     if (err != ERR_PERM) return err;
-    /* Anyone can put a user's id into a cookie, so the reason must not be revealed. */
+    /* Do not say why the cookie was refused. Anyone can put a user's id into a cookie, and would
+     * learn the state of that account. */
     if (permit.refusal != REFUSAL_FACTOR) return rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN);
     if (rpc->op->guards & GUARD_ALLOW_NO_FACTOR) return 0;
     return rpc_fail(rpc, FAULT_FACTOR, "%s", refusal_text(permit.refusal));
@@ -80,8 +81,8 @@ bool guard_check_mute(const struct op_row *row, const struct session *session, s
     return !guard_refuses_muted(row) || silence_allows_write(session, fault);
 }
 
-/* A session is open only while its login and second factor are valid. It may have closed, or its
- * user may have been muted, while the request waited. */
+/* Check that the session has not closed, and its user has not been muted, while the request waited.
+ * The login and second factor need no check, because a session closes when they become invalid. */
 static int check_session(struct rpc *rpc)
 {
     const struct session *session = rpc_session(rpc);
@@ -119,7 +120,8 @@ int guard_run(struct rpc *rpc)
 {
     const struct op_row *row = rpc->op;
     int err = check_guards(rpc);
-    /* The guards may have waited. An administrator's request goes on without its connection. */
+    /* Check the session again, because check_guards may have waited. Administrator-only operations
+     * skip this, and continue even if their connection has closed. */
     if (err == 0 && !op_is_route(row) && !(row->flags & OP_ORG_ADMIN)) err = check_session(rpc);
     if (err == 0) err = row->run(rpc);
     if (err != 0 || !rpc_impl(rpc)->audit_due) return err;

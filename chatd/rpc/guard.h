@@ -1,12 +1,17 @@
-/* chatd/rpc/guard.h -- the guards that an operation or a route declares in its row (ops.h).
+/* chatd/rpc/guard.h -- the checks that an operation or route declares in its op_row (ops.h).
  *
  * The dispatcher enforces them in this order, before the handler runs:
  *
- *     login and second factor -> not muted -> no token -> role -> password -> audit entry
+ *     1. The user is logged in, with any required second factor.
+ *     2. The user is not muted.
+ *     3. The session belongs to a browser, not a token.
+ *     4. The user has the required role.
+ *     5. The user has entered their password again.
+ *     6. The audit entry is written.
  *
- * A row that declares nothing gets the safe defaults. It needs a login with any required second
- * factor. An operation is refused to a muted user; if it is only for administrators, it is audited
- * instead. The table in admin/docs/security.md is generated from the rows.
+ * The defaults are safe: check 1 applies to everything, check 2 to ordinary operations, and
+ * auditing to administrator-only operations. The table in admin/docs/security.md is generated from
+ * the declarations.
  * Thread: the worker's. Tests: guards_test. */
 #ifndef CHATD_RPC_GUARD_H_
 #define CHATD_RPC_GUARD_H_
@@ -17,24 +22,27 @@ struct op_row;
 struct rpc;
 
 enum guard_flags {
-    GUARD_READ_ONLY = 1 << 0, /* Changes nothing, so it is allowed while muted and not audited. */
+    /* The operation changes nothing, so muted users may call it and it is not audited. */
+    GUARD_READ_ONLY = 1 << 0,
     GUARD_ALLOW_MUTED = 1 << 1,
     /* The handler does its own mute check, because only some requests reach other people. */
     GUARD_OWN_MUTE = 1 << 2,
     GUARD_NO_TOKEN = 1 << 3, /* Requires a person's browser session: no JWT, and no bot. */
-    GUARD_AUDIT = 1 << 4,    /* See rpc_audit. */
+    GUARD_AUDIT = 1 << 4,    /* The operation is audited; see rpc_audit. */
     /* A route that needs no login. Any other route needs a person's browser session. */
     GUARD_PUBLIC = 1 << 5,
-    GUARD_ALLOW_NO_FACTOR = 1 << 6, /* A route for sessions that lack a required second factor. */
+    /* The route also accepts sessions that lack a required second factor. */
+    GUARD_ALLOW_NO_FACTOR = 1 << 6,
 };
 
 /* A rule for when the user must enter their password again; see chatd/accounts/reauth.h. */
 struct reauth {
     int (*check)(struct rpc *rpc); /* Returns 0, or refuses the request. */
-    const char *text;              /* For the manual. */
+    const char *text;              /* A description of the rule, for the manual. */
 };
 
-/* Return a row's effective guards, with the defaults applied. */
+/* Whether an operation is refused to muted users, and whether it is audited, with defaults
+ * applied. */
 bool guard_refuses_muted(const struct op_row *row);
 bool guard_audits(const struct op_row *row);
 

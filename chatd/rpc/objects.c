@@ -1,4 +1,4 @@
-/* chatd/rpc/objects.c -- the objects in answers and pushes. */
+/* chatd/rpc/objects.c -- API documentation for the JSON objects in responses and pushes. */
 #include "chatd/rpc/ops.h"
 
 static const struct op_object OBJECTS[] = {

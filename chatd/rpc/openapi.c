@@ -18,7 +18,7 @@ static const char COMPONENTS[] =
     "\"securitySchemes\":{\"token\":{\"type\":\"http\",\"scheme\":\"bearer\"}},\n"
     "\"schemas\":{";
 
-/* The dispatcher accepts these in every request. */
+/* Fields that the dispatcher accepts in every request. */
 static const struct field COMMON_FIELDS[] = {
     OPTIONAL("if_epoch", INT, "fail if the cluster has another epoch"),
     OPTIONAL("must", CUSTOM("string[]"), "fail if the server does not know these fields"),
@@ -44,7 +44,8 @@ static json_t *schema_of_name(struct slice name)
     return reference_to(name, "");
 }
 
-/* type is in the notation of REFERENCE.md: "x", "x[]", "{key: x}" or "x or y". */
+/* Build the schema for `type`, which uses the notation of REFERENCE.md: "x", "x[]", "{key: x}" or
+ * "x or y". */
 static json_t *schema_of_type(const char *type)
 {
     const char *name = type[0] == '{' ? type + strcspn(type, " ") + 1 : type;
@@ -57,7 +58,8 @@ static json_t *schema_of_type(const char *type)
     return json_pack("{s:s, s:o}", "type", "object", "additionalProperties", schema);
 }
 
-/* JSON Schema counts characters, so a limit in bytes is also stated as x-maxBytes. */
+/* Add a field's limits to its schema. JSON Schema's maxLength counts characters, so a limit in
+ * bytes is also given as x-maxBytes. */
 static void add_limits(json_t *schema, const struct field *field)
 {
     bool bytes = field->kind == FIELD_TEXT || field->kind == FIELD_OBJECT;
@@ -85,7 +87,8 @@ static void add_choices(json_t *schema, const struct field *field)
     json_object_set_new(items != NULL ? items : schema, "enum", choices);
 }
 
-/* Whether an on_demand field is needed depends on the other fields. */
+/* Add fields to an object's schema. An `on_demand` field is never marked as required, because
+ * whether it is needed depends on the request's other fields. */
 static void add_fields(json_t *object, const struct field *field)
 {
     for (; field->name != NULL; field++) {
@@ -99,7 +102,7 @@ static void add_fields(json_t *object, const struct field *field)
     }
 }
 
-/* description and example may be NULL. */
+/* Build the schema of an object with these fields. `description` and `example` may be NULL. */
 static json_t *schema_of_object(const struct field *fields, const char *description,
                                 const char *example)
 {
@@ -136,7 +139,7 @@ static int append_text(const char *text, size_t bytes, void *out)
     return 0;
 }
 
-/* Append a member, whose key is the two parts joined, on a new line. This frees value. */
+/* Append a JSON member on a new line, and free `value`. The key is `first` followed by `second`. */
 static void put_member(struct buf *out, const char *first, const char *second, json_t *value)
 {
     buf_printf(out, "%s\n\"%s%s\":", out->data[out->len - 1] == '{' ? "" : ",", first, second);

@@ -8,7 +8,7 @@
 
 #include "chatd/rpc/ops.h"
 
-/* Append the description as JSON text. */
+/* Append the OpenAPI description of these operations as JSON text. */
 void openapi_write(struct buf *out, const struct op_row rows[], size_t count);
 
 #endif /* CHATD_RPC_OPENAPI_H_ */

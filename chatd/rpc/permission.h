@@ -1,8 +1,8 @@
-/* chatd/rpc/permission.h -- which role a user needs in a chat to do something there.
+/* chatd/rpc/permission.h -- the role that a user needs in a chat to perform an operation.
  *
- * Each operation states its permission in its row. A user who is not a member gets 404, whether or
- * not the chat exists; a member whose role is too low gets 403. Finer rules, such as that an admin
- * removes only lower roles, are in the operation's handler.
+ * Each operation declares its permission in its `struct op_row`. A non-member gets 404, whether or
+ * not the chat exists, and a member whose role is too low gets 403. The handler enforces any finer
+ * rules, for example that an admin can remove only members with a lower role.
  * Thread: any; no state. Tests: rights_test tries every operation with every role. */
 #ifndef CHATD_RPC_PERMISSION_H_
 #define CHATD_RPC_PERMISSION_H_
@@ -10,15 +10,15 @@
 #include "chatd/chat/room.h"
 #include "chatd/proto/error.h"
 
-#define ROLE_NOBODY ROLES /* Higher than any role: this kind of chat has no such action. */
+#define ROLE_NOBODY ROLES /* Higher than any role, so requiring it forbids the action. */
 
 /* The minimum role that an action requires in each kind of chat. All zeroes means that the action
  * does not involve a chat. */
 struct permission {
     enum role group;
-    enum role announcements; /* In a group where only owners and admins write. */
+    enum role announcements; /* For groups in which only owners and admins may write. */
     enum role direct;
-    const char *why; /* The message of the 403. */
+    const char *why; /* The error message for a member whose role is too low. */
 };
 #define ALLOW(group, announcements, direct, why)               \
     {                                                          \
@@ -34,16 +34,17 @@ struct permission {
     "this needs an owner or admin, and a group direct message has none: create a channel instead"
 #define WHY_ARCHIVED "this group is archived: unarchive it first"
 
-/* Return whether `user` has the permission in the chat's current state. If not, *fault is the
- * refusal. In an archived group, actions that need exactly the member role are refused to
- * everybody. */
+/* Return whether `user` has the permission, according to the cached chat state. If not, set *fault.
+ * In an archived group, nobody may perform actions whose minimum role is ROLE_MEMBER, such as
+ * sending. */
 MUST_CHECK bool permission_held(const struct permission *permission, struct room *room,
                                 struct slice user, struct fault *fault);
 
 /* Write the transaction checks that enforce the permission in a group at commit time, and return
- * their count. They must follow a membership check. `role` is the user's last known role, and
- * `announcements` is the last known kind of group. `key` is the user's member key, and is borrowed.
- * The checks need LEVEL_DIFFERS; earlier levels have no readers or announcement groups. */
+ * their count. They must follow a membership check. `role` is the user's cached role, and
+ * `announcements` is whether the group is cached as an announcement group. `key` (borrowed) is the
+ * user's member key. The checks need cluster level LEVEL_DIFFERS; earlier levels have neither the
+ * reader role nor announcement groups. */
 enum { PERMISSION_CHECKS_MAX = 2 };
 unsigned permission_checks(const struct permission *permission, enum role role, bool announcements,
                            struct slice key, struct txn_check out[PERMISSION_CHECKS_MAX]);

@@ -1,8 +1,8 @@
-/* chatd/rpc/reference.c -- the text of REFERENCE.md, written from the rows of ops.h. */
+/* chatd/rpc/reference.c -- generates REFERENCE.md from the operation tables (ops.h). */
 #include "chatd/rpc/ops.h"
 #include "log/base/bytes.h"
 
-/* "string, at most 256 bytes" */
+/* Write a field's type and limits, such as "string, at most 256 bytes". */
 static void put_type(struct buf *out, const struct field *field)
 {
     bool bytes = strcmp(field->type, "string") == 0 || strcmp(field->type, "object") == 0;
@@ -24,7 +24,8 @@ static void put_fields(struct buf *out, const char *title, const struct field *f
     buf_printf(out, "\n");
 }
 
-/* sender: C for the client, S for the server. A long line is broken before a key. */
+/* Write an example frame, wrapping long lines before a key. `sender` is 'C' for the client or 'S'
+ * for the server. */
 static void put_example(struct buf *out, char sender, const char *key, const char *json)
 {
     enum { BREAK_AFTER_COLUMN = 90 };

@@ -1,12 +1,12 @@
-/* chatd/rpc/rpc.c -- the life of a request, wherever it came from; see rpc.h.
+/* chatd/rpc/rpc.c -- the request lifecycle that sessions and HTTP routes share; see rpc.h.
  *
- *     parse and validate -> wait for a turn -> guards -> handler -> answer -> free
+ *     parse and validate -> wait in queues -> check guards -> run handler -> respond -> free
  *
- * rpc_session.c and rpc_route.c decide what a request waits for, and send its answer. */
+ * rpc_session.c and rpc_route.c decide what a request waits for, and send its response. */
 #include "chatd/db/audit.h"
 #include "chatd/rpc/rpc_impl.h"
 
-/* ---- beginning ---- */
+/* ---- creating and parsing a request ---- */
 
 static void rpc_free(void *data)
 {
@@ -56,7 +56,7 @@ int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line)
     return rpc->op->precheck != NULL ? rpc->op->precheck(rpc) : 0;
 }
 
-/* ---- running ---- */
+/* ---- running the handler ---- */
 
 static void finish(struct rpc_impl *impl, int err)
 {
@@ -89,7 +89,7 @@ void rpc_end(struct rpc_impl *impl, int err)
     task_destroy(impl->rpc.task);
 }
 
-/* ---- for handlers ---- */
+/* ---- functions that handlers call ---- */
 
 void rpc_leave_pool(struct rpc *rpc)
 {

@@ -1,6 +1,6 @@
 /* chatd/rpc/rpc.h -- one request: from a WebSocket, over HTTP, or from the server itself.
  *
- * The request's handler is a task (chatd/task/task.h), and reads in the order it runs:
+ * The request's handler runs as a coroutine (chatd/task/task.h), so it is straight-line code:
  *
  *     static int op_me_blocks(struct rpc *rpc)
  *     {
@@ -11,14 +11,15 @@
  *         return 0;
  *     }
  *
- * If the handler returns 0, the client gets `reply`. Otherwise the client gets the refusal set by
- * rpc_fail, or the one for that error (fault_from_err). Then all memory of the request is freed.
+ * If the handler returns 0, the client gets `reply`. Otherwise the client gets the error set by
+ * rpc_fail, or fault_from_err of the return value. All of the request's memory is then freed.
  *
- * A handler starts with a live session, except with OP_DETACHED, and with OP_ORG_ADMIN, which waits
- * for the user's role first. If the connection closes, a running handler goes on without answering.
+ * The session is open when a handler starts, except perhaps with OP_DETACHED, or with OP_ORG_ADMIN,
+ * which first waits to read the user's role. If the connection closes, a running handler continues
+ * and its response is dropped.
  * Thread: the worker's.
- * Bounds: a user, or an address that is not logged in, runs POOL_REQUESTS_MAX handlers at a time.
- *         Further requests wait without a stack, and end with their connection. */
+ * Bounds: each user or unauthenticated address may run POOL_REQUESTS_MAX handlers at a time.
+ *         Further requests wait without a stack, and are canceled if their connection closes. */
 #ifndef CHATD_RPC_RPC_H_
 #define CHATD_RPC_RPC_H_
 
@@ -27,30 +28,35 @@
 #include "chatd/rpc/ops.h"
 #include "chatd/worker.h"
 
-/* All slices, and the fields in args, stay valid until the handler returns. */
+/* A request in progress. All slices, and the fields in `args`, stay valid until the handler
+ * returns. */
 struct rpc {
     struct task *task;
     struct worker *worker;
     const struct op_row *op;
     struct args *args;
-    struct buf *reply;         /* An open JSON object: append the members of the answer. */
-    struct buf *refusal;       /* Extra JSON members for an error response, such as "ver":7. */
-    uint64_t address;          /* The client's address, from conn_address. */
-    uint64_t received_ms;      /* The arrival time, from env_now_ms. */
-    struct slice user, device; /* A route has no device, and a public one has no user. */
+    /* An unclosed JSON object, to which the handler appends the members of its response. */
+    struct buf *reply;
+    struct buf *refusal;  /* Extra JSON members for an error response, such as "ver":7. */
+    uint64_t address;     /* The client's address, from conn_address. */
+    uint64_t received_ms; /* The arrival time, from env_now_ms. */
+    /* `device` is empty on an HTTP route, and `user` is too if the route is public. */
+    struct slice user, device;
     struct slice user_stream;
-    struct slice browser; /* The hash of the session's cookie. Empty with a token. */
-    bool exempt;          /* The result of the row's `exempt`. */
+    /* The hash of the session's cookie, or empty if the session uses a token. */
+    struct slice browser;
+    /* The result of the op->exempt callback. If true, reauthentication and auditing are skipped. */
+    bool exempt;
     struct {
-        bool checked;     /* The row's reauth verified the password, or found that there is none. */
-        uint64_t version; /* The version of USER_PASSWORD at that check. */
+        bool checked;     /* op->reauth verified the password, or found that the user has none. */
+        uint64_t version; /* The version of USER_PASSWORD when it was checked. */
     } password;
-    struct call *call;        /* NULL on a route. */
-    const struct asked *http; /* On a route: the HTTP request. Otherwise NULL. */
-    struct request *request;  /* On a route: for request_cookie and the like. */
+    struct call *call;        /* The session's pending request, or NULL on an HTTP route. */
+    const struct asked *http; /* The parsed HTTP request on a route, and NULL otherwise. */
+    struct request *request;  /* A route's request handle, for functions such as request_cookie. */
 };
 
-/* ---- refusing: these return ERR_PERM, which the handler passes on ---- */
+/* ---- failing a request: these set the error and return ERR_PERM for the handler to return ---- */
 
 MUST_CHECK int rpc_fail(struct rpc *rpc, enum fault_kind kind, const char *format, ...)
     PRINTF_LIKE(3, 4);
@@ -63,22 +69,24 @@ struct fault rpc_fault(const struct rpc *rpc, int err);
 
 /* ---- the connection and the chat ---- */
 
-/* Return the request's session or chat state, without waiting. The result is NULL if the connection
- * has closed, and is valid only until the next wait. rpc_room needs rpc_enter_chat first. */
+/* Return the request's session or cached chat state, without waiting. The result is NULL if the
+ * connection has closed, and is valid only until the task next waits. Call rpc_enter_chat before
+ * rpc_room. */
 struct session *rpc_session(const struct rpc *rpc);
 struct room *rpc_room(const struct rpc *rpc);
 
 /* Subscribe the connection to a chat until the request ends. Call this at most once per request. It
  * neither waits nor checks permissions. `chat` must stay valid until the request ends. */
 MUST_CHECK int rpc_enter_chat(struct rpc *rpc, struct slice chat);
-/* Wait until the chat's state is loaded and has at least this version of its stream; 0 for any. */
+/* Wait until the chat's state is loaded and has reached stream version `version` (0 for any). */
 MUST_CHECK int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **room);
-/* Wait until the chat's state is loaded, and then check that the user has the row's permission. */
+/* Wait until the chat's state is loaded, and then check that the user has the permission that the
+ * operation declares in `allow`. */
 MUST_CHECK int rpc_permit(struct rpc *rpc, struct room **room);
 /* Run a query on a chat's stream, provided that the user is a member at the time of the read. The
- * query must have no checks of its own. Unless hot_only is set, the query may wait for cold
- * history, and the connection's other large responses can then overtake it. A backward read may end
- * early, where cold history begins. */
+ * query must have no checks of its own. Unless `hot_only` is set, the query may wait for cold
+ * history (old records in S3), and the connection's other large responses can then overtake it. A
+ * backward read may end early, where cold history begins. */
 MUST_CHECK int rpc_read_chat(struct rpc *rpc, struct store_query *query);
 
 #define PREVIEW_FIELD                                                            \
@@ -92,8 +100,8 @@ bool rpc_previewing(const struct rpc *rpc);
 /* Return the first seq that the user can see. In a preview, all history is visible. */
 seq_t rpc_first_visible(const struct rpc *rpc, struct room *room);
 
-/* Variants of rpc_await_room and rpc_read_chat for a task that a `start` handler created. `call`
- * must be subscribed to the chat. */
+/* Variants of rpc_await_room and rpc_read_chat for a task without a `struct rpc`, which an
+ * operation's `start` callback created. `call` must be subscribed to the chat. */
 MUST_CHECK int call_await_room(struct task *task, struct call *call, uint64_t version,
                                struct room **room);
 MUST_CHECK int read_as_member(struct task *task, struct call *call, struct slice user,
@@ -101,22 +109,27 @@ MUST_CHECK int read_as_member(struct task *task, struct call *call, struct slice
 /* Like read_as_member, but without the membership check. */
 MUST_CHECK int call_read_chat(struct task *task, struct call *call, struct store_query *query);
 
-/* For OP_LARGE: if the client is not reading, wait until it does. Call this before building a large
- * answer. If *waited is set, permissions must be checked again. */
+/* If the connection's output is blocked, wait for the client to read it. An OP_LARGE handler calls
+ * this before building a large response. If *waited is set, the handler must check permissions
+ * again. */
 MUST_CHECK int rpc_await_reader(struct rpc *rpc, bool *waited);
-void rpc_leave_pool(struct rpc *rpc); /* Give up the place in the row's pool early. */
+/* Release the request's slot in its concurrency pool (op->pool) before the request ends. */
+void rpc_leave_pool(struct rpc *rpc);
 
-/* Write an audit record before an action, in an audited operation without audit_on. If the write
- * fails, the handler must not perform the action. The handler's result completes the record. `on`
- * is the target user or chat, and `how` is a description. If a handler succeeds without calling
- * rpc_audit or rpc_audit_waive, the dispatcher writes a record without details before
- * responding. */
+/* Write an audit record before performing an action. This is for audited operations that do not set
+ * `audit_on`. If the write fails, the handler must not perform the action. `on` is the target user
+ * or chat, and `how` is a description. The handler's result is later recorded as the outcome.
+ *
+ * If a handler succeeds without calling rpc_audit or rpc_audit_waive, the dispatcher writes a
+ * record without details before responding. */
 MUST_CHECK int rpc_audit(struct rpc *rpc, struct slice on, struct slice how);
 /* Like rpc_audit, but the caller chooses the action name. */
 MUST_CHECK int rpc_audit_as(struct rpc *rpc, const char *action, struct slice on, struct slice how);
-/* Skip the audit, because audit_when does not apply. */
+/* Skip the audit record, for a request that does not meet the operation's `audit_when`
+ * condition. */
 void rpc_audit_waive(struct rpc *rpc);
-void rpc_audit_end(struct rpc *rpc, int err); /* Complete the record with another result. */
+/* Record `err` as the audited action's outcome now, instead of the handler's result later. */
+void rpc_audit_end(struct rpc *rpc, int err);
 
 /* Take ownership of a route's HTTP request, so that the handler can send its own response. */
 struct request *rpc_take_request(struct rpc *rpc);

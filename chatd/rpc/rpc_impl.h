@@ -6,7 +6,7 @@
 
 struct rpc_impl {
     struct rpc rpc;
-    /* Send the answer, or the refusal if fault is not NULL. */
+    /* Send the response, which is an error if `fault` is not NULL. */
     void (*respond)(struct rpc_impl *impl, const struct fault *fault);
     struct op op;
     struct args args;
@@ -17,9 +17,10 @@ struct rpc_impl {
     bool audit_due; /* The request needs an audit entry, and has none yet. */
     struct budget_waiter pool_place, stack_place;
 
-    /* The rest is unused on a route. */
+    /* The remaining fields are unused on an HTTP route. */
     struct call call;
-    struct budget *budget; /* The user's budget, which the task retains and charges. */
+    /* The user's work budget. The task holds a reference to it, and charges its work to it. */
+    struct budget *budget;
     struct queued queued;
     bool has_turn;   /* The request is first in its connection's queue of large responses. */
     bool previewing; /* See rpc_try_preview. */
@@ -37,14 +38,15 @@ struct rpc_impl *rpc_create(struct worker *worker, const struct op_row *op,
 MUST_CHECK int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line);
 /* Run the handler as a task. */
 void rpc_run(struct rpc_impl *impl);
-/* Answer and free a request whose task was not started. */
+/* Respond to a request whose task was never started, and free the request. */
 void rpc_end(struct rpc_impl *impl, int err);
 
 /* Return false if the user is muted and the operation is closed to muted users. *fault then says
  * when the mute expires. */
 MUST_CHECK bool guard_check_mute(const struct op_row *row, const struct session *session,
                                  struct fault *fault);
-/* In the request's task: enforce the row's guards, run its handler, and return the result. */
+/* Enforce the operation's guards, run its handler, and return the result. Call this from the
+ * request's task. */
 MUST_CHECK int guard_run(struct rpc *rpc);
 
 #endif /* CHATD_RPC_RPC_IMPL_H_ */

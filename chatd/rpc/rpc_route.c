@@ -1,8 +1,9 @@
-/* chatd/rpc/rpc_route.c -- HTTP requests that cause work before they are authenticated: logins,
- * webhooks, unsubscribe links. See rpc.h.
+/* chatd/rpc/rpc_route.c -- HTTP requests that cause work before they are authenticated, such as
+ * logins, webhooks and unsubscribe links. See rpc.h.
  *
- * They are charged to the client's address. While that budget is overdrawn they wait, up to
- * WAITING_BYTES_MAX for each address, so large requests are refused before small ones. */
+ * Their work is charged to the budget of the client's address. While that budget is overdrawn,
+ * requests wait in a queue. A request is refused if its size times the queue length reaches
+ * WAITING_BYTES_MAX, so large requests are refused before small ones. */
 #include "chatd/net/http_head.h"
 #include "chatd/rpc/rpc_impl.h"
 #include "log/base/bytes.h"
@@ -40,7 +41,7 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
     }
 }
 
-/* Deep-copy `asked`, storing its strings in text. */
+/* Deep-copy `asked`, storing its strings in `text`. */
 static const struct asked *copy_asked(struct task *task, const struct asked *asked,
                                       struct buf *text)
 {
@@ -98,7 +99,8 @@ static void turn_came(struct budget_waiter *place)
 void rpc_serve(struct worker *worker, const struct op_row *route, struct request *request,
                const struct asked *asked)
 {
-    uint8_t owner[1 + sizeof(asked->address)] = {'@'}; /* No user id starts with '@'. */
+    /* The '@' prefix keeps an address's budget distinct from any user's. */
+    uint8_t owner[1 + sizeof(asked->address)] = {'@'};
     put_u64(owner + 1, asked->address);
     struct budget *budget = budget_open(worker, (struct slice){owner, sizeof(owner)});
     struct budget *before = budgets_switch(&worker->budgets, budget);

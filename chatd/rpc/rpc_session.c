@@ -1,15 +1,16 @@
 /* chatd/rpc/rpc_session.c -- requests that belong to a session: operations over a WebSocket or
- * HTTP, and the server's own calls. See rpc.h.
+ * HTTP, and the server's internal calls. See rpc.h.
  *
- * A request does its long waits before it gets a stack: for its turn among the connection's large
- * answers, for a slot in its pool, and for a slot among the user's running handlers. */
+ * A request may have to wait for the connection's earlier large responses, for a slot in its
+ * concurrency pool, and for a slot among the user's running handlers. It gets a coroutine stack
+ * only after these waits. */
 #include "chatd/db/preview.h"
 #include "chatd/rpc/rpc_impl.h"
 
 enum {
     STACK_USED_BYTES = 12 * 1024, /* The typical stack usage of a waiting handler. */
-    /* The largest request that may outlive its connection, whose limits then no longer
-     * apply. */
+    /* The largest request that may keep waiting after its connection closes. It is small because
+     * the connection's limits no longer apply to such a request. */
     DETACHED_BYTES_MAX = 8 * 1024,
 };
 
@@ -86,7 +87,8 @@ static void turn_dropped(struct queued *queued)
     task_destroy(impl->rpc.task);
 }
 
-/* Cancel a closed connection's waiting requests, which would otherwise be unbounded. */
+/* Cancel a waiting request when its connection closes. Otherwise, requests from closed connections
+ * could pile up without limit. */
 static void orphaned(struct call *call)
 {
     struct rpc_impl *impl = CONTAINER_OF(call, struct rpc_impl, call);
@@ -94,8 +96,9 @@ static void orphaned(struct call *call)
     if (waiting && !detached(impl)) rpc_end(impl, ERR_CANCELED);
 }
 
-/* Return whether the operation queues with the connection's large responses. OpenSearch queries
- * skip that queue so that they cannot delay history reads; their pool still limits them. */
+/* Return whether the operation waits in the connection's queue of large responses. OpenSearch
+ * queries skip that queue so that they cannot delay history reads. POOL_SEARCH still limits their
+ * concurrency. */
 static bool takes_turn(const struct worker *worker, const struct op_row *op)
 {
     bool external = op->pool == POOL_SEARCH && worker->front->config->opensearch.urls_count > 0;
@@ -115,7 +118,8 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     if (access_by_browser(&session->access) && !id_is_bot(rpc->user))
         rpc->browser = task_copy(rpc->task, slice_str(session->access.credential.mark));
     rpc->call = &impl->call;
-    /* An internal call must not wait for the handler that made it. */
+    /* Exempt an internal call from the limits on running handlers. It could otherwise wait forever
+     * for a slot that its own caller holds. */
     rpc->task->nested = session->errand;
     impl->budget = session->budget;
     call_begin(&impl->call, session, id);
@@ -135,7 +139,7 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     }
 }
 
-/* ---- a client that reads slowly ---- */
+/* ---- waiting for a slow client ---- */
 
 static void turn_came_again(struct queued *queued)
 {
@@ -161,7 +165,7 @@ int rpc_await_reader(struct rpc *rpc, bool *waited)
     return task_wait(rpc->task);
 }
 
-/* ---- the chat ---- */
+/* ---- accessing the request's chat ---- */
 
 int rpc_enter_chat(struct rpc *rpc, struct slice chat)
 {
@@ -276,7 +280,8 @@ static int read_preview(struct rpc *rpc, struct store_query *query)
     int err = read_chat(rpc->task, rpc->call, rpc_impl(rpc)->has_turn, query);
     query->checks = NULL;
     query->checks_count = 0;
-    /* The user may have become a guest during a long wait for cold history. */
+    /* Guests may not preview chats, and the user may have become one while the read waited for cold
+     * history. */
     const struct session *session = rpc_session(rpc);
     bool guest = session != NULL && session->person->guest.is;
     return err == ERR_REJECTED || guest ? ERR_NO_STREAM : err;

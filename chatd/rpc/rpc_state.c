@@ -1,5 +1,4 @@
-/* chatd/rpc/rpc_state.c -- a request's session and its refusal, for guards and handlers; see rpc.h.
- */
+/* chatd/rpc/rpc_state.c -- accessors for a request's session and its error response; see rpc.h. */
 #include <stdarg.h>
 #include <stdio.h>
 

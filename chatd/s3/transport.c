@@ -6,7 +6,8 @@
 #include "raft/s3/request.h"
 
 enum {
-    TIMEOUT_MS = 120 * 1000, /* For each S3_BODY_BYTES_MAX, which allows for 0.5 MB/s. */
+    /* The time allowed per S3_BODY_BYTES_MAX of data, which is enough at about 0.5 MB/s. */
+    TIMEOUT_MS = 120 * 1000,
     QUIET_MS = 60 * 1000,
 };
 
@@ -72,7 +73,8 @@ static int session_send(struct s3_session *session, struct s3_request *request)
 {
     const struct task_session *own = CONTAINER_OF(session, struct task_session, session);
     int err = s3_transfer(own->task, own->s3->outgoing, session, request);
-    session->bucket = own->s3->bucket; /* There may have been a reload. */
+    /* A configuration reload may have replaced the bucket during the transfer. */
+    session->bucket = own->s3->bucket;
     return err;
 }
 

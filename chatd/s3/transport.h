@@ -1,6 +1,7 @@
-/* chatd/s3/transport.h -- sends the requests of raft/s3/operations.h from a task.
+/* chatd/s3/transport.h -- sends the S3 requests of raft/s3/operations.h from a task.
  *
- * Thread: the loop's. Errors: also ERR_BUSY and ERR_CANCELED. Tests: s3_test, strict_s3_test. */
+ * Thread: the loop's. Errors: those of raft/s3/operations.h, plus ERR_BUSY and ERR_CANCELED.
+ * Tests: s3_test, strict_s3_test. */
 #ifndef CHATD_S3_TRANSPORT_H_
 #define CHATD_S3_TRANSPORT_H_
 
@@ -10,24 +11,27 @@
 
 struct s3_request;
 
-/* How one thread reaches the bucket. All pointers are borrowed. */
+/* One thread's S3 client. All pointers are borrowed. */
 struct s3 {
     struct env *env;
     struct outgoing *outgoing;
     struct diag *diag;
-    const struct bucket *bucket; /* Its origin is NULL if none is configured. */
+    const struct bucket *bucket; /* bucket->origin is NULL if no bucket is configured. */
     uint64_t failures;           /* Requests that have failed so far. */
-    uint64_t quiet_ms;           /* Nothing is logged until then. */
+    uint64_t quiet_ms;           /* Failures are not logged again before this time. */
 };
 
-enum { S3_BODY_BYTES_MAX = 64 * 1024 * 1024 }; /* What a front-end may hold for one request. */
+/* The largest body that a front-end may buffer for one S3 request. */
+enum { S3_BODY_BYTES_MAX = 64 * 1024 * 1024 };
 
-/* Whether a bucket is configured. If not, that counts as a failure. */
+/* Return whether a bucket is configured. If not, also count and log a failed request. */
 bool s3_is_set(struct s3 *s3);
-/* A session in the task's memory, which counts failures and logs one per minute. Do not keep it
- * while waiting for anything else, because a reload replaces the bucket. */
+/* Create an S3 session in the task's memory. It counts failures, and logs at most one per minute.
+ * Do not keep it while waiting for anything but its own requests, because a configuration reload
+ * replaces the bucket that it points to. */
 struct s3_session *s3_session(struct task *task, struct s3 *s3);
-/* The work of a session's `send`, for callers that have a session of their own. */
+/* Send one request and wait for the response. Callers that set up their own `struct s3_session` use
+ * this to implement its `send` callback. */
 MUST_CHECK int s3_transfer(struct task *task, struct outgoing *outgoing, struct s3_session *session,
                            struct s3_request *request);
 

@@ -1,8 +1,8 @@
-/* chatd/slack/attachments.c -- a message's attachments: what an app adds to its text, a message
- * that the sender shared, or the preview of a link.
+/* chatd/slack/attachments.c -- converts a message's attachments. An attachment is extra content
+ * from a Slack app, a message that the sender shared, or a link preview.
  *
- * The last two are not the sender's words, so they become quotes, and their mentions notify nobody.
- */
+ * The sender did not write shared messages or link previews, so they become quotes, and their
+ * mentions notify nobody. */
 #include "chatd/slack/convert_impl.h"
 
 static const char DOT[] = " \u00b7 ";
@@ -13,7 +13,8 @@ static bool is_shared(const json_t *attachment)
            json_is_true(json_object_get(attachment, "is_msg_unfurl"));
 }
 
-/* Older exports have fewer of these fields. */
+/* Whether an attachment is a link preview. Any one of these fields is enough, because older Slack
+ * exports lack some of them. */
 static bool is_preview(const json_t *attachment)
 {
     static const char *const FIELDS[] = {"original_url", "from_url", "app_unfurl_url",
@@ -23,7 +24,8 @@ static bool is_preview(const json_t *attachment)
     return false;
 }
 
-/* The colored bar beside an alert shows its severity, so it becomes a colored dot. */
+/* Return a colored dot emoji, or "", to replace the colored bar with which Slack shows an alert's
+ * severity. */
 static const char *dot_of(struct slice color)
 {
     static const char RED[] = "\U0001f534 ", YELLOW[] = "\U0001f7e1 ", GREEN[] = "\U0001f7e2 ";
@@ -82,13 +84,15 @@ static void put_fields(struct converter *c, const json_t *fields)
         doc_newline(&c->doc);
         put_bold(c, slice_str(""), title);
         if (title.len > 0) doc_str(&c->doc, byte_at(title, title.len - 1) == ':' ? " " : ": ");
-        /* A list or a code block in the value works only from the start of a line. */
+        /* Start a multiline value on a new line, because lists and code blocks are recognized only
+         * there. */
         if (strchr(json_slice(value).data, '\n') != NULL) doc_newline(&c->doc);
         value_put(c, value, c->syntax);
     }
 }
 
-/* A shared message has its text twice, and only the blocks have polls and tables. */
+/* Append an attachment's body. A shared message has both `text` and blocks. Prefer the blocks,
+ * because only they contain polls and tables. */
 static void put_content(struct converter *c, const json_t *attachment)
 {
     const json_t *shared = json_array_get(json_object_get(attachment, "message_blocks"), 0);
@@ -117,7 +121,7 @@ static void put_links(struct converter *c, const json_t *attachment)
     elements_put(c, json_object_get(attachment, "actions"), DOT);
 }
 
-/* A time that is not a number of seconds is shown as it is. */
+/* Format an attachment's timestamp. A value that is not a number is shown unchanged. */
 static void format_time(const json_t *ts, struct buf *out)
 {
     struct slice text = trimmed(json_slice(ts)), fraction = text;
@@ -131,7 +135,7 @@ static void format_time(const json_t *ts, struct buf *out)
     if (seconds >= 1 && seconds < 1e11) date_format((int64_t)seconds, slice_str(""), out);
 }
 
-/* The footer, the time, and the link to a shared message. */
+/* Append the footer, the time, and the link to a shared message. */
 static void put_footer(struct converter *c, const json_t *attachment)
 {
     struct slice url = json_member_slice(attachment, "from_url");

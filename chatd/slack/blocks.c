@@ -1,12 +1,12 @@
-/* chatd/slack/blocks.c -- Block Kit: the blocks of a message, and the elements in them.
+/* chatd/slack/blocks.c -- converts Slack's Block Kit blocks, and the elements in them.
  *
- * Nobody can click a button or open a menu here, so these appear as their labels in brackets. That
- * keeps the options of a poll. Images become links. */
+ * Parley has no interactive buttons or menus, so their labels are shown in brackets, which
+ * preserves content such as the options of a poll. Images become links. */
 #include <stdio.h>
 
 #include "chatd/slack/convert_impl.h"
 
-/* The text of a text object, or the string itself. */
+/* Return the text of a value that is either a Block Kit text object or a plain JSON string. */
 static struct slice text_of(const json_t *text)
 {
     return json_is_object(text) ? json_member_slice(text, "text") : json_slice(text);
@@ -50,7 +50,7 @@ static void put_image(struct converter *c, const json_t *image)
               TEXT_PLAIN);
 }
 
-/* A button, or an option of a menu. */
+/* Append a button or a menu option. */
 static void put_choice(struct converter *c, const json_t *choice, unsigned syntax)
 {
     const json_t *description = json_object_get(choice, "description");
@@ -60,7 +60,8 @@ static void put_choice(struct converter *c, const json_t *choice, unsigned synta
     else if (json_object_get(choice, "text") != NULL)
         value_put(c, json_object_get(choice, "text"), syntax);
     else
-        text_put(c, member_text(choice, "name"), syntax, 0); /* Mattermost's buttons. */
+        /* Mattermost's buttons have their label in `name`. */
+        text_put(c, member_text(choice, "name"), syntax, 0);
     if (text_of(description).len == 0) return;
     doc_str(&c->doc, " \u2013 ");
     value_put(c, description, syntax);
@@ -138,7 +139,8 @@ static void put_title(struct converter *c, const json_t *title, struct slice url
     doc_newline(&c->doc);
 }
 
-/* Most blocks only arrange texts, elements and other blocks, under these names. */
+/* Append a generic block. Most block types are only containers, with text and elements under the
+ * keys in PARTS, and nested blocks under the keys in CHILDREN. */
 static void put_layout(struct converter *c, const json_t *block)
 {
     static const char *const PARTS[] = {"subtitle",    "label",   "text",    "body",
@@ -206,7 +208,8 @@ static void put_video(struct converter *c, const json_t *block)
     text_link(c, url, json_member_slice(block, "alt_text"), TEXT_PLAIN);
 }
 
-/* A sender gives only the id of a file or a call. An export also has what Slack knew about it. */
+/* Append a file or call block. When an app sends one, it has only an id. In a Slack export, it also
+ * has the name and URL. */
 static void put_external(struct converter *c, const json_t *block)
 {
     const json_t *file = json_object_get(block, "file");
@@ -221,7 +224,8 @@ static void put_external(struct converter *c, const json_t *block)
     text_link(c, url, either(name, json_member_slice(block, "external_id")), TEXT_PLAIN);
 }
 
-/* Our Markdown has no tables, and a code block would lose their links. So each row is a line. */
+/* Append a table as one line of text per row. A code block would keep the columns aligned, but
+ * would lose the links in the cells. */
 static void put_table(struct converter *c, const json_t *block)
 {
     size_t i, k;

@@ -51,7 +51,7 @@ size_t bare_url_bytes(struct slice text, size_t i)
     size_t host = i + web_prefix_bytes(slice_from(text, i)), end = host;
     if (host == i || byte_at(text, host) == '/') return 0;
 
-    ptrdiff_t unmatched[3] = {0}; /* Closing brackets of each kind. */
+    ptrdiff_t unmatched[3] = {0}; /* For each kind of bracket, closers minus openers. */
     for (; !ends_url(text, end); end++)
         for (size_t k = 0; k < ARRAY_COUNT(unmatched); k++)
             unmatched[k] += (byte_at(text, end) == CLOSERS[k]) - (byte_at(text, end) == OPENERS[k]);

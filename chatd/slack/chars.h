@@ -6,7 +6,7 @@
 
 #include "log/base/bytes.h"
 
-/* The byte at i, or 0 if there is none. */
+/* Return the byte at offset `i`, or 0 if `i` is out of range. */
 static inline char byte_at(struct slice text, size_t i)
 {
     return i < text.len ? ((const char *)text.data)[i] : '\0';
@@ -22,29 +22,30 @@ static inline bool is_continuation(char c)
     return (c & 0xc0) == 0x80;
 }
 
-/* CommonMark's classes. Symbols and emoji count as punctuation, and both ends of a text as space.
- */
+/* CommonMark's character classes. Symbols and emoji count as punctuation, and the start and end of
+ * the text count as spaces. */
 enum char_class { CHAR_SPACE, CHAR_PUNCTUATION, CHAR_WORD };
 enum char_class class_at(struct slice text, size_t i);
 enum char_class class_before(struct slice text, size_t i);
 
-/* The length of the http://, https:// or www. address that starts at i, without the punctuation of
- * the sentence around it. 0: none starts there. */
+/* Return the length of the http://, https:// or www. address at offset `i`, excluding trailing
+ * sentence punctuation. Returns 0 if no address starts there. */
 size_t bare_url_bytes(struct slice text, size_t i);
 
-/* Whether the renderer accepts this as the destination of a link. */
+/* Whether the web client's Markdown renderer accepts `url` as a link destination. */
 bool is_linkable(struct slice url);
-/* Whether text starts with a URL scheme and a colon. */
+/* Whether `text` starts with a URL scheme and a colon. */
 bool has_scheme(struct slice text);
 
-/* Whether label is the URL without its scheme, as when Slack has linked a host name or an email
- * address that somebody typed. */
+/* Whether `label` is just `url`, with or without its scheme. Slack creates such links automatically
+ * when a user types a host name or an email address. */
 bool is_autolink(struct slice url, struct slice label);
 
 /* The text without ASCII white space at either end. */
 struct slice trimmed(struct slice text);
 
-/* The length of the longest prefix, up to bytes_max, that splits no character or emoji sequence. */
+/* Return the length of the longest prefix of `text` that fits in `bytes_max` without splitting a
+ * character or an emoji sequence. */
 size_t whole_graphemes(struct slice text, size_t bytes_max);
 
 #endif /* CHATD_SLACK_CHARS_H_ */

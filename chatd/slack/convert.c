@@ -16,7 +16,8 @@ static void finish(struct converter *c, struct buf *out)
     json_decref(c->labels);
 }
 
-/* Slack shows the blocks instead of the text, which is meant for clients that cannot show them. */
+/* Like Slack, prefer the message's `blocks`. Its `text` is only a fallback for clients that cannot
+ * show them. */
 void slack_convert(const struct slack_options *options, const json_t *message, struct buf *out)
 {
     struct converter c = converter_of(options, TEXT_MRKDWN);

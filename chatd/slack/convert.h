@@ -1,11 +1,13 @@
 /* chatd/slack/convert.h -- converts a Slack or Mattermost message to our Markdown.
  *
  * Incoming webhooks, slash command replies and `parley import` all use it. It keeps every word,
- * link, author and emoji that Slack shows. Where it does not understand a block, it adds the
- * message's `text`, which the sender wrote for that case.
+ * link, author and emoji that Slack shows. If it does not understand a block, it adds the
+ * message's fallback `text`.
  *
  *     convert.c -> attachments.c -> blocks.c -> rich_text.c -> text.c -> references.c
- *     These parsers fill a document (document.h), and markdown.h writes it out.
+ *
+ * Each of these parsers calls only those to its right. They fill a document (document.h), and
+ * markdown.h writes it out.
  *
  * Borrows: every argument until return. Thread: any; no state.
  * Errors:  none. A value of the wrong JSON type is treated as absent.
@@ -33,13 +35,14 @@ struct slack_mention {
 };
 
 struct slack_options {
-    /* Append the name to show, with its @ or #, and return true. After false, the sender's label or
-     * the id is shown. May be NULL. */
+    /* An optional callback that appends a mention's display name, with its @ or #, to `name`. If it
+     * returns false, the label from the message is shown instead, or else the id. */
     bool (*resolve)(void *arg, const struct slack_mention *mention, struct buf *name);
     void *arg;
-    bool bare_mentions; /* @name is a mention too, as with Slack's `link_names`. */
-    bool incomplete;    /* The caller has dropped part of the message: mark it as truncated. */
-    size_t bytes_max;   /* Longer results are truncated (markdown.h). 0: no limit; else over 100. */
+    bool bare_mentions; /* Also treat a plain @name as a mention, like Slack's `link_names`. */
+    bool incomplete;    /* Mark the result as truncated, because the caller dropped part of it. */
+    /* Longer results are truncated (markdown.h). Must be over 100, or 0 for no limit. */
+    size_t bytes_max;
 };
 
 /* Append the `text`, `blocks` and `attachments` of a Slack message. */
@@ -49,7 +52,8 @@ void slack_convert(const struct slack_options *options, const json_t *message, s
  * only their mentions and emoji names change. */
 void mattermost_convert(const struct slack_options *options, const json_t *post, struct buf *out);
 
-/* Append text that is our Markdown already. Only Slack's entities and terminal codes change. */
+/* Append text that is already in Parley's Markdown. This only decodes Slack's entities, such as
+ * &amp;, and removes terminal escape codes. */
 void markdown_convert(struct slice text, size_t bytes_max, struct buf *out);
 
 /* Append a display name as plain text on one line, shortened to bytes_max. */

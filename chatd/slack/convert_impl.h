@@ -1,4 +1,5 @@
-/* chatd/slack/convert_impl.h -- what the parsers of the converter share. See convert.h. */
+/* chatd/slack/convert_impl.h -- private declarations shared by the converter's parsers. See
+ * convert.h. */
 #ifndef CHATD_SLACK_CONVERT_IMPL_H_
 #define CHATD_SLACK_CONVERT_IMPL_H_
 
@@ -11,10 +12,10 @@ enum {
     TEXT_ENTITIES = 1 << 0,   /* &amp; &lt; &gt; */
     TEXT_EMOJI = 1 << 1,      /* :name: */
     TEXT_REFERENCES = 1 << 2, /* <url|label>, <@U1>, <!date...> */
-    TEXT_NAMES = 1 << 3,      /* @alice, if the options allow it. */
+    TEXT_NAMES = 1 << 3,      /* @alice, if `bare_mentions` is set. */
     TEXT_STYLES = 1 << 4,     /* *bold*, _italic_, ~strike~, `code` */
     TEXT_STRUCTURE = 1 << 5,  /* Quotes, code blocks and [label](url). */
-    TEXT_RAW = 1 << 6,        /* Everything else is Markdown already. */
+    TEXT_RAW = 1 << 6,        /* All other text is already Markdown, and is not escaped. */
 
     TEXT_PLAIN = TEXT_ENTITIES | TEXT_EMOJI,
     TEXT_UNSTYLED = TEXT_PLAIN | TEXT_REFERENCES,
@@ -27,12 +28,13 @@ enum { NESTING_MAX = 8 }; /* The maximum depth of blocks and attachments. Slack 
 struct converter {
     const struct slack_options *options;
     struct document doc;
-    unsigned syntax;       /* For attachment text: TEXT_MRKDWN or TEXT_MARKDOWN. */
+    unsigned syntax;       /* The syntax of attachment text: TEXT_MRKDWN or TEXT_MARKDOWN. */
     struct slice fallback; /* The message's `text`. */
-    json_t *labels;        /* The mentions in fallback, by id. NULL until one is needed. */
+    json_t *labels; /* The labels of the mentions in `fallback`, by id. NULL until first used. */
     unsigned nesting;
-    bool quoting;        /* Inside a shared message or a link preview. */
-    bool needs_fallback; /* A block or an element was not understood. */
+    bool quoting; /* Inside a shared message or a link preview. */
+    /* Show the fallback text too, because a block or element was not understood. */
+    bool needs_fallback;
 };
 
 static inline bool has_type(const json_t *object, const char *type)

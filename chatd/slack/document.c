@@ -1,7 +1,7 @@
 /* chatd/slack/document.c -- see document.h. */
 #include "chatd/slack/document.h"
 
-enum { QUOTE_DEPTH_MAX = 4 }; /* The renderer's limit. */
+enum { QUOTE_DEPTH_MAX = 4 }; /* The deepest quote nesting that the web client renders. */
 
 void doc_free(struct document *doc)
 {
@@ -31,7 +31,8 @@ static void put_prefix(struct document *doc, unsigned flags)
         doc_append(doc, slice_str("> "), DOC_PREFIX | DOC_RAW | (flags & DOC_FENCED));
 }
 
-/* The length of the invisible character at i, or 0. A word joiner would act as an escape. */
+/* Return the length of the invisible character at offset `i`, or 0 if there is none. This includes
+ * word joiners, which must be dropped because the renderer would treat them as escapes. */
 static size_t invisible_bytes(struct slice text, size_t i, unsigned flags)
 {
     unsigned char c = (unsigned char)byte_at(text, i);
@@ -74,7 +75,8 @@ void doc_separator(struct document *doc, size_t from, const char *separator)
     if (doc->text.len > from && !at_line_start(doc)) doc_str(doc, separator);
 }
 
-/* The text on one line, in a document of its own. */
+/* Return `text` trimmed, with its line breaks replaced by spaces. The result is stored in
+ * `scratch`. */
 static struct slice one_line(struct slice text, struct document *scratch)
 {
     scratch->one_line = true;
@@ -134,7 +136,7 @@ void doc_code_block(struct document *doc, struct slice code)
     put_fence(doc, flags);
     while (code.len > 0) {
         struct slice line = slice_split(&code, '\n');
-        /* This line would end the block. */
+        /* Escape a line that starts with a fence, because it would end the code block. */
         if (slice_starts(trimmed(line), "```")) doc_text(doc, slice_str(MARKDOWN_ESCAPE), flags);
         doc_text(doc, line, flags);
         doc_text(doc, slice_str("\n"), flags);

@@ -1,14 +1,15 @@
-/* chatd/slack/document.h -- formatted text on its way from Slack's formats to Markdown.
+/* chatd/slack/document.h -- the intermediate representation between Slack's formats and Markdown.
  *
  * A document is UTF-8 text with a set of flags for each byte. The parsers append to it, and
- * markdown.h writes it out. So no parser needs to know what Markdown would make of its text.
+ * markdown.h writes it out, so the parsers need not know Markdown's syntax or escaping rules.
  * Borrows: every argument until return. Thread: any, one at a time. */
 #ifndef CHATD_SLACK_DOCUMENT_H_
 #define CHATD_SLACK_DOCUMENT_H_
 
 #include "chatd/slack/chars.h"
 
-/* The renderer drops a word joiner, and takes the character after it literally. */
+/* The escape character of Parley's Markdown is the invisible word joiner. The web client's renderer
+ * drops it, and treats the next character as literal text. */
 #define MARKDOWN_ESCAPE "\u2060"
 
 enum {
@@ -17,33 +18,37 @@ enum {
     DOC_STRIKE = 1 << 2,
     DOC_STYLES = DOC_BOLD | DOC_ITALIC | DOC_STRIKE,
     DOC_CODE = 1 << 3,
-    DOC_RAW = 1 << 4,    /* It is Markdown already, and is written as it is. */
+    DOC_RAW = 1 << 4,    /* Text that is already Markdown, and is written unchanged. */
     DOC_FENCED = 1 << 5, /* In a code block, including the opening fence but not the closing one. */
     DOC_PREFIX = 1 << 6, /* The "> " at the start of a quoted line. */
-    DOC_HIDDEN = 1 << 7, /* A delimiter of mrkdwn that has become a style. */
+    /* Omitted from the output, like the asterisks of Slack's *bold* once the style has been
+     * applied. */
+    DOC_HIDDEN = 1 << 7,
 
-    /* A link is its label, followed by its URL unless the two are the same. */
-    DOC_LINK = 1 << 8, /* The first byte of the label. */
+    /* A link is stored as its label (DOC_LABEL), followed by its URL (DOC_URL) if the two
+     * differ. */
+    DOC_LINK = 1 << 8, /* Marks the first byte of a link's label. */
     DOC_LABEL = 1 << 9,
     DOC_URL = 1 << 10,
 
-    /* Only markdown.c and escape.c use these. */
+    /* Only markdown.c and escape.c use the remaining flags. */
     DOC_OPENER = 1 << 11, /* A delimiter that opens a style. */
     DOC_ESCAPED = 1 << 12,
 };
 
-/* All zeroes is an empty document without a limit. */
+/* A zeroed struct is an empty document with no size limit. */
 struct document {
     struct buf text;
-    struct buf flags;     /* One uint16_t for each byte of text. */
-    size_t bytes_max;     /* Markdown size limit, or 0. Text far beyond it is not stored. */
-    size_t huge_bytes;    /* The size of the huge URLs in text. At most bytes_max. */
-    unsigned quote_depth; /* The depth of the lines that start from now on. */
+    struct buf flags; /* One uint16_t for each byte of text. */
+    size_t bytes_max; /* Markdown size limit, or 0. Text far beyond it is not stored. */
+    /* The total size of the URLs for which doc_url_is_huge is true. At most `bytes_max`. */
+    size_t huge_bytes;
+    unsigned quote_depth; /* The quote nesting depth for new lines. */
     bool one_line;        /* Line breaks become spaces, as in a table cell. */
     bool truncated;       /* Something was left out because of bytes_max. */
 };
 
-/* Only for a document that md_document has not written. */
+/* Free a document. Do not call this after md_document, which frees the document itself. */
 void doc_free(struct document *doc);
 
 static inline uint16_t *doc_flags(const struct document *doc)
@@ -51,19 +56,20 @@ static inline uint16_t *doc_flags(const struct document *doc)
     return (uint16_t *)(void *)doc->flags.data;
 }
 
-/* Whether further text is dropped. */
+/* Whether the document is so far over its size limit that further text is dropped. */
 static inline bool doc_is_full(const struct document *doc)
 {
     return doc->bytes_max > 0 && doc->text.len > 2 * doc->bytes_max;
 }
 
-/* Such a URL must not push the text after it out of the message, so it is dropped first. */
+/* Whether a URL takes over a quarter of the size limit. Truncation drops such URLs first, so that
+ * they do not push the following text out of the message. */
 static inline bool doc_url_is_huge(const struct document *doc, size_t bytes)
 {
     return doc->bytes_max > 0 && bytes > doc->bytes_max / 4;
 }
 
-/* Append bytes exactly as they are, whatever the limit. */
+/* Append `bytes` unchanged, ignoring the size limit. */
 void doc_append(struct document *doc, struct slice bytes, unsigned flags);
 
 /* Append text without its control characters. */
@@ -75,20 +81,21 @@ static inline void doc_str(struct document *doc, const char *text)
 
 /* Start a new line, unless the current one is empty. */
 void doc_newline(struct document *doc);
-/* The same, and leave an empty line before it. */
+/* Like doc_newline, but leave an empty line before the new one. */
 void doc_blank_line(struct document *doc);
 /* Append the separator if the document has grown beyond `from` bytes. */
 void doc_separator(struct document *doc, size_t from, const char *separator);
 
-/* Either part may be empty. A URL that the renderer would not link is shown as text. */
+/* Append a link. `url` or `label` may be empty. A URL that the renderer would not link is shown as
+ * text. */
 void doc_link(struct document *doc, struct slice url, struct slice label, unsigned flags);
 void doc_code_block(struct document *doc, struct slice code);
 
-/* Add flags to the text in [from, to). Line breaks and raw Markdown take none. */
+/* Add `flags` to the bytes in [from, to), except for line breaks and raw Markdown. */
 void doc_restyle(struct document *doc, size_t from, size_t to, unsigned flags);
 
-/* Append the text without formatting to out, with each URL in parentheses after its label. Returns
- * the styles, and DOC_CODE, that all of the text has. */
+/* Append the text to `out` without formatting, with each URL in parentheses after its label.
+ * Returns the flags among DOC_STYLES and DOC_CODE that apply to the entire text. */
 unsigned doc_plain(const struct document *doc, struct buf *out);
 
 #endif /* CHATD_SLACK_DOCUMENT_H_ */

@@ -1,7 +1,7 @@
 /* chatd/slack/emoji.c -- see emoji.h.
  *
- * A skin tone is :wave::skin-tone-2: in Slack, and :wave_light_skin_tone: in Mattermost. Two people
- * have one tone each: :handshake::skin-tone-2-5:. */
+ * A skin tone is written :wave::skin-tone-2: in Slack, and :wave_light_skin_tone: in Mattermost. An
+ * emoji that shows two people can have two tones, as in :handshake::skin-tone-2-5:. */
 #include "chatd/slack/emoji.h"
 
 #include <stdio.h>
@@ -26,7 +26,8 @@ static const char *lookup(struct slice name, struct slice tones)
     return row == NULL ? NULL : row->sign;
 }
 
-/* Remove Mattermost's suffix for one tone from name, and return Slack's digit for it, or 0. */
+/* Remove one Mattermost skin tone suffix from `name`, and return Slack's digit for that tone.
+ * Returns 0 if there is no such suffix. */
 static char take_tone_suffix(struct slice *name)
 {
     static const char *const SUFFIXES[] = {"3_medium_light_skin_tone", "5_medium_dark_skin_tone",

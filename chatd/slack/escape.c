@@ -3,17 +3,18 @@
 
 enum { LIST_INDENT_MAX = 6 }; /* Allows three list levels; the renderer mangles deeper lists. */
 
-static const char DELIMITERS[] = "*_~"; /* Character k is for the style 1 << k. */
+static const char DELIMITERS[] = "*_~"; /* DELIMITERS[k] is the markup for the style flag 1 << k. */
 
 static bool is_plain(const struct document *doc, size_t i)
 {
     return !(doc_flags(doc)[i] & DOC_RAW);
 }
 
-/* ---- within lines ---- */
+/* ---- escaping inline markup ---- */
 
-/* Escape a run of delimiter characters in plain text if it could be parsed as markup. `closable` is
- * true if a closing delimiter follows the run. Returns `closable` for the preceding text. */
+/* Escape a run of delimiter characters in plain text if it could be parsed as markup. `closable`
+ * says whether a closing delimiter appears later in the text. The caller scans backward, so the
+ * result is the `closable` argument for the previous run. */
 static bool escape_run(struct document *doc, size_t from, size_t to, unsigned style, bool closable)
 {
     struct slice text = buf_bytes(&doc->text);
@@ -69,7 +70,7 @@ static void escape_links(struct document *doc)
             doc_restyle(doc, i, i + 1, DOC_ESCAPED);
 }
 
-/* ---- at the start of lines ---- */
+/* ---- escaping markup at the start of a line ---- */
 
 /* Return the marker of the list item at i ('1' for a number), or 0 if no item starts there. */
 static char item_marker(struct slice text, size_t i)
@@ -85,16 +86,16 @@ static char item_marker(struct slice text, size_t i)
     return is_one_of(byte_at(text, i), "-*+") && byte_at(text, i + 1) == ' ' ? byte_at(text, i) : 0;
 }
 
-/* The list that the previous lines form. */
+/* The state of the Markdown list, if any, that the preceding lines belong to. */
 struct list {
     bool open;
     size_t indent;                     /* The indent of the last item. */
     char markers[LIST_INDENT_MAX + 1]; /* The item marker at each indent. */
 };
 
-/* Add an item to the list, or return false if rendering it as an item would lose information. The
- * renderer shows all items of a list with one kind of marker, has no item 0, and would hide the +
- * of a diff. */
+/* Add an item to the list, or return false if rendering the line as a list item would lose
+ * information. The renderer uses the same marker for all items of a list, cannot number an item 0,
+ * and would turn the + of a diff into a bullet. */
 static bool list_accepts(struct list *list, char marker, size_t indent)
 {
     if (is_one_of(marker, "+0") || indent > LIST_INDENT_MAX) return false;
@@ -122,7 +123,8 @@ static bool starts_heading(struct slice text, size_t i)
     return end > i && byte_at(text, end) == ' ';
 }
 
-/* A line such as |---|--:| turns the lines around it into a table. */
+/* Whether the line at `i` looks like |---|--:|, which would turn the lines around it into a
+ * table. */
 static bool starts_table_ruler(struct slice text, size_t i)
 {
     bool border = false, dash = false;

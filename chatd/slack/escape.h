@@ -1,18 +1,20 @@
-/* chatd/slack/escape.h -- keeps the renderer from taking plain text for markup.
+/* chatd/slack/escape.h -- escapes plain text that the Markdown renderer would mistake for markup.
  *
- * The escape is invisible, but it is in the text that bots and notifications get. So a character
- * is escaped only where it could have an effect: `rm *.log` and `snake_case` stay as they are.
+ * The escape character is invisible, but it is still present in the text that bots and
+ * notifications get. A character is therefore escaped only where it could act as markup: `rm *.log`
+ * and `snake_case` are unchanged.
  * Thread: any; no state. */
 #ifndef CHATD_SLACK_ESCAPE_H_
 #define CHATD_SLACK_ESCAPE_H_
 
 #include "chatd/slack/document.h"
 
-/* Markup, code or a URL, which cannot pair up with a character of the plain text. */
+/* Flags for markup, code and URLs whose characters can never close a delimiter in the plain text,
+ * and so do not affect escaping. */
 enum { ESCAPE_INERT = DOC_RAW | DOC_CODE };
 
-/* Append a document that has all its markup, flagged DOC_RAW, and escape the rest as needed. This
- * changes its flags. */
+/* Append `doc` to `out`, escaping its plain text as needed. All markup must already be in `doc`,
+ * flagged DOC_RAW. This modifies the flags of `doc`. */
 void escape_write(struct document *doc, struct buf *out);
 
 #endif /* CHATD_SLACK_ESCAPE_H_ */

@@ -1,6 +1,7 @@
 /* chatd/slack/markdown.c -- see markdown.h.
  *
- *     copy what fits -> fit the styles -> find bare URLs -> add the markup -> escape the text */
+ * The writer copies as much text as fits, drops the styles that Markdown cannot express, and finds
+ * bare URLs. It then adds the markup, and escapes the plain text. */
 #include "chatd/slack/markdown.h"
 
 #include "chatd/slack/escape.h"
@@ -126,7 +127,8 @@ static bool can_be_bare(const struct document *doc, size_t from, size_t to)
     return true;
 }
 
-/* Brackets need no escape if they are balanced, and no URL in the label can swallow one. */
+/* Whether the brackets in a link's label can stay unescaped. They must be balanced, and the label
+ * must not contain a URL, because the renderer could take a bracket as part of that URL. */
 static bool has_safe_brackets(struct slice label)
 {
     size_t depth = 0;
@@ -149,7 +151,8 @@ static void put_label(struct document *out, struct slice label, unsigned styles)
     }
 }
 
-/* Whether text starts with something like &copy;, which the renderer decodes in a destination. */
+/* Whether `text` starts with an HTML entity such as &copy;, which the renderer would decode in a
+ * link's URL. */
 static bool is_entity(struct slice text)
 {
     size_t i = 1;
@@ -177,7 +180,7 @@ static void put_destination(struct document *out, struct slice url)
     buf_free(&text);
 }
 
-/* Returns where the link that starts at `from` ends. */
+/* Write the link that starts at offset `from` in `doc`, and return the offset of its end. */
 static size_t put_link(struct document *out, const struct document *doc, size_t from)
 {
     const uint16_t *flags = doc_flags(doc);
@@ -235,7 +238,7 @@ static void remove_hidden(struct document *doc)
     doc->flags.len = kept * sizeof(*flags);
 }
 
-/* Append the first `bytes` of the document. */
+/* Write the first `bytes` bytes of the document's text to `out` as Markdown. */
 static void put_start(struct buf *out, const struct document *doc, size_t bytes)
 {
     struct document start = {0}, marked = {0};
@@ -263,8 +266,9 @@ static void put_start(struct buf *out, const struct document *doc, size_t bytes)
     doc_free(&marked);
 }
 
-/* Find where to cut so that at most bytes_max remain. Up to a quarter of the text is given up to
- * end on a whole line or word. A link that is too long for that is cut as plain text. */
+/* Return the offset, at most `bytes_max`, at which to truncate the text. Back up by as much as a
+ * quarter to avoid splitting a line, word or link. If a link's label must be split, it becomes
+ * plain text. */
 static size_t find_cut(struct document *doc, size_t bytes_max)
 {
     uint16_t *flags = doc_flags(doc);

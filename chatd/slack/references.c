@@ -1,10 +1,11 @@
-/* chatd/slack/references.c -- mentions and dates, which both mrkdwn and rich text have. */
+/* chatd/slack/references.c -- converts mentions and dates, for both mrkdwn and rich text. */
 #include <stdlib.h>
 #include <time.h>
 
 #include "chatd/slack/convert_impl.h"
 
-/* A longer label is not copied from the fallback text, so repeating a mention costs little. */
+/* The longest mention label taken from the fallback text. This bounds the output when a message
+ * repeats a mention many times. */
 enum { LABEL_BYTES_MAX = 256 };
 
 bool is_broadcast(struct slice id)
@@ -54,7 +55,8 @@ void mention_put(struct converter *c, enum slack_mention_kind kind, struct slice
     buf_free(&name);
 }
 
-/* Slack formats dates for each reader. A stored text cannot, so it uses ISO dates and UTC. */
+/* Slack localizes dates for each reader. Stored text cannot be localized, so use ISO dates in
+ * UTC. */
 void date_format(int64_t seconds, struct slice format, struct buf *out)
 {
     time_t when = (time_t)seconds;

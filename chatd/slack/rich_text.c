@@ -8,7 +8,7 @@
 #include "chatd/slack/convert_impl.h"
 #include "chatd/slack/emoji.h"
 
-enum { INDENT_MAX = 3 }; /* The renderer nests lists no deeper. */
+enum { INDENT_MAX = 3 }; /* The deepest list indent that the web client renders. */
 
 static unsigned flags_of(const json_t *element)
 {
@@ -20,7 +20,8 @@ static unsigned flags_of(const json_t *element)
     return flags;
 }
 
-/* Decode a sequence like 1f469-200d-1f4bb. False: it is not one. */
+/* Append hex code points such as "1f469-200d-1f4bb" as UTF-8. Returns false if `hex` is
+ * malformed. */
 static bool put_code_points(const char *hex, struct buf *out)
 {
     for (char *end;; hex = end + 1) {
@@ -33,7 +34,8 @@ static bool put_code_points(const char *hex, struct buf *out)
     }
 }
 
-/* The code points are exact even for two skin tones, but older messages have only the name. */
+/* Append an emoji element. Prefer its code points, which are exact even with two skin tones. Fall
+ * back to its name, which is all that older messages have. */
 static void put_emoji(struct converter *c, const json_t *element, unsigned flags)
 {
     struct buf text = {0};
@@ -80,7 +82,8 @@ static bool put_mention(struct converter *c, const json_t *element, unsigned fla
     return false;
 }
 
-/* Links, colors, and the newer elements for files, canvases and messages have a text or a URL. */
+/* Append any element that has a text or a URL: a link, a color, or a reference to a file, canvas or
+ * message. */
 static void put_link(struct converter *c, const json_t *element, unsigned flags, bool in_code)
 {
     struct slice url = json_member_slice(element, "url");

@@ -1,8 +1,8 @@
 /* chatd/slack/text.c -- parses one string: mrkdwn, plain text, or Markdown with Slack's additions.
  *
- * At each position, the rule for that character either consumes a construct, or leaves the
- * character as text. A search for the end of a construct either consumes what it has read, or stops
- * where the next search of its kind would start. That keeps the time linear. */
+ * At each position, the scan function for that character either consumes a construct, such as a
+ * link, or leaves the character as text. Parsing takes linear time, because a search for the end of
+ * a construct either consumes what it has read, or stops where the next such search would start. */
 #include <ctype.h>
 
 #include "chatd/slack/convert_impl.h"
@@ -10,7 +10,7 @@
 
 enum { USERNAME_BYTES_MAX = 64 };
 
-static const char DELIMITERS[] = "*_~"; /* Character k is for the style 1 << k. */
+static const char DELIMITERS[] = "*_~"; /* DELIMITERS[k] is the markup for the style flag 1 << k. */
 
 struct scanner {
     struct converter *c;
@@ -18,23 +18,24 @@ struct scanner {
     unsigned syntax, flags;
     unsigned quote_depth; /* The quote depth of the surrounding text. */
     bool quotes_rest;     /* A >>> has started a quote that runs to the end. */
-    bool no_more_closers; /* The rest of the text has no >. */
+    bool no_more_closers; /* No '>' remains in the text, so do not search again. */
     size_t url_end;       /* The end offset of the current bare URL. */
-    size_t emoji_end;     /* Where the last :name: ends. */
+    size_t emoji_end;     /* The end offset of the most recent :emoji: name. */
     struct {
         size_t at, bytes; /* The delimiter's offset in the document, and its length. */
-    } openers[3];         /* For each style, the last delimiter of this line that could open it. */
+    } openers[3]; /* For each style, the latest unmatched opening delimiter on the current line. */
 };
 
-/* Each scan function returns the offset at which it stopped, or i if its rule does not apply. */
+/* Each scan_ function returns the offset after what it consumed, or `i` if nothing matches at
+ * `i`. */
 
 static void put(struct scanner *s, size_t from, size_t to)
 {
     doc_text(&s->c->doc, slice_range(s->text, from, to), s->flags);
 }
 
-/* Return the offset of the first of `bytes` at or after i, or the text's length if none is
- * found. */
+/* Return the offset of the next character that is in `bytes`, starting at `i`, or text.len if there
+ * is none. */
 static size_t find_any(struct slice text, size_t i, const char *bytes)
 {
     while (i < text.len && !is_one_of(byte_at(text, i), bytes))
@@ -61,7 +62,8 @@ static size_t scan_entity(struct scanner *s, size_t i)
     return i;
 }
 
-/* Emoji names and usernames do not start inside 10:100:1, std::thread::id or alice@example.org. */
+/* Whether offset `i` is inside a word or path, where no emoji name or @username can start. Examples
+ * are 10:100:1, std::thread::id and alice@example.org. */
 static bool continues_word(const struct scanner *s, size_t i)
 {
     char before = byte_at(s->text, i - 1);
@@ -80,7 +82,8 @@ static size_t scan_emoji(struct scanner *s, size_t i)
     return s->emoji_end = end;
 }
 
-/* A period after @alice may belong to the name or to the sentence, so both are tried. */
+/* Scan a bare @username. Trailing punctuation, as in "@alice.", may or may not be part of the name,
+ * so try the name with and without it. */
 static size_t scan_username(struct scanner *s, size_t i)
 {
     char id[USERNAME_BYTES_MAX];
@@ -126,7 +129,7 @@ static void put_link(struct scanner *s, struct slice target, struct slice label)
     buf_free(&shown);
 }
 
-/* <!date^seconds^format^url|fallback> */
+/* Append a date reference, which has the form <!date^seconds^format^url|fallback>. */
 static void put_date(struct scanner *s, struct slice fields, struct slice fallback)
 {
     struct buf formatted = {0};
@@ -152,7 +155,8 @@ static bool is_url(struct slice target, bool labeled)
            (labeled || colon[1] == '/' || is_linkable(target) || slice_starts(target, "tel:"));
 }
 
-/* Senders often leave < and > unescaped, so anything that is not a valid reference stays text. */
+/* Scan a link, mention or date in angle brackets. Senders often leave < and > unescaped, so
+ * anything else in brackets is kept as text. */
 static size_t scan_reference(struct scanner *s, size_t i)
 {
     size_t bar = find_any(s->text, i + 1, "|<>\n");
@@ -203,7 +207,8 @@ static bool has_odd_backticks(struct slice text)
     return odd;
 }
 
-/* [label](url) is not mrkdwn, but tools that were written for Mattermost send it. */
+/* Scan a [label](url) link. Slack's mrkdwn lacks this syntax, but tools written for Mattermost send
+ * it. */
 static size_t scan_markdown_link(struct scanner *s, size_t i)
 {
     size_t middle = find_closer(s->text, i, "[]", "\n");
@@ -221,8 +226,9 @@ static size_t scan_markdown_link(struct scanner *s, size_t i)
 
 /* ---- styles, code and quotes ---- */
 
-/* A delimiter is appended as text, and hidden when its closer is found. Markdown's **bold** and
- * ~~strike~~ count too. Paths such as logs/_old_/, count(*) and the shrug's \_ open nothing. */
+/* Scan a run of *, _ or ~. An opening delimiter is first appended as text, and is hidden once its
+ * closing delimiter is found. Markdown's **bold** and ~~strike~~ are accepted too. No style starts
+ * in a path such as logs/_old_/, in count(*), or after a backslash, as in the shrug emoticon. */
 static size_t scan_delimiter(struct scanner *s, size_t i)
 {
     static const size_t RUN_MAX[] = {3, 1, 2};

@@ -4,13 +4,16 @@
 #include "chatd/streams/catalog.h"
 #include "log/base/bytes.h"
 
-#define KEY_PRODUCER "#" /* Followed by the hash of a key. No name has this character. */
+/* An idempotency key is stored as a producer named "#" plus the key's hash. Valid producer names
+ * never contain '#', so the two cannot collide. */
+#define KEY_PRODUCER "#"
 
 enum { COMMIT_PAUSE_MS_MIN = 4, COMMIT_PAUSE_MS_MAX = 512 };
 
 _Static_assert(APP_NAME_BYTES_MAX + 2 <= SCHEMA_NAME_BYTES, "KEY takes any name");
 _Static_assert((int)APP_NAME_BYTES_MAX <= (int)PRODUCER_BYTES_MAX, "a name can be a producer");
-/* A pick is a length of two bytes, a zero byte and the key. The last one is CATALOG_USED. */
+/* Each key in a query's `picks` takes a two-byte length, a zero byte and the key itself. The + 1 is
+ * for CATALOG_USED. */
 _Static_assert((CATALOG_BATCH_MAX + 1) * (2 + sizeof(CATALOG_ENTRY) + APP_NAME_BYTES_MAX) <=
                    QUERY_PICKS_MAX * sizeof(seq_t),
                "catalog_read can pick a whole batch of the longest names");
@@ -66,13 +69,15 @@ struct txn app_append_txn(struct app_append *append)
         txn.producer = slice_str(append->key_producer);
         txn.n = 1;
     }
-    /* The store keeps producers forever. This makes the ordinal count them, for the quota. */
+    /* Producers count toward the quota, because the store keeps them forever. Flag each producer's
+     * first record, so that the stream's count of flagged records (its ordinal) counts the
+     * producers. */
     append->records[0].flags = txn.n == 1 ? RECORD_COUNTED : 0;
     return txn;
 }
 
-/* A key goes on to the next number only after a rejection, so only its last one can be a success.
- */
+/* An idempotency key moves to its next number only after a rejected append, so only the append with
+ * its latest number can have succeeded. */
 bool app_append_again(struct txn *txn, const struct outcome *outcome)
 {
     if (!slice_starts(txn->producer, KEY_PRODUCER) || !outcome->duplicate) return false;
@@ -126,7 +131,7 @@ int app_stream_info(struct task *task, struct app_stream stream, struct app_info
     return 0;
 }
 
-/* ERR_REJECTED: another commit came first. */
+/* Try once to store the consumer's position. Returns ERR_REJECTED if a concurrent commit won. */
 static int try_commit(struct task *task, struct app_stream stream, enum app_commit how,
                       struct app_consumer *consumer)
 {
@@ -168,7 +173,7 @@ int app_stream_commit(struct task *task, struct app_stream stream, enum app_comm
         int err = try_commit(task, stream, how, consumer);
         task_free_since(task, mark);
         if (err != ERR_REJECTED) return err;
-        /* Only one of the commits that run together succeeds, so spread the others out. */
+        /* Only one of several concurrent commits succeeds, so back off for a random time. */
         if (pause_ms < COMMIT_PAUSE_MS_MAX) pause_ms *= 2;
         err = task_sleep(task, env_random(task->env) % pause_ms);
         if (err != 0) return err;
@@ -194,7 +199,8 @@ int app_stream_retain(struct task *task, struct app_stream stream, struct app_re
     put_limit(txn, KEEP_BYTES, retention.max_bytes);
     txn->txn.trim = retention.trim;
     if (txn->txn.sets_count == 0 && retention.trim <= 1) return 0;
-    /* The flag comes first, so that a sweep finds the freed space even after a crash. */
+    /* Set CATALOG_SHRINKS before changing the stream, so that the usage sweep notices the freed
+     * space even if this process crashes. */
     db_set(flag, db_name(task, CATALOG_SHRINKS, stream.name), slice_str(VALUE_SET));
     err = app_txn_commit(flag);
     return err != 0 ? err : app_txn_commit(txn);

@@ -1,8 +1,8 @@
-/* chatd/streams/app_stream.h -- the streams of a namespace, for chatd and for parley.
+/* chatd/streams/app_stream.h -- operations on an application's streams, for chatd and the CLI.
  *
- * A stream that was never written reads as empty. All names must be valid. Results live in the
- * task's memory.
- * Errors: those of chatd/db/db.h. ERR_PERM: the namespace has been removed.
+ * A stream that was never written reads as empty. The caller must validate all names. Results are
+ * allocated in the task's memory.
+ * Errors: those of chatd/db/db.h, and ERR_PERM if the namespace has been removed.
  * Format: log/FORMAT.md, chapter "Application streams". Tests: streams_test. */
 #ifndef CHATD_STREAMS_APP_STREAM_H_
 #define CHATD_STREAMS_APP_STREAM_H_
@@ -10,10 +10,11 @@
 #include "chatd/streams/namespace.h"
 
 enum {
-    APP_NAME_BYTES_MAX = 128, /* The name of a stream, a consumer or a producer, or a key. */
-    APP_RECORD_BYTES_MAX = 32 * 1024, /* In base64, it fits into one request. */
+    /* The limit for stream, consumer and producer names, and for idempotency keys. */
+    APP_NAME_BYTES_MAX = 128,
+    APP_RECORD_BYTES_MAX = 32 * 1024, /* Small enough to fit in one request as base64. */
     APP_BATCH_MAX = 1000,             /* Records in one append or read. */
-    APP_CONSUMERS_MAX = 256,          /* For each stream. */
+    APP_CONSUMERS_MAX = 256,          /* Consumers per stream. */
 };
 
 /* The rule for the names of streams, consumers and producers. */
@@ -21,82 +22,88 @@ enum {
     "must be 1 to 128 letters, digits or . _ - : / @, starting with a letter or digit"
 bool app_name_valid(struct slice name);
 
-/* A stream of a namespace. */
+/* Identifies an application's stream. */
 struct app_stream {
     struct slice namespace, name;
 };
-/* Its name in the log store, which borrows from out. */
+/* Write the stream's full name in the log store to `out`, and return it as a slice. */
 struct slice app_stream_path(struct app_stream stream, char out[STREAM_NAME_BYTES_MAX]);
 
-/* Add the stream to its namespace's catalog unless it is there. Call this before any write. */
+/* Add the stream to its namespace's catalog if it is missing. Call this before any write. */
 MUST_CHECK int app_stream_create(struct task *task, struct app_stream stream);
 
 /* ---- appending ---- */
 
 struct app_append {
     struct app_stream stream;
-    struct txn_record *records; /* Only their payloads are set. */
+    struct txn_record *records; /* The caller sets only each record's payload. */
     unsigned records_count;
     struct slice key;      /* An idempotency key, or empty. */
-    struct slice producer; /* Instead of a key, with n. */
+    struct slice producer; /* A producer name, used with the append number `n` instead of `key`. */
     uint64_t n;
-    bool conditional; /* The stream's last seq must be `expect`. */
+    bool conditional; /* Append only if the stream's last seq is `expect`. */
     seq_t expect;
-    struct txn_check checks[2]; /* Private, as the rest. */
+    struct txn_check checks[2]; /* The fields from here on are private. */
     char path[STREAM_NAME_BYTES_MAX], key_producer[SECRET_HASH_BYTES + 2];
 };
 /* The values of outcome.failed when the transaction is rejected. */
 enum { APP_FAILED_REMOVED, APP_FAILED_EXPECT };
-/* The transaction for client_txn or struct db_txn. It borrows from append. */
+/* Build the append's transaction, for client_txn or `struct db_txn`. The result borrows from
+ * `append`. */
 struct txn app_append_txn(struct app_append *append);
-/* A rejection uses up a number, but not an idempotency key. If the outcome is that of an earlier,
- * rejected append with the same key, this changes txn->n, and returns true: send txn again. */
+/* Return whether the caller must send `txn` again. A rejected append consumes its producer number,
+ * but its idempotency key must stay usable. So if `outcome` only repeats the rejection of an
+ * earlier append with the same key, this advances txn->n and returns true. */
 bool app_append_again(struct txn *txn, const struct outcome *outcome);
 
 /* ---- consumers and retention ---- */
 
 struct app_consumer {
     struct slice name;
-    seq_t seq;    /* The last record that it has processed. */
-    uint64_t lag; /* How many retained records come after that. */
+    seq_t seq;    /* The last record that the consumer has processed. */
+    uint64_t lag; /* The number of retained records after `seq`. */
 };
 struct app_info {
     seq_t first, last;
     int64_t time_ms;                /* When the last record was appended, or 0. */
-    uint64_t max_age_ms, max_bytes; /* 0: no limit. */
+    uint64_t max_age_ms, max_bytes; /* The retention limits, or 0 for no limit. */
     struct app_consumer *consumers;
     size_t consumers_count;
 };
 MUST_CHECK int app_stream_info(struct task *task, struct app_stream stream, struct app_info *out);
-/* Its two halves, for reading many streams at once. The query may have ended with ERR_NO_STREAM. */
+/* The two steps of app_stream_info, for callers that read many streams at once. app_info_of also
+ * accepts a query that failed with ERR_NO_STREAM. */
 struct store_query app_info_query(struct task *task, struct app_stream stream);
 struct app_info app_info_of(struct task *task, const struct store_query *query);
 
 enum app_commit { APP_COMMIT_ADVANCE, APP_COMMIT_RESET, APP_COMMIT_REMOVE };
-/* Store consumer->seq, and update *consumer to the result. APP_COMMIT_ADVANCE never moves it back.
- * ERR_INVAL: seq is after the last record. ERR_TOO_BIG: the stream has APP_CONSUMERS_MAX others. */
+/* Store consumer->seq as the consumer's position, and update *consumer to the result.
+ * APP_COMMIT_ADVANCE never moves the position back. Returns ERR_INVAL if `seq` is after the last
+ * record, or ERR_TOO_BIG if the stream already has APP_CONSUMERS_MAX other consumers. */
 MUST_CHECK int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
                                  struct app_consumer *consumer);
 
 struct app_retention {
-    int64_t max_age_ms, max_bytes; /* 0: no limit. Negative: unchanged. */
-    seq_t trim;                    /* Delete the records before this one now; 0: none. */
+    /* 0 removes a limit, and a negative value leaves it unchanged. */
+    int64_t max_age_ms, max_bytes;
+    seq_t trim; /* If not 0, delete the records before this seq now. */
 };
-/* ERR_INVAL: trim is more than one after the last record. */
+/* Change a stream's retention limits, or trim it. Returns ERR_INVAL if trim > last seq + 1. */
 MUST_CHECK int app_stream_retain(struct task *task, struct app_stream stream,
                                  struct app_retention retention);
 
 /* ---- listing ---- */
 
 struct app_list {
-    struct slice prefix, after; /* Both may be empty. */
+    /* Optional: list only names that start with `prefix` and sort after `after`. */
+    struct slice prefix, after;
     uint32_t limit;
     struct app_listed {
         struct slice name;
         seq_t first, last;
-        uint64_t bytes; /* As last measured (usage.h). */
-        bool stale;     /* Its records have changed since then. */
-    } * streams;        /* The answer, in byte order, as the rest. */
+        uint64_t bytes; /* The stream's size when it was last measured (usage.h). */
+        bool stale;     /* The records have changed since `bytes` was measured. */
+    } * streams;        /* The results, sorted bytewise. `count` and `more` are outputs too. */
     size_t count;
     bool more;
 };

@@ -28,7 +28,7 @@ int app_txn_commit(struct db_txn *txn)
     return err == ERR_REJECTED && txn->outcome.failed == 0 ? ERR_PERM : err;
 }
 
-/* ---- an entry ---- */
+/* ---- catalog entries ---- */
 
 struct catalog_entry catalog_entry_decode(struct slice value)
 {
@@ -69,7 +69,7 @@ seq_t catalog_entry_next(const struct catalog_entry *entry)
     return entry->spans_count == 0 ? entry->first : entry->spans[entry->spans_count - 1].last + 1;
 }
 
-/* ---- a batch ---- */
+/* ---- reading and adding a batch of entries ---- */
 
 struct catalog_batch *catalog_batch(struct task *task, struct slice namespace)
 {
@@ -105,7 +105,8 @@ int catalog_read(struct task *task, struct catalog_batch *batch)
 
 int catalog_add(struct task *task, struct catalog_batch *batch)
 {
-    /* Each rejection means that another writer has added one of them. */
+    /* Each rejection means that another writer has added one of these streams, so count + 1
+     * attempts are enough. */
     for (size_t tries = 0; tries <= batch->count; tries++) {
         struct db_txn *txn = app_txn(task, db_name(task, APP_STREAM, batch->namespace));
         for (size_t i = 0; i < batch->count; i++) {

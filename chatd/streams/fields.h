@@ -1,4 +1,4 @@
-/* chatd/streams/fields.h -- the fields and refusals that the stream operations share. */
+/* chatd/streams/fields.h -- the fields and error responses that the stream operations share. */
 #ifndef CHATD_STREAMS_FIELDS_H_
 #define CHATD_STREAMS_FIELDS_H_
 
@@ -21,7 +21,7 @@ static inline struct slice arg_app_name(struct args *args, const char *field)
     return name;
 }
 
-/* Like fault_from_err, in the words of streams. */
+/* Like fault_from_err, but with error messages that suit the stream operations. */
 static inline struct fault stream_fault(int err)
 {
     struct fault fault = fault_from_err(err);

@@ -124,8 +124,9 @@ int namespace_change(struct task *task, struct namespace_change *change)
 
 /* ---- removing ---- */
 
-/* Every write checks APP_REMOVED, so a front-end that has yet to hear of the removal cannot add
- * anything afterwards. */
+/* Build a transaction that marks a stream as removed, and with `purge` also deletes its contents.
+ * Every write checks APP_REMOVED, so even a front-end that is unaware of the removal can no longer
+ * write. */
 static struct db_txn *seal_txn(struct task *task, struct slice stream, bool purge)
 {
     struct db_txn *txn = db_txn(task, stream);
@@ -137,7 +138,7 @@ static struct db_txn *seal_txn(struct task *task, struct slice stream, bool purg
 struct purge {
     struct task *task;
     struct slice catalog;
-    const char *prefix; /* That of its streams in the store. */
+    const char *prefix; /* The name prefix of the namespace's streams in the log store. */
 };
 
 static int purge_listed(const struct purge *purge)
@@ -160,7 +161,8 @@ static int purge_listed(const struct purge *purge)
     return err != 0 ? err : scan->err;
 }
 
-/* The catalog may lack the streams of a C program, and the newest ones of a restored backup. */
+/* Purge a stream that the catalog does not list. This happens if a C program wrote the stream
+ * directly to the log store, or if it was among the newest streams in a restored backup. */
 static int purge_unlisted(void *arg, struct slice stream, const struct stream_head *head)
 {
     const struct purge *purge = arg;

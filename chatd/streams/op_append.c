@@ -1,8 +1,8 @@
-/* chatd/streams/op_append.c -- stream.append. It is a hot path, so it runs on callbacks.
+/* chatd/streams/op_append.c -- stream.append. It is a hot path, so it uses callbacks, not a task.
  *
- *     parse -> wait until the stream is listed -> one transaction -> answer
- *
- * Only refusals need a read: the last seq for HEAD, and the producer's number for QUOTA. */
+ * An append waits until its stream is in the catalog, and then commits one transaction. Only two
+ * error paths need a read. A HEAD error reports the stream's last seq, and an append over the quota
+ * reads the producer's number to recognize a retry. */
 #include <stdlib.h>
 
 #include "chatd/proto/base64.h"
@@ -12,7 +12,8 @@
 #include "chatd/streams/tenant_streams.h"
 #include "log/base/bytes.h"
 
-/* For one namespace on one worker. The rest of the log client's queue stays free for chats. */
+/* The limit on one namespace's in-flight appends on one worker. It leaves the rest of the log
+ * client's queue free for chats. */
 enum { APPENDING_BYTES_MAX = CLIENT_QUEUE_BYTES_MAX / 4 };
 
 struct append {
@@ -40,7 +41,7 @@ static void finish(struct append *append, struct usage_range appended)
     append_free(append);
 }
 
-/* key: a further member of the refusal, or NULL. */
+/* Fail the append. If `key` is not NULL, the error response includes that member with `value`. */
 static void refuse(struct append *append, struct fault fault, const char *key, uint64_t value)
 {
     struct buf more = {0};
@@ -50,7 +51,7 @@ static void refuse(struct append *append, struct fault fault, const char *key, u
     finish(append, (struct usage_range){0});
 }
 
-/* ---- reads before a refusal ---- */
+/* ---- errors that need a read first ---- */
 
 struct append_lookup {
     struct client_query request;
@@ -88,7 +89,8 @@ static void refuse_unexpected(struct append *append, const struct store_query *q
     refuse(append, fault, err == 0 ? "last" : NULL, query->head.last);
 }
 
-/* A repeat takes no space, and must get its original outcome. */
+/* The namespace is over its quota, so refuse the append unless it is a retry. A retry uses no
+ * space, and must get the outcome of the original append. */
 static void refuse_unless_repeat(struct append *append, const struct store_query *query, int err)
 {
     if (err == 0 && append->txn.n <= query->number)
@@ -130,7 +132,9 @@ static void committed(struct client_txn *request, int err, const struct outcome 
                             "append the records twice");
         refuse(append, fault, NULL, 0);
     } else if (app_append_again(&append->txn, outcome)) {
-        append->records[0].flags = 0; /* The key was counted when it was rejected. */
+        /* The idempotency key was already counted toward the quota when its first append was
+         * rejected. */
+        append->records[0].flags = 0;
         stream_ready(&append->use, ++append->tries < CATALOG_TRIES ? 0 : ERR_BUSY);
     } else if (outcome->duplicate && !outcome->details) {
         refuse(append, (struct fault){.kind = FAULT_USED}, "n", outcome->last_n);
@@ -153,7 +157,7 @@ static void stream_ready(struct stream_use *use, int err)
 {
     struct append *append = CONTAINER_OF(use, struct append, use);
     const struct session *session = append->call.session;
-    /* The token may have been revoked while the request waited. */
+    /* Cancel if the connection closed during the wait, because its token may have been revoked. */
     if (session == NULL || !conn_is_open(session->conn)) err = ERR_CANCELED;
     if (err != 0)
         refuse(append, stream_fault(err), NULL, 0);
@@ -168,7 +172,7 @@ static void stream_ready(struct stream_use *use, int err)
                 refuse_unless_repeat);
 }
 
-/* ---- the request ---- */
+/* ---- parsing the request ---- */
 
 #define RECORDS_RULE "must be an array of 1 to 1000 strings"
 _Static_assert(APP_BATCH_MAX == 1000, "RECORDS_RULE names it");
@@ -192,7 +196,8 @@ static struct app_append read_fields(const struct tenant *tenant, struct args *a
     return parts;
 }
 
-/* Copy what the transaction borrows from the request. Returns 0, or -1 with *fault. */
+/* Copy the producer name and the payloads out of the request, because the transaction outlives it.
+ * Returns 0, or sets *fault and returns -1. */
 static int copy_records(struct append *append, const struct value *records, bool base64,
                         struct fault *fault)
 {

@@ -3,7 +3,8 @@
 #include "chatd/streams/fields.h"
 #include "chatd/streams/tenant_streams.h"
 
-/* Call this before the first wait. The tenant stays valid until the handler returns. */
+/* Keep the session's `struct tenant` alive until the handler returns. Call this before the handler
+ * first waits, while the session still exists. */
 static struct tenant *hold_tenant(struct rpc *rpc)
 {
     struct tenant *tenant = tenant_retain(rpc_session(rpc)->who.tenant);
@@ -26,7 +27,8 @@ static void opening_end(void *opening)
     stream_use_end(&((struct opening *)opening)->use, (struct usage_range){0});
 }
 
-/* An existing stream can be changed even over the quota, because that is how space is freed. */
+/* Wait until the stream is in the catalog. A namespace over its quota cannot add streams, but may
+ * still change existing ones, because that is how it frees space. */
 static int open_for_writing(struct rpc *rpc, struct tenant *tenant, struct slice name)
 {
     if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
@@ -144,7 +146,8 @@ static int op_retention(struct rpc *rpc)
     err = app_stream_retain(rpc->task, stream, retention);
     if (err == ERR_INVAL) return rpc_bad_field(rpc, "trim", "must be at most the last record + 1");
     if (err != 0) return rpc_refuse(rpc, stream_fault(err));
-    /* The caller's next append should find the freed space. */
+    /* Measure the usage right after a trim, so that the client's next append can use the freed
+     * space. */
     if (retention.trim > 0 && usage_measure_stream(rpc->task, stream) == 0)
         err = usage_total(rpc->task, tenant->name, &tenant->used_bytes);
     if (err != 0 || app_stream_info(rpc->task, stream, &info) != 0) return ERR_UNKNOWN;

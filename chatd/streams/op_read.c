@@ -1,10 +1,11 @@
-/* chatd/streams/op_read.c -- stream.read, and stream.follow, which is a read that waits.
+/* chatd/streams/op_read.c -- stream.read, and stream.follow, which is a long-polling read.
  *
- *     QUEUED among the connection's large answers -> READING -> answered
- *        ^------------- WAITING for a record <----------'
+ * A request waits in the connection's queue of large responses, reads a page, and responds. If
+ * stream.follow finds no records, it subscribes to the stream's head, and queues again when a
+ * record arrives or its time is up.
  *
- * Nothing is pushed, so a client that stops reading holds no records here, and cannot miss any. A
- * request that waits has only a tail on the stream's head. It runs on callbacks, because thousands
+ * Records are never pushed, so the server buffers none for a client that stops reading, and the
+ * client cannot miss any. The code uses callbacks instead of tasks, because thousands of requests
  * may wait at once. */
 #include <stdlib.h>
 
@@ -14,8 +15,9 @@
 #include "chatd/streams/record_json.h"
 
 enum {
-    PAGE_BYTES = 128 * 1024, /* As JSON, it fits into a connection that is not blocked. */
-    FOLLOWS_MAX = 4096,      /* For one namespace on one worker. */
+    /* Small enough that a page, as JSON, fits in the output buffer of an unblocked connection. */
+    PAGE_BYTES = 128 * 1024,
+    FOLLOWS_MAX = 4096,      /* Concurrent stream.follow requests per namespace and worker. */
     WAIT_MS_DEFAULT = 25000, /* Below the usual timeouts of proxies. */
     WAIT_MS_MAX = 60000,
     DRAIN_CHECK_MS = 1000,
@@ -25,11 +27,13 @@ struct read {
     struct call call;
     struct queued queued;
     struct client_query request;
-    struct tenant *follows;   /* Retained by stream.follow; otherwise NULL. */
-    struct client_tail *tail; /* Open while it waits, and the timer runs. */
+    struct tenant *follows; /* A reference to the tenant for stream.follow; NULL for stream.read. */
+    /* The subscription to the stream's head. It is open, and `timer` runs, only while the request
+     * waits for a record. */
+    struct client_tail *tail;
     struct env_timer timer;
     uint64_t until_ms;
-    seq_t next; /* The record that it waits for. */
+    seq_t next; /* The seq of the next record to return. */
     bool base64;
     char path[STREAM_NAME_BYTES_MAX];
 };
@@ -51,7 +55,7 @@ static void read_drop(struct queued *queued)
     read_free(read);
 }
 
-/* ---- waiting ---- */
+/* ---- waiting for a new record ---- */
 
 static uint64_t wait_left_ms(const struct read *read)
 {
@@ -66,7 +70,8 @@ static void wait_end(struct call *call)
     client_tail_close(read->tail);
     env_timer_stop(call->worker->env, &read->timer);
     call->orphaned = NULL;
-    call->begun_us = env_now_us(call->worker->env); /* The wait is not latency. */
+    /* Restart the clock, so that the latency metrics exclude the long poll. */
+    call->begun_us = env_now_us(call->worker->env);
     if (call->session != NULL)
         queue_add(call->session, &read->queued);
     else
@@ -107,11 +112,13 @@ static void wait_begin(struct read *read)
     read->tail = client_tail_open(read->call.worker->client, query->stream, TAIL_HEADS, from, false,
                                   &HANDLERS, read);
     read->call.orphaned = wait_end;
-    read->request.query.from = read->next; /* A trim during the wait must not go unnoticed. */
+    /* Read from an explicit seq afterwards, so that records trimmed during the wait cause an error
+     * instead of being skipped. */
+    read->request.query.from = read->next;
     wait_tick(&read->timer);
 }
 
-/* ---- answering ---- */
+/* ---- sending the response ---- */
 
 static void answer(struct read *read)
 {
@@ -173,7 +180,7 @@ static void read_done(struct client_query *request, int err)
         answer(read);
 }
 
-/* ---- the request ---- */
+/* ---- starting the request ---- */
 
 static void read_begin(struct queued *queued)
 {

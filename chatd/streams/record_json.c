@@ -4,7 +4,8 @@
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
 
-/* JSON would take six bytes for any other control character. */
+/* Whether a payload can be returned as text. It must be UTF-8 without control characters other than
+ * tabs and line breaks, because JSON needs six bytes to escape most of them. */
 static bool is_text(struct slice payload)
 {
     const uint8_t *bytes = payload.data;

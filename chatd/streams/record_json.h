@@ -4,7 +4,8 @@
 
 #include "chatd/db/rows.h"
 
-/* Append the protocol's `record` object. base64: encode the payload even if it is text. */
+/* Append the protocol's `record` object. If `base64` is true, even a text payload is
+ * base64-encoded. */
 void app_record_json(struct buf *out, const struct record_view *record, bool base64);
 
 #endif /* CHATD_STREAMS_RECORD_JSON_H_ */

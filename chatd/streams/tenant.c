@@ -3,9 +3,10 @@
 
 #include <stdlib.h>
 
-enum { REGISTRY_DEADLINE_MS = 6000 }; /* Less than HELLO_MS. */
+/* Less than HELLO_MS, so that the client gets an error before its `hello` times out. */
+enum { REGISTRY_DEADLINE_MS = 6000 };
 
-/* ---- life ---- */
+/* ---- creation and reference counting ---- */
 
 static struct tenant *tenant_open(struct worker *worker, const struct namespace *namespace)
 {
@@ -44,7 +45,7 @@ void tenant_release(void *arg)
     free(tenant);
 }
 
-/* ---- following the registry ---- */
+/* ---- watching the namespace registry for changes ---- */
 
 static bool accepts(const struct namespace *namespace, const char *token_hash)
 {
@@ -92,7 +93,8 @@ static void leave(struct tenant *tenant)
     tenant_release(tenant);
 }
 
-/* The tenant may already know a later version of the registry than the one that was read. */
+/* Attach a session to its tenant. `read` is the namespace as of registry version `version`, and is
+ * ignored if the tenant has already seen a later version. */
 static void join(struct session *session, const struct namespace *read, uint64_t version)
 {
     static const struct tail_handlers HANDLERS = {.item = registry_changed, .ended = registry_lost};
@@ -110,7 +112,7 @@ static void join(struct session *session, const struct namespace *read, uint64_t
                                     &HANDLERS, tenant);
 }
 
-/* ---- hello ---- */
+/* ---- authenticating a `hello` request ---- */
 
 struct login {
     struct call call;
@@ -164,7 +166,8 @@ void tenant_hello(struct session *session, struct op_id id, struct slice token, 
         return;
     }
     struct slice name = slice_str(login->claimed.name);
-    /* This names it in logs, rate limits and budgets. No user id has a slash. */
+    /* The session has no user, so the namespace's path identifies it in logs, rate limits and
+     * budgets. The path contains a slash, so it cannot equal a user id. */
     session_enter(session, KEY(APP_STREAM, name), device);
     login->request = (struct client_query){.query = namespace_query(name, &picks),
                                            .deadline_ms = REGISTRY_DEADLINE_MS,

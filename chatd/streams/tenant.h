@@ -1,9 +1,10 @@
-/* chatd/streams/tenant.h -- a namespace that is in use on one worker, and its sessions.
+/* chatd/streams/tenant.h -- a tenant is one worker's state for a namespace that is in use.
  *
- * Such a session has no user behind it, and the dispatcher lets it run only rows with OP_NAMESPACE.
- * The token is checked against the registry at hello. From that version on, the tenant follows the
+ * A session that authenticates with a namespace token has no user, and may run only OP_NAMESPACE
+ * operations. `hello` checks the token against the namespace registry. The tenant then watches the
  * registry, and closes its sessions when the token changes.
- * Owns:   itself, while a session, a request or a task has a reference. Thread: the worker's. */
+ * Owns: a tenant is freed when no session, request or task has a reference to it.
+ * Thread: the worker's. */
 #ifndef CHATD_STREAMS_TENANT_H_
 #define CHATD_STREAMS_TENANT_H_
 
@@ -12,15 +13,17 @@
 
 #define WHY_NAMESPACE_TOKEN "this namespace token is wrong, or has been revoked"
 
-/* A stream that was written recently. Only tenant_streams.c writes it. */
+/* The cached state of a recently written stream. Only tenant_streams.c modifies it. */
 struct tenant_stream {
     UT_hash_handle hh;
-    struct stream_use *waiting; /* If there are any, the stream is in `opening` or being opened. */
+    /* Requests waiting for the catalog lookup. If there are any, the stream is in the tenant's
+     * `opening` list, or its lookup is in progress. */
+    struct stream_use *waiting;
     struct tenant_stream *opening_prev, *opening_next, *dirty_prev, *dirty_next;
     unsigned uses_count;
-    bool listed;              /* The catalog has it. */
-    bool dirty;               /* It waits to be measured. */
-    struct usage_added added; /* By this worker, since the last measurement. */
+    bool listed;              /* The stream is known to be in the catalog. */
+    bool dirty;               /* The stream's size needs to be measured again. */
+    struct usage_added added; /* What this worker has added since the last measurement. */
     char name[];
 };
 
@@ -29,32 +32,33 @@ struct tenant {
     struct worker *worker;
     unsigned refs, sessions_count;
     struct namespace namespace;
-    struct slice name; /* Borrowed from namespace. */
-    uint64_t read_version,
-        heard_version;        /* The registry's, at the last hello and the last change. */
-    struct client_tail *tail; /* Open while there are sessions. */
+    struct slice name; /* Points into `namespace`. */
+    /* The registry's version as read by the latest `hello`, and the newest version seen so far. */
+    uint64_t read_version, heard_version;
+    struct client_tail *tail; /* The subscription to the registry, open while there are sessions. */
     struct budget *budget;
 
-    size_t appending_bytes; /* op_append.c writes it. */
-    unsigned follows_count; /* op_read.c writes it. */
+    size_t appending_bytes; /* The size of the appends in flight. Maintained by op_append.c. */
+    unsigned follows_count; /* Pending stream.follow requests. Maintained by op_read.c. */
 
-    uint64_t used_bytes; /* As last read. */
-    struct {             /* tenant_streams.c writes these. */
+    uint64_t used_bytes; /* The namespace's total usage, as last read from the catalog. */
+    struct {             /* Only tenant_streams.c modifies these fields. */
         struct tenant_stream *by_name, *opening, *dirty;
         bool opener_runs, meter_runs;
-        bool used_again; /* Since the meter's last round. */
+        bool used_again; /* A stream has been used since the last round of measurements. */
         uint64_t next_sweep_ms;
         struct buf sweep_cursor, sweep_all_cursor;
     } streams;
 };
 
-/* Check a namespace's token, and accept the session if it is valid. done must answer the call, and
- * runs once, now or later, unless the connection closes first. fault is NULL on success. */
+/* Check a namespace's token, and accept the session if it is valid. `done` runs once, possibly
+ * before this returns, unless the connection closes first. It must respond to `call`. Its `fault`
+ * argument is NULL on success. */
 typedef void (*tenant_hello_cb)(struct call *call, const struct fault *fault);
 void tenant_hello(struct session *session, struct op_id id, struct slice token, struct slice device,
                   tenant_hello_cb done);
 
 struct tenant *tenant_retain(struct tenant *tenant);
-void tenant_release(void *tenant); /* Fits task_defer. */
+void tenant_release(void *tenant); /* Takes a void pointer so that task_defer can call it. */
 
 #endif /* CHATD_STREAMS_TENANT_H_ */

@@ -6,14 +6,18 @@
 
 enum {
     MEASURE_MS = 1000, /* The pause before a round of measurements. */
-    /* A partition without a leader delays the measurement of other streams by this much. */
+    /* The timeout for a measurement's requests. It limits how long a partition without a leader can
+     * delay measuring the other streams. */
     MEASURE_DEADLINE_MS = 2000,
-    MEASURE_TRIES = 10, /* Rounds that still run after the tenant's last session. */
-    SWEEP_MS = 1000,    /* How long a sweep may go on, and the pause before the next one. */
+    /* How many rounds retry failed measurements after the tenant's last session has closed. */
+    MEASURE_TRIES = 10,
+    /* The time limit for a sweep, which remeasures streams to find freed space. It is also the
+     * minimum pause between sweeps. */
+    SWEEP_MS = 1000,
     IDLE_STREAMS_MAX = 4096,
 };
 
-/* NULL: there are too many. */
+/* Find or create the cached state of a stream. Returns NULL if the cache is full. */
 static struct tenant_stream *stream_get(struct tenant *tenant, struct slice name)
 {
     struct tenant_stream *stream;
@@ -40,12 +44,13 @@ static void start_once(struct tenant *tenant, bool *runs, void (*run)(struct tas
     struct budget *before = budgets_switch(&tenant->worker->budgets, tenant->budget);
     struct task *task = task_create(&tenant->worker->scheduler);
     (void)budgets_switch(&tenant->worker->budgets, before);
-    task->nested = true; /* Handlers wait for it. */
+    /* Request handlers wait for this task, so it must not wait for one of their stacks. */
+    task->nested = true;
     task_defer(task, tenant_release, tenant_retain(tenant));
     task_start(task, run, tenant);
 }
 
-/* ---- measuring ---- */
+/* ---- measuring streams after writes ---- */
 
 static void mark_dirty(struct tenant *tenant, struct tenant_stream *stream)
 {
@@ -75,7 +80,8 @@ static void measure_batch(struct task *task, struct tenant *tenant, size_t count
     for (size_t i = 0; i < count; i++) {
         bool again = err != ERR_PERM && (err != 0 || errs[i] != 0);
         if (again) mark_dirty(tenant, streams[i]);
-        /* These count forever, so it is better to miss them than to count them twice. */
+        /* Carry `rejected_count` over to the retry, unless the write may have succeeded. The count
+         * is charged to the quota forever, so undercounting is better than counting twice. */
         if (again && err != ERR_UNKNOWN)
             streams[i]->added.rejected_count += added[i].rejected_count;
         stream_release(tenant, streams[i]);
@@ -116,9 +122,10 @@ void tenant_measure_later(struct tenant *tenant, struct slice name)
     if (stream != NULL) measure_later(tenant, stream);
 }
 
-/* ---- opening ---- */
+/* ---- adding streams to the catalog before writes ---- */
 
-/* Nothing reports what retention deletes, so look for freed space before refusing a write. */
+/* Whether to remeasure a full namespace before refusing a write. Retention deletes records without
+ * notifying chatd, so some space may have been freed. */
 static bool sweep_due(const struct tenant *tenant)
 {
     return tenant_full(tenant) && env_now_ms(tenant->worker->env) >= tenant->streams.next_sweep_ms;
@@ -133,7 +140,8 @@ static int sweep(struct task *task, struct tenant *tenant)
     do
         err = usage_sweep(task, tenant->name, CATALOG_SHRINKS, cursor, &tenant->used_bytes);
     while (err == 0 && cursor->len > 0 && env_now_ms(task->env) < until_ms);
-    /* An operator, a restore or a C program can set a policy without CATALOG_SHRINKS. */
+    /* If the namespace is still full, also measure a page of the other streams. An operator, a
+     * restore or a C client can set a retention policy without the CATALOG_SHRINKS flag. */
     if (err == 0 && tenant_full(tenant))
         err = usage_sweep(task, tenant->name, CATALOG_ENTRY, &tenant->streams.sweep_all_cursor,
                           &tenant->used_bytes);
@@ -157,7 +165,8 @@ static void open_batch(struct task *task, struct tenant *tenant)
     if (err == 0 && sweep_due(tenant)) err = sweep(task, tenant);
     bool adds = err == 0 && !tenant_full(tenant);
     if (adds) err = catalog_add(task, batch);
-    /* Whatever became of the catalog, the requests themselves have done nothing. */
+    /* Even if the catalog write has an unknown outcome, the waiting requests have written nothing,
+     * so give them an error that is safe to retry. */
     if (err == ERR_UNKNOWN || err == ERR_TIMEOUT) err = ERR_NO_LEADER;
     for (size_t i = 0; i < count; i++) {
         struct stream_use *use, *next, *waiting = streams[i]->waiting;

@@ -1,7 +1,7 @@
-/* chatd/streams/tenant_streams.h -- the work around a write: listing the stream in the catalog
- * before it, and measuring the stream after it.
+/* chatd/streams/tenant_streams.h -- adds a stream to the catalog before a write, and measures its
+ * size afterwards.
  *
- * Both happen in batches, so a write to a stream that the worker knows costs one transaction.
+ * Both steps are batched, so a write to a stream that the worker has cached costs one transaction.
  * Thread: the worker's. Bounds: two tasks and TENANT_STREAMS_MAX streams for each tenant. */
 #ifndef CHATD_STREAMS_TENANT_STREAMS_H_
 #define CHATD_STREAMS_TENANT_STREAMS_H_
@@ -12,19 +12,24 @@ enum { TENANT_STREAMS_MAX = 32 * 1024 };
 
 /* One request's use of a stream. It holds a reference to the tenant. */
 struct stream_use {
-    /* After success, the stream is listed unless the namespace is over its quota. */
+    /* Called when the request may proceed. If `err` is 0, the stream is in the catalog, unless it
+     * is new and the namespace is over its quota. */
     void (*ready)(struct stream_use *use, int err);
     struct tenant *tenant;
-    struct tenant_stream *stream; /* Valid after success. */
-    bool name_rejected; /* The caller sets it if the store rejected a new key or producer. */
+    struct tenant_stream *stream; /* Valid once `ready` has reported success. */
+    /* Set by the caller if the first append of an idempotency key or producer was rejected. The
+     * name still counts toward the quota. */
+    bool name_rejected;
     struct stream_use *prev, *next; /* Private. */
 };
 
-/* Call use->ready once, now or later. Uses of one stream become ready in the order they began. */
+/* Prepare a stream for a write, and call use->ready exactly once, possibly before returning. Uses
+ * of the same stream become ready in the order they began. */
 void stream_use_begin(struct stream_use *use, struct tenant *tenant, struct slice name);
-/* Call this after ready, whatever its result. appended: the new records, or all zeroes. */
+/* End the use. Call this after `ready`, even if it reported an error. `appended` is the range of
+ * new records, or all zeroes. */
 void stream_use_end(struct stream_use *use, struct usage_range appended);
-/* Have a listed stream measured soon. */
+/* Schedule a measurement of a stream that is in the catalog. */
 void tenant_measure_later(struct tenant *tenant, struct slice name);
 
 static inline bool tenant_full(const struct tenant *tenant)

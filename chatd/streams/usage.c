@@ -1,8 +1,8 @@
 /* chatd/streams/usage.c -- see usage.h.
  *
- * An entry divides its stream into a few spans, so that deleted records can be subtracted without
- * reading the others. CATALOG_USED changes in the same transaction as the entries, so it is always
- * their sum. */
+ * A catalog entry stores the sizes of a few spans (ranges of records), so that deleted records can
+ * be subtracted without rereading the whole stream. CATALOG_USED is updated in the same transaction
+ * as the entries, so it always equals their sum. */
 #include "chatd/streams/usage.h"
 
 #include "log/base/bytes.h"
@@ -19,7 +19,8 @@ static void span_remove(struct catalog_entry *entry, unsigned at)
             (entry->spans_count - at) * sizeof(entry->spans[0]));
 }
 
-/* If the entry is full, the two neighbors that are smallest together become one. */
+/* Append a span. If the entry is full, first merge the adjacent pair with the smallest total
+ * size. */
 static void span_add(struct catalog_entry *entry, struct catalog_span span)
 {
     struct catalog_span *spans = entry->spans;
@@ -34,7 +35,7 @@ static void span_add(struct catalog_entry *entry, struct catalog_span span)
     spans[entry->spans_count++] = span;
 }
 
-/* Read the records after the entry's up to `last`, and add them. */
+/* Read the records up to `last` that `entry` does not cover yet, and add their sizes to it. */
 static int count_records(struct task *task, struct slice path, seq_t last,
                          struct catalog_entry *entry)
 {
@@ -63,7 +64,8 @@ static int subtract_deleted(struct task *task, struct slice path, seq_t first,
     for (; entry->spans_count > 0 && span->last < first; span_remove(entry, 0))
         span_first = span->last + 1;
     if (entry->spans_count == 0 || span_first == first) return 0;
-    /* A large span counts in full until half of it is gone, which bounds the work of rereading. */
+    /* To bound rereading, keep counting a large span in full until half of its records are
+     * deleted. */
     if (span->bytes > RECOUNT_BYTES_MAX && first - span_first < span->last + 1 - first) {
         entry->first = span_first;
         return 0;
@@ -74,13 +76,14 @@ static int subtract_deleted(struct task *task, struct slice path, seq_t first,
     return err;
 }
 
-/* query: the stream's answer to app_info_query. */
+/* Update `entry` to the stream's current size. `query` is the stream's completed app_info_query. */
 static int measure(struct task *task, const struct store_query *query, struct usage_added added,
                    struct catalog_entry *entry)
 {
     struct app_info info = app_info_of(task, query);
     struct usage_range known = added.records;
-    /* A backup may have a later state of the catalog than of the stream. */
+    /* Start over if the entry is ahead of the stream, which can happen after a restore from a
+     * backup. */
     if (entry->first > info.first || catalog_entry_next(entry) > info.last + 1)
         *entry = (struct catalog_entry){.rejected_count = entry->rejected_count};
     entry->rejected_count += added.rejected_count;
@@ -90,7 +93,8 @@ static int measure(struct task *task, const struct store_query *query, struct us
     seq_t next = catalog_entry_next(entry);
     if (err != 0 || next > info.last) return err;
     if (known.first != next) {
-        /* Stopping at the known range's end lets the caller's next range fit. */
+        /* Stop reading at known.last. The caller's next range of appends may then start right after
+         * the entry's last span, and need no read. */
         seq_t last = known.last >= next && known.last < info.last ? known.last : info.last;
         return count_records(task, query->stream, last, entry);
     }
@@ -99,12 +103,13 @@ static int measure(struct task *task, const struct store_query *query, struct us
 }
 
 struct measurement {
-    uint64_t version; /* That of the entry on which it builds. */
+    uint64_t version; /* The version of the catalog entry that this measurement started from. */
     uint64_t bytes_before, bytes;
     struct buf *value;
 };
 
-/* ERR_REJECTED: the catalog has changed since it was read. */
+/* Write the measurements to the catalog. Returns ERR_REJECTED if it has changed since it was
+ * read. */
 static int try_store(struct task *task, struct catalog_batch *batch,
                      const struct measurement results[], int errs[])
 {

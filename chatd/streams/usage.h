@@ -1,8 +1,8 @@
 /* chatd/streams/usage.h -- measures the space that streams use, and stores it in the catalog.
  *
- * The store does not know a stream's size, so a measurement reads the records that are new since
- * the previous one. A front-end that appended all of them itself skips that read. Any number of
- * measurements may run at once, and the next one makes up for one that was lost.
+ * The log store does not track a stream's size, so each measurement reads the records appended
+ * since the previous measurement. A front-end that appended all of them itself skips that read.
+ * Measurements may run concurrently. If one fails, the next one covers its records too.
  * Errors: those of catalog.h. */
 #ifndef CHATD_STREAMS_USAGE_H_
 #define CHATD_STREAMS_USAGE_H_
@@ -10,36 +10,38 @@
 #include "chatd/streams/app_stream.h"
 #include "chatd/streams/catalog.h"
 
-/* What counts toward the quota besides payloads: roughly what the store needs for each. */
+/* Overheads that count toward the quota in addition to payloads. They approximate the log store's
+ * actual costs. */
 enum {
     USAGE_RECORD_BYTES = 64,
-    USAGE_NAME_BYTES = 128, /* A producer, an idempotency key or a consumer. */
+    USAGE_NAME_BYTES = 128, /* Per producer, idempotency key or consumer. */
     USAGE_STREAM_BYTES = 1024,
 };
 
-/* Consecutive records whose size the caller knows. All zeroes: none. */
+/* A range of records whose total size the caller knows. All zeroes means an empty range. */
 struct usage_range {
     seq_t first, last;
-    uint64_t bytes; /* Including USAGE_RECORD_BYTES for each. */
+    uint64_t bytes; /* Includes USAGE_RECORD_BYTES per record. */
 };
 
-/* What a writer has added to a stream since it last measured it. */
+/* What one writer has added to a stream since that writer's last measurement. */
 struct usage_added {
     struct usage_range records;
-    /* Keys and producers whose first append was rejected. The store keeps them, but cannot count
-     * them, so no later measurement makes up for these. */
+    /* The number of idempotency keys and producers whose first append was rejected. The store keeps
+     * them but cannot count them, so if this number is lost, no later measurement can recover
+     * it. */
     uint64_t rejected_count;
 };
 
-/* Measure the batch's streams, and update its used_bytes. added is NULL, or has an item for each.
- * errs[i] is not 0 if that stream was skipped, and must be measured again. */
+/* Measure the batch's streams, and update batch->used_bytes. `added` is NULL, or has one item per
+ * stream. errs[i] is set to an error if stream i was skipped and must be measured again. */
 MUST_CHECK int usage_measure(struct task *task, struct catalog_batch *batch,
                              const struct usage_added added[], int errs[]);
 MUST_CHECK int usage_measure_stream(struct task *task, struct app_stream stream);
 
-/* Measure the next page of the streams under prefix, which is CATALOG_SHRINKS or CATALOG_ENTRY.
- * cursor is empty at first, and again after the last page. *used_bytes gets the namespace's total.
- */
+/* Measure the next page of the streams that the catalog lists under `prefix`, which is
+ * CATALOG_SHRINKS or CATALOG_ENTRY. `cursor` starts empty, and is empty again after the last page.
+ * *used_bytes is set to the namespace's total. */
 MUST_CHECK int usage_sweep(struct task *task, struct slice namespace, const char *prefix,
                            struct buf *cursor, uint64_t *used_bytes);
 MUST_CHECK int usage_total(struct task *task, struct slice namespace, uint64_t *used_bytes);

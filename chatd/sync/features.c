@@ -8,14 +8,16 @@
 #include "chatd/worker.h"
 #include "log/base/level.h"
 
-/* Operations that every server has had, or that are announced under another name. */
+/* Operations left out of `feat`, because every server version supports them or another feature name
+ * covers them. */
 static const char *const UNANNOUNCED[] = {
     "hello",      "auth",     "send",         "open",       "close",        "hist",
     "mark",       "note",     "inbox",        "pres.watch", "pres.unwatch", "chat.new",
     "chat.get",   "chat.set", "chat.members", "chat.add",   "chat.kick",    "chat.leave",
     "chat.unban", "push.get", "push.add",     "push.drop",  "push.set"};
 
-/* Kinds of send, fields, roles, settings and transports. */
+/* Features that are not operations: event kinds for `send`, fields, roles, settings and
+ * transports. */
 #define EXTENSIONS                                                                             \
     "\"edit\",\"del\",\"react\",\"pin\",\"call\",\"key\",\"ment\",\"media\",\"note.to\","      \
     "\"reader\",\"settings.pace\",\"settings.send\",\"http\",\"stream\",\"signin\",\"files\"," \
@@ -46,7 +48,8 @@ static bool has_email(const struct front *front)
     return front->config->mail.server != NULL;
 }
 
-/* Operations and extensions that need a cluster level, or a setting of the front-end. */
+/* Features that are announced only from a certain cluster level, or if the front-end's settings
+ * enable them. */
 static const struct {
     const char *name;
     unsigned level;

@@ -1,5 +1,5 @@
-/* chatd/sync/features.h -- `feat` in the answer to hello: what this server can do beyond the first
- * version of the protocol.
+/* chatd/sync/features.h -- the `feat` list in the response to `hello`. It names the features that
+ * this server supports beyond the first version of the protocol.
  *
  * A new operation is announced under its name, unless features.c lists it as an exception.
  * Thread: any; no state. */
@@ -8,9 +8,9 @@
 
 #include "chatd/rpc/ops.h"
 
-/* Append the names of those rows that are always announced, as items of a JSON array. */
+/* Append the names of the operations that are announced unconditionally, as JSON array items. */
 void features_of_operations(const struct op_row rows[], size_t count, struct buf *out);
-/* Append the whole array. */
+/* Append the complete `feat` array. */
 void features_write(const struct worker *worker, struct buf *out);
 
 #endif /* CHATD_SYNC_FEATURES_H_ */

@@ -1,12 +1,15 @@
-/* chatd/sync/op_activity.c -- activity: the mentions of a user, and the replies in the threads that
- * they follow, across their chats.
+/* chatd/sync/op_activity.c -- `activity`, which lists a user's mentions, and the replies in the
+ * threads that they follow, across all their chats.
  *
- * The list is not stored, so it costs a sender nothing and agrees with the inbox's counts. It is
- * merged from the tags of the user's chats. Each chat is a source that is read from its latest
- * tagged record backward, until the remaining records are too old for the page. With per_thread,
- * the user's list of threads adds the latest reply of each thread, because one busy thread can fill
- * the user's tag. Bounds: CHATS_MAX chats, TAG_SEQS_MAX records for each of two tags, the thread
- * list, and READ_BYTES_MAX in all. */
+ * The list is computed on demand, so it adds no work to sending and always agrees with the inbox's
+ * counts. In each chat, the relevant records are tagged with the user's id or with MENTION_ALL.
+ * Each chat (a `struct source`) is read backward from its latest tagged record, until the remaining
+ * records are too old for the page.
+ *
+ * A tag yields only its latest records, so one busy thread can crowd out the others. With
+ * `per_thread`, the latest reply of each thread is therefore added from the user's thread list.
+ * Bounds: CHATS_MAX chats, TAG_SEQS_MAX records per tag, one read of the thread list, and
+ * READ_BYTES_MAX in total. */
 #include <stdlib.h>
 
 #include "chatd/chat/replies.h"
@@ -22,7 +25,7 @@ enum {
     BATCH_CHATS = 16,   /* Chats that are read in parallel. */
     BATCH_RECORDS = 10, /* Records read from each chat per batch. */
     READ_BYTES_MAX = 8 * 1024 * 1024,
-    RECORD_BYTES = 256, /* The overhead charged per record. */
+    RECORD_BYTES = 256, /* The overhead per record that counts toward READ_BYTES_MAX. */
 };
 
 enum kind { KIND_MENTION, KIND_REPLY };
@@ -43,7 +46,8 @@ struct activity {
     bool per_thread;
     size_t read_bytes;
     unsigned limit, count;
-    /* The newest items found so far, in order. An extra item implies a next page. */
+    /* The newest items found so far, newest first. One more than `limit` is kept, to detect a next
+     * page. */
     struct item items[PAGE_MAX + 2];
 };
 
@@ -53,12 +57,12 @@ struct source {
     bool opened;
     seq_t joined;
     int64_t latest_ms; /* An upper bound on the times of the remaining records. */
-    struct buf *seqs;  /* The tagged records that are left: seq_t, ascending. */
+    struct buf *seqs;  /* The tagged records still to be read, as an ascending array of seq_t. */
     struct txn_check member;
     struct picks picks;
 };
 
-/* ---- the page ---- */
+/* ---- collecting the page's items ---- */
 
 static bool has_tag(const struct record_view *record, struct slice wanted)
 {
@@ -75,7 +79,8 @@ static bool is_shown_author(const struct rpc *rpc, struct slice author)
            !block_known(session->person, author);
 }
 
-/* Remove an earlier item of the same thread. Returns false if the page has a later one. */
+/* Keep only one item per thread, by removing the page's older item from the thread of `ref`.
+ * Returns false if the page has a newer item instead, so `ref` must be skipped. */
 static bool replace_in_thread(struct activity *activity, const struct message_ref *ref)
 {
     for (unsigned i = 0; i < activity->count; i++) {
@@ -219,11 +224,12 @@ static void record_picked(struct picks *picks, const struct record_view *record)
     struct source *source = CONTAINER_OF(picks, struct source, picks);
     source->activity->read_bytes += RECORD_BYTES + record->payload.len;
     if (record->flags & RECORD_COLD) {
-        source->seqs->len = 0; /* All earlier records are cold too. */
+        source->seqs->len = 0; /* Stop, because all earlier records are in cold history too. */
         return;
     }
     if (record->time_ms < source->latest_ms) source->latest_ms = record->time_ms;
-    if (record->kind == EVENT_TOLD) { /* This record points to a reply, which is read next. */
+    /* This event only points to a reply, so queue that reply to be read. */
+    if (record->kind == EVENT_TOLD) {
         source->latest_ms = record->time_ms;
         buf_put(source->seqs, &record->ref, sizeof(record->ref));
         keep_between(source, source->joined, UINT64_MAX);
@@ -314,7 +320,7 @@ static int find_items(struct activity *activity)
     return err != 0 ? err : merge_sources(activity, sources, count);
 }
 
-/* ---- the answer ---- */
+/* ---- writing the response ---- */
 
 /* The user's read positions in one chat of the page. */
 struct positions {
@@ -335,7 +341,8 @@ static void positions_loaded(struct replies_query *query, int err)
     task_wake(positions->task, unless_left(err));
 }
 
-/* Load each chat once, and all of them in parallel. positions[i] is for items[i]. */
+/* Load the user's read positions in the items' chats, in parallel and once per chat. positions[i]
+ * is for items[i]. */
 static int load_positions(struct rpc *rpc, const struct item items[], unsigned count,
                           struct positions *positions[])
 {

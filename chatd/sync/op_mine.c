@@ -1,8 +1,7 @@
-/* chatd/sync/op_mine.c -- chat.mine: a user's own preferences for a chat: mute, pin, hide, mark as
- * unread, its sidebar section, and when to be notified.
+/* chatd/sync/op_mine.c -- chat.mine, which sets a user's own preferences for a chat: mute, pin,
+ * hide, mark as unread, sidebar section and notification rule.
  *
- * They are one attribute in the user's stream, which is read and then written on condition that it
- * has not changed. */
+ * The preferences are one attribute in the user's stream, which is updated by compare-and-swap. */
 #include "chatd/chat/chat_prefs.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
@@ -101,7 +100,8 @@ static int op_chat_mine(struct rpc *rpc)
                         MINE_PINS_MAX);
     if (want.unread_from > query.head.last)
         return rpc_bad_field(rpc, "unread_from", "must not be greater than the chat's head");
-    if (want.hidden) { /* The chat stays hidden until its head passes this point. */
+    /* Record the chat's current head, so that a newer message unhides the chat. */
+    if (want.hidden) {
         want.ordinal = query.head.ordinal;
         want.seq = query.head.last;
     }

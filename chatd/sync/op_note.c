@@ -1,17 +1,19 @@
-/* chatd/sync/op_note.c -- note: typing indicators and call signaling, which are not stored.
+/* chatd/sync/op_note.c -- `note`, which sends typing indicators and call signaling without storing
+ * them.
  *
- * A note without `to` goes to the chat's current followers. A note to a member goes to their
- * devices, whether or not those follow the chat (chatd/live/note.h). The store first confirms that
- * both users are members. A connection's notes in a chat stay in order meanwhile, so that no ICE
- * candidate overtakes its offer. An offer must name an existing call event, so a phone rings only
- * for calls that the chat has recorded. */
+ * A note without `to` goes to the connections that follow the chat. A note with `to` goes to that
+ * member's devices, even if they do not follow the chat (chatd/live/note.h), once a query has
+ * confirmed that both users are members. A connection's notes in a chat are delivered in order, so
+ * that no ICE candidate overtakes its WebRTC offer. An offer must refer to an existing call event,
+ * so a phone rings only for calls that are recorded in the chat. */
 #include <stdlib.h>
 
 #include "chatd/proto/out.h"
 #include "chatd/rpc/reading.h"
 #include "chatd/worker.h"
 
-enum { FOLLOWERS_BYTES_MAX = CLIENT_SIGNAL_BYTES_MAX / 2 }; /* The limit on `b` without `to`. */
+/* The size limit on the body (`b`) of a note that goes to all of a chat's followers. */
+enum { FOLLOWERS_BYTES_MAX = CLIENT_SIGNAL_BYTES_MAX / 2 };
 
 static const char *const KINDS[] = {"typing", "offer", "answer", "ice", "busy", "end"};
 enum { KIND_TYPING, KIND_OFFER };
@@ -26,7 +28,7 @@ static void note_ok(struct call *call)
     call_ok(call, &ok);
 }
 
-/* ---- to one member ---- */
+/* ---- notes to one member ---- */
 
 struct telling {
     struct reading reading;
@@ -34,14 +36,14 @@ struct telling {
     struct txn_check checks[2]; /* The sender and the recipient must be members. */
     char to[ID_BYTES_MAX], to_key[CHAT_KEY_BYTES];
     uint8_t to_len;
-    bool rings;  /* The note is an offer. */
-    bool listed; /* The chat is in the sender's list: see person_shares. */
+    bool rings;  /* The note is a call offer, which makes the recipient's devices ring. */
+    bool listed; /* The chat is in the sender's chat list; see person_shares. */
     bool refused;
     struct fault fault;
     struct buf packed;
 };
 
-/* Whether the event that an offer names is a call. */
+/* Whether `query` found a call event at the seq that the offer refers to. */
 static bool is_call(const struct store_query *query)
 {
     struct reader r = reader_of(buf_bytes(&query->rows));
@@ -51,7 +53,8 @@ static bool is_call(const struct store_query *query)
     return !r.failed && record.seq == query->from && record.kind == EVENT_CALL;
 }
 
-/* Send the note when its turn comes, even if the connection has closed, as after a final "end". */
+/* Send the note, or its error, once the connection's earlier notes are done. Send it even if the
+ * connection has closed, because a client may disconnect right after its final "end" note. */
 static void telling_tell(struct sending *sending)
 {
     struct telling *telling = CONTAINER_OF(sending, struct telling, sending);
@@ -87,8 +90,9 @@ static void telling_asked(struct client_query *request, int err)
     sends_decided(seat == NULL ? NULL : &seat->notes, &telling->sending);
 }
 
-/* Check the sender's role in the cached chat state. An unknown sender may have just joined, so the
- * store checks their membership. A new member is never an admin. */
+/* Check the sender's role in the cached chat state. A sender who is missing from the cache may have
+ * just joined, so leave the membership check to the query. This does not apply if only admins may
+ * write, because a new member is never an admin. */
 static void telling_loaded(struct room_waiter *waiter, int err)
 {
     struct telling *telling = CONTAINER_OF(waiter, struct telling, reading.waiter);
@@ -108,7 +112,7 @@ static void telling_loaded(struct room_waiter *waiter, int err)
         client_query(reading->call.worker->client, &reading->request);
 }
 
-/* Nothing to do here: telling_tell does all the work. */
+/* The send queue requires a `go` callback, but telling_tell does all the work. */
 static void telling_go(struct sending *sending)
 {
     (void)sending;
@@ -148,7 +152,7 @@ static void tell_member(struct session *session, struct op *op, struct args *arg
     reading_wait(reading, telling_loaded);
 }
 
-/* ---- to the chat's followers ---- */
+/* ---- notes to all of the chat's followers ---- */
 
 struct typing {
     struct reading reading;

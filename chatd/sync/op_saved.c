@@ -1,8 +1,10 @@
-/* chatd/sync/op_saved.c -- saved and saved.set: the messages that a user has saved for later.
+/* chatd/sync/op_saved.c -- `saved` and `saved.set`, for the messages that a user has saved for
+ * later.
  *
- * The list holds references and no text, so editing, deleting and losing access need no change
- * here: a client reads each message with hist. The list has its own stream, which a login does not
- * read. A write to the user's stream follows each change, and tells their devices. */
+ * The list holds only references, and clients read each message with `hist`. It therefore needs no
+ * update when a message is edited or deleted, or when the user loses access. The list has its own
+ * stream, so that it is not loaded at login. After each change, a write to the user's stream
+ * notifies their devices. */
 #include <stdlib.h>
 
 #include "chatd/db/message_ref.h"
@@ -21,7 +23,8 @@ static struct slice saved_stream(struct rpc *rpc)
     return db_name(rpc->task, SAVED_STREAM, rpc->user);
 }
 
-/* Read the list. The fence row comes first, if anything was ever saved, and then the messages. */
+/* Read the list. The first row is SAVED_FENCE, whose version detects concurrent changes, and the
+ * messages follow. There are no rows if nothing was ever saved. */
 static int read_rows(struct rpc *rpc, struct slice *rows)
 {
     return db_list(rpc->task, saved_stream(rpc), slice_str(""), SAVED_MAX + 1, rows);
@@ -86,7 +89,8 @@ static void sweep(struct db_txn *txn, struct slice rows, struct slice except, ui
     txn->txn.forget = version;
 }
 
-/* An empty value removes the message. ERR_REJECTED: the list was changed in the meantime. */
+/* Try once to add a message, or to remove it if `value` is empty. Returns ERR_REJECTED if the list
+ * changed concurrently. */
 static int try_change(struct rpc *rpc, struct slice key, struct slice value)
 {
     struct slice rows, fence = slice_str(SAVED_FENCE);
@@ -138,7 +142,8 @@ static int op_saved_set(struct rpc *rpc)
                                    (const char *)ref.chat.data, (unsigned long long)ref.seq);
     int err = arg_flag(rpc->args, "saved") ? add(rpc, &ref, key) : change(rpc, key, slice_str(""));
     if (err != 0) return err;
-    /* Notify the devices even if nothing changed: this may retry a request that failed here. */
+    /* Notify the user's devices even if nothing changed, because an earlier attempt may have
+     * changed the list and then failed at this step. */
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     db_set(txn, slice_str(USER_SAVED), slice_str(VALUE_SET));
     return db_commit(txn);

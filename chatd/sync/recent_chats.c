@@ -5,7 +5,7 @@
 
 enum { LIST_PAGE = 5000, HEADS_MAX = 2000 };
 
-/* One request for the heads of some chats of one partition. */
+/* One request for the stream heads of several chats in the same partition. */
 struct heads_read {
     struct client_heads request;
     struct task *task;
@@ -25,7 +25,7 @@ static int by_time(const void *a, const void *b)
     return slice_compare(x->chat, y->chat);
 }
 
-/* Append a slice to names for each chat that the user is in. */
+/* Append the name of each of the user's chats to `names`, encoded with buf_slice. */
 static int read_names(struct rpc *rpc, struct buf *names, size_t *count)
 {
     struct db_scan *scan =
@@ -58,7 +58,7 @@ static void heads_done(struct client_heads *request, int err)
     task_wake(read->task, err);
 }
 
-/* The chats are sorted by partition. */
+/* Read the time of each chat's last event. `chats` must be sorted by partition. */
 static int read_times(struct task *task, struct recent_chat chats[], size_t count)
 {
     struct slice *names = task_alloc(task, HEADS_MAX * sizeof(*names));

@@ -1,6 +1,6 @@
-/* chatd/sync/recent_chats.h -- a user's chats, by the time of their last event.
+/* chatd/sync/recent_chats.h -- lists a user's chats, sorted by the time of their last event.
  *
- * Thread: the worker's. Bounds: PERSON_CHATS_MAX chats are compared. */
+ * Thread: the worker's. Bounds: at most PERSON_CHATS_MAX chats. */
 #ifndef CHATD_SYNC_RECENT_CHATS_H_
 #define CHATD_SYNC_RECENT_CHATS_H_
 

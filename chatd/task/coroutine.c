@@ -29,10 +29,11 @@
 #endif
 
 enum {
-    GUARD_BYTES = 64 * 1024, /* A multiple of every page size. */
+    /* The inaccessible area below the stack. A multiple of every page size. */
+    GUARD_BYTES = 64 * 1024,
 };
 
-/* One side of a switch: the coroutine, or the code that entered it. */
+/* One side of a context switch: the coroutine, or the code that entered it. */
 struct side {
     ucontext_t context;
     const void *stack;
@@ -44,11 +45,12 @@ struct coroutine {
     struct side inside, outside;
     void (*body)(void *arg);
     void *arg;
-    char *mapping; /* The guard, then the stack. */
+    char *mapping; /* The mapped memory: GUARD_BYTES, followed by the stack. */
     unsigned valgrind_id;
 };
 
-/* This is swapcontext, which ASan intercepts to print a warning even when it is annotated. */
+/* Equivalent to swapcontext. That function is avoided because ASan intercepts it and prints a
+ * warning, even when the switch is annotated. */
 static void switch_sides(struct side *from, struct side *to)
 {
     volatile bool resumed = false;
@@ -67,7 +69,8 @@ static void arrive_inside(struct coroutine *coroutine)
                                          &coroutine->outside.stack_bytes));
 }
 
-/* makecontext passes only ints. */
+/* The coroutine's entry point. makecontext passes only ints, so the pointer arrives in two
+ * halves. */
 static void start(unsigned high, unsigned low)
 {
     struct coroutine *coroutine = (struct coroutine *)(uintptr_t)((uint64_t)high << 32 | low);
@@ -110,7 +113,8 @@ struct coroutine *coroutine_create(void (*body)(void *arg), void *arg, size_t st
 
 void coroutine_destroy(struct coroutine *coroutine)
 {
-    /* Its frames never returned, and would leave the next mapping at this address poisoned. */
+    /* The coroutine's functions never returned, so parts of its stack are still poisoned. Unpoison
+     * them, or ASan would report errors in the next mapping at this address. */
     ASAN(__asan_unpoison_memory_region(coroutine->inside.stack, coroutine->inside.stack_bytes));
     TSAN(__tsan_destroy_fiber(coroutine->inside.sanitizer));
     VALGRIND_STACK_DEREGISTER(coroutine->valgrind_id);

@@ -12,13 +12,14 @@
 #include "chatd/task/coroutine.h"
 
 enum {
-    SPARE_STACKS_MAX = 32, /* Enough for everyday load. The stacks of a burst are unmapped. */
-    RETRY_MS = 100,        /* After the system had no memory for a stack. */
+    /* Idle stacks kept for reuse, enough for normal load. Any more are unmapped. */
+    SPARE_STACKS_MAX = 32,
+    RETRY_MS = 100, /* The retry delay after a stack could not be allocated. */
 };
 
 struct task_stack {
     struct coroutine *coroutine;
-    struct task *task; /* NULL once it has ended. */
+    struct task *task; /* NULL once the task has ended. */
     struct task_stack *next;
 };
 
@@ -30,7 +31,7 @@ static void stack_main(void *arg)
     for (;;) {
         struct task *task = stack->task;
         task->run(task, task->arg);
-        CHECK(task->wakeups == 0); /* It has waited for every operation that it started. */
+        CHECK(task->wakeups == 0); /* A task must wait for every operation that it starts. */
         task_free_since(task, NULL);
         stack->task = NULL;
         coroutine_leave(stack->coroutine);

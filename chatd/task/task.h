@@ -1,13 +1,15 @@
-/* chatd/task/task.h -- work that takes several steps, written as one function from top to bottom.
+/* chatd/task/task.h -- tasks, which let asynchronous work be written as straight-line code.
  *
- * A task runs on a coroutine. When it waits for the log store, a timer or another server, the event
- * loop goes on. The task's memory is freed in one place, when its function returns.
+ * A task runs on a coroutine. While it waits for the log store, a timer or another server, the
+ * event loop keeps running. All of the task's memory is freed when its function returns.
  *
  * A function may wait only if it takes a `struct task *` or a `struct rpc *`. After such a call,
- * sessions, seats and chat state may be gone: look them up again. Memory from the task stays valid.
+ * sessions, subscriptions and cached chat state may have been freed, so look them up again. Memory
+ * allocated from the task stays valid.
  *
- * Thread: the loop's. Bounds: `stacks_max` tasks run at a time, and the others wait their turn.
- * Callers must limit the tasks that they start; see chatd/rpc/rpc.h. Tests:  task_test. */
+ * Thread: the loop's. Tests: task_test.
+ * Bounds: `stacks_max` tasks run at a time, and the others are queued. Callers must limit the
+ * number of tasks that they start; see chatd/rpc/rpc.h. */
 #ifndef CHATD_TASK_TASK_H_
 #define CHATD_TASK_TASK_H_
 
@@ -15,14 +17,17 @@
 #include "log/env/env.h"
 #include "raft/client/meter.h"
 
-/* The tasks of one event loop. Its owner sets the public fields, and zeroes the rest. */
+/* Runs the tasks of one event loop. The owner sets the public fields, and zeroes the rest. */
 struct scheduler {
     struct env *env;
     struct client *client;
-    struct client_meter *meter; /* Optional. A task keeps the payer that it was created under. */
+    /* Optional. A task's work is charged to the budget (meter->payer) that was current when the
+     * task was created. */
+    struct client_meter *meter;
     unsigned stacks_max;
-    /* Optional, for commands and tests: run one turn of the loop. A task that was never started
-     * waits by calling this, so the main thread can use it like a blocking API. */
+    /* An optional callback, for CLI commands and tests, that runs one event loop iteration. A task
+     * that was created but never started waits by calling it repeatedly, so the main thread can
+     * call waiting functions as if they were blocking. */
     void (*run_loop)(void *arg);
     void *run_loop_arg;
     bool stopped; /* Read-only: see scheduler_stop. */
@@ -33,8 +38,8 @@ struct scheduler {
     struct env_timer retry;
 };
 
-/* Call this just before client_destroy. From now on task_sleep and the functions of chatd/db/db.h
- * return ERR_CANCELED, so all tasks run to their end. */
+/* Make task_sleep and the functions of chatd/db/db.h return ERR_CANCELED from now on, so that all
+ * tasks finish. Call this just before client_destroy. */
 void scheduler_stop(struct scheduler *scheduler);
 /* Free the spare stacks. All tasks must have ended. */
 void scheduler_close(struct scheduler *scheduler);
@@ -43,8 +48,8 @@ struct task {
     struct scheduler *scheduler;
     struct env *env;       /* Copied from the scheduler. */
     struct client *client; /* Copied from the scheduler. */
-    /* Set before task_start if another task waits for this one. A nested task gets a stack at once,
-     * because tasks that hold all the stacks could otherwise wait for each other forever. */
+    /* Set this before task_start if another task will wait for this one. A nested task is exempt
+     * from `stacks_max`, because it would deadlock if the waiting tasks held all the stacks. */
     bool nested;
     uint32_t deadline_ms; /* The timeout of each log store request, or 0 for the default. */
 
@@ -58,37 +63,39 @@ struct task {
     int err;
 };
 
-/* Create a task, copy what it needs into its memory, and then start it or destroy it. */
+/* Create a task. The caller copies any inputs into the task's memory, and then calls task_start or
+ * task_destroy. */
 struct task *task_create(struct scheduler *scheduler);
-/* Call run(task, arg) on a coroutine, usually before this returns. The task is destroyed when run
- * returns. */
+/* Call run(task, arg) on a coroutine. It usually starts before this function returns. The task is
+ * destroyed when `run` returns. */
 void task_start(struct task *task, void (*run)(struct task *task, void *arg), void *arg);
-void task_destroy(struct task *task); /* Only for a task that was never started. */
+void task_destroy(struct task *task); /* Free a task that was never started. */
 
 /* ---- waiting ---- */
 
-/* Report that an operation has finished. It has the signature of most completion callbacks:
+/* Tell a task that an operation has finished. This can be passed as a completion callback:
  *
  *     directory_update(task->client, stream, task_wake, task);
  *     int err = task_wait(task);
  *
- * It may be called before task_wait. Otherwise the task continues inside this call, and may end. */
+ * Calling task_wake before task_wait is allowed. If the task is already waiting, it resumes inside
+ * this call, and may have been freed by the time the call returns. */
 void task_wake(void *task, int err);
-/* Wait for count calls of task_wake, and return the first error that they reported, or 0. */
+/* Wait for `count` calls of task_wake, and return the first error that they reported, or 0. */
 int task_wait_all(struct task *task, unsigned count);
 static inline int task_wait(struct task *task)
 {
     return task_wait_all(task, 1);
 }
 
-/* ERR_CANCELED: the scheduler has stopped. */
+/* Wait for `delay_ms`. Returns ERR_CANCELED if the scheduler stops or has already stopped. */
 MUST_CHECK int task_sleep(struct task *task, uint64_t delay_ms);
-/* Call work(arg) on another thread, and wait for it. If `lane` is NULL, any thread of `class` does
- * the work. */
+/* Call work(arg) on another thread, and wait for it. `lane` selects a dedicated thread. If it is
+ * NULL, any pool thread for `class` does the work. */
 void task_offload(struct task *task, struct env_lane *lane, enum env_class class,
                   void (*work)(void *arg), void *arg);
 
-/* ---- memory: none of these wait, and all of it is freed with the task, newest first ---- */
+/* ---- task memory: freed with the task, newest first. These functions never wait. ---- */
 
 /* Allocate zeroed memory. The optional `cleanup` is called just before the memory is freed. */
 void *task_alloc_with(struct task *task, size_t bytes, void (*cleanup)(void *data));
@@ -96,12 +103,13 @@ static inline void *task_alloc(struct task *task, size_t bytes)
 {
     return task_alloc_with(task, bytes, NULL);
 }
-/* Both results are NUL-terminated, so their data is also a C string. */
+/* Copy or format text into the task's memory. The result's data is NUL-terminated. */
 struct slice task_copy(struct task *task, struct slice bytes);
 struct slice task_format(struct task *task, const char *format, ...) PRINTF_LIKE(2, 3);
 struct buf *task_buf(struct task *task);
-struct buf *task_secret_buf(struct task *task); /* Its contents are wiped when it is freed. */
-/* Call run(arg) when the task's memory is freed. run must not wait. */
+/* Like task_buf, but the contents are zeroed before they are freed. */
+struct buf *task_secret_buf(struct task *task);
+/* Call run(arg) when the task's memory is freed. `run` must not wait. */
 void task_defer(struct task *task, void (*run)(void *arg), void *arg);
 
 /* To keep a long loop from accumulating memory, call task_mark before the loop and task_free_since

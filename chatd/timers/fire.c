@@ -14,7 +14,8 @@
 enum {
     RETRY_MS_MIN = 1000,
     RETRY_MS_MAX = 60 * 1000,
-    /* A message that is overdue by more than this is not sent; the author decides what to do. */
+    /* A scheduled message that is overdue by more than this is not sent. Its author is notified
+     * instead. */
     LATE_MS = 24 * 3600 * 1000,
 };
 #define FAILED_KEPT_MS (INT64_C(30) * 24 * 3600 * 1000)
@@ -55,7 +56,8 @@ static int tell_refusal(const struct firing *firing, struct timer *timer)
 {
     struct slice key =
         task_format(firing->task, "refused %016" PRIx64 " %" PRIu64, timer->origin, timer->order);
-    /* Ignore the custom text after a logout, because an intruder may have written it. */
+    /* If a logout canceled the message, use the default notification text, because whoever set the
+     * custom text may have been an intruder. */
     bool custom = timer->text.len > 0 && !slice_is(timer->error, "LOGOUT");
     int err = reminder_post(firing->task, firing->timers->user, key,
                             custom ? timer->text : slice_str(DEFAULT_NOTICE));
@@ -100,7 +102,8 @@ static int fire_message(struct firing *firing, struct timer *timer)
     struct slice unknown = slice_str(fault_name(FAULT_UNKNOWN));
     if (firing->now_ms - timer->at_ms > LATE_MS)
         return refuse(firing, timer, untried ? slice_str("LATE") : unknown);
-    /* Every attempt changes the version, so an earlier attempt can no longer decide the outcome. */
+    /* Write TIMER_FIRING on every attempt. That changes the timer's version, so an earlier attempt
+     * that is still running can no longer record its outcome. */
     int err = move(firing, timer, TIMER_FIRING);
     if (err != 0) return err;
     struct reply reply = send_as_owner(firing, timer);
@@ -109,20 +112,23 @@ static int fire_message(struct firing *firing, struct timer *timer)
         return store(firing, timer, TIMER_REMOVAL);
     }
     struct slice error, used;
-    if (!scan_member(reply.body, "t", &error)) return ERR_CANCELED; /* The worker has stopped. */
+    /* The reply has no error type only if the worker has stopped. */
+    if (!scan_member(reply.body, "t", &error)) return ERR_CANCELED;
     error = slice_range(error, 1, error.len - 1);
     bool limited = slice_is(error, fault_name(FAULT_RATE));
-    /* Only a refusal by the log store shows that no earlier attempt has succeeded. */
+    /* On a retry, an earlier attempt may have sent the message. Only a rejection by the log store
+     * itself, which sets `used`, rules that out. */
     bool unsent = untried || (scan_member(reply.body, "used", &used) && slice_is(used, "true"));
     if (reply.status < 500 && !limited) return refuse(firing, timer, unsent ? error : unknown);
     firing->after_ms = reply.after_ms;
-    /* Nothing was sent, so let the author cancel again: a wait for slow mode can take hours. */
+    /* Nothing was sent, so go back to TIMER_WAITING, in which the author can still cancel. In a
+     * chat with slow mode, the retry may be hours away. */
     if (untried && (limited || slice_is(error, fault_name(FAULT_NOLEADER))))
         err = move(firing, timer, TIMER_WAITING);
     return err != 0 ? err : ERR_BUSY;
 }
 
-/* ---- all timers ---- */
+/* ---- reminders, and firing a user's due timers ---- */
 
 static int fire_reminder(const struct firing *firing, struct timer *timer)
 {
@@ -163,7 +169,8 @@ static int64_t retry_ms(const struct firing *firing, const struct timer *timer)
     return firing->now_ms + (wait_ms > firing->after_ms ? wait_ms : firing->after_ms);
 }
 
-/* Fire the due timers, and return the next due time. A delayed timer blocks only its own chat. */
+/* Fire the due timers, and return the next due time. If a timer must be retried, later timers for
+ * the same chat wait for it, to keep their order. */
 static int64_t fire_due(struct firing *firing)
 {
     struct timer *all = firing->timers->slots;
@@ -190,7 +197,8 @@ static int64_t fire_due(struct firing *firing)
     return next_ms;
 }
 
-/* Delete an expired status, which notifies the user's watchers. Readers already hide the status. */
+/* Delete the user's status if it has expired. Reads already hide an expired status, but the
+ * deletion notifies the clients that watch this user. */
 static int expire_status(const struct firing *firing, int64_t *next_ms)
 {
     struct slice stream = db_name(firing->task, USER_STREAM, firing->timers->user);

@@ -1,7 +1,8 @@
-/* chatd/timers/fire.h -- carry out one user's timers that are due, and end an expired status.
+/* chatd/timers/fire.h -- fires one user's due timers, and clears their status if it has expired.
  *
- * A timer is claimed, which stops changes to it, then posted with an idempotency key, and then
- * removed. Any number of front-ends may do that at the same time, and die at any step.
+ * A timer is first marked TIMER_FIRING, so that the user can no longer change it. Its message is
+ * then posted with an idempotency key, and the timer is removed. This is safe even if several
+ * front-ends fire the same timer, or one crashes at any step.
  * Thread: the worker's. Errors: those of chatd/db/db.h. Tests: timers_test. */
 #ifndef CHATD_TIMERS_FIRE_H_
 #define CHATD_TIMERS_FIRE_H_
@@ -10,7 +11,8 @@
 
 #define TIMER_NEVER INT64_MAX
 
-/* *next_ms is when to call this again, or TIMER_NEVER. */
+/* Fire the user's timers that are due at `now_ms`. Sets *next_ms to the time at which to call this
+ * again, or to TIMER_NEVER. */
 MUST_CHECK int timers_fire(struct task *task, struct worker *worker, struct slice user,
                            int64_t now_ms, int64_t *next_ms);
 

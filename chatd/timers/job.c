@@ -1,8 +1,8 @@
 /* chatd/timers/job.c -- see job.h.
  *
- * A pass fires a user's due timers, and then writes the time of the next one to the user's entry.
- * That write needs the version that the entry had before the pass, so it never hides a timer that
- * was added meanwhile. */
+ * A pass fires one user's due timers, and then writes the next due time to the user's entry in the
+ * timer index. That write succeeds only if the entry has not changed since the pass began, so a
+ * timer that was added meanwhile is never missed. */
 #include "chatd/timers/job.h"
 
 #include <stdlib.h>
@@ -14,18 +14,20 @@
 #include "raft/client/assignment.h"
 
 enum {
-    TICK_MS = 500, /* Poll the wall clock, because it can jump. */
+    /* How often to check for due timers. The job polls because the wall clock can jump. */
+    TICK_MS = 500,
     PASSES_MAX = 64,
     RETRY_MS = 1000,
     RETRY_DOUBLINGS_MAX = 5,
-    /* A short first timeout keeps a leaderless partition from tying up all passes. */
+    /* The request timeout on a user's first attempt. It is short so that a partition without a
+     * leader cannot tie up all PASSES_MAX slots. */
     FIRST_DEADLINE_MS = 2000,
     CLOCK_VALID_MS = 5000,
 };
 
 struct entry {
     UT_hash_handle hh;
-    struct list ready; /* In the job's list while it waits for a pass. */
+    struct list ready; /* Links the entry into the job's `ready` queue while it is due. */
     struct shard *shard;
     int64_t due_ms;
     uint64_t version;
@@ -38,7 +40,7 @@ struct shard {
     struct timers_job *job;
     struct db_watch watch;
     bool watching;
-    struct entry *entries; /* By user. */
+    struct entry *entries; /* A hash table, keyed by user id. */
     int64_t next_ms;       /* No idle entry is due before this time. */
     char name[SCHEMA_NAME_BYTES];
 };
@@ -54,7 +56,7 @@ struct timers_job {
     bool stopped;
 };
 
-/* ---- the time ---- */
+/* ---- the current time, checked against the nodes' clock ---- */
 
 /* Cap the time at the nodes' clock, so that a front-end whose clock is ahead fires nothing
  * early. */
@@ -75,7 +77,8 @@ static int64_t time_ms(const struct timers_job *job)
     return clock_is_checked(job) ? checked_time_ms(job) : env_wall_ms(job->worker->env);
 }
 
-/* Measure the offset to the nodes' clock with a write, which returns the replicas' median time. */
+/* Measure the offset to the nodes' clock. This commits a dummy write, because its outcome has the
+ * median of the replicas' clocks. */
 static int check_clock(struct task *task, const struct shard *shard)
 {
     struct timers_job *job = shard->job;
@@ -89,7 +92,7 @@ static int check_clock(struct task *task, const struct shard *shard)
     return 0;
 }
 
-/* ---- the copy of the index ---- */
+/* ---- the in-memory copy of the timer index ---- */
 
 static struct entry *find_entry(const struct shard *shard, struct slice user)
 {
@@ -105,7 +108,7 @@ static void remove_entry(struct shard *shard, struct entry *entry)
     free(entry);
 }
 
-/* Queue the entry if it is due, and otherwise note when it will be. */
+/* Queue the entry if it is due. Otherwise dequeue it, and update the shard's next due time. */
 static void place_entry(struct entry *entry, int64_t now_ms)
 {
     struct shard *shard = entry->shard;
@@ -166,9 +169,10 @@ static void set_watching(struct shard *shard, bool watching)
     if (!watching) clear_entries(shard);
 }
 
-/* ---- passes ---- */
+/* ---- firing each user's timers ---- */
 
-/* A pass copies these fields, because the entry may be freed while the pass waits. */
+/* One run over a user's due timers. The fields are copied from `struct entry`, which may be freed
+ * while the task waits. */
 struct pass {
     struct shard *shard;
     struct slice user;
@@ -204,7 +208,7 @@ static void run_pass(struct task *task, void *arg)
     if (entry->due_ms < pass->shard->next_ms) pass->shard->next_ms = entry->due_ms;
 }
 
-/* The pass is charged to the user's work budget. */
+/* Start a task that fires the user's due timers, charged to that user's work budget. */
 static void start_pass(struct timers_job *job, struct entry *entry)
 {
     struct worker *worker = job->worker;
@@ -227,7 +231,9 @@ static void start_passes(struct env_timer *timer)
     struct timers_job *job = CONTAINER_OF(timer, struct timers_job, dispatch);
     while (job->passes_count < PASSES_MAX && !list_empty(&job->ready)) {
         struct entry *entry = CONTAINER_OF(job->ready.next, struct entry, ready);
-        place_entry(entry, time_ms(job)); /* The clock may have turned out to be ahead. */
+        /* Check again that the entry is due, because check_clock may have found since it was queued
+         * that the local clock is ahead. */
+        place_entry(entry, time_ms(job));
         if (!list_empty(&entry->ready)) start_pass(job, entry);
     }
 }

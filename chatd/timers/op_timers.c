@@ -29,7 +29,7 @@ static int with_timers(struct rpc *rpc, int (*attempt)(struct rpc *rpc, struct t
     return ERR_BUSY;
 }
 
-/* An empty id finds a free slot. */
+/* Return the timer with this id, or NULL. An empty `id` finds a free slot. */
 static struct timer *find_timer(struct timers *timers, struct slice id)
 {
     for (struct timer *timer = timers->slots; timer < timers->slots + TIMERS_MAX; timer++)
@@ -41,17 +41,19 @@ static int commit(struct rpc *rpc, const struct timers *timers, const struct tim
                   enum timer_change change)
 {
     struct db_txn *txn = timer_txn(rpc->task, timers, timer, change);
-    db_check(txn, (struct txn_check){TXN_IF_LAST, .number = timers->last}); /* Ids stay unique. */
+    /* Fail if another request has changed the user's timers, so that two cannot create the same
+     * id. */
+    db_check(txn, (struct txn_check){TXN_IF_LAST, .number = timers->last});
     db_append(txn, (struct txn_record){.kind = TIMERS_CHANGED});
     if (timers->last % RECORDS_KEPT == 0) txn->txn.trim = timers->last;
     int err = db_commit(txn);
     if (err != 0) return err;
     timers_announce(rpc->task, rpc->user);
     err = timers_wake(rpc->task, rpc->user);
-    return err == ERR_CANCELED ? err : 0; /* The repair job retries a failed wakeup. */
+    return err == ERR_CANCELED ? err : 0; /* If timers_wake failed, the repair job retries it. */
 }
 
-/* ---- the fields ---- */
+/* ---- reading and validating the request's fields ---- */
 
 static void set_time(struct rpc *rpc, const struct timers *timers, struct timer *timer)
 {

@@ -15,7 +15,8 @@ static int name_bot(struct task *task)
     return err == ERR_REJECTED ? 0 : err;
 }
 
-/* The user's chat list comes last, so an entry there shows that the rest is done. */
+/* Create the user's direct chat with the reminder bot. The chat is added to the user's chat list
+ * last, so finding it there proves that the other steps are complete. */
 static int create_chat(struct task *task, struct slice user, struct slice chat)
 {
     const struct slice members[] = {user, slice_str(REMINDER_BOT)};

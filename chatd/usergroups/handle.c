@@ -7,7 +7,8 @@
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
 
-enum { NAMES_PAGE = 500, NAMES_MAX = 5000 }; /* These limit the search for a conflicting name. */
+/* The page size and the total limit when scanning for a user name that conflicts with a handle. */
+enum { NAMES_PAGE = 500, NAMES_MAX = 5000 };
 
 static const char *const RESERVED[] = {"channel", "all", "everyone", "here", "online"};
 
@@ -41,7 +42,8 @@ static int check_login(struct task *task, struct slice typed)
     return err == 0 ? ERR_EXISTS : err == ERR_NOT_FOUND ? 0 : err;
 }
 
-/* A name without spaces is its own first name. */
+/* Return ERR_EXISTS if the normalized handle `plain` equals the first word of any user's display
+ * name. */
 static int check_first_names(struct task *task, struct slice plain)
 {
     char memory[DIRECTORY_KEY_BYTES];

@@ -1,4 +1,4 @@
-/* chatd/usergroups/handle.h -- which handles a new user group may have.
+/* chatd/usergroups/handle.h -- validates the handle of a new user group, such as @oncall.
  *
  * Thread: the task's. Tests: usergroups_test, with the cases in tests/lib/words.json. */
 #ifndef CHATD_USERGROUPS_HANDLE_H_
@@ -8,8 +8,8 @@
 
 /* Return NULL if the handle is valid, or else an error message. `handle` must be valid UTF-8. */
 const char *handle_validate(struct task *task, struct slice handle);
-/* Returns ERR_EXISTS if @handle already refers to a whole channel, or to a user's id, login, name
- * or first name. */
+/* Returns ERR_EXISTS if the handle is a reserved mention such as @channel, or matches a user's id,
+ * login, name or first name. */
 MUST_CHECK int handle_check_unused(struct task *task, struct slice handle);
 
 #endif /* CHATD_USERGROUPS_HANDLE_H_ */

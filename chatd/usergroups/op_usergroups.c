@@ -1,4 +1,5 @@
-/* chatd/usergroups/op_usergroups.c -- manage and list user groups, and preview whom they reach. */
+/* chatd/usergroups/op_usergroups.c -- operations that manage and list user groups, and that preview
+ * which users a group mention would notify. */
 #include "chatd/ldap/settings.h"
 #include "chatd/live/visibility.h"
 #include "chatd/messages/group_mentions.h"
@@ -10,8 +11,9 @@ static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
 /* ---- changing ---- */
 
-/* Validate a new group's handle, and check the limit on groups. To enforce the limit, the caller
- * must commit only if the fence still has the version returned in *fence. */
+/* Validate a new group's handle, and check the limit on the number of groups. To keep concurrent
+ * requests within that limit, the caller must commit only if USERGROUPS_FENCE still has the version
+ * returned in *fence. */
 static int check_new(struct rpc *rpc, const struct user_group *group, uint64_t *fence)
 {
     struct item_view item;
@@ -48,7 +50,8 @@ static int set_source(struct rpc *rpc, struct user_group *group)
     return 0;
 }
 
-/* erased[i] says whether user i is erased. The first attempt fills it in. */
+/* Set the group's members from the request, leaving out erased users. erased[i] is looked up for
+ * the request's i-th user if `first` is true, and reused on retries. */
 static int set_members(struct rpc *rpc, struct user_group *group, bool first, bool erased[])
 {
     if (!arg_given(rpc->args, "users")) return 0;

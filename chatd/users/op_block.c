@@ -1,7 +1,8 @@
-/* chatd/users/op_block.c -- me.block, me.unblock and me.blocks: the users that a user has blocked.
+/* chatd/users/op_block.c -- me.block, me.unblock and me.blocks, which manage a user's block list.
  *
- * The user's own list changes first, with a record. Then the direct chat of the two is updated
- * (chatd/live/block.h), so that the block holds at the commit point of every later message. */
+ * A change first updates the list, and appends a record to the user's stream. It then updates the
+ * two users' direct chat (chatd/live/block.h), so that the block is enforced when any later message
+ * commits. */
 #include "chatd/live/block.h"
 #include "chatd/rpc/rpc.h"
 
@@ -12,12 +13,13 @@ enum {
     ATTEMPTS_MAX = 10, /* An attempt fails only if another worker changes the list. */
 };
 
-/* Refuse a new block if the list is full. If the list is read, *head becomes the stream's head as
- * of that read. */
+/* Refuse a new block if the list is full. If this has to read the list, it updates *head to the
+ * stream's head at that read. */
 static int check_limit(struct rpc *rpc, struct slice key, struct stream_head *head)
 {
     uint64_t max = rpc->worker->front->config->limits.blocks;
-    if (head->last < max) return 0; /* The list has had too few changes to be full. */
+    /* Each block appends a record, so with fewer than `max` records the list cannot be full. */
+    if (head->last < max) return 0;
     struct store_query list =
         query_attributes(rpc->user_stream, slice_str(USER_BLOCK), LIST_ROWS_MAX);
     int err = db_query(rpc->task, &list);
@@ -42,7 +44,8 @@ static int write_list(struct rpc *rpc, struct slice user, bool block, seq_t *seq
 
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     if (block) {
-        /* Every change appends a record, so checking the last seq detects any change. */
+        /* Fail if the list has changed since check_limit. Every change appends a record, so it is
+         * enough to check the last seq. */
         enum txn_check_kind kind = head.version == 0 ? TXN_IF_STREAM_ABSENT : TXN_IF_LAST;
         db_check(txn, (struct txn_check){.kind = kind, .number = head.last});
         db_set(txn, key, slice_str("1"));
@@ -69,7 +72,8 @@ static int set_blocked(struct rpc *rpc, bool block)
     rpc_leave_pool(rpc);
 
     err = block_apply(rpc->task, rpc->user, user, block, seq);
-    /* The list has changed, and the repair job will finish the rest. */
+    /* The list has already changed, so do not return an error that means "nothing happened". The
+     * repair job will update the direct chat. */
     return err == ERR_NO_LEADER || err == ERR_BUSY ? ERR_UNKNOWN : err;
 }
 

@@ -8,10 +8,11 @@
 #define EXAMPLE_IMAGE "UklGRhoAAABXRUJQVlA4TA0AAAAvAAAAEAcQERGIiP4HAA=="
 #define EXAMPLE_HASH "86be52bdb7547413cafb3ed175a806a7"
 
-/* Concurrent changes conflict with each other, so a user's changes run one at a time. */
+/* Concurrent emoji changes conflict, so reuse a pool that runs one request per user at a time. */
 #define POOL_EMOJI POOL_BLOCKS
 
-enum { IMAGES_MAX = 8 }; /* One answer stays below CONN_QUEUE_BYTES_HIGH. */
+/* Images per emoji.get request. This keeps the response below CONN_QUEUE_BYTES_HIGH. */
+enum { IMAGES_MAX = 8 };
 
 static int check_change(struct rpc *rpc, struct slice name)
 {
@@ -106,7 +107,8 @@ static int op_get(struct rpc *rpc)
     for (size_t i = 0; i < count && err == 0; i++)
         if (custom_emoji_name_valid(names[i]))
             err = custom_emoji_read(rpc->task, names[i], &images[i]);
-    if (err == 0) err = rpc_await_reader(rpc, &waited); /* Events may have come in meanwhile. */
+    /* Wait again, because pushed events may have filled the connection during the reads. */
+    if (err == 0) err = rpc_await_reader(rpc, &waited);
     if (err != 0) return err;
     out_key(rpc->reply, "emoji");
     out_array(rpc->reply);

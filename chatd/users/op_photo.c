@@ -28,7 +28,7 @@ static int route_photo(struct rpc *rpc)
         request_reply(request, 404, "text/plain", slice_str("no such photo\n"));
         return 0;
     }
-    /* A shared cache would go on serving a photo that was removed. */
+    /* Allow only private caching, because a shared cache would keep serving a removed photo. */
     request_cache(request, "private, max-age=2592000, immutable");
     request_reply(request, 200, photo_format(image)->type, image);
     return 0;

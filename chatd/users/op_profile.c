@@ -1,7 +1,7 @@
-/* chatd/users/op_profile.c -- me.set, me.get and user.get: profiles.
+/* chatd/users/op_profile.c -- me.set, me.get and user.get, which change and read user profiles.
  *
- * A name is only for display, and two users may have the same one. Every user may read every
- * profile, unless the organization restricts that (chatd/live/visibility.h). */
+ * A name is only for display, and need not be unique. Every user may read every profile, unless the
+ * organization restricts visibility (chatd/live/visibility.h). */
 #include "chatd/db/directory.h"
 #include "chatd/db/timers.h"
 #include "chatd/live/visibility.h"
@@ -36,7 +36,7 @@ static void write_profile(struct rpc *rpc, struct slice user, struct slice rows)
     }
 }
 
-/* An unknown user has an empty profile. */
+/* Write a user's profile to the response. An unknown user gets an empty profile. */
 static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
 {
     struct permit *permit = task_alloc(rpc->task, sizeof(*permit));
@@ -47,7 +47,9 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
     struct store_query query =
         query_attributes(KEY(USER_STREAM, user), slice_str(USER_PROFILE), PROFILE_ROWS_MAX);
     query.limit_bytes = VALUE_BYTES_MAX;
-    struct store_query checked = query; /* Only guests and deactivated users cost more reads. */
+    /* First read on the condition that the user is active and not a guest, so that the common case
+     * takes one query. */
+    struct store_query checked = query;
     struct item_view guest = {0};
     checked.checks = usual;
     checked.checks_count = ARRAY_COUNT(usual);
@@ -90,7 +92,8 @@ static int op_user_get(struct rpc *rpc)
     return 0;
 }
 
-/* The user's other devices learn of the change from the user's stream (chatd/live/person.c). */
+/* Update the caller's profile. Their other devices are notified by chatd/live/person.c, which
+ * watches the user's stream. */
 static int op_me_set(struct rpc *rpc)
 {
     struct task *task = rpc->task;
@@ -122,7 +125,8 @@ static int op_me_set(struct rpc *rpc)
 
     if (arg_given(rpc->args, "name")) {
         directory_update(task->client, rpc->user_stream, task_wake, task);
-        (void)task_wait(task); /* If this fails, the directory gets the name later (directory.h). */
+        /* Ignore a failure, because the people directory catches up later (directory.h). */
+        (void)task_wait(task);
     }
     out_key_uint(rpc->reply, "ver", txn->outcome.version);
     return until_ms > 0 && timers_wake(task, rpc->user) != 0 ? ERR_UNKNOWN : 0;
