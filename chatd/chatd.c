@@ -55,8 +55,8 @@ struct daemon {
     struct ledger *ledger;
     struct worker *workers[CONFIG_WORKERS_MAX];
     unsigned workers_count;
-    struct plain *plain;     /* NULL: no --http. */
-    struct metrics *metrics; /* NULL: no --ops. */
+    struct http_redirect *plain; /* NULL: no --http. */
+    struct metrics *metrics;     /* NULL: no --ops. */
     struct env_timer stop_timer;
     bool stopping;
 };
@@ -264,7 +264,7 @@ static int open_ports(struct daemon *d)
     const struct front_config *config = &d->settings->config;
     int err = 0;
     if (config->http.port != 0)
-        err = plain_create(&config->http, config->listen.port, config->acme, &d->plain);
+        err = http_redirect_create(&config->http, config->listen.port, config->acme, &d->plain);
     if (err != 0) return port_failed("http", &config->http, err);
     if (config->ops.port != 0)
         err = metrics_create(env_uv_env(d->uv), &config->ops, d->workers, d->workers_count,
@@ -312,7 +312,7 @@ static void close_all(struct daemon *d)
     for (unsigned i = 0; i < d->workers_count; i++)
         worker_join(d->workers[i]);
     metrics_destroy(d->metrics);
-    plain_destroy(d->plain);
+    http_redirect_destroy(d->plain);
     for (unsigned i = 0; i < d->workers_count; i++)
         worker_destroy(d->workers[i]);
     index_destroy(d->index);

@@ -138,32 +138,32 @@ static void quotas_write(const struct page *page)
 
 static void notices_write(const struct page *page)
 {
-    static const char *const REASONS[NOTICE_ENDS] = {[NOTICE_GONE] = "gone",
-                                                     [NOTICE_REQUEST] = "request",
-                                                     [NOTICE_CREDENTIALS] = "credentials",
-                                                     [NOTICE_EXPIRED] = "expired",
-                                                     [NOTICE_RATE] = "rate",
-                                                     [NOTICE_SERVER] = "server",
-                                                     [NOTICE_UNREACHABLE] = "unreachable"};
+    static const char *const REASONS[NOTICE_RESULTS] = {[NOTICE_GONE] = "gone",
+                                                        [NOTICE_REQUEST] = "request",
+                                                        [NOTICE_CREDENTIALS] = "credentials",
+                                                        [NOTICE_EXPIRED] = "expired",
+                                                        [NOTICE_RATE] = "rate",
+                                                        [NOTICE_SERVER] = "server",
+                                                        [NOTICE_UNREACHABLE] = "unreachable"};
     struct buf *text = page->text;
-    char ways[NOTICE_WAYS][32], labels[160];
-    for (size_t way = 0; way < NOTICE_WAYS; way++)
-        snprintf(ways[way], sizeof(ways[way]), "provider=\"%s\"", NOTICE_WAY_NAMES[way]);
+    char ways[NOTICE_CHANNELS][32], labels[160];
+    for (size_t way = 0; way < NOTICE_CHANNELS; way++)
+        snprintf(ways[way], sizeof(ways[way]), "provider=\"%s\"", NOTICE_CHANNEL_NAMES[way]);
     ops_metric(text, "chatd_notices_sent_total", "counter", "Notifications accepted by providers.");
-    for (size_t way = 0; way < NOTICE_WAYS; way++)
+    for (size_t way = 0; way < NOTICE_CHANNELS; way++)
         ops_value(text, "chatd_notices_sent_total", ways[way],
                   TOTAL(page, notices.ways[way].ends[NOTICE_SENT]));
     ops_metric(text, "chatd_notices_refused_total", "counter",
                "Failed notification delivery attempts, by reason.");
-    for (size_t way = 0; way < NOTICE_WAYS; way++)
-        for (size_t end = NOTICE_SENT + 1; end < NOTICE_ENDS; end++) {
+    for (size_t way = 0; way < NOTICE_CHANNELS; way++)
+        for (size_t end = NOTICE_SENT + 1; end < NOTICE_RESULTS; end++) {
             snprintf(labels, sizeof(labels), "%s,reason=\"%s\"", ways[way], REASONS[end]);
             ops_value(text, "chatd_notices_refused_total", labels,
                       TOTAL(page, notices.ways[way].ends[end]));
         }
     ops_metric(text, "chatd_notices_dropped_total", "counter",
                "Notifications abandoned or never attempted.");
-    for (size_t way = 0; way < NOTICE_WAYS; way++)
+    for (size_t way = 0; way < NOTICE_CHANNELS; way++)
         ops_value(text, "chatd_notices_dropped_total", ways[way],
                   TOTAL(page, notices.ways[way].dropped));
 }

@@ -114,20 +114,20 @@ static struct slice device_of(struct worker *worker, const struct asked *asked, 
 
 /* Extract the caller's credentials. Returns false if the request has neither a token nor a
  * cookie. */
-static bool visitor_of(struct worker *worker, const struct asked *asked, struct visitor *out,
-                       char device[ID_BYTES_MAX + 1])
+static bool read_credentials(struct worker *worker, const struct asked *asked,
+                             struct http_caller *out, char device[ID_BYTES_MAX + 1])
 {
     static const char BEARER[] = "bearer ";
     const char *text = asked->authorization.data;
     size_t skip = strlen(BEARER);
-    *out =
-        (struct visitor){.token = asked->cookie, .address = asked->address, .kind = VISIT_BROWSER};
+    *out = (struct http_caller){
+        .token = asked->cookie, .address = asked->address, .kind = CALLER_BROWSER};
     /* Ignore schemes other than Bearer, such as Basic, because they are meant for a reverse
      * proxy. */
     bool bearer = asked->authorization.len >= skip - 1 && strncasecmp(text, BEARER, skip - 1) == 0;
     if (!bearer && asked->cookie.len == 0) return false;
     if (bearer) {
-        out->kind = VISIT_TOKEN;
+        out->kind = CALLER_TOKEN;
         if (asked->authorization.len <= skip || text[skip - 1] != ' ') return false;
         while (text[skip] == ' ' && skip + 1 < asked->authorization.len)
             skip++;
@@ -194,12 +194,12 @@ void ops_request(struct worker *worker, struct request *request, const struct as
     const char *path = request_path(request) + strlen("/v1/");
     bool stream = strcmp(path, "stream") == 0;
     char device[ID_BYTES_MAX + 1];
-    struct visitor visitor;
+    struct http_caller visitor;
     struct fault fault = {.kind = FAULT_AUTH};
     struct buf fields = {0};
     const struct op_row *row = NULL;
     const struct op_row *open = route_find(request_path(request), asked->post);
-    bool named = visitor_of(worker, asked, &visitor, device);
+    bool has_credentials = read_credentials(worker, asked, &visitor, device);
     if (!rate_address(worker, asked->address, &fault))
         row = NULL;
     else if (open != NULL) {
@@ -207,13 +207,13 @@ void ops_request(struct worker *worker, struct request *request, const struct as
         return;
     } else if (find_serve(worker, request, asked))
         return;
-    else if (is_files(path) && (named || asked->head->method == HTTP_OPTIONS)) {
+    else if (is_files(path) && (has_credentials || asked->head->method == HTTP_OPTIONS)) {
         files_request(worker, request, asked, &visitor);
         return;
-    } else if (named && stream && visitor.kind == VISIT_TOKEN &&
+    } else if (has_credentials && stream && visitor.kind == CALLER_TOKEN &&
                slice_starts(visitor.token, NAMESPACE_TOKEN_START))
         (void)fault_set(&fault, FAULT_DENIED, WHY_ONLY_STREAMS);
-    else if (named)
+    else if (has_credentials)
         row = route(path, asked->post && !stream, &fault);
     else
         (void)fault_set(&fault, FAULT_AUTH,
@@ -226,8 +226,8 @@ void ops_request(struct worker *worker, struct request *request, const struct as
     if (row == NULL)
         request_refuse(request, &fault);
     else if (stream)
-        stream_ask(worker, request, &visitor, buf_bytes(&fields), asked->last_event);
+        event_stream_start(worker, request, &visitor, buf_bytes(&fields), asked->last_event);
     else
-        visit_ask(worker, request, &visitor, row->name, buf_bytes(&fields));
+        http_session_run(worker, request, &visitor, row->name, buf_bytes(&fields));
     buf_free(&fields);
 }

@@ -237,7 +237,7 @@ static void stop_poll(struct env_timer *timer)
         env_timer_start(worker->env, timer, STOP_POLL_MS);
         return;
     }
-    visits_close(worker);
+    http_sessions_close(worker);
     transport_close(worker->transport); /* Ends what is left before it returns. */
     CHECK(worker->sessions == NULL);
     worker_end(worker);
@@ -277,7 +277,7 @@ static void stop_asked(uv_async_t *async)
     if (worker->stop.under_way) return;
     worker->stop.under_way = true;
     say_drain(worker);
-    visits_stop(worker);
+    http_sessions_stop(worker);
     worker->stop.at_ms = env_now_ms(worker->env) + STOP_MS;
     worker->stop.handover_ms = env_now_ms(worker->env) + HANDOVER_MS;
     if (worker->jobs.assignment != NULL) assignment_leave(worker->jobs.assignment);

@@ -135,12 +135,12 @@ struct worker_stop {
 
 /* Requests over HTTP. http_session.c writes them. */
 struct worker_visits {
-    struct visit *first;
+    struct http_session *first;
     uint64_t asked;
     struct sha sha;
     struct uploads uploads;
-    struct putting *puttings; /* op_file_put.c writes them. */
-    unsigned transfers;       /* Files that come or go. chatd/files/http.c writes it. */
+    struct active_put *puttings; /* op_file_put.c writes them. */
+    unsigned transfers;          /* Files that come or go. chatd/files/http.c writes it. */
 };
 
 /* What one worker of a process does beside what its clients ask for, by feeds of all that happens
@@ -208,10 +208,10 @@ struct worker {
     struct scheduler scheduler;
     struct transport *transport;
     struct rooms rooms;
-    struct person *people;    /* By user. */
-    struct table bells;       /* Chats of their lists. seating.c writes them. */
-    struct session *sessions; /* All connections. */
-    struct rate *rates;       /* rates.c writes them. */
+    struct person *people;      /* By user. */
+    struct table idle_watchers; /* Chats of their lists. seating.c writes them. */
+    struct session *sessions;   /* All connections. */
+    struct rate *rates;         /* rates.c writes them. */
     struct budgets budgets;
     struct memory memory;
     struct direct *directs; /* Direct chats known to exist (chatd/live/direct.h). */

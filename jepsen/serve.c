@@ -55,7 +55,7 @@ static void inject(struct server *server, uint32_t ms)
 }
 
 /* Parse names such as "n1,f2,clients". The clients have the index after the last process. */
-static bool places_parse(const struct rig *rig, const char *names, procs_t *set)
+static bool names_parse(const struct rig *rig, const char *names, procs_t *set)
 {
     *set = 0;
     while (*names != '\0') {
@@ -93,15 +93,15 @@ static bool execute(struct server *server, const char *line)
         inject(server, (uint32_t)number * 1000);
         return true;
     }
-    if (count > 0 && !places_parse(rig, words[0], &set)) return false;
+    if (count > 0 && !names_parse(rig, words[0], &set)) return false;
     if (strcmp(verb, "delay") == 0) {
         if (count != 3 || *end != '\0' || number > ROUND_TRIP_MS_MAX) return false;
-        if (!places_parse(rig, words[1], &other)) return false;
+        if (!names_parse(rig, words[1], &other)) return false;
         links_set(rig, set, other, (struct net_link){.delay_us = (uint32_t)number * 1000 / 2});
         return true;
     }
     if (strcmp(verb, "cut") == 0) {
-        if (count != 2 || !places_parse(rig, words[1], &other)) return false;
+        if (count != 2 || !names_parse(rig, words[1], &other)) return false;
         links_set(rig, set, other, (struct net_link){.cut = true});
         return true;
     }

@@ -30,19 +30,19 @@
 #include "raft/program/device.h"
 
 enum {
-    ASK_MS = 10000,
+    REQUEST_TIMEOUT_MS = 10000,
     /* The first retry delay is short, because a node prepares a small partition almost at once. */
-    ASK_AGAIN_MS_MIN = 10,
+    RETRY_MS_MIN = 10,
     /* The retry delay doubles up to this limit. Preparing a large partition takes minutes. */
-    ASK_AGAIN_MS_MAX = 500,
+    RETRY_MS_MAX = 500,
     LAG_MS = 20 * 1000, /* How long to wait for a lagging follower before trying another node. */
     /* The timeout for preparing rows: enough for a node to merge about 100 GB of runs. */
-    MAKE_MS = 2 * 3600 * 1000,
+    PREPARE_TIMEOUT_MS = 2 * 3600 * 1000,
     RATE_MIB = 32, /* The default MiB per second. It leaves disk and network capacity for users. */
     /* Space to leave free on a disk that is shared with a node. A node rejects uploads when its
      * free space falls below RESERVE_BYTES + (its data size / 8). */
     RESERVE_BYTES = 768 << 20,
-    TURNS_MAX = 3, /* Attempts per node. */
+    ATTEMPTS_MAX = 3, /* Attempts per node. */
     /* From this version of the backup protocol on, a node needs no free space to send rows. */
     BACKUP_STREAMS = 2,
 };
@@ -77,7 +77,7 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-struct backing {
+struct job {
     struct cli *cli;
     const struct backup_options *options;
     struct cli_link *link;
@@ -97,7 +97,7 @@ struct backing {
     struct window windows[NODES_MAX]; /* Each node's transfer window, indexed like cli->nodes. */
     /* Set to the folder's path if writing to it fails. This stops the retries, because fetching
      * from another node would not help. */
-    const char *broken;
+    const char *failed_path;
     bool quick; /* Check only the sizes of earlier backups' files, without reading them. */
     uint64_t reserve_bytes; /* The space to leave free if a node has its data on the same disk. */
 };
@@ -109,68 +109,67 @@ SYNC_FUNCTION(ask_rows, client_rows)
 
 /* Ask a node to prepare a partition's rows for reading, and retry until they are ready. The node
  * returns ERR_BUSY while it flushes its memtable and prepares the rows. */
-static int rows_open(struct backing *backing, struct client_rows *rows)
+static int rows_open(struct job *job, struct client_rows *rows)
 {
-    uint64_t since_ms = env_now_ms(backing->link->env), again_ms = ASK_AGAIN_MS_MIN;
+    uint64_t since_ms = env_now_ms(job->link->env), retry_ms = RETRY_MS_MIN;
     for (;;) {
-        int err = ask_rows(backing->link->task, client_rows_open, rows);
-        uint64_t ms = env_now_ms(backing->link->env) - since_ms;
+        int err = ask_rows(job->link->task, client_rows_open, rows);
+        uint64_t ms = env_now_ms(job->link->env) - since_ms;
         bool lags = err == ERR_NOT_FOUND && ms < LAG_MS;
-        bool makes = (err == ERR_BUSY || err == ERR_TIMEOUT) && ms < MAKE_MS;
-        if (!lags && !makes) return err;
-        cli_sleep(backing->link, again_ms);
-        again_ms = 2 * again_ms < ASK_AGAIN_MS_MAX ? 2 * again_ms : ASK_AGAIN_MS_MAX;
+        bool preparing = (err == ERR_BUSY || err == ERR_TIMEOUT) && ms < PREPARE_TIMEOUT_MS;
+        if (!lags && !preparing) return err;
+        cli_sleep(job->link, retry_ms);
+        retry_ms = 2 * retry_ms < RETRY_MS_MAX ? 2 * retry_ms : RETRY_MS_MAX;
     }
 }
 
-static void throttle_transfer(struct backing *backing, uint64_t bytes)
+static void throttle_transfer(struct job *job, uint64_t bytes)
 {
-    uint64_t rate = backing->options->rate_mib * 1024 * 1024;
-    uint64_t now_ms = env_now_ms(backing->link->env);
-    if (backing->since_ms == 0) backing->since_ms = now_ms;
-    backing->sent_bytes += bytes;
-    uint64_t due_ms = backing->since_ms + backing->sent_bytes * 1000 / rate;
-    if (due_ms > now_ms) cli_sleep(backing->link, due_ms - now_ms);
+    uint64_t rate = job->options->rate_mib * 1024 * 1024;
+    uint64_t now_ms = env_now_ms(job->link->env);
+    if (job->since_ms == 0) job->since_ms = now_ms;
+    job->sent_bytes += bytes;
+    uint64_t due_ms = job->since_ms + job->sent_bytes * 1000 / rate;
+    if (due_ms > now_ms) cli_sleep(job->link, due_ms - now_ms);
 }
 
-struct copying {
-    struct backing *backing;
+struct rows_sink {
+    struct job *job;
     struct backup_writer *writer;
     part_t part;
 };
 
 static int chunk_write(void *arg, struct slice bytes)
 {
-    const struct copying *copying = arg;
-    struct backing *backing = copying->backing;
-    int err = backup_rows_put(copying->writer, bytes);
+    const struct rows_sink *rows_sink = arg;
+    struct job *job = rows_sink->job;
+    int err = backup_rows_put(rows_sink->writer, bytes);
     if (err != 0) {
-        if (err != ERR_CORRUPT) backing->broken = backing->folder.path;
+        if (err != ERR_CORRUPT) job->failed_path = job->folder.path;
         return err;
     }
-    folder_progress(&backing->copied_bytes, bytes.len, copying->part, backing->backup.parts_count);
-    throttle_transfer(backing, bytes.len);
+    folder_progress(&job->copied_bytes, bytes.len, rows_sink->part, job->backup.parts_count);
+    throttle_transfer(job, bytes.len);
     return 0;
 }
 
-static int rows_copy(struct backing *backing, struct client_rows *rows,
-                     struct backup_writer *writer)
+static int rows_copy(struct job *job, struct client_rows *rows, struct backup_writer *writer)
 {
-    struct task *task = backing->link->task;
-    int err = transfer_fetch(task, &backing->windows[rows->node], rows, chunk_write,
-                             &(struct copying){backing, writer, rows->part});
+    struct task *task = job->link->task;
+    int err = transfer_fetch(task, &job->windows[rows->node], rows, chunk_write,
+                             &(struct rows_sink){job, writer, rows->part});
     /* A final read at the end of the data tells the node that it can delete the prepared rows. */
     if (err == 0) (void)ask_rows(task, client_rows_read, rows);
     return err;
 }
 
-static uint64_t reserve_of(const struct backing *backing)
+static uint64_t reserve_of(const struct job *job)
 {
     char disk[DEVICE_ID_BYTES];
     uint64_t bytes = 0;
-    if (backing->folder.remote != NULL || device_id(backing->folder.path, disk) == NULL) return 0;
-    for (unsigned i = 0; i < backing->cli->nodes_count; i++) {
-        const json_t *node = backing->survey.nodes[i].tree;
+    if (job->folder.remote != NULL || device_id(job->folder.path, disk) == NULL) return 0;
+    for (unsigned i = 0; i < job->cli->nodes_count; i++) {
+        const json_t *node = job->survey.nodes[i].tree;
         const json_t *parts = json_object_get(node, "partitions");
         if (!json_is_text(json_object_get(node, "disk_id"), disk)) continue;
         if (bytes == 0) bytes = RESERVE_BYTES;
@@ -181,26 +180,26 @@ static uint64_t reserve_of(const struct backing *backing)
     return bytes;
 }
 
-static bool has_room(const struct backing *backing, uint64_t bytes)
+static bool has_space(const struct job *job, uint64_t bytes)
 {
     uint64_t free_bytes;
-    return backing->reserve_bytes == 0 ||
-           env_disk_free(backing->folder.env, backing->folder.path, &free_bytes) != 0 ||
-           free_bytes >= backing->reserve_bytes + bytes;
+    return job->reserve_bytes == 0 ||
+           env_disk_free(job->folder.env, job->folder.path, &free_bytes) != 0 ||
+           free_bytes >= job->reserve_bytes + bytes;
 }
 
-static int fail_no_space(const struct backing *backing)
+static int fail_no_space(const struct job *job)
 {
     return cli_fail(EXIT_FAILED,
                     "%s is on the same disk as the cluster's data, and the backup would leave less "
                     "than %s free: use another disk, or run `parley backup forget`",
-                    backing->folder.path, SIZE_TEXT(backing->reserve_bytes));
+                    job->folder.path, SIZE_TEXT(job->reserve_bytes));
 }
 
-static int rows_write(struct backing *backing, struct client_rows *rows, struct backup_link *link)
+static int rows_write(struct job *job, struct client_rows *rows, struct backup_link *link)
 {
     struct backup_writer *writer;
-    struct backup_rows head = {.cluster = backing->backup.cluster,
+    struct backup_rows head = {.cluster = job->backup.cluster,
                                .part = rows->part,
                                .from = rows->from,
                                .run_bytes = rows->run_bytes};
@@ -210,20 +209,20 @@ static int rows_write(struct backing *backing, struct client_rows *rows, struct 
     facts_decode(&r, &head.facts);
     int err = reader_done(&r) && head.facts.index >= rows->at_least ? 0 : ERR_CORRUPT;
     if (err != 0) goto out;
-    remote_expect(backing->folder.remote, head.run_bytes);
-    err = backup_rows_create(backing->folder.env, backing->folder.path, &backing->folder.key,
-                             backing->backup.number, &head, &writer);
+    remote_expect(job->folder.remote, head.run_bytes);
+    err = backup_rows_create(job->folder.env, job->folder.path, &job->folder.key,
+                             job->backup.number, &head, &writer);
     if (err != 0) {
-        backing->broken = backing->folder.path;
+        job->failed_path = job->folder.path;
         goto out;
     }
-    err = rows_copy(backing, rows, writer);
+    err = rows_copy(job, rows, writer);
     if (err != 0) {
         backup_rows_drop(writer);
         goto out;
     }
     err = backup_rows_end(writer, link);
-    if (err != 0 && err != ERR_CORRUPT) backing->broken = backing->folder.path;
+    if (err != 0 && err != ERR_CORRUPT) job->failed_path = job->folder.path;
 out:
     buf_free(&facts);
     return err;
@@ -232,42 +231,42 @@ out:
 /* ---- choosing a node, and retrying on the others ---- */
 
 /* Returns the partition's leader, or 0 if no node reports one. */
-static uint64_t leader_of(const struct backing *backing, part_t part)
+static uint64_t leader_of(const struct job *job, part_t part)
 {
-    for (unsigned i = 0; i < backing->cli->nodes_count; i++) {
-        const json_t *parts = json_object_get(backing->survey.nodes[i].tree, "partitions");
+    for (unsigned i = 0; i < job->cli->nodes_count; i++) {
+        const json_t *parts = json_object_get(job->survey.nodes[i].tree, "partitions");
         uint64_t leader = survey_number(json_array_get(parts, part), "leader");
         if (leader != 0) return leader;
     }
     return 0;
 }
 
-static bool node_serves(const struct backing *backing, unsigned place)
+static bool node_supports_backup(const struct job *job, unsigned place)
 {
-    return survey_number(backing->survey.nodes[place].tree, "backup") > 0;
+    return survey_number(job->survey.nodes[place].tree, "backup") > 0;
 }
 
 /* Whether the node can send rows. Nodes older than 0.4 first write the rows to their own disk, so
  * they cannot send while the disk is full. */
-static bool node_can_send(const struct backing *backing, unsigned place)
+static bool node_can_send(const struct job *job, unsigned place)
 {
-    const json_t *node = backing->survey.nodes[place].tree;
-    return node_serves(backing, place) && (survey_number(node, "backup") >= BACKUP_STREAMS ||
-                                           !json_is_true(json_object_get(node, "disk_low")));
+    const json_t *node = job->survey.nodes[place].tree;
+    return node_supports_backup(job, place) && (survey_number(node, "backup") >= BACKUP_STREAMS ||
+                                                !json_is_true(json_object_get(node, "disk_low")));
 }
 
 /* Choose the node for this attempt: first the followers (rotated by partition), then the leader,
  * then nodes that may have received the partition since the status poll. */
-static unsigned node_choose(const struct backing *backing, part_t part, unsigned try)
+static unsigned node_choose(const struct job *job, part_t part, unsigned try)
 {
-    unsigned count = backing->cli->nodes_count, order[NODES_MAX], found = 0;
-    uint64_t leader = leader_of(backing, part);
+    unsigned count = job->cli->nodes_count, order[NODES_MAX], found = 0;
+    uint64_t leader = leader_of(job, part);
     for (unsigned rank = 0; rank < 3; rank++)
         for (unsigned i = 0; i < count; i++) {
             unsigned place = (part + i) % count;
-            if (!node_can_send(backing, place)) continue;
-            bool leads = survey_node(&backing->survey, place) == leader;
-            bool holds = survey_holds(&backing->survey.nodes[place], part);
+            if (!node_can_send(job, place)) continue;
+            bool leads = survey_node(&job->survey, place) == leader;
+            bool holds = survey_holds(&job->survey.nodes[place], part);
             if ((leads ? 1u : holds ? 0u : 2u) == rank) order[found++] = place;
         }
     CHECK(found > 0);
@@ -275,15 +274,15 @@ static unsigned node_choose(const struct backing *backing, part_t part, unsigned
 }
 
 /* Verify a new file by reading it back, and then add it to the partition's chain of files. */
-static int link_keep(struct backing *backing, part_t number, const struct backup_link *link)
+static int verify_and_append(struct job *job, part_t number, const struct backup_link *link)
 {
     char path[BACKUP_PATH_BYTES];
-    backup_rows_path(path, backing->folder.path, link->number, number);
-    int err = chain_verify(&backing->reader, number, link);
-    if (err != 0) return folder_fail(&backing->folder, path, err);
-    chain_append(&backing->backup.parts[number], link);
-    backing->written_count++;
-    backing->written_bytes += link->file_bytes;
+    backup_rows_path(path, job->folder.path, link->number, number);
+    int err = chain_verify(&job->reader, number, link);
+    if (err != 0) return folder_fail(&job->folder, path, err);
+    chain_append(&job->backup.parts[number], link);
+    job->written_count++;
+    job->written_bytes += link->file_bytes;
     return 0;
 }
 
@@ -300,12 +299,12 @@ static index_t merge_start(const struct backup_part *part)
     return part->links[first].from;
 }
 
-static int back_up_partition(struct backing *backing, part_t number)
+static int back_up_partition(struct job *job, part_t number)
 {
-    struct backup_part *part = &backing->backup.parts[number];
+    struct backup_part *part = &job->backup.parts[number];
     struct backup_link link;
     struct client_point point = {.part = number};
-    int err = ask_point(backing->link->task, client_point, &point);
+    int err = ask_point(job->link->task, client_point, &point);
     index_t index = point.index, from = backup_part_end(part);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "cannot back up partition %u: %s", (unsigned)number,
@@ -315,19 +314,19 @@ static int back_up_partition(struct backing *backing, part_t number)
         from = 0;
     else if (part->links_count == BACKUP_LINKS_MAX)
         from = merge_start(part);
-    for (unsigned try = 0; try < TURNS_MAX * backing->cli->nodes_count; try++) {
-        struct client_rows rows = {.node = node_choose(backing, number, try),
+    for (unsigned try = 0; try < ATTEMPTS_MAX * job->cli->nodes_count; try++) {
+        struct client_rows rows = {.node = node_choose(job, number, try),
                                    .part = number,
                                    .from = from,
                                    .at_least = index,
-                                   .deadline_ms = ASK_MS};
-        err = rows_open(backing, &rows);
-        bool fits = err != 0 || has_room(backing, rows.run_bytes);
-        if (err == 0 && fits) err = rows_write(backing, &rows, &link);
+                                   .deadline_ms = REQUEST_TIMEOUT_MS};
+        err = rows_open(job, &rows);
+        bool fits = err != 0 || has_space(job, rows.run_bytes);
+        if (err == 0 && fits) err = rows_write(job, &rows, &link);
         buf_free(&rows.answer);
-        if (!fits) return fail_no_space(backing);
-        if (err == 0) return link_keep(backing, number, &link);
-        if (backing->broken != NULL) return folder_fail(&backing->folder, backing->broken, err);
+        if (!fits) return fail_no_space(job);
+        if (err == 0) return verify_and_append(job, number, &link);
+        if (job->failed_path != NULL) return folder_fail(&job->folder, job->failed_path, err);
         if (err == ERR_ROLE) break;
     }
     return cli_fail(EXIT_FAILED, "cannot copy partition %u from any node: %s", (unsigned)number,
@@ -338,37 +337,37 @@ static int back_up_partition(struct backing *backing, part_t number)
 
 /* Find the files that the new backup can build on: the intact files of the previous backup, and any
  * complete files that an interrupted backup left. */
-static int chains_check(struct backing *backing)
+static int chains_check(struct job *job)
 {
-    struct backup *backup = &backing->backup;
-    backing->reader = (struct chain_reader){
-        .folder = &backing->folder, .backup = backup, .quick = backing->quick};
-    int rv = rollback_check(&backing->folder, &backing->rolled_back);
-    if (rv == 0 && backing->rolled_back) {
+    struct backup *backup = &job->backup;
+    job->reader =
+        (struct chain_reader){.folder = &job->folder, .backup = backup, .quick = job->quick};
+    int rv = rollback_check(&job->folder, &job->rolled_back);
+    if (rv == 0 && job->rolled_back) {
         memset(backup->parts, 0, backup->parts_count * sizeof(backup->parts[0]));
         return 0;
     }
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
-        rv = chain_trim(&backing->reader, (part_t)i, &backup->parts[i],
+        rv = chain_trim(&job->reader, (part_t)i, &backup->parts[i],
                         "copying this file's data again; earlier backups that need this file "
                         "cannot be restored");
         if (rv == 0)
-            rv = chain_extend(&backing->reader, (part_t)i, backup->number + 1, UINT64_MAX,
+            rv = chain_extend(&job->reader, (part_t)i, backup->number + 1, UINT64_MAX,
                               &backup->parts[i]);
     }
-    chain_forget_files(&backing->reader);
+    chain_forget_files(&job->reader);
     return rv;
 }
 
-static int last_load(struct backing *backing)
+static int load_previous(struct job *job)
 {
     char path[BACKUP_PATH_BYTES];
-    struct backup *backup = &backing->backup;
-    uint64_t cluster = survey_cluster(&backing->survey), damaged;
-    unsigned parts_count = client_partitions(backing->link->client);
-    int rv = folder_readable(&backing->folder, 0, backup, &damaged);
+    struct backup *backup = &job->backup;
+    uint64_t cluster = survey_cluster(&job->survey), damaged;
+    unsigned parts_count = client_partitions(job->link->client);
+    int rv = folder_readable(&job->folder, 0, backup, &damaged);
     if (rv != 0) return rv;
-    backup_list_path(path, backing->folder.path, damaged);
+    backup_list_path(path, job->folder.path, damaged);
     if (damaged != 0) folder_warn(path, ERR_CORRUPT, "the new backup does not need it");
     if (backup->number == 0) {
         backup->cluster = cluster;
@@ -376,179 +375,178 @@ static int last_load(struct backing *backing)
         backup->parts = mem_zero(parts_count * sizeof(backup->parts[0]));
     }
     if (backup->cluster != cluster || backup->parts_count != parts_count)
-        return folder_foreign(&backing->folder, backup->cluster);
-    return chains_check(backing);
+        return folder_foreign(&job->folder, backup->cluster);
+    return chains_check(job);
 }
 
 /* ---- making the backup ---- */
 
-static int folder_take(struct backing *backing)
+static int folder_lock_and_load(struct job *job)
 {
-    struct env *env = backing->folder.env;
-    const char *path = backing->folder.path;
+    struct env *env = job->folder.env;
+    const char *path = job->folder.path;
     struct backup_numbers numbers;
     int err = env_dir_make(env, path);
-    if (err == 0) err = env_dir_lock(env, path, &backing->lock);
+    if (err == 0) err = env_dir_lock(env, path, &job->lock);
     if (err == ERR_LOCKED)
         return cli_fail(EXIT_FAILED, "%s: another backup to this folder is in progress", path);
     if (err == 0) err = backup_numbers(env, path, &numbers);
-    if (err != 0) return folder_fail(&backing->folder, path, err);
+    if (err != 0) return folder_fail(&job->folder, path, err);
     backup_tidy(env, path);
-    backing->reserve_bytes = reserve_of(backing);
-    backing->quick =
-        backing->options->quick && !conditions_reported(backing->link, REPORT_BACKUP_DAMAGED, path);
-    int rv = last_load(backing);
+    job->reserve_bytes = reserve_of(job);
+    job->quick =
+        job->options->quick && !conditions_reported(job->link, REPORT_BACKUP_DAMAGED, path);
+    int rv = load_previous(job);
     if (rv != 0) return rv;
-    backing->objects.previous = backing->rolled_back ? 0 : backing->backup.number;
-    backing->backup.number = numbers.any + 1;
-    backing->backup.level = survey_level(&backing->survey);
-    backing->backup.time_ms = env_wall_ms(env);
+    job->objects.previous = job->rolled_back ? 0 : job->backup.number;
+    job->backup.number = numbers.any + 1;
+    job->backup.level = survey_level(&job->survey);
+    job->backup.time_ms = env_wall_ms(env);
     return 0;
 }
 
-static int copy_rows(struct backing *backing)
+static int copy_rows(struct job *job)
 {
     int rv = 0;
     /* Record in the cluster that this backup has started, except after a rollback. In that case the
      * record must wait until all rows are copied, or else an interruption would let the next backup
      * reuse the old files. */
-    if (backing->rolled_back)
+    if (job->rolled_back)
         fprintf(stderr,
                 "parley: warning: making a full backup, because the cluster has no record of the "
                 "last one: the cluster was rolled back or upgraded, its disk was full, or the "
                 "folder was moved\n");
     else
-        rv = rollback_mark(&backing->folder, backing->backup.number, false);
-    for (unsigned i = 0; i < backing->backup.parts_count && rv == 0; i++)
-        rv = back_up_partition(backing, (part_t)i);
-    return rv == 0 ? rollback_mark(&backing->folder, backing->backup.number, true) : rv;
+        rv = rollback_mark(&job->folder, job->backup.number, false);
+    for (unsigned i = 0; i < job->backup.parts_count && rv == 0; i++)
+        rv = back_up_partition(job, (part_t)i);
+    return rv == 0 ? rollback_mark(&job->folder, job->backup.number, true) : rv;
 }
 
-static int admit_object_bytes(void *backing, uint64_t bytes)
+static int admit_object_bytes(void *job, uint64_t bytes)
 {
-    throttle_transfer(backing, bytes);
-    return has_room(backing, bytes) ? 0 : fail_no_space(backing);
+    throttle_transfer(job, bytes);
+    return has_space(job, bytes) ? 0 : fail_no_space(job);
 }
 
-static int copy_objects(struct backing *backing)
+static int copy_objects(struct job *job)
 {
-    if (backing->options->objects[0] == '\0') return 0;
-    backing->since_ms = backing->sent_bytes = 0;
-    backing->objects = (struct object_copy){.folder = &backing->folder,
-                                            .backup = &backing->backup,
-                                            .previous = backing->objects.previous,
-                                            .settings = backing->options->objects,
-                                            .quick = backing->quick,
-                                            .admit = admit_object_bytes,
-                                            .arg = backing};
-    return object_copy_run(&backing->objects);
+    if (job->options->objects[0] == '\0') return 0;
+    job->since_ms = job->sent_bytes = 0;
+    job->objects = (struct object_copy){.folder = &job->folder,
+                                        .backup = &job->backup,
+                                        .previous = job->objects.previous,
+                                        .settings = job->options->objects,
+                                        .quick = job->quick,
+                                        .admit = admit_object_bytes,
+                                        .arg = job};
+    return object_copy_run(&job->objects);
 }
 
 /* Whether this command has read every file that the new backup needs. */
-static bool is_verified(const struct backing *backing)
+static bool is_verified(const struct job *job)
 {
-    for (unsigned i = 0; backing->quick && i < backing->backup.parts_count; i++)
-        if (backing->backup.parts[i].links[0].number != backing->backup.number) return false;
-    return !backing->quick || backing->objects.copied_count == backing->objects.count;
+    for (unsigned i = 0; job->quick && i < job->backup.parts_count; i++)
+        if (job->backup.parts[i].links[0].number != job->backup.number) return false;
+    return !job->quick || job->objects.copied_count == job->objects.count;
 }
 
-static int record_success(struct backing *backing)
+static int record_success(struct job *job)
 {
-    struct backup_folder named = backing->folder;
+    struct backup_folder named = job->folder;
     named.path[named.root_len] = '\0';
-    conditions_clear(backing->link, REPORT_ROLLBACK);
-    conditions_report_operator(backing->cli);
-    if (!is_verified(backing)) return 0;
-    if (conditions_reported(backing->link, REPORT_BACKUP_DAMAGED, named.path))
-        conditions_clear(backing->link, REPORT_BACKUP_DAMAGED);
-    return verified_record(backing->link, &backing->backup);
+    conditions_clear(job->link, REPORT_ROLLBACK);
+    conditions_report_operator(job->cli);
+    if (!is_verified(job)) return 0;
+    if (conditions_reported(job->link, REPORT_BACKUP_DAMAGED, named.path))
+        conditions_clear(job->link, REPORT_BACKUP_DAMAGED);
+    return verified_record(job->link, &job->backup);
 }
 
 /* Make one backup. The revocations are saved first, so that every backup has them and a rollback is
  * detected. They are saved again just before the manifest, because copying may take hours. If the
  * settings or S3 objects cannot be read, the command fails, but only after it has saved the
  * cluster's data. */
-static int backup_make(struct backing *backing)
+static int backup_make(struct job *job)
 {
     char path[BACKUP_PATH_BYTES];
-    const struct backup_folder *folder = &backing->folder;
+    const struct backup_folder *folder = &job->folder;
     int64_t time_ms;
     struct audit *audit;
-    int rv = folder_take(backing);
-    if (rv == 0)
-        rv = record_begin_copy(backing->cli, backing->link, "cluster.backup", "", "", &audit);
+    int rv = folder_lock_and_load(job);
+    if (rv == 0) rv = record_begin_copy(job->cli, job->link, "cluster.backup", "", "", &audit);
     if (rv != 0) return rv;
-    rv = revocations_update(folder, backing->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
+    rv = revocations_update(folder, job->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
                             &time_ms);
-    if (rv == 0) rv = copy_rows(backing);
-    int objects_rv = rv == 0 ? copy_objects(backing) : 0;
+    if (rv == 0) rv = copy_rows(job);
+    int objects_rv = rv == 0 ? copy_objects(job) : 0;
     if (rv == 0) rv = revocations_update(folder, REVOCATIONS_WAIT, &time_ms);
     if (rv == 0) {
-        backup_list_path(path, folder->path, backing->backup.number);
-        int err = backup_save(folder->env, folder->path, &folder->key, &backing->backup);
+        backup_list_path(path, folder->path, job->backup.number);
+        int err = backup_save(folder->env, folder->path, &folder->key, &job->backup);
         if (err != 0) rv = folder_fail(folder, path, err);
     }
-    record_end(backing->link, audit, rv == 0 ? 0 : ERR_CANCELED);
-    if (rv == 0 && objects_rv == 0) rv = record_success(backing);
-    if (rv == 0 && backing->options->settings[0] != '\0')
-        rv = settings_save(folder, backing->backup.number, backing->options->settings);
+    record_end(job->link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    if (rv == 0 && objects_rv == 0) rv = record_success(job);
+    if (rv == 0 && job->options->settings[0] != '\0')
+        rv = settings_save(folder, job->backup.number, job->options->settings);
     if (rv == 0 && objects_rv != 0)
         output_note("parley: backup %" PRIu64 " was saved, but without all its S3 objects\n",
-                    backing->backup.number);
+                    job->backup.number);
     return rv != 0 ? rv : objects_rv;
 }
 
-static void backup_print(const struct backing *backing)
+static void backup_print(const struct job *job)
 {
     char time[DATE_TEXT_BYTES];
-    const struct backup *backup = &backing->backup;
-    const struct object_copy *objects = &backing->objects;
+    const struct backup *backup = &job->backup;
+    const struct object_copy *objects = &job->objects;
     output_result(
         json_pack(
             "{s:I, s:o, s:I, s:i, s:i, s:I, s:o, s:o, s:o}", "backup", (json_int_t)backup->number,
             "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
             (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-            backing->written_count, "bytes", (json_int_t)backing->written_bytes, "folder",
-            json_of_text(slice_str(backing->folder.path)), "objects", json_of_uint(objects->count),
+            job->written_count, "bytes", (json_int_t)job->written_bytes, "folder",
+            json_of_text(slice_str(job->folder.path)), "objects", json_of_uint(objects->count),
             "objects_copied", json_of_uint(objects->copied_count)),
         "backup %" PRIu64
         " contains every write acknowledged before %s\n"
         "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
-        backup->number, date_text(backup->time_ms, time), (double)backing->written_bytes / 1e6,
-        backing->written_count, PLURAL(backup->parts_count));
-    if (backing->options->monthly) output_text("it is in %s\n", backing->folder.path);
+        backup->number, date_text(backup->time_ms, time), (double)job->written_bytes / 1e6,
+        job->written_count, PLURAL(backup->parts_count));
+    if (job->options->monthly) output_text("it is in %s\n", job->folder.path);
     struct hot_rule rules[HOT_KINDS];
-    if (backing->options->objects[0] != '\0')
+    if (job->options->objects[0] != '\0')
         output_text("it includes %" PRIu64 " S3 object%s; copied %" PRIu64 ", %s\n",
                     PLURAL(objects->count), objects->copied_count,
                     SIZE_TEXT(objects->copied_bytes));
-    else if (hot_rules_read(backing->link, rules) == 0 && hot_rules_any(rules))
+    else if (hot_rules_read(job->link, rules) == 0 && hot_rules_any(rules))
         output_text(
             "cold history is not copied without --objects: a restore needs its bucket too\n");
 }
 
-static int nodes_check(const struct backing *backing)
+static int nodes_check(const struct job *job)
 {
     char conflict[SURVEY_CONFLICT_BYTES];
-    if (backing->survey.ambiguous && survey_conflict(&backing->survey, conflict))
+    if (job->survey.ambiguous && survey_conflict(&job->survey, conflict))
         return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
     /* Refuse to back up during a restore, because the cluster may still contain messages and
      * accounts that were revoked. */
-    if (backing->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
+    if (job->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
     /* Refuse to start until the cluster has an id, because every backup records it. */
-    if (survey_cluster(&backing->survey) == 0)
+    if (survey_cluster(&job->survey) == 0)
         return cli_fail(EXIT_UNHEALTHY,
                         "nothing to back up: none of the reachable nodes belongs to a cluster yet");
-    for (unsigned i = 0; i < backing->cli->nodes_count; i++)
-        if (node_serves(backing, i)) return 0;
+    for (unsigned i = 0; i < job->cli->nodes_count; i++)
+        if (node_supports_backup(job, i)) return 0;
     return cli_fail(EXIT_FAILED,
                     "none of the reachable nodes supports backups: upgrade them to this version");
 }
 
-static int disks_check(const struct backing *backing)
+static int disks_check(const struct job *job)
 {
-    for (unsigned i = 0; i < backing->cli->nodes_count; i++)
-        if (node_can_send(backing, i)) return 0;
+    for (unsigned i = 0; i < job->cli->nodes_count; i++)
+        if (node_can_send(job, i)) return 0;
     return cli_fail(EXIT_FAILED,
                     "all nodes have full disks, and need Parley 0.4 or later to be backed up like "
                     "that. Upgrade one, or stop logd and copy its data directory");
@@ -570,28 +568,26 @@ static int warn_of_months(const struct backup_folder *folder)
 static int run(struct cli *cli)
 {
     const struct backup_options *options = cli->options;
-    struct backing backing = {.cli = cli, .options = options};
+    struct job job = {.cli = cli, .options = options};
     if (options->settings[0] != '\0' && options->folder.key[0] == '\0')
         return cli_fail(EXIT_USAGE, "--settings requires --key, because they include secrets");
     if (options->new_folder && !options->monthly)
         return cli_fail(EXIT_USAGE, "--new-folder requires --monthly");
-    int rv = survey_make(cli, &backing.survey);
+    int rv = survey_make(cli, &job.survey);
     if (rv != 0) return rv;
-    rv = nodes_check(&backing);
-    if (rv == 0) rv = disks_check(&backing);
+    rv = nodes_check(&job);
+    if (rv == 0) rv = disks_check(&job);
     if (rv == 0) rv = cli_connect(cli);
-    backing.link = cli->link;
-    if (rv == 0)
-        rv = folder_find(&backing.options->folder, cli->link, cli->words[0], &backing.folder);
-    if (rv == 0 && options->monthly)
-        rv = series_enter_current(&backing.folder, options->new_folder);
-    if (rv == 0 && !options->monthly) rv = warn_of_months(&backing.folder);
-    if (rv == 0) rv = backup_make(&backing);
-    if (conditions_report_job(cli, REPORT_BACKUP_FAILED, rv) == 0) backup_print(&backing);
-    if (backing.lock != NULL) env_file_close(backing.folder.env, backing.lock);
-    folder_close(&backing.folder);
-    backup_free(&backing.backup);
-    survey_free(&backing.survey);
+    job.link = cli->link;
+    if (rv == 0) rv = folder_find(&job.options->folder, cli->link, cli->words[0], &job.folder);
+    if (rv == 0 && options->monthly) rv = series_enter_current(&job.folder, options->new_folder);
+    if (rv == 0 && !options->monthly) rv = warn_of_months(&job.folder);
+    if (rv == 0) rv = backup_make(&job);
+    if (conditions_report_job(cli, REPORT_BACKUP_FAILED, rv) == 0) backup_print(&job);
+    if (job.lock != NULL) env_file_close(job.folder.env, job.lock);
+    folder_close(&job.folder);
+    backup_free(&job.backup);
+    survey_free(&job.survey);
     return rv;
 }
 

@@ -32,7 +32,7 @@ static struct chain_stream *stream_find(struct chain_pieces *pieces, struct slic
 }
 
 /* Mark the piece that ends at seq `last` as seen. Returns false if it was seen before. */
-static bool first_sight(struct chain_stream *stream, seq_t last)
+static bool mark_seen(struct chain_stream *stream, seq_t last)
 {
     struct range *ranges = (void *)stream->seen.data, range = {last, last};
     size_t count = stream->seen.len / sizeof(range);
@@ -62,7 +62,7 @@ static int take_piece(struct chain_pieces *pieces, struct slice name, const stru
     struct cold_piece piece;
     seq_t last = row_key_piece_last(row->key);
     if (last == 0) return ERR_CORRUPT;
-    if (!first_sight(stream, last) || !cold_piece_live(&stream->head, last)) return 0;
+    if (!mark_seen(stream, last) || !cold_piece_live(&stream->head, last)) return 0;
     if (!cold_piece_get(row->value, &piece)) return ERR_CORRUPT;
     struct piece_view view = piece_view_of(name, &stream->head, &piece);
     return view.first > view.last ? 0 : pieces->each(pieces->arg, &view);

@@ -34,7 +34,7 @@ bool dispute_has_password(const json_t *dispute)
 
 /* Whether two TOTP values have the same secret and recovery codes. Their other fields are ignored,
  * because they change with every login. */
-static bool is_same_app(struct slice first, struct slice second)
+static bool is_same_totp(struct slice first, struct slice second)
 {
     struct totp a, b;
     return totp_decode(first, &a) == 0 && totp_decode(second, &b) == 0 &&
@@ -50,7 +50,7 @@ static bool agrees(const struct txn_set *ours, const struct buf *others)
 {
     struct txn_set theirs;
     bool found = pair_find(others, ours->key, &theirs);
-    if (slice_is(ours->key, USER_TOTP)) return !found || is_same_app(ours->value, theirs.value);
+    if (slice_is(ours->key, USER_TOTP)) return !found || is_same_totp(ours->value, theirs.value);
     if (slice_starts(ours->key, USER_PASSKEY) || slice_starts(ours->key, LOGIN_STREAMS))
         return found;
     return found && slice_equal(ours->value, theirs.value);

@@ -39,7 +39,7 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-struct forgetting {
+struct forget_job {
     struct backup_folder folder;
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
@@ -51,7 +51,7 @@ struct forgetting {
 
 /* Add a subfolder's backups to the list. Skip a subfolder that is encrypted with another key,
  * because it may belong to another server. */
-static int list_backups(struct forgetting *all, const char *subfolder)
+static int list_backups(struct forget_job *all, const char *subfolder)
 {
     char path[BACKUP_PATH_BYTES];
     struct backup_folder *folder = &all->folder;
@@ -81,7 +81,7 @@ static int list_backups(struct forgetting *all, const char *subfolder)
 }
 
 /* Fail if the newest backup has lost a file, because the older backups are then still needed. */
-static int check_newest(struct forgetting *all)
+static int check_newest(struct forget_job *all)
 {
     struct backup backup = {0};
     struct chain_reader reader = {.folder = &all->folder, .backup = &backup, .quick = true};
@@ -105,8 +105,8 @@ static int delete_file(const struct backup_folder *folder, const char *path)
     return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, path, err);
 }
 
-static int delete_lists(const struct backup_folder *folder, const struct thinning_backup backups[],
-                        size_t count)
+static int delete_manifests(const struct backup_folder *folder,
+                            const struct thinning_backup backups[], size_t count)
 {
     char path[BACKUP_PATH_BYTES];
     int rv = 0;
@@ -176,7 +176,7 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
     if (rv == 0) rv = settings_prune(folder, backups, count);
     if (rv == 0) rv = prune_inventories(folder, backups, count);
     if (rv == 0) rv = revocations_delete(folder);
-    if (rv == 0) rv = delete_lists(folder, backups, count);
+    if (rv == 0) rv = delete_manifests(folder, backups, count);
     snprintf(lock, sizeof(lock), "%s/LOCK", folder->path);
     if (rv == 0 && folder->remote == NULL && unlink(lock) == 0) (void)rmdir(folder->path);
     return rv;
@@ -187,7 +187,7 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
 static int delete_dropped(const struct backup_folder *folder,
                           const struct thinning_backup backups[], size_t count)
 {
-    int rv = delete_lists(folder, backups, count);
+    int rv = delete_manifests(folder, backups, count);
     if (rv == 0) rv = settings_prune(folder, backups, count);
     if (rv == 0) rv = prune_inventories(folder, backups, count);
     for (size_t i = 0; i < count; i++)
@@ -219,7 +219,7 @@ static int thin_folder(struct backup_folder *folder, const struct thinning_backu
     return rv;
 }
 
-static int thin_all(struct forgetting *all)
+static int thin_all(struct forget_job *all)
 {
     int rv = 0;
     for (size_t first = 0, end = 0; first < all->count && rv == 0; first = end) {
@@ -232,7 +232,7 @@ static int thin_all(struct forgetting *all)
 
 /* ---- the command ---- */
 
-static size_t count_dropped(const struct forgetting *all, bool print)
+static size_t count_dropped(const struct forget_job *all, bool print)
 {
     char time[DATE_TEXT_BYTES];
     size_t count = 0;
@@ -245,7 +245,7 @@ static size_t count_dropped(const struct forgetting *all, bool print)
     return count;
 }
 
-static int forget(struct forgetting *all, const struct forget_options *options)
+static int forget(struct forget_job *all, const struct forget_options *options)
 {
     int rv = series_list(&all->folder, &all->series);
     if (rv == 0 && all->series.count == 0) rv = list_backups(all, NULL);
@@ -274,7 +274,7 @@ static int forget(struct forgetting *all, const struct forget_options *options)
 static int run(struct cli *cli)
 {
     const struct forget_options *options = cli->options;
-    struct forgetting all = {0};
+    struct forget_job all = {0};
     if (memcmp(&options->rules, &(struct thinning_rules){0}, sizeof(options->rules)) == 0)
         return cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
     int rv = cli_start_loop(cli);

@@ -14,7 +14,7 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-#define HALF ".new"
+#define TEMP_SUFFIX ".new"
 
 enum { NUMBER_DIGITS = 8, UPLOAD_ID_BYTES_MAX = 4096 };
 
@@ -160,13 +160,13 @@ static void writing_end(struct writing *writing)
     *writing = (struct writing){0};
 }
 
-static struct slice key_whole(struct slice half)
+static struct slice final_key(struct slice temp_key)
 {
-    CHECK(half.len > strlen(HALF));
-    return (struct slice){half.data, half.len - strlen(HALF)};
+    CHECK(temp_key.len > strlen(TEMP_SUFFIX));
+    return (struct slice){temp_key.data, temp_key.len - strlen(TEMP_SUFFIX)};
 }
 
-bool remote_forgive_refusal(struct remote *remote)
+bool remote_clear_refusal(struct remote *remote)
 {
     if (remote == NULL || !remote->s3.refused) return false;
     remote->s3.refused = false;
@@ -180,7 +180,7 @@ static int marker_delete(struct remote *remote, struct slice key)
 {
     bool failed_before = remote->s3.why[0] != '\0';
     int err = s3_delete(&remote->s3.session, key);
-    return err == ERR_IO && !failed_before && remote_forgive_refusal(remote) ? 0 : err;
+    return err == ERR_IO && !failed_before && remote_clear_refusal(remote) ? 0 : err;
 }
 
 static int file_unlink(struct env *env, const char *path)
@@ -188,12 +188,13 @@ static int file_unlink(struct env *env, const char *path)
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
-    if (key.len <= strlen(HALF) || !slice_is(slice_from(key, key.len - strlen(HALF)), HALF))
+    if (key.len <= strlen(TEMP_SUFFIX) ||
+        !slice_is(slice_from(key, key.len - strlen(TEMP_SUFFIX)), TEMP_SUFFIX))
         return s3_delete(&remote->s3.session, key);
     if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
     int err = s3_get(&remote->s3.session, key, 0, UPLOAD_ID_BYTES_MAX, &upload);
     if (err == 0 && upload.len > 0)
-        err = s3_multipart_abort(&remote->s3.session, key_whole(key), buf_bytes(&upload));
+        err = s3_multipart_abort(&remote->s3.session, final_key(key), buf_bytes(&upload));
     buf_free(&upload);
     return err != 0 ? err : marker_delete(remote, key);
 }
@@ -211,7 +212,7 @@ static bool is_numbered(struct slice key)
 
 static struct s3_multipart upload_of(const struct writing *writing)
 {
-    struct slice key = key_whole(buf_bytes(&writing->key));
+    struct slice key = final_key(buf_bytes(&writing->key));
     return (struct s3_multipart){key, buf_bytes(&writing->upload), writing->bytes,
                                  writing->part_bytes, is_numbered(key)};
 }
@@ -223,7 +224,7 @@ static int part_send(struct remote *remote)
     struct slice key = buf_bytes(&writing->key), part = buf_bytes(&writing->part);
     int err = 0;
     if (writing->upload.len == 0) {
-        err = s3_multipart_begin(session, key_whole(key), &writing->upload);
+        err = s3_multipart_begin(session, final_key(key), &writing->upload);
         if (err == 0) err = s3_put(session, key, buf_bytes(&writing->upload), false);
     }
     if (err == 0) err = s3_multipart_put(session, upload_of(writing), ++writing->parts_count, part);
@@ -314,7 +315,7 @@ static int file_replace(struct env *env, const char *dir, const char *from, cons
     struct slice key = key_of(remote, to);
     (void)dir;
     CHECK(slice_equal(key_of(remote, from), buf_bytes(&writing->key)));
-    CHECK(slice_equal(key, key_whole(buf_bytes(&writing->key))));
+    CHECK(slice_equal(key, final_key(buf_bytes(&writing->key))));
     int err = writing->upload.len > 0 ? part_send(remote) : 0;
     if (err == 0) err = writing_commit(remote);
     if (err == 0 && writing->upload.len > 0) err = marker_delete(remote, buf_bytes(&writing->key));
@@ -399,9 +400,9 @@ static int object_read(struct env *env, struct env_file *file, void *out, size_t
     uint64_t left = offset < object->bytes ? object->bytes - offset : 0;
     CHECK(bytes <= S3_RANGE_BYTES);
     if (bytes > left) bytes = (size_t)left;
-    bool there =
+    bool cached =
         offset >= object->range_from && offset + bytes <= object->range_from + object->range.len;
-    int err = bytes == 0 || there ? 0 : range_read(remote_of(env), object, offset);
+    int err = bytes == 0 || cached ? 0 : range_read(remote_of(env), object, offset);
     if (err != 0) return err;
     if (bytes > 0) memcpy(out, object->range.data + (offset - object->range_from), bytes);
     *got = bytes;

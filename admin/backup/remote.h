@@ -36,7 +36,7 @@ MUST_CHECK int remote_subfolders(struct remote *remote, const char *path, env_na
                                  void *arg);
 /* If the recorded ERR_IO means that S3 refused a request (for example, because of object locking),
  * clear the error and return true. `remote` may be NULL. */
-bool remote_forgive_refusal(struct remote *remote);
+bool remote_clear_refusal(struct remote *remote);
 
 struct env *remote_env(struct remote *remote);       /* The result is valid until remote_close. */
 const char *remote_why(const struct remote *remote); /* The cause of the first ERR_IO. */

@@ -30,18 +30,18 @@ static const struct {
     {USER_STREAM, USER_RANK, ACCESS_GRANT},
     {USER_STREAM, USER_PUSH_DEVICE, ACCESS_GRANT},
     {USER_STREAM, USER_DIGEST, ACCESS_GRANT},
-    {USER_STREAM, USER_REVOKED_DEVICE, ACCESS_BAR},
-    {USER_STREAM, USER_REVOKED_TOKEN, ACCESS_BAR},
-    {USER_STREAM, USER_CUT, ACCESS_BAR},
-    {USER_STREAM, USER_FLOOR, ACCESS_BAR},
-    {USER_STREAM, USER_RESET_CUT, ACCESS_BAR},
-    {USER_STREAM, USER_OFF, ACCESS_BAR},
-    {USER_STREAM, USER_ERASED, ACCESS_BAR},
-    {USER_STREAM, USER_SILENCE, ACCESS_BAR},
-    {USER_STREAM, USER_GUEST, ACCESS_BAR},
-    {USER_STREAM, USER_BLOCK, ACCESS_BAR},
-    {USER_STREAM, USER_TOTP, ACCESS_BAR},
-    {USER_STREAM, USER_FACTOR, ACCESS_BAR},
+    {USER_STREAM, USER_REVOKED_DEVICE, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_REVOKED_TOKEN, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_CUT, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_FLOOR, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_RESET_CUT, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_OFF, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_ERASED, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_SILENCE, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_GUEST, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_BLOCK, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_TOTP, ACCESS_RESTRICTION},
+    {USER_STREAM, USER_FACTOR, ACCESS_RESTRICTION},
     {USER_STREAM, LOGIN_STREAMS, ACCESS_LOGIN},
     {USER_STREAM, USER_PASSWORD, ACCESS_LOGIN},
     {USER_STREAM, USER_PASSKEY, ACCESS_LOGIN},
@@ -53,7 +53,7 @@ static const struct {
     {USER_STREAM, USER_BOT, ACCESS_OWNER},
     {USER_STREAM, USER_HOOK, ACCESS_SECRET},
     /* After a restore, the latest recovery key must work, and replaced keys must not. */
-    {KEYS_STREAM, KEYS_SECRET, ACCESS_BAR},
+    {KEYS_STREAM, KEYS_SECRET, ACCESS_RESTRICTION},
     /* The devices and identities that a restore must drop (admin/restore/encryption.h). */
     {KEYS_STREAM, KEYS_REMOVED, ACCESS_LIST},
     {KEYS_STREAM, KEYS_EARLIER, ACCESS_LIST},
@@ -62,16 +62,16 @@ static const struct {
     {INVITES_STREAM, "", ACCESS_SECRET},
     /* The streams below are recorded only in version 2 of the file. OIDC issuers are included
      * because undoing a change of issuer URL would change all user ids. */
-    {OIDC_ISSUERS_STREAM, "", ACCESS_BAR},
-    {ORG_STREAM, ORG_PEOPLE, ACCESS_BAR},
-    {ORG_STREAM, ORG_NOTICES, ACCESS_BAR},
-    {ORG_STREAM, ORG_ENCRYPTION, ACCESS_BAR},
-    {ORG_STREAM, ORG_ENCRYPTED, ACCESS_BAR},
-    {ORG_STREAM, ORG_FACTOR, ACCESS_BAR},
+    {OIDC_ISSUERS_STREAM, "", ACCESS_RESTRICTION},
+    {ORG_STREAM, ORG_PEOPLE, ACCESS_RESTRICTION},
+    {ORG_STREAM, ORG_NOTICES, ACCESS_RESTRICTION},
+    {ORG_STREAM, ORG_ENCRYPTION, ACCESS_RESTRICTION},
+    {ORG_STREAM, ORG_ENCRYPTED, ACCESS_RESTRICTION},
+    {ORG_STREAM, ORG_FACTOR, ACCESS_RESTRICTION},
     {HOOKS_STREAM, HOOKS_TARGET, ACCESS_GRANT},
     {HOOKS_STREAM, HOOKS_COMMAND, ACCESS_SECRET},
     {NAMESPACES_STREAM, NAMESPACE_TOKEN, ACCESS_SECRET},
-    {NAMESPACES_STREAM, NAMESPACE_REMOVED, ACCESS_BAR},
+    {NAMESPACES_STREAM, NAMESPACE_REMOVED, ACCESS_RESTRICTION},
 };
 
 static bool name_matches(struct slice name, const char *pattern)
@@ -180,7 +180,7 @@ struct revocation *revocations_find(struct revocations *revocations, enum revoca
     return found;
 }
 
-const struct buf *access_noted(struct revocations *revocations, struct slice stream)
+const struct buf *access_recorded(struct revocations *revocations, struct slice stream)
 {
     static const struct buf NONE = {0};
     const struct revocation *one =
@@ -212,7 +212,7 @@ void revocations_free(struct revocations *revocations)
     *revocations = (struct revocations){0};
 }
 
-void revocations_note_removed_policies(struct revocations *later, const struct revocations *earlier)
+void revocations_mark_removed_policies(struct revocations *later, const struct revocations *earlier)
 {
     for (const struct revocation *one = earlier->all; one != NULL; one = one->hh.next)
         if (later->has_policies && one->kind == REVOKED_POLICY &&

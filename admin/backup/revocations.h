@@ -88,8 +88,8 @@ enum access_rule {
     /* Give the attribute its latest value, if one is recorded. Older revocations files have
      * none. */
     ACCESS_OWNER,
-    ACCESS_BAR, /* Add, update or drop the attribute to match its latest state. */
-    /* Like ACCESS_BAR, but add the attribute only if the backup contains the account. */
+    ACCESS_RESTRICTION, /* Add, update or drop the attribute to match its latest state. */
+    /* Like ACCESS_RESTRICTION, but add the attribute only if the backup contains the account. */
     ACCESS_LOGIN,
     ACCESS_LIST, /* The attribute lists revoked keys. Merge the lists from all clusters. */
     /* Never write the attribute. Its hash only shows whether two clusters have the same account or
@@ -118,13 +118,13 @@ struct revocation *revocations_find(struct revocations *revocations, enum revoca
                                     struct slice stream, struct slice user, bool make);
 /* Return the key-value pairs of the stream's REVOKED_ACCESS entry, or an empty buffer if there is
  * no such entry. */
-const struct buf *access_noted(struct revocations *revocations, struct slice stream);
+const struct buf *access_recorded(struct revocations *revocations, struct slice stream);
 void revocations_free(struct revocations *revocations); /* Zeroes the struct. */
 
 /* Mark each retention policy that only `earlier` has as removed, by adding an empty entry to
  * `later`. A folder's revocations do not otherwise mention policies that were removed before the
  * folder was created. */
-void revocations_note_removed_policies(struct revocations *later,
+void revocations_mark_removed_policies(struct revocations *later,
                                        const struct revocations *earlier);
 
 /* Return a hash of the entries that ignores the times and indexes at which they were recorded. */
@@ -194,7 +194,7 @@ MUST_CHECK int access_claim_logins(struct task *task, struct revocations *all,
 /* ---- revocations_keys.c ---- */
 
 /* Return the master key recorded in a KEYS_STREAM entry, or an empty slice if there is none. */
-struct slice identity_noted(const struct buf *pairs);
+struct slice identity_recorded(const struct buf *pairs);
 /* Whether `later` records the same encryption identity as `pairs`, together with a recovery key or
  * passkey for it. */
 bool identity_has_secrets_in(const struct buf *pairs, const struct buf *later);
@@ -208,7 +208,7 @@ MUST_CHECK int identities_reconcile(struct task *task, struct revocations *all, 
 
 /* ---- revocations_redo.c ---- */
 
-struct redone {
+struct redo_result {
     uint64_t messages_count, members_count, accounts_count, erased_count;
     /* The largest number of cold history records that any one user erasure could not read. */
     uint64_t lost_count;
@@ -220,6 +220,6 @@ struct redone {
  * to be from the same history as the revocations. `out` must be zeroed. */
 MUST_CHECK int revocations_redo(struct cli_link *link, struct revocations *revocations,
                                 const struct backup *backup, const index_t certain[],
-                                struct redone *out);
+                                struct redo_result *out);
 
 #endif /* ADMIN_BACKUP_REVOCATIONS_H_ */

@@ -116,7 +116,8 @@ static enum access_rule rule_for(const struct merge *merge, struct slice key)
     if (rule == ACCESS_ORIGIN) return ACCESS_NO_RULE;
     if (rule == ACCESS_LIST) return rule;
     if (merge->unordered || merge->foreign) {
-        if (rule == ACCESS_BAR) return slice_starts(key, KEYS_SECRET) ? ACCESS_NO_RULE : rule;
+        if (rule == ACCESS_RESTRICTION)
+            return slice_starts(key, KEYS_SECRET) ? ACCESS_NO_RULE : rule;
         bool applies = merge->unordered ? applies_unordered(merge, key, rule)
                                         : rule == ACCESS_LOGIN && applies_foreign(merge, key);
         return applies ? rule : ACCESS_NO_RULE;
@@ -139,14 +140,14 @@ static bool may_drop(const struct merge *merge, struct slice key, enum access_ru
     if (!merge->diverged) return true;
     if (slice_is(merge->one->stream, HOOKS_STREAM)) return false;
     bool restriction = slice_starts(key, USER_ACCESS) || slice_starts(key, USER_BLOCK);
-    return rule != ACCESS_BAR || !restriction || slice_is(key, USER_FACTOR);
+    return rule != ACCESS_RESTRICTION || !restriction || slice_is(key, USER_FACTOR);
 }
 
 /* Whether to overwrite the restored attribute `then` with `value`. If the entry may be older than
  * the restored data, a restriction is overwritten only by one with a later timestamp. */
 static bool may_replace(const struct merge *merge, const struct txn_set *then, struct slice value)
 {
-    if (!merge->unordered || rule_for(merge, then->key) != ACCESS_BAR)
+    if (!merge->unordered || rule_for(merge, then->key) != ACCESS_RESTRICTION)
         return !slice_equal(then->value, value);
     struct reader before = reader_of(then->value), after = reader_of(value);
     bool timed = slice_starts(then->key, USER_ACCESS) || slice_is(then->key, USER_RESET_CUT);
@@ -156,7 +157,7 @@ static bool may_replace(const struct merge *merge, const struct txn_set *then, s
 
 static bool may_add(const struct merge *merge, struct slice key, enum access_rule rule)
 {
-    if (rule != ACCESS_LOGIN) return rule == ACCESS_BAR || rule == ACCESS_LIST;
+    if (rule != ACCESS_LOGIN) return rule == ACCESS_RESTRICTION || rule == ACCESS_LIST;
     return pair_has(merge->restored, slice_str(USER_ACCOUNT)) || is_link(merge, key);
 }
 
@@ -213,7 +214,7 @@ static int adoption_redo(struct task *task, const struct revocation *one,
         pair_find(restored, slice_str(USER_HOOK), &hook))
         return 0;
     int err = bot_owner_decode(now.value, &owner);
-    return err != 0 || owner.len == 0 ? err : bot_withhold_history(task, bot, owner);
+    return err != 0 || owner.len == 0 ? err : bot_hide_history(task, bot, owner);
 }
 
 /* Bump the profile version and update the user directory, which shows who is deactivated. */
@@ -275,7 +276,7 @@ static unsigned claim_recency(const struct claim *claim, struct slice user)
     unsigned position = 1, last = 0;
     for (struct revocations *each = claim->all->next; each != NULL; each = each->next, position++)
         if (fork_applied_ms(each, claim->backup->cluster) >= claim->backup->time_ms &&
-            pair_has(access_noted(each, KEY(USER_STREAM, user)), claim->login))
+            pair_has(access_recorded(each, KEY(USER_STREAM, user)), claim->login))
             last = position;
     return last;
 }

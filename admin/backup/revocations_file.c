@@ -15,31 +15,32 @@ enum {
     FILE_BYTES_MAX = 1 << 30, /* Enough for millions of users. */
     /* How long to wait for the lock. The first update holds it while it reads every chat. */
     LOCK_MS = 10 * 60 * 1000,
-    LOCK_AGAIN_MS = 100,
+    LOCK_RETRY_MS = 100,
 };
 
-struct place {
+struct location {
     char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
     uint64_t number; /* The number in the file's name, or 0 if the file is `latest`. */
     bool exists;
 };
 
-static void place_of(const struct backup_folder *folder, struct place *out)
+static void location_of(const struct backup_folder *folder, struct location *out)
 {
-    *out = (struct place){0};
+    *out = (struct location){0};
     snprintf(out->dir, sizeof(out->dir), "%s/revocations", folder->path);
     snprintf(out->path, sizeof(out->path), "%s/revocations/latest", folder->path);
 }
 
-static int file_read(const struct backup_folder *folder, struct place *place,
+static int file_read(const struct backup_folder *folder, struct location *location,
                      struct revocations *out)
 {
     struct buf bytes = {0};
-    int err = folder_newest_file(folder, place->dir, SUFFIX, UINT64_MAX, &place->number);
-    if (place->number != 0) folder_file_path(place->path, place->dir, place->number, SUFFIX);
+    int err = folder_newest_file(folder, location->dir, SUFFIX, UINT64_MAX, &location->number);
+    if (location->number != 0)
+        folder_file_path(location->path, location->dir, location->number, SUFFIX);
     if (err == 0)
-        err = backup_file_load(folder->env, place->path, &folder->key, FILE_BYTES_MAX, &bytes);
-    place->exists = err != ERR_NOT_FOUND;
+        err = backup_file_load(folder->env, location->path, &folder->key, FILE_BYTES_MAX, &bytes);
+    location->exists = err != ERR_NOT_FOUND;
     if (err == 0) err = revocations_decode(buf_bytes(&bytes), out);
     buf_free(&bytes);
     return err;
@@ -47,55 +48,57 @@ static int file_read(const struct backup_folder *folder, struct place *place,
 
 int revocations_read(const struct backup_folder *folder, struct revocations *out)
 {
-    struct place place;
-    place_of(folder, &place);
-    return file_read(folder, &place, out);
+    struct location location;
+    location_of(folder, &location);
+    return file_read(folder, &location, out);
 }
 
 int revocations_load(const struct backup_folder *folder, const struct backup *backup,
                      struct revocations *out)
 {
-    struct place place;
-    place_of(folder, &place);
-    int err = file_read(folder, &place, out);
+    struct location location;
+    location_of(folder, &location);
+    int err = file_read(folder, &location, out);
     if (folder_is_damage(folder, err))
         return cli_fail(
             EXIT_FAILED,
             "%s: %s. The next backup recreates this file. To restore without it, use `parley "
             "restore --revocations` with another backup folder of this cluster, or with 'none'",
-            place.path, err_text(err));
-    if (err != 0) return folder_fail(folder, place.path, err);
+            location.path, err_text(err));
+    if (err != 0) return folder_fail(folder, location.path, err);
     if (backup == NULL) return 0;
     if (out->cluster == backup->cluster && out->parts_count == backup->parts_count) return 0;
-    return cli_fail(EXIT_FAILED, "%s belongs to a different cluster than the backup", place.path);
+    return cli_fail(EXIT_FAILED, "%s belongs to a different cluster than the backup",
+                    location.path);
 }
 
 int revocations_delete(const struct backup_folder *folder)
 {
-    struct place place;
-    place_of(folder, &place);
-    int err = env_unlink(folder->env, place.path);
-    if (err != 0 && err != ERR_NOT_FOUND) return folder_fail(folder, place.path, err);
-    int rv = folder_delete_files(folder, place.dir, SUFFIX);
-    if (rv == 0 && folder->remote == NULL) (void)cli_remove_tree(place.dir);
+    struct location location;
+    location_of(folder, &location);
+    int err = env_unlink(folder->env, location.path);
+    if (err != 0 && err != ERR_NOT_FOUND) return folder_fail(folder, location.path, err);
+    int rv = folder_delete_files(folder, location.dir, SUFFIX);
+    if (rv == 0 && folder->remote == NULL) (void)cli_remove_tree(location.dir);
     return rv;
 }
 
-static int file_write(const struct backup_folder *folder, struct place *place, struct slice bytes)
+static int file_write(const struct backup_folder *folder, struct location *location,
+                      struct slice bytes)
 {
     int err = 0;
-    if (place->number == 0) {
-        err = backup_file_save(folder->env, place->dir, place->path, &folder->key, bytes);
-        if (err == 0 || !place->exists || !remote_forgive_refusal(folder->remote)) return err;
+    if (location->number == 0) {
+        err = backup_file_save(folder->env, location->dir, location->path, &folder->key, bytes);
+        if (err == 0 || !location->exists || !remote_clear_refusal(folder->remote)) return err;
     }
-    folder_file_path(place->path, place->dir, ++place->number, SUFFIX);
-    err = backup_file_save(folder->env, place->dir, place->path, &folder->key, bytes);
-    if (err != 0 || place->number <= 2) return err;
+    folder_file_path(location->path, location->dir, ++location->number, SUFFIX);
+    err = backup_file_save(folder->env, location->dir, location->path, &folder->key, bytes);
+    if (err != 0 || location->number <= 2) return err;
     /* Delete the file from two updates ago. Keep the previous one, as a restore may be reading
      * it. */
     char old[BACKUP_PATH_BYTES];
-    folder_file_path(old, place->dir, place->number - 2, SUFFIX);
-    if (env_unlink(folder->env, old) != 0) (void)remote_forgive_refusal(folder->remote);
+    folder_file_path(old, location->dir, location->number - 2, SUFFIX);
+    if (env_unlink(folder->env, old) != 0) (void)remote_clear_refusal(folder->remote);
     return 0;
 }
 
@@ -108,8 +111,8 @@ static int lock_take(const struct backup_folder *folder, const char *dir, bool w
     if (err != 0) return folder_fail(folder, folder->path, err);
     err = env_dir_make(folder->env, dir);
     if (err == 0) err = env_dir_lock(folder->env, dir, lock);
-    for (unsigned ms = 0; err == ERR_LOCKED && wait && ms < LOCK_MS; ms += LOCK_AGAIN_MS) {
-        cli_sleep(folder->link, LOCK_AGAIN_MS);
+    for (unsigned ms = 0; err == ERR_LOCKED && wait && ms < LOCK_MS; ms += LOCK_RETRY_MS) {
+        cli_sleep(folder->link, LOCK_RETRY_MS);
         err = env_dir_lock(folder->env, dir, lock);
     }
     if (err == ERR_LOCKED)
@@ -131,14 +134,14 @@ static int owner_read(const struct backup_folder *folder, uint64_t *cluster)
 
 /* Load the existing revocations, and check that they belong to this cluster. A missing or damaged
  * file is not an error, because it can be rebuilt from the cluster. */
-static int known_read(const struct backup_folder *folder, struct place *place,
-                      struct revocations *out)
+static int load_existing(const struct backup_folder *folder, struct location *location,
+                         struct revocations *out)
 {
-    int err = file_read(folder, place, out), rv = 0;
+    int err = file_read(folder, location, out), rv = 0;
     if (folder_is_damage(folder, err))
         rv = owner_read(folder, &out->cluster);
     else if (err != 0)
-        rv = folder_fail(folder, place->path, err);
+        rv = folder_fail(folder, location->path, err);
     if (rv != 0 || out->cluster == 0 || out->cluster == client_cluster(folder->link->client))
         return rv;
     return folder_foreign(folder, out->cluster);
@@ -158,8 +161,8 @@ static int fail_rolled_back(const struct backup_folder *folder)
 
 /* Record new revocations. Returns ERR_RESET if the cluster was rolled back since `known` was
  * saved. */
-static int changes_note(struct cli_link *link, enum revocations_mode mode,
-                        struct revocations *known)
+static int record_changes(struct cli_link *link, enum revocations_mode mode,
+                          struct revocations *known)
 {
     struct buf *lineage = task_buf(link->task);
     int err = lineage_read(link, lineage);
@@ -187,7 +190,7 @@ static int refresh(const struct backup_folder *folder, enum revocations_mode mod
     uint64_t digest = revocations_digest(known);
     int64_t time_ms = env_wall_ms(folder->link->env);
     memcpy(marks, known->marks, sizeof(known->marks));
-    int err = changes_note(folder->link, mode, known);
+    int err = record_changes(folder->link, mode, known);
     known->time_ms = time_ms;
     *changed = mode != REVOCATIONS_TRY || revocations_digest(known) != digest;
     if (!*changed) memcpy(known->marks, marks, sizeof(known->marks));
@@ -206,19 +209,19 @@ int revocations_update(const struct backup_folder *folder, enum revocations_mode
     struct revocations known = {0};
     struct buf bytes = {0};
     struct env_file *lock = NULL;
-    struct place place;
+    struct location location;
     bool changed = false;
-    place_of(folder, &place);
-    int rv = lock_take(folder, place.dir, mode != REVOCATIONS_TRY, &lock);
+    location_of(folder, &location);
+    int rv = lock_take(folder, location.dir, mode != REVOCATIONS_TRY, &lock);
     if (rv != 0) return rv;
-    rv = known_read(folder, &place, &known);
+    rv = load_existing(folder, &location, &known);
     if (rv == 0) rv = refresh(folder, mode, &known, &changed);
     /* A bucket may keep every version of an object, so skip the upload if only the timestamp has
      * changed. */
-    if (rv == 0 && (changed || (folder->remote == NULL && place.number == 0))) {
+    if (rv == 0 && (changed || (folder->remote == NULL && location.number == 0))) {
         revocations_encode(&known, &bytes);
-        int err = file_write(folder, &place, buf_bytes(&bytes));
-        if (err != 0) rv = folder_fail(folder, place.path, err);
+        int err = file_write(folder, &location, buf_bytes(&bytes));
+        if (err != 0) rv = folder_fail(folder, location.path, err);
     }
     *time_ms = known.time_ms;
     buf_free(&bytes);

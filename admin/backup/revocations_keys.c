@@ -15,7 +15,7 @@
 #define KEYS_LOST "lost"
 enum { LEVEL_LOST_IDENTITIES = LEVEL_HOLDS };
 
-struct slice identity_noted(const struct buf *pairs)
+struct slice identity_recorded(const struct buf *pairs)
 {
     struct txn_set noted;
     if (!pair_find(pairs, slice_str(KEYS_IDENTITY), &noted) || noted.value.len < sizeof(uint64_t) ||
@@ -26,8 +26,8 @@ struct slice identity_noted(const struct buf *pairs)
 
 bool identity_has_secrets_in(const struct buf *pairs, const struct buf *later)
 {
-    struct slice id = identity_noted(pairs);
-    if (id.len == 0 || !slice_equal(id, identity_noted(later))) return false;
+    struct slice id = identity_recorded(pairs);
+    if (id.len == 0 || !slice_equal(id, identity_recorded(later))) return false;
     struct reader r = reader_of(buf_bytes(later));
     for (struct txn_set now; pair_next(&r, &now);)
         if (slice_starts(now.key, KEYS_SECRET)) return true;
@@ -80,8 +80,8 @@ static struct slice latest_reset(struct revocations *all, const struct user_keys
 {
     struct slice latest = slice_str("");
     for (struct revocations *each = all; each != NULL; each = each->next) {
-        const struct buf *noted = access_noted(each, keys->stream);
-        struct slice id = identity_noted(noted);
+        const struct buf *noted = access_recorded(each, keys->stream);
+        struct slice id = identity_recorded(noted);
         if (id.len == 0 || list_has(keys->earlier, id)) continue;
         list_add(known, (struct key_entry){.id = id});
         if (!pair_has(noted, slice_str(KEYS_EARLIER))) continue;

@@ -21,25 +21,25 @@
 #include "raft/client/restored.h"
 #include "raft/part/keep.h"
 
-struct noting {
+struct recorder {
     struct cli_link *link;
     struct revocations *revocations;
 
     uint64_t streams_count;
-    int64_t since_ms;    /* The timestamp at which the previous scan of this partition ended. */
-    struct slice stream; /* The current stream. */
-    index_t index;       /* The Raft index of the stream's last change. */
-    seq_t cold;          /* The seq of the last cold history record that has been accounted for. */
-    bool limits_noted;   /* The stream's group_limits are already recorded. */
-    bool admins_noted;   /* The stream's owner and admins are already recorded. */
+    int64_t since_ms;     /* The timestamp at which the previous scan of this partition ended. */
+    struct slice stream;  /* The current stream. */
+    index_t index;        /* The Raft index of the stream's last change. */
+    seq_t cold;           /* The seq of the last cold history record that has been accounted for. */
+    bool limits_recorded; /* The stream's group_limits are already recorded. */
+    bool admins_recorded; /* The stream's owner and admins are already recorded. */
 };
 
-static struct revocation *entry_touch(struct noting *noting, enum revocation_kind kind,
+static struct revocation *entry_touch(struct recorder *recorder, enum revocation_kind kind,
                                       struct slice user)
 {
     struct revocation *one =
-        revocations_find(noting->revocations, kind, noting->stream, user, true);
-    one->index = noting->index;
+        revocations_find(recorder->revocations, kind, recorder->stream, user, true);
+    one->index = recorder->index;
     return one;
 }
 
@@ -78,24 +78,24 @@ int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
     return err;
 }
 
-static int access_note(struct noting *noting, struct slice user)
+static int record_access(struct recorder *recorder, struct slice user)
 {
-    bool in_version_1 = user.len > 0 || slice_is(noting->stream, INVITES_STREAM);
-    if (!in_version_1 && !noting->revocations->has_policies) return 0;
-    struct revocation *one = entry_touch(noting, REVOKED_ACCESS, slice_str(""));
+    bool in_version_1 = user.len > 0 || slice_is(recorder->stream, INVITES_STREAM);
+    if (!in_version_1 && !recorder->revocations->has_policies) return 0;
+    struct revocation *one = entry_touch(recorder, REVOKED_ACCESS, slice_str(""));
     one->bytes.len = 0;
-    if (slice_starts(noting->stream, USER_STREAM)) {
+    if (slice_starts(recorder->stream, USER_STREAM)) {
         buf_slice(&one->bytes, slice_str(ACCESS_HAS_LOGINS));
         buf_slice(&one->bytes, slice_str(""));
     }
-    return access_gather(noting->link, noting->stream, &one->bytes);
+    return access_gather(recorder->link, recorder->stream, &one->bytes);
 }
 
-static int forks_note(struct noting *noting)
+static int record_forks(struct recorder *recorder)
 {
-    if (!noting->revocations->has_policies) return 0;
-    struct revocation *one = entry_touch(noting, REVOKED_FORKS, slice_str(""));
-    struct db_scan *scan = scan_attributes(noting->link->task, noting->stream, "");
+    if (!recorder->revocations->has_policies) return 0;
+    struct revocation *one = entry_touch(recorder, REVOKED_FORKS, slice_str(""));
+    struct db_scan *scan = scan_attributes(recorder->link->task, recorder->stream, "");
     one->bytes.len = 0;
     for (struct item_view item; db_next_item(scan, &item);) {
         buf_slice(&one->bytes, item.key);
@@ -104,14 +104,14 @@ static int forks_note(struct noting *noting)
     return scan->err;
 }
 
-static int limits_note(struct noting *noting)
+static int record_limits(struct recorder *recorder)
 {
     struct group_state state;
-    if (noting->limits_noted || !noting->revocations->has_policies) return 0;
-    noting->limits_noted = true;
-    int err = group_state_read(noting->link->task, noting->stream, &state);
+    if (recorder->limits_recorded || !recorder->revocations->has_policies) return 0;
+    recorder->limits_recorded = true;
+    int err = group_state_read(recorder->link->task, recorder->stream, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
-    entry_touch(noting, REVOKED_GROUP, slice_str(""))->first =
+    entry_touch(recorder, REVOKED_GROUP, slice_str(""))->first =
         group_limits(state.rules, state.archived);
     return 0;
 }
@@ -132,19 +132,19 @@ int policy_gather(struct cli_link *link, struct slice stream, struct buf *out)
 }
 
 /* Record the stream's retention policy. Most chats never had one, and get no entry. */
-static int policy_note(struct noting *noting)
+static int record_policy(struct recorder *recorder)
 {
-    struct slice stream = noting->stream, nobody = slice_str("");
+    struct slice stream = recorder->stream, nobody = slice_str("");
     bool rules = slice_starts(stream, RULE_STREAMS);
     if (!rules && chat_parse(stream, NULL, NULL) == CHAT_INVALID &&
         !slice_starts(stream, APP_STREAM) && !slice_is(stream, AUDIT_STREAM) &&
         !slice_is(stream, REPORTS_STREAM))
         return 0;
-    struct buf *policy = task_buf(noting->link->task);
-    int err = policy_gather(noting->link, stream, policy);
+    struct buf *policy = task_buf(recorder->link->task);
+    int err = policy_gather(recorder->link, stream, policy);
     if (rules || policy->len > 0 ||
-        revocations_find(noting->revocations, REVOKED_POLICY, stream, nobody, false) != NULL)
-        buf_keep(&entry_touch(noting, REVOKED_POLICY, nobody)->bytes, buf_bytes(policy));
+        revocations_find(recorder->revocations, REVOKED_POLICY, stream, nobody, false) != NULL)
+        buf_keep(&entry_touch(recorder, REVOKED_POLICY, nobody)->bytes, buf_bytes(policy));
     return err;
 }
 
@@ -152,33 +152,33 @@ static int policy_note(struct noting *noting)
 
 /* Whether to record a join, which is needed if the user was a member before. Joins of bots are
  * recorded too, because an adopted bot rejoins without leaving (chatd/bots/membership.h). */
-static bool join_matters(struct noting *noting, struct slice user)
+static bool join_matters(struct recorder *recorder, struct slice user)
 {
-    if (id_is_bot(user) && noting->revocations->has_policies) return true;
-    return revocations_find(noting->revocations, REVOKED_MEMBER, noting->stream, user, false) !=
+    if (id_is_bot(user) && recorder->revocations->has_policies) return true;
+    return revocations_find(recorder->revocations, REVOKED_MEMBER, recorder->stream, user, false) !=
            NULL;
 }
 
 /* Record a user's current role and ban status, which are read from the group's attributes. `by` is
  * the user who made the change. */
-static int member_note(struct noting *noting, struct slice user, struct slice by)
+static int record_member(struct recorder *recorder, struct slice user, struct slice by)
 {
-    struct task *task = noting->link->task;
+    struct task *task = recorder->link->task;
     struct item_view item, ban;
     struct member_value member = {.role = ROLE_NONE};
-    int err = db_get(task, noting->stream, KEY(CHAT_MEMBER, user), &item);
+    int err = db_get(task, recorder->stream, KEY(CHAT_MEMBER, user), &item);
     if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
-    if (err == 0) err = db_get(task, noting->stream, KEY(CHAT_BAN, user), &ban);
+    if (err == 0) err = db_get(task, recorder->stream, KEY(CHAT_BAN, user), &ban);
     if (err != 0) return err;
-    struct revocation *one = entry_touch(noting, REVOKED_MEMBER, user);
+    struct revocation *one = entry_touch(recorder, REVOKED_MEMBER, user);
     one->role = member.role;
-    one->first = noting->revocations->has_policies ? member.joined : 0;
+    one->first = recorder->revocations->has_policies ? member.joined : 0;
     one->banned = ban.version != 0;
     buf_keep(&one->bytes, by);
     return 0;
 }
 
-static int members_note(struct noting *noting, const struct record_view *record)
+static int record_members(struct recorder *recorder, const struct record_view *record)
 {
     struct slice body = event_body(record);
     json_t *tree = json_loadb(body.data, body.len, 0, NULL), *name;
@@ -188,48 +188,48 @@ static int members_note(struct noting *noting, const struct record_view *record)
     {
         struct slice user = json_slice(name);
         if (err != 0 || !id_valid(user)) continue;
-        if (record->kind != EVENT_JOIN || join_matters(noting, user))
-            err = member_note(noting, user, event_user(record));
+        if (record->kind != EVENT_JOIN || join_matters(recorder, user))
+            err = record_member(recorder, user, event_user(record));
     }
     json_decref(tree);
     return err;
 }
 
-static int direct_bots_note(struct noting *noting)
+static int record_direct_bots(struct recorder *recorder)
 {
     struct slice users[2];
     int err = 0;
-    if (chat_parse(noting->stream, &users[0], &users[1]) != CHAT_DIRECT) return 0;
+    if (chat_parse(recorder->stream, &users[0], &users[1]) != CHAT_DIRECT) return 0;
     for (size_t i = 0; i < ARRAY_COUNT(users) && err == 0; i++)
-        if (join_matters(noting, users[i])) err = member_note(noting, users[i], users[i]);
+        if (join_matters(recorder, users[i])) err = record_member(recorder, users[i], users[i]);
     return err;
 }
 
 /* Record the owner and all admins after an ownership transfer. The event does not name the former
  * owner, who is now an admin unless a later event changed that. */
-static int admins_note(struct noting *noting, struct slice by)
+static int record_admins(struct recorder *recorder, struct slice by)
 {
-    if (noting->admins_noted) return 0;
-    noting->admins_noted = true;
-    struct db_scan *scan = scan_attributes(noting->link->task, noting->stream, CHAT_MEMBER);
+    if (recorder->admins_recorded) return 0;
+    recorder->admins_recorded = true;
+    struct db_scan *scan = scan_attributes(recorder->link->task, recorder->stream, CHAT_MEMBER);
     int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
         struct member_value member;
         struct slice user;
         if (key_strip(item.key, CHAT_MEMBER, &user) && id_valid(user) &&
             member_decode(item.value, &member) == 0 && member.role >= ROLE_ADMIN)
-            err = member_note(noting, user, by);
+            err = record_member(recorder, user, by);
     }
     return err != 0 ? err : scan->err;
 }
 
 /* ---- cold history ---- */
 
-static int common_role(struct noting *noting, enum role *out)
+static int common_role(struct recorder *recorder, enum role *out)
 {
     uint64_t counts[ROLES] = {0};
     struct member_value member;
-    struct db_scan *scan = scan_attributes(noting->link->task, noting->stream, CHAT_MEMBER);
+    struct db_scan *scan = scan_attributes(recorder->link->task, recorder->stream, CHAT_MEMBER);
     for (struct item_view item; db_next_item(scan, &item);)
         if (member_decode(item.value, &member) == 0) counts[member.role]++;
     *out = counts[ROLE_READER] > counts[ROLE_MEMBER] ? ROLE_READER : ROLE_MEMBER;
@@ -239,9 +239,9 @@ static int common_role(struct noting *noting, enum role *out)
 /* Record every user who has or had an attribute with this prefix, except for members whose role is
  * `common`. Attributes do not say who made a change, so each change is recorded as made by the
  * affected user. */
-static int exceptions_note(struct noting *noting, const char *prefix, enum role common)
+static int record_exceptions(struct recorder *recorder, const char *prefix, enum role common)
 {
-    struct task *task = noting->link->task;
+    struct task *task = recorder->link->task;
     struct buf *after = task_buf(task);
     const struct task_block *mark = task_mark(task);
     int err = 0;
@@ -249,7 +249,7 @@ static int exceptions_note(struct noting *noting, const char *prefix, enum role 
     buf_u8(after, 0);
     buf_str(after, prefix);
     for (bool more = true; more && err == 0; task_free_since(task, mark)) {
-        struct store_query query = query_page(STORE_CHANGES, noting->stream, SCAN_PAGE_ROWS);
+        struct store_query query = query_page(STORE_CHANGES, recorder->stream, SCAN_PAGE_ROWS);
         query.after = buf_bytes(after);
         err = db_query(task, &query);
         more = query.more;
@@ -263,8 +263,8 @@ static int exceptions_note(struct noting *noting, const char *prefix, enum role 
             after->len = 1;
             buf_append(after, item.key);
             bool usual = member_decode(item.value, &member) == 0 && member.role == common;
-            if (id_valid(user) && (!usual || join_matters(noting, user)))
-                err = member_note(noting, user, user);
+            if (id_valid(user) && (!usual || join_matters(recorder, user)))
+                err = record_member(recorder, user, user);
         }
     }
     return err;
@@ -273,14 +273,14 @@ static int exceptions_note(struct noting *noting, const char *prefix, enum role 
 /* Record a group's membership from its attributes, for when its events cannot be read. Any member
  * may have been demoted, so every role must be recorded. To save space, the members with the most
  * common role share one entry. */
-static int membership_note(struct noting *noting)
+static int record_membership(struct recorder *recorder)
 {
     enum role common;
-    int err = common_role(noting, &common);
-    if (err == 0) err = exceptions_note(noting, CHAT_MEMBER, common);
-    if (err == 0) err = exceptions_note(noting, CHAT_BAN, common);
-    if (err == 0) entry_touch(noting, REVOKED_MEMBER, slice_str(""))->role = common;
-    return err != 0 ? err : limits_note(noting);
+    int err = common_role(recorder, &common);
+    if (err == 0) err = record_exceptions(recorder, CHAT_MEMBER, common);
+    if (err == 0) err = record_exceptions(recorder, CHAT_BAN, common);
+    if (err == 0) entry_touch(recorder, REVOKED_MEMBER, slice_str(""))->role = common;
+    return err != 0 ? err : record_limits(recorder);
 }
 
 /* Remove all seqs from the entry except those below `first`. Those messages have expired, so no
@@ -301,12 +301,12 @@ static void keep_expired_deletions(struct revocation *one, seq_t first)
  * deletion event in cold history, because a message always precedes its deletion. At the first
  * piece, the entry's list is cleared, because it is rebuilt from the pieces and the events after
  * them. */
-static int piece_note(void *arg, const struct piece_view *view)
+static int record_piece(void *arg, const struct piece_view *view)
 {
-    struct noting *noting = arg;
-    struct revocation *one = entry_touch(noting, REVOKED_MESSAGES, slice_str(""));
-    if (noting->cold == 0) keep_expired_deletions(one, view->first);
-    one->last = noting->cold = view->last;
+    struct recorder *recorder = arg;
+    struct revocation *one = entry_touch(recorder, REVOKED_MESSAGES, slice_str(""));
+    if (recorder->cold == 0) keep_expired_deletions(one, view->first);
+    one->last = recorder->cold = view->last;
     for (seq_t seq = view->first; seq <= view->last; seq++)
         if (view->piece.erased & cold_bit(seq)) buf_varint(&one->bytes, seq);
     return 0;
@@ -314,53 +314,53 @@ static int piece_note(void *arg, const struct piece_view *view)
 
 /* Record the deletions and membership changes in the stream's cold history, and make `query`
  * continue after the last cold record. */
-static int cold_note(struct noting *noting, struct store_query *query)
+static int record_cold_history(struct recorder *recorder, struct store_query *query)
 {
-    bool group = chat_parse(noting->stream, NULL, NULL) == CHAT_GROUP;
-    noting->cold = 0;
-    int err = pieces_of_stream(noting->link->task, noting->stream, piece_note, noting);
-    if (err == 0 && group) err = membership_note(noting);
-    query->from = noting->cold + 1;
+    bool group = chat_parse(recorder->stream, NULL, NULL) == CHAT_GROUP;
+    recorder->cold = 0;
+    int err = pieces_of_stream(recorder->link->task, recorder->stream, record_piece, recorder);
+    if (err == 0 && group) err = record_membership(recorder);
+    query->from = recorder->cold + 1;
     return err;
 }
 
 /* ---- the events of a chat ---- */
 
-static void deletion_note(struct noting *noting, const struct record_view *record)
+static void record_deletion(struct recorder *recorder, const struct record_view *record)
 {
-    struct revocation *one = entry_touch(noting, REVOKED_MESSAGES, slice_str(""));
+    struct revocation *one = entry_touch(recorder, REVOKED_MESSAGES, slice_str(""));
     if (record->seq <= one->last) return;
     one->last = record->seq;
     buf_varint(&one->bytes, record->ref);
 }
 
-static int event_note(struct noting *noting, const struct record_view *record)
+static int record_event(struct recorder *recorder, const struct record_view *record)
 {
     uint16_t kind = record->kind;
-    if (kind == (slice_is(noting->stream, REPORTS_STREAM) ? REPORT_CLOSED : EVENT_DEL))
-        deletion_note(noting, record);
+    if (kind == (slice_is(recorder->stream, REPORTS_STREAM) ? REPORT_CLOSED : EVENT_DEL))
+        record_deletion(recorder, record);
     if (kind == EVENT_SETTINGS || kind == EVENT_ARCHIVE || kind == EVENT_UNARCHIVE)
-        return limits_note(noting);
+        return record_limits(recorder);
     bool names = kind == EVENT_JOIN || kind == EVENT_LEAVE || kind == EVENT_KICK ||
                  kind == EVENT_ROLE || kind == EVENT_BAN || kind == EVENT_UNBAN ||
                  kind == EVENT_OWNER;
-    if (!names || chat_parse(noting->stream, NULL, NULL) != CHAT_GROUP) return 0;
-    return kind == EVENT_OWNER ? admins_note(noting, event_user(record))
-                               : members_note(noting, record);
+    if (!names || chat_parse(recorder->stream, NULL, NULL) != CHAT_GROUP) return 0;
+    return kind == EVENT_OWNER ? record_admins(recorder, event_user(record))
+                               : record_members(recorder, record);
 }
 
 /* Read one page, and set query->from to the start of the next, or to 0 at the end. */
-static int page_note(struct noting *noting, struct store_query *query)
+static int record_page(struct recorder *recorder, struct store_query *query)
 {
-    const struct task_block *mark = task_mark(noting->link->task);
-    int err = db_query(noting->link->task, query);
+    const struct task_block *mark = task_mark(recorder->link->task);
+    int err = db_query(recorder->link->task, query);
     struct slice rows = buf_bytes(&query->rows);
     seq_t seq = 0;
     for (struct record_view record; err == 0 && next_record(&rows, &record); seq = record.seq)
-        err = event_note(noting, &record);
-    task_free_since(noting->link->task, mark);
+        err = record_event(recorder, &record);
+    task_free_since(recorder->link->task, mark);
     query->from = !query->more ? 0 : query->prefix.len > 0 ? query->number : seq + 1;
-    if (err == ERR_COLD) return cold_note(noting, query);
+    if (err == ERR_COLD) return record_cold_history(recorder, query);
     if (err != ERR_RESET) return err;
     /* The stream was trimmed in the meantime, so continue at its new first record. */
     query->from = query->head.first;
@@ -370,36 +370,36 @@ static int page_note(struct noting *noting, struct store_query *query)
 /* Record the revocations among the chat's events since the previous scan. The first query finds the
  * starting record by its timestamp. In later queries, the nodes filter out messages, edits and
  * reactions, if the cluster level supports that. */
-static int events_note(struct noting *noting, seq_t last)
+static int record_events(struct recorder *recorder, seq_t last)
 {
-    uint8_t said[6];
-    put_u16(said, EVENT_MSG);
-    put_u16(said + 2, EVENT_EDIT);
-    put_u16(said + 4, EVENT_REACT);
-    struct store_query query = query_page(STORE_RECORDS_AT, noting->stream, 1);
-    query.from = (uint64_t)noting->since_ms;
-    query.hot_only = client_level(noting->link->client) >= LEVEL_COLD;
-    int err = page_note(noting, &query);
+    uint8_t skipped_kinds[6];
+    put_u16(skipped_kinds, EVENT_MSG);
+    put_u16(skipped_kinds + 2, EVENT_EDIT);
+    put_u16(skipped_kinds + 4, EVENT_REACT);
+    struct store_query query = query_page(STORE_RECORDS_AT, recorder->stream, 1);
+    query.from = (uint64_t)recorder->since_ms;
+    query.hot_only = client_level(recorder->link->client) >= LEVEL_COLD;
+    int err = record_page(recorder, &query);
     query.kind = STORE_RECORDS;
     query.limit_count = SCAN_PAGE_ROWS;
     query.to = last;
-    if (client_level(noting->link->client) >= LEVEL_LISTS &&
-        !slice_is(noting->stream, REPORTS_STREAM))
-        query.prefix = (struct slice){said, sizeof(said)};
+    if (client_level(recorder->link->client) >= LEVEL_LISTS &&
+        !slice_is(recorder->stream, REPORTS_STREAM))
+        query.prefix = (struct slice){skipped_kinds, sizeof(skipped_kinds)};
     while (err == 0 && query.from != 0 && query.from <= last)
-        err = page_note(noting, &query);
+        err = record_page(recorder, &query);
     return err;
 }
 
 /* Record whether the group is deleted. This reads an attribute, because deleting a group trims all
  * its events. */
-static int group_deletion_note(struct noting *noting, bool *deleted)
+static int record_group_deletion(struct recorder *recorder, bool *deleted)
 {
     struct item_view item;
-    int err = db_get(noting->link->task, noting->stream, slice_str(CHAT_DELETED), &item);
+    int err = db_get(recorder->link->task, recorder->stream, slice_str(CHAT_DELETED), &item);
     *deleted = err == 0 && item.version != 0;
     if (!*deleted) return err;
-    struct revocation *one = entry_touch(noting, REVOKED_MEMBER, slice_str(""));
+    struct revocation *one = entry_touch(recorder, REVOKED_MEMBER, slice_str(""));
     one->role = ROLE_NONE;
     one->banned = true;
     return 0;
@@ -407,56 +407,58 @@ static int group_deletion_note(struct noting *noting, bool *deleted)
 
 /* Record the whole membership if retention may have deleted a ban or removal event before any scan
  * read it. That is always possible on the first scan for a new backup folder. */
-static int expired_events_note(struct noting *noting)
+static int record_expired_events(struct recorder *recorder)
 {
     struct record_view record;
-    struct store_query query = query_page(STORE_RECORDS_AT, noting->stream, 1);
-    if (chat_parse(noting->stream, NULL, NULL) != CHAT_GROUP) return 0;
-    query.from = (uint64_t)noting->since_ms;
-    query.hot_only = client_level(noting->link->client) >= LEVEL_COLD;
-    int err = db_query(noting->link->task, &query);
-    /* ERR_COLD is not an error here, because cold_note will then record the membership. */
+    struct store_query query = query_page(STORE_RECORDS_AT, recorder->stream, 1);
+    if (chat_parse(recorder->stream, NULL, NULL) != CHAT_GROUP) return 0;
+    query.from = (uint64_t)recorder->since_ms;
+    query.hot_only = client_level(recorder->link->client) >= LEVEL_COLD;
+    int err = db_query(recorder->link->task, &query);
+    /* ERR_COLD is not an error here, because record_cold_history will then record the membership.
+     */
     if (err != 0) return err == ERR_COLD ? 0 : err;
     struct slice rows = buf_bytes(&query.rows);
     bool complete = next_record(&rows, &record) && record.seq > query.head.first;
-    return complete ? 0 : membership_note(noting);
+    return complete ? 0 : record_membership(recorder);
 }
 
-static int stream_note(void *arg, struct slice stream, const struct stream_head *head)
+static int record_stream(void *arg, struct slice stream, const struct stream_head *head)
 {
-    struct noting *noting = arg;
+    struct recorder *recorder = arg;
     struct slice user;
-    noting->stream = stream;
-    noting->index = head->index;
-    noting->admins_noted = noting->limits_noted = false;
-    output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(noting->streams_count));
-    noting->streams_count++;
-    if (access_stream_is(stream, &user)) return access_note(noting, user);
-    if (slice_is(stream, RESTORE_STREAM)) return forks_note(noting);
-    int err = noting->revocations->has_policies ? policy_note(noting) : 0;
-    bool reports = noting->revocations->has_policies && slice_is(stream, REPORTS_STREAM);
+    recorder->stream = stream;
+    recorder->index = head->index;
+    recorder->admins_recorded = recorder->limits_recorded = false;
+    output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(recorder->streams_count));
+    recorder->streams_count++;
+    if (access_stream_is(stream, &user)) return record_access(recorder, user);
+    if (slice_is(stream, RESTORE_STREAM)) return record_forks(recorder);
+    int err = recorder->revocations->has_policies ? record_policy(recorder) : 0;
+    bool reports = recorder->revocations->has_policies && slice_is(stream, REPORTS_STREAM);
     if (err != 0 || (!reports && chat_parse(stream, NULL, NULL) == CHAT_INVALID)) return err;
-    if (head->first > 1) entry_touch(noting, REVOKED_MESSAGES, slice_str(""))->first = head->first;
+    if (head->first > 1)
+        entry_touch(recorder, REVOKED_MESSAGES, slice_str(""))->first = head->first;
     /* Skip a chat that has no new events, or nothing but messages. `ordinal` counts only messages,
      * so it equals `last` if there are no other events. */
-    if (head->last == head->ordinal || head->time_ms < noting->since_ms) return 0;
+    if (head->last == head->ordinal || head->time_ms < recorder->since_ms) return 0;
     bool deleted = false;
-    err = head->first > 1 ? group_deletion_note(noting, &deleted) : 0;
-    if (err == 0 && !deleted && head->first > 1) err = expired_events_note(noting);
-    if (err == 0) err = direct_bots_note(noting);
-    return err != 0 || deleted ? err : events_note(noting, head->last);
+    err = head->first > 1 ? record_group_deletion(recorder, &deleted) : 0;
+    if (err == 0 && !deleted && head->first > 1) err = record_expired_events(recorder);
+    if (err == 0) err = record_direct_bots(recorder);
+    return err != 0 || deleted ? err : record_events(recorder, head->last);
 }
 
 int revocations_note(struct cli_link *link, struct revocations *revocations)
 {
-    struct noting noting = {.link = link, .revocations = revocations};
+    struct recorder recorder = {.link = link, .revocations = revocations};
     revocations->cluster = client_cluster(link->client);
     revocations->parts_count = client_partitions(link->client);
     for (unsigned i = 0; i < revocations->parts_count; i++) {
         struct revocations_mark *mark = &revocations->marks[i];
         struct client_changed walk = {.part = (part_t)i, .since = mark->index};
-        noting.since_ms = mark->time_ms;
-        int err = db_changed(link->task, &walk, stream_note, &noting);
+        recorder.since_ms = mark->time_ms;
+        int err = db_changed(link->task, &walk, record_stream, &recorder);
         if (err != 0) return err;
         if (walk.index < mark->index) return ERR_RESET;
         *mark = (struct revocations_mark){walk.index, walk.time_ms};

@@ -33,14 +33,14 @@ enum {
     ERASING_MS = 24 * 3600 * 1000,
 };
 
-struct redoing {
+struct replay {
     struct cli_link *link;
     struct revocations *own; /* The revocations of the backup's cluster. */
     /* The revocations being applied: either `own` or those of a later cluster. */
     struct revocations *revocations;
     const struct backup *backup;
     struct task *task; /* The same as link->task. */
-    struct redone *redone;
+    struct redo_result *redone;
     uint64_t entries_count;
     /* What the cluster that wrote the current revocation entry did not know. */
     struct history history;
@@ -59,44 +59,44 @@ static int checked_commit(struct db_txn *txn)
 
 /* ---- messages ---- */
 
-static bool is_after_fork(const struct redoing *redoing, const struct record_view *record)
+static bool is_after_fork(const struct replay *replay, const struct record_view *record)
 {
-    return redoing->history.diverged && record->time_ms > redoing->fork_ms;
+    return replay->history.diverged && record->time_ms > replay->fork_ms;
 }
 
-static int record_erase(struct redoing *redoing, struct slice stream, seq_t seq)
+static int record_erase(struct replay *replay, struct slice stream, seq_t seq)
 {
-    struct db_txn *txn = db_txn(redoing->task, stream);
+    struct db_txn *txn = db_txn(replay->task, stream);
     db_erase(txn, seq);
     return checked_commit(txn);
 }
 
 /* Delete a message again, and append the deletion event. Only events that users posted are deleted,
  * because a seq past the end of the backup may now belong to an event that the restore appended. */
-static int message_delete(struct redoing *redoing, struct slice chat,
+static int message_delete(struct replay *replay, struct slice chat,
                           const struct record_view *record)
 {
     if (record->flags & RECORD_ERASED) return 0;
-    if (is_after_fork(redoing, record)) return 0;
-    if (slice_is(chat, REPORTS_STREAM)) return record_erase(redoing, chat, record->seq);
+    if (is_after_fork(replay, record)) return 0;
+    if (slice_is(chat, REPORTS_STREAM)) return record_erase(replay, chat, record->seq);
     if (!event_posted(record)) return 0;
-    int err = hold_preserve(redoing->task, chat, record->seq);
+    int err = hold_preserve(replay->task, chat, record->seq);
     if (err != 0) return err;
-    struct buf *notice = task_buf(redoing->task), *body = task_buf(redoing->task);
-    struct db_txn *txn = db_txn(redoing->task, chat);
+    struct buf *notice = task_buf(replay->task), *body = task_buf(replay->task);
+    struct db_txn *txn = db_txn(replay->task, chat);
     deletion_body_write(body, record);
     notice_encode(notice, event_user(record), body->len > 0 ? buf_bytes(body) : slice_str("{}"));
     db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = record->seq});
     db_erase(txn, record->seq);
     db_append(txn, (struct txn_record){
                        .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(notice)});
-    redoing->redone->messages_count++;
+    replay->redone->messages_count++;
     return checked_commit(txn);
 }
 
 /* Delete a message in cold history, unless it is already erased. If the bucket has lost its object,
  * erase the record without reading it, so that it stays deleted if the object is recovered. */
-static int cold_delete(struct redoing *redoing, struct slice chat, const struct record_view *cold)
+static int cold_delete(struct replay *replay, struct slice chat, const struct record_view *cold)
 {
     uint8_t pick[8];
     struct record_view record;
@@ -104,13 +104,13 @@ static int cold_delete(struct redoing *redoing, struct slice chat, const struct 
     if (cold->flags & RECORD_ERASED) return 0;
     put_u64(pick, cold->seq);
     query.picks = (struct slice){pick, sizeof(pick)};
-    int err = db_query(redoing->task, &query);
+    int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
-    if (err == 0 && next_record(&rows, &record)) return message_delete(redoing, chat, &record);
+    if (err == 0 && next_record(&rows, &record)) return message_delete(replay, chat, &record);
     if (err != ERR_COLD_LOST) return err;
-    if (is_after_fork(redoing, cold)) return 0;
-    redoing->redone->messages_count++;
-    return record_erase(redoing, chat, cold->seq);
+    if (is_after_fork(replay, cold)) return 0;
+    replay->redone->messages_count++;
+    return record_erase(replay, chat, cold->seq);
 }
 
 static int seq_order(const void *a, const void *b)
@@ -121,36 +121,36 @@ static int seq_order(const void *a, const void *b)
 
 /* Delete up to PAGE_ROWS messages, starting at seqs[*at], and advance *at past them. `seqs` must be
  * in ascending order. */
-static int page_delete(struct redoing *redoing, struct slice chat, const seq_t seqs[], size_t count,
+static int page_delete(struct replay *replay, struct slice chat, const seq_t seqs[], size_t count,
                        size_t *at)
 {
-    const struct task_block *mark = task_mark(redoing->task);
+    const struct task_block *mark = task_mark(replay->task);
     struct store_query query = query_page(STORE_PICKED, chat, PAGE_ROWS);
-    struct buf *picks = task_buf(redoing->task);
+    struct buf *picks = task_buf(replay->task);
     size_t end = count - *at < PAGE_ROWS ? count : *at + PAGE_ROWS;
     for (size_t i = *at; i < end; i++)
         if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(picks, seqs[i]);
     query.picks = buf_bytes(picks);
-    query.hot_only = client_level(redoing->link->client) >= LEVEL_COLD;
-    int err = db_query(redoing->task, &query);
+    query.hot_only = client_level(replay->link->client) >= LEVEL_COLD;
+    int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     seq_t seq = 0;
     for (struct record_view record; err == 0 && next_record(&rows, &record); seq = record.seq)
-        err = (record.flags & RECORD_COLD ? cold_delete : message_delete)(redoing, chat, &record);
+        err = (record.flags & RECORD_COLD ? cold_delete : message_delete)(replay, chat, &record);
     while (*at < end && (!query.more || seqs[*at] <= seq))
         ++*at;
-    task_free_since(redoing->task, mark);
+    task_free_since(replay->task, mark);
     return err;
 }
 
 /* Cap *seq at the chat's first record after the fork point, because the cluster that wrote the
  * current entry never had that record. */
-static int limit_to_fork(struct redoing *redoing, struct slice chat, seq_t *seq)
+static int limit_to_fork(struct replay *replay, struct slice chat, seq_t *seq)
 {
     struct record_view record;
     struct store_query query = query_page(STORE_RECORDS_AT, chat, 1);
-    query.from = (uint64_t)redoing->fork_ms + 1;
-    int err = db_query(redoing->task, &query);
+    query.from = (uint64_t)replay->fork_ms + 1;
+    int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err == 0 && next_record(&rows, &record) && record.seq < *seq) *seq = record.seq;
     if (err != ERR_COLD_LOST) return err;
@@ -158,26 +158,26 @@ static int limit_to_fork(struct redoing *redoing, struct slice chat, seq_t *seq)
     return 0;
 }
 
-static int messages_redo(struct redoing *redoing, const struct revocation *one)
+static int messages_redo(struct replay *replay, const struct revocation *one)
 {
     struct stream_head head;
     struct reader r = reader_of(buf_bytes(&one->bytes));
     size_t count = 0;
-    int err = db_head(redoing->task, one->stream, &head);
+    int err = db_head(replay->task, one->stream, &head);
     if (err != 0 || head.version == 0) return err;
-    struct db_txn *trim = db_txn(redoing->task, one->stream);
-    trim->txn.trim = redoing->history.stale ? 0 : one->first;
-    if (redoing->history.diverged && trim->txn.trim > head.first)
-        err = limit_to_fork(redoing, one->stream, &trim->txn.trim);
+    struct db_txn *trim = db_txn(replay->task, one->stream);
+    trim->txn.trim = replay->history.stale ? 0 : one->first;
+    if (replay->history.diverged && trim->txn.trim > head.first)
+        err = limit_to_fork(replay, one->stream, &trim->txn.trim);
     if (err == 0 && trim->txn.trim > head.first) err = sync_commit(trim);
-    seq_t *seqs = task_alloc(redoing->task, (one->bytes.len + 1) * sizeof(seqs[0]));
+    seq_t *seqs = task_alloc(replay->task, (one->bytes.len + 1) * sizeof(seqs[0]));
     while (reader_left(&r) > 0) {
         seq_t seq = read_varint(&r);
         if (seq > 0 && seq <= head.last) seqs[count++] = seq;
     }
     qsort(seqs, count, sizeof(seqs[0]), seq_order);
     for (size_t at = 0; at < count && err == 0;)
-        err = page_delete(redoing, one->stream, seqs, count, &at);
+        err = page_delete(replay, one->stream, seqs, count, &at);
 
     return err;
 }
@@ -185,10 +185,10 @@ static int messages_redo(struct redoing *redoing, const struct revocation *one)
 /* ---- members ---- */
 
 /* Add a membership event of the given `kind` to `txn`, and commit it. */
-static int member_commit(struct redoing *redoing, const struct revocation *one,
-                         enum event_kind kind, struct db_txn *txn)
+static int member_commit(struct replay *replay, const struct revocation *one, enum event_kind kind,
+                         struct db_txn *txn)
 {
-    struct buf *body = task_buf(redoing->task), *payload = task_buf(redoing->task);
+    struct buf *body = task_buf(replay->task), *payload = task_buf(replay->task);
     out_object(body);
     out_key(body, "users");
     out_array(body);
@@ -203,62 +203,62 @@ static int member_commit(struct redoing *redoing, const struct revocation *one,
     return err == ERR_REJECTED ? 0 : err;
 }
 
-static int member_lower(struct redoing *redoing, const struct revocation *one)
+static int member_demote(struct replay *replay, const struct revocation *one)
 {
     struct item_view item;
     struct member_value member = {.role = ROLE_NONE};
     struct slice key = KEY(CHAT_MEMBER, one->user);
-    int err = db_get(redoing->task, one->stream, key, &item);
+    int err = db_get(replay->task, one->stream, key, &item);
     if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
     if (err != 0 || member.role <= one->role) return err;
-    struct db_txn *txn = db_txn(redoing->task, one->stream);
+    struct db_txn *txn = db_txn(replay->task, one->stream);
     db_if_equals(txn, key, slice_str(role_name(member.role)));
     db_put(txn, (struct txn_set){.key = key,
                                  .value = slice_str(role_name(one->role)),
                                  .flags = one->role == ROLE_NONE ? TXN_SET_DROP : TXN_SET_KEEP});
     enum event_kind out = slice_equal(buf_bytes(&one->bytes), one->user) ? EVENT_LEAVE : EVENT_KICK;
-    redoing->redone->members_count++;
-    return member_commit(redoing, one, one->role == ROLE_NONE ? out : EVENT_ROLE, txn);
+    replay->redone->members_count++;
+    return member_commit(replay, one, one->role == ROLE_NONE ? out : EVENT_ROLE, txn);
 }
 
 /* Demote to group->role every member who has a higher role and no revocation entry of their own. */
-static int group_lower(struct redoing *redoing, const struct revocation *group)
+static int group_demote(struct replay *replay, const struct revocation *group)
 {
-    struct db_scan *scan = scan_attributes(redoing->task, group->stream, CHAT_MEMBER);
-    const struct task_block *mark = task_mark(redoing->task);
+    struct db_scan *scan = scan_attributes(replay->task, group->stream, CHAT_MEMBER);
+    const struct task_block *mark = task_mark(replay->task);
     int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
         struct revocation one = {.stream = group->stream, .role = group->role};
         struct member_value member;
         if (!key_strip(item.key, CHAT_MEMBER, &one.user) || !id_valid(one.user) ||
             member_decode(item.value, &member) != 0 || member.role <= one.role ||
-            revocations_find(redoing->revocations, REVOKED_MEMBER, one.stream, one.user, false))
+            revocations_find(replay->revocations, REVOKED_MEMBER, one.stream, one.user, false))
             continue;
         buf_keep(&one.bytes, one.user);
-        err = member_lower(redoing, &one);
+        err = member_demote(replay, &one);
         buf_free(&one.bytes);
-        task_free_since(redoing->task, mark);
+        task_free_since(replay->task, mark);
     }
     return err != 0 ? err : scan->err;
 }
 
-static int group_delete(struct redoing *redoing, struct slice chat)
+static int group_delete(struct replay *replay, struct slice chat)
 {
     struct group_state state;
-    int err = group_state_read(redoing->task, chat, &state);
+    int err = group_state_read(replay->task, chat, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
-    if (state.held && redoing->history.stale) return 0;
+    if (state.held && replay->history.stale) return 0;
     /* Ignore the restored legal hold, which must have been lifted before the group was deleted. */
     state.held = false;
-    return group_act(redoing->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
+    return group_apply_action(replay->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
 }
 
 /* Repeat the join of a member who rejoined after the backup, so that they lose access to the
  * earlier history again. Encrypted groups are skipped, because a join there needs a cryptographic
  * proof from another member. */
-static int member_rejoin(struct redoing *redoing, const struct revocation *one)
+static int member_rejoin(struct replay *replay, const struct revocation *one)
 {
-    struct task *task = redoing->task;
+    struct task *task = replay->task;
     struct item_view item;
     struct member_value member;
     struct slice key = KEY(CHAT_MEMBER, one->user);
@@ -266,8 +266,8 @@ static int member_rejoin(struct redoing *redoing, const struct revocation *one)
     if (err != 0 || item.version == 0) return err;
     err = member_decode(item.value, &member);
     seq_t rejoined = one->first;
-    if (err == 0 && redoing->history.diverged && member.joined < rejoined)
-        err = limit_to_fork(redoing, one->stream, &rejoined);
+    if (err == 0 && replay->history.diverged && member.joined < rejoined)
+        err = limit_to_fork(replay, one->stream, &rejoined);
     if (err != 0 || member.joined >= rejoined) return err;
     struct db_txn *txn = db_txn(task, one->stream);
     db_if_version(txn, key, item.version);
@@ -277,35 +277,35 @@ static int member_rejoin(struct redoing *redoing, const struct revocation *one)
                                          .flags = TXN_ADVANCE_WRITTEN});
     db_advance(txn, (struct txn_advance){.key = db_name(task, CHAT_READ, one->user),
                                          .flags = TXN_ADVANCE_WRITTEN});
-    return member_commit(redoing, one, EVENT_JOIN, txn);
+    return member_commit(replay, one, EVENT_JOIN, txn);
 }
 
-static int member_redo(struct redoing *redoing, const struct revocation *one)
+static int member_redo(struct replay *replay, const struct revocation *one)
 {
     if (one->user.len == 0)
-        return one->banned ? group_delete(redoing, one->stream) : group_lower(redoing, one);
-    int err = one->first == 0 ? 0 : member_rejoin(redoing, one);
+        return one->banned ? group_delete(replay, one->stream) : group_demote(replay, one);
+    int err = one->first == 0 ? 0 : member_rejoin(replay, one);
     if (err != 0) return err;
     /* Ownership is the only promotion that is reapplied. Otherwise the former owner could take the
      * group back. */
-    if (one->role == ROLE_OWNER && !redoing->history.contested) {
-        err = chat_owner_set(redoing->task, one->stream, one->user);
+    if (one->role == ROLE_OWNER && !replay->history.contested) {
+        err = chat_owner_set(replay->task, one->stream, one->user);
         return err == ERR_NOT_FOUND ? 0 : err;
     }
     struct slice key = KEY(CHAT_BAN, one->user);
-    err = member_lower(redoing, one);
+    err = member_demote(replay, one);
     if (err != 0 || !one->banned) return err;
-    struct db_txn *txn = db_txn(redoing->task, one->stream);
+    struct db_txn *txn = db_txn(replay->task, one->stream);
     db_if_present(txn, slice_str(CHAT_KIND));
     db_if_absent(txn, key);
     db_put(txn, (struct txn_set){.key = key});
     db_put(txn, (struct txn_set){.key = slice_str(CHAT_BANS)});
-    return member_commit(redoing, one, EVENT_BAN, txn);
+    return member_commit(replay, one, EVENT_BAN, txn);
 }
 
 /* ---- group settings ---- */
 
-static int settings_narrow(struct task *task, const struct group_state *state, uint64_t limits)
+static int settings_restrict(struct task *task, const struct group_state *state, uint64_t limits)
 {
     json_t *tree = json_loadb(state->settings.data, state->settings.len, 0, NULL);
     if (tree == NULL) tree = json_object();
@@ -318,7 +318,7 @@ static int settings_narrow(struct task *task, const struct group_state *state, u
     CHECK(text != NULL);
     struct db_txn *txn = db_txn(task, state->chat);
     db_if_version(txn, slice_str(CHAT_KIND), state->version);
-    group_describe(txn, text, state->archived);
+    group_write_settings(txn, text, state->archived);
     group_append_event(txn, EVENT_SETTINGS, slice_str("operator"),
                        task_format(task, "{\"settings\":%s}", text));
     int err = checked_commit(txn);
@@ -330,18 +330,18 @@ static int settings_narrow(struct task *task, const struct group_state *state, u
 }
 
 /* Reapply a group's restrictions. This never makes the group's settings more permissive. */
-static int limits_redo(struct redoing *redoing, const struct revocation *one)
+static int limits_redo(struct replay *replay, const struct revocation *one)
 {
     struct group_state state;
-    int err = group_state_read(redoing->task, one->stream, &state);
+    int err = group_state_read(replay->task, one->stream, &state);
     if (err != 0 || state.deleted) return err == ERR_NO_STREAM ? 0 : err;
     uint64_t missing = one->first & ~(uint64_t)group_limits(state.rules, true);
-    if (missing != 0) err = settings_narrow(redoing->task, &state, missing);
+    if (missing != 0) err = settings_restrict(replay->task, &state, missing);
     if (err != 0 || !(one->first & GROUP_LIMIT_ARCHIVED)) return err;
-    err = group_state_read(redoing->task, one->stream, &state);
-    return err != 0
-               ? err
-               : group_act(redoing->task, &state, GROUP_ARCHIVE, slice_str("operator"), ROLE_NONE);
+    err = group_state_read(replay->task, one->stream, &state);
+    return err != 0 ? err
+                    : group_apply_action(replay->task, &state, GROUP_ARCHIVE, slice_str("operator"),
+                                         ROLE_NONE);
 }
 
 /* ---- access ---- */
@@ -358,11 +358,11 @@ static int64_t erased_ms(const struct revocation *one)
 
 /* Return the revocations of the earliest cluster that erased the user who owns `stream`, or NULL if
  * no cluster did. */
-static const struct revocations *erased_in(const struct redoing *redoing, struct slice stream)
+static const struct revocations *erased_in(const struct replay *replay, struct slice stream)
 {
     struct slice user;
     CHECK(access_stream_is(stream, &user));
-    for (struct revocations *each = redoing->own; each != NULL; each = each->next) {
+    for (struct revocations *each = replay->own; each != NULL; each = each->next) {
         const struct revocation *one =
             revocations_find(each, REVOKED_ACCESS, KEY(USER_STREAM, user), slice_str(""), false);
         if (one != NULL && erased_ms(one) != 0) return each;
@@ -379,53 +379,53 @@ static bool is_settled(const struct revocations *earlier, const struct revocatio
     return false;
 }
 
-static void disputes_note(struct redoing *redoing, const struct revocation *one)
+static void record_disputes(struct replay *replay, const struct revocation *one)
 {
-    struct revocations *later = redoing->revocations;
-    for (struct revocations *each = redoing->own; each != later; each = each->next) {
+    struct revocations *later = replay->revocations;
+    for (struct revocations *each = replay->own; each != later; each = each->next) {
         const struct revocation *other =
             revocations_find(each, one->kind, one->stream, one->user, false);
         if (other == NULL || is_settled(each, later)) continue;
-        if ((each == redoing->own && redoing->history.stale) || !fork_has_seen(later, each, other))
-            disputes_find(redoing->redone->disputes, other, one);
+        if ((each == replay->own && replay->history.stale) || !fork_has_seen(later, each, other))
+            disputes_find(replay->redone->disputes, other, one);
     }
 }
 
-static int account_redo(struct redoing *redoing, const struct revocation *one)
+static int account_redo(struct replay *replay, const struct revocation *one)
 {
-    struct erasure erasure = {.link = redoing->link};
-    const struct revocations *eraser = erased_in(redoing, one->stream);
-    if (eraser != NULL && eraser != redoing->revocations) return 0;
+    struct erasure erasure = {.link = replay->link};
+    const struct revocations *eraser = erased_in(replay, one->stream);
+    if (eraser != NULL && eraser != replay->revocations) return 0;
     if (erased_ms(one) == 0 || !key_strip(one->stream, USER_STREAM, &erasure.user)) {
         bool changed = false;
-        disputes_note(redoing, one);
-        int err = access_redo(redoing->link, one, redoing->history, &changed);
-        redoing->redone->accounts_count += changed;
+        record_disputes(replay, one);
+        int err = access_redo(replay->link, one, replay->history, &changed);
+        replay->redone->accounts_count += changed;
         return err;
     }
-    redoing->redone->erased_count++;
+    replay->redone->erased_count++;
     int err = erase_all(&erasure);
-    if (erasure.lost_count > redoing->redone->lost_count)
-        redoing->redone->lost_count = erasure.lost_count;
+    if (erasure.lost_count > replay->redone->lost_count)
+        replay->redone->lost_count = erasure.lost_count;
     return err;
 }
 
 /* Resolve conflicts between clusters about who has a login, or about which of a user's encryption
  * identities is valid. */
-static int claims_redo(struct redoing *redoing, const struct revocation *one)
+static int resolve_conflicts(struct replay *replay, const struct revocation *one)
 {
     struct slice user;
-    if (erased_in(redoing, one->stream) != NULL) return 0;
+    if (erased_in(replay, one->stream) != NULL) return 0;
     if (key_strip(one->stream, KEYS_STREAM, &user))
-        return identities_reconcile(redoing->task, redoing->own, user);
+        return identities_reconcile(replay->task, replay->own, user);
     json_t *disputes = NULL;
-    for (struct revocations *each = redoing->own; each != redoing->revocations; each = each->next)
-        if (!fork_has_applied(redoing->revocations, each)) disputes = redoing->redone->disputes;
-    return access_claim_logins(redoing->task, redoing->own, redoing->backup, one, disputes);
+    for (struct revocations *each = replay->own; each != replay->revocations; each = each->next)
+        if (!fork_has_applied(replay->revocations, each)) disputes = replay->redone->disputes;
+    return access_claim_logins(replay->task, replay->own, replay->backup, one, disputes);
 }
 
 /* Delete the streams of the namespaces that were removed. */
-static int namespaces_redo(struct redoing *redoing, const struct revocation *one)
+static int namespaces_redo(struct replay *replay, const struct revocation *one)
 {
     struct reader r = reader_of(buf_bytes(&one->bytes));
     struct slice name;
@@ -433,35 +433,35 @@ static int namespaces_redo(struct redoing *redoing, const struct revocation *one
     if (!slice_is(one->stream, NAMESPACES_STREAM)) return 0;
     for (struct txn_set set; err == 0 && pair_next(&r, &set);)
         if (key_strip(set.key, NAMESPACE_REMOVED, &name))
-            err = namespace_remove(redoing->task, name);
+            err = namespace_remove(replay->task, name);
     return err;
 }
 
 /* ---- retention ---- */
 
-static int policy_redo(struct redoing *redoing, const struct revocation *one)
+static int policy_redo(struct replay *replay, const struct revocation *one)
 {
-    struct buf *restored = task_buf(redoing->task);
-    struct db_txn *txn = db_txn(redoing->task, one->stream);
+    struct buf *restored = task_buf(replay->task);
+    struct db_txn *txn = db_txn(replay->task, one->stream);
     struct stream_head head;
     struct txn_set set, other;
     /* An index of UINT64_MAX means that the policy's removal was only inferred from a missing
      * entry. Skip it if the entry's cluster started from an older backup, because that cluster may
      * never have had the chat. */
-    if (redoing->history.diverged && one->index == UINT64_MAX) return 0;
-    if (redoing->history.stale) return 0;
-    int err = db_head(redoing->task, one->stream, &head);
+    if (replay->history.diverged && one->index == UINT64_MAX) return 0;
+    if (replay->history.stale) return 0;
+    int err = db_head(replay->task, one->stream, &head);
     if (err != 0 || (head.version == 0 && !slice_starts(one->stream, RULE_STREAMS))) return err;
-    err = policy_gather(redoing->link, one->stream, restored);
+    err = policy_gather(replay->link, one->stream, restored);
     if (err != 0 || slice_equal(buf_bytes(restored), buf_bytes(&one->bytes))) return err;
-    if (redoing->history.contested && pair_has(restored, slice_str(KEEP_HOLD))) return 0;
+    if (replay->history.contested && pair_has(restored, slice_str(KEEP_HOLD))) return 0;
     for (struct reader r = reader_of(buf_bytes(&one->bytes)); pair_next(&r, &set);)
         db_put(txn, set);
     for (struct reader r = reader_of(buf_bytes(restored)); pair_next(&r, &set);)
         if (!pair_find(&one->bytes, set.key, &other)) db_drop(txn, set.key);
     if (pair_find(restored, slice_str(KEEP_HOLD), &other) &&
         !pair_find(&one->bytes, slice_str(KEEP_HOLD), &other))
-        err = hold_purge(redoing->task, one->stream);
+        err = hold_purge(replay->task, one->stream);
     return err != 0 ? err : sync_commit(txn);
 }
 
@@ -469,30 +469,30 @@ static int policy_redo(struct redoing *redoing, const struct revocation *one)
 
 struct step {
     enum revocation_kind kind;
-    int (*redo)(struct redoing *redoing, const struct revocation *one);
+    int (*redo)(struct replay *replay, const struct revocation *one);
 };
 
-static bool is_contested(const struct redoing *redoing, const struct revocation *one)
+static bool is_contested(const struct replay *replay, const struct revocation *one)
 {
-    for (struct revocations *each = redoing->own; each != redoing->revocations; each = each->next) {
+    for (struct revocations *each = replay->own; each != replay->revocations; each = each->next) {
         const struct revocation *other =
             revocations_find(each, one->kind, one->stream, one->user, false);
-        if (other != NULL && !fork_has_seen(redoing->revocations, each, other)) return true;
+        if (other != NULL && !fork_has_seen(replay->revocations, each, other)) return true;
     }
     return false;
 }
 
 /* Apply one cluster's entries of the kind step->kind, except for those that the backup already
  * includes. */
-static int step_run(struct redoing *redoing, const struct step *step, const index_t certain[])
+static int step_run(struct replay *replay, const struct step *step, const index_t certain[])
 {
-    const struct backup *backup = redoing->backup;
-    struct revocations_mark *forks = task_alloc(redoing->task, PARTITIONS_MAX * sizeof(*forks));
-    bool forked = fork_find(redoing->own, redoing->revocations, forks);
-    bool stale = fork_applied_ms(redoing->revocations, backup->cluster) < backup->time_ms;
-    const struct task_block *mark = task_mark(redoing->task);
+    const struct backup *backup = replay->backup;
+    struct revocations_mark *forks = task_alloc(replay->task, PARTITIONS_MAX * sizeof(*forks));
+    bool forked = fork_find(replay->own, replay->revocations, forks);
+    bool stale = fork_applied_ms(replay->revocations, backup->cluster) < backup->time_ms;
+    const struct task_block *mark = task_mark(replay->task);
     int err = 0;
-    for (const struct revocation *one = redoing->revocations->all; one != NULL && err == 0;
+    for (const struct revocation *one = replay->revocations->all; one != NULL && err == 0;
          one = one->hh.next) {
         if (one->kind != step->kind) continue;
         part_t part = partition_of(one->stream, backup->parts_count);
@@ -500,39 +500,39 @@ static int step_run(struct redoing *redoing, const struct step *step, const inde
         bool erasing = erased_ms(one) != 0 && erased_ms(one) > backup->time_ms - ERASING_MS;
         if (!later && !erasing) continue;
         bool diverged = forked && forks[part].index < backup_part_end(&backup->parts[part]);
-        bool contested = is_contested(redoing, one);
+        bool contested = is_contested(replay, one);
         /* Skip an entry that this cluster inherited unchanged from a backup, if an earlier cluster
          * has a newer version of it. */
         if (contested && one->index <= forks[part].index && erased_ms(one) == 0) continue;
-        redoing->history = (struct history){diverged, diverged && stale, contested};
-        redoing->redone->had_stale |= redoing->history.stale || contested;
-        redoing->fork_ms = forks[part].time_ms;
-        output_progress("reapplying revocations: %" PRIu64 " so far", redoing->entries_count++);
-        err = step->redo(redoing, one);
-        task_free_since(redoing->task, mark);
+        replay->history = (struct history){diverged, diverged && stale, contested};
+        replay->redone->had_stale |= replay->history.stale || contested;
+        replay->fork_ms = forks[part].time_ms;
+        output_progress("reapplying revocations: %" PRIu64 " so far", replay->entries_count++);
+        err = step->redo(replay, one);
+        task_free_since(replay->task, mark);
     }
     return err;
 }
 
 int revocations_redo(struct cli_link *link, struct revocations *revocations,
-                     const struct backup *backup, const index_t certain[], struct redone *out)
+                     const struct backup *backup, const index_t certain[], struct redo_result *out)
 {
     /* The order matters. Legal holds must be in place before messages are deleted. Chats must be
      * trimmed before events are appended, or the trim could remove the new events. */
     static const struct step STEPS[] = {
         {REVOKED_POLICY, policy_redo},     {REVOKED_MESSAGES, messages_redo},
         {REVOKED_MEMBER, member_redo},     {REVOKED_GROUP, limits_redo},
-        {REVOKED_ACCESS, account_redo},    {REVOKED_ACCESS, claims_redo},
+        {REVOKED_ACCESS, account_redo},    {REVOKED_ACCESS, resolve_conflicts},
         {REVOKED_ACCESS, namespaces_redo},
     };
-    struct redoing redoing = {
+    struct replay replay = {
         .link = link, .own = revocations, .backup = backup, .task = link->task, .redone = out};
     out->disputes = json_object();
     int err = 0;
     for (size_t i = 0; i < ARRAY_COUNT(STEPS); i++)
         for (struct revocations *each = revocations; each != NULL && err == 0; each = each->next) {
-            redoing.revocations = each;
-            err = step_run(&redoing, &STEPS[i], certain);
+            replay.revocations = each;
+            err = step_run(&replay, &STEPS[i], certain);
         }
     return err;
 }

@@ -84,7 +84,7 @@ static bool may_be_misdated(const struct backup_folder *folder, const char *name
 /* Count the subfolders that are not named after a future month. A subfolder whose name came from
  * the cluster's trusted time always counts, so that a slow local clock cannot hide the newest
  * one. */
-static size_t count_begun(const struct backup_folder *folder, const struct series *series)
+static size_t count_not_future(const struct backup_folder *folder, const struct series *series)
 {
     char date[DATE_TEXT_BYTES];
     size_t count = series->count;
@@ -133,7 +133,7 @@ int series_list(const struct backup_folder *folder, struct series *out)
 {
     int rv = series_list_all(folder, out);
     if (rv != 0 || out->count == 0) return rv;
-    size_t past = count_begun(folder, out);
+    size_t past = count_not_future(folder, out);
     if (past > 0 && past < out->count)
         output_note("parley: warning: ignoring %s/%s, because that month has not begun\n",
                     folder->path, out->names[out->count - 1]);
@@ -207,7 +207,7 @@ static bool adopt(struct adoption *adoption, struct revocations *later)
         return false;
     }
     if (!same && (adoption->rolled_back || !fork_find(adoption->own, later, forks))) return false;
-    revocations_note_removed_policies(later, last);
+    revocations_mark_removed_policies(later, last);
     if (same) {
         later->next = last->next;
         last->next = NULL;
@@ -292,9 +292,9 @@ int series_add_successors(const struct backup_folder *folder, struct revocations
 
 /* ---- writing ---- */
 
-enum owner { OWNER_UNKNOWN, OWNER_OTHER, OWNER_THIS, OWNER_THIS_LATER };
+enum owner { OWNER_UNKNOWN, OWNER_OTHER, OWNER_THIS, OWNER_ROLLED_BACK };
 
-static enum owner owner_of_newest_list(const struct backup_folder *folder)
+static enum owner owner_of_newest_manifest(const struct backup_folder *folder)
 {
     struct backup_numbers numbers;
     struct backup backup;
@@ -307,7 +307,7 @@ static enum owner owner_of_newest_list(const struct backup_folder *folder)
     return own ? OWNER_THIS : OWNER_OTHER;
 }
 
-/* Find which cluster wrote the folder. OWNER_THIS_LATER means that this cluster did, but has since
+/* Find which cluster wrote the folder. OWNER_ROLLED_BACK means that this cluster did, but has since
  * been rolled back. */
 static enum owner owner_of(const struct backup_folder *folder, struct slice lineage)
 {
@@ -315,11 +315,11 @@ static enum owner owner_of(const struct backup_folder *folder, struct slice line
     enum owner owner = OWNER_THIS;
     int err = revocations_read(folder, &known);
     if (err != 0)
-        owner = err == ERR_PERM ? OWNER_OTHER : owner_of_newest_list(folder);
+        owner = err == ERR_PERM ? OWNER_OTHER : owner_of_newest_manifest(folder);
     else if (known.cluster != client_cluster(folder->link->client))
         owner = OWNER_OTHER;
     else if (!lineage_follows(lineage, buf_bytes(&known.lineage)))
-        owner = OWNER_THIS_LATER;
+        owner = OWNER_ROLLED_BACK;
     revocations_free(&known);
     return owner;
 }
@@ -349,7 +349,7 @@ static bool enter_existing(struct backup_folder *folder, const struct series *se
         if (series_is_set_aside(series->names[i])) continue;
         folder_enter(folder, series->names[i]);
         enum owner owner = owner_of(folder, lineage);
-        if (memcmp(series->names[i], month, MONTH_BYTES) != 0) return owner == OWNER_THIS_LATER;
+        if (memcmp(series->names[i], month, MONTH_BYTES) != 0) return owner == OWNER_ROLLED_BACK;
         if (owner != OWNER_OTHER || !restored) return true;
     }
     return false;
@@ -374,7 +374,7 @@ int series_enter_current(struct backup_folder *folder, bool fresh)
     err = env_dir_make(folder->env, folder->path);
     int rv = err != 0 ? folder_fail(folder, folder->path, err) : series_list_all(folder, &series);
     if (rv == 0) {
-        series.count = count_begun(folder, &series);
+        series.count = count_not_future(folder, &series);
         current_month(folder, &series, month);
         if (fresh || !enter_existing(folder, &series, month, buf_bytes(lineage)))
             enter_new(folder, &series, month);

@@ -84,8 +84,8 @@ static void queue_clear(struct transfer_queue *queue)
         queue_pop(queue);
 }
 
-static bool queue_has_room(const struct transfer_queue *queue, struct task *task,
-                           struct window *window, size_t bytes)
+static bool queue_has_space(const struct transfer_queue *queue, struct task *task,
+                            struct window *window, size_t bytes)
 {
     return queue->count < TRANSFER_CHUNKS_MAX && window_has_room(window, task->env, bytes);
 }
@@ -124,7 +124,7 @@ int transfer_fetch(struct task *task, struct window *window, struct client_rows 
         if (queue.first == NULL)
             next = read_start(chunk_add(&queue, task, window), rows, rows->offset);
         while (pipelined && next < rows->run_bytes &&
-               queue_has_room(&queue, task, window, INSTALL_CHUNK_BYTES))
+               queue_has_space(&queue, task, window, INSTALL_CHUNK_BYTES))
             next = read_start(chunk_add(&queue, task, window), rows, next);
         err = chunk_wait(queue.first);
         struct slice bytes = buf_bytes(&queue.first->bytes);
@@ -193,7 +193,7 @@ int transfer_send(struct task *task, struct transfer_sender *sender, unsigned no
     while (queue->first != NULL) {
         bool refused = !queue->first->open && queue->first->err != 0;
         if (!refused && sender->support == TRANSFER_OFFSETS &&
-            queue_has_room(queue, task, &sender->window, bytes.len))
+            queue_has_space(queue, task, &sender->window, bytes.len))
             break;
         int err = write_finish(task, sender);
         if (err != 0) return err;

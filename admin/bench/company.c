@@ -4,7 +4,7 @@
  * Each user is in a team channel of 10, a department channel of 100, a company-wide channel and two
  * direct chats. Users log in at a steady rate and open their team channel. They then open their
  * other chats, to which the web client stays subscribed. In the work phase, each user acts at
- * random times, at the rates in ACTION_FACTS, and reads whatever arrives in the chat on their
+ * random times, at the rates in ACTION_RATES, and reads whatever arrives in the chat on their
  * screen. An action's latency is measured from when it was scheduled, so a slow cluster does not
  * get a lighter load. */
 
@@ -31,16 +31,16 @@ enum action {
     ACTION_write = PAGE_WRITE,
     ACTION_read = PAGE_READ,
     /* Switching chats. Only the first switch to a chat waits for the server and is timed. */
-    ACTION_turn = PAGE_OPEN,
-    ACTION_look = PAGE_LOOK,
+    ACTION_switch = PAGE_OPEN,
+    ACTION_profile = PAGE_VIEW_PROFILE,
     ACTION_react = PAGE_REACT,
-    ACTION_return = PAGE_ACTIONS,
+    ACTION_reconnect = PAGE_ACTIONS,
     ACTIONS
 };
 static const struct {
     const char *name;
     unsigned hourly; /* Occurrences per user per hour, or 0 if other actions trigger this one. */
-} ACTION_FACTS[ACTIONS] = {{"login", 0}, {"write", 120}, {"read", 0},  {"turn", 60},
+} ACTION_RATES[ACTIONS] = {{"login", 0}, {"write", 120}, {"read", 0},  {"turn", 60},
                            {"look", 30}, {"react", 20},  {"return", 3}};
 
 enum place { PLACE_TEAM, PLACE_DEPARTMENT, PLACE_COMPANY, PLACE_NEXT, PLACE_ACROSS, PLACES };
@@ -50,12 +50,12 @@ enum phase { PHASE_CREATE, PHASE_LOGIN, PHASE_OPEN, PHASE_WORK };
 struct person {
     struct page page;
     struct company *company;
-    unsigned making; /* Pending chat setup requests. */
+    unsigned setup_pending; /* Pending chat setup requests. */
     struct env_timer next, typed;
     uint64_t next_us;           /* When the user's next action is due. */
-    uint64_t there_us;          /* When the user connected. */
+    uint64_t connected_us;      /* When the user connected. */
     uint64_t begun_us[ACTIONS]; /* When each action began, or 0 if it is not in progress. */
-    struct page_chat places[PLACES], *here;
+    struct page_chat places[PLACES], *current;
     bool in; /* The user is online, and the chat list has loaded. */
 };
 
@@ -82,7 +82,7 @@ static uint64_t actions_hourly(void)
 {
     uint64_t sum = 0;
     for (enum action action = 0; action < ACTIONS; action++)
-        sum += ACTION_FACTS[action].hourly;
+        sum += ACTION_RATES[action].hourly;
     return sum;
 }
 
@@ -101,7 +101,7 @@ static void action_begin(struct person *person, enum action action, uint64_t due
     person->company->open_count++;
 }
 
-static void done_look(struct company *company)
+static void check_done(struct company *company)
 {
     if (company->phase != PHASE_WORK) return;
     company->bench.done = company->open_count == 0 && now_us(company) >= company->bench.until_us;
@@ -109,7 +109,7 @@ static void done_look(struct company *company)
 
 static void end_fired(struct env_timer *timer)
 {
-    done_look(CONTAINER_OF(timer, struct company, end));
+    check_done(CONTAINER_OF(timer, struct company, end));
 }
 
 static void action_end(struct person *person, enum action action)
@@ -120,29 +120,29 @@ static void action_end(struct person *person, enum action action)
     person->begun_us[action] = 0;
     company->actions++;
     company->open_count--;
-    done_look(company);
+    check_done(company);
 }
 
-static void read_here(struct person *person)
+static void read_current(struct person *person)
 {
-    if (page_mark_read(&person->page, person->here))
+    if (page_mark_read(&person->page, person->current))
         action_begin(person, ACTION_read, now_us(person->company));
 }
 
 static void open_place(struct person *person, struct page_chat *place)
 {
-    action_begin(person, ACTION_turn, now_us(person->company));
-    person->here = place;
+    action_begin(person, ACTION_switch, now_us(person->company));
+    person->current = place;
     page_open(&person->page, place);
 }
 
-static void turn(struct person *person)
+static void switch_chat(struct person *person)
 {
     static const enum place OFTEN[] = {PLACE_TEAM,   PLACE_TEAM,   PLACE_TEAM,       PLACE_NEXT,
                                        PLACE_ACROSS, PLACE_ACROSS, PLACE_DEPARTMENT, PLACE_COMPANY};
     struct env *env = person->company->bench.env;
-    person->here = &person->places[OFTEN[env_random_below(env, ARRAY_COUNT(OFTEN))]];
-    read_here(person);
+    person->current = &person->places[OFTEN[env_random_below(env, ARRAY_COUNT(OFTEN))]];
+    read_current(person);
 }
 
 /* Limit posts in the company-wide channel. If anyone posted there in the last COMPANY_PAUSE_MS,
@@ -150,19 +150,19 @@ static void turn(struct person *person)
 static void choose_audience(struct person *person)
 {
     struct company *company = person->company;
-    if (person->here != &person->places[PLACE_COMPANY]) return;
+    if (person->current != &person->places[PLACE_COMPANY]) return;
     if (now_us(company) >= company->pause_until_us) {
         company->pause_until_us = now_us(company) + COMPANY_PAUSE_MS * 1000;
         return;
     }
-    person->here = &person->places[PLACE_TEAM];
-    read_here(person);
+    person->current = &person->places[PLACE_TEAM];
+    read_current(person);
 }
 
 static void begin_typing(struct person *person, uint64_t due_us)
 {
     choose_audience(person);
-    page_typing(&person->page, person->here);
+    page_typing(&person->page, person->current);
     action_begin(person, ACTION_write, due_us + TYPING_MS * 1000);
     env_timer_start(person->company->bench.env, &person->typed, TYPING_MS);
 }
@@ -170,15 +170,15 @@ static void begin_typing(struct person *person, uint64_t due_us)
 static void typed(struct env_timer *timer)
 {
     struct person *person = CONTAINER_OF(timer, struct person, typed);
-    page_write(&person->page, person->here, person->begun_us[ACTION_write]);
+    page_write(&person->page, person->current, person->begun_us[ACTION_write]);
 }
 
 static void react(struct person *person, uint64_t due_us)
 {
-    if (person->here->message != 0) choose_audience(person);
-    if (person->here->message == 0) return;
+    if (person->current->message != 0) choose_audience(person);
+    if (person->current->message == 0) return;
     action_begin(person, ACTION_react, due_us);
-    page_react(&person->page, person->here);
+    page_react(&person->page, person->current);
 }
 
 /* The number of the teammate `distance` positions ahead, wrapping around. */
@@ -188,13 +188,13 @@ static unsigned teammate(const struct person *person, unsigned distance)
     return number - number % TEAM + (number + distance) % TEAM;
 }
 
-static void look(struct person *person, uint64_t due_us)
+static void view_profile(struct person *person, uint64_t due_us)
 {
-    action_begin(person, ACTION_look, due_us);
-    page_look(&person->page, person->company->people[teammate(person, 2)].page.as.name);
+    action_begin(person, ACTION_profile, due_us);
+    page_view_profile(&person->page, person->company->people[teammate(person, 2)].page.as.name);
 }
 
-static void lose(struct person *person)
+static void disconnect(struct person *person)
 {
     if (page_is_busy(&person->page) || person->page.as.ws == NULL) return;
     person->in = false;
@@ -203,7 +203,7 @@ static void lose(struct person *person)
 
 /* ---- the work phase ---- */
 
-static void next_later(struct person *person, bool first)
+static void schedule_next(struct person *person, bool first)
 {
     struct env *env = person->company->bench.env;
     uint64_t time_us = now_us(person->company);
@@ -219,10 +219,10 @@ static void next_later(struct person *person, bool first)
 
 static enum action action_draw(struct person *person)
 {
-    uint64_t chance = env_random_below(person->company->bench.env, actions_hourly());
+    uint64_t roll = env_random_below(person->company->bench.env, actions_hourly());
     enum action action = 0;
-    while (chance >= ACTION_FACTS[action].hourly)
-        chance -= ACTION_FACTS[action++].hourly;
+    while (roll >= ACTION_RATES[action].hourly)
+        roll -= ACTION_RATES[action++].hourly;
     return action;
 }
 
@@ -230,12 +230,12 @@ static void action_do(struct person *person, enum action action, uint64_t due_us
 {
     /* Skip the action if the user's previous one of this kind has not finished. */
     if (person->begun_us[action] != 0) return;
-    if (action == ACTION_look) look(person, due_us);
+    if (action == ACTION_profile) view_profile(person, due_us);
     if (person->begun_us[ACTION_write] != 0) return;
     if (action == ACTION_write) begin_typing(person, due_us);
-    if (action == ACTION_turn) turn(person);
+    if (action == ACTION_switch) switch_chat(person);
     if (action == ACTION_react) react(person, due_us);
-    if (action == ACTION_return) lose(person);
+    if (action == ACTION_reconnect) disconnect(person);
 }
 
 /* Log in or reconnect if the user is offline. Otherwise start the next action. */
@@ -244,14 +244,15 @@ static void next_fired(struct env_timer *timer)
     struct person *person = CONTAINER_OF(timer, struct person, next);
     struct company *company = person->company;
     if (!person->in) {
-        action_begin(person, person->here == NULL ? ACTION_login : ACTION_return, person->next_us);
-        person->there_us = now_us(company);
+        action_begin(person, person->current == NULL ? ACTION_login : ACTION_reconnect,
+                     person->next_us);
+        person->connected_us = now_us(company);
         crowd_join(&company->bench.crowd, &person->page.as, person->page.as.number);
         return;
     }
     uint64_t due_us = person->next_us;
     action_do(person, action_draw(person), due_us);
-    if (person->in) next_later(person, false);
+    if (person->in) schedule_next(person, false);
 }
 
 static void event(struct page *page, struct page_chat *chat, uint64_t due_us)
@@ -259,9 +260,9 @@ static void event(struct page *page, struct page_chat *chat, uint64_t due_us)
     struct person *person = CONTAINER_OF(page, struct person, page);
     struct company *company = person->company;
     if (due_us > 0) company->deliveries++;
-    if (due_us > person->there_us) /* Do not time messages sent while the user was offline. */
+    if (due_us > person->connected_us) /* Do not time messages sent while the user was offline. */
         latency_add(&company->took[ACTIONS], now_us(company) - due_us);
-    if (chat == person->here && person->in) read_here(person);
+    if (chat == person->current && person->in) read_current(person);
 }
 
 /* ---- setup phases ---- */
@@ -273,7 +274,7 @@ static void phase_next(struct company *company)
     struct person *person = &company->people[company->begun_count++];
     if (company->phase == PHASE_CREATE)
         crowd_join(&company->bench.crowd, &person->page.as, person->page.as.number);
-    if (company->phase == PHASE_OPEN) open_place(person, person->here + 1);
+    if (company->phase == PHASE_OPEN) open_place(person, person->current + 1);
 }
 
 static void phase_user_done(struct company *company)
@@ -312,7 +313,7 @@ static void make_group(struct person *person, enum place place)
     if (group.count == 0) return;
     /* Create the company-wide channel empty, because add_members fills it in batches. */
     if (place == PLACE_COMPANY) group.count = 0;
-    person->making++;
+    person->setup_pending++;
     crowd_group(&person->page.as, REQUEST_CREATE + place, group);
 }
 
@@ -323,7 +324,7 @@ static void add_members(struct person *person)
     group.count = group.count - group.first < ADD_MAX ? group.count - group.first : ADD_MAX;
     if (group.count == 0) return;
     person->company->added_count += group.count;
-    person->making++;
+    person->setup_pending++;
     crowd_add(&person->page.as, REQUEST_ADD, person->places[PLACE_COMPANY].id, group);
 }
 
@@ -332,15 +333,15 @@ static void make_direct(struct person *person, enum place place, unsigned with)
     struct page_chat *chat = &person->places[place];
     crowd_direct(&person->page.as, with, chat->id);
     if (with < person->page.as.number) return;
-    person->making++;
+    person->setup_pending++;
     crowd_message(&person->page.as, REQUEST_CREATE + place, chat->id, ++chat->n, 0);
 }
 
 /* Retry a request to create a group or add members, after its outcome was reported as unknown. That
  * happens while a new cluster is rebalancing its leaders. */
-static void make_again(struct person *person, uint64_t id)
+static void setup_retry(struct person *person, uint64_t id)
 {
-    person->making--;
+    person->setup_pending--;
     if (id == REQUEST_ADD) {
         person->company->added_count = (person->company->added_count - 1) / ADD_MAX * ADD_MAX;
         add_members(person);
@@ -349,7 +350,7 @@ static void make_again(struct person *person, uint64_t id)
     }
 }
 
-static void made(struct person *person, uint64_t id, const struct value *ok)
+static void setup_reply(struct person *person, uint64_t id, const struct value *ok)
 {
     const char *chat = value_string(value_member(ok, "c")).data;
     if (id == CROWD_HELLO) {
@@ -358,7 +359,7 @@ static void made(struct person *person, uint64_t id, const struct value *ok)
         make_direct(person, PLACE_NEXT, person->page.as.number ^ 1);
         make_direct(person, PLACE_ACROSS, teammate(person, TEAM / 2));
     } else {
-        person->making--;
+        person->setup_pending--;
     }
     if (id >= REQUEST_CREATE && id <= REQUEST_CREATE + PLACE_COMPANY) {
         enum place place = (enum place)(id - REQUEST_CREATE);
@@ -366,7 +367,7 @@ static void made(struct person *person, uint64_t id, const struct value *ok)
             snprintf(person[i].places[place].id, sizeof(person->places[place].id), "%s", chat);
     }
     if (id == REQUEST_CREATE + PLACE_COMPANY || id == REQUEST_ADD) add_members(person);
-    if (person->making == 0) ws_client_close(person->page.as.ws);
+    if (person->setup_pending == 0) ws_client_close(person->page.as.ws);
 }
 
 /* ---- replies and connections ---- */
@@ -376,25 +377,25 @@ static void done(struct page *page, enum page_action page_action)
     struct person *person = CONTAINER_OF(page, struct person, page);
     struct company *company = person->company;
     enum action action = (enum action)page_action;
-    if (action == ACTION_login && person->here != NULL) action = ACTION_return;
+    if (action == ACTION_login && person->current != NULL) action = ACTION_reconnect;
     action_end(person, action);
     if (page_action == PAGE_LOAD) person->in = true;
     if (action == ACTION_login) {
         open_place(person, &person->places[PLACE_TEAM]);
-    } else if (action == ACTION_return) {
-        read_here(person);
+    } else if (action == ACTION_reconnect) {
+        read_current(person);
         person->next_us = now_us(company);
-        next_later(person, false);
-    } else if (action == ACTION_turn) {
-        read_here(person);
-        if (company->phase == PHASE_OPEN && person->here < &person->places[PLACES - 1])
-            open_place(person, person->here + 1);
+        schedule_next(person, false);
+    } else if (action == ACTION_switch) {
+        read_current(person);
+        if (company->phase == PHASE_OPEN && person->current < &person->places[PLACES - 1])
+            open_place(person, person->current + 1);
         else
             phase_user_done(company);
     }
 }
 
-static void told(struct crowd_user *as, struct slice line)
+static void on_line(struct crowd_user *as, struct slice line)
 {
     struct person *person = CONTAINER_OF(as, struct person, page.as);
     if (person->company->phase != PHASE_CREATE) {
@@ -408,9 +409,9 @@ static void told(struct crowd_user *as, struct slice line)
     uint64_t id = (uint64_t)value_integer(value_member(reply, "i"));
     bool unknown = value_integer(value_member(value_member(reply, "err"), "code")) == 504;
     if (ok != NULL)
-        made(person, id, ok);
+        setup_reply(person, id, ok);
     else if (unknown && id >= REQUEST_ADD && id <= REQUEST_CREATE + PLACE_COMPANY)
-        make_again(person, id);
+        setup_retry(person, id);
     else
         failed(&person->page, line);
     values_free(&values);
@@ -420,11 +421,11 @@ static void lost(struct crowd_user *as, int err, int code)
 {
     struct person *person = CONTAINER_OF(as, struct person, page.as);
     struct company *company = person->company;
-    if (company->phase == PHASE_WORK && !person->in && person->begun_us[ACTION_return] == 0) {
+    if (company->phase == PHASE_WORK && !person->in && person->begun_us[ACTION_reconnect] == 0) {
         page_disconnected(&person->page);
         person->next_us = now_us(company) + AWAY_MS * 1000;
         env_timer_start(company->bench.env, &person->next, AWAY_MS);
-    } else if (company->phase == PHASE_CREATE && person->making == 0) {
+    } else if (company->phase == PHASE_CREATE && person->setup_pending == 0) {
         phase_user_done(company);
     } else {
         char why[64];
@@ -459,8 +460,8 @@ static int work(struct company *company)
     env_timer_start_us(bench->env, &company->end, length_us + 1);
     for (unsigned i = 0; i < options->users; i++) {
         company->people[i].next_us = bench->begin_us;
-        turn(&company->people[i]);
-        next_later(&company->people[i], true);
+        switch_chat(&company->people[i]);
+        schedule_next(&company->people[i], true);
     }
     if (!bench_wait(bench, length_us / 1000 + END_MS)) bench->crowd.errors += company->open_count;
     (void)bench_stop(bench);
@@ -478,7 +479,7 @@ static int work(struct company *company)
     for (unsigned i = 0, count = 2; i < ACTIONS; i++)
         if (i != ACTION_write)
             result.latencies[count++] =
-                (struct latency_named){ACTION_FACTS[i].name, &company->took[i]};
+                (struct latency_named){ACTION_RATES[i].name, &company->took[i]};
     result_print(&result, &bench->cpu);
     if (bench->crowd.errors == 0) return EXIT_FINE;
     return cli_fail(EXIT_FAILED, "%" PRIu64 " action%s got no response",
@@ -515,7 +516,7 @@ static int run(struct cli *cli)
     const struct bench_options *options = cli->options;
     if (options->users % TEAM != 0)
         return cli_fail(EXIT_USAGE, "--users must be a multiple of %d, the size of a team", TEAM);
-    return bench_main(cli, (struct benchmark){sizeof(struct company), measure, told, lost});
+    return bench_main(cli, (struct benchmark){sizeof(struct company), measure, on_line, lost});
 }
 
 static const struct command_option OPTIONS[] = {

@@ -17,7 +17,8 @@
 #include "admin/bench/count_paths.h"
 #include "log/base/bytes.h"
 
-#define BELOW "PARLEY_BELOW_CALLGRIND" /* Set in the environment of the profiled process. */
+#define UNDER_CALLGRIND \
+    "PARLEY_BELOW_CALLGRIND" /* Set in the environment of the profiled process. */
 
 enum { PATH_BYTES = CLI_PATH_BYTES + 64 };
 
@@ -38,7 +39,7 @@ static const char *const COLUMN_NAMES[COLUMNS] = {"instructions",  "in_libcrypto
 static const char *const ALLOCATING[] = {"malloc", "calloc", "realloc", "aligned_alloc", NULL};
 /* Functions that are not counted. The lockstep scheduler calls poll, and the clock functions make
  * system calls only under valgrind. */
-static const char *const NOT_OURS[] = {"poll", "clock_gettime", "gettimeofday", "time", NULL};
+static const char *const EXCLUDED[] = {"poll", "clock_gettime", "gettimeofday", "time", NULL};
 
 /* Whether a callgrind symbol, such as "clock_gettime@@GLIBC_2.17", is listed in `names`. */
 static bool is_among(const char *function, const char *const *names)
@@ -50,8 +51,8 @@ static bool is_among(const char *function, const char *const *names)
 }
 
 /* The state of the profile parser. */
-struct place {
-    /* Whether the current function is in libcrypto, is an allocator, or is in NOT_OURS. */
+struct profile_parser {
+    /* Whether the current function is in libcrypto, is an allocator, or is in EXCLUDED. */
     bool crypto, allocating, foreign;
     bool allocates; /* The callee is an allocator. */
     /* The next line has a callee's costs, which are counted elsewhere and must be skipped. */
@@ -60,7 +61,7 @@ struct place {
 
 /* Parse one line of a callgrind profile. A cost line has the form "LINE INSTRUCTIONS SYSTEM-CALLS",
  * with trailing zero fields omitted. */
-static void line_read(const char *line, struct place *at, double sums[COLUMNS])
+static void line_read(const char *line, struct profile_parser *at, double sums[COLUMNS])
 {
     char *end;
     if (starts_with(line, "ob=")) {
@@ -68,7 +69,7 @@ static void line_read(const char *line, struct place *at, double sums[COLUMNS])
     } else if (starts_with(line, "fn=")) {
         /* Calls from an allocator, such as realloc calling malloc, must not count again. */
         at->allocating = is_among(line + 3, ALLOCATING);
-        at->foreign = is_among(line + 3, NOT_OURS);
+        at->foreign = is_among(line + 3, EXCLUDED);
     } else if (starts_with(line, "cfn=")) {
         at->allocates = !at->allocating && is_among(line + 4, ALLOCATING);
     } else if (starts_with(line, "calls=")) {
@@ -86,11 +87,11 @@ static void line_read(const char *line, struct place *at, double sums[COLUMNS])
 static bool profile_read(const char *path, double sums[COLUMNS])
 {
     FILE *file = fopen(path, "re");
-    struct place at = {0};
+    struct profile_parser at = {0};
     char *line = NULL;
-    size_t room = 0;
+    size_t capacity = 0;
     if (file == NULL) return false;
-    while (getline(&line, &room, file) > 0)
+    while (getline(&line, &capacity, file) > 0)
         line_read(line, &at, sums);
     free(line);
     fclose(file);
@@ -113,7 +114,7 @@ static int callgrind_run(char *dir)
     snprintf(profile, sizeof(profile), "--callgrind-out-file=%s/profile", dir);
     snprintf(lines, sizeof(lines), "%s/paths", dir);
     CHECK(readlink("/proc/self/exe", self, sizeof(self) - 1) > 0);
-    CHECK(setenv(BELOW, "1", 1) == 0);
+    CHECK(setenv(UNDER_CALLGRIND, "1", 1) == 0);
     CHECK(posix_spawn_file_actions_init(&actions) == 0);
     CHECK(posix_spawn_file_actions_addopen(&actions, 1, lines, O_WRONLY | O_CREAT, 0600) == 0);
     int rv = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
@@ -191,7 +192,7 @@ static int run(struct cli *cli)
 {
     const struct count_options *options = cli->options;
     char dir[CLI_PATH_BYTES + 32];
-    if (getenv(BELOW) != NULL) return count_paths(options->dir);
+    if (getenv(UNDER_CALLGRIND) != NULL) return count_paths(options->dir);
     snprintf(dir, sizeof(dir), "%s/parley-count-XXXXXX",
              options->dir[0] ? options->dir : "/dev/shm");
     if (mkdtemp(dir) == NULL) return cli_fail(EXIT_FAILED, "%s: %s", dir, strerror(errno));

@@ -30,9 +30,9 @@ enum {
     FAN_MESSAGES = 20,
     /* The WAL file size, which is large enough that the whole benchmark fits in one file. */
     FILE_BYTES = 8 * 1024 * 1024,
-    REST_MS = 2 * NODE_CALM_TICK_MS,
-    CALM_MS = 2000,  /* Time for the feeds to catch up with the setup. */
-    WAIT_MS = 60000, /* The timeout, on the lockstep clock. */
+    SETTLE_MS = 2 * NODE_CALM_TICK_MS,
+    CATCH_UP_MS = 2000, /* Time for the feeds to catch up with the setup. */
+    WAIT_MS = 60000,    /* The timeout, on the lockstep clock. */
     REQUEST = CROWD_HELLO + 1,
 };
 
@@ -68,7 +68,7 @@ struct count {
     bool events;                    /* Whether events count toward `awaited`. */
 };
 
-static void came(struct count *count)
+static void count_arrival(struct count *count)
 {
     count->done = --count->awaited == 0;
 }
@@ -80,14 +80,14 @@ static void await(struct count *count, unsigned how_many)
     if (!lockstep_run(count->lockstep, &count->done, WAIT_MS)) count->failed = true;
 }
 
-static void rest(struct count *count, uint64_t ms)
+static void run_for(struct count *count, uint64_t ms)
 {
     (void)lockstep_run(count->lockstep, NULL, ms);
 }
 
 static void path_end(struct count *count, const char *name, unsigned operations)
 {
-    rest(count, REST_MS);
+    run_for(count, SETTLE_MS);
     struct lockstep_counts counts = lockstep_count_end(count->lockstep);
     printf("%s %u %llu %llu %llu\n", name, operations, (unsigned long long)counts.written_bytes,
            (unsigned long long)counts.works, (unsigned long long)counts.turns);
@@ -95,7 +95,7 @@ static void path_end(struct count *count, const char *name, unsigned operations)
 
 /* ---- the log store ---- */
 
-static void writer_go(struct writer *writer);
+static void writer_send(struct writer *writer);
 
 static void append_done(struct client_txn *request, int err, const struct outcome *outcome,
                         uint32_t after_ms)
@@ -104,12 +104,12 @@ static void append_done(struct client_txn *request, int err, const struct outcom
     struct count *count = writer->count;
     (void)after_ms;
     if (err != 0 || outcome->status != 0) count->failed = true;
-    came(count);
+    count_arrival(count);
     writer->stream = (writer->stream + count->inflight) % STREAMS;
-    writer_go(writer);
+    writer_send(writer);
 }
 
-static void writer_go(struct writer *writer)
+static void writer_send(struct writer *writer)
 {
     struct count *count = writer->count;
     char name[] = "bench/0123456789abcdef/....";
@@ -136,7 +136,7 @@ static void appends(struct count *count, unsigned inflight, unsigned how_many)
     count->appends_left = how_many;
     for (unsigned i = 0; i < inflight; i++) {
         count->writers[i] = (struct writer){.count = count, .stream = i};
-        writer_go(&count->writers[i]);
+        writer_send(&count->writers[i]);
     }
     await(count, how_many);
 }
@@ -151,7 +151,7 @@ static void checkpoints(struct count *count)
     }
 }
 
-static void paths_of_store(struct count *count)
+static void run_store_paths(struct count *count)
 {
     static const struct {
         const char *name;
@@ -159,7 +159,7 @@ static void paths_of_store(struct count *count)
     } PATHS[] = {{"append_1", 1, 128}, {"append_64", 64, 640}, {"append_1024", 1024, 2048}};
     unsigned all = STREAMS;
     appends(count, STREAMS, STREAMS);
-    rest(count, REST_MS);
+    run_for(count, SETTLE_MS);
     for (size_t i = 0; i < ARRAY_COUNT(PATHS); i++) {
         lockstep_count_begin(count->lockstep);
         appends(count, PATHS[i].inflight, PATHS[i].how_many);
@@ -178,7 +178,7 @@ static void told(struct crowd_user *user, struct slice line)
     struct count *count = CONTAINER_OF(user->crowd, struct count, crowd);
     struct slice id, ok, value;
     if (!scan_member(line, "i", &id)) {
-        if (count->events && scan_member(line, "ev", &value)) came(count);
+        if (count->events && scan_member(line, "ev", &value)) count_arrival(count);
         return;
     }
     if (!scan_member(line, "ok", &ok)) {
@@ -188,13 +188,13 @@ static void told(struct crowd_user *user, struct slice line)
         snprintf(count->group, sizeof(count->group), "%.*s", (int)value.len - 2,
                  (const char *)value.data + 1);
     }
-    came(count);
+    count_arrival(count);
 }
 
 static void lost(struct crowd_user *user, int err, int code)
 {
     (void)err, (void)code;
-    came(CONTAINER_OF(user->crowd, struct count, crowd));
+    count_arrival(CONTAINER_OF(user->crowd, struct count, crowd));
 }
 
 /* Make every user send one message in their direct chat, all at the same time. */
@@ -211,7 +211,7 @@ static void path_chat(struct count *count)
     for (unsigned i = 0; i < USERS; i++)
         crowd_follow(&count->users[i].as, REQUEST, count->users[i].direct);
     await(count, USERS);
-    rest(count, CALM_MS);
+    run_for(count, CATCH_UP_MS);
     count->events = true;
     lockstep_count_begin(count->lockstep);
     for (unsigned round = 0; round < CHAT_ROUNDS; round++) {
@@ -231,7 +231,7 @@ static void path_trickle(struct count *count)
         struct user *user = &count->users[i];
         crowd_message(&user->as, REQUEST, user->direct, ++user->n, 0);
         await(count, 3);
-        rest(count, TRICKLE_MS);
+        run_for(count, TRICKLE_MS);
     }
     path_end(count, "chat_200", USERS);
     count->events = false;
@@ -240,7 +240,7 @@ static void path_trickle(struct count *count)
 static void path_idle(struct count *count)
 {
     lockstep_count_begin(count->lockstep);
-    rest(count, IDLE_S * 1000 - REST_MS);
+    run_for(count, IDLE_S * 1000 - SETTLE_MS);
     path_end(count, "idle_second", IDLE_S);
 }
 
@@ -259,7 +259,7 @@ static void path_fan(struct count *count)
     for (unsigned i = 0; i < USERS; i++)
         crowd_follow(&count->users[i].as, REQUEST, count->group);
     await(count, USERS);
-    rest(count, CALM_MS);
+    run_for(count, CATCH_UP_MS);
     count->events = true;
     lockstep_count_begin(count->lockstep);
     for (unsigned n = 1; n <= FAN_MESSAGES; n++) {
@@ -285,7 +285,7 @@ static void path_login(struct count *count)
     for (unsigned i = 0; i < USERS; i++)
         ws_client_close(count->users[i].as.ws);
     await(count, USERS);
-    rest(count, CALM_MS);
+    run_for(count, CATCH_UP_MS);
     /* Change the tokens' expiry, so that each login has to update its device's row. */
     count->crowd.expires_ms += 1000;
     lockstep_count_begin(count->lockstep);
@@ -299,13 +299,13 @@ static void path_login(struct count *count)
     path_end(count, "login", GROUPS);
 }
 
-static void paths_of_people(struct count *count)
+static void run_chat_paths(struct count *count)
 {
     for (unsigned i = 0; i < USERS; i++) {
         crowd_name(&count->crowd, &count->users[i].as, i);
         crowd_direct(&count->users[i].as, i ^ 1, count->users[i].direct);
     }
-    rest(count, CALM_MS);
+    run_for(count, CATCH_UP_MS);
     path_idle(count);
     users_connect(count, USERS);
     if (!count->failed) path_chat(count);
@@ -387,8 +387,8 @@ static int cluster_begin(struct count *count)
         rv = node_begin(count, &map, i);
         count->addresses[i] = map.nodes[i].client;
     }
-    for (unsigned ms = 0; rv == 0 && !leaders_settled(count); ms += REST_MS) {
-        rest(count, REST_MS);
+    for (unsigned ms = 0; rv == 0 && !leaders_settled(count); ms += SETTLE_MS) {
+        run_for(count, SETTLE_MS);
         if (ms > WAIT_MS) rv = cli_fail(EXIT_FAILED, "the nodes did not elect leaders");
     }
     if (rv != 0) return rv;
@@ -428,8 +428,8 @@ int count_paths(const char *dir)
     count->link.env = env_uv_env(count->link.uv);
     diag_init(&count->diag, DIAG_ERROR, count->link.env, NULL, NULL);
     int rv = cluster_begin(count);
-    if (rv == 0) paths_of_store(count);
+    if (rv == 0) run_store_paths(count);
     if (rv == 0) rv = front_begin(count);
-    if (rv == 0) paths_of_people(count);
+    if (rv == 0) run_chat_paths(count);
     return rv == 0 && count->failed ? cli_fail(EXIT_FAILED, "an operation failed") : rv;
 }

@@ -37,8 +37,8 @@ struct files {
     uint64_t sent, open_count, stored, errors;
     int last_err;
 
-    struct latency alone, beside;
-    struct latency *latency; /* Points to `alone` or `beside`. */
+    struct latency alone, with_files;
+    struct latency *latency; /* Points to `alone` or `with_files`. */
 };
 
 static void check_done(struct files *files)
@@ -103,7 +103,7 @@ static void send_due(struct env_timer *timer)
 
 /* ---- files ---- */
 
-static void piece_go(struct piece *piece);
+static void piece_send(struct piece *piece);
 
 static void piece_done(struct client_txn *request, int err, const struct outcome *outcome,
                        uint32_t after_ms)
@@ -116,11 +116,11 @@ static void piece_done(struct client_txn *request, int err, const struct outcome
         files->stored++;
     else
         fail(files, err);
-    piece_go(piece);
+    piece_send(piece);
     check_done(files);
 }
 
-static void piece_go(struct piece *piece)
+static void piece_send(struct piece *piece)
 {
     struct files *files = piece->files;
     char stream[64];
@@ -136,7 +136,7 @@ static void piece_go(struct piece *piece)
 
 /* Run one phase: send messages for --seconds, while keeping `pieces_count` file chunks in flight.
  * Returns false if some requests got no response. */
-static bool run_half(struct files *files, struct latency *latency, uint64_t pieces_count)
+static bool run_phase(struct files *files, struct latency *latency, uint64_t pieces_count)
 {
     struct bench *bench = &files->bench;
     struct piece *pieces = bench_alloc(bench, pieces_count * sizeof(pieces[0]));
@@ -145,7 +145,7 @@ static bool run_half(struct files *files, struct latency *latency, uint64_t piec
     bench_start(bench);
     for (uint64_t i = 0; i < pieces_count; i++) {
         pieces[i] = (struct piece){.files = files, .file = (unsigned)(i % bench->options.streams)};
-        piece_go(&pieces[i]);
+        piece_send(&pieces[i]);
     }
     env_timer_start(bench->env, &files->timer, TICK_MS);
     return bench_wait(bench, bench->options.seconds * 1000 + END_MS);
@@ -169,8 +169,8 @@ static int measure(struct bench *bench)
     struct files *files = CONTAINER_OF(bench, struct files, bench);
     const struct bench_options *options = &bench->options;
     prepare(files);
-    bool answered = run_half(files, &files->alone, 0) &&
-                    run_half(files, &files->beside, options->inflight * options->streams);
+    bool answered = run_phase(files, &files->alone, 0) &&
+                    run_phase(files, &files->with_files, options->inflight * options->streams);
     double rate_per_s = (double)files->stored / bench_stop(bench);
     env_timer_stop(bench->env, &files->timer);
     struct result result = {
@@ -181,7 +181,7 @@ static int measure(struct bench *bench)
                            options->streams, rate_per_s * (double)options->size / 1e6,
                            options->size, options->inflight, options->rate),
         .rate_per_s = rate_per_s,
-        .latencies = {{"alone", &files->alone}, {"beside", &files->beside}},
+        .latencies = {{"alone", &files->alone}, {"beside", &files->with_files}},
         .done = files->stored,
         .errors = files->errors,
         .sync_us = disk_sync_us(bench->env, bench->cli->dir)};

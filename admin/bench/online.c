@@ -173,16 +173,17 @@ static void received(struct online *online, struct user *user, struct slice line
     user->last_seq = seq;
 }
 
-static void told(struct crowd_user *as, struct slice line)
+static void on_line(struct crowd_user *as, struct slice line)
 {
     struct online *online = CONTAINER_OF(as->crowd, struct online, bench.crowd);
     struct values values;
     if (crowd_line_is(line, "ev")) received(online, CONTAINER_OF(as, struct user, as), line);
     if (crowd_line_is(line, "closed")) as->crowd->errors++;
     if (!crowd_line_is(line, "i")) return;
-    const struct value *said = crowd_read(as->crowd, line, &values), *ok = value_member(said, "ok");
-    uint64_t id = (uint64_t)value_integer(value_member(said, "i"));
-    bool temporary = value_member(value_member(said, "err"), "after_ms") != NULL;
+    const struct value *reply = crowd_read(as->crowd, line, &values),
+                       *ok = value_member(reply, "ok");
+    uint64_t id = (uint64_t)value_integer(value_member(reply, "i"));
+    bool temporary = value_member(value_member(reply, "err"), "after_ms") != NULL;
     if (ok != NULL) {
         answered(online, as->number, id, ok);
     } else if ((id == REQUEST_GROUP || id == REQUEST_OPEN) && temporary) {
@@ -320,7 +321,7 @@ static int run_part(struct cli *cli, const struct plan *plan)
 {
     const void *options = cli->options;
     cli->options = plan;
-    int rv = bench_main(cli, (struct benchmark){sizeof(struct online), measure, told, lost});
+    int rv = bench_main(cli, (struct benchmark){sizeof(struct online), measure, on_line, lost});
     cli->options = options;
     if (rv != EXIT_FINE) plan->shared->failed = true;
     return rv;

@@ -12,10 +12,10 @@
 #include "chatd/proto/out.h"
 
 enum {
-    BATCH = 100,     /* Messages per transaction. */
-    MINE_MAX = 2000, /* The most chats that the searching user belongs to. */
-    WORDS = 50000,   /* The vocabulary size. */
-    WORDS_EACH = 10, /* Words per message. */
+    BATCH = 100,       /* Messages per transaction. */
+    JOINED_MAX = 2000, /* The most chats that the searching user belongs to. */
+    WORDS = 50000,     /* The vocabulary size. */
+    WORDS_EACH = 10,   /* Words per message. */
     /* This many chats end with a marker word, which shows when indexing has finished. It is also
      * the size of a page of results. */
     MARKED = 25,
@@ -43,9 +43,9 @@ struct search {
     /* `next` numbers the next transaction, as chat * (1 + batches) + part. Part 0 creates the chat,
      * and each other part appends a batch. */
     uint64_t chats_count, next;
-    /* The searching user is in `mine_count` chats, numbered last, last - stride, last - 2 * stride
-     * and so on. */
-    uint64_t mine_count, stride;
+    /* The searching user is in `joined_count` chats, numbered last, last - stride, last - 2 *
+     * stride and so on. */
+    uint64_t joined_count, stride;
     unsigned open_count;
 
     unsigned hits;
@@ -92,10 +92,10 @@ static struct slice chat_of(const struct search *search, uint64_t chat, char out
     return (struct slice){out, (size_t)len};
 }
 
-static bool is_mine(const struct search *search, uint64_t chat)
+static bool is_joined(const struct search *search, uint64_t chat)
 {
     uint64_t after = search->chats_count - 1 - chat;
-    return after % search->stride == 0 && after / search->stride < search->mine_count;
+    return after % search->stride == 0 && after / search->stride < search->joined_count;
 }
 
 static void write_more(struct search *search);
@@ -136,11 +136,11 @@ static void chat_begin(struct search *search, uint64_t chat)
                       .producer = slice_str("writer/bench"),
                       .n = 1,
                       .sets = sets,
-                      .sets_count = is_mine(search, chat) ? 2 : 1,
+                      .sets_count = is_joined(search, chat) ? 2 : 1,
                       .records = &record,
                       .records_count = 1};
     txn_send(search, &txn);
-    if (!is_mine(search, chat)) return;
+    if (!is_joined(search, chat)) return;
     struct txn_set entry = {.key = KEY_IN(listed, USER_CHAT, stream),
                             .value = listing_encode((struct listing){true, 1}, value)};
     struct txn other = {.stream = user_stream(list, user), .sets = &entry, .sets_count = 1};
@@ -152,7 +152,7 @@ static void chat_append_batch(struct search *search, uint64_t chat, uint64_t par
     char name[CHAT_BYTES_MAX];
     struct txn_record records[BATCH];
     struct buf texts[BATCH] = {{0}};
-    bool marked = part == search->batches && is_mine(search, chat) &&
+    bool marked = part == search->batches && is_joined(search, chat) &&
                   (search->chats_count - 1 - chat) / search->stride < MARKED;
     for (unsigned i = 0; i < BATCH; i++) {
         buf_put(&texts[i], "{\"text\":\"", 9);
@@ -192,7 +192,7 @@ static void write_more(struct search *search)
 
 /* ---- searches ---- */
 
-static void told(struct crowd_user *user, struct slice line)
+static void on_line(struct crowd_user *user, struct slice line)
 {
     struct search *search = CONTAINER_OF(user->crowd, struct search, bench.crowd);
     json_t *tree = json_loadb(line.data, line.len, 0, NULL), *ok = json_object_get(tree, "ok");
@@ -249,8 +249,8 @@ static uint64_t write_chats(struct search *search, const char *member)
     search->batches = bench->options.per_chat / BATCH;
     uint64_t each = search->batches * BATCH;
     uint64_t chats = search->chats_count = (bench->options.records + each - 1) / each;
-    search->mine_count = (chats + 1) / 2 < MINE_MAX ? (chats + 1) / 2 : MINE_MAX;
-    search->stride = chats / search->mine_count;
+    search->joined_count = (chats + 1) / 2 < JOINED_MAX ? (chats + 1) / 2 : JOINED_MAX;
+    search->stride = chats / search->joined_count;
     search->random = env_random(bench->env) | 1;
     write_more(search);
     if (!bench_wait(bench, FILL_MS)) bench->crowd.errors++;
@@ -273,7 +273,8 @@ static int measure(struct bench *bench)
     bench_start(bench);
     uint64_t messages = write_chats(search, search->user.name);
     double fill_s = (double)(bench_now_us(bench) - bench->begin_us) / 1e6;
-    while (bench->crowd.errors == 0 && search->hits < search->mine_count && search->hits < MARKED) {
+    while (bench->crowd.errors == 0 && search->hits < search->joined_count &&
+           search->hits < MARKED) {
         (void)find(search, slice_str("qqlast"));
         cli_sleep(bench->cli->link, PAUSE_MS);
     }
@@ -300,7 +301,7 @@ static int run(struct cli *cli)
 {
     const char *user = ((const struct bench_options *)cli->options)->fill_for;
     if (user[0] == '\0')
-        return bench_main(cli, (struct benchmark){sizeof(struct search), measure, told, lost});
+        return bench_main(cli, (struct benchmark){sizeof(struct search), measure, on_line, lost});
     if (!id_valid(slice_str(user)))
         return cli_fail(EXIT_USAGE, "--fill-for %s: expected a user id", user);
     return bench_main(cli, (struct benchmark){.bytes = sizeof(struct search), .run = fill});

@@ -333,9 +333,9 @@ void page_react(struct page *page, struct page_chat *chat)
     crowd_send(&page->as, &out);
 }
 
-void page_look(struct page *page, const char *user)
+void page_view_profile(struct page *page, const char *user)
 {
-    profile_get(page, PAGE_LOOK, slice_str(user));
+    profile_get(page, PAGE_VIEW_PROFILE, slice_str(user));
 }
 
 /* ---- the connection ---- */

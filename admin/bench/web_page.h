@@ -18,7 +18,7 @@ enum page_action {
     PAGE_WRITE,
     PAGE_READ,
     PAGE_OPEN,
-    PAGE_LOOK,
+    PAGE_VIEW_PROFILE,
     PAGE_REACT,
     PAGE_ACTIONS
 };
@@ -80,8 +80,8 @@ bool page_is_busy(const struct page *page); /* Whether a request or a receipt is
 void page_load(struct page *page); /* Loading starts automatically, so call this only to retry. */
 void page_open(struct page *page, struct page_chat *chat);
 void page_write(struct page *page, struct page_chat *chat, uint64_t due_us);
-void page_react(struct page *page, struct page_chat *chat); /* React to the last message. */
-void page_look(struct page *page, const char *user);        /* View a user's profile. */
+void page_react(struct page *page, struct page_chat *chat);  /* React to the last message. */
+void page_view_profile(struct page *page, const char *user); /* View a user's profile. */
 /* Mark an open chat as read, and start a PAGE_READ action. Returns false if no action was started,
  * because nothing was unread or an earlier PAGE_READ is still in progress. */
 bool page_mark_read(struct page *page, struct page_chat *chat);

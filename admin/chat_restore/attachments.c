@@ -168,7 +168,8 @@ static int upload_pooled(struct chat_restore *restore, const struct file *file)
     struct sealed_reader *reader = NULL;
     CHECK(object_of(file, &object));
     int err = pool_open(&restore->pool, &object, &reader);
-    if (err == 0) err = bytes_restore(restore->cli->link, file, restore->copy, read_pooled, reader);
+    if (err == 0)
+        err = file_transfer_restore(restore->cli->link, file, restore->copy, read_pooled, reader);
     sealed_close(reader);
     return err;
 }
@@ -184,7 +185,8 @@ static int attach(struct chat_restore *restore, struct slice id)
     if (state == IN_POOL && open_saved(restore, id, &saved))
         return upload_pooled(restore, &saved.file);
     if (state == IN_BACKUP && open_saved(restore, id, &saved))
-        return bytes_restore(restore->cli->link, &saved.file, restore->copy, read_saved, &saved);
+        return file_transfer_restore(restore->cli->link, &saved.file, restore->copy, read_saved,
+                                     &saved);
     int err = read_current(restore, id, &file);
     return err != 0 ? err : sync_commit(file_attach_txn(restore->task, &file, restore->copy));
 }

@@ -49,7 +49,7 @@ static int find_copy(struct chat_restore *restore, bool clean, bool *written)
         if (err == 0) err = db_get(task, restore->copy, slice_str(COPY_SOURCE), &source);
         if (err == 0 && clean && source.version == 0) {
             state.held = state.hold_version != 0;
-            err = group_act(task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
+            err = group_apply_action(task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
         }
         if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
         *written = !state.deleted && slice_equal(source.value, source_of(restore));
@@ -141,7 +141,7 @@ static int create_group(struct chat_restore *restore)
 {
     struct db_txn *txn = db_txn(restore->task, restore->copy);
     db_check(txn, (struct txn_check){.kind = TXN_IF_STREAM_ABSENT});
-    group_describe(txn, choose_settings(restore), true);
+    group_write_settings(txn, choose_settings(restore), true);
     db_set_or_drop(txn, slice_str(CHAT_TITLE), restore->title);
     db_set_or_drop(txn, slice_str(CHAT_TOPIC), saved_value(restore, CHAT_TOPIC));
     return sync_commit(txn);
@@ -151,7 +151,7 @@ static int complete_group(struct chat_restore *restore, struct slice times)
 {
     struct db_txn *txn = db_txn(restore->task, restore->copy);
     db_if_absent(txn, slice_str(CHAT_DELETED));
-    group_describe(txn, choose_settings(restore), restore->archived);
+    group_write_settings(txn, choose_settings(restore), restore->archived);
     db_set(txn, slice_str(KEEP_TIMES), times);
     retention_put(txn, (struct retention){.forever = restore->forever});
     db_set(txn, slice_str(COPY_SOURCE), source_of(restore));

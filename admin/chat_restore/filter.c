@@ -263,7 +263,7 @@ static int read_direct(struct chat_restore *restore, struct item_view settings)
     restore->direct = chat_parse(chat, NULL, NULL) == CHAT_DIRECT || rules.group_dm ||
                       (imported && settings.version == 0);
     if (restore->direct || (titled && rules.history_all) || rules.open) return 0;
-    return group_dm_began_as(restore->task, chat, true, &restore->direct);
+    return group_created_as_dm(restore->task, chat, true, &restore->direct);
 }
 
 /* Decide whether members may read messages from before they joined. Both the settings in the backup

@@ -294,7 +294,7 @@ int replay_events(struct chat_restore *restore, struct buf *times)
     struct stage *stage = &restore->stage;
     struct replay replay = {restore, task_create(restore->task->scheduler), .joined = -1};
     stage_do(stage, "INSERT INTO kept VALUES(?, 0)", "i", CLOSING_SEQ);
-    (void)stage_row_slowly(
+    (void)stage_row_with_progress(
         stage,
         stage_query(stage, "INSERT INTO renumbered SELECT NULL, * FROM kept ORDER BY seq", ""),
         "numbering the events");

@@ -48,13 +48,13 @@ static int write_record(const struct cli *cli, struct cli_link *link, const char
     char by[CERT_TEXT_BYTES], from[FROM_BYTES];
     find_name(cli, by);
     find_from(from);
-    const struct audit_event act = {.by_operator = true,
-                                    .by = slice_str(by),
-                                    .from = slice_str(from),
-                                    .what = slice_str(what),
-                                    .on = slice_str(on),
-                                    .how = slice_str(how)};
-    struct audit *audit = audit_make(&act);
+    const struct audit_event event = {.by_operator = true,
+                                      .by = slice_str(by),
+                                      .from = slice_str(from),
+                                      .what = slice_str(what),
+                                      .on = slice_str(on),
+                                      .how = slice_str(how)};
+    struct audit *audit = audit_make(&event);
     audit_begin(audit, link->client, task_wake, link->task);
     int err = task_wait(link->task);
     if (err != 0) audit_end(audit, err, NULL, NULL);

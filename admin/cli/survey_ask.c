@@ -3,7 +3,7 @@
 #include "admin/cli/survey.h"
 #include "raft/client/restored.h"
 
-struct asking {
+struct pending {
     struct client_status request;
     struct task *task;
     json_t *tree;
@@ -11,18 +11,18 @@ struct asking {
 
 static void node_answered(struct client_status *request, int err, struct slice text)
 {
-    struct asking *asking = CONTAINER_OF(request, struct asking, request);
-    if (err == 0) asking->tree = json_loadb(text.data, text.len, 0, NULL);
-    task_wake(asking->task, err);
+    struct pending *pending = CONTAINER_OF(request, struct pending, request);
+    if (err == 0) pending->tree = json_loadb(text.data, text.len, 0, NULL);
+    task_wake(pending->task, err);
 }
 
 json_t *survey_ask_node(struct cli_link *link, unsigned place, uint32_t deadline_ms, int *err)
 {
-    struct asking asking = {{.node = place, .deadline_ms = deadline_ms, .done = node_answered},
-                            .task = link->task};
-    client_status(link->client, &asking.request);
+    struct pending pending = {{.node = place, .deadline_ms = deadline_ms, .done = node_answered},
+                              .task = link->task};
+    client_status(link->client, &pending.request);
     *err = task_wait(link->task);
-    return asking.tree;
+    return pending.tree;
 }
 
 int survey_ask(struct cli *cli, struct survey *survey)
@@ -90,7 +90,7 @@ static const struct env_address *answered_at(const struct survey *survey, uint64
 
 /* Replace cli->nodes with the nodes in the newest cluster map that any node reported. Returns
  * whether the list changed. */
-static bool survey_learn(struct survey *survey)
+static bool update_node_list(struct survey *survey)
 {
     const json_t *map = json_object_get(survey_newest(survey), "nodes");
     struct cli *cli = survey->cli;
@@ -150,7 +150,7 @@ int survey_ask_mapped(struct survey *survey)
 /* Detect an unfinished restore. In the early stages, the first node reports `restoring` in its
  * status. Once that node is running normally, the restore is unfinished until the attribute
  * RESTORE_DONE is set, which front-ends also wait for. */
-static int restoring_find(struct survey *survey)
+static int detect_restore(struct survey *survey)
 {
     struct cli_link link;
     uint8_t cluster[8];
@@ -182,7 +182,7 @@ int survey_make(struct cli *cli, struct survey *survey)
     if (rv != 0) return rv;
     bool ambiguous = survey_conflict(survey, conflict);
     if (cli->pinned == 0) cli->pinned = survey_cluster(survey);
-    if (ambiguous || survey_learn(survey)) {
+    if (ambiguous || update_node_list(survey)) {
         survey_free(survey);
         rv = ask_with_foreign(cli, survey);
     }
@@ -190,7 +190,7 @@ int survey_make(struct cli *cli, struct survey *survey)
     survey->ambiguous = ambiguous;
     if (survey->answers_count > 0) {
         rv = survey_ask_mapped(survey);
-        if (rv == 0) rv = restoring_find(survey);
+        if (rv == 0) rv = detect_restore(survey);
         if (rv != 0) survey_free(survey);
         return rv;
     }

@@ -13,7 +13,7 @@ static bool has_data(const struct said *said)
            survey_number(said->tree, "past") != 0;
 }
 
-static bool voter_answers(const struct survey *survey, const json_t *voter)
+static bool voter_responds(const struct survey *survey, const json_t *voter)
 {
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const json_t *tree = survey->nodes[i].tree;
@@ -39,7 +39,7 @@ static bool part_is_lost(const struct survey *survey, unsigned number)
         size_t k, up_count = 0;
         json_array_foreach(voters, k, voter)
         {
-            up_count += voter_answers(survey, voter);
+            up_count += voter_responds(survey, voter);
         }
         if (2 * up_count > json_array_size(voters)) return false;
         listed |= json_array_size(voters) > 0;

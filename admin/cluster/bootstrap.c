@@ -170,7 +170,7 @@ static int map_make(const struct cli *cli, const struct fresh *fresh, uint8_t ho
                     struct identity *map)
 {
     const char *zones[NODES_MAX];
-    char why[ROLL_WHY_BYTES];
+    char why[STATUS_POLL_WHY_BYTES];
     map->version = 1;
     map->level = level_common(fresh);
     int rv = nodes_list(cli, fresh, map);
@@ -372,7 +372,7 @@ static void joiners_mark(const struct fresh *fresh, struct identity *map, struct
         unsigned place = place_of(fresh, map->nodes[i].number);
         if (!out->seeded[place]) map->nodes[i].incarnation = 2;
         /* A restarted logd refuses the map. It may have lost its data, and would start empty. */
-        map->nodes[i].folder = roll_hex(said_by(fresh, place), "folder");
+        map->nodes[i].folder = status_poll_hex(said_by(fresh, place), "folder");
     }
 }
 

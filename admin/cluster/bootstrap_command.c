@@ -77,8 +77,9 @@ struct bootstrap {
     struct survey survey;
     uint64_t cluster;
     unsigned members_count;
-    uint64_t folders[NODES_MAX]; /* The random id of each empty logd process; 0 for other nodes. */
-    bool steady;                 /* The previous poll found the same empty processes. */
+    uint64_t
+        folder_ids[NODES_MAX]; /* The random id of each empty logd process; 0 for other nodes. */
+    bool steady;               /* The previous poll found the same empty processes. */
 };
 
 PRINTF_LIKE(4, 5)
@@ -150,7 +151,7 @@ static unsigned number_of(const struct bootstrap *b, unsigned place)
 
 /* Return the random "folder" id in `object`, or 0 if it has none. `object` is either a node's
  * status report or the node's entry in a cluster map. */
-static uint64_t folder_of(const json_t *object)
+static uint64_t folder_id_of(const json_t *object)
 {
     const char *text = json_string_value(json_object_get(object, "folder"));
     return text == NULL ? 0 : strtoull(text, NULL, 16);
@@ -214,17 +215,17 @@ static bool has_joined(const struct bootstrap *b, unsigned place)
     return true;
 }
 
-static void note_answers(struct bootstrap *b)
+static void summarize_poll(struct bootstrap *b)
 {
     b->cluster = survey_cluster(&b->survey);
     b->members_count = 0;
     b->steady = true;
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
         bool outdated = survey_number(status_of(b, i), "past") != 0;
-        uint64_t folder = outdated ? 0 : folder_of(status_of(b, i));
+        uint64_t folder = outdated ? 0 : folder_id_of(status_of(b, i));
         b->members_count += b->survey.nodes[i].cluster != 0;
-        b->steady &= folder == b->folders[i];
-        b->folders[i] = folder;
+        b->steady &= folder == b->folder_ids[i];
+        b->folder_ids[i] = folder;
     }
 }
 
@@ -249,7 +250,7 @@ static enum step check_list(struct bootstrap *b)
 }
 
 /* Return STEP_READY if every node responds and is either a cluster member or empty. */
-static enum step check_answers(struct bootstrap *b)
+static enum step check_responses(struct bootstrap *b)
 {
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
         const struct env_address *at = &b->cli->nodes[i];
@@ -263,7 +264,7 @@ static enum step check_answers(struct bootstrap *b)
                           "node %u was restored from an older copy; `parley cluster replace %u` "
                           "deletes its data and rebuilds it",
                           number_of(b, i), number_of(b, i));
-        if (said->cluster == 0 && b->folders[i] == 0)
+        if (said->cluster == 0 && b->folder_ids[i] == 0)
             return WAIT(b, "node %u is starting", number_of(b, i));
     }
     return STEP_READY;
@@ -285,8 +286,8 @@ static enum step send_map(struct bootstrap *b, struct cli_link *link, json_t *ma
         const char *answer;
         while (i < b->cli->nodes_count && number_of(b, i) != survey_number(entry, "node"))
             i++;
-        if (i == b->cli->nodes_count || b->folders[i] == 0) continue;
-        if (b->folders[i] != folder_of(entry)) continue;
+        if (i == b->cli->nodes_count || b->folder_ids[i] == 0) continue;
+        if (b->folder_ids[i] != folder_id_of(entry)) continue;
         int err = form_send(link, i, map, FORM_MS, &answer);
         b->created |= err == 0 && b->members_count == 0;
         if (err == 0) continue;
@@ -355,10 +356,10 @@ static enum step rebuild(struct bootstrap *b, unsigned place)
 
 /* Return the status of a member whose initial cluster map lists the empty logd process at index
  * `place`, or NULL if there is no such member. */
-static const json_t *expected_by(const struct bootstrap *b, unsigned place)
+static const json_t *member_expecting(const struct bootstrap *b, unsigned place)
 {
     for (unsigned i = 0; i < b->cli->nodes_count && b->survey.map.version == 1; i++)
-        if (folder_of(entry_in(status_of(b, i), status_of(b, place))) == b->folders[place])
+        if (folder_id_of(entry_in(status_of(b, i), status_of(b, place))) == b->folder_ids[place])
             return status_of(b, i);
     return NULL;
 }
@@ -367,7 +368,7 @@ static const json_t *expected_by(const struct bootstrap *b, unsigned place)
 static enum step admit(struct bootstrap *b, unsigned place)
 {
     const json_t *status = status_of(b, place), *newest = survey_newest(&b->survey);
-    const json_t *entry = entry_in(newest, status), *member = expected_by(b, place);
+    const json_t *entry = entry_in(newest, status), *member = member_expecting(b, place);
     const struct identity *map = &b->survey.map;
     unsigned number = number_of(b, place);
     bool restored = identity_is_restored(b->cluster);
@@ -390,11 +391,12 @@ static enum step admit(struct bootstrap *b, unsigned place)
     /* Resend the initial map only while the members lack a majority. Once they have one, an empty
      * node can be rebuilt (see below), and must not be able to join in any other way. */
     if (all_answer && !b->existed && !restored && 2 * b->members_count <= map->nodes_count &&
-        check_answers(b) == STEP_READY)
+        check_responses(b) == STEP_READY)
         return resume(b, newest, true);
     if (has_leaders(b)) return rebuild(b, place);
     char advice[ADVICE_BYTES];
-    if (all_answer && check_answers(b) == STEP_READY && advice_text(&b->survey, advice)[0] != '\0')
+    if (all_answer && check_responses(b) == STEP_READY &&
+        advice_text(&b->survey, advice)[0] != '\0')
         return REFUSE(b, "%s", advice);
     return WAIT(b, "node %u is empty, and cannot be rebuilt until the others have a majority",
                 number);
@@ -416,16 +418,16 @@ static enum step decide(struct bootstrap *b)
      * lost their disks. */
     if (!b->steady) return WAIT(b, "the nodes are joining");
     if (b->members_count == 0) {
-        step = check_answers(b);
+        step = check_responses(b);
         return step == STEP_READY ? create(b) : step;
     }
     /* Admit the empty nodes. If one needs the operator's help, go on to the next. */
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
-        if (b->folders[i] == 0) continue;
+        if (b->folder_ids[i] == 0) continue;
         step = admit(b, i);
         if (step != STEP_REFUSE) return step;
     }
-    if (step == STEP_READY) step = check_answers(b);
+    if (step == STEP_READY) step = check_responses(b);
     for (unsigned i = 0; i < b->cli->nodes_count && step == STEP_READY; i++)
         if (!has_joined(b, i))
             step = WAIT(b, "node %u does not have a leader and a vote in all of its partitions",
@@ -440,7 +442,7 @@ static enum step step_once(struct bootstrap *b)
     int rv = id_file_read(b);
     if (rv == 0) rv = survey_ask(b->cli, &b->survey);
     if (rv != 0) return failed(b, rv);
-    note_answers(b);
+    summarize_poll(b);
     enum step step = decide(b);
     survey_free(&b->survey);
     return step;

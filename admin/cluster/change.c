@@ -37,7 +37,7 @@ struct change change_of(const struct said *said)
     return change;
 }
 
-bool change_describe(const struct said *said, char out[CHANGE_WORDS_BYTES])
+bool change_describe(const struct said *said, char out[CHANGE_TEXT_BYTES])
 {
     struct change change = change_of(said);
     char next[64] = "";
@@ -46,20 +46,20 @@ bool change_describe(const struct said *said, char out[CHANGE_WORDS_BYTES])
         snprintf(next, sizeof(next), "; run `parley cluster remove %u` to finish", change.node);
     else if (said->tree != NULL && json_object_get(said->tree, "partitions") == NULL)
         snprintf(next, sizeof(next), "; run `parley cluster add` again");
-    snprintf(out, CHANGE_WORDS_BYTES,
+    snprintf(out, CHANGE_TEXT_BYTES,
              "node %u is %s: it is a voter in %u of %" PRIu64 " partition%s%s", change.node,
              change.kind == CHANGE_LEAVING ? "leaving" : "joining", change.voting_count,
              PLURAL(change.partitions_count), next);
     return true;
 }
 
-bool change_moves(const struct survey *survey, char out[CHANGE_WORDS_BYTES])
+bool change_moves(const struct survey *survey, char out[CHANGE_TEXT_BYTES])
 {
     unsigned count = 0;
     for (unsigned p = 0; p < survey->map.parts_count; p++)
-        count += replicas_move(&survey->map.placement.parts[p]);
+        count += replicas_any_leaving(&survey->map.placement.parts[p]);
     if (count == 0) return false;
-    snprintf(out, CHANGE_WORDS_BYTES, "replicas of %u partition%s are moving to other nodes", count,
+    snprintf(out, CHANGE_TEXT_BYTES, "replicas of %u partition%s are moving to other nodes", count,
              count == 1 ? "" : "s");
     return true;
 }

@@ -118,7 +118,7 @@ static int compare_settings(const json_t *member, const json_t *newcomer, const 
     return 0;
 }
 
-int conditions_check_newcomer(const struct cli *cli, const struct env_address *at)
+int conditions_check_new_node(const struct cli *cli, const struct env_address *at)
 {
     struct cli members = *cli, alone = *cli;
     struct survey cluster, newcomer;

@@ -32,6 +32,6 @@ void conditions_report_operator(struct cli *cli);
 /* Check the settings of the empty node at address `at` before it joins. Fails if the cluster uses
  * encryption at rest or a cold history bucket and the node does not. The check is skipped if the
  * node does not respond. Returns 0, or an exit code after printing an error. */
-MUST_CHECK int conditions_check_newcomer(const struct cli *cli, const struct env_address *at);
+MUST_CHECK int conditions_check_new_node(const struct cli *cli, const struct env_address *at);
 
 #endif /* ADMIN_CLUSTER_CONDITIONS_H_ */

@@ -122,23 +122,24 @@ static unsigned needed_count(const struct survey *survey)
 /* Whether so many nodes were restored from older copies that some partition lacks the majority
  * needed to rebuild them. Returns false if only one node was restored, because it may be a stray
  * copy that was polled without the rest of the cluster. */
-static bool most_are_past(const struct survey *survey)
+static bool most_are_rolled_back(const struct survey *survey)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         count += survey_number(survey->nodes[i].tree, "past") != 0;
     for (unsigned p = 0; p < survey->map.parts_count; p++) {
-        unsigned its_count = 0;
+        unsigned replica_count = 0;
         for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-            its_count += survey_number(survey->nodes[i].tree, "past") != 0 &&
-                         survey_holds(&survey->nodes[i], p);
-        if (its_count > 1 && 2 * its_count >= survey->map.placement.parts[p].count) return true;
+            replica_count += survey_number(survey->nodes[i].tree, "past") != 0 &&
+                             survey_holds(&survey->nodes[i], p);
+        if (replica_count > 1 && 2 * replica_count >= survey->map.placement.parts[p].count)
+            return true;
     }
     return count > 1 && 2 * count > survey->cli->nodes_count;
 }
 
 /* Describe a node that did not respond, or that belongs to another cluster. */
-static void silent_words(const struct said *said, char out[HEALTH_TEXT_BYTES])
+static void describe_down_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
 {
     unsigned number = survey_node(said->survey, (unsigned)(said - said->survey->nodes));
     if (said->err == ERR_FOREIGN && said->cluster != 0 &&
@@ -173,8 +174,8 @@ static bool any_store(const json_t *tree, const char *flag)
 
 /* Describe the health condition `id`, which must depend only on this node's status. Returns false
  * if the node does not have the condition. */
-static bool condition_words(const struct said *said, enum condition_id id,
-                            char out[HEALTH_TEXT_BYTES])
+static bool describe_condition(const struct said *said, enum condition_id id,
+                               char out[HEALTH_TEXT_BYTES])
 {
     struct buf text = {0};
     CONDITIONS[id].of_node(NULL, &(struct health_node){.status = said->tree}, &text);
@@ -185,7 +186,7 @@ static bool condition_words(const struct said *said, enum condition_id id,
 }
 
 /* Whether the node is a member and has been up long enough to connect to the others. */
-static bool is_long_up(const json_t *tree)
+static bool is_past_startup(const json_t *tree)
 {
     return json_object_get(tree, "partitions") != NULL &&
            survey_number(tree, "uptime_ms") > CONNECT_MS;
@@ -193,16 +194,18 @@ static bool is_long_up(const json_t *tree)
 
 /* Return the number of a node that responded to the poll, but to which the node `said` has no
  * connection. Returns 0 if there is none. */
-static uint64_t node_missed(const struct said *said)
+static uint64_t unconnected_peer(const struct said *said)
 {
     size_t k;
     const json_t *node;
     json_array_foreach(json_object_get(said->tree, "nodes"), k, node)
     {
-        if (!json_is_false(json_object_get(node, "connected")) || !is_long_up(said->tree)) continue;
+        if (!json_is_false(json_object_get(node, "connected")) || !is_past_startup(said->tree))
+            continue;
         for (unsigned i = 0; i < said->survey->cli->nodes_count; i++) {
             const json_t *other = said->survey->nodes[i].tree;
-            if (is_long_up(other) && survey_number(other, "node") == survey_number(node, "node"))
+            if (is_past_startup(other) &&
+                survey_number(other, "node") == survey_number(node, "node"))
                 return survey_number(node, "node");
         }
     }
@@ -210,17 +213,17 @@ static uint64_t node_missed(const struct said *said)
 }
 
 /* Whether several nodes fail to connect to this node and none succeeds. */
-static bool is_shut_out(const struct said *said)
+static bool is_unreachable(const struct said *said)
 {
     uint64_t number = survey_number(said->tree, "node");
     unsigned count = 0;
     for (unsigned i = 0; i < said->survey->cli->nodes_count; i++)
-        count += node_missed(&said->survey->nodes[i]) == number;
+        count += unconnected_peer(&said->survey->nodes[i]) == number;
     return count > 1 && !survey_connected(said->survey, number);
 }
 
 /* Whether another node has a newer cluster map than this node. */
-static bool is_behind(const struct said *said)
+static bool has_stale_map(const struct said *said)
 {
     const json_t *own = json_object_get(said->tree, "map");
     for (unsigned i = 0; i < said->survey->cli->nodes_count; i++) {
@@ -232,7 +235,8 @@ static bool is_behind(const struct said *said)
 
 bool health_needs_move(const struct said *said)
 {
-    return survey_place(said) == PLACE_MOVED || (node_missed(said) != 0 && is_behind(said));
+    return survey_place(said) == PLACE_MOVED ||
+           (unconnected_peer(said) != 0 && has_stale_map(said));
 }
 
 const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
@@ -243,8 +247,8 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     const json_t *clients = json_object_get(said->tree, "clients");
     const char *relayed_from = json_string_value(json_object_get(clients, "relayed_from"));
     if (said->tree == NULL)
-        silent_words(said, out);
-    else if (survey_number(said->tree, "past") != 0 && most_are_past(said->survey))
+        describe_down_node(said, out);
+    else if (survey_number(said->tree, "past") != 0 && most_are_rolled_back(said->survey))
         snprintf(
             out, HEALTH_TEXT_BYTES,
             "was restored from an older copy, as were most replicas of a partition: stop all "
@@ -276,7 +280,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (survey_place(said) == PLACE_TWICE)
         snprintf(out, HEALTH_TEXT_BYTES, "is also running at %s: stop the one that is a copy",
                  json_string_value(json_object_get(said->mapped, "client")));
-    else if (condition_words(said, CONDITION_POSSIBLE_LOSS, out))
+    else if (describe_condition(said, CONDITION_POSSIBLE_LOSS, out))
         return out;
     /* Check for a full disk before a hung disk, because a full disk also stalls the WAL. */
     else if (json_is_true(json_object_get(said->tree, "disk_low")))
@@ -284,7 +288,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (stall_us > HUNG_US)
         snprintf(out, HEALTH_TEXT_BYTES, "its disk has not responded for %llu s",
                  (unsigned long long)stall_us / 1000000);
-    else if (condition_words(said, CONDITION_DAMAGE, out))
+    else if (describe_condition(said, CONDITION_DAMAGE, out))
         return out;
     /* Report a slow disk only while it is busy, because an idle disk's last sync may be long
      * past. */
@@ -301,18 +305,18 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
             "its data directory is a copy, so it is waiting for node %llu: start that node. Or, if "
             "the copy is up to date, stop logd, delete `peers` in the copy and start logd again",
             (unsigned long long)survey_number(said->tree, "copy_awaits"));
-    else if (node_missed(said) != 0 && is_behind(said))
+    else if (unconnected_peer(said) != 0 && has_stale_map(said))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "has outdated addresses for other nodes: run `parley cluster move`");
-    else if (is_shut_out(said))
+    else if (is_unreachable(said))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "other nodes cannot connect to %s: open that port in the firewall",
                  json_string_value(json_object_get(said->tree, "peer")));
-    else if (node_missed(said) != 0)
+    else if (unconnected_peer(said) != 0)
         snprintf(out, HEALTH_TEXT_BYTES, "has no connection to node %llu",
-                 (unsigned long long)node_missed(said));
+                 (unsigned long long)unconnected_peer(said));
     /* Ignore a node that has just restarted, because clients keep using relays for a while. */
-    else if (relayed_from != NULL && is_long_up(said->tree))
+    else if (relayed_from != NULL && is_past_startup(said->tree))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "%s can reach it only through another node: open its client port in the firewall",
                  relayed_from);
@@ -321,7 +325,7 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
                  "is rejecting subscriptions or presence updates (limit: %llu subscriptions), so "
                  "logins fail: raise `memory`, or add nodes",
                  (unsigned long long)survey_number(clients, "tails_limit"));
-    else if (condition_words(said, CONDITION_KEY_REJECTED, out))
+    else if (describe_condition(said, CONDITION_KEY_REJECTED, out))
         return out;
     else if (any_store(said->tree, "no_room"))
         snprintf(out, HEALTH_TEXT_BYTES,

@@ -28,7 +28,7 @@ const struct command_option INIT_OPTIONS[] = {
 };
 
 /* Whether this machine's settings list the node together with other nodes. */
-static bool named_with_others(const struct env_address *node)
+static bool listed_with_others(const struct env_address *node)
 {
     struct cli named = {0};
     bool among = false;
@@ -42,12 +42,12 @@ static bool named_with_others(const struct env_address *node)
 /* Guard against creating a single-node cluster by accident. Other commands need only one address,
  * so operators may pass just one here by mistake. Scripts are not prompted, so they can still
  * create a single node without --single-node. */
-static int lone_check(const struct cli *cli)
+static int confirm_single_node(const struct cli *cli)
 {
     static const char HOW[] =
         "list every node of the cluster in --nodes, or add --single-node for a single-node cluster";
     const struct env_address *node = &cli->nodes[0];
-    if (named_with_others(node))
+    if (listed_with_others(node))
         return cli_fail(EXIT_USAGE,
                         "%s is one of several nodes listed in PARLEY_NODES or " CLI_FILE ": %s",
                         ADDRESS_TEXT(node), HOW);
@@ -80,7 +80,7 @@ static int run(struct cli *cli)
     if (rv == 0 && cli->nodes_count > 1 && options->alone)
         return cli_fail(EXIT_USAGE, "--single-node requires exactly one node, but --nodes lists %u",
                         cli->nodes_count);
-    if (rv == 0 && cli->nodes_count == 1 && !options->alone) rv = lone_check(cli);
+    if (rv == 0 && cli->nodes_count == 1 && !options->alone) rv = confirm_single_node(cli);
     if (rv == 0) rv = cli_open(cli, &link, false);
     if (rv != 0) return rv;
     const struct form_shape shape = init_shape(cli, options);

@@ -11,14 +11,14 @@ static bool parts_healthy(const struct part_view *views, unsigned count)
 
 /* Format the partition's nodes, as in "; on nodes 1 4 2". Returns "" if every node has a replica
  * and no replica is moving. */
-static const char *row_words(const struct replicas *row, unsigned nodes_count,
-                             char out[HEALTH_TEXT_BYTES])
+static const char *replica_nodes_text(const struct replicas *row, unsigned nodes_count,
+                                      char out[HEALTH_TEXT_BYTES])
 {
     int len = snprintf(out, HEALTH_TEXT_BYTES, "; on nodes");
     for (unsigned i = 0; i < row->count; i++)
         len += snprintf(out + len, HEALTH_TEXT_BYTES - (size_t)len, " %u%s",
                         (unsigned)row->at[i].node, row->at[i].leaving ? " (leaving)" : "");
-    return row->count == 0 || (row->count == nodes_count && !replicas_move(row)) ? "" : out;
+    return row->count == 0 || (row->count == nodes_count && !replicas_any_leaving(row)) ? "" : out;
 }
 
 static int run(struct cli *cli)
@@ -47,7 +47,8 @@ static int run(struct cli *cli)
         printf("%-5u %-7s %-6llu %-10llu %-10s %-6llu %s%s\n", p, leader,
                (unsigned long long)v->term, (unsigned long long)v->commit, replicas,
                (unsigned long long)(v->applied_max - v->applied_min),
-               v->words[0] == '\0' ? "ok" : v->words, row_words(&v->row, cli->nodes_count, nodes));
+               v->words[0] == '\0' ? "ok" : v->words,
+               replica_nodes_text(&v->row, cli->nodes_count, nodes));
     }
     return healthy ? EXIT_FINE : EXIT_UNHEALTHY;
 }

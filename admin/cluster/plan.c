@@ -12,8 +12,8 @@
 /* The partitions, data and load that one node will have after the change. */
 struct share {
     unsigned count, leads_count;
-    unsigned gets_count, gives_count;
-    uint64_t bytes, gets_bytes, per_s;
+    unsigned copy_count, delete_count;
+    uint64_t bytes, copy_bytes, per_s;
 };
 
 static struct share share_of(const struct resize_plan *plan, uint8_t node)
@@ -23,15 +23,15 @@ static struct share share_of(const struct resize_plan *plan, uint8_t node)
         const struct spread_part *part = &plan->spread.parts[p];
         bool had = replicas_find(&plan->from.parts[p], node) != NULL;
         if (!replicas_stay(&plan->to.parts[p], node)) {
-            share.gives_count += had;
+            share.delete_count += had;
             continue;
         }
         share.count++;
         share.leads_count += plan->to.parts[p].at[0].node == node;
         share.bytes += part->bytes;
         share.per_s += part->per_s;
-        share.gets_count += !had;
-        share.gets_bytes += had ? 0 : part->bytes;
+        share.copy_count += !had;
+        share.copy_bytes += had ? 0 : part->bytes;
     }
     return share;
 }
@@ -54,17 +54,17 @@ static json_t *nodes_table(const struct resize_plan *plan)
         const char *zone = node->zone[0] != '\0' ? node->zone : NULL;
         struct share share = share_of(plan, node->number);
         char copies[48] = "0";
-        if (share.gets_count > 0)
-            snprintf(copies, sizeof(copies), "%u (%" PRIu64 " MiB)", share.gets_count,
-                     mib_of(share.gets_bytes));
+        if (share.copy_count > 0)
+            snprintf(copies, sizeof(copies), "%u (%" PRIu64 " MiB)", share.copy_count,
+                     mib_of(share.copy_bytes));
         json_t *json = json_pack(
             "{s:i, s:s?, s:i, s:I, s:i, s:i, s:I, s:I, s:i}", "node", node->number, "zone", zone,
-            "copies", share.gets_count, "copies_bytes", (json_int_t)share.gets_bytes, "deletes",
-            share.gives_count, "partitions", share.count, "bytes", (json_int_t)share.bytes, "per_s",
-            (json_int_t)share.per_s, "leads", share.leads_count);
+            "copies", share.copy_count, "copies_bytes", (json_int_t)share.copy_bytes, "deletes",
+            share.delete_count, "partitions", share.count, "bytes", (json_int_t)share.bytes,
+            "per_s", (json_int_t)share.per_s, "leads", share.leads_count);
         if (!plan->spread.grouped) {
             output_row(&table, json, ROW, (unsigned)node->number, zone != NULL ? zone : "-", copies,
-                       share.gives_count, share.count, mib_of(share.bytes), share.per_s,
+                       share.delete_count, share.count, mib_of(share.bytes), share.per_s,
                        share.leads_count);
             continue;
         }
@@ -72,7 +72,7 @@ static json_t *nodes_table(const struct resize_plan *plan)
         snprintf(group, sizeof(group), "%u", (unsigned)node->group);
         json_object_set_new(json, "group", json_integer(node->group));
         output_row(&table, json, ROW "\t%s", (unsigned)node->number, zone != NULL ? zone : "-",
-                   copies, share.gives_count, share.count, mib_of(share.bytes), share.per_s,
+                   copies, share.delete_count, share.count, mib_of(share.bytes), share.per_s,
                    share.leads_count, node->group != 0 ? group : "-");
     }
     return output_table_finish(&table);

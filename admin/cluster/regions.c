@@ -26,7 +26,7 @@ static const struct command_option OPTIONS[] = {
 };
 
 /* Read a zone name up to the next comma, and normalize it as logd does its `zone` setting. */
-static bool zone_take(const char **text, char zone[ZONE_BYTES])
+static bool zone_parse(const char **text, char zone[ZONE_BYTES])
 {
     size_t len = 0;
     const char *c = *text;
@@ -48,7 +48,7 @@ static int lead_parse(const char *list, struct resize_regions *out)
         if (out->lead_zones_count == IDENTITY_LEAD_ZONES_MAX)
             return cli_fail(EXIT_USAGE, "--lead takes at most %d zones", IDENTITY_LEAD_ZONES_MAX);
         char *zone = out->lead_zones[out->lead_zones_count];
-        if (!zone_take(&text, zone))
+        if (!zone_parse(&text, zone))
             return cli_fail(EXIT_USAGE,
                             "invalid --lead \"%s\": expected zone names of 1 to %d characters, "
                             "separated by commas",

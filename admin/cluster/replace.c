@@ -118,7 +118,7 @@ static int check_settings(const struct cli *cli, uint8_t number, struct env_addr
     const struct identity_node *node = identity_find(&survey.map, number);
     if (at.port == 0 && node != NULL) at = node->client;
     survey_free(&survey);
-    return at.port == 0 ? 0 : conditions_check_newcomer(cli, &at);
+    return at.port == 0 ? 0 : conditions_check_new_node(cli, &at);
 }
 
 int replace_node(struct cli *cli, uint8_t node, const struct env_address *at, json_t **result)

@@ -17,17 +17,17 @@
 
 enum {
     STEP_MS = 2000,
-    LOOK_MS = 100,
-    NODE_LOOK_MS = 15, /* In a large cluster, the poll interval is this times the node count. */
-    PLAN_MS = 3000,    /* Retry planning this long, in case a leader is changing. */
-    QUIET_MS = 1000,   /* Print the reason for a wait only after it has lasted this long. */
-    KEPT_MS = 60000,   /* How long to wait for a node that is down. */
+    POLL_MS = 100,
+    POLL_MS_PER_NODE = 15, /* In a large cluster, the poll interval is this times the node count. */
+    PLAN_MS = 3000,        /* Retry planning this long, in case a leader is changing. */
+    QUIET_MS = 1000,       /* Print the reason for a wait only after it has lasted this long. */
+    BLOCKED_MS = 60000,    /* How long to wait for a node that is down. */
     /* The timeout for moving one partition, which allows for 100 GB at full speed. */
     STUCK_MS = 30 * 60000,
-    WORDS_BYTES = 256,
+    REASON_BYTES = 256,
 };
 
-static const char *const kind_words[] = {
+static const char *const kind_names[] = {
     [RESIZE_ADD] = "add",         [RESIZE_REMOVE] = "remove",     [RESIZE_DRAIN] = "drain",
     [RESIZE_UNDRAIN] = "undrain", [RESIZE_REPLICAS] = "replicas", [RESIZE_BALANCE] = "balance",
     [RESIZE_REGIONS] = "regions"};
@@ -42,24 +42,24 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-struct resizing {
+struct resize_job {
     struct cli_link *link;
     struct client_resize request;
     int err;
-    char why[WORDS_BYTES];
+    char why[REASON_BYTES];
     uint64_t why_ms;                /* When `why` last changed. */
     char object[8 + 5 * NODES_MAX]; /* The command's target: "nodes 4, 5", "3" or "". */
 };
 
 static void step_done(struct client_resize *request, int err, const char *why)
 {
-    struct resizing *r = CONTAINER_OF(request, struct resizing, request);
+    struct resize_job *r = CONTAINER_OF(request, struct resize_job, request);
     if (strcmp(r->why, why) != 0) r->why_ms = env_now_ms(r->link->env);
     snprintf(r->why, sizeof(r->why), "%s", why);
     task_wake(r->link->task, err);
 }
 
-static void step(struct resizing *r)
+static void step(struct resize_job *r)
 {
     client_resize(r->link->client, &r->request);
     r->err = task_wait(r->link->task);
@@ -79,7 +79,7 @@ static int exit_of(int err)
 
 /* ---- the plan ---- */
 
-static int plan_make(struct resizing *r)
+static int plan_make(struct resize_job *r)
 {
     const struct client_resize *request = &r->request;
     uint64_t since_ms = env_now_ms(r->link->env);
@@ -88,7 +88,7 @@ static int plan_make(struct resizing *r)
         if (is_final(r->err) || env_now_ms(r->link->env) - since_ms > PLAN_MS)
             return cli_fail(exit_of(r->err), "nothing was done: %s%s", r->why,
                             is_final(r->err) ? "" : "; run `parley status` for advice");
-        cli_sleep(r->link, LOOK_MS);
+        cli_sleep(r->link, POLL_MS);
     }
     r->request.dry = false;
     if (request->count == 0) return 0;
@@ -99,9 +99,9 @@ static int plan_make(struct resizing *r)
     return 0;
 }
 
-static void print_resize_plan(const struct resizing *r)
+static void print_resize_plan(const struct resize_job *r)
 {
-    printf("plan: %s%s%s%s\n", kind_words[r->request.kind], r->object[0] != '\0' ? " " : "",
+    printf("plan: %s%s%s%s\n", kind_names[r->request.kind], r->object[0] != '\0' ? " " : "",
            r->object,
            r->request.begun && (!r->request.over || r->request.kind == RESIZE_ADD)
                ? " (started earlier)"
@@ -112,7 +112,7 @@ static void print_resize_plan(const struct resizing *r)
 }
 
 /* Warn if the cluster will grow to more nodes than clients of versions 0.1 and 0.2 support. */
-static int old_clients_check(const struct resizing *r, bool dry_run)
+static int old_clients_check(const struct resize_job *r, bool dry_run)
 {
     const struct client_resize *request = &r->request;
     if (request->kind != RESIZE_ADD || request->begun || request->nodes_count <= LEGACY_NODES_MAX ||
@@ -127,27 +127,27 @@ static int old_clients_check(const struct resizing *r, bool dry_run)
 /* ---- executing the plan ---- */
 
 /* Print the reason for waiting, unless it was just printed. */
-static void why_print(const struct resizing *r, char told[WORDS_BYTES])
+static void why_print(const struct resize_job *r, char printed[REASON_BYTES])
 {
-    if (r->why[0] == '\0' || strcmp(r->why, told) == 0) return;
+    if (r->why[0] == '\0' || strcmp(r->why, printed) == 0) return;
     if (env_now_ms(r->link->env) - r->why_ms < QUIET_MS) return;
     output_text("waiting: %s\n", r->why);
     fflush(stdout);
-    snprintf(told, WORDS_BYTES, "%s", r->why);
+    snprintf(printed, REASON_BYTES, "%s", r->why);
 }
 
 /* Run steps until the change completes or stalls. */
-static int carry_out(struct resizing *r)
+static int carry_out(struct resize_job *r)
 {
     uint64_t moved_ms = env_now_ms(r->link->env);
     /* The most partitions seen in place so far. The reported count can dip during a leader
      * change. */
     unsigned done_count = 0;
-    char told[WORDS_BYTES] = "";
-    unsigned look_ms = r->request.plan.spread.nodes_count > REPLICAS_MAX
-                           ? NODE_LOOK_MS * r->request.plan.spread.nodes_count
-                           : LOOK_MS;
-    for (;; cli_sleep(r->link, look_ms)) {
+    char printed[REASON_BYTES] = "";
+    unsigned poll_ms = r->request.plan.spread.nodes_count > REPLICAS_MAX
+                           ? POLL_MS_PER_NODE * r->request.plan.spread.nodes_count
+                           : POLL_MS;
+    for (;; cli_sleep(r->link, poll_ms)) {
         step(r);
         uint64_t now_ms = env_now_ms(r->link->env);
         if (r->err == 0 && r->request.done_count > done_count) {
@@ -158,17 +158,17 @@ static int carry_out(struct resizing *r)
             fflush(stdout);
         }
         if (r->err == 0 && r->request.over) return EXIT_FINE;
-        why_print(r, told);
-        bool kept =
-            r->why[0] != '\0' && now_ms - r->why_ms > KEPT_MS && now_ms - moved_ms > KEPT_MS;
-        if (is_final(r->err) || kept || now_ms - moved_ms > STUCK_MS)
+        why_print(r, printed);
+        bool blocked =
+            r->why[0] != '\0' && now_ms - r->why_ms > BLOCKED_MS && now_ms - moved_ms > BLOCKED_MS;
+        if (is_final(r->err) || blocked || now_ms - moved_ms > STUCK_MS)
             return cli_fail(exit_of(r->err),
                             "not finished: %s; check `parley status`, then run this command again",
                             r->why[0] != '\0' ? r->why : "no progress is being made");
     }
 }
 
-static void print_resize_result(const struct resizing *r)
+static void print_resize_result(const struct resize_job *r)
 {
     const struct client_resize *request = &r->request;
     if (request->kind == RESIZE_ADD || request->kind == RESIZE_REMOVE)
@@ -192,11 +192,11 @@ static void print_resize_result(const struct resizing *r)
         printf("done\n");
 }
 
-static int plan_run(const struct cli *cli, struct resizing *r)
+static int plan_run(const struct cli *cli, struct resize_job *r)
 {
     struct audit *audit;
     char what[32];
-    snprintf(what, sizeof(what), "cluster.%s", kind_words[r->request.kind]);
+    snprintf(what, sizeof(what), "cluster.%s", kind_names[r->request.kind]);
     int rv = record_begin(cli, r->link, what, r->object, "", &audit);
     if (rv != 0) return rv;
     rv = carry_out(r);
@@ -205,7 +205,7 @@ static int plan_run(const struct cli *cli, struct resizing *r)
     return rv;
 }
 
-static int resize_connected(struct cli *cli, struct resizing *r, bool dry_run)
+static int resize_connected(struct cli *cli, struct resize_job *r, bool dry_run)
 {
     r->link = cli->link;
     r->request.deadline_ms = STEP_MS;
@@ -213,14 +213,14 @@ static int resize_connected(struct cli *cli, struct resizing *r, bool dry_run)
     int rv = plan_make(r);
     if (rv == 0 && !output_is_json()) print_resize_plan(r);
     for (unsigned i = 0; rv == 0 && r->request.kind == RESIZE_ADD && i < r->request.count; i++)
-        rv = conditions_check_newcomer(cli, &r->request.at[i]);
+        rv = conditions_check_new_node(cli, &r->request.at[i]);
     if (rv == 0) rv = old_clients_check(r, dry_run);
     if (rv == 0 && !dry_run && !r->request.over) rv = plan_run(cli, r);
-    if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_words[r->request.kind]);
+    if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_names[r->request.kind]);
     return rv;
 }
 
-static int resize(struct cli *cli, struct resizing *r)
+static int resize(struct cli *cli, struct resize_job *r)
 {
     const struct resize_options *options = cli->options;
     int rv = cli_connect_to_change(cli);
@@ -230,12 +230,12 @@ static int resize(struct cli *cli, struct resizing *r)
 int resize_run(struct cli *cli, const struct client_resize *request, bool dry_run)
 {
     int rv = cli_connect(cli);
-    return rv != 0 ? rv : resize_connected(cli, &(struct resizing){.request = *request}, dry_run);
+    return rv != 0 ? rv : resize_connected(cli, &(struct resize_job){.request = *request}, dry_run);
 }
 
 static int run_add(struct cli *cli)
 {
-    struct resizing r = {.request = {.kind = RESIZE_ADD}};
+    struct resize_job r = {.request = {.kind = RESIZE_ADD}};
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         if (option_address(word, &r.request.at[r.request.count], &allowed) != 0)
@@ -263,7 +263,7 @@ const struct command COMMAND_CLUSTER_ADD = {
 
 static int resize_numbered(struct cli *cli, enum resize_kind kind)
 {
-    struct resizing r = {.request = {.kind = kind}};
+    struct resize_job r = {.request = {.kind = kind}};
     for (const char *allowed; cli->words[r.request.count] != NULL; r.request.count++) {
         const char *word = cli->words[r.request.count];
         uint64_t node;
@@ -331,7 +331,7 @@ const struct command COMMAND_CLUSTER_UNDRAIN = {
  * 3 do. */
 static int run_replicas(struct cli *cli)
 {
-    struct resizing r = {.request = {.kind = RESIZE_REPLICAS}};
+    struct resize_job r = {.request = {.kind = RESIZE_REPLICAS}};
     const char *word = cli->words[0];
     if (strcmp(word, "3") != 0 && strcmp(word, "5") != 0 && strcasecmp(word, "all") != 0)
         return cli_fail(EXIT_USAGE, "invalid number of replicas \"%s\": expected 3, 5 or all",
@@ -356,7 +356,7 @@ const struct command COMMAND_CLUSTER_REPLICAS = {
 
 static int run_balance(struct cli *cli)
 {
-    return resize(cli, &(struct resizing){.request = {.kind = RESIZE_BALANCE}});
+    return resize(cli, &(struct resize_job){.request = {.kind = RESIZE_BALANCE}});
 }
 
 const struct command COMMAND_CLUSTER_BALANCE = {

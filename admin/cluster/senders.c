@@ -25,12 +25,12 @@ struct sender {
 };
 
 struct scan {
-    struct counting *counting;
+    struct job *job;
     struct task *task;
     part_t part;
 };
 
-struct counting {
+struct job {
     struct cli_link link;
     struct senders *out;
     int (*count)(struct scan *scan);
@@ -111,31 +111,31 @@ static void tally_report(struct sender **all, struct cli_link *link, struct send
 static void scan_run(struct task *task, void *arg)
 {
     struct scan *scan = arg;
-    struct counting *counting = scan->counting;
+    struct job *job = scan->job;
     scan->task = task;
-    int err = counting->count(scan);
-    if (counting->out->err == 0) counting->out->err = err;
-    counting->done = --counting->running_count == 0;
+    int err = job->count(scan);
+    if (job->out->err == 0) job->out->err = err;
+    job->done = --job->running_count == 0;
 }
 
 /* Count events in all partitions for up to `ms` milliseconds. Then close the connection, which
  * cancels unfinished tasks. */
-static void count_all(struct counting *counting, uint64_t ms)
+static void count_all(struct job *job, uint64_t ms)
 {
-    struct cli_link *link = &counting->link;
-    unsigned count = counting->out->err == 0 ? client_partitions(link->client) : 0;
-    counting->running_count = count;
+    struct cli_link *link = &job->link;
+    unsigned count = job->out->err == 0 ? client_partitions(link->client) : 0;
+    job->running_count = count;
     for (unsigned part = 0; part < count; part++) {
         struct task *task = task_create(&link->scheduler);
         struct scan *scan = task_alloc(task, sizeof(*scan));
-        *scan = (struct scan){counting, .part = (part_t)part};
+        *scan = (struct scan){job, .part = (part_t)part};
         task_start(task, scan_run, scan);
     }
-    if (count > 0 && !cli_run(link, &counting->done, ms) && counting->out->err == 0)
-        counting->out->err = ERR_TIMEOUT;
-    tally_report(&counting->tally, link, counting->out);
+    if (count > 0 && !cli_run(link, &job->done, ms) && job->out->err == 0)
+        job->out->err = ERR_TIMEOUT;
+    tally_report(&job->tally, link, job->out);
     cli_close(link);
-    tally_free(&counting->tally);
+    tally_free(&job->tally);
 }
 
 static bool has_events(struct slice stream, const struct stream_head *head, int64_t since_ms)
@@ -158,7 +158,7 @@ static index_t part_applied(const struct survey *survey, unsigned part)
     return last;
 }
 
-static void count_sample(struct counting *counting, const struct store_query *query)
+static void count_sample(struct job *job, const struct store_query *query)
 {
     struct slice rows = buf_bytes(&query->rows);
     struct sender *tally = NULL;
@@ -167,25 +167,24 @@ static void count_sample(struct counting *counting, const struct store_query *qu
         if (weight == 0) weight = (double)(query->to + 1 - record.seq) / query->rows_count;
         tally_add(&tally, &record, weight);
     }
-    tally_merge(&counting->tally, &tally, query->stream);
+    tally_merge(&job->tally, &tally, query->stream);
 }
 
-SYNC_FUNCTION(ask_changed, client_changed)
+SYNC_FUNCTION(fetch_changed, client_changed)
 
 static int count_recent(struct scan *scan)
 {
-    struct counting *counting = scan->counting;
+    struct job *job = scan->job;
     struct task *task = scan->task;
     unsigned limit = SENDERS_CHATS_MAX / client_partitions(task->client), count = 0;
-    struct client_changed page = {.part = scan->part,
-                                  .since = part_applied(counting->before, scan->part),
-                                  .limit_count = limit};
-    int err = ask_changed(task, client_changed, &page);
+    struct client_changed page = {
+        .part = scan->part, .since = part_applied(job->before, scan->part), .limit_count = limit};
+    int err = fetch_changed(task, client_changed, &page);
     *task_buf(task) = page.streams;
     if (err != 0) return err;
-    counting->out->more |= page.more;
+    job->out->more |= page.more;
     /* Use the time that the partition reported, so that this machine's clock does not matter. */
-    int64_t since_ms = page.time_ms - (int64_t)counting->ms;
+    int64_t since_ms = page.time_ms - (int64_t)job->ms;
     struct store_query *queries = task_alloc(task, limit * sizeof(*queries));
     int *errs = task_alloc(task, limit * sizeof(*errs));
     for (struct reader r = reader_of(buf_bytes(&page.streams));
@@ -204,7 +203,7 @@ static int count_recent(struct scan *scan)
     }
     db_query_all(task, queries, errs, count);
     for (unsigned i = 0; i < count; i++) {
-        if (errs[i] == 0) count_sample(counting, &queries[i]);
+        if (errs[i] == 0) count_sample(job, &queries[i]);
         if (err == 0) err = errs[i];
     }
     return err;
@@ -212,12 +211,12 @@ static int count_recent(struct scan *scan)
 
 void senders_find(const struct survey *before, uint64_t ms, struct senders *out)
 {
-    struct counting counting = {.out = out, .count = count_recent, .before = before, .ms = ms};
-    *out = (struct senders){.err = cli_open(before->cli, &counting.link, false) == 0 ? 0 : ERR_IO};
+    struct job job = {.out = out, .count = count_recent, .before = before, .ms = ms};
+    *out = (struct senders){.err = cli_open(before->cli, &job.link, false) == 0 ? 0 : ERR_IO};
     if (out->err != 0) return;
-    client_when_ready(counting.link.client, WAIT_MS, task_wake, counting.link.task);
-    out->err = task_wait(counting.link.task);
-    count_all(&counting, WAIT_MS);
+    client_when_ready(job.link.client, WAIT_MS, task_wake, job.link.task);
+    out->err = task_wait(job.link.task);
+    count_all(&job, WAIT_MS);
 }
 
 /* ---- exact counts for a period ---- */
@@ -225,12 +224,12 @@ void senders_find(const struct survey *before, uint64_t ms, struct senders *out)
 static int count_chat(void *arg, struct slice stream, const struct stream_head *head)
 {
     const struct scan *scan = arg;
-    struct counting *counting = scan->counting;
-    if (head->last < head->first || !has_events(stream, head, counting->since_ms)) return 0;
+    struct job *job = scan->job;
+    if (head->last < head->first || !has_events(stream, head, job->since_ms)) return 0;
     const struct task_block *mark = task_mark(scan->task);
     struct store_query query = query_page(STORE_RECORDS_AT, stream, PAGE_EVENTS);
     struct sender *tally = NULL;
-    query.from = (uint64_t)counting->since_ms;
+    query.from = (uint64_t)job->since_ms;
     query.to = head->last;
     int err = 0;
     for (bool more = true; more; query.kind = STORE_RECORDS) {
@@ -238,7 +237,7 @@ static int count_chat(void *arg, struct slice stream, const struct stream_head *
         struct slice rows = buf_bytes(&query.rows);
         more = err == 0 && rows.len > 0;
         for (struct record_view record; more && next_record(&rows, &record);) {
-            bool within = record.time_ms < counting->until_ms;
+            bool within = record.time_ms < job->until_ms;
             /* Skip imported messages, whose original time differs from the record's. */
             if (within && event_written_ms(&record) == record.time_ms)
                 tally_add(&tally, &record, 1);
@@ -247,7 +246,7 @@ static int count_chat(void *arg, struct slice stream, const struct stream_head *
         }
         task_free_since(scan->task, mark);
     }
-    if (err == 0) tally_merge(&counting->tally, &tally, stream);
+    if (err == 0) tally_merge(&job->tally, &tally, stream);
     tally_free(&tally);
     return err;
 }
@@ -259,13 +258,13 @@ static int count_period(struct scan *scan)
 
 int senders_since(struct cli *cli, int64_t since_ms, int64_t until_ms, struct senders *out)
 {
-    struct counting counting = {.out = out,
-                                .count = count_period,
-                                .since_ms = since_ms,
-                                .until_ms = until_ms != 0 ? until_ms : INT64_MAX};
+    struct job job = {.out = out,
+                      .count = count_period,
+                      .since_ms = since_ms,
+                      .until_ms = until_ms != 0 ? until_ms : INT64_MAX};
     *out = (struct senders){0};
-    int rv = cli_open(cli, &counting.link, true);
+    int rv = cli_open(cli, &job.link, true);
     /* No overall timeout is needed, because each request has its own deadline. */
-    if (rv == 0) count_all(&counting, UINT32_MAX);
+    if (rv == 0) count_all(&job, UINT32_MAX);
     return rv;
 }

@@ -39,7 +39,7 @@ static const char FOLDER[] = "parley-setup";
 static const char ETC[] = "/etc/parley"; /* Where the files are installed. */
 static const char ZONE_CHARACTERS[] =
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -_.";
-static const char ALONE[] =
+static const char HOST_EXPECTED[] =
     "expected one host name or IP address, without https://, a port or commas";
 
 struct setup_options {
@@ -84,7 +84,7 @@ static void address(const char *host, unsigned port, char out[80])
 
 /* Parse one MACHINE argument and add it to `setup`. It must have no port, because the ports are
  * fixed. */
-static int take_machine(struct setup *setup, const char *word)
+static int parse_machine(struct setup *setup, const char *word)
 {
     char text[80];
     const char *why;
@@ -94,7 +94,7 @@ static int take_machine(struct setup *setup, const char *word)
     bool bare = strchr(word, ':') != strrchr(word, ':') && word[0] != '[';
     int bytes = snprintf(text, sizeof(text), bare ? "[%s]:%u" : "%s:%u", word, CLIENT_PORT);
     if ((strchr(word, ':') != NULL && !bare && !bracketed) || strpbrk(word, "/, ") != NULL)
-        return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word, ALONE);
+        return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word, HOST_EXPECTED);
     if (bytes >= (int)sizeof(text) || option_address(text, machine, &why) != 0)
         return cli_fail(EXIT_USAGE, "invalid machine \"%.80s\": %s", word,
                         bytes >= (int)sizeof(text) ? "the name is too long" : why);
@@ -115,14 +115,14 @@ static int check_host(const char *host)
     struct env_address unused;
     const char *why;
     if (strpbrk(host, "/, ") != NULL || (host[0] != '[' && strchr(host, ':') != NULL))
-        return cli_fail(EXIT_USAGE, "--host %s: %s", host, ALONE);
+        return cli_fail(EXIT_USAGE, "--host %s: %s", host, HOST_EXPECTED);
     snprintf(text, sizeof(text), "%s:443", host);
     if (host[0] == '\0' || option_address(text, &unused, &why) == 0) return 0;
     return cli_fail(EXIT_USAGE, "--host %s: %s", host, why);
 }
 
 /* Parse --zones. Names follow the same rules as logd's `zone` setting. */
-static int take_zones(struct setup *setup, const char *list)
+static int parse_zones(struct setup *setup, const char *list)
 {
     while (*(list += strspn(list, ", ")) != '\0') {
         size_t len = strcspn(list, ",");
@@ -186,14 +186,14 @@ static void list_add(char *list, size_t bytes, const char *host, unsigned port)
     snprintf(list + len, bytes - len, "%s%s", len == 0 ? "" : ",", one);
 }
 
-static int take_machines(struct setup *setup, const char *const words[])
+static int parse_machines(struct setup *setup, const char *const words[])
 {
     int rv = 0;
     for (unsigned i = 0; i < COMMAND_WORDS_MAX && words[i] != NULL && rv == 0; i++)
         rv =
             setup->count == MACHINES_MAX
                 ? cli_fail(EXIT_USAGE, "too many machines: list at most %u", (unsigned)MACHINES_MAX)
-                : take_machine(setup, words[i]);
+                : parse_machine(setup, words[i]);
     if (rv == 0) rv = check_counts(setup);
     for (unsigned i = 0; i < setup->count && rv == 0; i++) {
         const char *host = setup->machines[i].host;
@@ -233,7 +233,7 @@ static int write_settings(const struct setup *setup, unsigned i)
     /* Assume that the web client is installed at the same path on every machine. If it is not found
      * on this machine, use the Debian package's path. */
     if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
-    const char *people = setup->host;
+    const char *public_host = setup->host;
     const char *any = strchr(setup->machines[i - 1].host, ':') != NULL ? "[::]" : "0.0.0.0";
     int rv = write_file(setup, i, "chatd.ini",
                         "[chatd]\nlisten = %s:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
@@ -241,8 +241,8 @@ static int write_settings(const struct setup *setup, unsigned i)
                         "web = %s\nindex = /var/cache/parley/search\n"
                         "data-key = " KEY_FILE_DEFAULT "\nrestrict-key = *\n%s%s%s",
                         any, CHATD_PORT, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
-                        people[0] == '\0' ? "" : "origin = https://", people,
-                        people[0] == '\0' ? "" : "\n");
+                        public_host[0] == '\0' ? "" : "origin = https://", public_host,
+                        public_host[0] == '\0' ? "" : "\n");
     if (rv == 0)
         rv = write_file(setup, i, "parley.ini",
                         "[parley]\nnodes = %s\ncluster-cert = %s/operator.pem\n"
@@ -385,7 +385,7 @@ static int write_all(const struct setup *setup)
 }
 
 /* Print the remaining steps as commands to paste. */
-static void tell(const struct setup *setup)
+static void print_next_steps(const struct setup *setup)
 {
     const char *host = setup->host;
     const char *quote = strpbrk(setup->dir, " ()&;$") != NULL ? "'" : "";
@@ -444,12 +444,12 @@ static int run(struct cli *cli)
                           .dir = options->dir[0] == '\0' ? FOLDER : options->dir,
                           .now_ms = (int64_t)time(NULL) * 1000};
     int rv = check_host(setup.host);
-    if (rv == 0) rv = take_machines(&setup, cli->words);
-    if (rv == 0) rv = take_zones(&setup, options->zones);
+    if (rv == 0) rv = parse_machines(&setup, cli->words);
+    if (rv == 0) rv = parse_zones(&setup, options->zones);
     if (rv == 0) rv = check_zones(&setup);
     if (rv == 0) rv = cold_options_check(setup.cold);
     if (rv == 0) rv = write_all(&setup);
-    if (rv == 0) tell(&setup);
+    if (rv == 0) print_next_steps(&setup);
     return rv;
 }
 

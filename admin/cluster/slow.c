@@ -32,12 +32,12 @@ static uint64_t p99_us(const json_t *before, const json_t *after, const char *ke
 {
     const json_t *old = json_object_get(json_object_get(before, "times"), key);
     const json_t *new = json_object_get(json_object_get(after, "times"), key);
-    uint64_t counts[HISTOGRAM_CLASSES], count = 0, below = 0;
-    for (size_t i = 0; i < HISTOGRAM_CLASSES; i++) {
+    uint64_t counts[HISTOGRAM_BUCKETS], count = 0, below = 0;
+    for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++) {
         counts[i] = growth(json_array_get(old, i), json_array_get(new, i));
         count += counts[i];
     }
-    for (size_t i = 0; i < HISTOGRAM_CLASSES && count > 0; i++) {
+    for (size_t i = 0; i < HISTOGRAM_BUCKETS && count > 0; i++) {
         below += counts[i];
         if (below * 100 >= count * 99) return (uint64_t)HISTOGRAM_FIRST_US << i;
     }
@@ -66,7 +66,7 @@ struct slow_node slow_measure(const json_t *before, const json_t *after)
         refused += field_growth(old, part, "busy");
         node.elections_count += field_growth(old, part, "elections");
         if (json_is_true(json_object_get(json_object_get(part, "store"), "slowed")))
-            node.merges_late = true;
+            node.compaction_behind = true;
         /* Count writes only at the partition's leader. */
         if (!json_is_true(json_object_get(part, "leads"))) continue;
         uint64_t txns = field_growth(old, part, "txns");
@@ -118,7 +118,7 @@ bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
     else if (disk_us(node) >= SLOW_SYNC_US)
         snprintf(why, SLOW_WHY_BYTES, "its disk takes up to %llu ms per write",
                  (unsigned long long)disk_us(node) / 1000);
-    else if (node->merges_late)
+    else if (node->compaction_behind)
         snprintf(why, SLOW_WHY_BYTES, "compaction is falling behind, so writes are throttled");
     else if (!disks && node->commit_us >= slow_us)
         snprintf(why, SLOW_WHY_BYTES,

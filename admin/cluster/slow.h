@@ -22,7 +22,7 @@ struct slow_node {
     uint64_t elections_count;
     unsigned busiest;       /* The partition with the most writes. */
     uint64_t busiest_per_s; /* Writes per second in the `busiest` partition. */
-    bool full, merges_late;
+    bool full, compaction_behind;
 };
 
 /* Compare two status responses of one node. Either is NULL if the node did not respond. */

@@ -28,7 +28,7 @@ static int name_order(const struct cold_name *a, const struct cold_name *b)
     return memcmp(a->random, b->random, sizeof(a->random));
 }
 
-static int place_order(const void *a, const void *b)
+static int location_order(const void *a, const void *b)
 {
     const struct cold_piece *x = &(*(struct entry *const *)a)->view.piece;
     const struct cold_piece *y = &(*(struct entry *const *)b)->view.piece;
@@ -45,11 +45,11 @@ static size_t neighbors_count(struct entry *const sorted[], size_t count, uint64
     *end = (uint64_t)first->offset + first->bytes;
     for (; taken < count; taken++) {
         const struct cold_piece *piece = &sorted[taken]->view.piece;
-        uint64_t its_end = (uint64_t)piece->offset + piece->bytes;
+        uint64_t piece_end = (uint64_t)piece->offset + piece->bytes;
         if (name_order(&piece->object, &first->object) != 0 ||
-            piece->offset > *end + GAP_BYTES_MAX || its_end - first->offset > S3_RANGE_BYTES)
+            piece->offset > *end + GAP_BYTES_MAX || piece_end - first->offset > S3_RANGE_BYTES)
             break;
-        if (its_end > *end) *end = its_end;
+        if (piece_end > *end) *end = piece_end;
     }
     return taken;
 }
@@ -96,7 +96,7 @@ int piece_reader_flush(struct piece_reader *reader)
         entries[i].view.stream.data = reader->streams.data + entries[i].stream_at;
         sorted[i] = &entries[i];
     }
-    qsort(sorted, count, sizeof(struct entry *), place_order);
+    qsort(sorted, count, sizeof(struct entry *), location_order);
     int err = read_sorted(reader, sorted, count);
     free(sorted);
     for (size_t i = 0; i < count && err == 0 && reader->done != NULL; i++)

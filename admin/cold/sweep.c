@@ -48,7 +48,7 @@ static const struct command_option OPTIONS[] = {
 struct object {
     struct cold_name name;
     uint64_t bytes;
-    int64_t noted_ms; /* When a sweep first found the object unused, or 0 if none has. */
+    int64_t unused_since_ms; /* When a sweep first found the object unused, or 0 if none has. */
     bool used;
 };
 
@@ -94,8 +94,8 @@ static int mark_used(void *arg, const struct piece_view *view)
 
 /* ---- recording when objects became unused ---- */
 
-/* Load `noted_ms` for the objects in the batch. Their names come after sweep->after, up to and
- * including `last` (no limit if it is empty). Delete the stored times of objects that no longer
+/* Load `unused_since_ms` for the objects in the batch. Their names come after sweep->after, up to
+ * and including `last` (no limit if it is empty). Delete the stored times of objects that no longer
  * exist or are in use. */
 static int read_notes(struct sweep *sweep, const char *last)
 {
@@ -110,7 +110,7 @@ static int read_notes(struct sweep *sweep, const char *last)
         if (last[0] != '\0' && slice_compare(text, slice_str(last)) > 0) break;
         struct object *object = cold_name_parse(text, &name) ? batch_find(sweep, &name) : NULL;
         if (object != NULL && !object->used && item.value.len == sizeof(uint64_t))
-            object->noted_ms = (int64_t)get_u64(item.value.data);
+            object->unused_since_ms = (int64_t)get_u64(item.value.data);
         else if (!sweep->options->dry_run)
             db_drop(batch.txn, task_copy(sweep->task, item.key));
         if (batch.txn->txn.sets_count == NOTES_MAX) err = batch_flush(&batch);
@@ -146,10 +146,11 @@ static int delete_or_note(struct sweep *sweep)
     for (size_t i = 0; i < batch_count(sweep) && err == 0; i++) {
         const struct object *object = &objects[i];
         char name[COLD_NAME_TEXT_BYTES];
-        bool due =
-            object->noted_ms != 0 && object->noted_ms < earlier_ms - sweep->options->after_ms;
+        bool due = object->unused_since_ms != 0 &&
+                   object->unused_since_ms < earlier_ms - sweep->options->after_ms;
         struct tally *tally = object->used ? &sweep->used : due ? &sweep->deleted : &sweep->waiting;
-        bool changes = !sweep->options->dry_run && !object->used && (due || object->noted_ms == 0);
+        bool changes =
+            !sweep->options->dry_run && !object->used && (due || object->unused_since_ms == 0);
         cold_name_text(&object->name, name);
         if (changes && due) err = objects_delete(&sweep->objects, name);
         if (err != 0) break;

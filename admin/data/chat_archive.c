@@ -19,7 +19,7 @@ static const struct {
 static int apply(struct task *task, struct group_state *state, enum group_action action)
 {
     for (unsigned i = 1;; i++) {
-        int err = group_act(task, state, action, slice_str("operator"), ROLE_NONE);
+        int err = group_apply_action(task, state, action, slice_str("operator"), ROLE_NONE);
         if ((err != ERR_REJECTED && err != ERR_UNKNOWN) || i == ATTEMPTS_MAX) return err;
         err = group_state_read(task, state->chat, state);
         if (err != 0) return err;

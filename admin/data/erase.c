@@ -32,9 +32,9 @@ static bool is_their_report(const struct erasure *erasure, const struct record_v
 {
     struct slice report = record->payload, event, origin;
     bool forwarded = scan_member(report, "ev", &event) && scan_member(event, "fwd", &origin) &&
-                     erase_names(erasure, origin, "u");
-    return record->kind == REPORT_MADE &&
-           (forwarded || erase_names(erasure, report, "u") || erase_names(erasure, report, "by"));
+                     erase_field_is_user(erasure, origin, "u");
+    return record->kind == REPORT_MADE && (forwarded || erase_field_is_user(erasure, report, "u") ||
+                                           erase_field_is_user(erasure, report, "by"));
 }
 
 /* Whether an audit entry contains the name or address of the user's single sign-on account.
@@ -43,7 +43,7 @@ static bool has_their_address(const struct erasure *erasure, const struct record
 {
     struct slice entry = record->payload, action, address;
     return scan_member(entry, "what", &action) && slice_is(action, "\"oidc.link\"") &&
-           scan_member(entry, "how", &address) && erase_names(erasure, entry, "by");
+           scan_member(entry, "how", &address) && erase_field_is_user(erasure, entry, "by");
 }
 
 /* Erase the records that `matches` selects, or all records if it is NULL. */

@@ -35,6 +35,6 @@ MUST_CHECK int erase_chat(void *arg, struct slice chat);
  * of the user's messages. */
 bool erase_covers(const struct erasure *erasure, const struct record_view *record);
 /* Whether the member `key` of a JSON object is the user's id. */
-bool erase_names(const struct erasure *erasure, struct slice object, const char *key);
+bool erase_field_is_user(const struct erasure *erasure, struct slice object, const char *key);
 
 #endif /* ADMIN_DATA_ERASE_H_ */

@@ -17,7 +17,7 @@ enum { DELETIONS_MAX = 100 };
 
 /* Comparing the raw JSON string is enough, because user ids contain no characters that JSON
  * escapes. */
-bool erase_names(const struct erasure *erasure, struct slice object, const char *key)
+bool erase_field_is_user(const struct erasure *erasure, struct slice object, const char *key)
 {
     struct slice value;
     return scan_member(object, key, &value) && value.len >= 2 &&
@@ -65,7 +65,7 @@ bool erase_covers(const struct erasure *erasure, const struct record_view *recor
     return slice_equal(producer_user(record->producer), erasure->user) ||
            reminder_belongs_to(record, erasure->user) ||
            (record->kind == EVENT_MSG && event_beside(record, "fwd", &origin) &&
-            erase_names(erasure, origin, "u"));
+            erase_field_is_user(erasure, origin, "u"));
 }
 
 /* Whether `record` needs its own `del` event. An edit normally does not, because it is erased with

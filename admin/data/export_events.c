@@ -66,7 +66,7 @@ static int write_file(struct chat_out *chat, struct slice id)
 {
     static const struct bytes_sink SINK = {.begin = file_begin, .take = file_take};
     chat->file = NULL;
-    int err = bytes_get(&chat->export->in_bucket, id, &SINK, chat);
+    int err = file_transfer_get(&chat->export->in_bucket, id, &SINK, chat);
     if (err == ERR_NOT_FOUND && chat->file == NULL) { /* The message was just deleted. */
         page_file(NULL, id, id, chat->html);
         return 0;
@@ -109,7 +109,7 @@ static int begin_chat(struct chat_out *chat, seq_t first)
     return names_of_chat(&export->names, chat->id, chat->title);
 }
 
-static void turn_page(struct chat_out *chat, unsigned long long number)
+static void start_page(struct chat_out *chat, unsigned long long number)
 {
     struct outdir *outdir = &chat->export->outdir;
     unsigned long long previous = chat->page_number;
@@ -144,7 +144,7 @@ static int write_event(struct chat_out *chat, const struct record_view *record)
         .record = record,
         .time_ms = chat->time_ms != 0 ? chat->time_ms : record->time_ms,
         .linked = export->user.len > 0 ? UINT64_MAX : chat->first};
-    if (page_of(record->seq) != chat->page_number) turn_page(chat, page_of(record->seq));
+    if (page_of(record->seq) != chat->page_number) start_page(chat, page_of(record->seq));
     page_event(&export->names, &event, chat->html);
     line->len--; /* Remove the JSON object's closing brace, so that the files can be added. */
     err = write_files(chat, record);

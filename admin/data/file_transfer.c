@@ -42,17 +42,18 @@ static void woken(void *task)
     task_wake(task, 0);
 }
 
-static int pour(struct task *task, struct upload *upload, uint64_t size, bytes_source source,
-                void *arg)
+static int copy_to_upload(struct task *task, struct upload *upload, uint64_t size,
+                          bytes_source source, void *arg)
 {
     uint8_t chunk[FILE_CHUNK_BYTES];
     int err = 0;
     for (uint64_t at = 0; at < size && err == 0;) {
         int64_t got = source(arg, chunk, size - at < sizeof(chunk) ? size - at : sizeof(chunk));
         if (got <= 0) return got < 0 ? (int)got : ERR_CORRUPT;
-        uint64_t there = upload_at(upload) - at; /* Bytes stored by an earlier attempt. */
-        if (there < (uint64_t)got)
-            upload_write(upload, (struct slice){chunk + there, (uint64_t)got - there});
+        uint64_t stored_bytes = upload_at(upload) - at; /* Bytes stored by an earlier attempt. */
+        if (stored_bytes < (uint64_t)got)
+            upload_write(upload,
+                         (struct slice){chunk + stored_bytes, (uint64_t)got - stored_bytes});
         at += (uint64_t)got;
         if (upload_full(upload)) err = task_wait(task);
         if (err == 0) err = upload_err(upload);
@@ -68,15 +69,15 @@ static int send_bytes(struct task *task, const struct file *file, bytes_source s
     uint8_t sha[SHA_BYTES];
     struct upload *upload = upload_open(task->client, &uploads, file, &CALLS, task);
     int err = task_wait(task);
-    if (err == 0) err = pour(task, upload, file->size, source, arg);
+    if (err == 0) err = copy_to_upload(task, upload, file->size, source, arg);
     if (err == 0) upload_digest(upload, sha);
     if (err == 0 && memcmp(sha, file->sha, SHA_BYTES) != 0) err = ERR_CORRUPT;
     upload_close(upload);
     return err;
 }
 
-int bytes_restore(struct cli_link *link, const struct file *file, struct slice chat,
-                  bytes_source source, void *arg)
+int file_transfer_restore(struct cli_link *link, const struct file *file, struct slice chat,
+                          bytes_source source, void *arg)
 {
     struct task *task = task_create(link->task->scheduler);
     struct file stored;
@@ -93,18 +94,18 @@ int bytes_restore(struct cli_link *link, const struct file *file, struct slice c
     return err;
 }
 
-int bytes_put(struct cli_link *link, const struct file *file, bytes_source source, void *arg,
-              char id[FILE_ID_BYTES + 1])
+int file_transfer_put(struct cli_link *link, const struct file *file, bytes_source source,
+                      void *arg, char id[FILE_ID_BYTES + 1])
 {
     struct file wanted = *file;
-    file_id_known(file, slice_str(""), id);
+    file_id_derive(file, slice_str(""), id);
     wanted.id = slice_str(id);
-    return bytes_restore(link, &wanted, file->chat, source, arg);
+    return file_transfer_restore(link, &wanted, file->chat, source, arg);
 }
 
 /* ---- downloading ---- */
 
-struct fetching {
+struct fetch_state {
     const struct bytes_sink *sink;
     void *arg;
     struct sha sha;
@@ -112,12 +113,12 @@ struct fetching {
 
 static int fetched(void *arg, struct slice bytes)
 {
-    struct fetching *fetching = arg;
+    struct fetch_state *fetching = arg;
     sha_add(&fetching->sha, bytes);
     return fetching->sink->take(fetching->arg, bytes);
 }
 
-static int from_bucket(struct in_bucket *in, const struct file *file, struct fetching *fetching)
+static int from_bucket(struct in_bucket *in, const struct file *file, struct fetch_state *fetching)
 {
     struct buf bytes = {0};
     int err = 0;
@@ -130,7 +131,7 @@ static int from_bucket(struct in_bucket *in, const struct file *file, struct fet
 }
 
 static int fetch(struct task *task, struct in_bucket *in, const struct file *file,
-                 struct fetching fetching)
+                 struct fetch_state fetching)
 {
     uint8_t digest[SHA_BYTES];
     sha_init(&fetching.sha);
@@ -142,14 +143,15 @@ static int fetch(struct task *task, struct in_bucket *in, const struct file *fil
     return err == 0 && memcmp(digest, file->sha, SHA_BYTES) != 0 ? ERR_CORRUPT : err;
 }
 
-int bytes_get(struct in_bucket *in, struct slice id, const struct bytes_sink *sink, void *arg)
+int file_transfer_get(struct in_bucket *in, struct slice id, const struct bytes_sink *sink,
+                      void *arg)
 {
     struct task *task = task_create(in->link->task->scheduler);
     struct file file;
     int err = file_read(task, id, &file);
     if (err == 0) err = file.done ? sink->begin(arg, &file) : ERR_NOT_FOUND;
     if (err == 0 && file.size > 0)
-        err = fetch(task, in, &file, (struct fetching){.sink = sink, .arg = arg});
+        err = fetch(task, in, &file, (struct fetch_state){.sink = sink, .arg = arg});
     task_destroy(task);
     return err;
 }

@@ -33,7 +33,7 @@ int outdir_begin(struct outdir *outdir, const char *path)
     return outdir->fd >= 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
 }
 
-static void note(struct outdir *outdir, bool done)
+static void record_errno(struct outdir *outdir, bool done)
 {
     if (!done && outdir->error == 0) outdir->error = errno;
 }
@@ -41,8 +41,9 @@ static void note(struct outdir *outdir, bool done)
 /* Sync before renaming, because some file systems report a full disk only on sync. */
 int outdir_end(struct outdir *outdir, bool keep)
 {
-    if (keep && outdir->error == 0) note(outdir, syncfs(outdir->fd) == 0);
-    if (keep && outdir->error == 0) note(outdir, rename(outdir->partial, outdir->path) == 0);
+    if (keep && outdir->error == 0) record_errno(outdir, syncfs(outdir->fd) == 0);
+    if (keep && outdir->error == 0)
+        record_errno(outdir, rename(outdir->partial, outdir->path) == 0);
     close(outdir->fd);
     if (!keep || outdir->error != 0) (void)cli_remove_tree(outdir->partial);
     if (outdir->error == 0) return 0;
@@ -53,13 +54,13 @@ FILE *outdir_create(struct outdir *outdir, const char *name)
 {
     for (const char *slash = strchr(name, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         char *folder = mem_string((struct slice){name, (size_t)(slash - name)});
-        note(outdir, mkdirat(outdir->fd, folder, 0700) == 0 || errno == EEXIST);
+        record_errno(outdir, mkdirat(outdir->fd, folder, 0700) == 0 || errno == EEXIST);
         free(folder);
     }
     if (outdir->error != 0) return NULL;
     int fd = openat(outdir->fd, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
-    note(outdir, file != NULL);
+    record_errno(outdir, file != NULL);
     return file;
 }
 
@@ -71,7 +72,7 @@ bool outdir_has(const struct outdir *outdir, const char *name)
 void outdir_append(struct outdir *outdir, FILE *file, struct slice bytes)
 {
     if (outdir->error == 0 && bytes.len > 0)
-        note(outdir, fwrite(bytes.data, bytes.len, 1, file) == 1);
+        record_errno(outdir, fwrite(bytes.data, bytes.len, 1, file) == 1);
 }
 
 void outdir_write(struct outdir *outdir, FILE *file, struct buf *text)
@@ -96,7 +97,7 @@ void outdir_write_json(struct outdir *outdir, FILE *file, struct buf *lines)
 
 void outdir_close(struct outdir *outdir, FILE *file)
 {
-    if (file != NULL) note(outdir, fclose(file) == 0);
+    if (file != NULL) record_errno(outdir, fclose(file) == 0);
 }
 
 void outdir_save_json(struct outdir *outdir, const char *name, struct buf *lines)
@@ -110,7 +111,7 @@ void outdir_name(struct slice called, struct buf *out)
 {
     size_t from = out->len;
     struct buf shown = {0};
-    text_show(called, &shown);
+    text_replace_controls(called, &shown);
     file_name_fit(buf_bytes(&shown), NAME_BYTES_MAX, out);
     buf_free(&shown);
     if (out->len == from) buf_put(out, "file", 4);

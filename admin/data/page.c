@@ -21,10 +21,10 @@ static const char HEAD[] =
     "img { display: block; max-width: 100%; max-height: 20rem }\n</style>\n";
 
 /* The verb for each kind of event. `off` is used if the body has "on":false. */
-static const struct deed {
+static const struct event_verb {
     enum event_kind kind;
     const char *words, *off;
-} DEEDS[] = {{EVENT_EDIT, "edited", NULL},
+} VERBS[] = {{EVENT_EDIT, "edited", NULL},
              {EVENT_DEL, "deleted", NULL},
              {EVENT_REACT, "reacted to", "removed a reaction from"},
              {EVENT_PIN, "pinned", "unpinned"},
@@ -121,11 +121,11 @@ static void put_action(struct buf *out, struct names *names, const struct page_e
                                                                : "";
     if ((record->flags & RECORD_LISTED) && (record->flags & RECORD_COUNTED))
         words = "in the channel, and in the thread of";
-    for (size_t i = 0; i < ARRAY_COUNT(DEEDS); i++)
-        if (DEEDS[i].kind == record->kind)
-            words = DEEDS[i].off != NULL && json_is_false(json_object_get(body, "on"))
-                        ? DEEDS[i].off
-                        : DEEDS[i].words;
+    for (size_t i = 0; i < ARRAY_COUNT(VERBS); i++)
+        if (VERBS[i].kind == record->kind)
+            words = VERBS[i].off != NULL && json_is_false(json_object_get(body, "on"))
+                        ? VERBS[i].off
+                        : VERBS[i].words;
     if (record->kind == EVENT_EDIT && json_object_get(body, "link") != NULL)
         words = "updated the link preview or the text of";
     buf_str(out, " <span class=\"deed\">");
@@ -137,7 +137,7 @@ static void put_action(struct buf *out, struct names *names, const struct page_e
 
 /* Write the event's text. A custom client may send a message without a "text" field, and its body
  * is then shown as JSON. */
-static void put_said(struct buf *out, const struct record_view *record, const json_t *body)
+static void put_body(struct buf *out, const struct record_view *record, const json_t *body)
 {
     static const char *const KEYS[] = {"text", "e", "title", "topic", "role"};
     const json_t *text = NULL;
@@ -171,7 +171,7 @@ void page_event(struct names *names, const struct page_event *event, struct buf 
     put_action(out, names, event, body);
     buf_printf(out, " <small>%s, #%" PRIu64 "</small></p>\n", date_text(event->time_ms, time),
                record->seq);
-    put_said(out, record, body);
+    put_body(out, record, body);
     json_decref(body);
 }
 

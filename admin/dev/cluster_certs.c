@@ -12,7 +12,7 @@
 
 enum { PATH_BYTES = CLI_PATH_BYTES + 32 };
 
-static void forget(const char *folder, const char *file)
+static void remove_file(const char *folder, const char *file)
 {
     char path[PATH_BYTES + 32];
     snprintf(path, sizeof(path), "%s/%s", folder, file);
@@ -25,7 +25,7 @@ static int sign(const struct authority *authority, const char *folder, const cha
     char file[32];
     struct certificate wanted = {name, alt, AUTHORITY_DAYS};
     snprintf(file, sizeof(file), "%s.pem", name);
-    forget(folder, file);
+    remove_file(folder, file);
     return authority_sign(authority, folder, &wanted, now_ms);
 }
 
@@ -37,8 +37,8 @@ int dev_certs_make(const char *dir, uint64_t nodes_count)
     snprintf(folder, sizeof(folder), "%s/certs", dir);
     if (mkdir(folder, 0700) != 0 && errno != EEXIST)
         return cli_fail(EXIT_USAGE, "%s: %s", folder, strerror(errno));
-    forget(folder, "ca.pem");
-    forget(folder, "ca.key");
+    remove_file(folder, "ca.pem");
+    remove_file(folder, "ca.key");
     int rv = authority_create(folder, AUTHORITY_DAYS, now_ms);
     if (rv == 0) rv = authority_open(folder, now_ms, &authority);
     if (rv != 0) return rv;

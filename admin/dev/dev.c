@@ -97,20 +97,20 @@ static int dev_start(struct dev *dev)
     if (fresh || dev_folder_has_settings(dev)) rv = dev_check_configuration(dev);
     if (rv != 0) return rv;
     if (fresh) (void)dev_stop(dev);
-    if (dev_anything_runs(dev))
+    if (dev_any_running(dev))
         return cli_fail(EXIT_FAILED, "a cluster is already running in %s; stop it with --stop",
                         dev->dir);
     rv = dev_ports_free(dev);
     if (rv == 0) rv = dev_folder_credentials(dev);
     if (rv == 0) rv = dev_folder_data_key(dev);
-    if (rv == 0 && fresh) rv = dev_folder_fresh(dev);
+    if (rv == 0 && fresh) rv = dev_folder_reset(dev);
     if (rv == 0) rv = dev_folder_write(dev);
     if (rv != 0) return rv;
     rv = dev_start_nodes(dev);
     if (rv == 0 && dev->options->demo) rv = demo_fill(dev->cli, dev->bin, dev->is_new);
     cli_disconnect(dev->cli);
     if (rv == 0) rv = dev_start_fronts(dev);
-    if (rv == 0) rv = dev_print_where(dev);
+    if (rv == 0) rv = dev_print_banner(dev);
     if (rv != 0) dev_stop_all(dev);
     return rv;
 }
@@ -170,7 +170,7 @@ static int run(struct cli *cli)
     process_signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
     rv = dev_start(&dev);
     if (rv != 0 || options->detach) return rv;
-    return dev_wait_for_end(&dev);
+    return dev_supervise(&dev);
 }
 
 const struct command COMMAND_DEV = {

@@ -61,7 +61,7 @@ static int print_invitation(const struct dev *dev)
     return rv;
 }
 
-int dev_print_where(const struct dev *dev)
+int dev_print_banner(const struct dev *dev)
 {
     uint64_t fronts = dev->cluster.fronts_count;
     printf("cluster: %llu logd, %llu chatd, data in %s\n",

@@ -165,7 +165,7 @@ int dev_check_configuration(const struct dev *dev)
 
 /* Remove only the data that `parley dev` created. Keep dev.json, which is overwritten later, so
  * that the folder is still recognized as a cluster if the removal fails. */
-int dev_folder_fresh(const struct dev *dev)
+int dev_folder_reset(const struct dev *dev)
 {
     static const char *const FILES[][2] = {{"logd", ""},   {"logd", ".log"},  {"logd", ".pid"},
                                            {"search", ""}, {"chatd", ".log"}, {"chatd", ".pid"}};

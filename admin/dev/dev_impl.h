@@ -65,7 +65,7 @@ bool dev_folder_has_settings(const struct dev *dev);
 /* Run both daemons with --check. */
 MUST_CHECK int dev_check_configuration(const struct dev *dev);
 /* Delete the data and the logs. */
-MUST_CHECK int dev_folder_fresh(const struct dev *dev);
+MUST_CHECK int dev_folder_reset(const struct dev *dev);
 
 /* ---- dev_start.c ---- */
 
@@ -79,16 +79,16 @@ MUST_CHECK int dev_start_fronts(struct dev *dev);
 /* ---- dev_banner.c ---- */
 
 /* Create an invitation, and print the startup banner with the cluster's links and commands. */
-MUST_CHECK int dev_print_where(const struct dev *dev);
+MUST_CHECK int dev_print_banner(const struct dev *dev);
 
 /* ---- dev_supervise.c ---- */
 
 /* Whether any daemon is running. */
-bool dev_anything_runs(const struct dev *dev);
+bool dev_any_running(const struct dev *dev);
 /* Stop the daemons. */
 void dev_stop_all(const struct dev *dev);
 /* Keep the daemons running until a signal arrives, and then stop them. */
-MUST_CHECK int dev_wait_for_end(const struct dev *dev);
+MUST_CHECK int dev_supervise(const struct dev *dev);
 /* Stop the daemons and their supervisor. Returns whether any daemon was running. */
 bool dev_stop(const struct dev *dev);
 

@@ -11,9 +11,9 @@
 #include "admin/restore/restore.h"
 #include "chatd/db/roster.h"
 
-enum { UP_MS = 20000 }; /* The startup timeout. It allows time for a node to replay its WAL. */
+enum { STARTUP_MS = 20000 }; /* The startup timeout. It allows time for a node to replay its WAL. */
 
-static int died(const struct dev *dev, const char *name, uint64_t number)
+static int check_running(const struct dev *dev, const char *name, uint64_t number)
 {
     char line[LINE_BYTES];
     (void)waitpid(-1, NULL, WNOHANG);
@@ -23,25 +23,25 @@ static int died(const struct dev *dev, const char *name, uint64_t number)
 }
 
 /* Return 0 if every logd is still running. Otherwise print an error and return an exit code. */
-static int some_died(const void *arg)
+static int check_nodes_running(const void *arg)
 {
     const struct dev *dev = arg;
     int rv = 0;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count && rv == 0; i++)
-        rv = died(dev, "logd", i);
+        rv = check_running(dev, "logd", i);
     return rv;
 }
 
 /* Wait until every logd responds. */
 static int wait_nodes(const struct dev *dev, struct cli_link *link)
 {
-    uint64_t until = env_now_ms(link->env) + UP_MS;
+    uint64_t until = env_now_ms(link->env) + STARTUP_MS;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count;) {
         int err;
         json_decref(survey_ask_node(link, (unsigned)(i - 1), 250, &err));
         if (err == 0)
             i++;
-        else if (died(dev, "logd", i) != 0)
+        else if (check_running(dev, "logd", i) != 0)
             return EXIT_FAILED;
         else if (env_now_ms(link->env) > until)
             return cli_fail(EXIT_FAILED, "logd %llu is not responding", (unsigned long long)i);
@@ -58,7 +58,7 @@ static int restore_nodes(const struct dev *dev)
                                             .salvage = dev->options->salvage,
                                             .until_ms = dev->options->until_ms,
                                             .partitions = dev->partitions_count};
-    struct restoring restoring;
+    struct restore_job restoring;
     int rv = restore_open(dev->cli, &options, &restoring);
     if (rv != 0) return rv;
     rv = restore_plan_backup(&restoring, dev->options->restore);
@@ -86,7 +86,7 @@ int dev_start_nodes(struct dev *dev)
         rv = form_cluster(dev->cli, &link,
                           &(struct form_shape){.partitions = (unsigned)dev->partitions_count}, true,
                           cluster);
-    if (rv == 0) rv = form_wait_leaders(&link, some_died, dev);
+    if (rv == 0) rv = form_wait_leaders(&link, check_nodes_running, dev);
     int err = rv == 0 && dev->options->no_encryption ? encryption_turn_off(link.task) : 0;
     if (err != 0) rv = cli_fail(EXIT_FAILED, "cannot turn off encryption: %s", err_text(err));
     cli_close(&link);
@@ -94,7 +94,7 @@ int dev_start_nodes(struct dev *dev)
 }
 
 /* Check whether any process is listening on a loopback port, by connecting to it. */
-static bool listens(uint64_t port)
+static bool is_listening(uint64_t port)
 {
     struct sockaddr_in address = {.sin_family = AF_INET,
                                   .sin_port = htons((uint16_t)port),
@@ -107,7 +107,7 @@ static bool listens(uint64_t port)
 
 static int port_free(uint64_t port)
 {
-    if (!listens(port)) return 0;
+    if (!is_listening(port)) return 0;
     return cli_fail(EXIT_USAGE, "port %llu is in use; choose other ports with --port P",
                     (unsigned long long)port);
 }
@@ -136,10 +136,10 @@ int dev_start_fronts(struct dev *dev)
     for (uint64_t j = 1; j <= dev->cluster.fronts_count && rv == 0; j++)
         rv = dev_spawn_chatd(dev, j);
     for (uint64_t j = 1; j <= dev->cluster.fronts_count && rv == 0; j++)
-        for (long waited = 0; !listens(dev->cluster.port + CLI_FRONT_OFFSET + j) && rv == 0;
+        for (long waited = 0; !is_listening(dev->cluster.port + CLI_FRONT_OFFSET + j) && rv == 0;
              waited += POLL_MS) {
-            rv = died(dev, "chatd", j);
-            if (rv == 0 && waited > UP_MS)
+            rv = check_running(dev, "chatd", j);
+            if (rv == 0 && waited > STARTUP_MS)
                 rv = cli_fail(EXIT_FAILED, "chatd %llu is not listening", (unsigned long long)j);
             (void)poll(NULL, 0, POLL_MS);
         }

@@ -7,12 +7,12 @@
 
 enum {
     /* The delay before a daemon's first restart. It doubles with each further restart. */
-    AGAIN_FIRST_MS = 1000,
+    RESTART_MS_MIN = 1000,
     /* The longest restart delay. The delay is reset once a daemon has run for longer than this. */
-    AGAIN_LAST_MS = 30000,
+    RESTART_MS_MAX = 30000,
 };
 
-bool dev_anything_runs(const struct dev *dev)
+bool dev_any_running(const struct dev *dev)
 {
     for (uint64_t i = 1; i <= dev->cluster.nodes_count; i++)
         if (process_running(dev->dir, "logd", i) != 0) return true;
@@ -31,11 +31,11 @@ void dev_stop_all(const struct dev *dev)
 
 /* ---- restarting daemons ---- */
 
-struct life {
+struct child {
     const char *name;
     uint64_t number;
     /* When the daemon was last started, and when to restart it (0 while it is running). */
-    int64_t began_ms, again_ms;
+    int64_t began_ms, restart_ms;
     int64_t pause_ms; /* The most recent restart delay. */
 };
 
@@ -44,55 +44,55 @@ static int64_t now_ms(void)
     return (int64_t)(uv_hrtime() / 1000000);
 }
 
-static void life_ended(const struct dev *dev, struct life *life, int status)
+static void child_exited(const struct dev *dev, struct child *child, int status)
 {
     char line[LINE_BYTES];
-    bool lasted = now_ms() - life->began_ms > AGAIN_LAST_MS;
-    life->pause_ms = lasted || life->pause_ms == 0 ? AGAIN_FIRST_MS : 2 * life->pause_ms;
-    if (life->pause_ms > AGAIN_LAST_MS) life->pause_ms = AGAIN_LAST_MS;
-    life->again_ms = now_ms() + life->pause_ms;
+    bool lasted = now_ms() - child->began_ms > RESTART_MS_MAX;
+    child->pause_ms = lasted || child->pause_ms == 0 ? RESTART_MS_MIN : 2 * child->pause_ms;
+    if (child->pause_ms > RESTART_MS_MAX) child->pause_ms = RESTART_MS_MAX;
+    child->restart_ms = now_ms() + child->pause_ms;
     if (WIFSIGNALED(status))
         snprintf(line, sizeof(line), "killed by signal %d", WTERMSIG(status));
     else
-        process_last_line(dev->dir, life->name, life->number, line);
-    printf("%s %llu exited (%s), restarting in %lld s\n", life->name,
-           (unsigned long long)life->number, line, (long long)life->pause_ms / 1000);
+        process_last_line(dev->dir, child->name, child->number, line);
+    printf("%s %llu exited (%s), restarting in %lld s\n", child->name,
+           (unsigned long long)child->number, line, (long long)child->pause_ms / 1000);
     fflush(stdout);
 }
 
-static void life_again(const struct dev *dev, struct life *life)
+static void child_restart(const struct dev *dev, struct child *child)
 {
-    life->again_ms = 0;
-    life->began_ms = now_ms();
-    int rv = life->name[0] == 'l' ? dev_spawn_logd(dev, life->number)
-                                  : dev_spawn_chatd(dev, life->number);
+    child->restart_ms = 0;
+    child->began_ms = now_ms();
+    int rv = child->name[0] == 'l' ? dev_spawn_logd(dev, child->number)
+                                   : dev_spawn_chatd(dev, child->number);
     if (rv == 0) return;
-    life->pause_ms = AGAIN_LAST_MS; /* The spawn failed and printed an error. Try again later. */
-    life->again_ms = now_ms() + AGAIN_LAST_MS;
+    child->pause_ms = RESTART_MS_MAX; /* The spawn failed and printed an error. Try again later. */
+    child->restart_ms = now_ms() + RESTART_MS_MAX;
 }
 
 /* Restart daemons that exit, until a signal other than SIGCHLD arrives. */
-static void keep_alive(const struct dev *dev, const sigset_t *set)
+static void supervise(const struct dev *dev, const sigset_t *set)
 {
-    struct life lives[NODES_MAX + CLI_FRONTS_MAX] = {{.name = NULL}};
+    struct child children[NODES_MAX + CLI_FRONTS_MAX] = {{.name = NULL}};
     size_t count = 0;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count; i++)
-        lives[count++] = (struct life){.name = "logd", .number = i, .began_ms = now_ms()};
+        children[count++] = (struct child){.name = "logd", .number = i, .began_ms = now_ms()};
     for (uint64_t j = 1; j <= dev->cluster.fronts_count; j++)
-        lives[count++] = (struct life){.name = "chatd", .number = j, .began_ms = now_ms()};
+        children[count++] = (struct child){.name = "chatd", .number = j, .began_ms = now_ms()};
     for (int number = SIGCHLD; number == SIGCHLD || number < 0;) {
         int status;
         for (pid_t pid = waitpid(-1, &status, WNOHANG); pid > 0;
              pid = waitpid(-1, &status, WNOHANG))
             for (size_t i = 0; i < count; i++)
-                if (process_pid(dev->dir, lives[i].name, lives[i].number) == pid)
-                    life_ended(dev, &lives[i], status);
-        int64_t wait_ms = AGAIN_LAST_MS;
+                if (process_pid(dev->dir, children[i].name, children[i].number) == pid)
+                    child_exited(dev, &children[i], status);
+        int64_t wait_ms = RESTART_MS_MAX;
         for (size_t i = 0; i < count; i++) {
-            int64_t left_ms = lives[i].again_ms - now_ms();
-            if (lives[i].again_ms == 0) continue;
+            int64_t left_ms = children[i].restart_ms - now_ms();
+            if (children[i].restart_ms == 0) continue;
             if (left_ms <= 0)
-                life_again(dev, &lives[i]);
+                child_restart(dev, &children[i]);
             else if (left_ms < wait_ms)
                 wait_ms = left_ms;
         }
@@ -101,17 +101,17 @@ static void keep_alive(const struct dev *dev, const sigset_t *set)
     }
 }
 
-int dev_wait_for_end(const struct dev *dev)
+int dev_supervise(const struct dev *dev)
 {
     sigset_t set;
     char path[PATH_BYTES];
     process_signals(SIG_BLOCK, &set);
     /* Write a pid file, so that `parley dev --stop` in another terminal can find this process. */
-    int rv = process_note(dev->dir, "parley", 1, getpid());
+    int rv = process_write_pid(dev->dir, "parley", 1, getpid());
     process_path(dev->dir, path, "parley", 1, ".pid");
     printf("press Ctrl-C to stop\n");
     fflush(stdout);
-    if (rv == 0) keep_alive(dev, &set);
+    if (rv == 0) supervise(dev, &set);
     printf("stopping\n");
     fflush(stdout);
     dev_stop_all(dev);
@@ -126,7 +126,7 @@ static void stop_foreground(const struct dev *dev)
     pid_t pid = process_running(dev->dir, "parley", 1);
     if (pid == 0) return;
     (void)kill(pid, SIGTERM);
-    (void)process_wait_gone(dev->dir, "parley", 1, 2 * STOP_MS);
+    (void)process_wait_exit(dev->dir, "parley", 1, 2 * STOP_MS);
 }
 
 /* Stop the cluster that dev.json describes, which may differ from the one that the options request.
@@ -135,7 +135,7 @@ bool dev_stop(const struct dev *dev)
 {
     struct dev old = *dev;
     if (cli_cluster_read(dev->dir, &old.cluster) != 0) return false;
-    bool ran = dev_anything_runs(&old);
+    bool ran = dev_any_running(&old);
     stop_foreground(&old);
     dev_stop_all(&old);
     return ran;

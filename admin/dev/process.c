@@ -62,7 +62,7 @@ pid_t process_running(const char *dir, const char *name, uint64_t number)
     return process_alive(pid, name) ? (pid_t)pid : 0;
 }
 
-int process_note(const char *dir, const char *name, uint64_t number, pid_t pid)
+int process_write_pid(const char *dir, const char *name, uint64_t number, pid_t pid)
 {
     char path[PATH_BYTES];
     process_path(dir, path, name, number, ".pid");
@@ -81,7 +81,7 @@ static void signal_all(const char *dir, const char *name, uint64_t count, int nu
     }
 }
 
-bool process_wait_gone(const char *dir, const char *name, uint64_t count, long ms)
+bool process_wait_exit(const char *dir, const char *name, uint64_t count, long ms)
 {
     for (long waited = 0;; waited += POLL_MS) {
         bool left = false;
@@ -99,9 +99,9 @@ bool process_wait_gone(const char *dir, const char *name, uint64_t count, long m
 void process_stop(const char *dir, const char *name, uint64_t count)
 {
     signal_all(dir, name, count, SIGTERM);
-    if (process_wait_gone(dir, name, count, STOP_MS)) return;
+    if (process_wait_exit(dir, name, count, STOP_MS)) return;
     signal_all(dir, name, count, SIGKILL);
-    (void)process_wait_gone(dir, name, count, STOP_MS);
+    (void)process_wait_exit(dir, name, count, STOP_MS);
 }
 
 /* Runs in the child and never returns. If exec fails, errno is written to the pipe `report`. A
@@ -135,7 +135,7 @@ int process_spawn(const char *dir, const char *name, uint64_t number, char *cons
     close(report[0]);
     if (pid < 0) return cli_fail(EXIT_FAILED, "fork: %s", strerror(errno));
     if (failed != 0) return cli_fail(EXIT_FAILED, "%s: %s", argv[0], strerror(failed));
-    return process_note(dir, name, number, pid);
+    return process_write_pid(dir, name, number, pid);
 }
 
 bool process_succeeds(const char *dir, const char *name, uint64_t number)

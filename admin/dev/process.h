@@ -22,8 +22,8 @@ enum {
 /* Build the path DIR/NAME-NUMBER, followed by the suffix `ending`. */
 void process_path(const char *dir, char out[PATH_BYTES], const char *name, uint64_t number,
                   const char *ending);
-/* process_note writes the pid file. process_pid reads it, and returns 0 if it is missing. */
-MUST_CHECK int process_note(const char *dir, const char *name, uint64_t number, pid_t pid);
+/* process_write_pid writes the pid file. process_pid reads it, and returns 0 if it is missing. */
+MUST_CHECK int process_write_pid(const char *dir, const char *name, uint64_t number, pid_t pid);
 long process_pid(const char *dir, const char *name, uint64_t number);
 /* Whether the process is running. The name is checked because the pid may have been reused. */
 bool process_alive(long pid, const char *name);
@@ -34,10 +34,10 @@ pid_t process_running(const char *dir, const char *name, uint64_t number);
 int process_spawn(const char *dir, const char *name, uint64_t number, char *const argv[]);
 /* Wait for a child process to exit. Returns true if its exit code was 0. */
 bool process_succeeds(const char *dir, const char *name, uint64_t number);
-/* process_stop stops processes 1 to `count`. process_wait_gone only waits for them to exit, and
+/* process_stop stops processes 1 to `count`. process_wait_exit only waits for them to exit, and
  * returns false if any is still running after `ms`. */
 void process_stop(const char *dir, const char *name, uint64_t count);
-bool process_wait_gone(const char *dir, const char *name, uint64_t count, long ms);
+bool process_wait_exit(const char *dir, const char *name, uint64_t count, long ms);
 /* Read the last line of the process's log, which usually says why it exited. */
 void process_last_line(const char *dir, const char *name, uint64_t number, char out[LINE_BYTES]);
 

@@ -19,7 +19,7 @@
 
 enum { UNCONFIRMED_SHOWN_MAX = 10 };
 
-#define LEFT_SHARED "mail addresses that two people have"
+#define SKIP_SHARED_EMAIL "mail addresses that two people have"
 
 enum {
     KEY,
@@ -171,7 +171,7 @@ static bool reserve(struct stage *stage, struct slice email, bool *known)
 
 /* Give the address to a user who has no account yet. Returns ERR_EXISTS if another user has the
  * address, or ERR_PERM if the user was matched to an account that has not confirmed the address. */
-static int offer_to_new(struct import *import, struct slice email, struct match *match)
+static int assign_email_new(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;
     int found = find_owner(import->task, email, &owner);
@@ -190,9 +190,9 @@ static int offer_to_new(struct import *import, struct slice email, struct match 
     return known ? found : 0;
 }
 
-/* Like offer_to_new, but for a user who got an account in an earlier import. Returns ERR_REJECTED
- * if the account is already in use with another login. */
-static int offer_to_earlier(struct import *import, struct slice email, struct match *match)
+/* Like assign_email_new, but for a user who got an account in an earlier import. Returns
+ * ERR_REJECTED if the account is already in use with another login. */
+static int assign_email_existing(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;
     bool open = false, known = false;
@@ -213,16 +213,16 @@ static int offer_to_earlier(struct import *import, struct slice email, struct ma
  * ERR_PERM if the address matches an account that has not confirmed it. */
 static int choose_address(struct import *import, sqlite3_stmt *person, struct match *match)
 {
-    int (*offer)(struct import *, struct slice, struct match *) =
-        match->exists ? offer_to_earlier : offer_to_new;
+    int (*assign_email)(struct import *, struct slice, struct match *) =
+        match->exists ? assign_email_existing : assign_email_new;
     struct slice own = sql_text(person, MAIL), supplied = sql_text(person, SUPPLIED);
-    int err = own.len > 0 ? offer(import, own, match) : ERR_NOT_FOUND;
+    int err = own.len > 0 ? assign_email(import, own, match) : ERR_NOT_FOUND;
     if (supplied.len > 0 && (err == 0 || err == ERR_PERM)) {
         remark(import, person, SUPPLIED_PLACE, "left out", EMAILS_UNUSED);
     } else if (supplied.len > 0 &&
                (err == ERR_NOT_FOUND || err == ERR_EXISTS || err == ERR_REJECTED)) {
         match->replace = true;
-        err = offer(import, supplied, match);
+        err = assign_email(import, supplied, match);
         if (err == ERR_EXISTS || err == ERR_REJECTED)
             remark(import, person, SUPPLIED_PLACE, "left out",
                    err == ERR_EXISTS ? "rows of the --emails file with another account's address"
@@ -232,7 +232,7 @@ static int choose_address(struct import *import, sqlite3_stmt *person, struct ma
         else if (match->login.len > 0 || match->link.len > 0)
             remark(import, person, SUPPLIED_PLACE, "added", "addresses from the --emails file");
     } else if (err == ERR_EXISTS) {
-        remark(import, person, PLACE, "left out", LEFT_SHARED);
+        remark(import, person, PLACE, "left out", SKIP_SHARED_EMAIL);
     } else if (err == ERR_NOT_FOUND && !sqlite3_column_int(person, GONE)) {
         bool open = !match->exists;
         if (match->exists && !match->known)
@@ -348,7 +348,7 @@ static int claim_login(struct import *import, sqlite3_stmt *person, struct slice
     char *name = task_alloc(import->task, LOGIN_STREAM_BYTES);
     int err = login_resolve(import->task, sql_text(person, LOGIN), name, login);
     if (err == 0) err = login_claim(import->task, slice_str(""), *login, sql_text(person, ID));
-    if (err == ERR_EXISTS) remark(import, person, PLACE, "left out", LEFT_SHARED);
+    if (err == ERR_EXISTS) remark(import, person, PLACE, "left out", SKIP_SHARED_EMAIL);
     if (err != 0) login->len = 0;
     return err == ERR_EXISTS || err == ERR_NOT_FOUND ? 0 : err;
 }
@@ -356,7 +356,7 @@ static int claim_login(struct import *import, sqlite3_stmt *person, struct slice
 static int create_account(struct import *import, sqlite3_stmt *person)
 {
     struct account account = {.user = sql_text(person, ID),
-                              .came = slice_str(import->source->name),
+                              .created_via = slice_str(import->source->name),
                               .name = sql_text(person, NAME),
                               .confirmed = true,
                               .off = sqlite3_column_int(person, GONE) != 0};
@@ -438,7 +438,7 @@ static int write_person(struct import *import, sqlite3_stmt *person)
     return task_wait(task);
 }
 
-int accounts_make(struct import *import)
+int accounts_create(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
     int err = 0;

@@ -78,7 +78,7 @@ static void describe_channel(const struct imported_chat *chat, struct db_txn *tx
                     chat->archived && !upgraded ? ",\"send\":\"admins\"" : "",
                     open && upgraded ? ",\"preview\":\"open\"" : "",
                     open && upgraded ? ",\"add\":\"members\",\"topic\":\"members\"" : "");
-    group_describe(txn, settings.data, chat->archived && upgraded);
+    group_write_settings(txn, settings.data, chat->archived && upgraded);
     if (chat->topic.len > 0 && upgraded) db_set(txn, slice_str(CHAT_TOPIC), chat->topic);
 }
 

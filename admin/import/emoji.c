@@ -11,7 +11,7 @@ static int skip(struct import *import, const char *reason, const char *name)
 /* Returns NULL, or the reason for skipping the emoji. */
 static const char *read_image(struct import *import, const char *path, struct slice *image)
 {
-    if (!archive_has(&import->archive, path)) return LEFT_EMOJI;
+    if (!archive_has(&import->archive, path)) return SKIP_EMOJI;
     uint8_t *bytes = task_alloc(import->task, PHOTO_BYTES_MAX + 1);
     struct archived entry;
     size_t len = 0;

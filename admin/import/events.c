@@ -72,19 +72,20 @@ static struct slice mime_of(const json_t *file)
         {".webm", "video/webm"}, {".mov", "video/quicktime"}, {".mp3", "audio/mpeg"},
         {".ogg", "audio/ogg"},   {".m4a", "audio/mp4"},       {".wav", "audio/wav"},
         {".txt", "text/plain"},  {".pdf", "application/pdf"}};
-    struct slice said = slice_str(json_member_text(file, "mime"));
+    struct slice staged = slice_str(json_member_text(file, "mime"));
     const char *ending = strrchr(json_member_text(file, "name"), '.');
-    if (file_mime_fit(&said)) return said;
+    if (file_mime_fit(&staged)) return staged;
     for (size_t i = 0; i < ARRAY_COUNT(TYPES) && ending != NULL; i++)
         if (strcasecmp(ending, TYPES[i][0]) == 0) return slice_str(TYPES[i][1]);
     return slice_str("application/octet-stream");
 }
 
-static void add_media(const struct file *file, const char *id, const json_t *said, struct buf *out)
+static void add_media(const struct file *file, const char *id, const json_t *staged,
+                      struct buf *out)
 {
     char hex[2 * SHA_BYTES];
-    json_int_t w = json_integer_value(json_object_get(said, "w"));
-    json_int_t h = json_integer_value(json_object_get(said, "h"));
+    json_int_t w = json_integer_value(json_object_get(staged, "w"));
+    json_int_t h = json_integer_value(json_object_get(staged, "h"));
     out_object(out);
     out_key_string(out, "id", slice_str(id));
     out_key_string(out, "name", file->name);
@@ -100,15 +101,15 @@ static void add_media(const struct file *file, const char *id, const json_t *sai
 
 /* Upload and attach a file. If the archive lacks it, add a placeholder line to the text instead. An
  * edit repeats only the placeholder, because attachments stay with the original message. */
-static int add_file(struct plan *plan, sqlite3_stmt *event, const json_t *said,
+static int add_file(struct plan *plan, sqlite3_stmt *event, const json_t *staged,
                     struct event_draft *draft)
 {
     struct import *import = plan->import;
     char id[FILE_ID_BYTES + 1], tag[FILE_STREAM_BYTES];
-    const char *path = json_member_text(said, "path"), *name = json_member_text(said, "name");
+    const char *path = json_member_text(staged, "path"), *name = json_member_text(staged, "name");
     bool edit = sqlite3_column_int(event, PLAN_KIND) == EVENT_EDIT;
     struct file file = {
-        .chat = plan->chat, .user = sql_text(event, PLAN_USER), .mime = mime_of(said)};
+        .chat = plan->chat, .user = sql_text(event, PLAN_USER), .mime = mime_of(staged)};
     struct archived entry;
     struct buf *fitted = task_buf(draft->task);
     file_name_fit(slice_str(name), FILE_NAME_BYTES_MAX, fitted);
@@ -122,11 +123,11 @@ static int add_file(struct plan *plan, sqlite3_stmt *event, const json_t *said,
     }
     if (edit) return 0;
     int err = archived_open(&import->archive, path, &entry);
-    if (err == 0) err = bytes_put(import->link, &file, archived_read, &entry, id);
+    if (err == 0) err = file_transfer_put(import->link, &file, archived_read, &entry, id);
     archived_close(&entry);
     if (err != 0) return err;
     add_tag(draft, file_tag(tag, slice_str(id)));
-    add_media(&file, id, said, draft->media);
+    add_media(&file, id, staged, draft->media);
     return 0;
 }
 
@@ -244,7 +245,7 @@ static void event_committed(struct client_txn *txn, int err, const struct outcom
     task_wake(attempt->window, 0);
 }
 
-static void await_answers(struct import_attempt *attempt, unsigned count)
+static void await_responses(struct import_attempt *attempt, unsigned count)
 {
     (void)task_wait_all(attempt->window, count);
     attempt->pending_count -= count;
@@ -254,7 +255,7 @@ static void await_answers(struct import_attempt *attempt, unsigned count)
  * last seq is not enough, because another writer could have appended that record. So each
  * transaction also stores its device and seq in CHAT_IMPORT_WRITER, and the next one checks that
  * value. */
-static void require_succession(struct import_attempt *attempt, struct db_txn *txn)
+static void require_in_order(struct import_attempt *attempt, struct db_txn *txn)
 {
     struct plan *plan = attempt->plan;
     struct slice writer = slice_str(CHAT_IMPORT_WRITER);
@@ -288,7 +289,7 @@ static void send_record(struct import_attempt *attempt, sqlite3_stmt *event,
         task_format(draft->task, "%s/%s", stage_text(event, PLAN_USER), attempt->device);
     txn->txn.n = stage_next_number(stage, sql_text(event, PLAN_USER));
     if (stage->err != 0) return;
-    require_succession(attempt, txn);
+    require_in_order(attempt, txn);
     if (draft->mentions_all) db_set(txn, slice_str(CHAT_MENTIONS_ALL), slice_str(""));
     db_append(txn, record);
     struct event_request *request = mem_alloc(sizeof(*request));
@@ -347,14 +348,14 @@ static int send_events(struct plan *plan, bool retry)
         if (!plan->import->dry_run) err = send_event(&attempt, event, &step);
         attempt.last++;
         if (retry && attempt.last == plan->scanned + 1)
-            await_answers(&attempt, attempt.pending_count);
-        if (attempt.pending_count == WINDOW) await_answers(&attempt, WINDOW / 2);
+            await_responses(&attempt, attempt.pending_count);
+        if (attempt.pending_count == WINDOW) await_responses(&attempt, WINDOW / 2);
     }
-    await_answers(&attempt, attempt.pending_count);
+    await_responses(&attempt, attempt.pending_count);
     task_destroy(attempt.window);
     if (err == 0) err = attempt.err;
     if (err == 0) plan->settled = row;
-    if (err != 0) plan_unsend(plan);
+    if (err != 0) plan_reset_sent(plan);
     if (attempt.refused != 0) plan_set_state(plan, attempt.refused, PLAN_REFUSED);
     return plan->stage->err != 0 ? plan->stage->err : err;
 }

@@ -61,7 +61,7 @@ static int skip(struct mattermost *from, enum staged_type type, const char *reas
 
 /* ---- teams, channels, people ---- */
 
-static int team_take(struct mattermost *from, json_t *team)
+static int import_team(struct mattermost *from, json_t *team)
 {
     json_object_set(from->teams, json_member_text(team, "name"), team);
     return skip(from, STAGED_OTHER, "teams (but not their channels)",
@@ -76,13 +76,13 @@ static const char *channel_key(char out[KEY_BYTES], const char *team, const char
 
 /* Stage a channel. If the export has several teams, the title is prefixed with the team's name, and
  * the public channels of an invitation-only team become private. */
-static int channel_take(struct mattermost *from, json_t *channel)
+static int import_channel(struct mattermost *from, json_t *channel)
 {
     char key[KEY_BYTES], title[KEY_BYTES];
     const json_t *team = json_object_get(from->teams, json_member_text(channel, "team"));
     const char *name = has_text(channel, "display_name") ? "display_name" : "name";
     if (!has_text(channel, "name"))
-        return skip(from, STAGED_CHAT, LEFT_NAMELESS_CHATS, json_member_text(channel, name));
+        return skip(from, STAGED_CHAT, SKIP_NAMELESS_CHATS, json_member_text(channel, name));
     bool several = json_object_size(from->teams) > 1;
     bool open = strcmp(json_member_text(channel, "type"), "O") == 0 &&
                 (!several || json_is_true(json_object_get(team, "allow_open_invite")));
@@ -97,7 +97,7 @@ static int channel_take(struct mattermost *from, json_t *channel)
     return 0;
 }
 
-static void memberships_take(struct mattermost *from, const char *username, const json_t *team)
+static void import_memberships(struct mattermost *from, const char *username, const json_t *team)
 {
     char key[KEY_BYTES];
     size_t i;
@@ -113,14 +113,14 @@ static void memberships_take(struct mattermost *from, const char *username, cons
     }
 }
 
-static int user_take(struct mattermost *from, json_t *user)
+static int import_user(struct mattermost *from, json_t *user)
 {
     char name[KEY_BYTES];
     const char *username = json_member_text(user, "username");
     const char *roles = json_member_text(user, "roles");
     const json_t *teams = json_object_get(user, "teams");
     if (username[0] == '\0')
-        return skip(from, STAGED_USER, LEFT_NAMELESS_USERS, json_member_text(user, "email"));
+        return skip(from, STAGED_USER, SKIP_NAMELESS_USERS, json_member_text(user, "email"));
     snprintf(name, sizeof(name), "%s %s", json_member_text(user, "first_name"),
              json_member_text(user, "last_name"));
     stage_person(from->stage,
@@ -131,18 +131,18 @@ static int user_take(struct mattermost *from, json_t *user)
                                          .guest = strstr(roles, "system_guest") != NULL,
                                          .gone = time_of(user, "delete_at") > 0});
     for (size_t i = 0; i < json_array_size(teams); i++)
-        memberships_take(from, username, json_array_get(teams, i));
-    if (strstr(roles, "system_admin") != NULL) stage_left_out(from->stage, LEFT_ADMINS, username);
-    if (has_text(user, "profile_image")) stage_left_out(from->stage, LEFT_PHOTOS, username);
+        import_memberships(from, username, json_array_get(teams, i));
+    if (strstr(roles, "system_admin") != NULL) stage_left_out(from->stage, SKIP_ADMINS, username);
+    if (has_text(user, "profile_image")) stage_left_out(from->stage, SKIP_PHOTOS, username);
     return 0;
 }
 
 /* Stage a bot. If the export also listed the bot as a user, that row is replaced. */
-static int bot_take(struct mattermost *from, json_t *bot)
+static int import_bot(struct mattermost *from, json_t *bot)
 {
     const char *key = json_member_text(bot, "username");
     if (key[0] == '\0')
-        return skip(from, STAGED_USER, LEFT_NAMELESS_USERS, json_member_text(bot, "display_name"));
+        return skip(from, STAGED_USER, SKIP_NAMELESS_USERS, json_member_text(bot, "display_name"));
     stage_do(from->stage, "DELETE FROM people WHERE key = ?", "s", key);
     stage_person(from->stage,
                  &(struct staged_person){
@@ -180,7 +180,7 @@ static bool direct_stage(struct mattermost *from, const json_t *members, char ke
     return true;
 }
 
-static int direct_take(struct mattermost *from, json_t *channel)
+static int import_direct(struct mattermost *from, json_t *channel)
 {
     char key[KEY_BYTES];
     const json_t *members = json_object_get(channel, "participants");
@@ -193,36 +193,36 @@ static int direct_take(struct mattermost *from, json_t *channel)
 
 /* ---- posts ---- */
 
-/* Find a file in the archive and store its actual path in `found`. `said` is the path in the
+/* Find a file in the archive and store its actual path in `found`. `listed_path` is the path in the
  * export, which may or may not be relative to data/. */
-static void file_find(struct mattermost *from, const char *said, struct buf *found)
+static void file_find(struct mattermost *from, const char *listed_path, struct buf *found)
 {
     struct buf text = {0};
     buf_str(&text, "data/");
-    archive_path(said, &text);
+    archive_path(listed_path, &text);
     archive_find(from->archive, (const char *)text.data, found);
     if (!archive_has(from->archive, (const char *)found->data)) {
         found->len = 0;
-        archive_find(from->archive, said, found);
+        archive_find(from->archive, listed_path, found);
     }
     buf_free(&text);
 }
 
-static int file_take(struct mattermost *from, const char *said, json_t *files)
+static int import_file(struct mattermost *from, const char *listed_path, json_t *files)
 {
     struct buf found = {0};
-    const char *slash = strrchr(said, '/');
-    if (said[0] == '\0') return skip(from, STAGED_FILE, "files without a name", "");
-    file_find(from, said, &found);
+    const char *slash = strrchr(listed_path, '/');
+    if (listed_path[0] == '\0') return skip(from, STAGED_FILE, "files without a name", "");
+    file_find(from, listed_path, &found);
     const char *path = (const char *)found.data;
-    json_array_append_new(
-        files, json_pack("{s:s, s:s}", "path", path, "name", slash == NULL ? said : slash + 1));
+    json_array_append_new(files, json_pack("{s:s, s:s}", "path", path, "name",
+                                           slash == NULL ? listed_path : slash + 1));
     buf_free(&found);
     return 0;
 }
 
-static void changes_take(struct mattermost *from, const json_t *post,
-                         const struct staged_message *staged)
+static void import_changes(struct mattermost *from, const json_t *post,
+                           const struct staged_message *staged)
 {
     size_t i;
     const json_t *reaction;
@@ -233,7 +233,7 @@ static void changes_take(struct mattermost *from, const json_t *post,
         if (name[0] != '\0' && has_text(reaction, "user"))
             stage_reaction(from->stage, staged, json_member_text(reaction, "user"), emoji);
         else
-            stage_skip(from->stage, STAGED_REACTION, LEFT_REACTIONS, name);
+            stage_skip(from->stage, STAGED_REACTION, SKIP_REACTIONS, name);
         free(emoji);
     }
     if (json_is_true(json_object_get(post, "is_pinned")))
@@ -247,7 +247,7 @@ static void changes_take(struct mattermost *from, const json_t *post,
 /* Return the key of a post's author. Mattermost attributes a webhook's posts to the user who
  * created the webhook. We attribute them to a bot instead, one per display name. The bot's key
  * contains a space so that it cannot collide with a username. */
-static const char *author_take(struct mattermost *from, const json_t *post, char key[KEY_BYTES])
+static const char *import_author(struct mattermost *from, const json_t *post, char key[KEY_BYTES])
 {
     const json_t *props = json_object_get(post, "props");
     const json_t *hooked = json_object_get(props, "from_webhook");
@@ -270,12 +270,12 @@ static const char *reason_to_skip(const json_t *post)
 {
     if (starts_with(json_member_text(post, "type"), "system_") &&
         json_array_size(json_object_get(post, "replies")) == 0)
-        return LEFT_NOTICES;
-    if (time_of(post, "create_at") == 0) return LEFT_UNDATED;
+        return SKIP_SYSTEM_MESSAGES;
+    if (time_of(post, "create_at") == 0) return SKIP_UNDATED;
     return has_text(post, "user") ? NULL : "messages without an author";
 }
 
-static void departure_take(struct mattermost *from, const json_t *post, const char *chat)
+static void import_departure(struct mattermost *from, const json_t *post, const char *chat)
 {
     const char *type = json_member_text(post, "type"), *user = "";
     if (starts_with(type, "system_leave_")) user = json_member_text(post, "user");
@@ -285,8 +285,8 @@ static void departure_take(struct mattermost *from, const json_t *post, const ch
 }
 
 /* Stage a post. Posts have no ids, so `key` is built from the time, author and content hash. */
-static int message_take(struct mattermost *from, json_t *post, const char *chat, const char *root,
-                        char key[KEY_BYTES])
+static int import_message(struct mattermost *from, json_t *post, const char *chat, const char *root,
+                          char key[KEY_BYTES])
 {
     struct buf text = {0};
     const json_t *files = json_object_get(post, "attachments");
@@ -296,12 +296,12 @@ static int message_take(struct mattermost *from, json_t *post, const char *chat,
              json_member_text(post, "user"),
              hash64_pair(slice_str(json_member_text(post, "message")),
                          slice_str(json_member_text(json_array_get(files, 0), "path"))));
-    departure_take(from, post, chat);
+    import_departure(from, post, chat);
     if (reason != NULL) return skip(from, STAGED_MESSAGE, reason, json_member_text(post, "type"));
     struct staged_message staged = {
         .chat = chat,
         .key = key,
-        .person = author_take(from, post, author),
+        .person = import_author(from, post, author),
         .root = root,
         .at_ms = time_of(post, "create_at"),
         .edited_ms = time_of(post, "edit_at"),
@@ -315,21 +315,21 @@ static int message_take(struct mattermost *from, json_t *post, const char *chat,
         buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
     for (size_t i = 0; i < json_array_size(files) && rv == 0; i++)
-        rv = file_take(from, json_member_text(json_array_get(files, i), "path"), staged.files);
-    if (rv == 0 && stage_message(from->stage, &staged)) changes_take(from, post, &staged);
+        rv = import_file(from, json_member_text(json_array_get(files, i), "path"), staged.files);
+    if (rv == 0 && stage_message(from->stage, &staged)) import_changes(from, post, &staged);
     json_decref(staged.mentions);
     json_decref(staged.files);
     buf_free(&text);
     return rv;
 }
 
-static int thread_take(struct mattermost *from, json_t *post, const char *chat)
+static int import_thread(struct mattermost *from, json_t *post, const char *chat)
 {
     char root[KEY_BYTES], key[KEY_BYTES];
     const json_t *replies = json_object_get(post, "replies");
-    int rv = message_take(from, post, chat, NULL, root);
+    int rv = import_message(from, post, chat, NULL, root);
     for (size_t i = 0; i < json_array_size(replies) && rv == 0; i++)
-        rv = message_take(from, json_array_get(replies, i), chat, root, key);
+        rv = import_message(from, json_array_get(replies, i), chat, root, key);
     return rv;
 }
 
@@ -341,28 +341,28 @@ static int thread_skip(struct mattermost *from, const json_t *post, const char *
     return 0;
 }
 
-static int post_take(struct mattermost *from, json_t *post)
+static int import_post(struct mattermost *from, json_t *post)
 {
     char chat[KEY_BYTES];
     (void)channel_key(chat, json_member_text(post, "team"), json_member_text(post, "channel"));
-    if (is_listed(from, chat)) return thread_take(from, post, chat);
+    if (is_listed(from, chat)) return import_thread(from, post, chat);
     return thread_skip(from, post, "posts in channels that the archive does not list", chat);
 }
 
-static int direct_post_take(struct mattermost *from, json_t *post)
+static int import_direct_post(struct mattermost *from, json_t *post)
 {
     char chat[KEY_BYTES];
     if (direct_stage(from, json_object_get(post, "channel_members"), chat))
-        return thread_take(from, post, chat);
+        return import_thread(from, post, chat);
     return thread_skip(from, post, "posts in direct chats without members, or with more than 8",
                        json_member_text(post, "user"));
 }
 
-static int emoji_take(struct mattermost *from, json_t *emoji)
+static int import_emoji(struct mattermost *from, json_t *emoji)
 {
     struct buf found = {0};
     const char *name = json_member_text(emoji, "name");
-    if (!has_text(emoji, "image")) return skip(from, STAGED_OTHER, LEFT_EMOJI, name);
+    if (!has_text(emoji, "image")) return skip(from, STAGED_OTHER, SKIP_EMOJI, name);
     file_find(from, json_member_text(emoji, "image"), &found);
     stage_emoji(from->stage, name, (const char *)found.data);
     buf_free(&found);
@@ -371,15 +371,15 @@ static int emoji_take(struct mattermost *from, json_t *emoji)
 
 /* ---- the whole export ---- */
 
-static int line_take(void *arg, json_t *line)
+static int import_line(void *arg, json_t *line)
 {
     static const struct {
         const char *type;
         int (*take)(struct mattermost *from, json_t *object);
-    } TYPES[] = {{"team", team_take},   {"channel", channel_take},
-                 {"user", user_take},   {"bot", bot_take},
-                 {"emoji", emoji_take}, {"direct_channel", direct_take},
-                 {"post", post_take},   {"direct_post", direct_post_take}};
+    } TYPES[] = {{"team", import_team},   {"channel", import_channel},
+                 {"user", import_user},   {"bot", import_bot},
+                 {"emoji", import_emoji}, {"direct_channel", import_direct},
+                 {"post", import_post},   {"direct_post", import_direct_post}};
     struct mattermost *from = arg;
     const char *type = json_member_text(line, "type");
     if (!from->versioned) {
@@ -402,7 +402,7 @@ static int mattermost_all(struct archive *archive)
     const char *path = archive->lines;
     struct mattermost from = {
         .archive = archive, .stage = archive->stage, .path = path, .teams = json_object()};
-    int rv = values_each(archive, path, line_take, &from);
+    int rv = values_each(archive, path, import_line, &from);
     if (rv == 0 && !from.versioned)
         rv = fail(&from, "not a Mattermost export, which must be JSON Lines in UTF-8, not UTF-16");
     json_decref(from.teams);

@@ -35,7 +35,7 @@ struct slack {
 /* ---- people and chats ---- */
 
 /* Stage a user. External (Slack Connect) users are deactivated, so that they cannot log in. */
-static int user_take(void *arg, json_t *user)
+static int read_user(void *arg, json_t *user)
 {
     struct slack *slack = arg;
     const json_t *profile = json_object_get(user, "profile");
@@ -47,7 +47,7 @@ static int user_take(void *arg, json_t *user)
     bool external = is_true(user, "is_stranger") || is_true(user, "is_external");
     bool guest = is_true(user, "is_restricted") || is_true(user, "is_ultra_restricted");
     if (key[0] == '\0') {
-        stage_skip(slack->stage, STAGED_USER, LEFT_NAMELESS_USERS, name);
+        stage_skip(slack->stage, STAGED_USER, SKIP_NAMELESS_USERS, name);
         return 0;
     }
     stage_person(slack->stage,
@@ -59,9 +59,9 @@ static int user_take(void *arg, json_t *user)
                                          .guest = guest || external,
                                          .gone = is_true(user, "deleted") || external});
     if (bot) stage_name(slack->stage, json_member_text(profile, "bot_id"), name);
-    if (is_true(user, "is_admin")) stage_left_out(slack->stage, LEFT_ADMINS, name);
+    if (is_true(user, "is_admin")) stage_left_out(slack->stage, SKIP_ADMINS, name);
     if (!bot && json_member_text(profile, "image_original")[0] != '\0')
-        stage_left_out(slack->stage, LEFT_PHOTOS, name);
+        stage_left_out(slack->stage, SKIP_PHOTOS, name);
     return 0;
 }
 
@@ -72,7 +72,7 @@ static bool is_named(const struct slack *slack, const json_t *chat)
 }
 
 /* Stage a channel's topic and purpose, converting both from Slack's mrkdwn. */
-static void topic_take(struct slack *slack, const char *key, const json_t *chat)
+static void read_topic(struct slack *slack, const char *key, const json_t *chat)
 {
     static const char *const NAMES[] = {"topic", "purpose"};
     struct buf texts[2] = {{0}};
@@ -88,7 +88,7 @@ static void topic_take(struct slack *slack, const char *key, const json_t *chat)
     buf_free(&texts[1]);
 }
 
-static int chat_take(void *arg, json_t *chat)
+static int read_chat(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
     const char *key = json_member_text(chat, "id"), *creator = json_member_text(chat, "creator");
@@ -97,7 +97,7 @@ static int chat_take(void *arg, json_t *chat)
     size_t i;
     json_t *member;
     if (!is_named(slack, chat)) {
-        stage_skip(slack->stage, STAGED_CHAT, LEFT_NAMELESS_CHATS, first_of(title, key));
+        stage_skip(slack->stage, STAGED_CHAT, SKIP_NAMELESS_CHATS, first_of(title, key));
         return 0;
     }
     if (kind == STAGED_OPEN && is_true(chat, "is_private")) kind = STAGED_PRIVATE;
@@ -111,7 +111,7 @@ static int chat_take(void *arg, json_t *chat)
         else
             stage_skip(slack->stage, STAGED_MEMBER, "members without an id", first_of(title, key));
     }
-    if (title[0] != '\0') topic_take(slack, key, chat);
+    if (title[0] != '\0') read_topic(slack, key, chat);
     return 0;
 }
 
@@ -152,7 +152,7 @@ static json_t *pins_of(const json_t *chat)
 
 /* Stage the messages in a chat's daily files. Each file is then removed from the `entries` table,
  * so that the files left at the end can be reported as belonging to no chat. */
-static int days_take(void *arg, json_t *chat)
+static int read_days(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
     struct buf folder = {0};
@@ -169,7 +169,7 @@ static int days_take(void *arg, json_t *chat)
                         "s", (const char *)folder.data);
         if (!stage_row(slack->stage, row)) break;
         char *day = mem_string(sql_text(row, 0));
-        rv = values_each(slack->archive, day, slack_message_take, &days);
+        rv = values_each(slack->archive, day, slack_message_read, &days);
         stage_do(slack->stage, "DELETE FROM entries WHERE path = ?", "s", day);
         free(day);
     }
@@ -189,7 +189,7 @@ struct extra {
     const char *path;
 };
 
-static int extra_take(void *arg, json_t *record)
+static int skip_extra(void *arg, json_t *record)
 {
     static const char *const REASONS[][2] = {{"canvases.json", "canvases"},
                                              {"/canvas_in_the_conversation.json", "canvases"},
@@ -207,7 +207,7 @@ static int extra_take(void *arg, json_t *record)
 }
 
 /* Report unsupported content. Damage in these files is ignored, because they are not imported. */
-static int extras_take(struct slack *slack)
+static int skip_extras(struct slack *slack)
 {
     uint64_t damaged = slack->archive->damaged;
     int rv = 0;
@@ -218,7 +218,7 @@ static int extras_take(struct slack *slack)
         "  'org_users.json', 'channels.json', 'groups.json', 'mpims.json', 'dms.json'))",
         "");
     while (rv == 0 && stage_row(slack->stage, row))
-        rv = values_each(slack->archive, stage_text(row, 0), extra_take,
+        rv = values_each(slack->archive, stage_text(row, 0), skip_extra,
                          &(struct extra){slack->stage, stage_text(row, 0)});
     slack->archive->damaged = damaged;
     return rv;
@@ -232,14 +232,14 @@ static int lists_each(struct slack *slack, int (*each)(void *arg, json_t *chat))
     for (size_t i = 0; i < ARRAY_COUNT(LISTS) && rv == 0; i++) {
         slack->list = &LISTS[i];
         if (archive_has(slack->archive, LISTS[i].path))
-            rv = values_require(slack->archive, LISTS[i].path, each, slack, each == chat_take);
+            rv = values_require(slack->archive, LISTS[i].path, each, slack, each == read_chat);
     }
     return rv;
 }
 
 /* Report JSON files that were not read, because they may be daily message files that were renamed.
  * Skip attachments, which have a Slack file id in their path. */
-static void strays_report(struct stage *stage)
+static void report_unread_files(struct stage *stage)
 {
     sqlite3_stmt *row =
         stage_query(stage,
@@ -257,7 +257,7 @@ static void strays_report(struct stage *stage)
     }
 }
 
-static int slack_all(struct archive *archive)
+static int read_export(struct archive *archive)
 {
     static const char *const USERS[] = {"users.json", "org_users.json"};
     struct slack slack = {.archive = archive, .stage = archive->stage};
@@ -267,12 +267,12 @@ static int slack_all(struct archive *archive)
     int rv = 0;
     for (size_t i = 0; i < ARRAY_COUNT(USERS) && rv == 0; i++)
         if (archive_has(archive, USERS[i]))
-            rv = values_require(archive, USERS[i], user_take, &slack, true);
-    if (rv == 0) rv = lists_each(&slack, chat_take);
-    if (rv == 0) rv = lists_each(&slack, days_take);
-    if (rv == 0) rv = extras_take(&slack);
-    strays_report(slack.stage);
+            rv = values_require(archive, USERS[i], read_user, &slack, true);
+    if (rv == 0) rv = lists_each(&slack, read_chat);
+    if (rv == 0) rv = lists_each(&slack, read_days);
+    if (rv == 0) rv = skip_extras(&slack);
+    report_unread_files(slack.stage);
     return rv;
 }
 
-const struct source SOURCE_SLACK = {.name = "Slack", .unique_keys = true, .read = slack_all};
+const struct source SOURCE_SLACK = {.name = "Slack", .unique_keys = true, .read = read_export};

@@ -38,7 +38,7 @@ static const struct command_option OPTIONS[] = {
 /* ---- interruptions ---- */
 
 /* Print a message and re-raise the signal. Every step is idempotent, so no cleanup is needed. */
-static void say_and_end(int number, const char *text)
+static void print_and_reraise(int number, const char *text)
 {
     if (output_is_json())
         text = "{\"error\":\"interrupted; run the same command again to resume\"}\n";
@@ -49,16 +49,16 @@ static void say_and_end(int number, const char *text)
 
 static void interrupted_reading(int number)
 {
-    say_and_end(number,
-                "\nparley: interrupted before anything was written; run the same command "
-                "again to start over\n");
+    print_and_reraise(number,
+                      "\nparley: interrupted before anything was written; run the same command "
+                      "again to start over\n");
 }
 
 static void interrupted_writing(int number)
 {
-    say_and_end(number,
-                "\nparley: interrupted; run the same command again to resume. Nothing will "
-                "be imported twice\n");
+    print_and_reraise(number,
+                      "\nparley: interrupted; run the same command again to resume. Nothing will "
+                      "be imported twice\n");
 }
 
 /* Install `handler` for SIGINT and SIGTERM. A signal that the parent process set to be ignored
@@ -127,7 +127,7 @@ static int write_cluster(struct cli *cli, struct import *import)
     int rv = record_begin(cli, cli->link, "import", replaced, import->source->name, &audit);
     if (rv != 0) return rv;
     on_interrupt(interrupted_writing);
-    int err = accounts_make(import);
+    int err = accounts_create(import);
     if (err == 0) err = chats_write(import);
     if (err == 0) err = emoji_write(import);
     if (err == 0) err = import->stage.err;
@@ -135,7 +135,7 @@ static int write_cluster(struct cli *cli, struct import *import)
     return err != 0 ? write_failed(import, err) : 0;
 }
 
-static int rehearse(struct import *import)
+static int run_dry(struct import *import)
 {
     int err = chats_write(import);
     if (err == 0) err = emoji_write(import);
@@ -192,7 +192,7 @@ static int import_archive(struct cli *cli, struct import *import)
     import->stage.yield = run_loop;
     import->stage.yield_arg = &heartbeat;
     rv = check_cluster(import, options);
-    if (rv == 0) rv = import->dry_run ? rehearse(import) : write_cluster(cli, import);
+    if (rv == 0) rv = import->dry_run ? run_dry(import) : write_cluster(cli, import);
     import->stage.yield = NULL;
     task_destroy(heartbeat.task);
     if (rv == 0) rv = report_finish(import, options->report);

@@ -55,15 +55,15 @@ struct import {
 /* Set import->repeated if an earlier import created any of the archive's groups. */
 MUST_CHECK int chats_find_earlier(struct import *import);
 
-/* Assign each staged user the id of their existing account, or of the account that accounts_make
+/* Assign each staged user the id of their existing account, or of the account that accounts_create
  * will create. If `unconfirmed` is set, also match accounts whose email address is not confirmed.
  * This writes nothing to the cluster. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int accounts_match(struct import *import, bool unconfirmed);
 /* Create the missing accounts, and record each user's account for later imports. */
-MUST_CHECK int accounts_make(struct import *import);
+MUST_CHECK int accounts_create(struct import *import);
 
 /* Count the users, and list erased users in the table `erased`, so that the import skips them. Call
- * this between accounts_match and accounts_make. */
+ * this between accounts_match and accounts_create. */
 MUST_CHECK int erased_find(struct import *import);
 
 /* Find the chat that --replace names, and check that it can be replaced. This writes nothing.

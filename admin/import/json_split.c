@@ -83,7 +83,7 @@ static int junk_end(struct json_split *split)
     }
     bool wide =
         !split->any_object && (split->text.data[0] >= 0xfe || memchr(junk.data, 0, junk.len));
-    const char *why = split->is_array ? JSON_SPLIT_ODD_ITEM : "expected a JSON object";
+    const char *why = split->is_array ? JSON_SPLIT_NOT_OBJECT : "expected a JSON object";
     return report(split, split->text_line, wide ? "the file is UTF-16; save it as UTF-8" : why);
 }
 

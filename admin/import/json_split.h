@@ -19,7 +19,7 @@
 enum { JSON_SPLIT_MEMORY_MAX = 160 << 20 };
 
 /* The error message for an array item that is not an object, such as null. */
-#define JSON_SPLIT_ODD_ITEM "an item of the list is not an object"
+#define JSON_SPLIT_NOT_OBJECT "an item of the list is not an object"
 /* The error message for a file that ends inside an object or an array. */
 #define JSON_SPLIT_TRUNCATED "unexpected end of file"
 

@@ -87,7 +87,7 @@ static int choose_title(struct imported_chat *chat)
         sqlite3_stmt *staged =
             stage_query(chat->stage, "SELECT 1 FROM chats WHERE title = ?", "s", chat->title.data);
         if (stage_row(chat->stage, staged)) continue;
-        int err = group_find_namesake(chat->task, chat->id, chat->title, &other);
+        int err = group_find_same_title(chat->task, chat->id, chat->title, &other);
         if (err != 0) return err;
         if (other.len == 0) break;
     }
@@ -109,7 +109,7 @@ int name_conflict_resolve(struct imported_chat *chat)
                          chat->task);
         err = task_wait(chat->task);
     }
-    if (err == 0) err = group_find_namesake(chat->task, chat->id, chat->title, &other);
+    if (err == 0) err = group_find_same_title(chat->task, chat->id, chat->title, &other);
     if (err != 0 || other.len == 0) return err;
     err = may_adopt(chat, other, &adoptable);
     if (err != 0) return err;

@@ -39,15 +39,16 @@ int64_t plan_make(struct plan *plan, const char *key)
     stage_do(stage, "DELETE FROM plan", "");
     stage_do(stage, "DELETE FROM stored", "");
     stage_do(stage, "DELETE FROM stored_files", "");
-    (void)stage_row_slowly(stage,
-                           stage_query(stage,
-                                       "INSERT INTO plan(event, at, kind, key, threaded, user)"
-                                       " SELECT e.rowid, at, kind, iif(kind = ?, e.key, NULL),"
-                                       "  about IS NOT NULL, id"
-                                       " FROM events e CROSS JOIN people ON people.key = person"
-                                       " WHERE chat = ? ORDER BY at, e.rowid",
-                                       "is", (int64_t)EVENT_MSG, key),
-                           "sorting a large chat");
+    (void)stage_row_with_progress(
+        stage,
+        stage_query(stage,
+                    "INSERT INTO plan(event, at, kind, key, threaded, user)"
+                    " SELECT e.rowid, at, kind, iif(kind = ?, e.key, NULL),"
+                    "  about IS NOT NULL, id"
+                    " FROM events e CROSS JOIN people ON people.key = person"
+                    " WHERE chat = ? ORDER BY at, e.rowid",
+                    "is", (int64_t)EVENT_MSG, key),
+        "sorting a large chat");
     return stage_number(stage, stage_query(stage, "SELECT max(n) FROM plan", ""));
 }
 
@@ -107,7 +108,7 @@ static bool file_id_of(struct plan *plan, const json_t *staged, char id[FILE_ID_
 {
     struct file file = {.chat = plan->chat};
     *why = archive_measure(&plan->import->archive, json_member_text(staged, "path"), &file);
-    if (*why == NULL) file_id_known(&file, slice_str(""), id);
+    if (*why == NULL) file_id_derive(&file, slice_str(""), id);
     return *why == NULL;
 }
 
@@ -196,7 +197,7 @@ struct plan_step plan_decide(struct plan *plan, sqlite3_stmt *event, seq_t seq)
     return step;
 }
 
-void plan_unsend(struct plan *plan)
+void plan_reset_sent(struct plan *plan)
 {
     stage_do(plan->stage,
              "UPDATE plan SET state = 0, seq = NULL WHERE n > ? AND n <= ? AND state = ?", "iii",

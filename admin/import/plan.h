@@ -86,7 +86,7 @@ struct plan_step {
 /* Decide whether and how to write the current row of plan_pending as record `seq`. */
 struct plan_step plan_decide(struct plan *plan, sqlite3_stmt *event, seq_t seq);
 /* After a failed write, reset the PLAN_SENT events after row plan->settled to PLAN_PENDING. */
-void plan_unsend(struct plan *plan);
+void plan_reset_sent(struct plan *plan);
 void plan_set_state(struct plan *plan, int64_t row, enum plan_state state);
 
 /* Whether the stored message with the original timestamp `at_ms` has a file with this name or

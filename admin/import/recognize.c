@@ -144,7 +144,7 @@ static int fail_unknown(struct archive *archive)
 }
 
 /* Make all paths relative to the export's folder. */
-static void drop_top(struct stage *stage, const char *top)
+static void strip_root_folder(struct stage *stage, const char *top)
 {
     sqlite3_stmt *row = stage_query(
         stage, "SELECT path FROM entries WHERE instr(path, ?) != 1 AND path NOT GLOB '*.DS_Store'",
@@ -178,7 +178,7 @@ int source_recognize(struct archive *archive, const struct source **source)
         rv = cli_fail(EXIT_FAILED,
                       "%s has several exports, such as %s%s and %s%s; import one at a time",
                       archive->path, top, lines, stage_text(row, TOP), stage_text(row, LINES));
-    if (rv == 0 && top[0] != '\0') drop_top(stage, top);
+    if (rv == 0 && top[0] != '\0') strip_root_folder(stage, top);
     *source = lines[0] == '\0' ? &SOURCE_SLACK : &SOURCE_MATTERMOST;
     archive->lines = lines;
     free(top);

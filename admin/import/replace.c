@@ -196,7 +196,7 @@ static int retire(struct imported_chat *chat)
         txn->txn.trim = last + 1;
         return sync_commit(txn);
     }
-    group_describe(txn, "{\"send\":\"admins\"}", false);
+    group_write_settings(txn, "{\"send\":\"admins\"}", false);
     db_drop(txn, slice_str(CHAT_TITLE));
     db_drop(txn, slice_str(CHAT_TOPIC));
     int err = kick_members(txn);

@@ -42,9 +42,9 @@ static const char *remark_text(const char *value)
          "chats that already exist with different messages"},
         {"days of chats that the archive does not list",
          "days of messages whose chat is missing from the archive's list of chats"},
-        {LEFT_EMOJI, "custom emoji whose images are not in the archive"},
+        {SKIP_EMOJI, "custom emoji whose images are not in the archive"},
         {"reactions beyond 900 to one message", "reactions over the limit of 900 per message"},
-        {LEFT_NOTICES, "system messages (joins and the like)"},
+        {SKIP_SYSTEM_MESSAGES, "system messages (joins and the like)"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(TEXTS); i++)
         if (strcmp(value, TEXTS[i][0]) == 0) return TEXTS[i][1];
@@ -88,7 +88,7 @@ void report_count_read(struct import *import)
                     "?3), count(*)"
                     " FROM events",
                     "iii", (int64_t)EVENT_MSG, (int64_t)EVENT_REACT, (int64_t)EVENT_PIN);
-    if (!stage_row_slowly(&import->stage, row, "counting the records")) return;
+    if (!stage_row_with_progress(&import->stage, row, "counting the records")) return;
     for (size_t i = 0; i < ARRAY_COUNT(ORDER); i++)
         import->tally[ORDER[i]].read += (uint64_t)sqlite3_column_int64(row, (int)i);
     import->progress.chats_total = (uint64_t)sqlite3_column_int64(row, 1);

@@ -49,7 +49,7 @@ static bool link_external(const json_t *file, const char *name, struct buf *text
     return true;
 }
 
-static void file_take(struct archive *archive, const json_t *file, json_t *files, struct buf *text)
+static void read_file(struct archive *archive, const json_t *file, json_t *files, struct buf *text)
 {
     char path[64];
     const char *name = first_of(json_member_text(file, "name"), json_member_text(file, "id"));
@@ -71,29 +71,31 @@ static void file_take(struct archive *archive, const json_t *file, json_t *files
                                            json_object_get(file, "original_h")));
 }
 
-static void list_take(struct archive *archive, const json_t *list, json_t *files, struct buf *text)
+static void read_file_list(struct archive *archive, const json_t *list, json_t *files,
+                           struct buf *text)
 {
     for (size_t i = 0; i < json_array_size(list); i++)
-        file_take(archive, json_array_get(list, i), files, text);
+        read_file(archive, json_array_get(list, i), files, text);
 }
 
 /* Collect a message's files, including those of shared messages, which are in `attachments`. */
-static void files_take(struct archive *archive, const json_t *message, json_t *files,
+static void read_files(struct archive *archive, const json_t *message, json_t *files,
                        struct buf *text)
 {
     const json_t *list = json_object_get(message, "files");
     const json_t *attachments = json_object_get(message, "attachments");
     if (has_subtype(message, "file_share") && !json_is_array(list)) /* The pre-2018 format. */
-        file_take(archive, json_object_get(message, "file"), files, text);
-    list_take(archive, list, files, text);
+        read_file(archive, json_object_get(message, "file"), files, text);
+    read_file_list(archive, list, files, text);
     for (size_t i = 0; i < json_array_size(attachments); i++)
-        list_take(archive, json_object_get(json_array_get(attachments, i), "files"), files, text);
+        read_file_list(archive, json_object_get(json_array_get(attachments, i), "files"), files,
+                       text);
 }
 
 /* ---- authors ---- */
 
 /* Stage the author, because webhooks and external users are described only in their messages. */
-static const char *author_take(struct stage *stage, const json_t *message)
+static const char *read_author(struct stage *stage, const json_t *message)
 {
     const char *user = json_member_text(message, "user");
     if (user[0] == '\0') user = json_member_text(json_object_get(message, "comment"), "user");
@@ -111,7 +113,7 @@ static const char *author_take(struct stage *stage, const json_t *message)
 
 /* Take a bot's name from a system message such as "added an integration to this channel:
  * <https://example.slack.com/services/B0AB|name>". */
-static void integration_take(struct stage *stage, const json_t *message)
+static void read_integration(struct stage *stage, const json_t *message)
 {
     static const char *const ENTITIES[][2] = {{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}};
     const char *at =
@@ -147,7 +149,7 @@ static const json_t *reactions_of(const json_t *message)
                              : json_object_get(json_object_get(message, owner), "reactions");
 }
 
-static void reaction_take(struct stage *stage, const json_t *reaction,
+static void read_reaction(struct stage *stage, const json_t *reaction,
                           const struct staged_message *staged)
 {
     const char *name = json_member_text(reaction, "name");
@@ -159,19 +161,19 @@ static void reaction_take(struct stage *stage, const json_t *reaction,
         if (json_string_length(user) > 0 && name[0] != '\0')
             stage_reaction(stage, staged, json_string_value(user), emoji);
         else
-            stage_skip(stage, STAGED_REACTION, LEFT_REACTIONS, name);
+            stage_skip(stage, STAGED_REACTION, SKIP_REACTIONS, name);
     }
     if (json_number_value(json_object_get(reaction, "count")) > (double)json_array_size(users))
         stage_left_out(stage, "reactions for which Slack lists only some of the users", name);
     free(emoji);
 }
 
-static void changes_take(struct slack_chat *chat, const json_t *message,
-                         const struct staged_message *staged)
+static void read_reactions_and_pin(struct slack_chat *chat, const json_t *message,
+                                   const struct staged_message *staged)
 {
     const json_t *reactions = reactions_of(message);
     for (size_t i = 0; i < json_array_size(reactions); i++)
-        reaction_take(chat->archive->stage, json_array_get(reactions, i), staged);
+        read_reaction(chat->archive->stage, json_array_get(reactions, i), staged);
     if (json_array_size(json_object_get(message, "pinned_to")) == 0 &&
         json_object_get(chat->pins, staged->key) == NULL)
         return;
@@ -191,7 +193,7 @@ static bool has_replies(const json_t *message)
 }
 
 /* Whether the subtype is one of Slack's system messages. */
-static bool is_notice(const char *subtype)
+static bool is_system_message(const char *subtype)
 {
     static const char *const BEGIN[] = {"channel_",   "group_",  "bot_add",
                                         "bot_remove", "pinned_", "unpinned_item"};
@@ -205,14 +207,14 @@ static const char *reason_to_skip(const json_t *message)
 {
     const char *subtype = json_member_text(message, "subtype");
     if (starts_with(subtype, "message_")) return "earlier versions of edited and deleted messages";
-    if (is_notice(subtype) && !has_replies(message)) return LEFT_NOTICES;
-    return time_of(json_member_text(message, "ts")) == 0 ? LEFT_UNDATED : NULL;
+    if (is_system_message(subtype) && !has_replies(message)) return SKIP_SYSTEM_MESSAGES;
+    return time_of(json_member_text(message, "ts")) == 0 ? SKIP_UNDATED : NULL;
 }
 
 /* If a thread reply was also sent to the channel, stage a second copy for the channel. No copy is
  * needed if the thread's root is not in the archive, because the reply itself then goes to the
  * channel. */
-static void broadcast_take(struct stage *stage, const json_t *message, struct staged_message copy)
+static void read_broadcast(struct stage *stage, const json_t *message, struct staged_message copy)
 {
     char key[TS_BYTES_MAX + sizeof("/channel")];
     bool broadcast = has_subtype(message, "thread_broadcast") ||
@@ -238,7 +240,7 @@ static void message_stage(struct slack_chat *chat, json_t *message)
     bool huddle = has_subtype(message, "huddle_thread");
     struct staged_message staged = {.chat = chat->key,
                                     .key = ts,
-                                    .person = author_take(stage, message),
+                                    .person = read_author(stage, message),
                                     .root = root[0] == '\0' || strcmp(root, ts) == 0 ? NULL : root,
                                     .root_at_ms = time_of(root),
                                     .at_ms = time_of(ts),
@@ -247,25 +249,25 @@ static void message_stage(struct slack_chat *chat, json_t *message)
                                     .mentions = json_array(),
                                     .files = json_array()};
     markup_slack(stage, message, &text, staged.mentions);
-    files_take(chat->archive, message, staged.files, &text);
+    read_files(chat->archive, message, staged.files, &text);
     if (text.len == 0 && huddle) buf_str(&text, "A huddle started.");
     if (text.len == 0 && json_array_size(staged.files) == 0 && has_replies(message))
         buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
-    if (stage_message(stage, &staged)) changes_take(chat, message, &staged);
-    broadcast_take(stage, message, staged);
+    if (stage_message(stage, &staged)) read_reactions_and_pin(chat, message, &staged);
+    read_broadcast(stage, message, staged);
     json_decref(staged.mentions);
     json_decref(staged.files);
     buf_free(&text);
 }
 
-int slack_message_take(void *arg, json_t *message)
+int slack_message_read(void *arg, json_t *message)
 {
     struct slack_chat *chat = arg;
     struct stage *stage = chat->archive->stage;
     const char *subtype = json_member_text(message, "subtype"), *reason = reason_to_skip(message);
     if (starts_with(subtype, "bot_") && !has_subtype(message, "bot_message"))
-        integration_take(stage, message);
+        read_integration(stage, message);
     if (has_subtype(message, "channel_leave") || has_subtype(message, "group_leave"))
         owners_note_departure(stage, chat->key, json_member_text(message, "user"),
                               time_of(json_member_text(message, "ts")));

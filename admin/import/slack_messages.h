@@ -19,7 +19,7 @@ struct slack_chat {
 
 /* Stage one message, as a values_each callback. `chat` is a struct slack_chat. Returns 0, or an
  * exit code after printing an error. */
-int slack_message_take(void *chat, json_t *message);
+int slack_message_read(void *chat, json_t *message);
 
 static inline const char *first_of(const char *one, const char *other)
 {

@@ -21,14 +21,14 @@ extern const struct source SOURCE_SLACK, SOURCE_MATTERMOST;
 MUST_CHECK int source_recognize(struct archive *archive, const struct source **source);
 
 /* Reasons for skipping a record, shared by all sources. */
-#define LEFT_NOTICES "notices, such as who joined"
-#define LEFT_UNDATED "messages without a valid timestamp"
-#define LEFT_EMOJI "pictures of custom emoji"
-#define LEFT_REACTIONS "reactions without a user or an emoji"
-#define LEFT_NAMELESS_USERS "users without an id"
-#define LEFT_NAMELESS_CHATS "chats without an id or a name"
-#define LEFT_PHOTOS "profile photos"
-#define LEFT_ADMINS "administrator roles"
+#define SKIP_SYSTEM_MESSAGES "notices, such as who joined"
+#define SKIP_UNDATED "messages without a valid timestamp"
+#define SKIP_EMOJI "pictures of custom emoji"
+#define SKIP_REACTIONS "reactions without a user or an emoji"
+#define SKIP_NAMELESS_USERS "users without an id"
+#define SKIP_NAMELESS_CHATS "chats without an id or a name"
+#define SKIP_PHOTOS "profile photos"
+#define SKIP_ADMINS "administrator roles"
 
 /* Placeholder text for an empty message that is imported because it has replies. */
 #define EMPTY_ROOT "(no text)"

@@ -22,7 +22,7 @@ enum {
     EMOJI_BYTES_MAX = 64,
 };
 
-#define LEFT_TWICE "records that the archive has twice"
+#define SKIP_DUPLICATE "records that the archive has twice"
 
 _Static_assert(EVENT_MSG == 1 && EVENT_CALL == 20, "the index stored_native has these numbers");
 
@@ -174,7 +174,7 @@ static int show_progress(void *arg)
     return 0;
 }
 
-bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing)
+bool stage_row_with_progress(struct stage *stage, sqlite3_stmt *statement, const char *doing)
 {
     enum { INSTRUCTIONS = 1000000 }; /* SQLite takes a few milliseconds for this many. */
     if (stage->err != 0) return false;
@@ -250,7 +250,7 @@ void stage_name(struct stage *stage, const char *key, const char *name)
 }
 
 /* A user whom the archive mentions but does not define is staged as deactivated. */
-static void person_named(struct stage *stage, const char *key)
+static void ensure_person(struct stage *stage, const char *key)
 {
     stage_person(stage, &(struct staged_person){.key = key, .name = key, .gone = true});
 }
@@ -293,7 +293,7 @@ void stage_topic(struct stage *stage, const char *key, const char *topic, const 
 
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads)
 {
-    person_named(stage, person);
+    ensure_person(stage, person);
     stage_do(stage, "INSERT OR IGNORE INTO members VALUES(?, ?, ?, ?, ?, 0)", "ssiii", chat, person,
              (int64_t)leads, stage->file, stage->line);
 }
@@ -314,7 +314,7 @@ size_t stage_piece(struct slice text)
 }
 
 /* Returns up to `count` list items as JSON text, or NULL if there are none. The caller frees it. */
-static char *some_of(const json_t *list, size_t from, size_t count)
+static char *dump_range(const json_t *list, size_t from, size_t count)
 {
     if (from >= json_array_size(list)) return NULL;
     json_t *some = json_array();
@@ -348,8 +348,8 @@ static bool piece_add(struct stage *stage, const struct staged_message *message,
 {
     /* Reserve a tag for each file, and one for the original timestamp. */
     enum { MENTIONS_MAX = RECORD_TAGS_MAX - FILES_MAX - 1 };
-    char *files = some_of(message->files, number * FILES_MAX, FILES_MAX);
-    char *mentions = number > 0 ? NULL : some_of(message->mentions, 0, MENTIONS_MAX);
+    char *files = dump_range(message->files, number * FILES_MAX, FILES_MAX);
+    char *mentions = number > 0 ? NULL : dump_range(message->mentions, 0, MENTIONS_MAX);
     stage_do(stage,
              "INSERT OR IGNORE INTO events VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?)",
              "siisssiiiibssb", message->chat, message->at_ms, (int64_t)EVENT_MSG,
@@ -371,11 +371,11 @@ bool stage_message(struct stage *stage, const struct staged_message *message)
 {
     /* The text without control characters, which would take six bytes each in JSON. */
     struct buf plain = {0};
-    const uint8_t *said = message->text.data;
+    const uint8_t *raw = message->text.data;
     size_t number = 0;
     bool added = true;
     for (size_t i = 0; i < message->text.len; i++)
-        if (said[i] >= ' ' || said[i] == '\n' || said[i] == '\t') buf_u8(&plain, said[i]);
+        if (raw[i] >= ' ' || raw[i] == '\n' || raw[i] == '\t') buf_u8(&plain, raw[i]);
     struct reader text = reader_of(buf_bytes(&plain));
     while (added &&
            (reader_left(&text) > 0 || number * FILES_MAX < json_array_size(message->files))) {
@@ -383,23 +383,23 @@ bool stage_message(struct stage *stage, const struct staged_message *message)
         added = piece_add(stage, message, number++, read_bytes(&text, bytes));
     }
     buf_free(&plain);
-    if (number > 0) person_named(stage, message->person);
+    if (number > 0) ensure_person(stage, message->person);
     if (number == 0) stage_skip(stage, STAGED_MESSAGE, "messages without text or files", "");
-    if (!added) stage_skip(stage, STAGED_MESSAGE, LEFT_TWICE, "");
+    if (!added) stage_skip(stage, STAGED_MESSAGE, SKIP_DUPLICATE, "");
     return added && number > 0;
 }
 
 static void change_add(struct stage *stage, const struct staged_message *message,
                        enum event_kind kind, const char *person, struct slice text)
 {
-    person_named(stage, person);
+    ensure_person(stage, person);
     stage_do(stage,
              "INSERT OR IGNORE INTO events(chat, at, kind, about, person, text, file, line, key)"
              " VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?4 || char(10) || ?5 || char(10) || ?6)",
              "siissbii", message->chat, message->at_ms, (int64_t)kind, message->key, person, text,
              stage->file, stage->line);
     if (sqlite3_changes(stage->db) == 0)
-        stage_skip(stage, kind == EVENT_PIN ? STAGED_PIN : STAGED_REACTION, LEFT_TWICE, "");
+        stage_skip(stage, kind == EVENT_PIN ? STAGED_PIN : STAGED_REACTION, SKIP_DUPLICATE, "");
 }
 
 void stage_reaction(struct stage *stage, const struct staged_message *message, const char *person,
@@ -419,7 +419,7 @@ void stage_emoji(struct stage *stage, const char *name, const char *path)
 {
     stage_do(stage, "INSERT OR IGNORE INTO emoji VALUES(?, ?, ?, ?)", "ssii", name, path,
              stage->file, stage->line);
-    if (sqlite3_changes(stage->db) == 0) stage_skip(stage, STAGED_OTHER, LEFT_TWICE, name);
+    if (sqlite3_changes(stage->db) == 0) stage_skip(stage, STAGED_OTHER, SKIP_DUPLICATE, name);
 }
 
 void stage_pin(struct stage *stage, const struct staged_message *message, const char *person)

@@ -44,7 +44,7 @@ bool stage_row(struct stage *stage, sqlite3_stmt *statement);
  * too. */
 void stage_yield(struct stage *stage);
 /* Like stage_row, but for a slow query. `doing` is shown as the progress message while it runs. */
-bool stage_row_slowly(struct stage *stage, sqlite3_stmt *statement, const char *doing);
+bool stage_row_with_progress(struct stage *stage, sqlite3_stmt *statement, const char *doing);
 /* Run the statement, and return the first column of the first row, or 0 if there is no row. */
 int64_t stage_number(struct stage *stage, sqlite3_stmt *statement);
 /* Run a statement that returns no rows. */

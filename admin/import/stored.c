@@ -86,7 +86,7 @@ struct slice stored_times_extend(struct plan *plan)
 
 /* ---- reading records ---- */
 
-struct reading {
+struct scan_state {
     struct plan *plan;
     struct pieces pieces;
     int64_t ordered_ms; /* The original time of the last record that was imported in time order. */
@@ -108,19 +108,19 @@ static struct reader tags_of(const struct record_view *record)
     return tags;
 }
 
-static int64_t number_beside(const struct record_view *record, const char *name)
+static int64_t payload_number(const struct record_view *record, const char *name)
 {
     struct slice value;
     return event_beside(record, name, &value) ? slice_integer(value) : 0;
 }
 
 /* Return an imported record's original timestamp, or 0 if deletion has erased it. */
-static int64_t original_time(struct reading *reading, const struct record_view *record)
+static int64_t original_time(struct scan_state *reading, const struct record_view *record)
 {
     struct reader tags = tags_of(record);
     struct slice tagged;
     if (next_tag(&tags, IMPORTED_TAG, &tagged)) return slice_integer(tagged);
-    int64_t at_ms = number_beside(record, IMPORTED_AT);
+    int64_t at_ms = payload_number(record, IMPORTED_AT);
     if (at_ms == 0 && pieces_seek(&reading->pieces, record->seq) &&
         reading->pieces.at.last == record->seq)
         at_ms = (int64_t)reading->pieces.at.time_ms;
@@ -167,7 +167,7 @@ static void add_files(struct stage *stage, const struct record_view *record, int
 }
 
 /* Record the earliest and latest possible original time of a deleted message. */
-static void add_deleted(struct reading *reading, seq_t seq, int64_t at_ms)
+static void add_deleted(struct scan_state *reading, seq_t seq, int64_t at_ms)
 {
     bool covered = pieces_seek(&reading->pieces, seq);
     int64_t latest_ms = covered ? (int64_t)reading->pieces.at.time_ms : INT64_MAX;
@@ -191,7 +191,7 @@ static bool is_late_file(const struct record_view *record)
     return record->ref != 0;
 }
 
-static void add_record(struct reading *reading, const struct record_view *record)
+static void add_record(struct scan_state *reading, const struct record_view *record)
 {
     struct plan *plan = reading->plan;
     bool imported = imported_is(record), erased = (record->flags & RECORD_ERASED) != 0;
@@ -211,7 +211,7 @@ static void add_record(struct reading *reading, const struct record_view *record
              (int64_t)message, (int64_t)(message && record->seq > plan->acknowledged), at_ms,
              plan->newest_ms, (int64_t)clamped,
              message || record->kind == EVENT_REACT ? body_hash(record) : 0,
-             record->kind == EVENT_EDIT ? number_beside(record, IMPORTED_EDITED) : 0);
+             record->kind == EVENT_EDIT ? payload_number(record, IMPORTED_EDITED) : 0);
     if (has_files) add_files(plan->stage, record, at_ms);
     if (message && erased) add_deleted(reading, record->seq, at_ms);
     if (record->kind == EVENT_DEL)
@@ -234,7 +234,7 @@ static void note_expired(struct plan *plan, seq_t first, int64_t time_ms)
  * --replace, so they do not count as expired, and their messages are imported again. */
 static int read_records(struct plan *plan, seq_t replaced)
 {
-    struct reading reading = {.plan = plan, .pieces = pieces_of(plan)};
+    struct scan_state reading = {.plan = plan, .pieces = pieces_of(plan)};
     struct db_scan *scan = scan_records(plan->task, plan->chat);
     seq_t known = plan->acknowledged > replaced ? plan->acknowledged : replaced;
     if (plan->scanned > 0) scan->query.from = plan->scanned + 1;

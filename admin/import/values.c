@@ -20,7 +20,7 @@ static int take_value(void *arg, uint64_t line, json_t *object, const char *why)
     stage_place(values->archive->stage, values->path, line);
     if (object != NULL) return values->each(values->arg, object);
     snprintf(text, sizeof(text), "line %" PRIu64 ": %s", line, why);
-    bool damaged = strcmp(why, JSON_SPLIT_ODD_ITEM) != 0;
+    bool damaged = strcmp(why, JSON_SPLIT_NOT_OBJECT) != 0;
     if (values->required && damaged) return archive_fail(values->archive, values->path, text);
     if (!values->report) return 0;
     char detail[sizeof(text) + 100];

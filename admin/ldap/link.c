@@ -24,7 +24,7 @@ struct match {
     /* Must come first, because compare_users treats a match as the string `account.user`. */
     struct managed_account account;
     const struct ldap_person *person;
-    const char *obstacle; /* Why the account cannot be linked to `person`, or NULL. */
+    const char *skip_reason; /* Why the account cannot be linked to `person`, or NULL. */
 };
 
 static int read_account(struct cli *cli, struct person_view *user, struct managed_account *account)
@@ -78,7 +78,7 @@ static int match_by_email(struct task *task, const struct ldap_request *found, s
         int err = managed_find_local(task, match.person->email, &match.account, &confirmed);
         if (err == ERR_NOT_FOUND) continue;
         if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the accounts: %s", err_text(err));
-        if (!confirmed) match.obstacle = "the account's address is not confirmed";
+        if (!confirmed) match.skip_reason = "the account's address is not confirmed";
         buf_put(matches, &match, sizeof(match));
     }
     struct match *all = (struct match *)matches->data;
@@ -86,13 +86,13 @@ static int match_by_email(struct task *task, const struct ldap_request *found, s
     if (count > 0) qsort(all, count, sizeof(*all), compare_users);
     for (size_t i = 1; i < count; i++)
         if (compare_users(&all[i - 1], &all[i]) == 0)
-            all[i - 1].obstacle = all[i].obstacle = "several entries have this address";
+            all[i - 1].skip_reason = all[i].skip_reason = "several entries have this address";
     return 0;
 }
 
 /* ---- linking ---- */
 
-/* Link one account to its LDAP entry. On a conflict, this sets match->obstacle and returns 0. */
+/* Link one account to its LDAP entry. On a conflict, this sets match->skip_reason and returns 0. */
 static int link_one(struct cli *cli, const struct ldap_settings *settings, struct match *match)
 {
     const struct link_flags *flags = cli->options;
@@ -102,7 +102,7 @@ static int link_one(struct cli *cli, const struct ldap_settings *settings, struc
     struct audit *audit;
     int err = managed_find(task, entry.id, &other);
     if (err == 0 && strcmp(other.user, match->account.user) != 0)
-        match->obstacle =
+        match->skip_reason =
             task_format(task, "the entry is linked to %s; unlink that first", other.user).data;
     if (err == 0 || (err == ERR_NOT_FOUND && flags->dry_run)) return 0;
     if (err == ERR_NOT_FOUND) {
@@ -112,8 +112,8 @@ static int link_one(struct cli *cli, const struct ldap_settings *settings, struc
         record_end(cli->link, audit, err);
     }
     if (err == ERR_EXISTS || err == ERR_REJECTED)
-        match->obstacle = "the account or the entry has just changed; try again later";
-    if (err == 0 || match->obstacle != NULL) return 0;
+        match->skip_reason = "the account or the entry has just changed; try again later";
+    if (err == 0 || match->skip_reason != NULL) return 0;
     return cli_fail(EXIT_FAILED, "%s: %s", match->account.user, err_text(err));
 }
 
@@ -129,18 +129,18 @@ static int link_all(struct cli *cli, const struct ldap_settings *settings,
     for (size_t i = 0; i < count; i++, task_free_since(cli->link->task, mark)) {
         struct match match = ((const struct match *)matches->data)[i];
         output_progress("linking: %zu of %zu", i, count);
-        if (match.obstacle == NULL) rv = link_one(cli, settings, &match);
+        if (match.skip_reason == NULL) rv = link_one(cli, settings, &match);
         if (rv != 0) break;
         const struct managed_entry entry = sync_entry(settings, match.person);
         const char *role = managed_role_name(managed_role_of(&match.account, &entry));
-        bool ok = match.obstacle == NULL;
+        bool ok = match.skip_reason == NULL;
         linked += ok;
         output_row(&table,
                    json_pack("{s:s, s:o, s:s, s:s*}", "user", match.account.user, "dn",
                              json_of_text(slice_str(match.person->dn)), "role", role, "skipped",
-                             match.obstacle),
+                             match.skip_reason),
                    "%s\t%s\t%s\t%s", ok ? verb : "skipped", match.account.user, match.person->dn,
-                   ok ? role : match.obstacle);
+                   ok ? role : match.skip_reason);
     }
     (void)output_result(
         json_pack("{s:b, s:o*}", "dry_run", flags->dry_run, "links", output_table_finish(&table)),

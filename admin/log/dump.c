@@ -238,16 +238,16 @@ static bool txn_cold_print(struct dump *dump, const struct txn *txn)
         view.first = cold_piece_first(view.last);
         return piece_line(dump, "txn.piece", &view);
     }
-    bool taken = true;
+    bool ok = true;
     struct slice records = txn->cold_kind == TXN_COLD_RECALL ? txn->cold : slice_str("");
-    for (struct record_view record; taken && next_record(&records, &record);) {
+    for (struct record_view record; ok && next_record(&records, &record);) {
         line_begin(dump, "txn.recall", txn->stream);
         number_put(dump, "seq", record.seq);
         number_put(dump, "kind", record.kind);
         bytes_put(dump, "payload", record.payload);
-        taken = line_end(dump);
+        ok = line_end(dump);
     }
-    return taken;
+    return ok;
 }
 
 static int cold_open(struct dump *dump, struct cli_link *link, const struct cold_options *options)
@@ -276,41 +276,41 @@ static int cold_close(struct dump *dump, const struct cold_options *options, int
 
 static bool txn_attributes_print(struct dump *dump, const struct txn *txn)
 {
-    bool taken = true;
-    for (unsigned i = 0; i < txn->sets_count && taken; i++) {
+    bool ok = true;
+    for (unsigned i = 0; i < txn->sets_count && ok; i++) {
         bool drop = (txn->sets[i].flags & TXN_SET_DROP) != 0;
         line_begin(dump, drop ? "txn.drop" : "txn.set", txn->stream);
         bytes_put(dump, "key", txn->sets[i].key);
         if (!drop) bytes_put(dump, "value", txn->sets[i].value);
-        taken = line_end(dump);
+        ok = line_end(dump);
     }
-    for (unsigned i = 0; i < txn->advances_count && taken; i++) {
+    for (unsigned i = 0; i < txn->advances_count && ok; i++) {
         bool written = (txn->advances[i].flags & TXN_ADVANCE_WRITTEN) != 0;
         line_begin(dump, "txn.advance", txn->stream);
         bytes_put(dump, "key", txn->advances[i].key);
         flag_put(dump, "to_last", written);
         if (!written) number_put(dump, "seq", txn->advances[i].seq);
-        taken = line_end(dump);
+        ok = line_end(dump);
     }
-    return taken;
+    return ok;
 }
 
 static bool txn_records_print(struct dump *dump, const struct txn *txn)
 {
-    bool taken = true;
-    for (unsigned i = 0; i < txn->erases_count && taken; i++) {
+    bool ok = true;
+    for (unsigned i = 0; i < txn->erases_count && ok; i++) {
         line_begin(dump, "txn.erase", txn->stream);
         number_put(dump, "seq", txn->erases[i]);
-        taken = line_end(dump);
+        ok = line_end(dump);
     }
-    for (unsigned i = 0; i < txn->records_count && taken; i++) {
+    for (unsigned i = 0; i < txn->records_count && ok; i++) {
         line_begin(dump, "txn.record", txn->stream);
         number_put(dump, "kind", txn->records[i].kind);
         if (txn->records[i].ref != 0) number_put(dump, "ref", txn->records[i].ref);
         bytes_put(dump, "payload", txn->records[i].payload);
-        taken = line_end(dump);
+        ok = line_end(dump);
     }
-    return taken;
+    return ok;
 }
 
 static bool txn_print(void *arg, index_t index, int64_t time_ms, const struct txn *txn)

@@ -64,7 +64,7 @@ struct search {
 
 /* ---- search strings ---- */
 
-static void lower_keep(struct buf *out, struct slice bytes)
+static void copy_lowercase(struct buf *out, struct slice bytes)
 {
     const uint8_t *from = bytes.data;
     out->len = 0;
@@ -81,9 +81,9 @@ static void text_init(struct text *text, const char *given)
     char *escaped = json_dumps(string, JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
     text->given = given;
     words_of(slice_str(given), &words);
-    lower_keep(&text->forms[0], slice_str(given));
-    lower_keep(&text->forms[1], (struct slice){escaped + 1, strlen(escaped) - 2});
-    if (words.text.len >= TEXT_BYTES_MIN) lower_keep(&text->forms[2], buf_bytes(&words.text));
+    copy_lowercase(&text->forms[0], slice_str(given));
+    copy_lowercase(&text->forms[1], (struct slice){escaped + 1, strlen(escaped) - 2});
+    if (words.text.len >= TEXT_BYTES_MIN) copy_lowercase(&text->forms[2], buf_bytes(&words.text));
     for (unsigned i = 1; i < FORMS; i++)
         if (slice_equal(buf_bytes(&text->forms[i]), buf_bytes(&text->forms[0])))
             text->forms[i].len = 0;
@@ -124,20 +124,20 @@ static void report_unsearchable(struct search *search, const char *path, const c
 
 /* ---- searching a file ---- */
 
-static void content_take(void *arg, struct slice stream, struct slice bytes)
+static void search_content(void *arg, struct slice stream, struct slice bytes)
 {
     struct search *search = arg;
-    lower_keep(&search->lower, bytes);
+    copy_lowercase(&search->lower, bytes);
     for (struct text *text = search->texts; text < search->texts + search->texts_count; text++)
         if (text_find(text, &search->lower) != NULL && text->count++ == 0)
             snprintf(text->where, WHERE_BYTES, "%.*s", (int)stream.len, (const char *)stream.data);
 }
 
 /* Search cold records. A match is reported for each local file that holds their decryption key. */
-static void records_take(void *arg, const struct piece_view *view, struct slice records)
+static void search_cold_records(void *arg, const struct piece_view *view, struct slice records)
 {
     ((struct search *)arg)->pieces_searched++;
-    content_take(arg, view->stream, records);
+    search_content(arg, view->stream, records);
 }
 
 static void cold_check(struct search *search, int err)
@@ -147,7 +147,7 @@ static void cold_check(struct search *search, int err)
     search->cold.objects = NULL;
 }
 
-static void piece_take(void *arg, struct slice stream, const struct cold_piece *piece)
+static void queue_cold_piece(void *arg, struct slice stream, const struct cold_piece *piece)
 {
     struct search *search = arg;
     search->pieces_count++;
@@ -169,7 +169,7 @@ static void bytes_search(struct search *search, struct slice file, const struct 
             xts_decrypt(key->bytes, wal, file, from, piece.len, &search->decrypted);
             piece = buf_bytes(&search->decrypted);
         }
-        lower_keep(&search->lower, piece);
+        copy_lowercase(&search->lower, piece);
         for (struct text *text = search->texts; text < search->texts + search->texts_count;
              text++) {
             const uint8_t *at = text->count == 0 ? text_find(text, &search->lower) : NULL;
@@ -208,8 +208,8 @@ static void other_file_search(struct search *search, const char *path, struct sl
 {
     struct key_header header;
     bool encrypted = contents_key_header(file, &header);
-    int err = contents_take(search->env, path, file, &search->keys,
-                            &(struct contents_visitor){content_take, search, piece_take});
+    int err = contents_visit(search->env, path, file, &search->keys,
+                             &(struct contents_visitor){search_content, search, queue_cold_piece});
     cold_check(search, piece_reader_flush(&search->cold));
     report_search_error(search, path, err);
     if (!encrypted && slice_starts(file, "parlseal"))
@@ -336,8 +336,8 @@ static int cold_open(struct search *search, struct cli_link *link,
                      const struct cold_options *options)
 {
     if (options->url[0] == '\0') return 0;
-    search->cold =
-        (struct piece_reader){.objects = &search->objects, .records = records_take, .arg = search};
+    search->cold = (struct piece_reader){
+        .objects = &search->objects, .records = search_cold_records, .arg = search};
     return objects_open(&search->objects, link, options, NULL);
 }
 

@@ -87,7 +87,7 @@ static int commit_batch(struct appender *a)
     struct db_txn *txn = db_txn(a->task, a->target.path);
     txn->txn = app_append_txn(&a->batch);
     err = db_commit(txn);
-    for (unsigned tries = 1; app_append_again(&txn->txn, &txn->outcome); tries++) {
+    for (unsigned tries = 1; app_append_needs_retry(&txn->txn, &txn->outcome); tries++) {
         if (tries == CATALOG_TRIES) return ERR_BUSY;
         err = db_commit(txn);
     }

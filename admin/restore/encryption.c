@@ -78,12 +78,12 @@ static int restore_stream(void *task, struct slice stream, const struct stream_h
     return roster_restore(task, stream);
 }
 
-int encryption_restore(struct restoring *restoring)
+int encryption_restore(struct restore_job *job)
 {
-    struct task *task = restoring->link.task;
+    struct task *task = job->link.task;
     /* Without a manifest, the backup's cluster level is unknown. */
-    bool unknown = restoring->backup.number == 0 && restoring->nodes_count == 0;
-    bool older = restoring->backup.level < LEVEL_ENCRYPTION;
+    bool unknown = job->backup.number == 0 && job->nodes_count == 0;
+    bool older = job->backup.level < LEVEL_ENCRYPTION;
     int err = older || unknown ? encryption_turn_off(task) : 0;
     /* Check the keys even if the backup's cluster level predates encryption, because the level may
      * have been raised while the backup ran. */

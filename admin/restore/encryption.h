@@ -14,6 +14,6 @@
 
 /* Run the steps above. Call this after reapplying the revocations, and before front-ends may use
  * the cluster. It is safe to repeat. Returns 0 or an ERR_*. */
-MUST_CHECK int encryption_restore(struct restoring *restoring);
+MUST_CHECK int encryption_restore(struct restore_job *job);
 
 #endif /* ADMIN_RESTORE_ENCRYPTION_H_ */

@@ -21,25 +21,24 @@ bool feed_stream_parse(struct slice stream, struct slice *feed, unsigned *part)
 
 static int feed_rewind(void *arg, struct slice stream, const struct stream_head *head)
 {
-    struct restoring *restoring = arg;
+    struct restore_job *job = arg;
     struct item_view old;
     struct slice feed;
     unsigned part;
     uint8_t cursor[16];
     (void)head;
-    if (!feed_stream_parse(stream, &feed, &part) || part >= restoring->backup.parts_count) return 0;
-    index_t end = backup_part_end(&restoring->backup.parts[part]);
-    int err = db_get(restoring->link.task, stream, slice_str(FEED_CURSOR), &old);
+    if (!feed_stream_parse(stream, &feed, &part) || part >= job->backup.parts_count) return 0;
+    index_t end = backup_part_end(&job->backup.parts[part]);
+    int err = db_get(job->link.task, stream, slice_str(FEED_CURSOR), &old);
     if (old.value.len != sizeof(cursor) || get_u64(old.value.data) <= end) return err;
     put_u64(cursor, end);
-    put_u64(cursor + 8, (uint64_t)restoring->sources[part].complete_ms);
-    struct db_txn *txn = db_txn(restoring->link.task, stream);
+    put_u64(cursor + 8, (uint64_t)job->sources[part].complete_ms);
+    struct db_txn *txn = db_txn(job->link.task, stream);
     db_set(txn, slice_str(FEED_CURSOR), (struct slice){cursor, sizeof(cursor)});
     return sync_commit(txn);
 }
 
-int feeds_rewind(struct restoring *restoring)
+int feeds_rewind(struct restore_job *job)
 {
-    return db_changed(restoring->link.task, &(struct client_changed){.part = 0}, feed_rewind,
-                      restoring);
+    return db_changed(job->link.task, &(struct client_changed){.part = 0}, feed_rewind, job);
 }

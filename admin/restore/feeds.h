@@ -15,6 +15,6 @@
  * return true. *feed points into `stream`. */
 bool feed_stream_parse(struct slice stream, struct slice *feed, unsigned *part);
 /* Rewind the cursors. No front-end may be running the feeds. Returns 0 or an ERR_*. */
-MUST_CHECK int feeds_rewind(struct restoring *restoring);
+MUST_CHECK int feeds_rewind(struct restore_job *job);
 
 #endif /* ADMIN_RESTORE_FEEDS_H_ */

@@ -49,28 +49,26 @@ static void map_row(void *arg, const struct row *row)
     }
 }
 
-static int file_fail(const struct restoring *restoring, part_t part, uint64_t number, int err)
+static int file_fail(const struct restore_job *job, part_t part, uint64_t number, int err)
 {
     char path[BACKUP_PATH_BYTES];
-    backup_rows_path(path, restoring->folder.path, number, part);
-    return folder_fail_salvage(&restoring->folder, path, err);
+    backup_rows_path(path, job->folder.path, number, part);
+    return folder_fail_salvage(&job->folder, path, err);
 }
 
 /* Read the cluster map from the backup of partition 0. If there is none, out->version stays 0. */
-static int stored_map_read(const struct restoring *restoring, struct identity *out)
+static int stored_map_read(const struct restore_job *job, struct identity *out)
 {
     char why[256];
     struct map_piece pieces[MAP_PIECES_MAX] = {{0}};
     struct buf text = {0};
-    const struct backup_part *chain = &restoring->backup.parts[0];
-    struct chain_reader reader = {.folder = &restoring->folder,
-                                  .backup = &restoring->backup,
-                                  .each_row = map_row,
-                                  .arg = pieces};
+    const struct backup_part *chain = &job->backup.parts[0];
+    struct chain_reader reader = {
+        .folder = &job->folder, .backup = &job->backup, .each_row = map_row, .arg = pieces};
     int rv = 0;
     for (unsigned i = 0; i < chain->links_count && rv == 0; i++) {
         int err = chain_verify(&reader, 0, &chain->links[i]);
-        if (err != 0) rv = file_fail(restoring, 0, chain->links[i].number, err);
+        if (err != 0) rv = file_fail(job, 0, chain->links[i].number, err);
     }
     for (size_t i = 0; i < MAP_PIECES_MAX; i++) {
         if (text.len == i * VALUE_BYTES_MAX)
@@ -85,20 +83,20 @@ static int stored_map_read(const struct restoring *restoring, struct identity *o
 
 /* Infer the old cluster's node and replica counts from the Raft configurations in the backup. The
  * other fields of *out are not set. */
-static int first_map_infer(const struct restoring *restoring, struct identity *out)
+static int first_map_infer(const struct restore_job *job, struct identity *out)
 {
-    const struct backup_folder *folder = &restoring->folder;
+    const struct backup_folder *folder = &job->folder;
     bool members[IDENTITY_NODE_MAX + 1] = {false};
     unsigned most = 0;
-    for (unsigned p = 0; p < restoring->backup.parts_count; p++) {
-        const struct backup_part *chain = &restoring->backup.parts[p];
+    for (unsigned p = 0; p < job->backup.parts_count; p++) {
+        const struct backup_part *chain = &job->backup.parts[p];
         struct backup_reader *file;
         const struct backup_rows *rows;
         if (chain->links_count == 0) continue;
         const struct backup_link *last = &chain->links[chain->links_count - 1];
         int err = backup_rows_open(folder->env, folder->path, &folder->key, last->number, (part_t)p,
                                    last, &file, &rows);
-        if (err != 0) return file_fail(restoring, (part_t)p, last->number, err);
+        if (err != 0) return file_fail(job, (part_t)p, last->number, err);
         unsigned count = offline_members(rows->facts.configuration, members);
         if (count > most) most = count;
         backup_rows_close(file);
@@ -109,13 +107,12 @@ static int first_map_infer(const struct restoring *restoring, struct identity *o
     return 0;
 }
 
-static int old_map_read(const struct restoring *restoring, struct identity *out)
+static int old_map_read(const struct restore_job *job, struct identity *out)
 {
-    for (unsigned i = 0; i < restoring->nodes_count; i++)
-        if (restoring->nodes[i].identity.version > out->version)
-            *out = restoring->nodes[i].identity;
-    int rv = out->version == 0 ? stored_map_read(restoring, out) : 0;
-    return rv == 0 && out->version == 0 ? first_map_infer(restoring, out) : rv;
+    for (unsigned i = 0; i < job->nodes_count; i++)
+        if (job->nodes[i].identity.version > out->version) *out = job->nodes[i].identity;
+    int rv = out->version == 0 ? stored_map_read(job, out) : 0;
+    return rv == 0 && out->version == 0 ? first_map_infer(job, out) : rv;
 }
 
 /* ---- the new cluster ---- */
@@ -149,11 +146,10 @@ static int regions_inherit(struct cli *cli, const struct identity *old, struct r
     return 0;
 }
 
-static int replicas_choose(const struct restoring *restoring, const struct identity *old,
-                           unsigned *out)
+static int replicas_choose(const struct restore_job *job, const struct identity *old, unsigned *out)
 {
-    const struct cli *cli = restoring->cli;
-    unsigned wanted = (unsigned)restoring->options.replicas;
+    const struct cli *cli = job->cli;
+    unsigned wanted = (unsigned)job->options.replicas;
     if (wanted == REPLICAS_ALL && cli->nodes_count > REPLICAS_MAX)
         return cli_fail(EXIT_USAGE, "with more than %d nodes, --replicas must be 3 or 5",
                         REPLICAS_MAX);
@@ -163,29 +159,29 @@ static int replicas_choose(const struct restoring *restoring, const struct ident
     return *out != 0 || cli->nodes_count == old->nodes_count ? 0 : form_check_nodes(cli);
 }
 
-int restore_layout_plan(struct restoring *restoring, struct form_data *out)
+int restore_layout_plan(struct restore_job *job, struct form_data *out)
 {
     struct identity *old = mem_zero(sizeof(*old));
-    int rv = restoring->cli->nodes_count > 1 ? old_map_read(restoring, old) : 0;
-    if (rv == 0) rv = replicas_choose(restoring, old, &out->shape.replicas);
-    if (rv == 0) rv = regions_inherit(restoring->cli, old, &out->regions);
+    int rv = job->cli->nodes_count > 1 ? old_map_read(job, old) : 0;
+    if (rv == 0) rv = replicas_choose(job, old, &out->shape.replicas);
+    if (rv == 0) rv = regions_inherit(job->cli, old, &out->regions);
     free(old);
     return rv;
 }
 
-int restore_layout_save(struct restoring *restoring)
+int restore_layout_save(struct restore_job *job)
 {
     struct survey survey;
     json_t *map = NULL;
-    int rv = survey_ask(restoring->cli, &survey);
+    int rv = survey_ask(job->cli, &survey);
     if (rv != 0) return rv;
     bool has_regions = survey.map.lead_zones_count > 0 || survey.map.round_trip_ms > 0;
-    int err = has_regions ? map_read(&restoring->link, &survey, &map) : 0;
+    int err = has_regions ? map_read(&job->link, &survey, &map) : 0;
     if (err != 0)
         rv = cli_fail(EXIT_FAILED, "cannot read the cluster map: %s; run the same command again",
                       err_text(err));
     else if (survey_version(map) == 1)
-        rv = map_write(restoring->cli, &restoring->link, map, "cluster.regions");
+        rv = map_write(job->cli, &job->link, map, "cluster.regions");
     json_decref(map);
     survey_free(&survey);
     return rv;

@@ -55,20 +55,20 @@ static bool is_same_folder(const char *a, const char *b)
     return same;
 }
 
-static int node_open(struct restoring *restoring, const char *name, const struct data_keys *keys)
+static int node_open(struct restore_job *job, const char *name, const struct data_keys *keys)
 {
     char why[WHY_BYTES], dir[CLI_PATH_BYTES];
     if (name[0] == '\0') return cli_fail(EXIT_USAGE, "a data directory name is empty");
     if (cli_absolute(name, dir) != 0) return EXIT_USAGE;
-    for (unsigned i = 0; i < restoring->nodes_count; i++)
-        if (is_same_folder(dir, restoring->nodes[i].dir))
+    for (unsigned i = 0; i < job->nodes_count; i++)
+        if (is_same_folder(dir, job->nodes[i].dir))
             return cli_fail(EXIT_USAGE, "%s is listed twice", name);
-    struct offline *node = &restoring->nodes[restoring->nodes_count];
-    if (offline_open(restoring->link.env, dir, keys, node, why, sizeof(why)) != 0)
+    struct offline *node = &job->nodes[job->nodes_count];
+    if (offline_open(job->link.env, dir, keys, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
-    restoring->nodes_count++;
+    job->nodes_count++;
     if (!node->salvaged) return 0;
-    if (!restoring->options.salvage)
+    if (!job->options.salvage)
         return cli_fail(EXIT_FAILED, "%s; add --salvage to use the log up to the damage", why);
     fprintf(stderr,
             "parley: warning: %s; the writes after the damage are lost, unless another source has "
@@ -79,9 +79,9 @@ static int node_open(struct restoring *restoring, const char *name, const struct
 
 /* Check that the node belongs to the same cluster as the other sources, and record its cluster
  * level. */
-static int node_admit(struct restoring *restoring, const struct offline *node)
+static int node_check_cluster(struct restore_job *job, const struct offline *node)
 {
-    struct backup *backup = &restoring->backup;
+    struct backup *backup = &job->backup;
     if (backup->parts == NULL) {
         backup->cluster = node->identity.cluster;
         backup->parts_count = node->identity.parts_count;
@@ -94,23 +94,22 @@ static int node_admit(struct restoring *restoring, const struct offline *node)
     return cli_fail(
         EXIT_FAILED, "%s belongs to cluster %016" PRIx64 ", but %s belongs to %016" PRIx64,
         node->dir, node->identity.cluster,
-        restoring->folder.env != NULL ? restoring->folder.path : restoring->nodes[0].dir,
-        backup->cluster);
+        job->folder.env != NULL ? job->folder.path : job->nodes[0].dir, backup->cluster);
 }
 
 /* ---- choosing the source of each partition ---- */
 
-static int damage_report(const struct restoring *restoring, int err, const char *why)
+static int damage_report(const struct restore_job *job, int err, const char *why)
 {
     /* A missing key is not damage, so --salvage must not skip the replica. */
     if (err == ERR_DATA_KEY) return cli_fail(EXIT_FAILED, "%s", why);
-    if (!restoring->options.salvage)
+    if (!job->options.salvage)
         return cli_fail(EXIT_FAILED, "%s; add --salvage to continue without it", why);
     fprintf(stderr, "parley: warning: %s; skipping this replica\n", why);
     return 0;
 }
 
-struct verifying {
+struct verify_job {
     struct offline *node;
     part_t part;
     struct store_inspect look;
@@ -121,7 +120,7 @@ struct verifying {
 /* Runs on a worker, so that the connections to the new nodes stay alive. */
 static void verify_work(void *arg)
 {
-    struct verifying *v = arg;
+    struct verify_job *v = arg;
     v->err = offline_part(v->node, v->part, true, &v->look, v->why, sizeof(v->why));
 }
 
@@ -130,25 +129,24 @@ static bool is_newer(const struct offline_end *a, const struct offline_end *b)
     return a->term != b->term ? a->term > b->term : a->index > b->index;
 }
 
-static int backup_end(struct restoring *restoring, part_t part, struct offline_end *out)
+static int backup_end(struct restore_job *job, part_t part, struct offline_end *out)
 {
     char path[BACKUP_PATH_BYTES];
-    const struct backup_part *chain = &restoring->backup.parts[part];
-    const struct chain_reader reader = {.folder = &restoring->folder, .backup = &restoring->backup};
+    const struct backup_part *chain = &job->backup.parts[part];
+    const struct chain_reader reader = {.folder = &job->folder, .backup = &job->backup};
     *out = (struct offline_end){.index = backup_part_end(chain)};
     if (chain->links_count == 0) return 0;
     int err = chain_last_entry(&reader, part, chain, &out->term, &out->time_ms);
     if (err == 0) return 0;
-    backup_rows_path(path, restoring->folder.path, chain->links[chain->links_count - 1].number,
-                     part);
-    return folder_fail_salvage(&restoring->folder, path, err);
+    backup_rows_path(path, job->folder.path, chain->links[chain->links_count - 1].number, part);
+    return folder_fail_salvage(&job->folder, path, err);
 }
 
-static void source_set(struct restoring *restoring, part_t part, struct offline *node,
+static void source_set(struct restore_job *job, part_t part, struct offline *node,
                        const struct offline_end *end)
 {
-    struct restore_source *source = &restoring->sources[part];
-    struct backup_part *chain = &restoring->backup.parts[part];
+    struct restore_source *source = &job->sources[part];
+    struct backup_part *chain = &job->backup.parts[part];
     source->node = node;
     source->last_ms = end->time_ms;
     /* Never lower complete_ms, because the node has everything that the backup has. */
@@ -157,41 +155,41 @@ static void source_set(struct restoring *restoring, part_t part, struct offline 
     chain_append(chain, &(struct backup_link){.to = end->index});
 }
 
-static int source_choose(struct restoring *restoring, part_t part)
+static int source_choose(struct restore_job *job, part_t part)
 {
     char why[WHY_BYTES];
-    struct offline_end ends[NODES_MAX] = {{0}}, backed;
-    int rv = backup_end(restoring, part, &backed);
-    for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++) {
-        int err = offline_end(&restoring->nodes[i], part, &ends[i], why, sizeof(why));
-        if (err != 0) rv = damage_report(restoring, err, why);
+    struct offline_end ends[NODES_MAX] = {{0}}, in_backup;
+    int rv = backup_end(job, part, &in_backup);
+    for (unsigned i = 0; i < job->nodes_count && rv == 0; i++) {
+        int err = offline_end(&job->nodes[i], part, &ends[i], why, sizeof(why));
+        if (err != 0) rv = damage_report(job, err, why);
     }
     while (rv == 0) {
         unsigned best = 0;
-        for (unsigned i = 1; i < restoring->nodes_count; i++)
+        for (unsigned i = 1; i < job->nodes_count; i++)
             if (is_newer(&ends[i], &ends[best])) best = i;
-        if (ends[best].index == 0 || is_newer(&backed, &ends[best])) break;
-        struct verifying verifying = {.node = &restoring->nodes[best], .part = part};
-        task_offload(restoring->link.task, NULL, ENV_CLASS_LONG, verify_work, &verifying);
-        if (verifying.err == 0) {
-            source_set(restoring, part, verifying.node, &ends[best]);
-            restoring->sources[part].committed = verifying.look.index;
+        if (ends[best].index == 0 || is_newer(&in_backup, &ends[best])) break;
+        struct verify_job verify = {.node = &job->nodes[best], .part = part};
+        task_offload(job->link.task, NULL, ENV_CLASS_LONG, verify_work, &verify);
+        if (verify.err == 0) {
+            source_set(job, part, verify.node, &ends[best]);
+            job->sources[part].committed = verify.look.index;
             break;
         }
-        rv = damage_report(restoring, verifying.err, verifying.why);
+        rv = damage_report(job, verify.err, verify.why);
         ends[best] = (struct offline_end){0};
     }
     return rv;
 }
 
-static int coverage_check(const struct restoring *restoring)
+static int coverage_check(const struct restore_job *job)
 {
     char nodes[REPLICAS_TEXT_BYTES] = "";
     unsigned missing_count = 0, first = 0;
-    for (unsigned i = 0; i < restoring->backup.parts_count; i++)
-        if (restoring->backup.parts[i].links_count == 0 && missing_count++ == 0) first = i;
-    if (missing_count == 0 || restoring->options.salvage) return 0;
-    const struct replicas *row = &restoring->nodes[0].identity.placement.parts[first];
+    for (unsigned i = 0; i < job->backup.parts_count; i++)
+        if (job->backup.parts[i].links_count == 0 && missing_count++ == 0) first = i;
+    if (missing_count == 0 || job->options.salvage) return 0;
+    const struct replicas *row = &job->nodes[0].identity.placement.parts[first];
     for (unsigned i = 0; i < row->count; i++)
         snprintf(nodes + strlen(nodes), sizeof(nodes) - strlen(nodes), "%s%u", i == 0 ? "" : ", ",
                  (unsigned)row->at[i].node);
@@ -200,42 +198,42 @@ static int coverage_check(const struct restoring *restoring)
         "%u of %" PRIu64
         " partition%s %s no replica in these folders (partition %u was on nodes %s): list "
         "more folders, add --backup FOLDER, or add --salvage to start those partitions empty",
-        missing_count, PLURAL(restoring->backup.parts_count), missing_count == 1 ? "has" : "have",
-        first, nodes);
+        missing_count, PLURAL(job->backup.parts_count), missing_count == 1 ? "has" : "have", first,
+        nodes);
 }
 
-static int plan(struct restoring *restoring, const char *backup, const struct data_keys *keys)
+static int plan(struct restore_job *job, const char *backup, const struct data_keys *keys)
 {
-    const struct cli *cli = restoring->cli;
+    const struct cli *cli = job->cli;
     unsigned count = 0;
     int rv = 0;
     while (count < NODES_MAX && cli->words[count] != NULL)
         count++;
-    restoring->nodes = mem_zero(count * sizeof(restoring->nodes[0]));
+    job->nodes = mem_zero(count * sizeof(job->nodes[0]));
     for (unsigned i = 0; i < count && rv == 0; i++)
-        rv = node_open(restoring, cli->words[i], keys);
-    if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(restoring, backup);
-    for (unsigned i = 0; i < restoring->nodes_count && rv == 0; i++)
-        rv = node_admit(restoring, &restoring->nodes[i]);
-    for (unsigned i = 0; i < restoring->backup.parts_count && rv == 0; i++)
-        rv = source_choose(restoring, (part_t)i);
-    restoring->mixed = true;
-    return rv == 0 ? coverage_check(restoring) : rv;
+        rv = node_open(job, cli->words[i], keys);
+    if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(job, backup);
+    for (unsigned i = 0; i < job->nodes_count && rv == 0; i++)
+        rv = node_check_cluster(job, &job->nodes[i]);
+    for (unsigned i = 0; i < job->backup.parts_count && rv == 0; i++)
+        rv = source_choose(job, (part_t)i);
+    job->mixed = true;
+    return rv == 0 ? coverage_check(job) : rv;
 }
 
 static int run(struct cli *cli)
 {
     const struct recover_options *options = cli->options;
-    struct restoring restoring;
+    struct restore_job job;
     struct data_keys keys;
     if (options->restore.objects[0] != '\0' && options->backup[0] == '\0')
         return cli_fail(EXIT_USAGE, "--objects requires --backup, which has the objects' copies");
     int rv = key_options_read(&options->keys, &keys);
-    if (rv == 0) rv = restore_open(cli, &options->restore, &restoring);
+    if (rv == 0) rv = restore_open(cli, &options->restore, &job);
     if (rv != 0) return rv;
-    rv = plan(&restoring, options->backup, &keys);
-    if (rv == 0) rv = restore_run(&restoring);
-    restore_close(&restoring);
+    rv = plan(&job, options->backup, &keys);
+    if (rv == 0) rv = restore_run(&job);
+    restore_close(&job);
     return rv;
 }
 

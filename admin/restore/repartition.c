@@ -43,7 +43,7 @@ static int rules_inherit(struct cli_link *link, unsigned old_count, part_t part)
     return err != 0 ? err : attributes_copy(link->task, from, to, KEEP_HOT);
 }
 
-struct inheriting {
+struct inherit_context {
     struct task *task;
     unsigned old_count;
 };
@@ -52,14 +52,14 @@ struct inheriting {
  * children. Without a cursor, the feed would process their whole history again. */
 static int cursor_inherit(void *arg, struct slice stream, const struct stream_head *head)
 {
-    const struct inheriting *inheriting = arg;
-    struct task *task = inheriting->task;
+    const struct inherit_context *context = arg;
+    struct task *task = context->task;
     struct slice feed;
     unsigned part;
     int err = 0;
     (void)head;
-    if (!feed_stream_parse(stream, &feed, &part) || part >= inheriting->old_count) return 0;
-    while (err == 0 && (part += inheriting->old_count) < client_partitions(task->client)) {
+    if (!feed_stream_parse(stream, &feed, &part) || part >= context->old_count) return 0;
+    while (err == 0 && (part += context->old_count) < client_partitions(task->client)) {
         struct slice to =
             task_format(task, FEED_STREAM "%.*s/%u", (int)feed.len, (const char *)feed.data, part);
         err = attributes_copy(task, stream, to, FEED_CURSOR);
@@ -79,5 +79,5 @@ int repartition_inherit(struct cli_link *link, unsigned old_count)
         if (err != 0) return err;
     }
     return db_changed(link->task, &(struct client_changed){.part = 0}, cursor_inherit,
-                      &(struct inheriting){link->task, old_count});
+                      &(struct inherit_context){link->task, old_count});
 }

@@ -37,7 +37,7 @@
 
 /* The attribute of RESTORE_STREAM that identifies the restore's source. Its value is three u64s:
  * the new cluster id, the old cluster id, and the result of plan_id. */
-#define RESTORE_OF "of"
+#define RESTORE_SOURCE "of"
 
 /* ---- steps before the front-ends may use the cluster ---- */
 
@@ -55,14 +55,14 @@ static int cluster_fail(int err)
 
 /* Read an attribute of RESTORE_STREAM. Sets *ours if this cluster wrote it, and clears *ours if it
  * came with the backup. */
-static int mark_read(struct cli_link *link, const char *key, struct item_view *item, bool *ours)
+static int marker_read(struct cli_link *link, const char *key, struct item_view *item, bool *ours)
 {
     int err = db_get(link->task, slice_str(RESTORE_STREAM), slice_str(key), item);
     *ours = item->value.len >= 8 && get_u64(item->value.data) == client_cluster(link->client);
     return err == 0 ? 0 : cluster_fail(err);
 }
 
-static int mark_write(struct cli_link *link, const char *key, struct slice value)
+static int marker_write(struct cli_link *link, const char *key, struct slice value)
 {
     struct db_txn *txn = db_txn(link->task, slice_str(RESTORE_STREAM));
     db_set(txn, slice_str(key), value);
@@ -71,19 +71,19 @@ static int mark_write(struct cli_link *link, const char *key, struct slice value
 }
 
 /* Set *unfinished if the first node belongs to a cluster that an interrupted restore created. */
-static int unfinished_find(struct restoring *restoring, bool *unfinished)
+static int unfinished_find(struct restore_job *job, bool *unfinished)
 {
     struct survey survey;
     struct item_view item;
-    struct cli_link *link = &restoring->link;
+    struct cli_link *link = &job->link;
     bool done = true;
-    int rv = survey_ask(restoring->cli, &survey);
+    int rv = survey_ask(job->cli, &survey);
     if (rv != 0) return rv;
     const char *cluster = json_string_value(json_object_get(survey.nodes[0].tree, "cluster"));
     bool restored = cluster != NULL && identity_is_restored(strtoull(cluster, NULL, 16));
     survey_free(&survey);
     if (restored) rv = form_wait_leaders(link, NULL, NULL);
-    if (restored && rv == 0) rv = mark_read(link, RESTORE_DONE, &item, &done);
+    if (restored && rv == 0) rv = marker_read(link, RESTORE_DONE, &item, &done);
 
     *unfinished = !done;
     return rv;
@@ -91,13 +91,13 @@ static int unfinished_find(struct restoring *restoring, bool *unfinished)
 
 /* Identify the data being restored: the backup's number or, for mixed sources, a hash of each
  * partition's last index. */
-static uint64_t plan_id(const struct restoring *restoring)
+static uint64_t plan_id(const struct restore_job *job)
 {
     uint8_t end[8];
     uint64_t id = 0;
-    if (!restoring->mixed) return restoring->backup.number;
-    for (unsigned i = 0; i < restoring->backup.parts_count; i++) {
-        put_u64(end, backup_part_end(&restoring->backup.parts[i]));
+    if (!job->mixed) return job->backup.number;
+    for (unsigned i = 0; i < job->backup.parts_count; i++) {
+        put_u64(end, backup_part_end(&job->backup.parts[i]));
         id = hash64_seed((struct slice){end, sizeof(end)}, id);
     }
     return id;
@@ -105,27 +105,27 @@ static uint64_t plan_id(const struct restoring *restoring)
 
 /* Record the source of the restore, and check that a resumed restore uses the same source. Resuming
  * with a newer backup would skip revocations that the data already restored still needs. */
-static int origin_keep(struct restoring *restoring)
+static int source_check_and_save(struct restore_job *job)
 {
     uint8_t origin[24];
     struct item_view item;
     bool ours;
-    put_u64(origin, client_cluster(restoring->link.client));
-    put_u64(origin + 8, restoring->backup.cluster);
-    put_u64(origin + 16, plan_id(restoring));
-    int rv = mark_read(&restoring->link, RESTORE_OF, &item, &ours);
+    put_u64(origin, client_cluster(job->link.client));
+    put_u64(origin + 8, job->backup.cluster);
+    put_u64(origin + 16, plan_id(job));
+    int rv = marker_read(&job->link, RESTORE_SOURCE, &item, &ours);
     bool same = !ours || slice_equal(item.value, (struct slice){origin, sizeof(origin)});
-    unsigned parts_count = client_partitions(restoring->link.client);
+    unsigned parts_count = client_partitions(job->link.client);
     if (rv != 0) return rv;
-    if (same && parts_count != restoring->parts_count)
+    if (same && parts_count != job->parts_count)
         return cli_fail(EXIT_FAILED,
                         "these nodes hold a partial restore with %" PRIu64
                         " partition%s, not %u: use the same backup and --partitions as before, or "
                         "stop the nodes, empty their data directories and start them again",
-                        PLURAL(parts_count), restoring->parts_count);
+                        PLURAL(parts_count), job->parts_count);
     if (same)
-        return mark_write(&restoring->link, RESTORE_OF, (struct slice){origin, sizeof(origin)});
-    if (restoring->mixed)
+        return marker_write(&job->link, RESTORE_SOURCE, (struct slice){origin, sizeof(origin)});
+    if (job->mixed)
         return cli_fail(
             EXIT_FAILED,
             "these nodes hold a partial restore from other sources: use the same folders and "
@@ -135,18 +135,18 @@ static int origin_keep(struct restoring *restoring)
                     "these nodes hold a partial restore of a different backup, not backup %" PRIu64
                     " in this folder: select that backup with --until, or stop the nodes, empty "
                     "their data directories and start them again",
-                    restoring->backup.number);
+                    job->backup.number);
 }
 
 /* Retire the surviving data directories, so that they cannot form a majority with an old node that
  * comes back. */
-static int nodes_retire(struct restoring *restoring)
+static int nodes_retire(struct restore_job *job)
 {
-    for (unsigned i = 0; i < restoring->nodes_count; i++) {
-        int err = offline_retire(&restoring->nodes[i]);
+    for (unsigned i = 0; i < job->nodes_count; i++) {
+        int err = offline_retire(&job->nodes[i]);
         if (err != 0)
             return cli_fail(EXIT_FAILED, "%s/identity: %s; fix that and run this command again",
-                            restoring->nodes[i].dir, err_text(err));
+                            job->nodes[i].dir, err_text(err));
     }
     return 0;
 }
@@ -155,85 +155,83 @@ static int nodes_retire(struct restoring *restoring)
  * those that the cluster committed at the same indexes. So if the revocations are newer than the
  * node's data, reapply every revocation since the node's checkpoint, not just since its last
  * entry. */
-static int revocations_apply(struct restoring *restoring)
+static int revocations_apply(struct restore_job *job)
 {
     index_t certain[PARTITIONS_MAX];
-    for (unsigned i = 0; i < restoring->backup.parts_count; i++) {
-        const struct restore_source *source = &restoring->sources[i];
+    for (unsigned i = 0; i < job->backup.parts_count; i++) {
+        const struct restore_source *source = &job->sources[i];
         bool behind =
-            source->node != NULL && restoring->revocations.marks[i].time_ms > source->complete_ms;
-        certain[i] = behind ? source->committed : backup_part_end(&restoring->backup.parts[i]);
+            source->node != NULL && job->revocations.marks[i].time_ms > source->complete_ms;
+        certain[i] = behind ? source->committed : backup_part_end(&job->backup.parts[i]);
     }
-    return revocations_redo(&restoring->link, &restoring->revocations, &restoring->backup, certain,
-                            &restoring->redone);
+    return revocations_redo(&job->link, &job->revocations, &job->backup, certain, &job->redone);
 }
 
 /* Save the point where the new cluster's history diverges from the old one's (admin/backup/fork.h).
  * Skip this if a source node was rolled back, because it is then unknown where its history diverged
  * from the backups. */
-static int fork_keep(struct restoring *restoring)
+static int save_fork_point(struct restore_job *job)
 {
-    const struct backup *backup = &restoring->backup;
-    const struct chain_reader reader = {.folder = &restoring->folder, .backup = backup};
+    const struct backup *backup = &job->backup;
+    const struct chain_reader reader = {.folder = &job->folder, .backup = backup};
     struct revocations_mark ends[PARTITIONS_MAX];
-    if (client_level(restoring->link.client) < LEVEL_HOLDS || restore_is_from_rollback(restoring))
-        return 0;
+    if (client_level(job->link.client) < LEVEL_HOLDS || restore_is_from_rollback(job)) return 0;
     for (unsigned i = 0; i < backup->parts_count; i++) {
         term_t term;
-        ends[i] = (struct revocations_mark){backup_part_end(&backup->parts[i]),
-                                            restoring->sources[i].last_ms};
-        if (restoring->sources[i].node != NULL || backup->parts[i].links_count == 0) continue;
+        ends[i] =
+            (struct revocations_mark){backup_part_end(&backup->parts[i]), job->sources[i].last_ms};
+        if (job->sources[i].node != NULL || backup->parts[i].links_count == 0) continue;
         int err = chain_last_entry(&reader, (part_t)i, &backup->parts[i], &term, &ends[i].time_ms);
-        if (err != 0) return folder_fail(&restoring->folder, restoring->folder.path, err);
+        if (err != 0) return folder_fail(&job->folder, job->folder.path, err);
     }
-    int err = fork_save(restoring->link.task, backup->cluster, ends, backup->parts_count,
-                        &restoring->revocations);
+    int err =
+        fork_save(job->link.task, backup->cluster, ends, backup->parts_count, &job->revocations);
     return err == 0 ? 0 : cluster_fail(err);
 }
 
-static int restore_finish(struct restoring *restoring)
+static int restore_finish(struct restore_job *job)
 {
     char time[DATE_TEXT_BYTES], how[DATE_TEXT_BYTES + 64];
     uint8_t cluster[8];
-    struct cli_link *link = &restoring->link;
+    struct cli_link *link = &job->link;
     struct audit *audit;
-    date_text(restoring->backup.time_ms, time);
+    date_text(job->backup.time_ms, time);
     snprintf(how, sizeof(how), "%s%s%s", time,
-             restoring->nodes_count > 0 ? ", recovered from surviving nodes"
-             : restoring->mixed         ? ", salvaged"
-                                        : "",
-             restoring->revocations.time_ms == 0 ? ", without revocations" : "");
-    int rv = record_begin(restoring->cli, link, "cluster.restore", "", how, &audit);
+             job->nodes_count > 0 ? ", recovered from surviving nodes"
+             : job->mixed         ? ", salvaged"
+                                  : "",
+             job->revocations.time_ms == 0 ? ", without revocations" : "");
+    int rv = record_begin(job->cli, link, "cluster.restore", "", how, &audit);
     if (rv != 0) return rv;
-    int err = restoring->mixed ? feeds_rewind(restoring) : 0;
-    if (err == 0) err = revocations_apply(restoring);
-    if (err == 0) err = repartition_inherit(link, restoring->backup.parts_count);
-    if (err == 0) err = encryption_restore(restoring);
+    int err = job->mixed ? feeds_rewind(job) : 0;
+    if (err == 0) err = revocations_apply(job);
+    if (err == 0) err = repartition_inherit(link, job->backup.parts_count);
+    if (err == 0) err = encryption_restore(job);
     if (err == 0) err = timers_restore(link->task);
-    if (err == 0) err = restore_find_returned(restoring);
+    if (err == 0) err = restore_find_returned(job);
     if (err == 0) err = skip_notifications(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);
-    rv = refill_uploads(&restoring->refill);
+    rv = refill_uploads(&job->refill);
     if (rv != 0) return rv;
     put_u64(cluster, client_cluster(link->client));
-    return mark_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
+    return marker_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
 }
 
 /* ---- the result ---- */
 
-static int64_t revoked_until_ms(const struct restoring *restoring)
+static int64_t revoked_until_ms(const struct restore_job *job)
 {
-    const struct revocations *last = &restoring->revocations;
+    const struct revocations *last = &job->revocations;
     while (last->next != NULL)
         last = last->next;
     return last->time_ms;
 }
 
-static const char *source_text(const struct restoring *restoring, unsigned part, char out[32])
+static const char *source_text(const struct restore_job *job, unsigned part, char out[32])
 {
-    const struct backup_part *chain = &restoring->backup.parts[part];
-    const struct offline *node = restoring->sources[part].node;
+    const struct backup_part *chain = &job->backup.parts[part];
+    const struct offline *node = job->sources[part].node;
     if (chain->links_count == 0) return "none";
     if (node != NULL)
         snprintf(out, 32, "node %u", (unsigned)node->identity.node);
@@ -242,59 +240,58 @@ static const char *source_text(const struct restoring *restoring, unsigned part,
     return out;
 }
 
-static json_t *result_json(const struct restoring *restoring)
+static json_t *result_json(const struct restore_job *job)
 {
     char source[32];
-    const struct backup *backup = &restoring->backup;
-    const struct redone *redone = &restoring->redone;
+    const struct backup *backup = &job->backup;
+    const struct redo_result *redone = &job->redone;
     json_t *parts = json_array();
     for (unsigned i = 0; i < backup->parts_count; i++)
-        json_array_append_new(parts,
-                              json_pack("{s:i, s:s, s:I, s:I}", "part", i, "source",
-                                        source_text(restoring, i, source), "index",
-                                        (json_int_t)backup_part_end(&backup->parts[i]), "time_ms",
-                                        (json_int_t)restoring->sources[i].complete_ms));
+        json_array_append_new(parts, json_pack("{s:i, s:s, s:I, s:I}", "part", i, "source",
+                                               source_text(job, i, source), "index",
+                                               (json_int_t)backup_part_end(&backup->parts[i]),
+                                               "time_ms", (json_int_t)job->sources[i].complete_ms));
     return json_pack(
         "{s:o, s:i, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o, s:i, s:O}", "cluster",
-        json_sprintf("%016" PRIx64, client_cluster(restoring->link.client)), "nodes",
-        restoring->cli->nodes_count, "backup", (json_int_t)backup->number, "time_ms",
-        (json_int_t)backup->time_ms, "revocations_ms", (json_int_t)revoked_until_ms(restoring),
+        json_sprintf("%016" PRIx64, client_cluster(job->link.client)), "nodes",
+        job->cli->nodes_count, "backup", (json_int_t)backup->number, "time_ms",
+        (json_int_t)backup->time_ms, "revocations_ms", (json_int_t)revoked_until_ms(job),
         "messages", (json_int_t)redone->messages_count, "members",
         (json_int_t)redone->members_count, "accounts", (json_int_t)redone->accounts_count, "erased",
-        (json_int_t)redone->erased_count, "partitions", parts, "partitions_count",
-        restoring->parts_count, "returned", restoring->returned);
+        (json_int_t)redone->erased_count, "partitions", parts, "partitions_count", job->parts_count,
+        "returned", job->returned);
 }
 
-static void sources_print(const struct restoring *restoring)
+static void sources_print(const struct restore_job *job)
 {
     char source[32], time[DATE_TEXT_BYTES];
     printf("%-10s %-12s %s\n", "PARTITION", "SOURCE", "COMPLETE UP TO");
-    for (unsigned i = 0; i < restoring->backup.parts_count; i++) {
+    for (unsigned i = 0; i < job->backup.parts_count; i++) {
         const char *complete = time;
-        date_text(restoring->sources[i].complete_ms, time);
-        if (restoring->sources[i].complete_ms == 0) complete = "- (the source has no writes)";
-        if (restoring->backup.parts[i].links_count == 0) complete = "- (LOST: it starts empty)";
-        printf("%-10u %-12s %s\n", i, source_text(restoring, i, source), complete);
+        date_text(job->sources[i].complete_ms, time);
+        if (job->sources[i].complete_ms == 0) complete = "- (the source has no writes)";
+        if (job->backup.parts[i].links_count == 0) complete = "- (LOST: it starts empty)";
+        printf("%-10u %-12s %s\n", i, source_text(job, i, source), complete);
     }
 }
 
-static void result_print(const struct restoring *restoring)
+static void result_print(const struct restore_job *job)
 {
     char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];
-    const struct redone *redone = &restoring->redone;
-    date_text(restoring->backup.time_ms, time);
-    date_text(revoked_until_ms(restoring), revoked);
-    if (restoring->mixed) sources_print(restoring);
-    printf("cluster %016" PRIx64 " (%" PRIu64 " node%s)", client_cluster(restoring->link.client),
-           PLURAL(restoring->cli->nodes_count));
-    if (restoring->mixed)
+    const struct redo_result *redone = &job->redone;
+    date_text(job->backup.time_ms, time);
+    date_text(revoked_until_ms(job), revoked);
+    if (job->mixed) sources_print(job);
+    printf("cluster %016" PRIx64 " (%" PRIu64 " node%s)", client_cluster(job->link.client),
+           PLURAL(job->cli->nodes_count));
+    if (job->mixed)
         printf(" is running; writes after these times may be missing\n");
     else
         printf(" is running, with every write acknowledged before %s\n", time);
-    if (restoring->parts_count != restoring->backup.parts_count)
-        printf("the cluster has %u partitions; the backup had %u\n", restoring->parts_count,
-               restoring->backup.parts_count);
-    if (restoring->revocations.time_ms == 0)
+    if (job->parts_count != job->backup.parts_count)
+        printf("the cluster has %u partitions; the backup had %u\n", job->parts_count,
+               job->backup.parts_count);
+    if (job->revocations.time_ms == 0)
         printf(
             "no revocations were applied: anything deleted, erased or revoked since the restored "
             "data was saved is back\n");
@@ -305,31 +302,31 @@ static void result_print(const struct restoring *restoring)
                revoked, PLURAL(redone->messages_count), PLURAL(redone->members_count),
                PLURAL(redone->accounts_count), PLURAL(redone->erased_count));
     printf("retention is paused for a day, so that you can check `parley org retention`\n");
-    if (restoring->nodes_count > 0)
+    if (job->nodes_count > 0)
         printf(
             "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
             "If a lost machine returns, empty its data directory before logd starts\n");
 }
 
 /* Warn about problems with cold history. The warnings go to stderr, even with --json. */
-static void cold_warn(struct restoring *restoring)
+static void cold_warn(struct restore_job *job)
 {
     struct hot_rule rules[HOT_KINDS];
     struct survey survey;
-    if (restoring->redone.lost_count > 0)
+    if (job->redone.lost_count > 0)
         fprintf(stderr,
                 "parley: warning: erased users may still have messages in %" PRIu64
                 " cold record%s whose objects are lost (see `parley cold verify`); if you restore "
                 "those objects, run `parley user erase` for these users again\n",
-                PLURAL(restoring->redone.lost_count));
-    if (hot_rules_read(&restoring->link, rules) != 0 || !hot_rules_any(rules)) return;
-    if (survey_ask(restoring->cli, &survey) != 0) return;
+                PLURAL(job->redone.lost_count));
+    if (hot_rules_read(&job->link, rules) != 0 || !hot_rules_any(rules)) return;
+    if (survey_ask(job->cli, &survey) != 0) return;
     if (cold_nodes_setting(&survey, "bucket") == NULL)
         fprintf(
             stderr,
             "parley: warning: cold history is unreadable until every node has the old cluster's "
             "cold-bucket setting\n");
-    else if (!restoring->refill.active)
+    else if (!job->refill.active)
         output_text("cold history is still in the bucket: check it with `parley cold verify`\n");
     survey_free(&survey);
 }
@@ -337,13 +334,13 @@ static void cold_warn(struct restoring *restoring)
 /* ---- choosing the backup files to restore ---- */
 
 /* If no manifest is readable, take the cluster id and partition count from the revocations. */
-static int backup_guess(struct restoring *restoring)
+static int backup_guess(struct restore_job *job)
 {
     struct revocations known = {0};
-    struct backup *backup = &restoring->backup;
-    int rv = revocations_load(&restoring->folder, NULL, &known);
+    struct backup *backup = &job->backup;
+    int rv = revocations_load(&job->folder, NULL, &known);
     if (rv == 0 && known.parts_count == 0)
-        rv = cli_fail(EXIT_FAILED, "%s: no backup found", restoring->folder.path);
+        rv = cli_fail(EXIT_FAILED, "%s: no backup found", job->folder.path);
     if (rv == 0)
         *backup = (struct backup){.cluster = known.cluster,
                                   .level = LEVEL_MAX,
@@ -354,14 +351,14 @@ static int backup_guess(struct restoring *restoring)
 }
 
 /* Choose the newest state of the partition that can be built from intact files. */
-static int part_salvage(struct restoring *restoring, struct chain_reader *reader, part_t part)
+static int part_salvage(struct restore_job *job, struct chain_reader *reader, part_t part)
 {
-    const struct backup *backup = &restoring->backup;
+    const struct backup *backup = &job->backup;
     struct backup_part *chain = &backup->parts[part];
-    struct restore_source *source = &restoring->sources[part];
+    struct restore_source *source = &job->sources[part];
     index_t listed_end = backup_part_end(chain);
     uint64_t first = backup->number + 1;
-    uint64_t last = restoring->options.until_ms == 0 ? UINT64_MAX : backup->number;
+    uint64_t last = job->options.until_ms == 0 ? UINT64_MAX : backup->number;
     term_t term;
     int64_t time_ms = 0;
     int rv = chain_trim(reader, part, chain, "salvaging the partition from other files");
@@ -376,23 +373,21 @@ static int part_salvage(struct restoring *restoring, struct chain_reader *reader
     int err = chain->links_count == 0 ? 0 : chain_last_entry(reader, part, chain, &term, &time_ms);
     if (backup_part_end(chain) < listed_end || time_ms > source->complete_ms)
         source->complete_ms = time_ms;
-    restoring->mixed = true;
-    return err == 0 ? 0 : folder_fail(&restoring->folder, restoring->folder.path, err);
+    job->mixed = true;
+    return err == 0 ? 0 : folder_fail(&job->folder, job->folder.path, err);
 }
 
-int restore_plan_backup(struct restoring *restoring, const char *folder)
+int restore_plan_backup(struct restore_job *job, const char *folder)
 {
-    const struct restore_options *options = &restoring->options;
-    struct backup *backup = &restoring->backup;
-    struct chain_reader reader = {.folder = &restoring->folder, .backup = backup};
-    int rv = series_find(&options->folder, &restoring->link, folder, options->until_ms,
-                         &restoring->folder);
-    if (rv == 0)
-        rv = folder_backup(&restoring->folder, options->until_ms, options->salvage, backup);
-    if (rv == 0 && backup->number == 0) rv = backup_guess(restoring);
+    const struct restore_options *options = &job->options;
+    struct backup *backup = &job->backup;
+    struct chain_reader reader = {.folder = &job->folder, .backup = backup};
+    int rv = series_find(&options->folder, &job->link, folder, options->until_ms, &job->folder);
+    if (rv == 0) rv = folder_backup(&job->folder, options->until_ms, options->salvage, backup);
+    if (rv == 0 && backup->number == 0) rv = backup_guess(job);
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
-        restoring->sources[i].complete_ms = backup->time_ms;
-        if (options->salvage) rv = part_salvage(restoring, &reader, (part_t)i);
+        job->sources[i].complete_ms = backup->time_ms;
+        if (options->salvage) rv = part_salvage(job, &reader, (part_t)i);
     }
     chain_forget_files(&reader);
     return rv;
@@ -402,15 +397,15 @@ int restore_plan_backup(struct restoring *restoring, const char *folder)
 
 /* Reject the --revocations folder if the cluster was rolled back between it and the backup. The
  * same seqs would then refer to different messages in the two folders. */
-static int history_check(struct restoring *restoring, const char *other)
+static int history_check(struct restore_job *job, const char *other)
 {
     struct revocations own = {0};
-    struct slice theirs = buf_bytes(&restoring->revocations.lineage);
-    bool same = restoring->folder.env == NULL || revocations_read(&restoring->folder, &own) != 0 ||
+    struct slice theirs = buf_bytes(&job->revocations.lineage);
+    bool same = job->folder.env == NULL || revocations_read(&job->folder, &own) != 0 ||
                 lineage_follows(theirs, buf_bytes(&own.lineage)) ||
                 lineage_follows(buf_bytes(&own.lineage), theirs);
-    if (own.time_ms < restoring->revocations.time_ms)
-        revocations_note_removed_policies(&restoring->revocations, &own);
+    if (own.time_ms < job->revocations.time_ms)
+        revocations_mark_removed_policies(&job->revocations, &own);
     revocations_free(&own);
     if (same) return 0;
     return cli_fail(EXIT_FAILED,
@@ -425,49 +420,48 @@ static bool is_same_series(const struct backup_folder *a, const struct backup_fo
 }
 
 /* Whether `other` holds backups of a later cluster, which replaced the one being restored. */
-static bool is_of_successor(const struct restoring *restoring, const struct backup_folder *other)
+static bool is_successor_folder(const struct restore_job *job, const struct backup_folder *other)
 {
     struct revocations own = {0}, later = {0};
     struct revocations_mark forks[PARTITIONS_MAX];
-    bool found = restoring->folder.env != NULL && revocations_read(other, &later) == 0 &&
-                 revocations_read(&restoring->folder, &own) == 0 && fork_find(&own, &later, forks);
+    bool found = job->folder.env != NULL && revocations_read(other, &later) == 0 &&
+                 revocations_read(&job->folder, &own) == 0 && fork_find(&own, &later, forks);
     revocations_free(&own);
     revocations_free(&later);
     return found;
 }
 
-static int revocations_take(struct restoring *restoring)
+static int collect_revocations(struct restore_job *job)
 {
-    const struct restore_options *options = &restoring->options;
-    const struct backup_folder *own = &restoring->folder;
+    const struct restore_options *options = &job->options;
+    const struct backup_folder *own = &job->folder;
     struct backup_folder other;
     if (strcmp(options->revocations, "none") == 0) return 0;
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
     bool separate = options->revocations[0] != '\0';
-    int rv = separate
-                 ? series_find(&options->folder, &restoring->link, options->revocations, 0, &other)
-                 : 0;
-    bool successor = rv == 0 && separate && is_of_successor(restoring, &other);
+    int rv =
+        separate ? series_find(&options->folder, &job->link, options->revocations, 0, &other) : 0;
+    bool successor = rv == 0 && separate && is_successor_folder(job, &other);
     const struct backup_folder *source = separate && !successor ? &other : own;
-    if (rv == 0) rv = revocations_load(source, &restoring->backup, &restoring->revocations);
+    if (rv == 0) rv = revocations_load(source, &job->backup, &job->revocations);
     if (rv == 0 && source->path[source->root_len] != '\0')
-        rv = series_update_revocations(source, &restoring->revocations);
+        rv = series_update_revocations(source, &job->revocations);
     if (rv == 0 && successor && !is_same_series(own, &other))
-        rv = series_add_successors(&other, &restoring->revocations);
-    if (rv == 0 && source != own) rv = history_check(restoring, other.path);
-    if (rv == 0 && source != own) rv = restore_check_rollback(restoring, &other);
+        rv = series_add_successors(&other, &job->revocations);
+    if (rv == 0 && source != own) rv = history_check(job, other.path);
+    if (rv == 0 && source != own) rv = restore_check_rollback(job, &other);
     if (separate) folder_close(&other);
     return rv;
 }
 
 /* Set the restore's time to that of its oldest partition. Fails if all partitions are empty. */
-static int plan_close(struct restoring *restoring)
+static int plan_finish(struct restore_job *job)
 {
-    struct backup *backup = &restoring->backup;
+    struct backup *backup = &job->backup;
     bool empty = true;
     backup->time_ms = 0;
     for (unsigned i = 0; i < backup->parts_count; i++) {
-        int64_t time_ms = restoring->sources[i].complete_ms;
+        int64_t time_ms = job->sources[i].complete_ms;
         if (time_ms != 0 && (backup->time_ms == 0 || time_ms < backup->time_ms))
             backup->time_ms = time_ms;
         if (backup->parts[i].links_count > 0) empty = false;
@@ -475,80 +469,78 @@ static int plan_close(struct restoring *restoring)
     return empty ? cli_fail(EXIT_FAILED, "no partition is readable: nothing can be salvaged") : 0;
 }
 
-static int parts_choose(struct restoring *restoring)
+static int parts_choose(struct restore_job *job)
 {
-    unsigned old_count = restoring->backup.parts_count;
-    uint64_t new_count =
-        restoring->options.partitions != 0 ? restoring->options.partitions : old_count;
-    restoring->parts_count = (unsigned)new_count;
+    unsigned old_count = job->backup.parts_count;
+    uint64_t new_count = job->options.partitions != 0 ? job->options.partitions : old_count;
+    job->parts_count = (unsigned)new_count;
     return repartition_check(old_count, new_count);
 }
 
-static int cluster_form(struct restoring *restoring)
+static int bootstrap_cluster(struct restore_job *job)
 {
-    struct form_data data = {.level = restoring->backup.level,
-                             .shape.partitions = restoring->parts_count,
+    struct form_data data = {.level = job->backup.level,
+                             .shape.partitions = job->parts_count,
                              .choose = restore_choose_nodes,
                              .fill = restore_seed,
-                             .arg = restoring};
-    int rv = restore_layout_plan(restoring, &data);
-    return rv == 0 ? form_filled(restoring->cli, &restoring->link, &data) : rv;
+                             .arg = job};
+    int rv = restore_layout_plan(job, &data);
+    return rv == 0 ? form_filled(job->cli, &job->link, &data) : rv;
 }
 
-int restore_run(struct restoring *restoring)
+int restore_run(struct restore_job *job)
 {
     bool unfinished = false;
-    int rv = plan_close(restoring);
-    if (rv == 0) rv = parts_choose(restoring);
-    if (rv == 0) rv = restore_check_rollback(restoring, &restoring->folder);
-    if (rv == 0) rv = revocations_take(restoring);
-    if (rv == 0)
-        rv = refill_open(&restoring->refill, &restoring->folder, restoring->options.objects);
-    if (rv == 0) rv = unfinished_find(restoring, &unfinished);
-    if (rv == 0 && !unfinished) rv = cluster_form(restoring);
-    if (rv == 0) rv = form_wait_leaders(&restoring->link, NULL, NULL);
-    if (rv == 0) rv = origin_keep(restoring);
-    if (rv == 0) rv = restore_await_replicas(restoring);
-    if (rv == 0) rv = restore_layout_save(restoring);
-    if (rv == 0) rv = fork_keep(restoring);
-    if (rv == 0) rv = nodes_retire(restoring);
-    if (rv == 0) rv = refill_cold(&restoring->refill);
-    if (rv == 0) rv = restore_finish(restoring);
+    int rv = plan_finish(job);
+    if (rv == 0) rv = parts_choose(job);
+    if (rv == 0) rv = restore_check_rollback(job, &job->folder);
+    if (rv == 0) rv = collect_revocations(job);
+    if (rv == 0) rv = refill_open(&job->refill, &job->folder, job->options.objects);
+    if (rv == 0) rv = unfinished_find(job, &unfinished);
+    if (rv == 0 && !unfinished) rv = bootstrap_cluster(job);
+    if (rv == 0) rv = form_wait_leaders(&job->link, NULL, NULL);
+    if (rv == 0) rv = source_check_and_save(job);
+    if (rv == 0) rv = restore_await_replicas(job);
+    if (rv == 0) rv = restore_layout_save(job);
+    if (rv == 0) rv = save_fork_point(job);
+    if (rv == 0) rv = nodes_retire(job);
+    if (rv == 0) rv = refill_cold(&job->refill);
+    if (rv == 0) rv = restore_finish(job);
     if (rv != 0) return rv;
-    output_json(refill_json(&restoring->refill, result_json(restoring)));
-    if (!output_is_json()) result_print(restoring);
-    refill_print(&restoring->refill);
-    restore_print_returned(restoring);
-    if (restoring->redone.had_stale)
+    output_json(refill_json(&job->refill, result_json(job)));
+    if (!output_is_json()) result_print(job);
+    refill_print(&job->refill);
+    restore_print_returned(job);
+    if (job->redone.had_stale)
         fprintf(stderr,
                 "parley: warning: an earlier restore left out some of these revocations, so "
                 "policies may be out of date: check retention and the organization's policies, "
                 "and repeat any changes of roles, invitations, integrations and keys\n");
-    cold_warn(restoring);
+    cold_warn(job);
     return 0;
 }
 
-int restore_open(struct cli *cli, const struct restore_options *options, struct restoring *out)
+int restore_open(struct cli *cli, const struct restore_options *options, struct restore_job *out)
 {
-    *out = (struct restoring){.cli = cli, .options = *options};
+    *out = (struct restore_job){.cli = cli, .options = *options};
     out->options.folder.has_second = options->revocations[0] != '\0';
     /* With 3 or more nodes, replicas_choose in layout.c validates the node count instead. */
     int rv = cli->nodes_count < 3 ? form_check_nodes(cli) : 0;
     return rv == 0 ? cli_open(cli, &out->link, false) : rv;
 }
 
-void restore_close(struct restoring *restoring)
+void restore_close(struct restore_job *job)
 {
-    for (unsigned i = 0; i < restoring->nodes_count; i++)
-        offline_close(&restoring->nodes[i]);
-    free(restoring->nodes);
-    refill_close(&restoring->refill);
-    folder_close(&restoring->folder);
-    cli_close(&restoring->link);
-    revocations_free(&restoring->revocations);
-    json_decref(restoring->returned);
-    json_decref(restoring->redone.disputes);
-    backup_free(&restoring->backup);
+    for (unsigned i = 0; i < job->nodes_count; i++)
+        offline_close(&job->nodes[i]);
+    free(job->nodes);
+    refill_close(&job->refill);
+    folder_close(&job->folder);
+    cli_close(&job->link);
+    revocations_free(&job->revocations);
+    json_decref(job->returned);
+    json_decref(job->redone.disputes);
+    backup_free(&job->backup);
 }
 
 static const struct command_option OPTIONS[] = {
@@ -576,12 +568,12 @@ static const struct command_option OPTIONS[] = {
 
 static int run(struct cli *cli)
 {
-    struct restoring restoring;
-    int rv = restore_open(cli, cli->options, &restoring);
+    struct restore_job job;
+    int rv = restore_open(cli, cli->options, &job);
     if (rv != 0) return rv;
-    rv = restore_plan_backup(&restoring, cli->words[0]);
-    if (rv == 0) rv = restore_run(&restoring);
-    restore_close(&restoring);
+    rv = restore_plan_backup(&job, cli->words[0]);
+    if (rv == 0) rv = restore_run(&job);
+    restore_close(&job);
     return rv;
 }
 

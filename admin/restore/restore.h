@@ -25,7 +25,7 @@ struct restore_options {
     uint64_t replicas;   /* Replicas per partition, or 0 to keep the old number. */
 };
 
-struct restoring {
+struct restore_job {
     struct cli *cli;
     struct restore_options options;
     struct cli_link link;
@@ -44,7 +44,7 @@ struct restoring {
     struct offline *nodes; /* The open folders of surviving nodes. Owned. */
     unsigned nodes_count;
     struct revocations revocations; /* revocations.time_ms is 0 if there are none to reapply. */
-    struct redone redone;
+    struct redo_result redone;
     json_t *returned; /* The accounts and bots that the operator must review. Owned. */
     struct refill refill;
     unsigned parts_count;      /* The number of partitions in the new cluster. */
@@ -57,14 +57,14 @@ struct restoring {
 
 /* Initialize *out, which is a large struct. On success, the caller must call restore_close. */
 MUST_CHECK int restore_open(struct cli *cli, const struct restore_options *options,
-                            struct restoring *out);
-void restore_close(struct restoring *restoring);
+                            struct restore_job *out);
+void restore_close(struct restore_job *job);
 
 /* Select a backup in `folder` according to the options, and make it the source of every
  * partition. */
-MUST_CHECK int restore_plan_backup(struct restoring *restoring, const char *folder);
+MUST_CHECK int restore_plan_backup(struct restore_job *job, const char *folder);
 /* Create the cluster, or resume an interrupted restore, and print the result. */
-MUST_CHECK int restore_run(struct restoring *restoring);
+MUST_CHECK int restore_run(struct restore_job *job);
 
 /* ---- layout.c ---- */
 
@@ -78,26 +78,25 @@ MUST_CHECK int restore_run(struct restoring *restoring);
 MUST_CHECK int restore_parse_replicas(void *field, const char *value, const char **why);
 
 /* Set the replicas and regions of the new cluster, from the options and the old cluster. */
-MUST_CHECK int restore_layout_plan(struct restoring *restoring, struct form_data *out);
+MUST_CHECK int restore_layout_plan(struct restore_job *job, struct form_data *out);
 /* Store the regions in the running cluster, so that its own backups have them. */
-MUST_CHECK int restore_layout_save(struct restoring *restoring);
+MUST_CHECK int restore_layout_save(struct restore_job *job);
 
 /* ---- returned.c ---- */
 
 /* Deactivate the accounts that the operator must review, and list them in the `returned` field.
  * Call this after reapplying the revocations. Returns 0 or an ERR_*. */
-MUST_CHECK int restore_find_returned(struct restoring *restoring);
-void restore_print_returned(const struct restoring *restoring);
+MUST_CHECK int restore_find_returned(struct restore_job *job);
+void restore_print_returned(const struct restore_job *job);
 
 /* ---- rolled_back.c ---- */
 
 /* Fail if a backup job has reported that a surviving node was rolled back, so that its history
  * differs from the one in `folder`. */
-MUST_CHECK int restore_check_rollback(struct restoring *restoring,
-                                      const struct backup_folder *folder);
+MUST_CHECK int restore_check_rollback(struct restore_job *job, const struct backup_folder *folder);
 
 /* Whether a backup job has found that a surviving node was rolled back. */
-bool restore_is_from_rollback(struct restoring *restoring);
+bool restore_is_from_rollback(struct restore_job *job);
 
 /* ---- space.c ---- */
 
@@ -109,7 +108,7 @@ MUST_CHECK int restore_choose_nodes(void *arg, const struct survey *survey, uint
 /* ---- replication.c ---- */
 
 /* Wait until all replicas have their data, or a majority if the others are down or out of space. */
-MUST_CHECK int restore_await_replicas(struct restoring *restoring);
+MUST_CHECK int restore_await_replicas(struct restore_job *job);
 
 /* ---- restore_seed.c ---- */
 

@@ -45,57 +45,57 @@ static json_t *names_of(json_t *dispute)
 /* Deactivate and log out the user, add them to `returned`, and remove them from `disputes`. A
  * `recreated` account also loses its password and passkeys: the new account never had them, so
  * there is no record of whether the user would have revoked them. */
-static int suspend(struct restoring *restoring, struct slice user, bool recreated)
+static int suspend(struct restore_job *job, struct slice user, bool recreated)
 {
-    struct task *task = restoring->link.task;
+    struct task *task = job->link.task;
     struct person_view person = {0};
     snprintf(person.id, sizeof(person.id), "%.*s", (int)user.len, (const char *)user.data);
-    json_t *dispute = json_object_get(restoring->redone.disputes, person.id);
+    json_t *dispute = json_object_get(job->redone.disputes, person.id);
     int err = people_read(task, &person, 1);
     if (err == 0 && (dispute != NULL || person.joined_ms != 0 || person.name != NULL)) {
         err = revoke_access(task, user, recreated || dispute_has_password(dispute));
         json_array_append_new(
-            restoring->returned,
+            job->returned,
             json_pack("{s:s, s:o, s:o, s:b, s:o}", "user", person.id, "name",
                       json_of_text(slice_str(person.name != NULL ? person.name : "")), "login",
                       json_of_text(slice_str(person.login != NULL ? person.login : "")),
                       "deactivated", true, "conflicts", names_of(dispute)));
     }
-    json_object_deln(restoring->redone.disputes, user.data, user.len);
+    json_object_deln(job->redone.disputes, user.data, user.len);
     people_free(&person, 1);
     return err;
 }
 
-int restore_find_returned(struct restoring *restoring)
+int restore_find_returned(struct restore_job *job)
 {
-    struct task *task = restoring->link.task;
+    struct task *task = job->link.task;
     const struct task_block *mark = task_mark(task);
-    struct revocations *last = &restoring->revocations;
+    struct revocations *last = &job->revocations;
     while (last->next != NULL)
         last = last->next;
-    restoring->returned = json_array();
+    job->returned = json_array();
     int err = 0;
-    for (const struct revocation *one = restoring->revocations.all; one != NULL && err == 0;
+    for (const struct revocation *one = job->revocations.all; one != NULL && err == 0;
          one = one->hh.next) {
         struct slice user;
         if (one->kind != REVOKED_ACCESS || !key_strip(one->stream, USER_STREAM, &user)) continue;
-        const struct buf *now = access_noted(last, one->stream);
+        const struct buf *now = access_recorded(last, one->stream);
         if (was_lost(&one->bytes, now))
-            err = suspend(restoring, user, pair_has(now, slice_str(USER_ACCOUNT)));
+            err = suspend(job, user, pair_has(now, slice_str(USER_ACCOUNT)));
         task_free_since(task, mark);
     }
-    while (err == 0 && json_object_size(restoring->redone.disputes) > 0) {
-        const char *user = json_object_iter_key(json_object_iter(restoring->redone.disputes));
-        err = suspend(restoring, task_copy(task, slice_str(user)), false);
+    while (err == 0 && json_object_size(job->redone.disputes) > 0) {
+        const char *user = json_object_iter_key(json_object_iter(job->redone.disputes));
+        err = suspend(job, task_copy(task, slice_str(user)), false);
         task_free_since(task, mark);
     }
     return err;
 }
 
-void restore_print_returned(const struct restoring *restoring)
+void restore_print_returned(const struct restore_job *job)
 {
     struct output_table table = {0};
-    if (output_is_json() || json_array_size(restoring->returned) == 0) return;
+    if (output_is_json() || json_array_size(job->returned) == 0) return;
     output_text(
         "these accounts were lost in an earlier restore, or have conflicting credentials; they are "
         "deactivated and logged out, and none is an administrator\n"
@@ -104,8 +104,8 @@ void restore_print_returned(const struct restoring *restoring)
         "review each account, then run `parley user activate ID`; a bot also needs `parley bot "
         "token ID`:\n");
     output_row(&table, NULL, "ID\tLOGIN\tNAME\tCONFLICTS");
-    for (size_t i = 0; i < json_array_size(restoring->returned); i++) {
-        json_t *row = json_array_get(restoring->returned, i);
+    for (size_t i = 0; i < json_array_size(job->returned); i++) {
+        json_t *row = json_array_get(job->returned, i);
         json_t *names = json_object_get(row, "conflicts");
         struct buf conflicts = {0};
         for (size_t j = 0; j < json_array_size(names); j++) {

@@ -17,7 +17,7 @@ struct search {
     bool found;
 };
 
-static void attribute_take(struct search *search, struct slice key, struct slice value)
+static void check_attribute(struct search *search, struct slice key, struct slice value)
 {
     if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
     json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
@@ -43,19 +43,19 @@ static bool stop_at_record(void *arg, struct slice stream, const struct record_v
     return false;
 }
 
-static bool item_take(void *arg, struct slice stream, const struct item_view *item)
+static bool check_item(void *arg, struct slice stream, const struct item_view *item)
 {
     (void)stream;
-    attribute_take(arg, item->key, item->value);
+    check_attribute(arg, item->key, item->value);
     return true;
 }
 
-static bool txn_take(void *arg, index_t index, int64_t time_ms, const struct txn *txn)
+static bool check_txn(void *arg, index_t index, int64_t time_ms, const struct txn *txn)
 {
     (void)index, (void)time_ms;
     if (!slice_equal(txn->stream, slice_str(HEALTH_STREAM))) return true;
     for (size_t i = 0; i < txn->sets_count; i++)
-        attribute_take(arg, txn->sets[i].key, txn->sets[i].value);
+        check_attribute(arg, txn->sets[i].key, txn->sets[i].value);
     return true;
 }
 
@@ -64,34 +64,34 @@ static bool has_report(struct offline *node, const char *path, int64_t written_m
     char why[WHY_BYTES];
     struct search search = {
         .cluster = node->identity.cluster, .folder = basename(path), .written_ms = written_ms};
-    const struct store_rows rows = {skip_head, item_take, stop_at_record, .arg = &search};
+    const struct store_rows rows = {skip_head, check_item, stop_at_record, .arg = &search};
     part_t part = partition_of(slice_str(HEALTH_STREAM), node->identity.parts_count);
     /* Ignore read errors. Damage is reported elsewhere, and the readable data may still contain the
      * rollback report. */
     (void)!offline_rows(node, part, slice_str(HEALTH_STREAM), &rows, why, sizeof(why));
-    (void)!offline_txns(node, part, txn_take, &search, why, sizeof(why));
+    (void)!offline_txns(node, part, check_txn, &search, why, sizeof(why));
     return search.found;
 }
 
-bool restore_is_from_rollback(struct restoring *restoring)
+bool restore_is_from_rollback(struct restore_job *job)
 {
-    for (unsigned i = 0; i < restoring->nodes_count; i++)
-        if (has_report(&restoring->nodes[i], "", 0)) return true;
+    for (unsigned i = 0; i < job->nodes_count; i++)
+        if (has_report(&job->nodes[i], "", 0)) return true;
     return false;
 }
 
-int restore_check_rollback(struct restoring *restoring, const struct backup_folder *folder)
+int restore_check_rollback(struct restore_job *job, const struct backup_folder *folder)
 {
-    if (restoring->nodes_count == 0 || folder->env == NULL) return 0;
+    if (job->nodes_count == 0 || folder->env == NULL) return 0;
     struct revocations known = {0};
     int64_t written_ms = revocations_read(folder, &known) == 0 ? known.time_ms : 0;
     revocations_free(&known);
-    for (unsigned i = 0; i < restoring->nodes_count; i++)
-        if (has_report(&restoring->nodes[i], folder->path, written_ms))
+    for (unsigned i = 0; i < job->nodes_count; i++)
+        if (has_report(&job->nodes[i], folder->path, written_ms))
             return cli_fail(EXIT_FAILED,
                             "%s was rolled back to a snapshot, so the deletions in %s would hit "
                             "other messages: leave out --backup and --revocations, or use `parley "
                             "restore` instead",
-                            restoring->nodes[i].dir, folder->path);
+                            job->nodes[i].dir, folder->path);
     return 0;
 }

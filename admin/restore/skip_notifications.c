@@ -74,7 +74,7 @@ static int skip_unlisted_email(struct task *task, struct slice stream, const str
 static int skip_pending_webhook(struct task *task, struct slice stream,
                                 const struct item_view *item)
 {
-    struct relay_to to;
+    struct relay_target to;
     struct stream_head head;
     struct slice bot;
     if (!key_strip(item->key, HOOKS_TARGET, &bot) || relay_decode(item->value, &to) != 0) return 0;

@@ -13,12 +13,12 @@ static bool holds(const struct survey *survey, unsigned place, unsigned part)
     return row->count == 0 || replicas_find(row, (uint8_t)survey_node(survey, place)) != NULL;
 }
 
-static uint64_t source_bytes(const struct restoring *restoring, unsigned part)
+static uint64_t source_bytes(const struct restore_job *job, unsigned part)
 {
     char why[WHY_BYTES];
     struct store_inspect look;
-    struct offline *node = restoring->sources[part].node;
-    const struct backup_part *chain = &restoring->backup.parts[part];
+    struct offline *node = job->sources[part].node;
+    const struct backup_part *chain = &job->backup.parts[part];
     uint64_t bytes = 0;
     if (node != NULL && offline_part(node, part, false, &look, why, sizeof(why)) == 0)
         return look.runs_bytes;
@@ -29,13 +29,13 @@ static uint64_t source_bytes(const struct restoring *restoring, unsigned part)
 
 /* Estimate how many bytes each node will store. When repartitioning, assume that each old partition
  * splits evenly. */
-static void shares_sum(const struct restoring *restoring, const struct survey *survey,
+static void shares_sum(const struct restore_job *job, const struct survey *survey,
                        uint64_t shares[NODES_MAX])
 {
-    const unsigned old_count = restoring->backup.parts_count;
+    const unsigned old_count = job->backup.parts_count;
     for (unsigned source = 0; source < old_count; source++) {
-        uint64_t bytes = source_bytes(restoring, source) * old_count / restoring->parts_count;
-        for (unsigned part = source; part < restoring->parts_count; part += old_count)
+        uint64_t bytes = source_bytes(job, source) * old_count / job->parts_count;
+        for (unsigned part = source; part < job->parts_count; part += old_count)
             for (unsigned place = 0; place < survey->cli->nodes_count; place++)
                 if (holds(survey, place, part)) shares[place] += bytes;
     }
@@ -65,17 +65,17 @@ static bool is_too_small(const struct survey *survey, const uint64_t shares[NODE
 
 int restore_choose_nodes(void *arg, const struct survey *survey, uint8_t *places)
 {
-    struct restoring *restoring = arg;
+    struct restore_job *job = arg;
     uint64_t shares[NODES_MAX] = {0};
-    shares_sum(restoring, survey, shares);
+    shares_sum(job, survey, shares);
     for (unsigned place = 0; place < survey->cli->nodes_count; place++)
-        restoring->too_small[place] = is_too_small(survey, shares, place);
-    for (unsigned part = 0; part < restoring->parts_count; part++) {
+        job->too_small[place] = is_too_small(survey, shares, place);
+    for (unsigned part = 0; part < job->parts_count; part++) {
         unsigned count = 0, fit_count = 0;
         for (unsigned place = 0; place < survey->cli->nodes_count; place++) {
             if (!holds(survey, place, part)) continue;
             count++;
-            if (!restoring->too_small[place] && fit_count++ == 0) places[part] = (uint8_t)place;
+            if (!job->too_small[place] && fit_count++ == 0) places[part] = (uint8_t)place;
         }
         if (2 * fit_count <= count)
             return cli_fail(EXIT_FAILED,

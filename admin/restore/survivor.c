@@ -20,33 +20,33 @@ enum {
 
 /* ---- the scratch folder ---- */
 
-struct linking {
+struct symlink_context {
     const char *from, *to;
     int error; /* The first errno. */
 };
 
 static void file_link(void *arg, const char *name)
 {
-    struct linking *linking = arg;
+    struct symlink_context *context = arg;
     char from[PATH_BYTES], to[PATH_BYTES];
     const char *suffix = strrchr(name, '.');
     if (strcmp(name, "manifest") != 0 && (suffix == NULL || strcmp(suffix, ".run") != 0)) return;
-    snprintf(from, sizeof(from), "%s/%s", linking->from, name);
-    snprintf(to, sizeof(to), "%s/%s", linking->to, name);
-    if (symlink(from, to) != 0 && linking->error == 0) linking->error = errno;
+    snprintf(from, sizeof(from), "%s/%s", context->from, name);
+    snprintf(to, sizeof(to), "%s/%s", context->to, name);
+    if (symlink(from, to) != 0 && context->error == 0) context->error = errno;
 }
 
 static int scratch_make(struct survivor_copy *copy, const struct offline *node, part_t part)
 {
     char from[CLI_PATH_BYTES + 16];
-    struct linking linking = {.from = from, .to = copy->dir};
+    struct symlink_context context = {.from = from, .to = copy->dir};
     snprintf(from, sizeof(from), "%s/part-%03u", node->dir, (unsigned)part);
     (void)cli_remove_tree(copy->dir); /* Remove any scratch folder left by an interrupted run. */
     int err = env_dir_make(copy->link->env, copy->dir);
-    if (err == 0) err = env_dir_list(copy->link->env, from, file_link, &linking);
-    if (err == 0 && linking.error == 0) return 0;
+    if (err == 0) err = env_dir_list(copy->link->env, from, file_link, &context);
+    if (err == 0 && context.error == 0) return 0;
     return cli_fail(EXIT_FAILED, "cannot prepare the temporary folder %s: %s", copy->dir,
-                    err != 0 ? err_text(err) : strerror(linking.error));
+                    err != 0 ? err_text(err) : strerror(context.error));
 }
 
 /* ---- synchronous calls to the store ---- */

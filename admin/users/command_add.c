@@ -28,11 +28,11 @@ static int make_room(struct task *task, struct slice group)
 static int store_command(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
 {
     const struct bot_options *options = cli->options;
-    const struct slash command = {.bot = setup->bot.id,
-                                  .url = slice_str(options->to),
-                                  .key = slice_str(setup->secret),
-                                  .help = help_of(cli),
-                                  .site = slice_str(setup->page)};
+    const struct slash_command command = {.bot = setup->bot.id,
+                                          .url = slice_str(options->to),
+                                          .key = slice_str(setup->secret),
+                                          .help = help_of(cli),
+                                          .site = slice_str(setup->page)};
     struct buf *value = task_buf(txn->task);
     command_encode(&command, value);
     db_set(txn, command_key(txn->task, slice_str(setup->groups[0]), slice_str(cli->words[0])),

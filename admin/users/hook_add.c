@@ -34,11 +34,11 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
 }
 
 /* A Slack app can have only one webhook per group, so drop the one that `target` replaces. */
-static int drop_app_webhook(struct db_txn *txn, const struct relay_to *target)
+static int drop_app_webhook(struct db_txn *txn, const struct relay_target *target)
 {
     struct db_scan *scan = db_scan(
         txn->task, query_attributes(slice_str(HOOKS_STREAM), slice_str(HOOKS_TARGET), RELAYS_MAX));
-    struct relay_to old;
+    struct relay_target old;
     struct slice id;
     for (struct item_view item; db_next_item(scan, &item);) {
         if (!key_strip(item.key, HOOKS_TARGET, &id) || relay_decode(item.value, &old) != 0 ||
@@ -53,11 +53,11 @@ static int drop_app_webhook(struct db_txn *txn, const struct relay_to *target)
 static int store_target(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
 {
     const struct bot_options *options = cli->options;
-    struct relay_to target = {.chat = slice_str(setup->groups[0]),
-                              .url = slice_str(options->to),
-                              .secret = slice_str(setup->secret),
-                              .from = setup->joined,
-                              .bot = setup->bot.id};
+    struct relay_target target = {.chat = slice_str(setup->groups[0]),
+                                  .url = slice_str(options->to),
+                                  .secret = slice_str(setup->secret),
+                                  .from = setup->joined,
+                                  .bot = setup->bot.id};
     struct slice id = setup->bot.id;
     /* An existing app (--app) may already have a webhook stored under its bot id, so generate a new
      * id for this one. */

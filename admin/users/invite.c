@@ -66,7 +66,7 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
     if (rv != 0) return rv;
 
     struct audit *audit;
-    char details[INVITE_WORDS_BYTES];
+    char details[INVITE_DESCRIPTION_BYTES];
     invite_describe(&invite, details);
     rv = record_begin(cli, link, "invite.new", group, details, &audit);
     if (rv != 0) return rv;

@@ -7,7 +7,7 @@
 #include "log/base/bytes.h"
 #include "log/base/escape.h"
 
-enum { NEAR_MAX = 5 }; /* How many similar users an error message lists. */
+enum { SUGGESTIONS_MAX = 5 }; /* How many similar users an error message lists. */
 
 char *person_text(const struct person_view *person)
 {
@@ -50,13 +50,13 @@ static int add_login(struct cli_link *link, const char *typed, struct people_nam
 static int refuse(const char *typed, const char *why, const struct people_named *page)
 {
     struct buf list = {0};
-    for (unsigned i = 0; i < page->count && i < NEAR_MAX; i++) {
+    for (unsigned i = 0; i < page->count && i < SUGGESTIONS_MAX; i++) {
         char *text = person_text(&page->people[i]);
         buf_put(&list, i == 0 ? ": " : ", ", 2);
         buf_str(&list, text);
         free(text);
     }
-    if (page->count > NEAR_MAX || page->more) buf_put(&list, " ...", 4);
+    if (page->count > SUGGESTIONS_MAX || page->more) buf_put(&list, " ...", 4);
     buf_u8(&list, 0);
     int rv = cli_fail(EXIT_FAILED, "%.80s %s%s", typed, why, (const char *)list.data);
     buf_free(&list);
@@ -64,32 +64,32 @@ static int refuse(const char *typed, const char *why, const struct people_named 
 }
 
 /* Whether an argument that matches no known id may be taken as the id of a new user. */
-enum newcomer {
-    NEWCOMER_NEVER,
-    NEWCOMER_NOT_PREFIX, /* Yes, unless it matches a login, a name or the start of a name. */
-    NEWCOMER_NOT_NAME,   /* Yes, but it is an error if it matches a login or name. */
-    NEWCOMER_OR_NAME     /* Yes, but a user with that login or name takes precedence. */
+enum new_id_policy {
+    NEW_ID_NEVER,
+    NEW_ID_NOT_PREFIX, /* Yes, unless it matches a login, a name or the start of a name. */
+    NEW_ID_NOT_NAME,   /* Yes, but it is an error if it matches a login or name. */
+    NEW_ID_OR_NAME     /* Yes, but a user with that login or name takes precedence. */
 };
 
-/* Search names and logins for `typed`, which is not a known id. With NEWCOMER_NOT_NAME, if `typed`
+/* Search names and logins for `typed`, which is not a known id. With NEW_ID_NOT_NAME, if `typed`
  * is also valid as an id, a match is only suggested in an error, because anyone could have chosen
  * that name. */
-static int find_named(struct cli_link *link, const char *typed, enum newcomer newcomer,
+static int find_named(struct cli_link *link, const char *typed, enum new_id_policy policy,
                       struct people_named *page, struct person_view *out)
 {
-    bool may_come = newcomer != NEWCOMER_NEVER && id_valid(slice_str(typed));
+    bool may_be_new = policy != NEW_ID_NEVER && id_valid(slice_str(typed));
     int err = people_by_name(link->task, slice_str(typed), true, page);
     if (err == 0) err = add_login(link, typed, page);
     unsigned exact = page->count;
-    if (err == 0 && exact == 0 && (!may_come || newcomer == NEWCOMER_NOT_PREFIX))
+    if (err == 0 && exact == 0 && (!may_be_new || policy == NEW_ID_NOT_PREFIX))
         err = people_by_name(link->task, slice_str(typed), false, page);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     if (exact > 1) return refuse(typed, "matches several users; use one of their ids", page);
-    if (exact == 1 && may_come && newcomer == NEWCOMER_NOT_NAME)
+    if (exact == 1 && may_be_new && policy == NEW_ID_NOT_NAME)
         return refuse(typed, "is not a user id; use the id of this user", page);
     if (exact == 0 && page->count > 0)
         return refuse(typed, "matches no user exactly; similar users", page);
-    if (exact == 0 && !may_come)
+    if (exact == 0 && !may_be_new)
         return cli_fail(EXIT_FAILED, "no user matches \"%.80s\" (searched ids, logins and names)",
                         typed);
     if (exact == 1) {
@@ -101,22 +101,22 @@ static int find_named(struct cli_link *link, const char *typed, enum newcomer ne
 
 /* Reject an id that is also another user's login or name. Such an id cannot be trusted, because
  * anyone can create a user with any id by sending that id a message. */
-static int find_rivals(struct cli_link *link, struct people_named *page,
-                       const struct person_view *known)
+static int check_unambiguous(struct cli_link *link, struct people_named *page,
+                             const struct person_view *known)
 {
     char why[2 * ID_BYTES_MAX + 80];
     int err = people_by_name(link->task, slice_str(known->id), true, page);
     if (err == 0) err = add_login(link, known->id, page);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    bool rivals = false;
+    bool ambiguous = false;
     for (unsigned i = 0; i < page->count; i++)
-        rivals |= strcmp(page->people[i].id, known->id) != 0;
+        ambiguous |= strcmp(page->people[i].id, known->id) != 0;
     snprintf(why, sizeof(why),
              "is ambiguous; write u/%s for the user with this id, or use the id of", known->id);
-    return rivals ? refuse(known->id, why, page) : 0;
+    return ambiguous ? refuse(known->id, why, page) : 0;
 }
 
-static int find(struct cli_link *link, const char *typed, enum newcomer newcomer,
+static int find(struct cli_link *link, const char *typed, enum new_id_policy policy,
                 struct person_view *out)
 {
     bool exact = starts_with(typed, USER_STREAM) && id_valid(slice_str(typed + 2));
@@ -127,29 +127,29 @@ static int find(struct cli_link *link, const char *typed, enum newcomer newcomer
         int err = people_read(link->task, out, 1);
         if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     }
-    if (exact && !out->known && newcomer == NEWCOMER_NEVER)
+    if (exact && !out->known && policy == NEW_ID_NEVER)
         return cli_fail(EXIT_FAILED, "no user has the id %s", id);
     /* Account and bot ids are random, so they are never ambiguous. */
     if (exact || (out->known && (out->joined_ms > 0 || id_is_bot(slice_str(id))))) return 0;
     struct people_named *page = mem_zero(sizeof(*page));
-    int rv =
-        out->known ? find_rivals(link, page, out) : find_named(link, typed, newcomer, page, out);
+    int rv = out->known ? check_unambiguous(link, page, out)
+                        : find_named(link, typed, policy, page, out);
     people_free(page->people, page->count);
     free(page);
     return rv;
 }
 
-int people_find(struct cli_link *link, const char *typed, bool new_too, struct person_view *out)
+int people_find(struct cli_link *link, const char *typed, bool allow_new, struct person_view *out)
 {
-    return find(link, typed, new_too ? NEWCOMER_NOT_NAME : NEWCOMER_NEVER, out);
+    return find(link, typed, allow_new ? NEW_ID_NOT_NAME : NEW_ID_NEVER, out);
 }
 
 int people_find_to_restrict(struct cli_link *link, const char *typed, struct person_view *out)
 {
-    return find(link, typed, NEWCOMER_NOT_PREFIX, out);
+    return find(link, typed, NEW_ID_NOT_PREFIX, out);
 }
 
 int people_find_any(struct cli_link *link, const char *typed, struct person_view *out)
 {
-    return find(link, typed, NEWCOMER_OR_NAME, out);
+    return find(link, typed, NEW_ID_OR_NAME, out);
 }

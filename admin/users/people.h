@@ -11,13 +11,13 @@
     "USER is an id, a login or a display name. Write u/ID to match only an id."
 
 /* Find the user whose id, login or display name is `typed`. Name matching ignores case, accents and
- * spaces. The form u/ID matches only an id. With `new_too`, the id of a user who has never logged
+ * spaces. The form u/ID matches only an id. With `allow_new`, the id of a user who has never logged
  * in is also accepted. Returns 0, or prints an error with the candidates and returns an exit
  * code. */
-MUST_CHECK int people_find(struct cli_link *link, const char *typed, bool new_too,
+MUST_CHECK int people_find(struct cli_link *link, const char *typed, bool allow_new,
                            struct person_view *out);
-/* Like people_find with `new_too`, but for commands that revoke rights. An unknown id is refused if
- * it is a prefix of a user's name, because the operator probably meant that user. */
+/* Like people_find with `allow_new`, but for commands that revoke rights. An unknown id is refused
+ * if it is a prefix of a user's name, because the operator probably meant that user. */
 MUST_CHECK int people_find_to_restrict(struct cli_link *link, const char *typed,
                                        struct person_view *out);
 /* Like people_find, but for read-only commands. If no user matches, `typed` is taken as an id, and

@@ -61,7 +61,7 @@ static int list_issuers(struct cli *cli)
 
 /* Undo `sso move`: remove the URL of `former`, and all its earlier URLs, from the history of
  * `issuer`. */
-static void disinherit(struct issuer *issuer, const struct issuer *former)
+static void undo_move(struct issuer *issuer, const struct issuer *former)
 {
     unsigned kept = 0;
     for (unsigned i = 0; i < issuer->count; i++)
@@ -89,7 +89,7 @@ static int move(struct cli *cli)
     if (options->undo && !issuer_has(&issuer, from))
         return cli_fail(EXIT_FAILED, "%s was not moved to %s; see `parley sso issuers`", from, to);
     if (options->undo)
-        disinherit(&issuer, &former);
+        undo_move(&issuer, &former);
     else if (!issuer_inherit(&issuer, &former))
         return cli_fail(EXIT_FAILED, "a provider can have at most %d URLs", ISSUER_HISTORY_MAX);
 

@@ -4,7 +4,7 @@
 #include "log/base/bytes.h"
 #include "log/base/escape.h"
 
-static void warn_of_owned(struct task *task, const char *user)
+static void warn_about_owned_channels(struct task *task, const char *user)
 {
     struct owned owned;
     int err = owned_find(task, slice_str(user), &owned);
@@ -34,7 +34,7 @@ static int deactivate(struct cli *cli)
                                        .result = "is deactivated and can no longer log in",
                                        .json_key = "active",
                                        .json_value = json_false(),
-                                       .then = warn_of_owned};
+                                       .then = warn_about_owned_channels};
     return user_change(cli, &change);
 }
 

@@ -10,7 +10,7 @@ static int apply(struct cli *cli, const struct user_change *change, struct perso
     struct cli_link *link = cli->link;
     struct audit *audit;
     int rv = change->restricts ? people_find_to_restrict(link, cli->words[0], user)
-                               : people_find(link, cli->words[0], change->new_too, user);
+                               : people_find(link, cli->words[0], change->allow_new, user);
     if (rv != 0) return rv;
     if (client_level(link->client) < change->level)
         return cli_fail(EXIT_FAILED, "%s: %s", change->details, err_text(ERR_LEVEL));

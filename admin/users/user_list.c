@@ -15,7 +15,7 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-struct listing_users {
+struct user_listing {
     int64_t now_ms;
     bool any;
     struct output_table table;
@@ -23,7 +23,7 @@ struct listing_users {
 
 static void add_row(void *arg, const struct person_view *user)
 {
-    struct listing_users *list = arg;
+    struct user_listing *list = arg;
     char seen[CERT_DATE_BYTES], state[USER_STATE_BYTES];
     if (!list->any) output_row(&list->table, NULL, "name\tlogin\tid\tlast seen\t");
     list->any = true;
@@ -35,13 +35,13 @@ static void add_row(void *arg, const struct person_view *user)
 static int run(struct cli *cli)
 {
     const struct list_options *options = cli->options;
-    const struct people_wanted wanted = {.words = cli->words[0] == NULL ? "" : cli->words[0],
-                                         .after = options->after,
-                                         .limit = (unsigned)options->limit};
+    const struct people_query wanted = {.words = cli->words[0] == NULL ? "" : cli->words[0],
+                                        .after = options->after,
+                                        .limit = (unsigned)options->limit};
     char next[DIRECTORY_KEY_BYTES + 1];
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
-    struct listing_users list = {.now_ms = env_wall_ms(cli->link->env)};
+    struct user_listing list = {.now_ms = env_wall_ms(cli->link->env)};
     int err = people_list(cli->link->task, &wanted, add_row, &list, next);
     output_table_print(&list.table);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));

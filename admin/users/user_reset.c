@@ -60,7 +60,7 @@ static int user_add(struct cli *cli)
     char page[CLI_PATH_BYTES], id[ACCOUNT_ID_BYTES + 1];
     struct audit *audit;
     account_id(slice_str(""), id);
-    struct account account = {.user = slice_str(id), .came = slice_str("operator")};
+    struct account account = {.user = slice_str(id), .created_via = slice_str("operator")};
     int rv = display_name(cli->words[0], &account.name);
     if (rv == 0) rv = page_url(cli, options->url, page);
     if (rv == 0) rv = cli_connect_to_change(cli);

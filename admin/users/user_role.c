@@ -20,7 +20,7 @@ static int run(struct cli *cli)
         .json_value = json_string(role),
         .ldap_undoes = guest ? NULL : "if ldap-admins or ldap-guests gives another role"};
     if (admin) {
-        change.new_too = true;
+        change.allow_new = true;
         change.result = "is now an administrator of the organization";
     } else if (guest) {
         change.restricts = true;

@@ -22,15 +22,15 @@ void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1])
     out[ACCOUNT_ID_BYTES] = '\0';
 }
 
-static struct db_txn *creation(struct task *task, const struct account *account,
-                               struct slice producer)
+static struct db_txn *creation_txn(struct task *task, const struct account *account,
+                                   struct slice producer)
 {
     struct db_txn *txn = account_txn(task, account->user);
     struct slice now = db_time(task, env_wall_ms(task->env));
     struct buf *origin = task_buf(task);
     char *confirm = task_alloc(task, LOGIN_STREAM_BYTES);
     buf_append(origin, now);
-    buf_slice(origin, account->came);
+    buf_slice(origin, account->created_via);
     buf_slice(origin, account->by);
     buf_slice(origin, account->chat);
 
@@ -57,7 +57,7 @@ static struct db_txn *creation(struct task *task, const struct account *account,
 
 int account_create(struct task *task, const struct account *account)
 {
-    return account_commit(creation(task, account, account->user));
+    return account_commit(creation_txn(task, account, account->user));
 }
 
 struct slice account_secret(struct task *task)
@@ -115,12 +115,13 @@ int account_commit(struct db_txn *txn)
     return txn->outcome.status != 0 ? ERR_NOT_FOUND : err;
 }
 
-int account_audit(struct task *task, uint64_t address, struct audit_event act, struct audit **audit)
+int account_audit(struct task *task, uint64_t address, struct audit_event event,
+                  struct audit **audit)
 {
     char from[SOCK_HOST_BYTES];
     sock_host_text(address, from);
-    act.from = slice_str(from);
-    *audit = audit_make(&act);
+    event.from = slice_str(from);
+    *audit = audit_make(&event);
     if (task->scheduler->stopped) return ERR_CANCELED;
     audit_begin(*audit, task->client, task_wake, task);
     return task_wait(task);
@@ -132,17 +133,17 @@ int account_sign_up(struct task *task, const struct account *account, const char
      * this one, and both would succeed. */
     char producer[ACCOUNT_ID_BYTES + 1];
     account_id(slice_str(""), producer);
-    struct db_txn *txn = creation(task, account, task_copy(task, slice_str(producer)));
+    struct db_txn *txn = creation_txn(task, account, task_copy(task, slice_str(producer)));
     db_if_absent(txn, slice_str(USER_ERASED));
     int err = account_commit(txn);
     if (err != 0) return err;
 
-    const struct audit_event act = {.by = account->user,
-                                    .what = slice_str("user.join"),
-                                    .on = account->by,
-                                    .how = slice_str(how)};
+    const struct audit_event event = {.by = account->user,
+                                      .what = slice_str("user.join"),
+                                      .on = account->by,
+                                      .how = slice_str(how)};
     struct audit *audit;
-    err = account_audit(task, 0, act, &audit);
+    err = account_audit(task, 0, event, &audit);
     audit_end(audit, err, NULL, NULL);
     return 0;
 }

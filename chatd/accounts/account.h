@@ -24,13 +24,13 @@ enum {
  * empty. */
 void account_id(struct slice seed, char out[ACCOUNT_ID_BYTES + 1]);
 
-/* A new account. `user`, `came` and `name` are required; the other fields may be empty. */
+/* A new account. `user`, `created_via` and `name` are required; the other fields may be empty. */
 struct account {
-    struct slice user; /* The id, from account_id. */
-    struct slice came; /* The account's source: "invitation", or the name of a provider. */
-    struct slice by;   /* The inviter. */
-    struct slice chat; /* The group that the invitation adds the user to. */
-    struct slice name; /* The display name. */
+    struct slice user;        /* The id, from account_id. */
+    struct slice created_via; /* The account's source: "invitation", or the name of a provider. */
+    struct slice by;          /* The inviter. */
+    struct slice chat;        /* The group that the invitation adds the user to. */
+    struct slice name;        /* The display name. */
     struct slice rank;
     /* The login as typed, and the name of its stream. The caller must already have reserved the
      * login with login_claim. */
@@ -80,7 +80,7 @@ MUST_CHECK int account_commit(struct db_txn *txn);
 
 /* Write an audit entry for the action that a user at `address` is about to take. If this fails, the
  * caller must not perform the action. Always pass *audit to audit_end. */
-MUST_CHECK int account_audit(struct task *task, uint64_t address, struct audit_event act,
+MUST_CHECK int account_audit(struct task *task, uint64_t address, struct audit_event event,
                              struct audit **audit);
 
 #endif /* CHATD_ACCOUNTS_ACCOUNT_H_ */

@@ -31,9 +31,9 @@ static void revoke_session(struct db_txn *txn, struct slice key)
 /* Delete the oldest revocations as needed to make room for `new_count` new ones. */
 static void prune_revoked(struct db_txn *txn, struct slice rows, unsigned new_count)
 {
-    struct txn_set drops[ACCESS_FORGET_MAX];
+    struct txn_set drops[ACCESS_PRUNE_MAX];
     if (new_count == 0) return;
-    unsigned count = access_forget(rows, USER_REVOKED_TOKEN, new_count, ACCESS_REFUSED_MAX, drops);
+    unsigned count = access_prune(rows, USER_REVOKED_TOKEN, new_count, ACCESS_REFUSED_MAX, drops);
     for (unsigned i = 0; i < count; i++)
         db_put(txn, drops[i]);
 }
@@ -57,13 +57,13 @@ static bool revoke_matching(struct db_txn *txn, struct slice rows,
 {
     struct slice rest = rows;
     unsigned count = 0;
-    for (struct item_view item; count < ACCESS_FORGET_MAX && next_item(&rest, &item);) {
+    for (struct item_view item; count < ACCESS_PRUNE_MAX && next_item(&rest, &item);) {
         if (!matches(&item, which)) continue;
         revoke_session(txn, item.key);
         count++;
     }
     prune_revoked(txn, rows, count);
-    return count == ACCESS_FORGET_MAX;
+    return count == ACCESS_PRUNE_MAX;
 }
 
 /* After `first` has committed, revoke the matching sessions that it missed: those that did not fit
@@ -95,13 +95,13 @@ int browser_log_out(struct db_txn *txn, struct browser_filter which)
     return err == 0 && (which.recheck || more) ? revoke_rest(txn, &which, more) : err;
 }
 
-void sessions_cut(struct db_txn *txn, struct slice rows)
+void sessions_revoke_all(struct db_txn *txn, struct slice rows)
 {
     enum {
         SECOND_MS = 1000,
         /* The most rows that the transaction deletes. Any sessions that remain are still
          * invalidated by the cutoff time in USER_CUT. */
-        DROPS_MAX = ACCESS_DEVICES_MAX + ACCESS_BROWSERS_MAX + 2 * ACCESS_FORGET_MAX + 2,
+        DROPS_MAX = ACCESS_DEVICES_MAX + ACCESS_BROWSERS_MAX + 2 * ACCESS_PRUNE_MAX + 2,
     };
     struct item_view item, before = find_item(rows, slice_str(USER_CUT));
     /* Round the cutoff up, because tokens store their issue time in whole seconds. Never move the
@@ -113,7 +113,7 @@ void sessions_cut(struct db_txn *txn, struct slice rows)
             db_drop(txn, item.key);
     db_if_version(txn, slice_str(USER_CUT), before.version);
     db_set(txn, slice_str(USER_CUT), db_time(txn->task, cut_ms));
-    db_put(txn, reset_links_cut(txn->task));
+    db_put(txn, reset_links_invalidate(txn->task));
     /* Cancel any pending attempt to link single sign-on, which could otherwise complete after the
      * logout. */
     db_drop(txn, slice_str(USER_LINKING));
@@ -124,8 +124,8 @@ void sessions_cut(struct db_txn *txn, struct slice rows)
 /* Revoke the least recently used session if a new session would exceed ACCESS_BROWSERS_MAX. */
 static void evict_oldest(struct db_txn *txn, struct slice rows)
 {
-    struct txn_set drops[ACCESS_FORGET_MAX];
-    unsigned count = access_forget(rows, USER_BROWSER, 1, ACCESS_BROWSERS_MAX, drops);
+    struct txn_set drops[ACCESS_PRUNE_MAX];
+    unsigned count = access_prune(rows, USER_BROWSER, 1, ACCESS_BROWSERS_MAX, drops);
     for (unsigned i = 0; i < count; i++)
         revoke_session(txn, drops[i].key);
     prune_revoked(txn, rows, count);
@@ -169,13 +169,13 @@ static int audit_login(struct rpc *rpc, const struct txn *txn, struct slice user
         if (slice_is(txn->sets[i].key, USER_RANK)) admin = txn->sets[i].value.len > 0;
     if (!was_admin && !admin) return 0;
 
-    struct audit_event act = {.by = user, .what = slice_str("login"), .how = slice_str(how)};
+    struct audit_event event = {.by = user, .what = slice_str("login"), .how = slice_str(how)};
     if (admin != was_admin) {
-        act.what = slice_str("user.role");
-        act.on = user;
-        act.how = task_format(rpc->task, "%s, %s", admin ? "admin" : "member", how);
+        event.what = slice_str("user.role");
+        event.on = user;
+        event.how = task_format(rpc->task, "%s, %s", admin ? "admin" : "member", how);
     }
-    return account_audit(rpc->task, rpc->address, act, audit);
+    return account_audit(rpc->task, rpc->address, event, audit);
 }
 
 /* Write `action` to the audit log if `txn` removes an existing attribute whose key starts with
@@ -183,16 +183,16 @@ static int audit_login(struct rpc *rpc, const struct txn *txn, struct slice user
 static int audit_removal(struct rpc *rpc, const struct txn *txn, const char *prefix,
                          const char *action, struct audit **audit)
 {
-    const struct audit_event act = {.by = slice_from(txn->stream, strlen(USER_STREAM)),
-                                    .what = slice_str(action),
-                                    .how = slice_str("by a reset link")};
+    const struct audit_event event = {.by = slice_from(txn->stream, strlen(USER_STREAM)),
+                                      .what = slice_str(action),
+                                      .how = slice_str("by a reset link")};
     for (unsigned i = 0; i < txn->sets_count; i++) {
         struct item_view item;
         if (!(txn->sets[i].flags & TXN_SET_DROP) || !slice_starts(txn->sets[i].key, prefix))
             continue;
         int err = db_get(rpc->task, txn->stream, txn->sets[i].key, &item);
         if (err != 0) return err;
-        if (item.version != 0) return account_audit(rpc->task, rpc->address, act, audit);
+        if (item.version != 0) return account_audit(rpc->task, rpc->address, event, audit);
     }
     return 0;
 }

@@ -38,7 +38,7 @@ MUST_CHECK int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browse
 /* Add changes to `txn` that revoke all of the user's sessions, tokens and reset links. `rows` must
  * come from access_rows_get. The commit is rejected if USER_CUT has changed since `rows` was
  * read. */
-void sessions_cut(struct db_txn *txn, struct slice rows);
+void sessions_revoke_all(struct db_txn *txn, struct slice rows);
 
 /* Recognize a browser that was previously logged in as `user`. Returns the hash of its cookie, or
  * an empty slice for any other browser. This works because a browser keeps its cookie after logout,

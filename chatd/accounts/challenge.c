@@ -60,6 +60,6 @@ int challenge_verify(struct task *task, const char *text, uint8_t id[CHALLENGE_I
         return ERR_NOT_FOUND;
     memcpy(id, raw->data, CHALLENGE_ID_BYTES);
     /* The clocks of front-ends differ, so the age may be negative. */
-    int64_t age_ms = env_wall_ms(task->env) - challenge_made_ms(id);
+    int64_t age_ms = env_wall_ms(task->env) - challenge_created_ms(id);
     return age_ms < CHALLENGE_MS && age_ms > -CHALLENGE_MS ? 0 : ERR_NOT_FOUND;
 }

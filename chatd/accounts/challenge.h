@@ -24,7 +24,7 @@ MUST_CHECK int challenge_create(struct task *task, char text[CHALLENGE_BYTES + 1
 MUST_CHECK int challenge_verify(struct task *task, const char *text,
                                 uint8_t id[CHALLENGE_ID_BYTES]);
 /* When the challenge was created, in milliseconds since 1970. */
-static inline int64_t challenge_made_ms(const uint8_t id[CHALLENGE_ID_BYTES])
+static inline int64_t challenge_created_ms(const uint8_t id[CHALLENGE_ID_BYTES])
 {
     return (int64_t)get_u64(id);
 }

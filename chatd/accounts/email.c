@@ -32,7 +32,7 @@ struct outbox {
 
 struct delivery {
     struct worker *worker;
-    struct budget_waiter place;   /* The entry in the fair queue, where users take turns. */
+    struct budget_waiter waiter;  /* The entry in the fair queue, where users take turns. */
     struct delivery *prev, *next; /* Links in outbox->queue. */
     struct email_thread *thread;
     struct env_work work;
@@ -77,7 +77,7 @@ static void send_mail(struct env_work *work)
     }
 }
 
-static void start_try(struct delivery *delivery)
+static void start_attempt(struct delivery *delivery)
 {
     delivery->tries++;
     delivery->request.now_ms = env_now_ms(delivery->worker->env);
@@ -86,7 +86,7 @@ static void start_try(struct delivery *delivery)
 
 static void retry_due(struct env_timer *timer)
 {
-    start_try(CONTAINER_OF(timer, struct delivery, retry));
+    start_attempt(CONTAINER_OF(timer, struct delivery, retry));
 }
 
 static void start_queued(struct worker *worker)
@@ -100,7 +100,7 @@ static void start_queued(struct worker *worker)
         DL_DELETE(outbox->queue, delivery);
         thread->busy = true;
         delivery->thread = thread;
-        start_try(delivery);
+        start_attempt(delivery);
     }
 }
 
@@ -134,7 +134,7 @@ static void mail_sent(struct env_work *work)
     worker->signins.mailing--;
     delivery->thread->busy = false;
     start_queued(worker);
-    budget_leave(&delivery->place);
+    budget_leave(&delivery->waiter);
     if (delivery->done != NULL) delivery->done(delivery->arg, delivery->outcome);
     explicit_bzero(delivery->text, strlen(delivery->text));
     free(delivery->user);
@@ -144,9 +144,9 @@ static void mail_sent(struct env_work *work)
     free(delivery);
 }
 
-static void turn_came(struct budget_waiter *place)
+static void enqueue_delivery(struct budget_waiter *waiter)
 {
-    struct delivery *delivery = CONTAINER_OF(place, struct delivery, place);
+    struct delivery *delivery = CONTAINER_OF(waiter, struct delivery, waiter);
     DL_APPEND(delivery->worker->signins.outbox->queue, delivery);
     start_queued(delivery->worker);
 }
@@ -200,7 +200,7 @@ void email_post(struct worker *worker, const struct email *email)
     env_timer_init(&delivery->retry, retry_due);
     worker->signins.mailing++;
     struct budget *budget = budget_open(worker, email->user);
-    budget_wait(budget, POOL_MAIL, &delivery->place, turn_came);
+    budget_wait(budget, POOL_MAIL, &delivery->waiter, enqueue_delivery);
     budget_release(budget);
 }
 

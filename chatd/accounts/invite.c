@@ -41,12 +41,12 @@ int invite_decode(struct slice value, struct invite *out)
     return r.failed ? ERR_CORRUPT : 0;
 }
 
-void invite_describe(const struct invite *invite, char out[INVITE_WORDS_BYTES])
+void invite_describe(const struct invite *invite, char out[INVITE_DESCRIPTION_BYTES])
 {
     char until[CERT_DATE_BYTES];
     cert_date(invite->until_ms, until);
-    snprintf(out, INVITE_WORDS_BYTES, "%llu use%s until %s%s", (unsigned long long)invite->left,
-             invite->left == 1 ? "" : "s", until,
+    snprintf(out, INVITE_DESCRIPTION_BYTES, "%llu use%s until %s%s",
+             (unsigned long long)invite->left, invite->left == 1 ? "" : "s", until,
              invite->rank.len == 0                              ? ""
              : slice_equal(invite->rank, slice_str(RANK_GUEST)) ? ", for guests"
                                                                 : ", for administrators");

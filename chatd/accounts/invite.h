@@ -33,8 +33,8 @@ struct invite {
 /* Decode a stored invitation. *out points into `value`. Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int invite_decode(struct slice value, struct invite *out);
 /* A description for the audit log: "3 uses until 2026-12-31 07:40 UTC, for administrators". */
-enum { INVITE_WORDS_BYTES = 96 };
-void invite_describe(const struct invite *invite, char out[INVITE_WORDS_BYTES]);
+enum { INVITE_DESCRIPTION_BYTES = 96 };
+void invite_describe(const struct invite *invite, char out[INVITE_DESCRIPTION_BYTES]);
 
 /* Read all invitations, including expired ones. Iterate over *rows with next_item. */
 MUST_CHECK int invites_read(struct task *task, struct slice *rows);

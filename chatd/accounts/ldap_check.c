@@ -26,7 +26,7 @@ static int refuse(struct rpc *rpc, const char *why)
     return rpc_refuse(rpc, (struct fault){.kind = FAULT_LDAP});
 }
 
-static bool await_turn(struct task *task, struct worker_ldap *state)
+static bool wait_for_slot(struct task *task, struct worker_ldap *state)
 {
     if (state->waiting == WAITING_MAX) return false;
     state->waiting++;
@@ -42,7 +42,7 @@ static int ask(struct rpc *rpc, struct ldap_request *request)
     request->settings = &worker->front->config->ldap;
     if (request->settings->urls_count == 0)
         return refuse(rpc, "the account is linked to LDAP, but ldap-url is not set");
-    if (!await_turn(rpc->task, &worker->signins.ldap))
+    if (!wait_for_slot(rpc->task, &worker->signins.ldap))
         return refuse(rpc, "too many requests are waiting for the server");
     if (worker->stop.late || rpc->task->scheduler->stopped) return ERR_BUSY;
     request->server = worker->signins.ldap.server;

@@ -12,7 +12,7 @@ enum {
     /* How many times to try reserving a login. An attempt fails only if the login is already
      * reserved, or changes concurrently. */
     ATTEMPTS_MAX = 4,
-    NAMESAKES_MAX = 8,
+    NAME_MATCHES_MAX = 8,
 };
 
 struct slice login_stream(const char *prefix, struct slice value, char out[LOGIN_STREAM_BYTES])
@@ -119,9 +119,9 @@ int login_check_display_names(struct task *task, struct slice typed, struct slic
     struct directory_entry entry;
     struct slice rows;
     int err = 0;
-    directory_named(typed, true, &prefixes);
+    directory_name_prefixes(typed, true, &prefixes);
     for (unsigned i = 0; i < prefixes.count && err == 0; i++) {
-        err = db_list(task, slice_str(DIRECTORY_PEOPLE), prefixes.at[i], NAMESAKES_MAX, &rows);
+        err = db_list(task, slice_str(DIRECTORY_PEOPLE), prefixes.at[i], NAME_MATCHES_MAX, &rows);
         for (struct item_view item; err == 0 && next_item(&rows, &item);)
             if (directory_decode(&item, &entry) == 0 &&
                 !slice_equal(entry.subject, KEY(USER_STREAM, user)))
@@ -226,7 +226,7 @@ void login_change_put(struct db_txn *txn, const struct login_change *change, boo
     /* Also check that the old login is still there, because Parley 0.2 changes logins without
      * updating USER_RESET_CUT. */
     if (before.len > 0) db_if_present(txn, before);
-    db_put(txn, reset_links_cut(task));
+    db_put(txn, reset_links_invalidate(task));
     if (change->after.len == 0) return;
     db_set(txn, change->after, change->typed);
     /* Require a new confirmation even if only the case changes. Logins are case-insensitive, but a

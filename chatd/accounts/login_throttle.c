@@ -13,9 +13,10 @@ enum {
 
 /* Each counter is a token bucket. As in rates.c, it is stored as the time at which the bucket will
  * be full again. */
-uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out)
+uint32_t throttle_add_attempt(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out)
 {
-    int64_t most_ms = now_ms + (int64_t)(who == 0 ? TRIES_ALL : TRIES_OWN) * TRIES_PAUSE_MS;
+    int64_t most_ms =
+        now_ms + (int64_t)(who == 0 ? BURST_SHARED : BURST_PER_BROWSER) * GUESS_INTERVAL_MS;
     int64_t full_ms = now_ms;
     struct reader r = reader_of(counts);
     struct buf others = {0};
@@ -26,12 +27,12 @@ uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf
         if (r.failed || other_ms <= now_ms) continue;
         if (other == who) {
             full_ms = other_ms;
-        } else if (kept++ < TRIES_KEPT) {
+        } else if (kept++ < GUESS_COUNTERS_MAX) {
             buf_u64(&others, other);
             buf_u64(&others, (uint64_t)other_ms);
         }
     }
-    full_ms += TRIES_PAUSE_MS;
+    full_ms += GUESS_INTERVAL_MS;
     if (full_ms <= most_ms) {
         buf_u64(out, who);
         buf_u64(out, (uint64_t)full_ms);
@@ -40,7 +41,8 @@ uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf
     buf_free(&others);
     if (full_ms <= most_ms) return 0;
     /* Cap the wait, because another front-end's clock may be ahead. */
-    return full_ms - most_ms < TRIES_PAUSE_MS ? (uint32_t)(full_ms - most_ms) : TRIES_PAUSE_MS;
+    return full_ms - most_ms < GUESS_INTERVAL_MS ? (uint32_t)(full_ms - most_ms)
+                                                 : GUESS_INTERVAL_MS;
 }
 
 int throttle_count(struct task *task, struct login_guess *guess)
@@ -57,7 +59,7 @@ int throttle_count(struct task *task, struct login_guess *guess)
         if (err != 0 && (err != ERR_NOT_FOUND || guess->entry.len == 0)) return err;
         struct item_view counts = find_item(rows, slice_str(USER_TRIES));
         struct buf *value = task_buf(task);
-        guess->after_ms = tries_add(counts.value, who, env_wall_ms(task->env), value);
+        guess->after_ms = throttle_add_attempt(counts.value, who, env_wall_ms(task->env), value);
         if (guess->after_ms > 0) return ERR_BUSY;
 
         struct db_txn *txn = db_txn(task, account->txn.stream);

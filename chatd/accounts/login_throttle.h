@@ -2,23 +2,28 @@
  *
  * An attacker must not be able to lock out the account's owner, so there are two kinds of counter:
  * - A browser that was logged in to the account before is recognized by its old cookie, and has its
- *   own counter. It gets a burst of TRIES_OWN attempts, then one per TRIES_PAUSE_MS.
- * - All other clients share one counter. They get a burst of TRIES_ALL attempts, then one per
- *   TRIES_PAUSE_MS, or about half a million a year. A single IP address cannot exhaust this
+ *   own counter. It gets a burst of BURST_PER_BROWSER attempts, then one per GUESS_INTERVAL_MS.
+ * - All other clients share one counter. They get a burst of BURST_SHARED attempts, then one per
+ *   GUESS_INTERVAL_MS, or about half a million a year. A single IP address cannot exhaust this
  *   counter, because the per-address limit in chatd/limits/rates.h is lower.
  *
  * The counters are in the user's stream (USER_TRIES), so all front-ends share them. A successful
  * login resets them.
  *
  * Thread: the task's.
- * Bounds: only the TRIES_KEPT most recently used counters are stored.
+ * Bounds: only the GUESS_COUNTERS_MAX most recently used counters are stored.
  * Tests:  signin_test. */
 #ifndef CHATD_ACCOUNTS_LOGIN_THROTTLE_H_
 #define CHATD_ACCOUNTS_LOGIN_THROTTLE_H_
 
 #include "chatd/task/task.h"
 
-enum { TRIES_OWN = 10, TRIES_ALL = 500, TRIES_PAUSE_MS = 60 * 1000, TRIES_KEPT = 16 };
+enum {
+    BURST_PER_BROWSER = 10,
+    BURST_SHARED = 500,
+    GUESS_INTERVAL_MS = 60 * 1000,
+    GUESS_COUNTERS_MAX = 16
+};
 
 struct login_guess {
     struct slice user;
@@ -41,6 +46,6 @@ MUST_CHECK int throttle_count(struct task *task, struct login_guess *guess);
 /* Add one attempt to the encoded `counts`, and write the result to `out`. `who` identifies a known
  * browser, or is 0 for all other clients. Returns 0, or how many milliseconds to wait if the limit
  * is reached. */
-uint32_t tries_add(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out);
+uint32_t throttle_add_attempt(struct slice counts, uint64_t who, int64_t now_ms, struct buf *out);
 
 #endif /* CHATD_ACCOUNTS_LOGIN_THROTTLE_H_ */

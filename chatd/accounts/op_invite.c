@@ -70,7 +70,7 @@ static int op_invite_new(struct rpc *rpc)
                                   .chat = arg_text(rpc->args, "c"),
                                   .rank = rank,
                                   .note = arg_text(rpc->args, "note")};
-    char how[INVITE_WORDS_BYTES];
+    char how[INVITE_DESCRIPTION_BYTES];
     invite_describe(&invite, how);
     int err = rpc_audit(rpc, invite.chat, slice_str(how));
     if (err == 0 && invite.chat.len > 0) err = require_group_admin(rpc, invite.chat);

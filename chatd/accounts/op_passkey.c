@@ -50,8 +50,8 @@ static int parse_passkey(struct rpc *rpc, struct slice origin, struct new_passke
     int64_t now_ms = env_wall_ms(task->env);
     struct passkey passkey = {
         .made_ms = now_ms, .last_ms = now_ms, .name = text_trim_name(arg_text(rpc->args, "name"))};
-    const char *why =
-        passkey_client(arg_text(rpc->args, "client"), PASSKEY_MADE, origin, added->challenge);
+    const char *why = passkey_client(arg_text(rpc->args, "client"), PASSKEY_REGISTRATION, origin,
+                                     added->challenge);
     if (why == NULL)
         why = passkey_parse_new(arg_text(rpc->args, "data"), origin, &passkey, task_buf(task));
     if (why != NULL) return rpc_fail(rpc, FAULT_FIELD, "%s", why);
@@ -146,7 +146,8 @@ static int op_me_passkey_drop(struct rpc *rpc)
     struct db_txn *txn = browser_txn(rpc);
     db_if_present(txn, key);
     db_drop(txn, key);
-    err = second_factor_keep(rpc, txn, key, "add another passkey or set up an authenticator app");
+    err = second_factor_check_removal(rpc, txn, key,
+                                      "add another passkey or set up an authenticator app");
     if (err == 0) err = rpc_audit(rpc, slice_str(""), slice_str(""));
     if (err == 0) err = account_commit(txn);
     return err == ERR_NOT_FOUND ? rpc_refuse(rpc, fault_from_err(ERR_BUSY)) : err;

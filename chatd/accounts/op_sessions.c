@@ -68,7 +68,7 @@ static int op_me_session_end(struct rpc *rpc)
         return rpc_bad_field(rpc, "id", "or all:true must be given, not both");
     if (all) {
         which.except = task_copy(rpc->task, slice_str(rpc_session(rpc)->access.credential.mark));
-        db_put(txn, reset_links_cut(rpc->task));
+        db_put(txn, reset_links_invalidate(rpc->task));
     }
     const struct txn_set revoked = {.key = db_name(rpc->task, USER_REVOKED_TOKEN, which.only)};
     const struct txn logout = {.sets = &revoked,

@@ -86,19 +86,19 @@ const char *passkey_client(struct slice client, enum passkey_ceremony ceremony, 
     static const char *const TYPES[] = {"webauthn.create", "webauthn.get"};
     const char *why = NULL;
     struct buf text = {0};
-    json_t *said = base64_decode(BASE64_URL, client, &text)
-                       ? json_loadb((const char *)text.data, text.len, 0, NULL)
-                       : NULL;
-    const char *given = json_string_value(json_object_get(said, "challenge"));
-    if (!member_is(said, "type", slice_str(TYPES[ceremony])) || given == NULL ||
+    json_t *client_data = base64_decode(BASE64_URL, client, &text)
+                              ? json_loadb((const char *)text.data, text.len, 0, NULL)
+                              : NULL;
+    const char *given = json_string_value(json_object_get(client_data, "challenge"));
+    if (!member_is(client_data, "type", slice_str(TYPES[ceremony])) || given == NULL ||
         strlen(given) != CHALLENGE_BYTES)
         why = "client must be the clientDataJSON that the browser returned for the passkey";
-    else if (origin.len == 0 || !member_is(said, "origin", origin) ||
-             json_is_true(json_object_get(said, "crossOrigin")))
+    else if (origin.len == 0 || !member_is(client_data, "origin", origin) ||
+             json_is_true(json_object_get(client_data, "crossOrigin")))
         why = "the passkey's origin does not match the page that sent the request";
     else
         memcpy(challenge, given, CHALLENGE_BYTES + 1);
-    json_decref(said);
+    json_decref(client_data);
     buf_free(&text);
     return why;
 }
@@ -119,8 +119,8 @@ static const char *check_head(struct slice data, struct slice host)
 
 /* ---- registration ---- */
 
-static const char *take(struct slice data, struct slice host, struct passkey *out,
-                        struct buf *memory)
+static const char *parse_registration(struct slice data, struct slice host, struct passkey *out,
+                                      struct buf *memory)
 {
     struct reader r = reader_of(data);
     const uint8_t *head = read_bytes(&r, HEAD_BYTES + AAGUID_BYTES).data;
@@ -149,7 +149,7 @@ const char *passkey_parse_new(struct slice data, struct slice origin, struct pas
     struct buf bytes = {0};
     memory->len = 0;
     const char *why = base64_decode(BASE64_URL, data, &bytes)
-                          ? take(buf_bytes(&bytes), host_of(origin), out, memory)
+                          ? parse_registration(buf_bytes(&bytes), host_of(origin), out, memory)
                           : "data must be in base64url";
     buf_free(&bytes);
     return why;
@@ -161,12 +161,12 @@ const char *passkey_parse_new(struct slice data, struct slice origin, struct pas
  * subdomain, such as blog.example.org, use the passkeys of example.org. Without this check, the
  * subdomain's owner could collect signatures and relay them to us with forged Origin and Host
  * headers. */
-static bool own_page(const struct passkey *passkey, struct slice client)
+static bool origin_matches_host(const struct passkey *passkey, struct slice client)
 {
-    json_t *said = json_loadb(client.data, client.len, 0, NULL);
-    const char *origin = json_string_value(json_object_get(said, "origin"));
+    json_t *client_data = json_loadb(client.data, client.len, 0, NULL);
+    const char *origin = json_string_value(json_object_get(client_data, "origin"));
     bool own = origin != NULL && slice_equal(host_of(slice_str(origin)), passkey->host);
-    json_decref(said);
+    json_decref(client_data);
     return own;
 }
 
@@ -174,7 +174,8 @@ bool passkey_signed(const struct passkey *passkey, struct slice client, struct s
                     struct slice signature)
 {
     struct buf json = {0}, text = {0}, bytes = {0};
-    bool good = base64_decode(BASE64_URL, client, &json) && own_page(passkey, buf_bytes(&json)) &&
+    bool good = base64_decode(BASE64_URL, client, &json) &&
+                origin_matches_host(passkey, buf_bytes(&json)) &&
                 base64_decode(BASE64_URL, data, &text) &&
                 check_head(buf_bytes(&text), passkey->host) == NULL &&
                 base64_decode(BASE64_URL, signature, &bytes);
@@ -197,7 +198,7 @@ int passkey_use(const struct passkey *passkey, const uint8_t id[CHALLENGE_ID_BYT
     size_t len = passkey->used.len, skip = 0;
     for (size_t at = 0; at < len; at += CHALLENGE_ID_BYTES)
         if (memcmp(before + at, id, CHALLENGE_ID_BYTES) == 0) return ERR_EXISTS;
-    while (skip < len && challenge_made_ms(before + skip) + 2 * CHALLENGE_MS < now_ms)
+    while (skip < len && challenge_created_ms(before + skip) + 2 * CHALLENGE_MS < now_ms)
         skip += CHALLENGE_ID_BYTES;
     if (len - skip >= PASSKEY_USED_MAX * CHALLENGE_ID_BYTES) return ERR_BUSY;
     buf_put(used, before + skip, len - skip);

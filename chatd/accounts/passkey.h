@@ -38,7 +38,7 @@ MUST_CHECK int passkey_decode(struct slice value, struct passkey *out);
 /* Write the attribute key for this credential id to `out`, and return it. */
 struct slice passkey_key(struct slice id, char out[PASSKEY_KEY_BYTES]);
 
-enum passkey_ceremony { PASSKEY_MADE, PASSKEY_SIGNED };
+enum passkey_ceremony { PASSKEY_REGISTRATION, PASSKEY_ASSERTION };
 
 /* Check that `client` (clientDataJSON) matches the ceremony and the origin, and copy its challenge.
  * Returns NULL or an error message. */

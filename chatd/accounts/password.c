@@ -87,20 +87,20 @@ static void compute(void *arg)
     uv_sem_post(job->hashing);
 }
 
-struct turn {
-    struct budget_waiter place;
+struct slot {
+    struct budget_waiter waiter;
     struct task *task;
 };
 
-static void turn_came(struct budget_waiter *place)
+static void slot_granted(struct budget_waiter *waiter)
 {
-    task_wake(CONTAINER_OF(place, struct turn, place)->task, 0);
+    task_wake(CONTAINER_OF(waiter, struct slot, waiter)->task, 0);
 }
 
-static void await_turn(struct task *task, struct budget *budget, struct turn *turn)
+static void wait_for_slot(struct task *task, struct budget *budget, struct slot *slot)
 {
-    *turn = (struct turn){.task = task};
-    budget_wait(budget, POOL_PASSWORD, &turn->place, turn_came);
+    *slot = (struct slot){.task = task};
+    budget_wait(budget, POOL_PASSWORD, &slot->waiter, slot_granted);
     (void)task_wait(task);
 }
 
@@ -120,7 +120,7 @@ static int run_job(struct rpc *rpc, struct slice payer, uint64_t address, struct
                    struct hash_job *job)
 {
     struct worker *worker = rpc->worker;
-    struct turn payer_turn, address_turn;
+    struct slot payer_slot, address_slot;
     uint8_t key[1 + sizeof(address)] = {'!'};
     put_u64(key + 1, address);
     if (worker->signins.hashing >= PASSWORD_JOBS_MAX || worker->stop.under_way) return ERR_BUSY;
@@ -133,17 +133,18 @@ static int run_job(struct rpc *rpc, struct slice payer, uint64_t address, struct
     text_nfkc(password, job->password);
 
     worker->signins.hashing++;
-    await_turn(rpc->task, budget, &payer_turn);
+    wait_for_slot(rpc->task, budget, &payer_slot);
     /* Also queue fairly by IP address. The work is not charged to the address's budget, because a
      * whole office may share one address. */
-    await_turn(rpc->task, address == 0 ? NULL : open_budget(rpc, (struct slice){key, sizeof(key)}),
-               &address_turn);
+    wait_for_slot(rpc->task,
+                  address == 0 ? NULL : open_budget(rpc, (struct slice){key, sizeof(key)}),
+                  &address_slot);
     budget_charge(budget, (uint64_t)WORK_PASSWORD_US * 1000);
     /* Skip the hash during shutdown, which must not wait for the whole queue. */
     if (!worker->stop.under_way) task_offload(rpc->task, NULL, ENV_CLASS_LONG, compute, job);
     worker->signins.hashing--;
-    budget_leave(&payer_turn.place);
-    budget_leave(&address_turn.place);
+    budget_leave(&payer_slot.waiter);
+    budget_leave(&address_slot.waiter);
     /* Charge the rest of the request to the payer too. */
     (void)budgets_switch(&worker->budgets, budget);
     return job->computed ? 0 : ERR_BUSY;

@@ -169,7 +169,7 @@ static int set_password(struct rpc *rpc, struct db_txn *txn, const struct reset_
     if (err == 0 && new_login) err = login_resolve(task, *login, name, &stream);
     if (err == 0 && new_login) err = login_claim(task, *login, stream, user);
     if (err != 0) return err;
-    db_put(txn, reset_links_cut(task));
+    db_put(txn, reset_links_invalidate(task));
     db_set(txn, slice_str(USER_PASSWORD), hash);
     if (new_login) {
         db_if_absent(txn, slice_str(USER_PASSWORD));
@@ -190,7 +190,7 @@ static int use_company_password(struct rpc *rpc, struct db_txn *txn, const struc
     int err = ldap_check_user(rpc, link->user, slice_str(""), arg_text(rpc->args, "password"));
     if (err == ERR_NOT_FOUND) return rpc_fail(rpc, FAULT_AUTH, "the company password is incorrect");
     if (err != 0) return err;
-    db_put(txn, reset_links_cut(rpc->task));
+    db_put(txn, reset_links_invalidate(rpc->task));
     return browser_log_in(rpc, txn,
                           (struct browser_login){.how = "by a reset link and an LDAP password",
                                                  .exclusive = true,

@@ -49,7 +49,7 @@ MUST_CHECK int reset_link_redeem(struct task *task, struct slice code, struct re
 
 /* Return the change to a user's stream that invalidates all earlier reset links. Commit it when the
  * password or login changes, when the user logs out everywhere, and on deactivation. */
-static inline struct txn_set reset_links_cut(struct task *task)
+static inline struct txn_set reset_links_invalidate(struct task *task)
 {
     return (struct txn_set){.key = slice_str(USER_RESET_CUT),
                             .value = db_time(task, env_wall_ms(task->env))};

@@ -168,7 +168,7 @@ static int route_enable(struct rpc *rpc)
                         "runs the authenticator app");
     put_recovery_codes(rpc, &caller);
     db_set(caller.txn, slice_str(USER_FACTOR), db_time(rpc->task, now_ms));
-    db_put(caller.txn, reset_links_cut(rpc->task));
+    db_put(caller.txn, reset_links_invalidate(rpc->task));
     return commit_change(rpc, &caller, true);
 }
 
@@ -181,7 +181,7 @@ static int route_disable(struct rpc *rpc)
         rpc_audit_waive(rpc);
         return err;
     }
-    err = second_factor_keep(rpc, caller.txn, slice_str(USER_TOTP), "add a passkey");
+    err = second_factor_check_removal(rpc, caller.txn, slice_str(USER_TOTP), "add a passkey");
     if (err != 0) return err;
     second_factor_drop(caller.txn);
     return commit_change(rpc, &caller, false);

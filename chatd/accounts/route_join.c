@@ -28,7 +28,7 @@ enum {
     RETRY_MS = 200,   /* The retry delay: about ten times the time needed to create an account. */
 };
 
-static const struct fault INVITE_ENDED = {.kind = FAULT_INVITE};
+static const struct fault INVITE_INVALID = {.kind = FAULT_INVITE};
 
 /* Report whether the display name is taken. This is skipped for invited guests and under `org
  * visibility shared`, where the visitor must not learn who else has an account. */
@@ -60,7 +60,7 @@ static int route_invitation(struct rpc *rpc)
     struct found_invite found;
     struct item_view title = {0};
     int err = invite_find(rpc->task, arg_text(rpc->args, "code"), &found);
-    if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
+    if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
     struct slice chat = found.invite.chat;
     struct roster roster;
     /* Do not show a group that was encrypted after the invitation was issued, because the user will
@@ -91,7 +91,7 @@ static int read_fields(struct rpc *rpc, struct account *account)
     }
     account_id(buf_bytes(seed), id);
     *account = (struct account){.user = slice_str(id),
-                                .came = slice_str("invitation"),
+                                .created_via = slice_str("invitation"),
                                 .name = text_trim_name(arg_text(rpc->args, "name")),
                                 .login = text_trim(arg_text(rpc->args, "login"))};
     if (key.len > 0 && key.len < KEY_MIN)
@@ -123,7 +123,7 @@ static int find_account(struct rpc *rpc, struct account *account, bool *found)
     account->chat = read_slice(&reader, CHAT_BYTES_MAX);
     *found = !reader.failed;
     if (*found && env_wall_ms(rpc->task->env) - made_ms > REPEAT_MS)
-        return rpc_refuse(rpc, INVITE_ENDED);
+        return rpc_refuse(rpc, INVITE_INVALID);
     return err;
 }
 
@@ -212,7 +212,7 @@ static int route_join(struct rpc *rpc)
         err = task_sleep(rpc->task, RETRY_MS);
         if (err == 0) err = create_and_log_in(rpc, &account, keyed);
     }
-    if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_ENDED) : err;
+    if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
     struct slice org = text_trim_name(arg_text(rpc->args, "org"));
     err = org.len > 0 ? welcome_set_up(rpc, account.user, org) : 0;
     if (err != 0) return err;

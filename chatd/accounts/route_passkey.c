@@ -9,7 +9,7 @@
 #include "chatd/rpc/rpc.h"
 
 #define WHY_UNKNOWN "this passkey does not belong to an account on this server"
-#define WHY_LATE "the passkey challenge has expired: try again"
+#define WHY_EXPIRED "the passkey challenge has expired: try again"
 
 static int route_challenge(struct rpc *rpc)
 {
@@ -48,10 +48,10 @@ static int route_passkey(struct rpc *rpc)
     struct slice user = arg_text(rpc->args, "user"), client = arg_text(rpc->args, "client");
     char challenge[CHALLENGE_BYTES + 1], key[PASSKEY_KEY_BYTES];
     uint8_t challenge_id[CHALLENGE_ID_BYTES];
-    const char *why = passkey_client(client, PASSKEY_SIGNED, rpc->http->origin, challenge);
+    const char *why = passkey_client(client, PASSKEY_ASSERTION, rpc->http->origin, challenge);
     if (why != NULL) return rpc_fail(rpc, FAULT_FIELD, "%s", why);
     int err = challenge_verify(task, challenge, challenge_id);
-    if (err != 0) return refuse(rpc, err, WHY_LATE);
+    if (err != 0) return refuse(rpc, err, WHY_EXPIRED);
 
     struct item_view item;
     struct passkey passkey;
@@ -63,7 +63,7 @@ static int route_passkey(struct rpc *rpc)
                         arg_text(rpc->args, "signature")))
         return rpc_fail(rpc, FAULT_AUTH, WHY_UNKNOWN);
     err = record_use(account_txn(task, user), &item, &passkey, challenge_id);
-    if (err != 0) return refuse(rpc, err, WHY_LATE);
+    if (err != 0) return refuse(rpc, err, WHY_EXPIRED);
 
     struct db_txn *txn = account_txn(task, user);
     db_if_present(txn, item.key);

@@ -100,8 +100,8 @@ int second_factor_refuse_password(struct rpc *rpc, struct slice user, bool sso)
                     passkeys.len > 0 ? "your passkey" : "single sign-on");
 }
 
-int second_factor_keep(struct rpc *rpc, struct db_txn *txn, struct slice removed,
-                       const char *advice)
+int second_factor_check_removal(struct rpc *rpc, struct db_txn *txn, struct slice removed,
+                                const char *advice)
 {
     static const char *const KINDS[] = {USER_TOTP, USER_PASSKEY};
     bool required;

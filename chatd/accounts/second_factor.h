@@ -41,8 +41,8 @@ MUST_CHECK int second_factor_refuse_password(struct rpc *rpc, struct slice user,
  * key of the attribute being deleted. If the user has another factor, `txn` commits only if that
  * factor still exists. Otherwise the request is refused, and `advice` tells the user what to do
  * first. */
-MUST_CHECK int second_factor_keep(struct rpc *rpc, struct db_txn *txn, struct slice removed,
-                                  const char *advice);
+MUST_CHECK int second_factor_check_removal(struct rpc *rpc, struct db_txn *txn,
+                                           struct slice removed, const char *advice);
 
 /* If the user has an authenticator app, verify and consume `otp`, and refuse the request if it is
  * missing or wrong. This adds one check to `txn`, the login's transaction, which fails if an

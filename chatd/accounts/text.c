@@ -10,7 +10,7 @@
 
 #include "log/base/bytes.h"
 
-static bool unseen(ucs4_t letter)
+static bool is_invisible(ucs4_t letter)
 {
     return uc_is_property_white_space(letter) ||
            uc_is_property_default_ignorable_code_point(letter);
@@ -23,12 +23,12 @@ struct slice text_trim(struct slice text)
     ucs4_t letter;
     while (from < to) {
         int bytes = u8_mbtouc(&letter, from, (size_t)(to - from));
-        if (!unseen(letter)) break;
+        if (!is_invisible(letter)) break;
         from += bytes;
     }
     while (from < to) {
         const uint8_t *last = u8_prev(&letter, to, from);
-        if (last == NULL || !unseen(letter)) break;
+        if (last == NULL || !is_invisible(letter)) break;
         to = last;
     }
     return (struct slice){from, (size_t)(to - from)};
@@ -50,40 +50,40 @@ struct slice text_trim_name(struct slice text)
     return name;
 }
 
-static void put_made(uint8_t *made, size_t bytes, struct buf *out)
+static void append_and_free(uint8_t *result, size_t bytes, struct buf *out)
 {
     /* The input is already validated as UTF-8, so NULL can only mean out of memory. */
-    CHECK(made != NULL);
-    buf_put(out, made, bytes);
-    free(made);
+    CHECK(result != NULL);
+    buf_put(out, result, bytes);
+    free(result);
 }
 
 void text_nfkc(struct slice text, struct buf *out)
 {
     size_t bytes = 0;
     if (text.len == 0) return;
-    uint8_t *made = u8_normalize(UNINORM_NFKC, text.data, text.len, NULL, &bytes);
-    put_made(made, bytes, out);
+    uint8_t *result = u8_normalize(UNINORM_NFKC, text.data, text.len, NULL, &bytes);
+    append_and_free(result, bytes, out);
 }
 
 void text_fold(struct slice text, struct buf *out)
 {
     size_t bytes = 0;
     if (text.len == 0) return;
-    uint8_t *made = u8_casefold(text.data, text.len, NULL, UNINORM_NFKC, NULL, &bytes);
-    put_made(made, bytes, out);
+    uint8_t *result = u8_casefold(text.data, text.len, NULL, UNINORM_NFKC, NULL, &bytes);
+    append_and_free(result, bytes, out);
 }
 
-void text_show(struct slice text, struct buf *out)
+void text_replace_controls(struct slice text, struct buf *out)
 {
-    static const char INSTEAD[] = "\xef\xbf\xbd";
+    static const char REPLACEMENT[] = "\xef\xbf\xbd";
     const uint8_t *at = text.data;
     for (size_t left = text.len; left > 0;) {
         ucs4_t letter;
         int bytes = u8_mbtouc(&letter, at, left); /* Invalid UTF-8 decodes as U+FFFD. */
-        bool turns = uc_is_cntrl(letter) || uc_is_property_bidi_control(letter);
-        if (turns || letter == 0xfffd)
-            buf_str(out, INSTEAD);
+        bool is_control = uc_is_cntrl(letter) || uc_is_property_bidi_control(letter);
+        if (is_control || letter == 0xfffd)
+            buf_str(out, REPLACEMENT);
         else
             buf_put(out, at, (size_t)bytes);
         at += bytes;
@@ -94,8 +94,8 @@ void text_show(struct slice text, struct buf *out)
 /* Approximates the "highly restrictive" level of UTS 39, which browsers apply to host names. */
 bool text_one_alphabet(struct slice text)
 {
-    static const char *const BESIDE_ANY[] = {"Common",   "Inherited", "Han",   "Hiragana",
-                                             "Katakana", "Bopomofo",  "Hangul"};
+    static const char *const MIXABLE_SCRIPTS[] = {"Common",   "Inherited", "Han",   "Hiragana",
+                                                  "Katakana", "Bopomofo",  "Hangul"};
     const uc_script_t *found = NULL;
     const uint8_t *at = text.data;
     for (size_t left = text.len; left > 0;) {
@@ -103,8 +103,8 @@ bool text_one_alphabet(struct slice text)
         int bytes = u8_mbtouc(&letter, at, left);
         const uc_script_t *script = uc_script(letter);
         bool any = script == NULL;
-        for (size_t i = 0; i < ARRAY_COUNT(BESIDE_ANY) && !any; i++)
-            any = strcmp(script->name, BESIDE_ANY[i]) == 0;
+        for (size_t i = 0; i < ARRAY_COUNT(MIXABLE_SCRIPTS) && !any; i++)
+            any = strcmp(script->name, MIXABLE_SCRIPTS[i]) == 0;
         if (!any && found != NULL && script != found) return false;
         if (!any) found = script;
         at += bytes;

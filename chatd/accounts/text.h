@@ -18,7 +18,7 @@ void text_nfkc(struct slice text, struct buf *out);
 void text_fold(struct slice text, struct buf *out);
 /* Append `text` to `out`, replacing control characters and bidirectional controls with U+FFFD, for
  * use in a file name. For terminal output, use log/base/escape.h instead. */
-void text_show(struct slice text, struct buf *out);
+void text_replace_controls(struct slice text, struct buf *out);
 /* Whether all letters belong to one script, which guards against look-alike names. Chinese,
  * Japanese and Korean characters may be mixed with any script. */
 bool text_one_alphabet(struct slice text);

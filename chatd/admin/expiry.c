@@ -30,7 +30,7 @@ static int count_older(struct task *task, struct slice stream, uint64_t keep_ms,
 /* Count the records that a size limit of `bytes` would delete, by reading backward from the newest
  * record until the limit is reached. This is an estimate, because the nodes keep up to 1/16 more
  * than the limit. */
-static int count_beyond(struct task *task, struct slice stream, uint64_t bytes, uint64_t *count)
+static int count_over_size(struct task *task, struct slice stream, uint64_t bytes, uint64_t *count)
 {
     const struct task_block *mark = task_mark(task);
     for (seq_t from = 0;; task_free_since(task, mark)) {
@@ -103,7 +103,7 @@ int expiry_of_policy(struct task *task, struct slice stream, struct retention po
     uint64_t keep_ms = policy.days * DAY_MS, older = 0, beyond = 0;
     int err = keep_ms == 0 && !policy.forever ? retention_default_of(task, stream, &keep_ms) : 0;
     if (err == 0) err = count_older(task, stream, keep_ms, &older);
-    if (err == 0 && policy.bytes > 0) err = count_beyond(task, stream, policy.bytes, &beyond);
+    if (err == 0 && policy.bytes > 0) err = count_over_size(task, stream, policy.bytes, &beyond);
     add(out, older > beyond ? older : beyond);
     return err;
 }

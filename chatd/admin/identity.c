@@ -103,7 +103,7 @@ static int drop_credentials(struct db_txn *txn)
     return 0;
 }
 
-static int try_cut(struct task *task, const struct identity_logout *request)
+static int try_log_out(struct task *task, const struct identity_logout *request)
 {
     struct db_txn *txn = account_txn(task, request->user);
     struct slice rows;
@@ -111,7 +111,7 @@ static int try_cut(struct task *task, const struct identity_logout *request)
     if (err == 0 && request->password) err = drop_credentials(txn);
     if (err == 0) err = access_rows_get(task, txn->txn.stream, &rows, NULL);
     if (err != 0) return err;
-    sessions_cut(txn, rows);
+    sessions_revoke_all(txn, rows);
     return db_commit(txn);
 }
 
@@ -175,9 +175,9 @@ int identity_log_out(struct task *task, struct identity_logout request)
 {
     int err = ERR_REJECTED;
     for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
-        err = try_cut(task, &request);
+        err = try_log_out(task, &request);
     if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
-    /* Clean up any sessions that were created between the read and the commit in `try_cut`. The
+    /* Clean up any sessions that were created between the read and the commit in `try_log_out`. The
      * cutoff time already invalidates them, but their rows remain. */
     err = browser_log_out(account_txn(task, request.user), (struct browser_filter){0});
     if (err == 0 || err == ERR_NOT_FOUND) err = expire_devices(task, request.user);

@@ -26,7 +26,7 @@ struct integration {
 
 static int from_command(const struct item_view *item, struct integration *out)
 {
-    struct slash command;
+    struct slash_command command;
     struct slice path = slice_from(item->key, strlen(HOOKS_COMMAND));
     size_t name_at = path.len;
     while (name_at > 0 && ((const char *)path.data)[name_at - 1] != '/')
@@ -39,7 +39,7 @@ static int from_command(const struct item_view *item, struct integration *out)
 
 static int from_relay(const struct item_view *item, struct integration *out)
 {
-    struct relay_to target;
+    struct relay_target target;
     if (relay_decode(item->value, &target) != 0) return ERR_NOT_FOUND;
     out->bot = target.bot.len > 0 ? target.bot : slice_from(item->key, strlen(HOOKS_TARGET));
     out->chat = target.chat;
@@ -52,7 +52,7 @@ static int from_relay(const struct item_view *item, struct integration *out)
 static int exclude_command(struct task *task, const struct integration *hook)
 {
     struct slice rows;
-    struct slash command;
+    struct slash_command command;
     int err = db_list(task, slice_str(HOOKS_STREAM), command_key(task, hook->chat, slice_str("")),
                       COMMANDS_MAX, &rows);
     for (struct item_view item; err == 0 && next_item(&rows, &item);)
@@ -66,7 +66,7 @@ static int exclude_command(struct task *task, const struct integration *hook)
 static int exclude_relay(struct task *task, struct slice bot)
 {
     struct item_view item;
-    struct relay_to target;
+    struct relay_target target;
     int err = db_get(task, slice_str(HOOKS_STREAM), db_name(task, HOOKS_TARGET, bot), &item);
     if (err != 0 || item.version == 0) return err;
     return relay_decode(item.value, &target) == 0 && target.bot.len > 0 ? 0 : ERR_NOT_FOUND;
@@ -163,17 +163,18 @@ static int op_integrations(struct rpc *rpc)
 
     struct slice rows = buf_bytes(&query.rows), last = query.after;
     const struct task_block *mark = task_mark(task);
-    int64_t room = arg_number(rpc->args, "limit");
+    int64_t remaining = arg_number(rpc->args, "limit");
     out_key(rpc->reply, "integrations");
     out_array(rpc->reply);
-    for (struct item_view item; room > 0 && next_item(&rows, &item); task_free_since(task, mark)) {
+    for (struct item_view item; remaining > 0 && next_item(&rows, &item);
+         task_free_since(task, mark)) {
         struct integration found = {0};
         err = kind == KIND_COMMAND    ? from_command(&item, &found)
               : kind == KIND_OUTGOING ? from_relay(&item, &found)
                                       : from_directory(task, &item, kind, &found);
         if (err == 0) err = write_integration(rpc, found, words);
         if (err != 0 && err != ERR_NOT_FOUND) return err;
-        room -= err == 0;
+        remaining -= err == 0;
         last = item.key;
     }
     out_array_end(rpc->reply);

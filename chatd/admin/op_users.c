@@ -46,7 +46,7 @@ static void write_listed(void *arg, const struct person_view *user)
     if (strcmp(user->id, list->by_login->id) != 0) write_user(list->rpc, user);
 }
 
-static int write_by_login(struct user_list *list, const struct people_wanted *wanted)
+static int write_by_login(struct user_list *list, const struct people_query *wanted)
 {
     struct task *task = list->rpc->task;
     struct person_view *user = list->by_login;
@@ -74,7 +74,7 @@ static int op_admin_users(struct rpc *rpc)
                                                 [FILTER_DEACTIVATED] = DIRECTORY_DEACTIVATED};
     const struct txn_check checks[] = {by_filter[FILTER_ALL],
                                        by_filter[arg_choice(rpc->args, "filter")]};
-    const struct people_wanted wanted = {
+    const struct people_query wanted = {
         .words = task_copy(rpc->task, arg_text(rpc->args, "q")).data,
         .after = task_copy(rpc->task, arg_text(rpc->args, "from")).data,
         .limit = (unsigned)arg_number(rpc->args, "limit"),
@@ -105,8 +105,8 @@ static int check_person(struct rpc *rpc)
 }
 
 /* Audit and apply a change to the request's `user`. The change is refused if that user is an
- * administrator, unless `of_admins` is set. */
-static int change_user(struct rpc *rpc, const char *how, struct user_state state, bool of_admins)
+ * administrator, unless `allow_admin` is set. */
+static int change_user(struct rpc *rpc, const char *how, struct user_state state, bool allow_admin)
 {
     enum { CHECK_NOT_ERASED, CHECK_NOT_ADMIN };
     struct slice user = arg_text(rpc->args, "user");
@@ -118,7 +118,7 @@ static int change_user(struct rpc *rpc, const char *how, struct user_state state
     if (head.version == 0) return rpc_bad_field(rpc, "user", "must be an existing user");
 
     db_if_absent(txn, slice_str(USER_ERASED));
-    if (!of_admins) db_if_absent(txn, slice_str(USER_RANK));
+    if (!allow_admin) db_if_absent(txn, slice_str(USER_RANK));
     err = user_state_commit(txn, &state);
     if (txn->outcome.status != ERR_REJECTED)
         return err != 0 && txn->outcome.version != 0 ? ERR_UNKNOWN : err;
@@ -143,13 +143,13 @@ static int require_other_admin(struct rpc *rpc)
     const struct txn_check checks[] = {
         {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
         {.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)}};
-    const struct people_wanted wanted = {.words = "",
-                                         .after = "",
-                                         .limit = PAGE_PEOPLE,
-                                         .no_bots = true,
-                                         .list = DIRECTORY_ADMINS,
-                                         .checks = checks,
-                                         .checks_count = ARRAY_COUNT(checks)};
+    const struct people_query wanted = {.words = "",
+                                        .after = "",
+                                        .limit = PAGE_PEOPLE,
+                                        .no_bots = true,
+                                        .list = DIRECTORY_ADMINS,
+                                        .checks = checks,
+                                        .checks_count = ARRAY_COUNT(checks)};
     char next[DIRECTORY_KEY_BYTES + 1];
     struct admin_search search = {.user = rpc->user};
     int err = people_list(rpc->task, &wanted, note_admin, &search, next);

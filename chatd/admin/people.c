@@ -30,7 +30,7 @@ static const struct {
              {USER_SEEN, 1},
              {USER_DEVICE, ACCESS_DEVICES_MAX}};
 
-static void take_item(struct person_view *person, const struct item_view *item)
+static void apply_attribute(struct person_view *person, const struct item_view *item)
 {
     struct reader reader = reader_of(item->value);
     int64_t time_ms = (int64_t)read_u64(&reader), seen_ms = 0;
@@ -68,7 +68,7 @@ int people_read(struct task *task, struct person_view *people, unsigned count)
         if (errs[i] == 0) people[i / EACH].known = true;
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) err = errs[i];
         for (struct item_view item; next_item(&rows, &item);)
-            take_item(&people[i / EACH], &item);
+            apply_attribute(&people[i / EACH], &item);
     }
     task_free_since(task, mark);
     return err;
@@ -162,7 +162,7 @@ int people_by_name(struct task *task, struct slice name, bool exact, struct peop
 {
     struct directory_prefixes prefixes;
     struct page *page = task_alloc(task, sizeof(*page));
-    directory_named(name, exact, &prefixes);
+    directory_name_prefixes(name, exact, &prefixes);
     *out = (struct people_named){0};
     for (unsigned i = 0; i < prefixes.count; i++) {
         int err = read_page(
@@ -179,7 +179,7 @@ int people_by_name(struct task *task, struct slice name, bool exact, struct peop
 
 struct search {
     struct task *task;
-    const struct people_wanted *wanted;
+    const struct people_query *wanted;
     struct words words;
     struct slice word; /* The query word that is looked up in the index. */
     bool in_list;      /* Read wanted->list instead of looking up `word`. */
@@ -199,9 +199,9 @@ static void set_next(struct search *search, struct slice key)
  * avoid duplicates, only the entry for the first matching word counts. */
 static bool name_matches(const struct search *search, struct slice name, struct slice word)
 {
-    const struct words *asked = &search->words;
-    return asked->count == 0 ||
-           (directory_first_word(name, search->word, word) && words_match(name, asked));
+    const struct words *query_words = &search->words;
+    return query_words->count == 0 ||
+           (directory_first_word(name, search->word, word) && words_match(name, query_words));
 }
 
 /* Return whether a directory entry may match the query. In the word index, deactivated users have
@@ -228,7 +228,7 @@ static bool view_matches(const struct search *search, const char *name, struct s
  * entry, whereas loading a struct person_view takes nine. */
 static int filter_page(struct search *search, struct page *page)
 {
-    const struct people_wanted *wanted = search->wanted;
+    const struct people_query *wanted = search->wanted;
     struct store_query *queries = task_alloc(search->task, PAGE_PEOPLE * sizeof(*queries));
     int errs[PAGE_PEOPLE] = {0};
     unsigned count = 0;
@@ -270,7 +270,7 @@ static int list_page(struct search *search, const struct page *page)
 /* List the users whose directory keys start with `prefix`. */
 static int list_part(struct search *search, struct slice prefix)
 {
-    const struct people_wanted *wanted = search->wanted;
+    const struct people_query *wanted = search->wanted;
     struct task *task = search->task;
     unsigned limit = wanted->limit < PAGE_PEOPLE ? wanted->limit + 1 : PAGE_PEOPLE;
     struct store_query query = query_attributes(
@@ -325,7 +325,7 @@ static int list_by_words(struct search *search)
     return err;
 }
 
-int people_list(struct task *task, const struct people_wanted *wanted,
+int people_list(struct task *task, const struct people_query *wanted,
                 void (*each)(void *arg, const struct person_view *person), void *arg,
                 char next[DIRECTORY_KEY_BYTES + 1])
 {

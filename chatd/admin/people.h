@@ -44,7 +44,7 @@ MUST_CHECK int people_by_name(struct task *task, struct slice name, bool exact,
                               struct people_named *out);
 
 /* Which users to list. */
-struct people_wanted {
+struct people_query {
     /* Prefixes of words in a name, or an id prefix for users without a name. Empty matches all. */
     const char *words;
     const char *after; /* The `next` of the previous page, or empty. */
@@ -60,7 +60,7 @@ struct people_wanted {
 };
 /* Call `each` for the matching users in name order, with nameless users last. `next` receives the
  * key for requesting the next page, or an empty string after the last page. */
-MUST_CHECK int people_list(struct task *task, const struct people_wanted *wanted,
+MUST_CHECK int people_list(struct task *task, const struct people_query *wanted,
                            void (*each)(void *arg, const struct person_view *person), void *arg,
                            char next[DIRECTORY_KEY_BYTES + 1]);
 

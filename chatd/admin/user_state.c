@@ -26,7 +26,7 @@ struct user_state user_state_role(struct task *task, const char *role)
 struct user_state user_state_active(struct task *task, bool active)
 {
     struct user_state state = {.sets = {set_now_or_drop(task, USER_OFF, !active)}, .fences = true};
-    if (!active) state.sets[1] = reset_links_cut(task);
+    if (!active) state.sets[1] = reset_links_invalidate(task);
     return state;
 }
 

@@ -3,7 +3,7 @@
 
 #include "chatd/bots/signature.h"
 
-void command_encode(const struct slash *command, struct buf *out)
+void command_encode(const struct slash_command *command, struct buf *out)
 {
     buf_slice(out, command->bot);
     buf_slice(out, command->url);
@@ -12,10 +12,10 @@ void command_encode(const struct slash *command, struct buf *out)
     if (is_slack_key(command->key)) buf_slice(out, command->site);
 }
 
-int command_decode(struct slice value, struct slash *out)
+int command_decode(struct slice value, struct slash_command *out)
 {
     struct reader r = reader_of(value);
-    struct slash command = {.bot = read_slice(&r, ID_BYTES_MAX)};
+    struct slash_command command = {.bot = read_slice(&r, ID_BYTES_MAX)};
     command.url = read_slice(&r, COMMAND_URL_BYTES_MAX);
     command.key = read_slice(&r, SLACK_KEY_BYTES);
     command.help = read_slice(&r, COMMAND_HELP_BYTES_MAX);
@@ -47,7 +47,7 @@ int command_make_room(struct task *task, struct slice chat)
 {
     struct store_query query = query_attributes(
         slice_str(HOOKS_STREAM), command_key(task, chat, slice_str("")), COMMANDS_MAX);
-    struct slash command;
+    struct slash_command command;
     int err = db_query(task, &query);
     if (err != 0 || query.rows_count < COMMANDS_MAX) return err == ERR_NO_STREAM ? 0 : err;
     struct slice rows = buf_bytes(&query.rows);

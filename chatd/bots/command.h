@@ -17,7 +17,7 @@ enum {
     COMMAND_URL_BYTES_MAX = 1000,
 };
 
-struct slash {
+struct slash_command {
     struct slice bot, url;
     /* The key that signs the command's requests. Its type also selects the request format: ours or
      * Slack's (signature.h). */
@@ -25,9 +25,9 @@ struct slash {
     struct slice help; /* Help text: the command's arguments, and what it does. */
     struct slice site; /* Slack format only: the URL at which the app reaches this cluster. */
 };
-void command_encode(const struct slash *command, struct buf *out);
+void command_encode(const struct slash_command *command, struct buf *out);
 /* Decode a stored command. *out points into `value`. Returns 0 or ERR_CORRUPT. */
-MUST_CHECK int command_decode(struct slice value, struct slash *out);
+MUST_CHECK int command_decode(struct slice value, struct slash_command *out);
 /* Whether name is valid: a lowercase letter, followed by lowercase letters, digits, - and _. */
 bool command_name_valid(struct slice name);
 /* Return the attribute key under which a command is stored. If `name` is empty, return the prefix

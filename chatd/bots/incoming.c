@@ -61,7 +61,7 @@ struct hook_request {
     struct request *request;
     struct slack_message message;
     struct client_query lookup;
-    struct errand send;
+    struct internal_request send;
     struct buf fields; /* The arguments of the `send` request. */
     struct env_timer retry;
     unsigned attempts_count;
@@ -93,14 +93,15 @@ static void send_attempt(struct env_timer *timer)
 {
     struct hook_request *hook = CONTAINER_OF(timer, struct hook_request, retry);
     hook->attempts_count++;
-    visit_errand(hook->worker, &hook->send, slice_str(hook->bot), "send", buf_bytes(&hook->fields));
+    internal_request_run(hook->worker, &hook->send, slice_str(hook->bot), "send",
+                         buf_bytes(&hook->fields));
 }
 
 /* A send whose outcome is unknown is retried with the same key, so the tool gets a reliable answer
  * and the message is not posted twice. */
-static void send_done(struct errand *errand, const struct reply *reply)
+static void send_done(struct internal_request *internal, const struct reply *reply)
 {
-    struct hook_request *hook = CONTAINER_OF(errand, struct hook_request, send);
+    struct hook_request *hook = CONTAINER_OF(internal, struct hook_request, send);
     bool temporary = reply->status == 503 || reply->status == 504;
     if (temporary && hook->attempts_count < ATTEMPTS_MAX && !hook->worker->stop.under_way)
         env_timer_start(hook->worker->env, &hook->retry, RETRY_MS);

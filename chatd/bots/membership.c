@@ -142,8 +142,8 @@ static int read_member(struct task *task, struct slice chat, struct slice user,
  * cannot leave, and a group in which the adopter can read less history than the bot. The bot leaves
  * a group that the adopter cannot access. It also leaves an encrypted group instead of rejoining,
  * because joining one requires a proof from a member. */
-static int withhold_chat(struct task *task, struct slice chat, struct slice id,
-                         struct slice adopter)
+static int hide_chat_history(struct task *task, struct slice chat, struct slice id,
+                             struct slice adopter)
 {
     struct member_value bot, user;
     struct group_state state = {0};
@@ -180,7 +180,7 @@ static int withhold_chat(struct task *task, struct slice chat, struct slice id,
     return err == ERR_REJECTED ? ERR_BUSY : err;
 }
 
-int bot_withhold_history(struct task *task, struct slice id, struct slice adopter)
+int bot_hide_history(struct task *task, struct slice id, struct slice adopter)
 {
-    return each_chat(task, id, adopter, USER_CHAT, withhold_chat);
+    return each_chat(task, id, adopter, USER_CHAT, hide_chat_history);
 }

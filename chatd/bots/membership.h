@@ -24,6 +24,6 @@ MUST_CHECK int bot_find_group(struct task *task, struct slice id, struct slice t
 /* Prepare the bot for its new owner, `adopter`. This removes the bot from the private groups that
  * the adopter is not in, and revokes its access to all other messages that the adopter cannot read.
  * It is safe to call this again. */
-MUST_CHECK int bot_withhold_history(struct task *task, struct slice id, struct slice adopter);
+MUST_CHECK int bot_hide_history(struct task *task, struct slice id, struct slice adopter);
 
 #endif /* CHATD_BOTS_MEMBERSHIP_H_ */

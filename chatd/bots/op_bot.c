@@ -80,7 +80,7 @@ static int op_bot_adopt(struct rpc *rpc)
     int err = check_adopter(rpc, bot.chat);
     if (err == 0) err = check_suspended(rpc, &bot);
     if (err == 0) err = rpc_audit(rpc, bot.id, bot.chat);
-    if (err == 0 && bot.chat.len == 0) err = bot_withhold_history(rpc->task, bot.id, rpc->user);
+    if (err == 0 && bot.chat.len == 0) err = bot_hide_history(rpc->task, bot.id, rpc->user);
     if (err == 0) err = bot_adopt(rpc->task, &bot);
     /* ERR_NOT_FOUND means that the bot was removed after the checks above. */
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err;

@@ -57,7 +57,7 @@ static int check_user(struct rpc *rpc)
     return allowed ? 0 : rpc_refuse(rpc, fault);
 }
 
-static int find_command(struct rpc *rpc, struct slice chat, struct slash *command)
+static int find_command(struct rpc *rpc, struct slice chat, struct slash_command *command)
 {
     struct slice key = command_key(rpc->task, chat, arg_text(rpc->args, "name"));
     struct permit permit = {.chat = chat};
@@ -89,7 +89,8 @@ static struct slice request_body(struct rpc *rpc)
     return buf_bytes(out);
 }
 
-static int slack_request_body(struct rpc *rpc, const struct slash *command, struct slice *body)
+static int slack_request_body(struct rpc *rpc, const struct slash_command *command,
+                              struct slice *body)
 {
     struct task *task = rpc->task;
     const struct invocation invocation = {.chat = arg_text(rpc->args, "c"),
@@ -133,7 +134,7 @@ static int slack_request_body(struct rpc *rpc, const struct slash *command, stru
     return 0;
 }
 
-static int write_request(struct rpc *rpc, const struct slash *command,
+static int write_request(struct rpc *rpc, const struct slash_command *command,
                          struct signed_headers *headers, struct outgoing_request *request)
 {
     if (is_slack_key(command->key)) {
@@ -151,7 +152,8 @@ static int write_request(struct rpc *rpc, const struct slash *command,
     return 0;
 }
 
-static int call_server(struct rpc *rpc, const struct slash *command, struct app_reply *answer)
+static int call_server(struct rpc *rpc, const struct slash_command *command,
+                       struct app_reply *answer)
 {
     struct signed_headers headers;
     struct outgoing_request request = {.reach = &rpc->worker->front->config->reach,
@@ -181,7 +183,7 @@ static int call_server(struct rpc *rpc, const struct slash *command, struct app_
 static int op_command(struct rpc *rpc)
 {
     struct app_reply answer = {.chat = arg_text(rpc->args, "c")};
-    struct slash command;
+    struct slash_command command;
     int err = check_user(rpc);
     if (err == 0) err = find_command(rpc, answer.chat, &command);
     if (err == 0) err = call_server(rpc, &command, &answer);
@@ -210,7 +212,7 @@ static int op_commands(struct rpc *rpc)
     out_key(rpc->reply, "commands");
     out_array(rpc->reply);
     for (struct item_view item; room->about.roster.since == 0 && next_item(&rows, &item);) {
-        struct slash command;
+        struct slash_command command;
         if (command_decode(item.value, &command) != 0) continue;
         /* Skip a command whose bot was removed from the group. */
         if (room_role(room, command.bot) == ROLE_NONE) continue;

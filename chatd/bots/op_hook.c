@@ -143,7 +143,8 @@ static struct slice new_secret(struct rpc *rpc)
 static int op_webhook_add(struct rpc *rpc)
 {
     struct bot bot = {.name = text_trim_name(arg_text(rpc->args, "name")), .owner = rpc->user};
-    struct relay_to target = {.chat = arg_text(rpc->args, "c"), .url = arg_text(rpc->args, "url")};
+    struct relay_target target = {.chat = arg_text(rpc->args, "c"),
+                                  .url = arg_text(rpc->args, "url")};
     struct entry entry = {
         .prefix = slice_str(HOOKS_TARGET), .max = RELAYS_MAX, .value = task_buf(rpc->task)};
     unsigned count;
@@ -163,7 +164,7 @@ static int op_webhook_add(struct rpc *rpc)
 static int check_command_name(struct rpc *rpc, struct slice chat, struct entry *entry)
 {
     struct item_view old, member = {0};
-    struct slash command;
+    struct slash_command command;
     int err = command_make_room(rpc->task, chat);
     if (err == ERR_TOO_BIG) return refuse_limit(rpc, entry);
     if (err == 0) err = db_get(rpc->task, slice_str(HOOKS_STREAM), entry->key, &old);
@@ -191,10 +192,10 @@ static int op_command_add(struct rpc *rpc)
     if (err == 0) err = check_command_name(rpc, bot.chat, &entry);
     if (err == 0) err = install_bot(rpc, &bot, &(seq_t){0});
     if (err != 0) return err;
-    command_encode(&(struct slash){.bot = bot.id,
-                                   .url = arg_text(rpc->args, "url"),
-                                   .key = new_secret(rpc),
-                                   .help = arg_text(rpc->args, "help")},
+    command_encode(&(struct slash_command){.bot = bot.id,
+                                           .url = arg_text(rpc->args, "url"),
+                                           .key = new_secret(rpc),
+                                           .help = arg_text(rpc->args, "help")},
                    entry.value);
     out_key_string(rpc->reply, "path", db_name(task, HOOK_PATH, bot.token));
     return store_entry(rpc, &entry, &bot);

@@ -55,7 +55,7 @@ struct relay {
     struct worker *worker;
     char id[ID_BYTES_MAX + 1];
     struct buf stored_target;
-    struct relay_to to;       /* Points into `stored_target`. to.bot is always set. */
+    struct relay_target to;   /* Points into `stored_target`. to.bot is always set. */
     char *url;                /* NULL until the webhook's HOOKS_TARGET attribute has been read. */
     struct client_tail *tail; /* The subscription to the group. */
     seq_t head;
@@ -97,7 +97,7 @@ struct relays {
     bool stopped;
 };
 
-void relay_encode(const struct relay_to *to, struct buf *out)
+void relay_encode(const struct relay_target *to, struct buf *out)
 {
     buf_slice(out, to->chat);
     buf_slice(out, to->url);
@@ -106,10 +106,10 @@ void relay_encode(const struct relay_to *to, struct buf *out)
     if (is_slack_key(to->secret)) buf_slice(out, to->bot);
 }
 
-int relay_decode(struct slice value, struct relay_to *out)
+int relay_decode(struct slice value, struct relay_target *out)
 {
     struct reader r = reader_of(value);
-    struct relay_to to = {.chat = read_slice(&r, CHAT_BYTES_MAX)};
+    struct relay_target to = {.chat = read_slice(&r, CHAT_BYTES_MAX)};
     to.url = read_slice(&r, RELAY_URL_BYTES_MAX);
     to.secret = read_slice(&r, SLACK_KEY_BYTES);
     to.from = read_varint(&r);

@@ -5,7 +5,7 @@
  * the server responds with 2xx. Delivery is at least once, with an id that identifies duplicates
  * (chatd/bots/signature.h). Only the front-end that holds the webhook's lease delivers events, and
  * raft/client/assignment.h decides which front-end should take the lease.
- * Format: HOOKS_TARGET is a struct relay_to. HOOKS_PROGRESS has the lease's holder (u64), its
+ * Format: HOOKS_TARGET is a struct relay_target. HOOKS_PROGRESS has the lease's holder (u64), its
  *         expiry (u64), the last delivered event (varint), and when deliveries began to fail (u64).
  * Thread: the worker's.
  * Bounds: RELAYS_MAX webhooks, each with at most one task. A webhook is deleted after failing for
@@ -25,7 +25,7 @@ enum {
     RELAY_GIVE_UP_MS = 24 * 3600 * 1000,
 };
 
-struct relay_to {
+struct relay_target {
     struct slice chat, url;
     /* The key that signs the requests. Its type also selects the request format: ours or Slack's
      * (signature.h). */
@@ -35,9 +35,9 @@ struct relay_to {
      * each of its groups. Otherwise the webhook's id is the bot's id. */
     struct slice bot;
 };
-void relay_encode(const struct relay_to *to, struct buf *out);
+void relay_encode(const struct relay_target *to, struct buf *out);
 /* Decode a stored webhook. *out points into `value`. Returns 0 or ERR_CORRUPT. */
-MUST_CHECK int relay_decode(struct slice value, struct relay_to *out);
+MUST_CHECK int relay_decode(struct slice value, struct relay_target *out);
 
 extern const struct job RELAY_JOB; /* The background job that delivers events (chatd/worker.h). */
 

@@ -93,7 +93,7 @@ static int check_command(struct rpc *rpc, const struct invocation *invocation)
 {
     struct permit permit = {.chat = invocation->chat};
     struct item_view item;
-    struct slash command;
+    struct slash_command command;
     int err = db_get(rpc->task, slice_str(HOOKS_STREAM),
                      command_key(rpc->task, invocation->chat, invocation->name), &item);
     if (err != 0) return err;

@@ -11,7 +11,7 @@
 static bool load_call(struct rpc *rpc, struct change *change, struct room *room)
 {
     struct attendance *call = change->arg;
-    meeting_now(room, call);
+    meeting_participants(room, call);
     change->seq = call->seq;
     change->version = room->head.version;
     for (unsigned i = 0; i < call->count; i++)

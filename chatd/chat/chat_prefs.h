@@ -3,7 +3,7 @@
  *
  * They are stored in the attribute s/<chat> of the user's stream, so that all of the user's devices
  * get updates, and are deleted when the user leaves the chat (chatd/db/lists.h).
- * Thread: the worker's. Bounds: MINE_PINS_MAX pinned chats per user.
+ * Thread: the worker's. Bounds: PINNED_CHATS_MAX pinned chats per user.
  * Format: u8 flags, varint until, varint ordinal, varint read, varint seq; optional u8 rule; from
  * LEVEL_WORKPLACE, optional varint section and varint unread_from. Readers ignore any further
  * bytes. */
@@ -16,16 +16,22 @@
 struct person;
 
 /* Pinned chats are limited because all of them are sent with the first page of the inbox. */
-enum { MINE_PINS_MAX = 100 };
-enum { MINE_SECTION_MAX = INT32_MAX };
+enum { PINNED_CHATS_MAX = 100 };
+enum { SECTION_ID_MAX = INT32_MAX };
 
 /* Which messages trigger a notification. The values are stored on disk, so never renumber them. */
-enum mine_rule { MINE_DEFAULT, MINE_ALL, MINE_MENTIONS, MINE_NOTHING, MINE_RULES };
-extern const char *const MINE_RULE_NAMES[MINE_RULES];
+enum chat_notify_rule {
+    CHAT_NOTIFY_DEFAULT,
+    CHAT_NOTIFY_ALL,
+    CHAT_NOTIFY_MENTIONS,
+    CHAT_NOTIFY_NOTHING,
+    CHAT_NOTIFY_RULES
+};
+extern const char *const CHAT_NOTIFY_RULE_NAMES[CHAT_NOTIFY_RULES];
 
 struct chat_prefs {
     bool muted, pinned, hidden, unseen;
-    enum mine_rule rule;
+    enum chat_notify_rule rule;
     int64_t until_ms;  /* When muting expires, or 0 if it never does. */
     uint64_t ordinal;  /* A hidden chat reappears once its message count exceeds this. */
     seq_t seq;         /* A hidden chat also reappears on an unread mention after this seq. */
@@ -39,23 +45,24 @@ void chat_prefs_encode(const struct chat_prefs *mine, struct buf *out);
 MUST_CHECK int chat_prefs_decode(struct slice value, struct chat_prefs *out);
 
 /* A user's cached preferences, for the chats that have any. Only chat_prefs.c writes them. */
-struct mine_chat {
+struct chat_prefs_entry {
     UT_hash_handle hh; /* Keyed by chat id. */
     char chat[CHAT_BYTES_MAX];
     uint8_t chat_len;
     struct chat_prefs mine;
 };
-struct mines {
-    struct mine_chat *by_chat;
+struct chat_prefs_cache {
+    struct chat_prefs_entry *by_chat;
     unsigned pins_count;
 };
 
 /* Update the cache when the subscription to the user's stream reports that the preferences for
  * `chat` have changed. */
-void chat_prefs_item(struct mines *mines, struct slice chat, const struct item_view *item);
-void chat_prefs_free(struct mines *mines);
+void chat_prefs_item(struct chat_prefs_cache *prefs_cache, struct slice chat,
+                     const struct item_view *item);
+void chat_prefs_free(struct chat_prefs_cache *prefs_cache);
 /* Returns a zeroed struct if the chat has no preferences. */
-struct chat_prefs chat_prefs_find(const struct mines *mines, struct slice chat);
+struct chat_prefs chat_prefs_find(const struct chat_prefs_cache *prefs_cache, struct slice chat);
 
 /* Append the preference fields ("mute" and so on) to a chat's inbox entry. `mentioned` is the
  * latest unread event that mentions the user, or 0. */

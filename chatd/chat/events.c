@@ -112,8 +112,8 @@ struct room_event *events_add(struct events *events, struct slice chat,
 
 struct room_event *events_find(const struct events *events, seq_t seq)
 {
-    bool there = events->first != 0 && seq >= events->first && seq <= events->last;
-    return there ? ring_at(events, seq) : NULL;
+    bool present = events->first != 0 && seq >= events->first && seq <= events->last;
+    return present ? ring_at(events, seq) : NULL;
 }
 
 static void event_erase(struct events *events, struct room_event *event)
@@ -175,7 +175,7 @@ void events_shrink(struct events *events, size_t memory_bytes)
     last->cut = true;
 }
 
-struct message *event_bare(const struct room_event *event)
+struct message *event_frame_without_body(const struct room_event *event)
 {
     const struct slice parts[] = {
         slice_str("{\"ev\":"), {event->text.data, event->brief_bytes}, slice_str("}}")};
@@ -184,7 +184,7 @@ struct message *event_bare(const struct room_event *event)
 
 /* Return the offset at which to insert the device field, just before "k". A text search is safe,
  * because the preceding ids contain no quotes. */
-static size_t device_place(const struct buf *text)
+static size_t device_offset(const struct buf *text)
 {
     static const char KIND[] = "\"k\":";
     const uint8_t *kind = memmem(text->data, text->len, KIND, strlen(KIND));
@@ -198,7 +198,7 @@ struct message *event_frame(struct room_event *event, bool own)
     struct message **frame = device ? &event->own : &event->frame;
     if (*frame != NULL || event->text.len == 0) return *frame;
     struct buf own_key = {0};
-    size_t place = device ? device_place(&event->text) : 0;
+    size_t place = device ? device_offset(&event->text) : 0;
     if (device) out_key_string(&own_key, "d", event->device);
     if (device) buf_u8(&own_key, ',');
     const struct slice parts[] = {slice_str("{\"ev\":"),

@@ -66,6 +66,6 @@ void events_shrink(struct events *events, size_t memory_bytes);
  * `own` for the author's own connections, whose frame also names the sending device. */
 struct message *event_frame(struct room_event *event, bool own);
 /* Build an uncached frame of the event without its body. The caller unrefs the result. */
-struct message *event_bare(const struct room_event *event);
+struct message *event_frame_without_body(const struct room_event *event);
 
 #endif /* CHATD_CHAT_EVENTS_H_ */

@@ -30,18 +30,18 @@ struct meeting {
     struct attendance stored; /* The call's state, decoded from the MEETING_KEY attribute. */
     uint64_t version;         /* The attribute's version, or 0 if it is absent. */
     struct buf text;          /* The last state sent to clients: "s":..,"in":[..] */
-    uint64_t told_version;    /* The stream's version when `text` last changed. */
+    uint64_t sent_version;    /* The stream's version when `text` last changed. */
     uint64_t claims[CLAIMS_MAX];
     unsigned claims_count;
     /* `claims` overflowed and is incomplete, so every device counts as connected until
      * meeting_session_reset. */
-    bool crowded;
+    bool claims_overflowed;
     struct env_timer timer;
 };
 
 static void sweep_fired(struct env_timer *timer);
 
-static struct meeting *meeting_take(struct room *room)
+static struct meeting *meeting_get_or_create(struct room *room)
 {
     if (room->meeting != NULL) return room->meeting;
     room->meeting = mem_zero(sizeof(*room->meeting));
@@ -95,7 +95,7 @@ static void attendance_encode(const struct attendance *attendance, struct buf *o
 /* ---- participants ---- */
 
 /* Return whether the participant is still a member of the group with permission to call. */
-static bool attends(struct room *room, const struct attendee *attendee)
+static bool may_participate(struct room *room, const struct attendee *attendee)
 {
     const struct room_member *member = room_member_find(room, attendee_user(attendee));
     enum role least = room->about.rules.admins_write ? ROLE_ADMIN : ROLE_MEMBER;
@@ -103,7 +103,7 @@ static bool attends(struct room *room, const struct attendee *attendee)
            member->value.role >= least && !room->about.archived;
 }
 
-void meeting_now(struct room *room, struct attendance *out)
+void meeting_participants(struct room *room, struct attendance *out)
 {
     *out = (struct attendance){.seq = 0};
     if (room->meeting == NULL) return;
@@ -111,10 +111,10 @@ void meeting_now(struct room *room, struct attendance *out)
     *out = *stored;
     out->count = 0;
     for (unsigned i = 0; i < stored->count; i++)
-        if (attends(room, &stored->all[i])) out->all[out->count++] = stored->all[i];
+        if (may_participate(room, &stored->all[i])) out->all[out->count++] = stored->all[i];
 }
 
-bool meeting_on(const struct room *room)
+bool meeting_is_active(const struct room *room)
 {
     return room->meeting != NULL && room->meeting->stored.count > 0;
 }
@@ -172,7 +172,7 @@ void meeting_step(struct room *room, const struct attendance *next, struct slice
 {
     const struct meeting *meeting = room->meeting;
     struct attendance now, after = *next;
-    meeting_now(room, &now);
+    meeting_participants(room, &now);
     bool begins = now.count == 0 && next->count > 0;
     *out = (struct meeting_step){.record = {.kind = 0}};
     if (begins) {
@@ -204,11 +204,12 @@ static bool claimed(const struct meeting *meeting, const struct attendee *attend
 }
 
 /* Return the time until the participant may be evicted, or UINT64_MAX if they count as present. */
-static uint64_t gone_in_ms(const struct meeting *meeting, const struct attendee *attendee)
+static uint64_t ms_until_eviction(const struct meeting *meeting, const struct attendee *attendee)
 {
     struct room *room = meeting->room;
-    if (!attends(room, attendee)) return 0;
-    if (!room->settled || meeting->crowded || claimed(meeting, attendee)) return UINT64_MAX;
+    if (!may_participate(room, attendee)) return 0;
+    if (!room->settled || meeting->claims_overflowed || claimed(meeting, attendee))
+        return UINT64_MAX;
     uint64_t known_ms = env_now_ms(room->rooms->env) - attendee->known_ms;
     return known_ms < CLAIM_MS ? CLAIM_MS - known_ms : 0;
 }
@@ -218,7 +219,7 @@ static void sweep_later(struct meeting *meeting)
     struct env *env = meeting->room->rooms->env;
     uint64_t soonest_ms = UINT64_MAX;
     for (unsigned i = 0; i < meeting->stored.count; i++) {
-        uint64_t ms = gone_in_ms(meeting, &meeting->stored.all[i]);
+        uint64_t ms = ms_until_eviction(meeting, &meeting->stored.all[i]);
         if (ms < soonest_ms) soonest_ms = ms;
     }
     if (soonest_ms == UINT64_MAX || env_timer_started(&meeting->timer)) return;
@@ -264,7 +265,7 @@ static void sweep_fired(struct env_timer *timer)
     struct attendance next = *stored;
     if (!room->loaded || room->change.torn) return; /* meeting_head will reschedule the sweep. */
     for (unsigned i = 0; i < stored->count; i++) {
-        if (gone_in_ms(meeting, &stored->all[i]) > 0) continue;
+        if (ms_until_eviction(meeting, &stored->all[i]) > 0) continue;
         gone = &stored->all[i];
         attendance_remove(&next, attendee_user(gone));
     }
@@ -277,7 +278,7 @@ static void sweep_fired(struct env_timer *timer)
 static void state_write(struct room *room, struct buf *out)
 {
     struct attendance now;
-    meeting_now(room, &now);
+    meeting_participants(room, &now);
     out_key_uint(out, "s", now.seq);
     out_key(out, "in");
     out_array(out);
@@ -297,7 +298,7 @@ void meeting_write(const struct room *room, struct buf *out)
     out_key(out, "call");
     out_object(out);
     out_key_string(out, "c", room_chat(room));
-    out_key_uint(out, "ver", meeting->told_version);
+    out_key_uint(out, "ver", meeting->sent_version);
     out_raw(out, buf_bytes(&meeting->text));
     out_object_end(out);
 }
@@ -307,7 +308,7 @@ void meeting_write(const struct room *room, struct buf *out)
 /* Load the call's new state. Devices that were already in the call keep their `known_ms`. */
 void meeting_item(struct room *room, const struct item_view *item)
 {
-    struct meeting *meeting = meeting_take(room);
+    struct meeting *meeting = meeting_get_or_create(room);
     struct attendance before = meeting->stored, *stored = &meeting->stored;
     attendance_decode(item->dropped ? (struct slice){NULL, 0} : item->value, stored);
     meeting->version = item->dropped ? 0 : item->version;
@@ -323,7 +324,7 @@ void meeting_item(struct room *room, const struct item_view *item)
 
 void meeting_session(struct room *room, struct slice key, bool present)
 {
-    struct meeting *meeting = meeting_take(room);
+    struct meeting *meeting = meeting_get_or_create(room);
     uint64_t hash = hash64(key);
     unsigned at = 0;
     while (at < meeting->claims_count && meeting->claims[at] != hash)
@@ -334,7 +335,7 @@ void meeting_session(struct room *room, struct slice key, bool present)
     else if (!known && present && at < CLAIMS_MAX)
         meeting->claims[meeting->claims_count++] = hash;
     else if (!known && present)
-        meeting->crowded = true;
+        meeting->claims_overflowed = true;
     if (!present) sweep_later(meeting);
 }
 
@@ -345,7 +346,7 @@ void meeting_session_reset(struct room *room)
     room->settled = true;
     if (room->meeting == NULL) return;
     room->meeting->claims_count = 0;
-    room->meeting->crowded = false;
+    room->meeting->claims_overflowed = false;
     sweep_later(room->meeting);
 }
 
@@ -363,7 +364,7 @@ struct message *meeting_head(struct room *room)
     bool first = meeting->text.len == 0;
     buf_free(&meeting->text);
     meeting->text = text;
-    meeting->told_version = room->head.version;
+    meeting->sent_version = room->head.version;
     /* Push nothing for a call that ended before the chat was loaded. */
     if (first && meeting->stored.count == 0) return NULL;
     out_object(&out);

@@ -47,9 +47,9 @@ static inline struct slice attendee_device(const struct attendee *attendee)
 
 /* Get the call's participants from the cached chat state, leaving out users who are no longer
  * allowed to take part. */
-void meeting_now(struct room *room, struct attendance *out);
+void meeting_participants(struct room *room, struct attendance *out);
 /* Whether a call is in progress. */
-bool meeting_on(const struct room *room);
+bool meeting_is_active(const struct room *room);
 /* attendance_remove removes `user`. attendance_add appends `user` with this device, and returns
  * false if the call is full. */
 void attendance_remove(struct attendance *attendance, struct slice user);

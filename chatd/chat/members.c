@@ -26,7 +26,7 @@ struct room_member *room_seat_member(struct room *room, struct room_seat *seat, 
     return seat->own;
 }
 
-struct room_member *member_take(struct room *room, struct slice user)
+struct room_member *member_get_or_add(struct room *room, struct slice user)
 {
     struct room_member *member = room_member_find(room, user);
     if (member != NULL || user.len > ID_BYTES_MAX) return member;
@@ -84,7 +84,7 @@ static void queue_member(struct room *room, struct room_member *member)
 
 static void member_positions(struct room *room, struct slice user, struct slice value)
 {
-    struct room_member *member = member_take(room, user);
+    struct room_member *member = member_get_or_add(room, user);
     if (member == NULL) return;
     struct slice before = {member->positions, member->positions_bytes};
     if (!member->reads_privately) {
@@ -101,7 +101,7 @@ static void member_positions(struct room *room, struct slice user, struct slice 
 
 static void member_item(struct room *room, struct slice user, const struct item_view *item)
 {
-    struct room_member *member = member_take(room, user);
+    struct room_member *member = member_get_or_add(room, user);
     if (member == NULL) return;
     struct member_value value;
     bool present = !item->dropped && member_decode(item->value, &value) == 0;
@@ -124,7 +124,7 @@ static void member_item(struct room *room, struct slice user, const struct item_
 
 static void member_banned(struct room *room, struct slice user, bool banned)
 {
-    struct room_member *member = member_take(room, user);
+    struct room_member *member = member_get_or_add(room, user);
     if (member != NULL) member->banned = banned;
 }
 
@@ -144,7 +144,7 @@ void member_marked(struct room *room, struct room_member *member)
 
 static void member_private_read(struct room *room, struct slice user, const struct item_view *item)
 {
-    struct room_member *member = member_take(room, user);
+    struct room_member *member = member_get_or_add(room, user);
     struct reader r = reader_of(item->value);
     if (member == NULL) return;
     member->reads_privately = !item->dropped;
@@ -155,7 +155,7 @@ static void member_private_read(struct room *room, struct slice user, const stru
 static void member_cursor(struct room *room, struct slice user, const struct item_view *item,
                           bool read)
 {
-    struct room_member *member = member_take(room, user);
+    struct room_member *member = member_get_or_add(room, user);
     if (member == NULL) return;
     seq_t from = read ? member->read : member->recv;
     if (read && item->seq > member->read) {

@@ -22,7 +22,7 @@ static inline void room_grow(struct room *room, size_t change)
 }
 
 /* Find the user's entry, or add an empty one. Returns NULL if the id is too long. */
-struct room_member *member_take(struct room *room, struct slice user);
+struct room_member *member_get_or_add(struct room *room, struct slice user);
 /* Apply a changed attribute or cursor to the member table. Returns false if it does not concern a
  * member. */
 bool members_item(struct room *room, const struct item_view *item);

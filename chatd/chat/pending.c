@@ -37,7 +37,7 @@ struct pending_load {
 
 /* ---- the list ---- */
 
-static unsigned place_of(const struct pending_list *list, seq_t seq)
+static unsigned lower_bound(const struct pending_list *list, seq_t seq)
 {
     unsigned low = 0;
     for (unsigned high = list->count; low < high;) {
@@ -52,13 +52,13 @@ static unsigned place_of(const struct pending_list *list, seq_t seq)
 
 static struct pending_item *item_find(const struct pending_list *list, seq_t seq)
 {
-    unsigned at = place_of(list, seq);
+    unsigned at = lower_bound(list, seq);
     return at < list->count && list->items[at].seq == seq ? &list->items[at] : NULL;
 }
 
 static struct pending_item *item_add(struct pending_list *list, seq_t seq, enum reason reason)
 {
-    unsigned at = place_of(list, seq);
+    unsigned at = lower_bound(list, seq);
     if (at == list->count || list->items[at].seq != seq) {
         if (list->count == list->capacity) {
             list->capacity = 2 * list->capacity + 2;
@@ -261,7 +261,7 @@ static bool is_mention(const struct pending_item *item)
 }
 
 /* Return whether `item` is the first unread item of its thread. */
-static bool opens_thread(const struct pending_list *list, const struct pending_item *item)
+static bool is_first_in_thread(const struct pending_list *list, const struct pending_item *item)
 {
     if (item->ignored || item->thread == 0) return false;
     for (const struct pending_item *other = list->items; other < item; other++)
@@ -298,6 +298,6 @@ void pending_write(const struct pending_list *list, unsigned mentions, unsigned 
     out_key(out, "pending_threads");
     out_array(out);
     for (unsigned i = 0; i < list->count; i++)
-        if (opens_thread(list, &list->items[i])) out_uint(out, list->items[i].thread);
+        if (is_first_in_thread(list, &list->items[i])) out_uint(out, list->items[i].thread);
     out_array_end(out);
 }

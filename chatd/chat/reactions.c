@@ -24,7 +24,7 @@ struct reaction {
 
 struct reactions {
     UT_hash_handle hh;
-    struct reactions_cache *known; /* The cache that holds this list, or NULL after eviction. */
+    struct reactions_cache *cache; /* The cache that holds this list, or NULL after eviction. */
     unsigned holders;
     size_t bytes;
     uint64_t erased;
@@ -45,31 +45,31 @@ void reactions_release(struct reactions *reactions)
     free(reactions);
 }
 
-static void evict(struct reactions_cache *known, struct reactions *reactions)
+static void evict(struct reactions_cache *cache, struct reactions *reactions)
 {
-    HASH_DEL(known->lists, reactions);
-    known->bytes -= reactions->bytes;
-    reactions->known = NULL;
+    HASH_DEL(cache->lists, reactions);
+    cache->bytes -= reactions->bytes;
+    reactions->cache = NULL;
     reactions_release(reactions);
 }
 
-void reactions_forget(struct reactions_cache *known)
+void reactions_cache_clear(struct reactions_cache *cache)
 {
-    while (known->lists != NULL)
-        evict(known, known->lists);
+    while (cache->lists != NULL)
+        evict(cache, cache->lists);
 }
 
 static void count_bytes(struct reactions *reactions, size_t bytes)
 {
-    struct reactions_cache *known = reactions->known;
-    if (known == NULL) return;
+    struct reactions_cache *cache = reactions->cache;
+    if (cache == NULL) return;
     reactions->bytes += bytes;
-    known->bytes += bytes;
-    while (known->bytes > CACHE_BYTES && HASH_COUNT(known->lists) > 1)
-        evict(known, known->lists == reactions ? reactions->hh.next : known->lists);
+    cache->bytes += bytes;
+    while (cache->bytes > CACHE_BYTES && HASH_COUNT(cache->lists) > 1)
+        evict(cache, cache->lists == reactions ? reactions->hh.next : cache->lists);
 }
 
-struct reactions *reactions_get(struct reactions_cache *known, struct slice chat, seq_t message,
+struct reactions *reactions_get(struct reactions_cache *cache, struct slice chat, seq_t message,
                                 uint64_t erased)
 {
     uint8_t key[sizeof(message) + CHAT_BYTES_MAX];
@@ -77,18 +77,18 @@ struct reactions *reactions_get(struct reactions_cache *known, struct slice chat
     struct reactions *list;
     put_u64(key, message);
     memcpy(key + sizeof(message), chat.data, chat.len);
-    HASH_FIND(hh, known->lists, key, key_len, list);
+    HASH_FIND(hh, cache->lists, key, key_len, list);
     if (list != NULL && list->erased == erased) {
         /* The list is added again below, as the most recently used. */
-        HASH_DEL(known->lists, list);
+        HASH_DEL(cache->lists, list);
     } else {
-        if (list != NULL) evict(known, list);
+        if (list != NULL) evict(cache, list);
         list = mem_alloc(sizeof(*list) + key_len);
-        *list = (struct reactions){.known = known, .holders = 1, .erased = erased};
+        *list = (struct reactions){.cache = cache, .holders = 1, .erased = erased};
         memcpy(list->key, key, key_len);
         count_bytes(list, sizeof(*list) + key_len + OVERHEAD_BYTES);
     }
-    HASH_ADD(hh, known->lists, key, key_len, list);
+    HASH_ADD(hh, cache->lists, key, key_len, list);
     list->holders++;
     return list;
 }

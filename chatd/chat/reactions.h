@@ -26,12 +26,12 @@ struct reactions_cache {
     struct reactions *lists;
     size_t bytes;
 };
-void reactions_forget(struct reactions_cache *known); /* Empty the cache. */
+void reactions_cache_clear(struct reactions_cache *cache); /* Empty the cache. */
 
 /* Return the message's cached list or a new, empty list. The caller releases the result. `erased`
  * is the version of the chat's CHAT_REACTIONS_ERASED attribute, and a list that was cached under
  * another version is discarded. The caller must read that version before reading any reactions. */
-struct reactions *reactions_get(struct reactions_cache *known, struct slice chat, seq_t message,
+struct reactions *reactions_get(struct reactions_cache *cache, struct slice chat, seq_t message,
                                 uint64_t erased);
 void reactions_release(struct reactions *reactions); /* Accepts NULL. */
 

@@ -89,7 +89,7 @@ void replies_free(struct replies *replies)
 
 enum step { STEP_CHANNEL, STEP_SINCE, STEP_MEMBER, STEP_POSITIONS, STEP_LIST, STEP_TAG, STEPS };
 
-static void step_ask(struct replies_query *query);
+static void step_send(struct replies_query *query);
 
 static void query_done(struct replies_query *query, int err)
 {
@@ -131,7 +131,7 @@ static void records_picked(struct picks *picks, int err)
 
 /* Queue the replies that mention the user, and the event query->probe, to be read in ascending
  * order. The tag index returns only seqs, so the records must be read to find their threads. */
-static void tag_take(struct replies_query *query, struct slice rows)
+static void tag_parse(struct replies_query *query, struct slice rows)
 {
     struct buf *seqs = &query->picks.seqs;
     seq_t probe = query->probe;
@@ -144,7 +144,7 @@ static void tag_take(struct replies_query *query, struct slice rows)
     if (probe != 0) buf_u64(seqs, probe);
 }
 
-static void list_take(struct replies_query *query, struct slice rows)
+static void list_parse(struct replies_query *query, struct slice rows)
 {
     for (struct item_view item; next_item(&rows, &item);) {
         struct followed row;
@@ -167,7 +167,7 @@ static struct slice step_key(const struct replies_query *query, char out[CHAT_KE
     return reply_mention_tag(out, query->user);
 }
 
-static void step_take(struct replies_query *query, const struct store_query *answer)
+static void step_parse(struct replies_query *query, const struct store_query *answer)
 {
     char key[CHAT_KEY_BYTES];
     const struct item_view item = find_item(buf_bytes(&answer->rows), step_key(query, key));
@@ -190,10 +190,10 @@ static void step_take(struct replies_query *query, const struct store_query *ans
             query->floor = thread_reads_floor(&query->reads);
             break;
         case STEP_LIST:
-            list_take(query, buf_bytes(&answer->rows));
+            list_parse(query, buf_bytes(&answer->rows));
             break;
         default:
-            tag_take(query, buf_bytes(&answer->rows));
+            tag_parse(query, buf_bytes(&answer->rows));
     }
 }
 
@@ -201,11 +201,11 @@ static void step_done(struct client_query *request, int err)
 {
     struct replies_query *query = CONTAINER_OF(request, struct replies_query, request);
     if (err == ERR_NO_STREAM && query->step == STEP_LIST) err = 0;
-    if (err == 0) step_take(query, &request->query);
+    if (err == 0) step_parse(query, &request->query);
     buf_free(&request->query.rows);
     bool enough = query->brief && query->step == STEP_SINCE && query->reads.since == 0;
     if (err == 0 && !enough && ++query->step < STEPS) {
-        step_ask(query);
+        step_send(query);
     } else if (query->picks.seqs.len > 0) {
         query->picks.each = record_picked;
         query->picks.done = records_picked;
@@ -215,7 +215,7 @@ static void step_done(struct client_query *request, int err)
     }
 }
 
-static void step_ask(struct replies_query *query)
+static void step_send(struct replies_query *query)
 {
     char member[CHAT_KEY_BYTES], key[CHAT_KEY_BYTES];
     if (query->step == STEP_LIST) {
@@ -241,10 +241,10 @@ static void step_ask(struct replies_query *query)
     client_query(query->client, &query->request);
 }
 
-void replies_ask(struct replies_query *query)
+void replies_query_start(struct replies_query *query)
 {
     query->step = query->positions_known ? STEP_LIST : STEP_CHANNEL;
-    step_ask(query);
+    step_send(query);
 }
 
 void replies_query_free(struct replies_query *query)

@@ -17,7 +17,8 @@ struct unread_reply {
     /* True for an entry that records a mention of the member, and false for an entry that records a
      * thread's latest unread reply. */
     bool mention;
-    bool deleted; /* `deleted` and `time_ms` are set only for mentions loaded by replies_ask. */
+    bool deleted; /* `deleted` and `time_ms` are set only for mentions loaded by
+                     replies_query_start. */
     int64_t time_ms;
 };
 
@@ -69,7 +70,7 @@ struct replies_query {
     struct buf stored;
     bool probe_mentions;
 };
-void replies_ask(struct replies_query *query);
+void replies_query_start(struct replies_query *query);
 void replies_query_free(struct replies_query *query); /* Frees the results. */
 
 #endif /* CHATD_CHAT_REPLIES_H_ */

@@ -265,7 +265,7 @@ static void summary_continue(struct room *room)
 {
     summary_apply(room->loading.summary, item_apply);
     bool needs_members =
-        room->about.title == NULL || room->about.rules.pace_s > 0 || meeting_on(room);
+        room->about.title == NULL || room->about.rules.pace_s > 0 || meeting_is_active(room);
     if ((needs_members && room_is_live(room)) || summary_is_starved(room->loading.summary))
         room_load_members(room);
     else
@@ -560,5 +560,5 @@ void rooms_stop(struct rooms *rooms)
         CHECK(room->seats == NULL);
         room_free(room);
     }
-    reactions_forget(&rooms->reactions);
+    reactions_cache_clear(&rooms->reactions);
 }

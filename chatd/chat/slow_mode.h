@@ -10,12 +10,12 @@
 #include "chatd/db/chat_codec.h"
 
 struct room;
-struct said;
+struct last_post;
 
 /* The slow mode state of one chat. Only slow_mode.c writes it. */
 struct slow_mode {
-    struct said *said; /* The users who posted recently, keyed by user, oldest first. */
-    bool loaded;       /* The chat's cached events have been replayed into the table. */
+    struct last_post *last_post; /* The users who posted recently, keyed by user, oldest first. */
+    bool loaded;                 /* The chat's cached events have been replayed into the table. */
 };
 
 /* Record a committed message. */

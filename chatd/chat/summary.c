@@ -69,7 +69,7 @@ static void member_want(struct summary *summary, struct room_member *member)
 
 void summary_want(struct summary *summary, struct slice user)
 {
-    struct room_member *member = member_take(summary->room, user);
+    struct room_member *member = member_get_or_add(summary->room, user);
     if (member->lookup == LOOKUP_NONE) member_want(summary, member);
 }
 
@@ -136,7 +136,7 @@ static struct room_member *member_of(struct summary *summary, const struct item_
 {
     struct slice user;
     bool personal = item_is_receipt(item, &user) || key_strip(item->key, CHAT_MEMBER, &user);
-    return personal ? member_take(summary->room, user) : NULL;
+    return personal ? member_get_or_add(summary->room, user) : NULL;
 }
 
 void summary_changed(struct summary *summary, const struct item_view *item)

@@ -2,7 +2,7 @@
 #include "chatd/config/cert_keeper.h"
 
 enum {
-    LOOK_MS = 3600 * 1000,
+    RELOAD_MS = 3600 * 1000,
     AWAIT_MS = 10 * 1000, /* The poll interval until the first certificate appears. */
 };
 
@@ -24,13 +24,13 @@ static int load(struct cert_keeper *keeper, char why[CERT_WHY_BYTES])
     return 0;
 }
 
-static void look(struct env_timer *timer)
+static void reload(struct env_timer *timer)
 {
     struct cert_keeper *keeper = CONTAINER_OF(timer, struct cert_keeper, timer);
     char why[CERT_WHY_BYTES];
     if (load(keeper, why) < 0 && keeper->found)
         diag_error(keeper->diag, "tls", "reload failed, keeping the current certificate: %s", why);
-    env_timer_start(keeper->env, timer, keeper->found ? LOOK_MS : AWAIT_MS);
+    env_timer_start(keeper->env, timer, keeper->found ? RELOAD_MS : AWAIT_MS);
 }
 
 int cert_keeper_open(struct cert_keeper *keeper, struct env *env, struct diag *diag,
@@ -40,13 +40,13 @@ int cert_keeper_open(struct cert_keeper *keeper, struct env *env, struct diag *d
     *keeper =
         (struct cert_keeper){.https = https_create(), .config = config, .env = env, .diag = diag};
     cert_watch_init(&keeper->watch, env, diag, "tls-cert");
-    env_timer_init(&keeper->timer, look);
+    env_timer_init(&keeper->timer, reload);
     int rv = load(keeper, why);
     if (rv < 0) {
         if (config->acme == NULL) return rv;
         diag_error(diag, "tls", "users cannot log in until a certificate is installed: %s", why);
     }
-    env_timer_start(env, &keeper->timer, keeper->found ? LOOK_MS : AWAIT_MS);
+    env_timer_start(env, &keeper->timer, keeper->found ? RELOAD_MS : AWAIT_MS);
     return 0;
 }
 
@@ -54,7 +54,7 @@ void cert_keeper_renew(struct cert_keeper *keeper, const struct front_config *co
 {
     if (keeper->https == NULL || config->tls_cert == NULL) return;
     keeper->config = config;
-    look(&keeper->timer);
+    reload(&keeper->timer);
 }
 
 void cert_keeper_close(struct cert_keeper *keeper)

@@ -91,7 +91,8 @@ static const char *judge_key(const struct auth_key *key)
 
 static bool is_server(const char *url)
 {
-    return url_place(url, "http") != URL_NOWHERE && strpbrk(strstr(url, "://") + 3, "/?#") == NULL;
+    return url_locality(url, "http") != URL_INVALID &&
+           strpbrk(strstr(url, "://") + 3, "/?#") == NULL;
 }
 
 static bool is_https_server(const char *url)
@@ -370,7 +371,7 @@ static int set_index(void *arg, const char *value, const char **why)
 
 static const char *check_opensearch_url(const char *url)
 {
-    bool valid = url_place(url, "http") != URL_NOWHERE && strpbrk(url, "?#") == NULL;
+    bool valid = url_locality(url, "http") != URL_INVALID && strpbrk(url, "?#") == NULL;
     return valid
                ? NULL
                : "expected https://HOST:PORT or http://HOST:PORT; a login goes in opensearch-login";

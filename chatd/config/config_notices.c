@@ -118,7 +118,7 @@ int config_fcm_account(struct front_fcm *fcm, const char *value, const char **wh
     json_decref(tree);
     *why = "expected a readable file with the JSON key of a Google service account";
     if (rv != 0 || !config_is_app_name(fcm->project) ||
-        url_place(fcm->token_url, "http") == URL_NOWHERE)
+        url_locality(fcm->token_url, "http") == URL_INVALID)
         return -1;
     *why = "the file's private_key must be an RSA key of at least 2048 bits";
     return fcm->key != NULL && EVP_PKEY_is_a(fcm->key, "RSA") &&

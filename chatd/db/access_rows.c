@@ -132,19 +132,19 @@ static int row_order(const void *a, const void *b)
     return slice_compare(one->key, other->key);
 }
 
-unsigned access_forget(struct slice rows, const char *prefix, unsigned more, unsigned max,
-                       struct txn_set sets[ACCESS_FORGET_MAX])
+unsigned access_prune(struct slice rows, const char *prefix, unsigned more, unsigned max,
+                      struct txn_set sets[ACCESS_PRUNE_MAX])
 {
     struct item_view item;
-    unsigned there = 0, count = 0;
+    unsigned existing = 0, count = 0;
     for (struct slice left = rows; next_item(&left, &item);)
-        there += prunable(&item, prefix);
-    if (there + more <= max) return 0;
-    struct item_view *sorted = mem_alloc((there + 1) * sizeof(*sorted));
+        existing += prunable(&item, prefix);
+    if (existing + more <= max) return 0;
+    struct item_view *sorted = mem_alloc((existing + 1) * sizeof(*sorted));
     while (next_item(&rows, &item))
         if (prunable(&item, prefix)) sorted[count++] = item;
-    qsort(sorted, there, sizeof(*sorted), row_order);
-    for (count = 0; count < there + more - max && count < there && count < ACCESS_FORGET_MAX;
+    qsort(sorted, existing, sizeof(*sorted), row_order);
+    for (count = 0; count < existing + more - max && count < existing && count < ACCESS_PRUNE_MAX;
          count++)
         sets[count] = (struct txn_set){.key = sorted[count].key, .flags = TXN_SET_DROP};
     free(sorted);

@@ -15,7 +15,7 @@ enum {
     ACCESS_REFUSED_MAX = 100,  /* The most signed-out browsers to remember. */
     ACCESS_DROPPED_MAX = 1000, /* The most removed devices to remember; see USER_FLOOR. */
     /* The most rows that one transaction prunes, or browsers that it signs out. */
-    ACCESS_FORGET_MAX = 80,
+    ACCESS_PRUNE_MAX = 80,
 };
 
 /* Read all of a user's access rows, using as many pages as needed, because a truncated result could
@@ -35,7 +35,7 @@ int64_t access_row_ms(const struct item_view *item); /* Returns the value's lead
 /* Make room for `more` new rows under `prefix`. Fills `sets` with deletions of the oldest rows, so
  * that the total stays within `max`, and returns the number of deletions. The keys point into
  * `rows`. The revoked token of a removed device is never pruned this way. */
-unsigned access_forget(struct slice rows, const char *prefix, unsigned more, unsigned max,
-                       struct txn_set sets[ACCESS_FORGET_MAX]);
+unsigned access_prune(struct slice rows, const char *prefix, unsigned more, unsigned max,
+                      struct txn_set sets[ACCESS_PRUNE_MAX]);
 
 #endif /* CHATD_DB_ACCESS_ROWS_H_ */

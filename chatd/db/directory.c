@@ -132,17 +132,17 @@ bool directory_first_word(struct slice title, struct slice part, struct slice wo
     struct words words;
     unsigned first = 0;
     words_of(title, &words);
-    if (!words_begin(&words, part, &first)) {
+    if (!words_find_prefix(&words, part, &first)) {
         words_free(&words);
         words_indexed(title, &words);
     }
-    bool is_first = words_begin(&words, part, &first) && slice_equal(words.at[first], word);
+    bool is_first = words_find_prefix(&words, part, &first) && slice_equal(words.at[first], word);
     words_free(&words);
     return is_first;
 }
 
 /* Truncate a title's words to the length that keys store. */
-static struct slice sort_of(struct slice words)
+static struct slice sort_key(struct slice words)
 {
     if (words.len > DIRECTORY_SORT_BYTES) words.len = DIRECTORY_SORT_BYTES;
     return (struct slice){words.data, utf8_valid_bytes(words)};
@@ -150,17 +150,17 @@ static struct slice sort_of(struct slice words)
 
 static struct slice name_prefix(char out[DIRECTORY_KEY_BYTES], struct slice words, bool whole)
 {
-    struct slice sort = sort_of(words);
+    struct slice sort = sort_key(words);
     int len = snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD " %.*s%s", (int)sort.len,
                        (const char *)sort.data, whole ? " " USER_STREAM : "");
     return (struct slice){out, (size_t)len};
 }
 
-struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title)
+struct slice directory_title_prefix(char out[DIRECTORY_KEY_BYTES], struct slice title)
 {
     struct words words;
     words_of(title, &words);
-    struct slice sort = sort_of(buf_bytes(&words.text));
+    struct slice sort = sort_key(buf_bytes(&words.text));
     int len = snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_WORD " %.*s " GROUP_STREAM,
                        (int)sort.len, (const char *)sort.data);
     words_free(&words);
@@ -176,13 +176,13 @@ static struct slice hash_word(char out[WORD_BYTES_MAX], struct slice normalized)
     return (struct slice){out, (size_t)len};
 }
 
-struct slice directory_respelled(char out[DIRECTORY_KEY_BYTES], struct slice normalized)
+struct slice directory_variant_prefix(char out[DIRECTORY_KEY_BYTES], struct slice normalized)
 {
     char word[WORD_BYTES_MAX];
     return directory_prefix(out, hash_word(word, normalized));
 }
 
-void directory_named(struct slice name, bool whole, struct directory_prefixes *out)
+void directory_name_prefixes(struct slice name, bool whole, struct directory_prefixes *out)
 {
     struct words basic, normalized;
     words_of(name, &basic);
@@ -192,7 +192,7 @@ void directory_named(struct slice name, bool whole, struct directory_prefixes *o
     if (typed.len > 0) out->at[out->count++] = name_prefix(out->bytes[0], typed, whole);
     if (common.len > 0 && !slice_equal(common, typed))
         out->at[out->count++] = name_prefix(out->bytes[1], common, whole);
-    if (common.len > 0) out->at[out->count++] = directory_respelled(out->bytes[2], common);
+    if (common.len > 0) out->at[out->count++] = directory_variant_prefix(out->bytes[2], common);
     words_free(&normalized);
     words_free(&basic);
 }
@@ -238,7 +238,7 @@ static void keys_add_lists(struct keys *keys, struct entry entry, struct slice s
 {
     struct words words;
     words_of(entry.title, &words);
-    struct slice sort = sort_of(buf_bytes(&words.text));
+    struct slice sort = sort_key(buf_bytes(&words.text));
     for (unsigned list = DIRECTORY_ADMINS; list <= DIRECTORY_DEACTIVATED; list *= 2) {
         if (!(entry.lists & list)) continue;
         char *key = keys->bytes[keys->count];
@@ -262,7 +262,7 @@ static void keys_make(struct keys *keys, struct entry entry, struct slice subjec
         return;
     }
     words_of(title, &words);
-    struct slice sort = sort_of(buf_bytes(&words.text));
+    struct slice sort = sort_key(buf_bytes(&words.text));
     keys->count = 0;
     keys_add(keys, (struct slice){"", 0}, sort, subject);
     for (unsigned i = 0; i < words.count; i++)
@@ -316,8 +316,8 @@ static void add_hash_word(struct slice subject, struct slice title, struct words
     char own[DIRECTORY_KEY_BYTES], common[DIRECTORY_KEY_BYTES], word[WORD_BYTES_MAX];
     struct buf normalized = {0}, all = {0};
     normalize_title(subject, title, &normalized);
-    if (!slice_equal(directory_titled(own, title),
-                     directory_titled(common, buf_bytes(&normalized)))) {
+    if (!slice_equal(directory_title_prefix(own, title),
+                     directory_title_prefix(common, buf_bytes(&normalized)))) {
         buf_append(&all, hash_word(word, buf_bytes(&normalized)));
         buf_u8(&all, ' ');
         buf_append(&all, buf_bytes(&words->text));
@@ -462,7 +462,7 @@ static void update_compare(struct update *update, const struct item_view *item)
         update_write(update, old, item->version);
 }
 
-static void update_take(struct update *update, const struct item_view *item)
+static void update_handle_item(struct update *update, const struct item_view *item)
 {
     char *settings;
     switch (update->step) {
@@ -531,7 +531,7 @@ static void query_done(struct client_query *query, int err)
     } else if (err != 0 && err != ERR_NO_STREAM) {
         update_end(update, err);
     } else {
-        update_take(update, &item);
+        update_handle_item(update, &item);
     }
     buf_free(&rows);
 }

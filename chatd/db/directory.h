@@ -68,22 +68,23 @@ bool directory_first_word(struct slice title, struct slice part, struct slice wo
  * `part` is empty. The result points into `out`. */
 struct slice directory_prefix(char out[DIRECTORY_KEY_BYTES], struct slice part);
 
-/* directory_named computes the key prefixes of users who have `name` in any spelling. Unless
- * `whole` is set, names that start with `name` also match. A user may appear under two prefixes. */
+/* directory_name_prefixes computes the key prefixes of users who have `name` in any spelling.
+ * Unless `whole` is set, names that start with `name` also match. A user may appear under two
+ * prefixes. */
 struct directory_prefixes {
     unsigned count;
     struct slice at[3]; /* Slices of `bytes`. */
     char bytes[3][DIRECTORY_KEY_BYTES];
 };
-void directory_named(struct slice name, bool whole, struct directory_prefixes *out);
+void directory_name_prefixes(struct slice name, bool whole, struct directory_prefixes *out);
 
 /* Return the key prefix of groups whose title has the same words as `title`. It points into
  * `out`. */
-struct slice directory_titled(char out[DIRECTORY_KEY_BYTES], struct slice title);
+struct slice directory_title_prefix(char out[DIRECTORY_KEY_BYTES], struct slice title);
 
 /* Return the key prefix of groups whose title is spelled differently from `normalized`, but equals
  * it after normalize_phrase. The result points into `out`. */
-struct slice directory_respelled(char out[DIRECTORY_KEY_BYTES], struct slice normalized);
+struct slice directory_variant_prefix(char out[DIRECTORY_KEY_BYTES], struct slice normalized);
 
 /* The special lists of users. The values are stored on disk, so never change them. */
 enum directory_list { DIRECTORY_ADMINS = 1, DIRECTORY_GUESTS = 2, DIRECTORY_DEACTIVATED = 4 };

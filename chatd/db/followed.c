@@ -80,7 +80,7 @@ void followed_read(struct client *client, struct client_query *query, struct sli
 
 /* ---- writing ---- */
 
-struct writing {
+struct write_request {
     struct client *client;
     struct client_txn txn;
     struct client_query query;
@@ -90,12 +90,12 @@ struct writing {
     char user[ID_BYTES_MAX];
 };
 
-static struct slice writing_user(const struct writing *writing)
+static struct slice writing_user(const struct write_request *writing)
 {
     return (struct slice){writing->user, writing->user_len};
 }
 
-static void writing_end(struct writing *writing, int err)
+static void writing_end(struct write_request *writing, int err)
 {
     if (writing->done != NULL) writing->done(writing->arg, err);
     buf_free(&writing->query.query.rows);
@@ -103,11 +103,11 @@ static void writing_end(struct writing *writing, int err)
 }
 
 /* Errors are ignored, because the next pruning will drop the same rows. */
-static void old_dropped(struct client_txn *txn, int err, const struct outcome *outcome,
-                        uint32_t after_ms)
+static void prune_done(struct client_txn *txn, int err, const struct outcome *outcome,
+                       uint32_t after_ms)
 {
     (void)err, (void)outcome, (void)after_ms;
-    writing_end(CONTAINER_OF(txn, struct writing, txn), 0);
+    writing_end(CONTAINER_OF(txn, struct write_request, txn), 0);
 }
 
 struct row {
@@ -121,9 +121,9 @@ static int row_order(const void *a, const void *b)
     return followed_order(&x->thread, &y->thread);
 }
 
-static void old_drop(struct client_query *query, int err)
+static void prune_oldest(struct client_query *query, int err)
 {
-    struct writing *writing = CONTAINER_OF(query, struct writing, query);
+    struct write_request *writing = CONTAINER_OF(query, struct write_request, query);
     struct slice page = err == 0 ? buf_bytes(&query->query.rows) : slice_str("");
     struct row rows[FOLLOWED_ROWS_MAX];
     struct txn_set sets[FOLLOWED_ROWS_MAX];
@@ -140,27 +140,27 @@ static void old_drop(struct client_query *query, int err)
         sets[old++] = (struct txn_set){.key = rows[i].key, .flags = TXN_SET_DROP};
     struct txn txn = {
         .stream = followed_stream(stream, writing_user(writing)), .sets = sets, .sets_count = old};
-    writing->txn = (struct client_txn){.txn = &txn, .done = old_dropped};
+    writing->txn = (struct client_txn){.txn = &txn, .done = prune_done};
     client_txn(writing->client, &writing->txn);
 }
 
 static void written(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
-    struct writing *writing = CONTAINER_OF(txn, struct writing, txn);
+    struct write_request *writing = CONTAINER_OF(txn, struct write_request, txn);
     (void)after_ms;
     if (err != 0 || outcome->status != 0 || outcome->version % DROP_EVERY != 0)
         writing_end(writing, err);
     else
         followed_read(writing->client, &writing->query, writing_user(writing),
-                      (struct slice){NULL, 0}, old_drop);
+                      (struct slice){NULL, 0}, prune_oldest);
 }
 
 void followed_write(struct client *client, struct slice user, const struct followed *thread,
                     enum followed_change change, void (*done)(void *arg, int err), void *arg)
 {
     bool drop = change == FOLLOWED_DROP;
-    struct writing *writing = mem_zero(sizeof(*writing));
+    struct write_request *writing = mem_zero(sizeof(*writing));
     struct buf value = {0};
     char stream[FOLLOWED_STREAM_BYTES], key[FOLLOWED_KEY_BYTES];
     writing->client = client;

@@ -141,7 +141,7 @@ static int guess_founders(struct task *task, struct slice chat, unsigned sets_ma
 
 /* The first event lists the initial members. If it has expired or cannot be read from cold history,
  * guess them instead. */
-int group_dm_began_as(struct task *task, struct slice chat, bool hot_only, bool *began)
+int group_created_as_dm(struct task *task, struct slice chat, bool hot_only, bool *began)
 {
     struct store_query query = query_records(chat, 1, 1);
     struct founders founders = {0};
@@ -178,7 +178,7 @@ static int is_old_dm(struct task *task, const struct group_state *state, bool *o
     *old = origin.version != 0;
     return err != 0 || *old || state->title.len > 0
                ? err
-               : group_dm_began_as(task, state->chat, true, old);
+               : group_created_as_dm(task, state->chat, true, old);
 }
 
 /* Convert a version 0.3 group direct message. Returns ERR_TOO_BIG if it has too many members. */
@@ -197,7 +197,7 @@ static int convert(struct task *task, const struct group_state *state)
         db_if_version(txn, item.key, item.version);
         db_put(txn, (struct txn_set){.key = item.key, .value = role, .flags = TXN_SET_KEEP});
     }
-    group_describe(txn, settings, state->archived);
+    group_write_settings(txn, settings, state->archived);
     /* Append a settings event, so that clients and search indexes learn that members can no longer
      * read messages from before they joined. */
     if (state->rules.history_all)

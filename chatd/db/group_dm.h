@@ -40,7 +40,8 @@ const char *group_dm_settings(struct task *task, const char *given);
  * or is in cold history and `hot_only` is set, the members are guessed. The guess can fail if the
  * group has had over 256 members. It can also fail if an initial member has ever left, and more
  * than 10 users (5 with `hot_only`) have left or been added. */
-MUST_CHECK int group_dm_began_as(struct task *task, struct slice chat, bool hot_only, bool *began);
+MUST_CHECK int group_created_as_dm(struct task *task, struct slice chat, bool hot_only,
+                                   bool *began);
 /* Check whether the chat is a group direct message, converting it first if version 0.3 created
  * it. */
 MUST_CHECK int group_dm_resolve(struct task *task, struct slice chat, bool *is_dm);

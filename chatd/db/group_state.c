@@ -23,7 +23,7 @@ const char *group_kind(struct chat_rules rules, bool archived)
 
 /* Setting CHAT_PREVIEW requires LEVEL_WORKPLACE. Deleting it does not, because the cluster may have
  * been upgraded without this log client knowing yet. */
-void group_describe(struct db_txn *txn, const char *settings, bool archived)
+void group_write_settings(struct db_txn *txn, const char *settings, bool archived)
 {
     struct chat_rules rules = chat_rules_of(settings);
     bool preview = rules.preview && client_level(txn->task->client) >= LEVEL_WORKPLACE;
@@ -88,8 +88,8 @@ struct slice group_title_normalized(struct task *task, struct slice title)
     return buf_bytes(out);
 }
 
-int group_find_namesake(struct task *task, struct slice chat, struct slice title,
-                        struct slice *other)
+int group_find_same_title(struct task *task, struct slice chat, struct slice title,
+                          struct slice *other)
 {
     /* The most entries to scan. The titles under one prefix differ only in punctuation. */
     enum { SIMILAR_MAX = 1000 };
@@ -97,9 +97,9 @@ int group_find_namesake(struct task *task, struct slice chat, struct slice title
     struct slice rows, wanted = group_title_normalized(task, title);
     /* The third prefix finds entries that an older version wrote, and that the backfill has not
      * rewritten yet. */
-    const struct slice prefixes[] = {directory_titled(keys[0], wanted),
-                                     directory_respelled(keys[1], wanted),
-                                     directory_titled(keys[2], title)};
+    const struct slice prefixes[] = {directory_title_prefix(keys[0], wanted),
+                                     directory_variant_prefix(keys[1], wanted),
+                                     directory_title_prefix(keys[2], title)};
     struct directory_entry entry;
     int err = 0;
     *other = slice_str("");
@@ -213,8 +213,8 @@ static int write_deletion(struct db_txn *txn, const struct group_state *state)
     return tombstone_trim(txn, state->last);
 }
 
-int group_act(struct task *task, struct group_state *state, enum group_action action,
-              struct slice by, enum role role)
+int group_apply_action(struct task *task, struct group_state *state, enum group_action action,
+                       struct slice by, enum role role)
 {
     static const enum event_kind EVENTS[] = {[GROUP_ARCHIVE] = EVENT_ARCHIVE,
                                              [GROUP_UNARCHIVE] = EVENT_UNARCHIVE,

@@ -19,7 +19,7 @@ enum { TOPIC_BYTES_MAX = 1000 };
 
 /* Write a group's settings (JSON text), and the attributes derived from them: CHAT_KIND and
  * CHAT_PREVIEW. */
-void group_describe(struct db_txn *txn, const char *settings, bool archived);
+void group_write_settings(struct db_txn *txn, const char *settings, bool archived);
 const char *group_kind(struct chat_rules rules, bool archived); /* The value of CHAT_KIND. */
 /* Make `txn` fail if the chat is archived. Does nothing below LEVEL_DIFFERS. */
 void group_if_not_archived(struct db_txn *txn);
@@ -29,8 +29,8 @@ void group_append_event(struct db_txn *txn, enum event_kind kind, struct slice b
 /* Normalize a title for comparison. */
 struct slice group_title_normalized(struct task *task, struct slice title);
 /* Set *other to another open group with this title (ignoring case and accents), or to empty. */
-MUST_CHECK int group_find_namesake(struct task *task, struct slice chat, struct slice title,
-                                   struct slice *other);
+MUST_CHECK int group_find_same_title(struct task *task, struct slice chat, struct slice title,
+                                     struct slice *other);
 
 /* A snapshot of a group's attributes. The slices are in the task's memory. */
 struct group_state {
@@ -54,8 +54,8 @@ enum group_action { GROUP_ARCHIVE, GROUP_UNARCHIVE, GROUP_DELETE };
  * Returns ERR_REJECTED if the state or the role has changed since it was read, ERR_PERM if
  * state->held forbids the deletion, and ERR_NO_STREAM for archiving or unarchiving a deleted
  * group. */
-MUST_CHECK int group_act(struct task *task, struct group_state *state, enum group_action action,
-                         struct slice by, enum role role);
+MUST_CHECK int group_apply_action(struct task *task, struct group_state *state,
+                                  enum group_action action, struct slice by, enum role role);
 /* Complete a deletion. This may be repeated, and may run concurrently. */
 MUST_CHECK int group_finish_deletion(struct task *task, struct slice chat, struct slice by);
 

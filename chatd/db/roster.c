@@ -244,7 +244,7 @@ int roster_unlist(struct task *task, struct slice chat, struct slice user)
 
 /* Rewrite the rosters of the next batch of chats from `scan`. Returns the number of chats in the
  * batch, or a negative error. */
-static int fence_some(struct db_scan *scan, struct slice user, struct slice fence_id)
+static int fence_batch(struct db_scan *scan, struct slice user, struct slice fence_id)
 {
     enum { CHECK_MEMBER };
     struct task *task = scan->task;
@@ -285,7 +285,7 @@ int roster_fence(struct task *task, struct slice user)
     const struct task_block *mark = task_mark(task);
     int count = MUTANT(fence_skipped) ? 0 : DB_PARALLEL_MAX;
     for (; count == DB_PARALLEL_MAX; task_free_since(task, mark))
-        count = fence_some(scan, user, (struct slice){id, sizeof(id)});
+        count = fence_batch(scan, user, (struct slice){id, sizeof(id)});
     if (count < 0) return count;
 
     /* Clear KEYS_FENCE, unless a later device change has set it again. That change calls

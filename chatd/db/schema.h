@@ -485,9 +485,9 @@ enum { OIDC_SESSION_LOGIN = 1 };
 /* ---- Outgoing webhooks and slash commands (chatd/bots/relay.h, chatd/bots/command.h) ---- */
 
 #define HOOKS_STREAM "hooks"
-#define HOOKS_TARGET "o/"   /* o/<webhook> holds where to post events (struct relay_to). */
+#define HOOKS_TARGET "o/"   /* o/<webhook> holds where to post events (struct relay_target). */
 #define HOOKS_PROGRESS "w/" /* w/<webhook> holds the lease and the last delivered event. */
-#define HOOKS_COMMAND "k/"  /* k/<chat>/<name> holds a slash command (struct slash). */
+#define HOOKS_COMMAND "k/"  /* k/<chat>/<name> holds a slash command (struct slash_command). */
 #define HOOKS_APP "a/"      /* a/<bot> holds a Slack app's signing secret (LEVEL_SLACK_APPS). */
 
 /* The response URLs of slash commands in Slack's format (chatd/bots/response_url.h). */

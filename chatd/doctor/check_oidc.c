@@ -23,12 +23,12 @@ static const struct problem DISCOVERY[] = {
     {0},
 };
 
-static void check_keys(struct doctor *doctor, struct oidc_talk *talk)
+static void check_keys(struct doctor *doctor, struct oidc_exchange *exchange)
 {
-    const struct fetch_request request = {.url = json_member_text(talk->known, "jwks_uri")};
+    const struct fetch_request request = {.url = json_member_text(exchange->discovery, "jwks_uri")};
     json_t *document;
-    if (talk_ask(talk, &request, NULL, &document) != OIDC_IN) {
-        report_unreachable(doctor, talk->why);
+    if (oidc_fetch(exchange, &request, NULL, &document) != OIDC_OK) {
+        report_unreachable(doctor, exchange->why);
         return;
     }
     struct oidc_keys *keys = oidc_keys_read(document);
@@ -54,7 +54,7 @@ static void check_scopes(struct doctor *doctor, const json_t *supported)
 }
 
 static enum oidc_result redeem_made_up_code(struct doctor *doctor, struct oidc *oidc,
-                                            const struct oidc_trip *trip, char why[OIDC_WHY_BYTES])
+                                            const struct oidc_flow *trip, char why[OIDC_WHY_BYTES])
 {
     struct oidc_person person = {0};
     return oidc_person(oidc, env_wall_ms(doctor->task->env), trip, slice_str("parley-doctor"),
@@ -63,7 +63,7 @@ static enum oidc_result redeem_made_up_code(struct doctor *doctor, struct oidc *
 
 /* Test whether a wrong client secret gets a different error. Some providers validate the code
  * before the secret, so their response says nothing about the secret. */
-static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_trip *trip)
+static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_flow *trip)
 {
     char why[OIDC_WHY_BYTES], secret[] = "parley-doctor";
     struct front_oidc settings = doctor->config->oidc;
@@ -71,21 +71,21 @@ static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_trip *
     struct oidc *oidc = oidc_create(&settings);
     enum oidc_result end = redeem_made_up_code(doctor, oidc, trip, why);
     oidc_destroy(oidc);
-    return end != OIDC_LATE;
+    return end != OIDC_EXPIRED;
 }
 
 /* Test the client id and secret by redeeming a fake authorization code. If the provider rejects
  * only the code, the credentials are valid. Returns false if it rejects the credentials. */
-static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
+static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct oidc_flow *trip)
 {
     char why[OIDC_WHY_BYTES];
     enum oidc_result end = redeem_made_up_code(doctor, oidc, trip, why);
-    if (end == OIDC_LATE && rejects_wrong_secret(doctor, trip)) return true;
+    if (end == OIDC_EXPIRED && rejects_wrong_secret(doctor, trip)) return true;
     if (end == OIDC_CLIENT)
         REPORT(doctor, why, "client", "The provider rejected the client id or its secret.",
                "Check oidc-client and the oidc-secret file. The client must be a confidential one "
                "that may use the authorization code flow.");
-    else if (end != OIDC_AWAY || !report_network(doctor, why))
+    else if (end != OIDC_UNAVAILABLE || !report_network(doctor, why))
         REPORT(doctor, why, "client-unconfirmed",
                "The provider's response does not show whether it accepts the client's secret.",
                "Test it by logging in.", .warning = true);
@@ -94,11 +94,12 @@ static bool check_client(struct doctor *doctor, struct oidc *oidc, const struct 
 
 /* Test whether the redirect URI is registered. With prompt=none, the provider skips its login page
  * and redirects back with an error, but only if the URI is registered. */
-static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struct oidc_trip *trip)
+static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struct oidc_flow *trip)
 {
     char why[OIDC_WHY_BYTES];
     struct buf *url = task_buf(doctor->task);
-    if (oidc_address(oidc, env_wall_ms(doctor->task->env), trip, url, why) != OIDC_IN) return;
+    if (oidc_authorization_url(oidc, env_wall_ms(doctor->task->env), trip, url, why) != OIDC_OK)
+        return;
     buf_put(url, "&prompt=none", sizeof("&prompt=none"));
     struct probe probe = {.url = (const char *)url->data, .proxy = &doctor->config->outbound};
     bool answered = probe_request(doctor->task, &probe);
@@ -124,31 +125,31 @@ static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struc
                "Test it by logging in.", .warning = true);
 }
 
-static void check_provider(struct doctor *doctor, struct oidc_talk *talk)
+static void check_provider(struct doctor *doctor, struct oidc_exchange *exchange)
 {
     const char *origin = doctor->options->origin;
-    struct oidc_trip trip = {
+    struct oidc_flow trip = {
         .back = TEXT(doctor, "%s/v1/oidc/back", origin != NULL ? origin : "https://HOST")};
     memset(trip.secret, 'A', SECRET_BYTES); /* A fixed secret is safe, because nobody logs in. */
     report_summary(doctor, "read the provider's configuration and keys, and tried the client %s",
-                   talk->settings->client);
+                   exchange->settings->client);
     report_note(doctor, "The redirect URI to register is %s", trip.back);
-    check_keys(doctor, talk);
-    check_scopes(doctor, json_object_get(talk->known, "scopes_supported"));
-    if (check_client(doctor, talk->oidc, &trip) && origin != NULL)
-        check_redirect(doctor, talk->oidc, &trip);
+    check_keys(doctor, exchange);
+    check_scopes(doctor, json_object_get(exchange->discovery, "scopes_supported"));
+    if (check_client(doctor, exchange->oidc, &trip) && origin != NULL)
+        check_redirect(doctor, exchange->oidc, &trip);
 }
 
 void check_oidc(struct doctor *doctor)
 {
     char why[OIDC_WHY_BYTES];
     struct oidc *oidc = oidc_create(&doctor->config->oidc);
-    struct oidc_talk talk;
+    struct oidc_exchange exchange;
     report_secret(doctor, slice_str(doctor->config->oidc.secret));
-    if (talk_begin(&talk, oidc, env_wall_ms(doctor->task->env), why) == OIDC_IN)
-        check_provider(doctor, &talk);
+    if (oidc_begin(&exchange, oidc, env_wall_ms(doctor->task->env), why) == OIDC_OK)
+        check_provider(doctor, &exchange);
     else if (!report_matching(doctor, DISCOVERY, why))
         report_unreachable(doctor, why);
-    talk_end(&talk);
+    oidc_end(&exchange);
     oidc_destroy(oidc);
 }

@@ -84,7 +84,7 @@ void check_webpush(struct doctor *doctor)
     const char *subject = task_copy(doctor->task, contact).data;
     bool https = starts_with(subject, "https:");
     check_vapid_key(doctor, https ? subject : "the address of each user's page");
-    if (contact.len > 0 && url_place(subject, "http") == URL_AWAY && !https)
+    if (contact.len > 0 && url_locality(subject, "http") == URL_REMOTE && !https)
         REPORT(doctor, NULL, "subject",
                "No origin uses HTTPS, which browsers require for push notifications.",
                "Serve Parley over HTTPS, and set origin to that address.", .warning = true);
@@ -152,7 +152,7 @@ void check_apns(struct doctor *doctor)
     report_secret(doctor, buf_bytes(&apns.token));
     apns_close(&apns);
     if (!post(doctor, &written, &request)) return;
-    if (apns_end(request.status, buf_bytes(&request.answer)) != NOTICE_GONE)
+    if (apns_classify(request.status, buf_bytes(&request.answer)) != NOTICE_GONE)
         report_refusal(doctor, APNS_REFUSALS, &request);
     report_summary(doctor, "the key %s was accepted", doctor->config->apps.apns.key_id);
 }
@@ -187,7 +187,7 @@ void check_fcm(struct doctor *doctor)
     written.body.len--; /* Remove the closing brace, to append a JSON member. */
     buf_str(&written.body, DRY_RUN);
     if (!post(doctor, &written, &request)) return;
-    enum notification_result end = fcm_end(request.status, buf_bytes(&request.answer));
+    enum notification_result end = fcm_classify(request.status, buf_bytes(&request.answer));
     if (end != NOTICE_GONE && end != NOTICE_SENT) report_refusal(doctor, FCM_REFUSALS, &request);
     report_summary(doctor, "%s may send messages for the project %s", config->email,
                    config->project);

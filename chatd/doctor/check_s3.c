@@ -175,9 +175,9 @@ static void check_browsers(struct trial *trial)
     struct doctor *doctor = trial->doctor;
     const struct bucket *bucket = trial->session.bucket;
     const char *origin = doctor->options->origin;
-    bool local = url_place(bucket->origin, "http") == URL_HERE;
+    bool local = url_locality(bucket->origin, "http") == URL_LOCAL;
     if (origin != NULL &&
-        (local ? url_place(origin, "http") != URL_HERE
+        (local ? url_locality(origin, "http") != URL_LOCAL
                : starts_with(origin, "https:") && starts_with(bucket->origin, "http:")))
         REPORT(doctor, NULL, "browsers",
                "Users' browsers connect to the bucket directly, and cannot use this address.",
@@ -186,7 +186,7 @@ static void check_browsers(struct trial *trial)
     if (origin == NULL) origin = "https://chat.example.org"; /* Any origin should pass. */
     const char *headers[] = {
         TEXT(doctor, "Origin: %s", origin), "Access-Control-Request-Method: PUT",
-        bucket_guards(bucket) ? "Access-Control-Request-Headers: " BUCKET_GUARD : NULL, NULL};
+        bucket_needs_guard(bucket) ? "Access-Control-Request-Headers: " BUCKET_GUARD : NULL, NULL};
     struct probe preflight = {
         .url = TEXT(doctor, "%s%s", doctor->target, (const char *)trial->object.data),
         .method = "OPTIONS",

@@ -32,7 +32,7 @@ static CURL *open_curl(struct task *task, struct probe *probe)
     curl_easy_setopt(curl, CURLOPT_URL, probe->url);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    if (url_host(probe->url, "http", host) && outbound_proxy_serves(probe->proxy, host))
+    if (url_host(probe->url, "http", host) && outbound_proxy_applies(probe->proxy, host))
         outbound_proxy_use(probe->proxy, curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)TIMEOUT_MS);

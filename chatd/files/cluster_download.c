@@ -31,7 +31,7 @@ struct download {
 };
 
 /* Advance to the record that follows `rows`, which may be in the next part. */
-static int place_next(struct download *download, struct slice rows)
+static int advance_position(struct download *download, struct slice rows)
 {
     struct part_record record = {.seq = 0};
     struct reader r = reader_of(rows);
@@ -98,7 +98,7 @@ static int window_take(struct download *download)
     buf_free(&download->current);
     download->current = query.rows;
     download->rows = reader_of((struct slice){NULL, 0});
-    if (err == 0) err = place_next(download, buf_bytes(&download->current));
+    if (err == 0) err = advance_position(download, buf_bytes(&download->current));
     if (err != 0) return err;
     download->rows = reader_of(buf_bytes(&download->current));
     const struct store_query *next = read_ahead_first(&download->queue);

@@ -83,7 +83,7 @@ void file_id_make(char out[FILE_ID_BYTES + 1])
     random_hex(out + 1);
 }
 
-void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1])
+void file_id_derive(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1])
 {
     struct buf text = {0};
     buf_slice(&text, file->chat);

@@ -31,7 +31,8 @@ enum {
 };
 
 #define FILE_WHY_MISSING "no such file, or you cannot read it"
-#define FILE_WHY_WRONG "the file was discarded because its SHA-256 does not match the declared one"
+#define FILE_WHY_HASH_MISMATCH \
+    "the file was discarded because its SHA-256 does not match the declared one"
 
 /* Where a file's contents are stored. This is the first byte of the FILE_S3 attribute, so never
  * change the numbers. */
@@ -85,10 +86,10 @@ static inline bool file_owned(const struct file *file, struct slice user)
 /* ---- names ---- */
 
 bool file_id_valid(struct slice id);
-/* Write a NUL-terminated file id. file_id_make picks a random id. file_id_known derives the id from
- * `scope` and the file's chat, size and SHA-256 (chatd/files/op_file.c). */
+/* Write a NUL-terminated file id. file_id_make picks a random id. file_id_derive derives the id
+ * from `scope` and the file's chat, size and SHA-256 (chatd/files/op_file.c). */
 void file_id_make(char out[FILE_ID_BYTES + 1]);
-void file_id_known(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1]);
+void file_id_derive(const struct file *file, struct slice scope, char out[FILE_ID_BYTES + 1]);
 
 /* Append a file name. A name longer than `bytes_max` is truncated at a character boundary, and
  * keeps its extension. `bytes_max` must be at least 64. */

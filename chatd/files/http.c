@@ -43,7 +43,7 @@ static void allowed(struct lease *lease, const struct fault *refusal)
 
 /* Called when one of the user's transfer slots is free. If the wait was long, check the user's
  * access again, because the response may be a signed S3 link, whose use is not checked later. */
-static void placed(struct budget_waiter *place)
+static void slot_acquired(struct budget_waiter *place)
 {
     struct transfer *transfer = CONTAINER_OF(place, struct transfer, place);
     struct worker *worker = transfer->worker;
@@ -74,9 +74,9 @@ static bool read_new_id(struct slice answer, char out[FILE_ID_BYTES + 1])
 }
 
 /* Handle the response of file.new or file.get, which decides whether the transfer is allowed. */
-static void access_checked(struct errand *errand, const struct reply *reply)
+static void access_checked(struct internal_request *internal, const struct reply *reply)
 {
-    struct transfer *transfer = CONTAINER_OF(errand, struct transfer, errand);
+    struct transfer *transfer = CONTAINER_OF(internal, struct transfer, internal);
     if (reply->status != 200 ||
         (transfer->method == HTTP_POST && !read_new_id(reply->body, transfer->lease.id))) {
         request_json(transfer->request, reply->status, reply->after_ms, reply->body);
@@ -86,9 +86,9 @@ static void access_checked(struct errand *errand, const struct reply *reply)
     lease_begin(&transfer->lease, transfer->worker);
     /* Keep counting the request as one of the user's connections, as it was during the access
      * check. */
-    transfer->budget = budget_retain(errand->budget);
+    transfer->budget = budget_retain(internal->budget);
     (void)budget_connect(transfer->budget, NULL);
-    budget_wait(transfer->budget, POOL_TRANSFER, &transfer->place, placed);
+    budget_wait(transfer->budget, POOL_TRANSFER, &transfer->place, slot_acquired);
 }
 
 /* ---- the fields of file.new and file.get ---- */
@@ -152,7 +152,7 @@ static int get_fields(const struct asked *asked, struct slice id, struct slice c
         return fault_set(fault, FAULT_FRAME,
                          "Upload-Offset must be the byte offset at which the upload resumes");
     bool upload = asked->head->method == HTTP_PATCH;
-    file_get_fields(&(struct file_wanted){.id = id, .chat = chat, .upload = upload}, out);
+    file_get_fields(&(struct file_get_args){.id = id, .chat = chat, .upload = upload}, out);
     return 0;
 }
 
@@ -208,7 +208,7 @@ static struct transfer *transfer_create(struct worker *worker, struct request *r
     bool names_tus = http_head_field(head, HTTP_TUS_VERSION).data != NULL;
     struct transfer *transfer = mem_alloc(sizeof(*transfer));
     *transfer =
-        (struct transfer){.errand = {.done = access_checked, .user = &transfer->lease.user},
+        (struct transfer){.internal = {.done = access_checked, .user = &transfer->lease.user},
                           .worker = worker,
                           .request = request,
                           .method = method,
@@ -225,7 +225,7 @@ static struct transfer *transfer_create(struct worker *worker, struct request *r
 }
 
 void files_request(struct worker *worker, struct request *request, const struct asked *asked,
-                   const struct visitor *visitor)
+                   const struct http_caller *visitor)
 {
     const char *id = request_path(request) + strlen(PATH);
     struct fault fault = {.kind = FAULT_AUTH};
@@ -249,8 +249,8 @@ void files_request(struct worker *worker, struct request *request, const struct 
         if (!new) memcpy(transfer->lease.id, id + 1, FILE_ID_BYTES);
         if (chat.len > 0 && chat.len <= CHAT_BYTES_MAX)
             memcpy(transfer->lease.chat, chat.data, chat.len);
-        visit_ask_for(worker, &transfer->errand, visitor, new ? "file.new" : "file.get",
-                      buf_bytes(&fields));
+        http_session_run_internal(worker, &transfer->internal, visitor,
+                                  new ? "file.new" : "file.get", buf_bytes(&fields));
     } else {
         request_refuse(request, &fault);
     }

@@ -7,6 +7,6 @@
 /* Handle a request under /v1/files. `visitor` identifies the sender, and is not used for OPTIONS.
  * `asked` and `visitor` are borrowed. */
 void files_request(struct worker *worker, struct request *request, const struct asked *asked,
-                   const struct visitor *visitor);
+                   const struct http_caller *visitor);
 
 #endif /* CHATD_FILES_HTTP_H_ */

@@ -14,18 +14,18 @@
 static const char CACHE[] = "private, max-age=86400, immutable"; /* A file never changes. */
 
 enum {
-    LINK_SAME_MS = 5 * 60 * 1000,
-    /* A signed link's lifetime. It must exceed LINK_SAME_MS plus the browser's five-minute
+    LINK_STABLE_MS = 5 * 60 * 1000,
+    /* A signed link's lifetime. It must exceed LINK_STABLE_MS plus the browser's five-minute
      * cache. */
     LINK_S = 15 * 60,
-    LINK_PLAYED_S = 4 * 3600,
+    LINK_MEDIA_S = 4 * 3600,
 };
 
 /* ---- headers ---- */
 
 /* Whether this media type may be shown inline. SVG, HTML and PDF may not, as they can run
  * scripts. */
-static bool is_shown(struct slice mime)
+static bool is_inline_type(struct slice mime)
 {
     static const char *const KINDS[] = {"image/", "audio/", "video/", "text/plain"};
     if (slice_starts_nocase(mime, "image/svg")) return false;
@@ -54,7 +54,7 @@ static void put_disposition(const struct transfer *transfer, struct buf *out)
 {
     const struct file *file = &transfer->file;
     const char *how =
-        is_shown(file->mime) && !transfer->options.attachment ? "inline" : "attachment";
+        is_inline_type(file->mime) && !transfer->options.attachment ? "inline" : "attachment";
     buf_str(out, how);
     if (file->name.len > 0) put_name(file->name, out);
 }
@@ -77,17 +77,17 @@ static void put_fields(struct transfer *transfer, const char *etag)
 /* ---- downloading from an S3 bucket ---- */
 
 /* Return whether the type may be shown inline, and cannot be mistaken for another type. This is
- * stricter than is_shown, because S3 sends neither nosniff nor a sandbox policy. */
-static bool is_plain(struct slice mime)
+ * stricter than is_inline_type, because S3 sends neither nosniff nor a sandbox policy. */
+static bool is_safe_for_bucket(struct slice mime)
 {
-    return is_shown(mime) && memchr(mime.data, ',', mime.len) == NULL &&
+    return is_inline_type(mime) && memchr(mime.data, ',', mime.len) == NULL &&
            memchr(mime.data, '+', mime.len) == NULL;
 }
 
 /* Redirect the client to a signed link. The link stays the same for a few minutes, so that browsers
  * can use their cache. Media players keep using the link that they started with, so links to audio
  * and video last longer. */
-static void send_to_bucket(struct transfer *transfer)
+static void redirect_to_bucket(struct transfer *transfer)
 {
     const struct file *file = &transfer->file;
     struct s3 *s3 = &transfer->worker->jobs.s3;
@@ -99,10 +99,10 @@ static void send_to_bucket(struct transfer *transfer)
         transfer_refuse(transfer, &fault);
         return;
     }
-    bool played =
+    bool is_media =
         slice_starts_nocase(file->mime, "audio/") || slice_starts_nocase(file->mime, "video/");
-    struct slice mime = is_plain(file->mime) ? file->mime : file_mime_essence(file->mime);
-    if (!is_plain(mime)) mime = slice_str("application/octet-stream");
+    struct slice mime = is_safe_for_bucket(file->mime) ? file->mime : file_mime_essence(file->mime);
+    if (!is_safe_for_bucket(mime)) mime = slice_str("application/octet-stream");
     put_disposition(transfer, &disposition);
     bucket_link(
         s3->bucket,
@@ -110,8 +110,8 @@ static void send_to_bucket(struct transfer *transfer)
                               .object = file->data,
                               .fields = {{"response-content-disposition", buf_bytes(&disposition)},
                                          {"response-content-type", mime}},
-                              .from_ms = env_wall_ms(s3->env) / LINK_SAME_MS * LINK_SAME_MS,
-                              .life_s = played ? LINK_PLAYED_S : LINK_S},
+                              .from_ms = env_wall_ms(s3->env) / LINK_STABLE_MS * LINK_STABLE_MS,
+                              .life_s = is_media ? LINK_MEDIA_S : LINK_S},
         &link);
     request_cache(transfer->request, "private, max-age=300");
     request_go(transfer->request, buf_bytes(&link));
@@ -227,7 +227,7 @@ void http_download_begin(struct transfer *transfer)
         return;
     }
     if (file_in_bucket(file) && transfer->method != HTTP_HEAD) {
-        send_to_bucket(transfer);
+        redirect_to_bucket(transfer);
         return;
     }
     etag[0] = '"';

@@ -78,7 +78,7 @@ static void finish(struct task *task, void *arg)
     uint8_t sha[SHA_BYTES];
     upload_digest(transfer->upload, sha);
     if (file->hashed && memcmp(sha, file->sha, SHA_BYTES) != 0) {
-        struct fault fault = {.kind = FAULT_FIELD, .msg = FILE_WHY_WRONG};
+        struct fault fault = {.kind = FAULT_FIELD, .msg = FILE_WHY_HASH_MISMATCH};
         int err = file_remove(task, file->id, file->use_version);
         if (err != 0) fault = fault_from_err(err);
         transfer_refuse(transfer, &fault);
@@ -229,7 +229,7 @@ static const struct upload_calls UPLOAD_CALLS = {
 /* ---- a PATCH for an upload that is already complete ---- */
 
 /* A client that resumes a complete upload sends an empty body, which may be chunked. */
-static void came_after_end(void *arg, struct slice bytes, bool last)
+static void body_after_end(void *arg, struct slice bytes, bool last)
 {
     struct transfer *transfer = arg;
     (void)last; /* `last` is always true when `bytes` is empty. */
@@ -241,12 +241,12 @@ static void came_after_end(void *arg, struct slice bytes, bool last)
 
 static void gone_after_end(void *arg)
 {
-    came_after_end(arg, slice_str(""), true);
+    body_after_end(arg, slice_str(""), true);
 }
 
 static void patch_after_end(struct transfer *transfer)
 {
-    static const struct request_calls CALLS = {.came = came_after_end, .gone = gone_after_end};
+    static const struct request_calls CALLS = {.came = body_after_end, .gone = gone_after_end};
     uint64_t size = transfer->file.size;
     if (transfer->offset != size || transfer->bytes > 0) {
         refuse_offset(transfer, size);

@@ -1,6 +1,6 @@
 /* chatd/files/lease.c -- see lease.h.
  *
- * A renewal has two steps. First, permit_ask checks that the credential that started the transfer
+ * A renewal has two steps. First, permit_check checks that the credential that started the transfer
  * has not been revoked; a credential that has merely expired is still accepted. Then file.get
  * checks that the user may still access the file. */
 #include "chatd/files/lease.h"
@@ -17,15 +17,15 @@ enum { RETRY_MS = 500 };
 struct renewal {
     struct lease *lease; /* NULL once the lease has ended. */
     struct permit permit;
-    struct errand errand;
+    struct internal_request internal;
     struct env_timer retry;
-    uint64_t begun_ms, asked_ms;
+    uint64_t begun_ms, attempt_ms;
 };
 
 static void renewal_end(struct renewal *renewal, const struct fault *refusal)
 {
     struct lease *lease = renewal->lease;
-    uint64_t until_ms = renewal->asked_ms + LEASE_MS;
+    uint64_t until_ms = renewal->attempt_ms + LEASE_MS;
     free(renewal);
     if (lease == NULL) return;
     lease->renewal = NULL;
@@ -41,7 +41,7 @@ static void renewal_failed(struct renewal *renewal)
     struct lease *lease = renewal->lease;
     const struct fault fault = fault_from_err(ERR_NO_LEADER);
     if (lease == NULL || lease->worker->stop.under_way ||
-        renewal->asked_ms >= renewal->begun_ms + LEASE_TIMEOUT_MS) {
+        renewal->attempt_ms >= renewal->begun_ms + LEASE_TIMEOUT_MS) {
         renewal_end(renewal, &fault);
         return;
     }
@@ -56,9 +56,9 @@ static void renewal_refused(struct renewal *renewal, enum fault_kind kind)
     renewal_end(renewal, &fault);
 }
 
-static void file_judged(struct errand *errand, const struct reply *reply)
+static void file_checked(struct internal_request *internal, const struct reply *reply)
 {
-    struct renewal *renewal = CONTAINER_OF(errand, struct renewal, errand);
+    struct renewal *renewal = CONTAINER_OF(internal, struct renewal, internal);
     if (reply->status == 200)
         renewal_end(renewal, NULL);
     else if (reply->status == 429 || reply->status >= 500)
@@ -67,7 +67,7 @@ static void file_judged(struct errand *errand, const struct reply *reply)
         renewal_refused(renewal, reply->status == 404 ? FAULT_NOCHAT : FAULT_DENIED);
 }
 
-static void user_judged(struct permit *permit, int err)
+static void user_checked(struct permit *permit, int err)
 {
     struct renewal *renewal = CONTAINER_OF(permit, struct renewal, permit);
     const struct lease *lease = renewal->lease;
@@ -77,26 +77,26 @@ static void user_judged(struct permit *permit, int err)
     else if (err != 0 || lease == NULL)
         renewal_failed(renewal);
     else
-        file_get_ask(lease->worker, &renewal->errand,
-                     &(struct file_wanted){.user = slice_str(lease->user.id),
-                                           .id = slice_str(lease->id),
-                                           .chat = slice_str(lease->chat),
-                                           .upload = lease->upload});
+        file_get_start(lease->worker, &renewal->internal,
+                       &(struct file_get_args){.user = slice_str(lease->user.id),
+                                               .id = slice_str(lease->id),
+                                               .chat = slice_str(lease->chat),
+                                               .upload = lease->upload});
 }
 
-static void renewal_ask(struct renewal *renewal)
+static void renewal_attempt(struct renewal *renewal)
 {
     const struct lease *lease = renewal->lease;
-    renewal->asked_ms = env_now_ms(lease->worker->env);
-    renewal->permit = (struct permit){.done = user_judged, .credential = lease->user.credential};
-    permit_ask(&renewal->permit, lease->worker, slice_str(lease->user.id));
+    renewal->attempt_ms = env_now_ms(lease->worker->env);
+    renewal->permit = (struct permit){.done = user_checked, .credential = lease->user.credential};
+    permit_check(&renewal->permit, lease->worker, slice_str(lease->user.id));
 }
 
 static void renewal_retry(struct env_timer *timer)
 {
     struct renewal *renewal = CONTAINER_OF(timer, struct renewal, retry);
     renewal->lease->worker->signins.open--;
-    renewal_ask(renewal);
+    renewal_attempt(renewal);
 }
 
 void lease_begin(struct lease *lease, struct worker *worker)
@@ -117,10 +117,10 @@ void lease_renew(struct lease *lease,
     if (lease->renewal != NULL) return;
     struct renewal *renewal = lease->renewal = mem_zero(sizeof(*renewal));
     renewal->lease = lease;
-    renewal->errand.done = file_judged;
+    renewal->internal.done = file_checked;
     renewal->begun_ms = env_now_ms(lease->worker->env);
     env_timer_init(&renewal->retry, renewal_retry);
-    renewal_ask(renewal);
+    renewal_attempt(renewal);
 }
 
 void lease_end(struct lease *lease)

@@ -21,7 +21,7 @@ struct lease {
     /* The arguments and user for file.get, set by the caller. Strings are zero-terminated. */
     char id[FILE_ID_BYTES + 1], chat[CHAT_BYTES_MAX + 1];
     bool upload;
-    struct errand_user user;
+    struct internal_user user;
 
     struct worker *worker; /* Fields from here on are private. */
     uint64_t until_ms;

@@ -22,7 +22,7 @@ enum { GIVEN_BYTES_MAX = 4096 };
 
 /* Return whether `chat` is a direct chat of `user`. This looks only at the chat's id, because a
  * user may upload a file for the first message, before the chat exists. */
-static bool is_party(struct slice chat, struct slice user)
+static bool is_direct_chat_of(struct slice chat, struct slice user)
 {
     struct slice a, b;
     return chat_parse(chat, &a, &b) == CHAT_DIRECT &&
@@ -96,7 +96,7 @@ static int may_create(struct rpc *rpc, const struct file *file)
     struct store_query query = {
         .kind = STORE_HEAD, .stream = chat, .checks = &member, .checks_count = 1};
     err = db_query(rpc->task, &query);
-    if (err == ERR_NO_STREAM && is_party(chat, rpc->user)) return 0;
+    if (err == ERR_NO_STREAM && is_direct_chat_of(chat, rpc->user)) return 0;
     if (err != 0) return err == ERR_REJECTED ? ERR_NO_STREAM : err;
     struct room *room;
     err = rpc_await_room(rpc, query.head.version, &room);
@@ -155,7 +155,7 @@ static struct slice scoped_id(struct task *task, const struct file *file, enum i
     char *id = task_alloc(task, FILE_ID_BYTES + 1);
     if (scope >= SCOPE_CHAT) buf_u64(salt, client_cluster(task->client));
     if (scope == SCOPE_USER) buf_slice(salt, file->user);
-    file_id_known(file, buf_bytes(salt), id);
+    file_id_derive(file, buf_bytes(salt), id);
     return slice_str(id);
 }
 
@@ -167,7 +167,7 @@ static int find_copy(struct rpc *rpc, const struct file *file, bool *readable)
     int err = file_read(rpc->task, file->id, &copy);
     *readable = err == 0 && file_owned(&copy, rpc->user);
     if (err != 0 || *readable) return err;
-    struct file_wanted wanted = {.user = rpc->user, .id = file->id, .chat = file->chat};
+    struct file_get_args wanted = {.user = rpc->user, .id = file->id, .chat = file->chat};
     struct reply reply = file_get_call(rpc->task, rpc->worker, &wanted);
     *readable = reply.status == 200;
     return *readable || reply.status == 404 ? 0 : refuse_until(rpc, ERR_BUSY, reply.after_ms);
@@ -233,7 +233,7 @@ static int may_access(struct rpc *rpc, const struct file *file, struct slice cha
     struct reference found;
     bool own = slice_equal(file->chat, chat) && file_owned(file, rpc->user);
     int err = reference_find(rpc->task, chat, file->id, 0, &member, &found);
-    if (err == ERR_NO_STREAM && own && is_party(chat, rpc->user)) err = 0;
+    if (err == ERR_NO_STREAM && own && is_direct_chat_of(chat, rpc->user)) err = 0;
     if (err != 0 || (own && !upload)) return err;
     if (!own && (upload || found.seq == 0)) return ERR_NOT_FOUND;
     /* The members of a direct chat can see its whole history, so skip the history check. Bots are
@@ -291,7 +291,7 @@ static int op_file_get(struct rpc *rpc)
     return 0;
 }
 
-void file_get_fields(const struct file_wanted *wanted, struct buf *out)
+void file_get_fields(const struct file_get_args *wanted, struct buf *out)
 {
     out_object(out);
     if (wanted->chat.len > 0) out_key_string(out, "c", wanted->chat);
@@ -301,18 +301,19 @@ void file_get_fields(const struct file_wanted *wanted, struct buf *out)
 }
 
 struct reply file_get_call(struct task *task, struct worker *worker,
-                           const struct file_wanted *wanted)
+                           const struct file_get_args *wanted)
 {
     struct buf *fields = task_buf(task);
     file_get_fields(wanted, fields);
     return rpc_call(task, worker, wanted->user, "file.get", buf_bytes(fields));
 }
 
-void file_get_ask(struct worker *worker, struct errand *errand, const struct file_wanted *wanted)
+void file_get_start(struct worker *worker, struct internal_request *internal,
+                    const struct file_get_args *wanted)
 {
     struct buf fields = {0};
     file_get_fields(wanted, &fields);
-    visit_errand(worker, errand, wanted->user, "file.get", buf_bytes(&fields));
+    internal_request_run(worker, internal, wanted->user, "file.get", buf_bytes(&fields));
     buf_free(&fields);
 }
 

@@ -13,17 +13,18 @@
 
 /* The arguments of an internal file.get request, and the user to run it as. The slices are
  * copied. */
-struct file_wanted {
+struct file_get_args {
     struct slice user, id;
     struct slice chat; /* If empty, the chat that the file was uploaded to. */
     bool upload;
 };
 /* Append the arguments of file.get as a JSON object. */
-void file_get_fields(const struct file_wanted *wanted, struct buf *out);
-/* Run file.get as wanted->user. file_get_call waits and returns the reply. file_get_ask passes the
- * reply to errand->done. */
+void file_get_fields(const struct file_get_args *wanted, struct buf *out);
+/* Run file.get as wanted->user. file_get_call waits and returns the reply. file_get_start passes
+ * the reply to internal->done. */
 struct reply file_get_call(struct task *task, struct worker *worker,
-                           const struct file_wanted *wanted);
-void file_get_ask(struct worker *worker, struct errand *errand, const struct file_wanted *wanted);
+                           const struct file_get_args *wanted);
+void file_get_start(struct worker *worker, struct internal_request *internal,
+                    const struct file_get_args *wanted);
 
 #endif /* CHATD_FILES_OP_FILE_H_ */

@@ -22,7 +22,7 @@ static int may_upload(struct rpc *rpc, struct slice id)
     static const struct permission UPLOAD = ALLOW_UPLOADERS;
     struct fault fault = {0};
     if (!file_id_valid(id)) return ERR_NOT_FOUND;
-    struct file_wanted wanted = {.user = rpc->user, .id = id, .upload = true};
+    struct file_get_args wanted = {.user = rpc->user, .id = id, .upload = true};
     int status = file_get_call(rpc->task, rpc->worker, &wanted).status;
     if (status == 403) return rpc_refuse(rpc, permission_fault(&UPLOAD));
     if (status == 423 && rpc_session(rpc) != NULL &&
@@ -32,14 +32,14 @@ static int may_upload(struct rpc *rpc, struct slice id)
 }
 
 /* A running upload step. A worker runs one step per file at a time, since each may read 64 MiB. */
-struct putting {
+struct active_put {
     UT_hash_handle hh; /* Keyed by file id. */
 };
 
 static int run_step(struct rpc *rpc, struct slice id, struct s3_upload *upload)
 {
     struct worker *worker = rpc->worker;
-    struct putting putting, *other;
+    struct active_put putting, *other;
     if (!worker->front->config->files.in_s3)
         return rpc_fail(rpc, FAULT_OP, "this server accepts uploads only through /v1/files");
     HASH_FIND(hh, worker->visits.puttings, id.data, FILE_ID_BYTES, other);
@@ -50,7 +50,7 @@ static int run_step(struct rpc *rpc, struct slice id, struct s3_upload *upload)
     if (err == 0 && worker->jobs.s3.bucket->origin == NULL) err = ERR_IO;
     if (err == ERR_REJECTED) {
         err = file_remove(rpc->task, id, 0);
-        err = err == 0 ? rpc_fail(rpc, FAULT_FIELD, FILE_WHY_WRONG)
+        err = err == 0 ? rpc_fail(rpc, FAULT_FIELD, FILE_WHY_HASH_MISMATCH)
                        : rpc_refuse(rpc, fault_from_err(err));
     }
     HASH_DEL(worker->visits.puttings, &putting);
@@ -68,7 +68,7 @@ static void put_part(struct rpc *rpc, const struct file *file, struct s3_part pa
     out_key_uint(rpc->reply, "from", part.from);
     out_key_uint(rpc->reply, "to", part.to);
     out_key_string(rpc->reply, "url", buf_bytes(url));
-    out_key_raw(rpc->reply, "headers", slice_str(bucket_guards(bucket) ? GUARD : "{}"));
+    out_key_raw(rpc->reply, "headers", slice_str(bucket_needs_guard(bucket) ? GUARD : "{}"));
     out_object_end(rpc->reply);
 }
 

@@ -21,7 +21,7 @@ struct download_options {
 };
 
 struct transfer {
-    struct errand errand;
+    struct internal_request internal;
     struct worker *worker;
     struct request *request;
     struct budget *budget;      /* The user's budget, held once the user is known. */

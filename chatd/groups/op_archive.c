@@ -42,7 +42,7 @@ static int authorize(struct rpc *rpc, struct group_state *state, enum role *role
     return err == 0 && *role == ROLE_NONE && !state->rules.open ? ERR_NO_STREAM : err;
 }
 
-static int act(struct rpc *rpc, enum group_action action)
+static int run_action(struct rpc *rpc, enum group_action action)
 {
     if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
         return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
@@ -65,7 +65,7 @@ static int act(struct rpc *rpc, enum group_action action)
             err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));
         }
         if (err != 0) return err;
-        err = group_act(rpc->task, &state, action, rpc->user, role);
+        err = group_apply_action(rpc->task, &state, action, rpc->user, role);
         if (err == ERR_PERM && state.hold_version != 0)
             return rpc_fail(rpc, FAULT_DENIED,
                             "an operator has protected this group from deletion: archive it "
@@ -82,17 +82,17 @@ static int act(struct rpc *rpc, enum group_action action)
 
 static int op_chat_archive(struct rpc *rpc)
 {
-    return act(rpc, GROUP_ARCHIVE);
+    return run_action(rpc, GROUP_ARCHIVE);
 }
 
 static int op_chat_unarchive(struct rpc *rpc)
 {
-    return act(rpc, GROUP_UNARCHIVE);
+    return run_action(rpc, GROUP_UNARCHIVE);
 }
 
 static int op_chat_delete(struct rpc *rpc)
 {
-    return act(rpc, GROUP_DELETE);
+    return run_action(rpc, GROUP_DELETE);
 }
 
 const struct op_row ARCHIVE_OPS[] = {

@@ -65,7 +65,7 @@ static void write_settings(struct db_txn *txn, const struct description *wanted,
                            struct chat_rules current)
 {
     if (wanted->settings != NULL)
-        group_describe(txn, wanted->settings, false);
+        group_write_settings(txn, wanted->settings, false);
     else
         db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(current, false)));
 }
@@ -272,7 +272,7 @@ static int check_origin(struct rpc *rpc, const struct change *change)
 {
     struct description *wanted = change->arg;
     bool began;
-    int err = group_dm_began_as(rpc->task, change->chat, false, &began);
+    int err = group_created_as_dm(rpc->task, change->chat, false, &began);
     wanted->origin_checked = true;
     if (err != 0 || !began) return err != 0 ? err : CHANGE_RECHECK;
     return rpc_fail(rpc, FAULT_DENIED,

@@ -8,7 +8,7 @@
 
 /* Set `affected` on the targets that are members, or on the non-members if `members` is false.
  * Returns whether any target is affected. */
-static bool affect(struct change *change, bool members)
+static bool mark_affected(struct change *change, bool members)
 {
     bool any = false;
     for (size_t i = 0; i < change->targets_count; i++) {
@@ -77,7 +77,7 @@ static int check_encrypted_add(struct rpc *rpc, struct change *change, struct ro
 /* Return whether the group's `add` setting lets this regular member add the targets. The setting
  * does not apply to guests, or to the invitations and webhooks of a former admin. It also does not
  * allow adding bots, which can pass messages on to outside services. */
-static bool adds_by_setting(struct rpc *rpc, const struct change *change, struct room *room)
+static bool member_may_add(struct rpc *rpc, const struct change *change, struct room *room)
 {
     const struct session *session = rpc_session(rpc);
     bool allowed = room->about.rules.members_add && room_role(room, rpc->user) == ROLE_MEMBER &&
@@ -102,7 +102,7 @@ static int check_dm_size(struct rpc *rpc, struct change *change, const struct ro
 
 static int check_add(struct rpc *rpc, struct change *change, struct room *room)
 {
-    int err = adds_by_setting(rpc, change, room) ? 0 : change_check_permission(rpc, room);
+    int err = member_may_add(rpc, change, room) ? 0 : change_check_permission(rpc, room);
     if (err != 0) return err;
     if (change->erased.len > 0) return change_refuse_erased(rpc, change->erased);
     for (size_t i = 0; i < change->targets_count; i++) {
@@ -111,7 +111,7 @@ static int check_add(struct rpc *rpc, struct change *change, struct room *room)
             return rpc_fail(rpc, FAULT_DENIED, "%.*s is banned: unban them first",
                             (int)found->user_len, found->user);
     }
-    if (!affect(change, false)) return CHANGE_NOT_NEEDED;
+    if (!mark_affected(change, false)) return CHANGE_NOT_NEEDED;
     err = change_check_size(rpc, change, room);
     if (err == 0 && room->about.rules.group_dm) err = check_dm_size(rpc, change, room);
     if (err != 0) return err;
@@ -183,7 +183,7 @@ static int check_kick(struct rpc *rpc, struct change *change, struct room *room)
     int err = allowed ? 0 : change_check_permission(rpc, room);
     if (err == 0 && !allowed) err = change_check_outranks(rpc, change, room);
     if (err != 0) return err;
-    return affect(change, true) ? CHANGE_COMMIT : CHANGE_NOT_NEEDED;
+    return mark_affected(change, true) ? CHANGE_COMMIT : CHANGE_NOT_NEEDED;
 }
 
 static void write_kick(const struct change *change, struct room *room, struct db_txn *txn)

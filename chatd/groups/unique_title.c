@@ -12,7 +12,7 @@ int title_lock(struct rpc *rpc, struct slice chat, const char *title, struct tit
     secret_hash(group_title_normalized(task, lock->title), hash);
     int err = db_lock(task, slice_str(hash), chat, &lock->held);
     struct slice other;
-    if (err == 0) err = group_find_namesake(task, chat, lock->title, &other);
+    if (err == 0) err = group_find_same_title(task, chat, lock->title, &other);
     if (err != 0 || other.len == 0) return err;
     struct group_state state;
     /* Keep the word "archived" in this error message, because the web client matches on it. */

@@ -63,13 +63,13 @@ static int list_admins(struct task *task, struct announcer *announcer)
     const struct txn_check checks[] = {
         {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
         {.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)}};
-    const struct people_wanted wanted = {.words = "",
-                                         .after = "",
-                                         .limit = ANNOUNCE_ADMINS_MAX,
-                                         .no_bots = true,
-                                         .list = DIRECTORY_ADMINS,
-                                         .checks = checks,
-                                         .checks_count = ARRAY_COUNT(checks)};
+    const struct people_query wanted = {.words = "",
+                                        .after = "",
+                                        .limit = ANNOUNCE_ADMINS_MAX,
+                                        .no_bots = true,
+                                        .list = DIRECTORY_ADMINS,
+                                        .checks = checks,
+                                        .checks_count = ARRAY_COUNT(checks)};
     struct admin_list *list = task_alloc(task, sizeof(*list));
     char next[DIRECTORY_KEY_BYTES + 1];
     int err = people_list(task, &wanted, add_admin, list, next);

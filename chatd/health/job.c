@@ -28,7 +28,7 @@ struct health_job {
     bool checking;
     int64_t id;      /* The random key under which this front-end publishes its status. */
     char *published; /* The status JSON that was last published. Owned. */
-    bool speaks;     /* This front-end makes the announcements. */
+    bool announces;  /* This front-end makes the announcements. */
     condition_set settled;
     /* For each condition, when its state began to differ from `settled`, or 0 if they agree. */
     uint64_t differs_ms[CONDITIONS_COUNT];
@@ -60,7 +60,7 @@ static void publish(struct health_job *job)
 
 /* Return whether this front-end should make the announcements. Front-ends that can send email are
  * preferred, and the lowest id breaks ties. */
-static bool is_speaker(const struct health_job *job, const json_t *front_ends)
+static bool should_announce(const struct health_job *job, const json_t *front_ends)
 {
     bool mails = job->worker->front->config->mail.server != NULL;
     for (size_t i = 0; i < json_array_size(front_ends); i++) {
@@ -80,7 +80,7 @@ static void add_finding(void *set, enum condition_id id, unsigned node, const ch
 
 /* Debounce the conditions in `found` into job->settled. If `complete` is false, some facts could
  * not be read, so a condition that is missing from `found` is not treated as resolved. */
-static void settle(struct health_job *job, condition_set found, bool complete)
+static void debounce(struct health_job *job, condition_set found, bool complete)
 {
     uint64_t now_ms = env_now_ms(job->worker->env);
     condition_set differing = found ^ job->settled;
@@ -108,10 +108,10 @@ static void check(struct task *task, void *arg)
 
     bool first = !announcer->loaded;
     bool loaded = facts->reports != NULL && announcer_load(task, announcer) == 0;
-    if (facts->front_ends != NULL) job->speaks = is_speaker(job, facts->front_ends);
-    if (loaded && (first || !job->speaks)) job->settled = announcer->posted;
-    if (job->speaks && announcer->loaded) {
-        settle(job, found, loaded && !(found >> CONDITION_NODE_DOWN & 1));
+    if (facts->front_ends != NULL) job->announces = should_announce(job, facts->front_ends);
+    if (loaded && (first || !job->announces)) job->settled = announcer->posted;
+    if (job->announces && announcer->loaded) {
+        debounce(job, found, loaded && !(found >> CONDITION_NODE_DOWN & 1));
         announcer_update(task, announcer, facts, job->settled);
     }
     job->checking = false;

@@ -130,7 +130,7 @@ int device_upload_read(struct rpc *rpc, const struct value *object, struct devic
     return err;
 }
 
-static int make_room(struct rpc *rpc, struct user_keys *keys)
+static int evict_if_full(struct rpc *rpc, struct user_keys *keys)
 {
     struct key_device *oldest = NULL;
     unsigned count = 0;
@@ -190,7 +190,7 @@ int device_add(struct rpc *rpc, struct user_keys *keys, struct key_device device
         return device_refuse_unknown(rpc, device.id);
     device.json = upload->device_keys->text;
     device.dehydrated = upload->device_data != NULL;
-    int err = device.dehydrated ? check_signer(rpc, keys, &device) : make_room(rpc, keys);
+    int err = device.dehydrated ? check_signer(rpc, keys, &device) : evict_if_full(rpc, keys);
     if (err == 0 && device.dehydrated) err = retire_current(rpc, keys);
     if (err == 0) err = device_count_change(rpc, keys);
     if (err == 0) err = db_head(task, db_name(task, KEY_QUEUE_STREAM, rpc->user), &queue);

@@ -36,7 +36,8 @@ static void stock_write(struct db_txn *txn, const struct stock *stock)
     db_set(txn, stock->name, buf_bytes(value));
 }
 
-static struct slice place_name(struct task *task, const struct key_device *device, uint64_t number)
+static struct slice key_slot_name(struct task *task, const struct key_device *device,
+                                  uint64_t number)
 {
     struct slice prefix = keys_slot_name(task, KEYS_SLOT, device->slot);
     return keys_slot_name(task, prefix.data, (unsigned)(number % ONE_TIME_KEYS_MAX));
@@ -95,7 +96,7 @@ int one_time_add(struct db_txn *txn, const struct key_device *device, const stru
         uint64_t hash = keys_hash(device->id, slice_str(key->key));
         if (keys_hashes_contain(before.value, hash) && !MUTANT(claimed_revived)) continue;
         keys_hashes_add(uploaded, hash, UPLOADED_MAX);
-        db_set(txn, place_name(task, device, stock.next++), key_json(task, key));
+        db_set(txn, key_slot_name(task, device, stock.next++), key_json(task, key));
     }
     if (stock.next - stock.first > ONE_TIME_KEYS_MAX) stock.first = stock.next - ONE_TIME_KEYS_MAX;
     if (stock.next != next_before) {
@@ -120,7 +121,7 @@ int one_time_take(struct db_txn *txn, const struct key_device *device, struct sl
     bool empty = stock.first == stock.next;
     err = db_get(task, txn->txn.stream,
                  empty ? keys_slot_name(task, KEYS_FALLBACK, device->slot)
-                       : place_name(task, device, stock.first),
+                       : key_slot_name(task, device, stock.first),
                  &item);
     *key = item.value;
     if (err != 0 || empty) return err;

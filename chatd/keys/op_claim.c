@@ -42,8 +42,8 @@ static int ring_read(struct task *task, struct slice stream, struct claim_ring *
 
 /* Replay the stored response to a retried request. Returns ERR_REJECTED if the slot has been reused
  * since the ring was read. */
-static int repeat_answer(struct task *task, const struct target *target, unsigned slot,
-                         uint64_t request)
+static int replay_response(struct task *task, const struct target *target, unsigned slot,
+                           uint64_t request)
 {
     struct item_view item;
     int err =
@@ -101,7 +101,7 @@ static int try_claim(struct task *task, void *arg)
     if (err != 0) return err;
     for (unsigned slot = 0; slot < CLAIMS_MAX; slot++) {
         const uint8_t *entry = entry_at(ring, slot);
-        if (get_u64(entry) == request) return repeat_answer(task, target, slot, request);
+        if (get_u64(entry) == request) return replay_response(task, target, slot, request);
         recent += get_u64(entry + 8) == claimer && now_ms - get_u64(entry + 16) < RECENT_MS;
     }
     if (recent >= RECENT_MAX)

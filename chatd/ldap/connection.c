@@ -122,7 +122,7 @@ bool ldap_link_open(struct ldap_link *link)
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     const char *url = url_of(link), *ca = link->request->settings->ca;
     bool implicit = slice_starts_nocase(slice_str(url), "ldaps:");
-    bool encrypted = implicit || ca != NULL || url_place(url, "ldap") != URL_HERE;
+    bool encrypted = implicit || ca != NULL || url_locality(url, "ldap") != URL_LOCAL;
     pthread_once(&once, initialize_library);
     int code = ldap_initialize(&link->ldap, url);
     if (code != LDAP_SUCCESS || !set_options(link))

@@ -39,13 +39,13 @@ static const struct dialect {
                         {"objectGUID", "sAMAccountName", "mail", "userPrincipalName", "displayName",
                          "cn", "userAccountControl", "accountExpires"}};
 
-struct reading {
+struct search_state {
     struct ldap_link *link;
     struct ldap_request *request;
     const struct dialect *dialect;
     int64_t now_ms;
     struct buf *people;
-    bool of_guests;           /* The group that is being read is ldap-guests. */
+    bool is_guest_group;      /* The group that is being read is ldap-guests. */
     bool group_found;         /* The entry is an Active Directory group, not a container. */
     struct buf members;       /* The group's members, as an array of owned, normalized DNs. */
     struct ldap_group *group; /* The group being read; NULL for ldap-admins and ldap-guests. */
@@ -63,20 +63,20 @@ struct search {
     const char *filter; /* Optional. */
     const char *const *attributes;
     /* Called for each entry. On failure, it sets the request's problem and returns false. */
-    bool (*each)(struct reading *reading, LDAPMessage *entry);
+    bool (*each)(struct search_state *state, LDAPMessage *entry);
     enum ldap_problem problem;
     const char *failure;
 };
 
 /* Report a failed search. The message names the DN, because a typo in it is the most likely
  * cause. */
-static bool fail_search(struct reading *reading, const struct search *search, int code)
+static bool fail_search(struct search_state *state, const struct search *search, int code)
 {
     char what[LDAP_WHY_BYTES];
     snprintf(what, sizeof(what), "%s%s%.256s", search->failure, search->base[0] != '\0' ? " " : "",
              search->base);
     bool missing = code == LDAP_NO_SUCH_OBJECT && search->problem == PROBLEM_GROUP;
-    return ldap_link_fail(reading->link, missing ? PROBLEM_NO_GROUP : search->problem, what, code);
+    return ldap_link_fail(state->link, missing ? PROBLEM_NO_GROUP : search->problem, what, code);
 }
 
 /* Replace the paging cookie with the one for the next page. It is empty after the last page. */
@@ -93,9 +93,10 @@ static int next_cookie(LDAP *ldap, LDAPMessage *page, struct berval *cookie)
     return code;
 }
 
-static bool read_page(struct reading *reading, const struct search *search, struct berval *cookie)
+static bool read_page(struct search_state *state, const struct search *search,
+                      struct berval *cookie)
 {
-    LDAP *ldap = reading->link->ldap;
+    LDAP *ldap = state->link->ldap;
     LDAPControl *controls[2] = {NULL};
     LDAPMessage *page = NULL;
     bool subtree = search->scope == LDAP_SCOPE_SUBTREE;
@@ -105,22 +106,22 @@ static bool read_page(struct reading *reading, const struct search *search, stru
                                  (char **)(uintptr_t)search->attributes, 0, controls, NULL, NULL,
                                  LDAP_PEOPLE_MAX, &page);
     if (code == LDAP_SUCCESS) code = next_cookie(ldap, page, cookie);
-    bool ok = code == LDAP_SUCCESS || fail_search(reading, search, code);
+    bool ok = code == LDAP_SUCCESS || fail_search(state, search, code);
     for (LDAPMessage *entry = ok ? ldap_first_entry(ldap, page) : NULL; ok && entry != NULL;
          entry = ldap_next_entry(ldap, entry))
-        ok = search->each(reading, entry);
+        ok = search->each(state, entry);
     ldap_msgfree(page);
     ldap_control_free(controls[0]);
     return ok;
 }
 
 /* Read all pages of a search. The loop is bounded by the connection's timeout. */
-static bool run_search(struct reading *reading, struct search search)
+static bool run_search(struct search_state *state, struct search search)
 {
     struct berval cookie = {0};
     bool ok;
     do {
-        ok = read_page(reading, &search, &cookie);
+        ok = read_page(state, &search, &cookie);
     } while (ok && cookie.bv_len > 0);
     ber_memfree(cookie.bv_val);
     return ok;
@@ -137,11 +138,11 @@ static void put_term(struct buf *filter, const char *attribute, struct slice val
 }
 
 /* Search for the people that the request names. If `group` is not NULL, only its members match. */
-static bool search_people(struct reading *reading, const char *group,
-                          bool (*each)(struct reading *reading, LDAPMessage *entry))
+static bool search_people(struct search_state *state, const char *group,
+                          bool (*each)(struct search_state *state, LDAPMessage *entry))
 {
-    const struct ldap_request *request = reading->request;
-    const char *const *names = reading->dialect->attributes, *users = request->settings->users;
+    const struct ldap_request *request = state->request;
+    const char *const *names = state->dialect->attributes, *users = request->settings->users;
     struct buf filter = {0};
     buf_str(&filter, "(&");
     if (request->question == ASK_BY_ID) put_term(&filter, names[ID], request->value);
@@ -151,12 +152,12 @@ static bool search_people(struct reading *reading, const char *group,
             put_term(&filter, names[i], request->value);
         buf_u8(&filter, ')');
     }
-    buf_printf(&filter, "%s%s", reading->dialect->people, users != NULL ? users : "");
+    buf_printf(&filter, "%s%s", state->dialect->people, users != NULL ? users : "");
     if (group != NULL) put_term(&filter, AD_NESTED_MEMBER, slice_str(group));
     buf_put(&filter, ")", sizeof(")"));
-    bool ok = run_search(reading, (struct search){request->settings->base, LDAP_SCOPE_SUBTREE,
-                                                  (const char *)filter.data, names, each,
-                                                  PROBLEM_SEARCH, "cannot search ldap-base"});
+    bool ok = run_search(state, (struct search){request->settings->base, LDAP_SCOPE_SUBTREE,
+                                                (const char *)filter.data, names, each,
+                                                PROBLEM_SEARCH, "cannot search ldap-base"});
     buf_free(&filter);
     return ok;
 }
@@ -169,12 +170,12 @@ static struct slice slice_of(const struct berval *value)
 }
 
 /* Return an attribute's first value, truncated to fit `out`, or an empty slice if it has none. */
-static struct slice value_of(const struct reading *reading, LDAPMessage *entry,
+static struct slice value_of(const struct search_state *state, LDAPMessage *entry,
                              enum attribute attribute, char out[LDAP_TEXT_BYTES_MAX])
 {
-    const char *name = reading->dialect->attributes[attribute];
+    const char *name = state->dialect->attributes[attribute];
     struct berval **values =
-        name == NULL ? NULL : ldap_get_values_len(reading->link->ldap, entry, name);
+        name == NULL ? NULL : ldap_get_values_len(state->link->ldap, entry, name);
     struct slice value = {out, values != NULL && values[0] != NULL ? values[0]->bv_len : 0};
     if (value.len > LDAP_TEXT_BYTES_MAX) value.len = LDAP_TEXT_BYTES_MAX;
     if (value.len > 0) memcpy(out, values[0]->bv_val, value.len);
@@ -188,11 +189,11 @@ static struct slice value_of(const struct reading *reading, LDAPMessage *entry,
 
 /* Whether the account is disabled or expired; Active Directory still lists such accounts. An expiry
  * of 0 or INT64_MAX means "never". */
-static bool is_disabled(const struct reading *reading, const struct slice values[ATTRIBUTES])
+static bool is_disabled(const struct search_state *state, const struct slice values[ATTRIBUTES])
 {
     int64_t expiry = slice_integer(values[EXPIRY]);
     return (slice_integer(values[FLAGS]) & AD_DISABLED) != 0 ||
-           (expiry > 0 && AD_EPOCH_MS + expiry / AD_TICKS_PER_MS <= reading->now_ms);
+           (expiry > 0 && AD_EPOCH_MS + expiry / AD_TICKS_PER_MS <= state->now_ms);
 }
 
 static void append_person(struct buf *people, struct ldap_person person, const char *dn)
@@ -207,28 +208,28 @@ static void append_person(struct buf *people, struct ldap_person person, const c
     buf_put(people, &person, sizeof(person));
 }
 
-static bool add_person(struct reading *reading, LDAPMessage *entry)
+static bool add_person(struct search_state *state, LDAPMessage *entry)
 {
     char memory[ATTRIBUTES][LDAP_TEXT_BYTES_MAX];
     struct slice values[ATTRIBUTES];
-    bool ad = reading->request->active_directory;
+    bool ad = state->request->active_directory;
     for (enum attribute i = 0; i < ATTRIBUTES; i++)
-        values[i] = value_of(reading, entry, i, memory[i]);
+        values[i] = value_of(state, entry, i, memory[i]);
     if (values[ID].len == 0 || (ad && values[FLAGS].len == 0))
-        return ldap_link_fail(reading->link, PROBLEM_ATTRIBUTE,
+        return ldap_link_fail(state->link, PROBLEM_ATTRIBUTE,
                               ad ? "cannot read a person's objectGUID or userAccountControl"
                                  : "cannot read a person's entryUUID",
                               0);
-    if (ad && is_disabled(reading, values)) return true;
-    if (reading->people->len == LDAP_PEOPLE_MAX * sizeof(struct ldap_person))
-        return ldap_link_fail(reading->link, PROBLEM_SEARCH, "too many people match ldap-users", 0);
+    if (ad && is_disabled(state, values)) return true;
+    if (state->people->len == LDAP_PEOPLE_MAX * sizeof(struct ldap_person))
+        return ldap_link_fail(state->link, PROBLEM_SEARCH, "too many people match ldap-users", 0);
     const struct ldap_person person = {
         .id = values[ID],
         .login = values[values[LOGIN].len > 0 ? LOGIN : EMAIL],
         .name = values[values[DISPLAY_NAME].len > 0 ? DISPLAY_NAME : COMMON_NAME],
         .email = values[EMAIL]};
-    char *dn = ldap_get_dn(reading->link->ldap, entry);
-    append_person(reading->people, person, dn != NULL ? dn : "");
+    char *dn = ldap_get_dn(state->link->ldap, entry);
+    append_person(state->people, person, dn != NULL ? dn : "");
     ldap_memfree(dn);
     return true;
 }
@@ -256,14 +257,14 @@ void ldap_people_free(void *people)
 
 /* ---- groups ---- */
 
-static void add_to_group(const struct reading *reading, struct ldap_person *person)
+static void add_to_group(const struct search_state *state, struct ldap_person *person)
 {
     if (person == NULL) return;
-    size_t at = (size_t)(person - reading->request->people);
-    if (reading->group != NULL)
-        reading->group->members->data[at / 8] |= (uint8_t)(1U << at % 8);
+    size_t at = (size_t)(person - state->request->people);
+    if (state->group != NULL)
+        state->group->members->data[at / 8] |= (uint8_t)(1U << at % 8);
     else
-        *(reading->of_guests ? &person->guest : &person->admin) = true;
+        *(state->is_guest_group ? &person->guest : &person->admin) = true;
 }
 
 bool ldap_group_has(const struct ldap_request *request, const struct ldap_group *group,
@@ -273,10 +274,10 @@ bool ldap_group_has(const struct ldap_request *request, const struct ldap_group 
     return group->complete && (group->members->data[at / 8] & 1U << at % 8) != 0;
 }
 
-static bool add_nested_member(struct reading *reading, LDAPMessage *entry)
+static bool add_nested_member(struct search_state *state, LDAPMessage *entry)
 {
     char id[LDAP_TEXT_BYTES_MAX];
-    add_to_group(reading, ldap_person_find(reading->request, value_of(reading, entry, ID, id)));
+    add_to_group(state, ldap_person_find(state->request, value_of(state, entry, ID, id)));
     return true;
 }
 
@@ -297,16 +298,16 @@ static char *normalize_dn(const char *dn)
 
 static const char *const MEMBER_ATTRIBUTES[] = {"member", "uniqueMember", NULL};
 
-static bool add_members(struct reading *reading, LDAPMessage *group)
+static bool add_members(struct search_state *state, LDAPMessage *group)
 {
-    struct berval **type = ldap_get_values_len(reading->link->ldap, group, "groupType");
-    reading->group_found = type != NULL;
+    struct berval **type = ldap_get_values_len(state->link->ldap, group, "groupType");
+    state->group_found = type != NULL;
     ldap_value_free_len(type);
     for (const char *const *name = MEMBER_ATTRIBUTES; *name != NULL; name++) {
-        struct berval **values = ldap_get_values_len(reading->link->ldap, group, *name);
+        struct berval **values = ldap_get_values_len(state->link->ldap, group, *name);
         for (size_t i = 0; values != NULL && values[i] != NULL; i++) {
             char *dn = normalize_dn(values[i]->bv_len > 0 ? values[i]->bv_val : "");
-            buf_put(&reading->members, &dn, sizeof(dn));
+            buf_put(&state->members, &dn, sizeof(dn));
         }
         ldap_value_free_len(values);
     }
@@ -318,18 +319,18 @@ static int compare_texts(const void *one, const void *other)
     return strcmp(*(char *const *)one, *(char *const *)other);
 }
 
-static void match_members(struct reading *reading, char **members, size_t count)
+static void match_members(struct search_state *state, char **members, size_t count)
 {
-    struct ldap_person *people = reading->request->people;
-    size_t people_count = reading->request->people_count, bytes = sizeof(*reading->by_dn);
+    struct ldap_person *people = state->request->people;
+    size_t people_count = state->request->people_count, bytes = sizeof(*state->by_dn);
     if (people_count == 0) return;
-    if (reading->by_dn == NULL) {
-        reading->by_dn = mem_alloc(people_count * bytes);
+    if (state->by_dn == NULL) {
+        state->by_dn = mem_alloc(people_count * bytes);
         for (size_t i = 0; i < people_count; i++)
-            reading->by_dn[i] = (struct named_person){normalize_dn(people[i].dn), &people[i]};
-        qsort(reading->by_dn, people_count, bytes, compare_texts);
+            state->by_dn[i] = (struct named_person){normalize_dn(people[i].dn), &people[i]};
+        qsort(state->by_dn, people_count, bytes, compare_texts);
     }
-    const struct named_person *first = reading->by_dn, *end = first + people_count;
+    const struct named_person *first = state->by_dn, *end = first + people_count;
     for (size_t i = 0; i < count; i++) {
         const struct named_person *at =
             bsearch(&members[i], first, people_count, bytes, compare_texts);
@@ -338,55 +339,55 @@ static void match_members(struct reading *reading, char **members, size_t count)
         while (at > first && strcmp(at[-1].dn, members[i]) == 0)
             at--;
         for (; at < end && strcmp(at->dn, members[i]) == 0; at++)
-            add_to_group(reading, at->person);
+            add_to_group(state, at->person);
     }
 }
 
 /* Read a group's members. A renamed or hidden group is an error: if it counted as empty, all guests
  * would become full members. Standard LDAP groups must have a member, so a group that appears empty
  * is treated as hidden. */
-static bool read_group(struct reading *reading, const char *dn, bool of_guests)
+static bool read_group(struct search_state *state, const char *dn, bool is_guest_group)
 {
     static const char *const WANTED[] = {"member", "uniqueMember", "groupType", NULL};
-    const char *failure = of_guests ? "cannot read the members of ldap-guests"
-                                    : "cannot read the members of ldap-admins";
-    bool ad = reading->request->active_directory;
+    const char *failure = is_guest_group ? "cannot read the members of ldap-guests"
+                                         : "cannot read the members of ldap-admins";
+    bool ad = state->request->active_directory;
     if (dn == NULL) return true;
-    reading->of_guests = of_guests;
-    reading->group_found = false;
+    state->is_guest_group = is_guest_group;
+    state->group_found = false;
     const struct search search = {dn,          LDAP_SCOPE_BASE, NULL,   WANTED,
                                   add_members, PROBLEM_GROUP,   failure};
-    bool ok = run_search(reading, search);
-    char **members = (char **)reading->members.data;
-    size_t count = reading->members.len / sizeof(*members);
-    if (ok && count > 0) match_members(reading, members, count);
-    if (ok && ad && reading->group_found)
-        ok = search_people(reading, dn, add_nested_member);
+    bool ok = run_search(state, search);
+    char **members = (char **)state->members.data;
+    size_t count = state->members.len / sizeof(*members);
+    if (ok && count > 0) match_members(state, members, count);
+    if (ok && ad && state->group_found)
+        ok = search_people(state, dn, add_nested_member);
     else if (ok && count == 0)
-        ok = fail_search(reading, &search, LDAP_SUCCESS);
+        ok = fail_search(state, &search, LDAP_SUCCESS);
     for (size_t i = 0; i < count; i++)
         free(members[i]);
-    buf_free(&reading->members);
+    buf_free(&state->members);
     return ok;
 }
 
-static void read_further_groups(struct reading *reading)
+static void read_extra_groups(struct search_state *state)
 {
-    struct ldap_request *request = reading->request;
+    struct ldap_request *request = state->request;
     size_t bytes = request->people_count / 8 + 1;
     for (size_t i = 0; i < request->groups_count; i++) {
-        struct ldap_group *group = reading->group = &request->groups[i];
+        struct ldap_group *group = state->group = &request->groups[i];
         group->members->len = 0;
         memset(buf_grow(group->members, bytes), 0, bytes);
-        group->complete = !reading->link->timed_out && read_group(reading, group->dn, false);
+        group->complete = !state->link->timed_out && read_group(state, group->dn, false);
         request->problem = PROBLEM_NONE;
     }
 }
 
-static bool mark_guest(struct reading *reading, LDAPMessage *group)
+static bool mark_guest(struct search_state *state, LDAPMessage *group)
 {
     (void)group;
-    reading->request->people[0].guest = true;
+    state->request->people[0].guest = true;
     return true;
 }
 
@@ -395,18 +396,18 @@ static bool mark_guest(struct reading *reading, LDAPMessage *group)
  * Since a login may create an account, it also asks the server directly whether ldap-guests
  * contains the person. The periodic sync skips this check, which would cost one search per
  * person. */
-static void check_hidden_guest(struct reading *reading)
+static void check_hidden_guest(struct search_state *state)
 {
     static const char *const NONE[] = {LDAP_NO_ATTRS, NULL};
-    const struct ldap_request *request = reading->request;
+    const struct ldap_request *request = state->request;
     struct buf filter = {0};
     if (!request->active_directory || request->settings->guests == NULL) return;
     if (request->people_count != 1 || request->people[0].guest) return;
     put_term(&filter, AD_CONTAINS, slice_str(request->people[0].dn));
     buf_u8(&filter, 0);
-    (void)run_search(reading, (struct search){request->settings->guests, LDAP_SCOPE_BASE,
-                                              (const char *)filter.data, NONE, mark_guest,
-                                              PROBLEM_GROUP, "cannot search ldap-guests"});
+    (void)run_search(state, (struct search){request->settings->guests, LDAP_SCOPE_BASE,
+                                            (const char *)filter.data, NONE, mark_guest,
+                                            PROBLEM_GROUP, "cannot search ldap-guests"});
     buf_free(&filter);
 }
 
@@ -414,11 +415,11 @@ static void check_hidden_guest(struct reading *reading)
 
 static const char *const CAPABILITIES[] = {"supportedCapabilities", NULL};
 
-static bool choose_dialect(struct reading *reading, LDAPMessage *root)
+static bool choose_dialect(struct search_state *state, LDAPMessage *root)
 {
-    struct berval **values = ldap_get_values_len(reading->link->ldap, root, CAPABILITIES[0]);
+    struct berval **values = ldap_get_values_len(state->link->ldap, root, CAPABILITIES[0]);
     for (size_t i = 0; values != NULL && values[i] != NULL; i++)
-        if (slice_is(slice_of(values[i]), AD_CAPABILITY)) reading->dialect = &ACTIVE_DIRECTORY;
+        if (slice_is(slice_of(values[i]), AD_CAPABILITY)) state->dialect = &ACTIVE_DIRECTORY;
     ldap_value_free_len(values);
     return true;
 }
@@ -427,29 +428,28 @@ void ldap_people_read(struct ldap_link *link, int64_t now_ms, struct buf *people
 {
     struct ldap_request *request = link->request;
     const struct ldap_settings *settings = request->settings;
-    struct reading reading = {
+    struct search_state state = {
         .link = link, .request = request, .dialect = &STANDARD, .now_ms = now_ms, .people = people};
     int code = ldap_link_bind(link, settings->bind_dn, slice_str(settings->password));
     if (code != LDAP_SUCCESS) {
         (void)ldap_link_fail(link, PROBLEM_SERVICE_ACCOUNT, "cannot bind as ldap-bind-dn", code);
         return;
     }
-    if (!run_search(&reading,
-                    (struct search){"", LDAP_SCOPE_BASE, NULL, CAPABILITIES, choose_dialect,
-                                    PROBLEM_ATTRIBUTE, "cannot read the root DSE"}))
+    if (!run_search(&state, (struct search){"", LDAP_SCOPE_BASE, NULL, CAPABILITIES, choose_dialect,
+                                            PROBLEM_ATTRIBUTE, "cannot read the root DSE"}))
         return;
-    request->active_directory = reading.dialect == &ACTIVE_DIRECTORY;
+    request->active_directory = state.dialect == &ACTIVE_DIRECTORY;
     link->left_ms = request->question == ASK_EVERYONE ? LINK_LONG_MS : LINK_SHORT_MS;
-    if (!search_people(&reading, NULL, add_person)) return;
+    if (!search_people(&state, NULL, add_person)) return;
     request->people = (struct ldap_person *)people->data;
     request->people_count = people->len / sizeof(*request->people);
     if (request->people_count > 0)
         qsort(request->people, request->people_count, sizeof(*request->people), compare_ids);
-    if (read_group(&reading, settings->admins, false) &&
-        read_group(&reading, settings->guests, true) && request->question == ASK_BY_LOGIN)
-        check_hidden_guest(&reading);
-    if (request->problem == PROBLEM_NONE) read_further_groups(&reading);
-    for (size_t i = 0; reading.by_dn != NULL && i < request->people_count; i++)
-        free(reading.by_dn[i].dn);
-    free(reading.by_dn);
+    if (read_group(&state, settings->admins, false) && read_group(&state, settings->guests, true) &&
+        request->question == ASK_BY_LOGIN)
+        check_hidden_guest(&state);
+    if (request->problem == PROBLEM_NONE) read_extra_groups(&state);
+    for (size_t i = 0; state.by_dn != NULL && i < request->people_count; i++)
+        free(state.by_dn[i].dn);
+    free(state.by_dn);
 }

@@ -9,7 +9,8 @@
 const char *ldap_setting_check_url(const char *url)
 {
     const char *host = strstr(url, "://"), *path = host == NULL ? NULL : strpbrk(host + 3, "/?#");
-    bool valid = url_place(url, "ldap") != URL_NOWHERE && (path == NULL || strcmp(path, "/") == 0);
+    bool valid =
+        url_locality(url, "ldap") != URL_INVALID && (path == NULL || strcmp(path, "/") == 0);
     return valid ? NULL : "expected ldaps://HOST or ldap://HOST, with an optional port and no path";
 }
 

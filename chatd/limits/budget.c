@@ -139,7 +139,7 @@ struct budget *budgets_switch(struct budgets *budgets, struct budget *budget)
 
 /* ---- waiting ---- */
 
-static bool has_place(const struct budget *budget, enum pool pool)
+static bool has_free_slot(const struct budget *budget, enum pool pool)
 {
     static const unsigned SHARES[POOLS] = {
         [POOL_SEARCH] = 1,
@@ -163,7 +163,7 @@ static struct budget_waiter *next_waiter(const struct budget *budget)
 {
     for (unsigned i = 0; i < POOLS; i++) {
         enum pool pool = (budget->next_pool + i) % POOLS;
-        if (budget->pools[pool].waiting != NULL && has_place(budget, pool))
+        if (budget->pools[pool].waiting != NULL && has_free_slot(budget, pool))
             return budget->pools[pool].waiting;
     }
     return NULL;
@@ -239,7 +239,7 @@ static void wait_for(struct budget *budget, enum pool pool, struct budget_waiter
         return;
     }
     bool first = budget->pools[pool].waiting == NULL;
-    if (first && has_place(budget, pool) && (paid || overdrawn_us(budget) == 0)) {
+    if (first && has_free_slot(budget, pool) && (paid || overdrawn_us(budget) == 0)) {
         start(waiter);
         return;
     }

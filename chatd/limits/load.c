@@ -4,37 +4,38 @@
 #include "chatd/worker.h"
 #include "log/env/timer_grid.h"
 
-static void look_start(struct worker *worker)
+static void schedule_sample(struct worker *worker)
 {
-    env_timer_start_aligned(worker->env, &worker->load.look, LOAD_SAMPLE_MS, LOAD_SAMPLE_MS);
+    env_timer_start_aligned(worker->env, &worker->load.sample_timer, LOAD_SAMPLE_MS,
+                            LOAD_SAMPLE_MS);
     worker->load.due_ms = (env_now_ms(worker->env) / LOAD_SAMPLE_MS + 1) * LOAD_SAMPLE_MS;
 }
 
-static void load_look(struct env_timer *timer)
+static void sample_lag(struct env_timer *timer)
 {
-    struct worker *worker = CONTAINER_OF(timer, struct worker, load.look);
+    struct worker *worker = CONTAINER_OF(timer, struct worker, load.sample_timer);
     struct load *load = &worker->load;
     uint64_t now_ms = env_now_ms(worker->env);
-    uint64_t late_ms = now_ms > load->due_ms ? now_ms - load->due_ms : 0;
-    load->late_ms = late_ms > load->late_ms / 2 ? late_ms : load->late_ms / 2;
-    worker->rooms.late = load->late_ms >= LATE_MARKS;
-    look_start(worker);
+    uint64_t lag_ms = now_ms > load->due_ms ? now_ms - load->due_ms : 0;
+    load->lag_ms = lag_ms > load->lag_ms / 2 ? lag_ms : load->lag_ms / 2;
+    worker->rooms.late = load->lag_ms >= LAG_RECEIPTS_MS;
+    schedule_sample(worker);
 }
 
 void load_open(struct worker *worker)
 {
-    env_timer_init(&worker->load.look, load_look);
-    look_start(worker);
+    env_timer_init(&worker->load.sample_timer, sample_lag);
+    schedule_sample(worker);
 }
 
 void load_close(struct worker *worker)
 {
-    env_timer_stop(worker->env, &worker->load.look);
+    env_timer_stop(worker->env, &worker->load.sample_timer);
 }
 
-bool load_defers(struct worker *worker, enum load_late what)
+bool load_defers(struct worker *worker, enum lag_threshold what)
 {
-    if (worker->load.late_ms < (uint64_t)what) return false;
+    if (worker->load.lag_ms < (uint64_t)what) return false;
     worker->stats.put_off++;
     return true;
 }

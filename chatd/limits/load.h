@@ -17,23 +17,23 @@ enum {
 
 /* The loop lag, in ms, at which each kind of update is deferred. A busy machine can by itself cause
  * occasional lags of a few hundred ms. */
-enum load_late {
-    LATE_PRESENCE = 250,
-    LATE_TYPING = 1000,
-    LATE_MARKS = 1500,
-    LATE_INBOX = 2000,
+enum lag_threshold {
+    LAG_PRESENCE_MS = 250,
+    LAG_TYPING_MS = 1000,
+    LAG_RECEIPTS_MS = 1500,
+    LAG_INBOX_MS = 2000,
 };
 
 /* Per-worker state. Only load.c writes it. */
 struct load {
-    struct env_timer look;
+    struct env_timer sample_timer;
     uint64_t due_ms;
-    uint64_t late_ms; /* The recent peak lag, which halves with each sample. */
+    uint64_t lag_ms; /* The recent peak lag, which halves with each sample. */
 };
 
 void load_open(struct worker *worker);
 void load_close(struct worker *worker);
 /* Whether to defer this kind of update. Each deferral is counted in the stats. */
-bool load_defers(struct worker *worker, enum load_late what);
+bool load_defers(struct worker *worker, enum lag_threshold what);
 
 #endif /* CHATD_LIMITS_LOAD_H_ */

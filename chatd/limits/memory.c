@@ -82,7 +82,8 @@ static size_t upper_bound(const struct worker *worker)
            worker->stats.sessions * worker->memory.plan.session_bytes +
            worker->memory.requests_bytes + worker->rooms.bytes +
            worker->rooms.seats_count * sizeof(struct seat) +
-           (size_t)HASH_COUNT(worker->people) * PERSON_BYTES + worker->bells.count * LISTED_BYTES;
+           (size_t)HASH_COUNT(worker->people) * PERSON_BYTES +
+           worker->idle_watchers.count * LISTED_BYTES;
 }
 
 static size_t person_bytes(const struct person *person)
@@ -169,7 +170,7 @@ static bool evict(struct worker *worker, struct holder holders[], size_t count, 
 
 /* If the worker is over its limit, close connections of the heaviest user. Returns true if the
  * worker stays full because no single user is responsible. */
-static bool make_room(struct worker *worker)
+static bool reclaim(struct worker *worker)
 {
     size_t limit = worker->memory.plan.connections_bytes, total = 0, count = 0;
     struct holder *holders = mem_alloc(worker->stats.sessions * sizeof(*holders));
@@ -187,7 +188,7 @@ static void check(struct env_timer *timer)
 {
     struct worker *worker = CONTAINER_OF(timer, struct worker, memory.check);
     struct memory *memory = &worker->memory;
-    memory->full = upper_bound(worker) > memory->plan.connections_bytes && make_room(worker);
+    memory->full = upper_bound(worker) > memory->plan.connections_bytes && reclaim(worker);
     env_timer_start_aligned(worker->env, timer, memory->full ? FULL_CHECK_MS : CHECK_MS, CHECK_MS);
 }
 

@@ -24,7 +24,7 @@ struct rate {
     char key[]; /* One byte for the kind of limit, then the user, chat or address. */
 };
 
-static void forget_some(struct worker *worker, uint64_t now_us)
+static void evict_refilled(struct worker *worker, uint64_t now_us)
 {
     for (int i = 0; i < EVICT_SCAN_COUNT && worker->rates != NULL; i++) {
         struct rate *rate = worker->rates;
@@ -46,7 +46,7 @@ static struct rate *rate_find(struct worker *worker, char kind, struct slice nam
     uint8_t len = (uint8_t)(1 + name.len);
     HASH_FIND(hh, worker->rates, key, len, rate);
     if (rate != NULL) return rate;
-    forget_some(worker, now_us);
+    evict_refilled(worker, now_us);
     rate = mem_alloc(sizeof(*rate) + len);
     rate->full_us = now_us;
     rate->key_len = len;
@@ -55,13 +55,13 @@ static struct rate *rate_find(struct worker *worker, char kind, struct slice nam
     return rate;
 }
 
-/* Take `share_us` from the bucket for `kind` and `name`. Returns 0, or the time to wait in ms. */
-static uint32_t spend(struct worker *worker, char kind, struct slice name, uint64_t share_us,
+/* Take `cost_us` from the bucket for `kind` and `name`. Returns 0, or the time to wait in ms. */
+static uint32_t spend(struct worker *worker, char kind, struct slice name, uint64_t cost_us,
                       uint64_t burst_us)
 {
     uint64_t now_us = env_now_us(worker->env), most_us = now_us + burst_us;
     struct rate *rate = rate_find(worker, kind, name, now_us);
-    uint64_t full_us = (rate->full_us > now_us ? rate->full_us : now_us) + share_us;
+    uint64_t full_us = (rate->full_us > now_us ? rate->full_us : now_us) + cost_us;
     if (full_us <= most_us) {
         rate->full_us = full_us;
         return 0;
@@ -183,10 +183,10 @@ bool rate_mail(struct worker *worker, uint64_t address, struct fault *fault)
 }
 
 /* The bucket key of a login attempt: the address and the login name. */
-enum { TRY_BYTES = sizeof(uint64_t) + 64 };
-static struct slice try_name(uint64_t address, struct slice name, char out[TRY_BYTES])
+enum { LOGIN_KEY_BYTES = sizeof(uint64_t) + 64 };
+static struct slice login_key(uint64_t address, struct slice name, char out[LOGIN_KEY_BYTES])
 {
-    CHECK(name.len <= TRY_BYTES - sizeof(address));
+    CHECK(name.len <= LOGIN_KEY_BYTES - sizeof(address));
     memcpy(out, &address, sizeof(address));
     memcpy(out + sizeof(address), name.data, name.len);
     return (struct slice){out, sizeof(address) + name.len};
@@ -194,11 +194,11 @@ static struct slice try_name(uint64_t address, struct slice name, char out[TRY_B
 
 bool rate_login(struct worker *worker, uint64_t address, struct slice name, struct fault *fault)
 {
-    const uint64_t share_us = (uint64_t)RATE_TRY_S * SECOND_US;
+    const uint64_t cost_us = (uint64_t)RATE_TRY_S * SECOND_US;
     const uint64_t address_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
-    char key[TRY_BYTES];
+    char key[LOGIN_KEY_BYTES];
     uint32_t after_ms =
-        spend(worker, 'l', try_name(address, name, key), share_us, RATE_TRIES * share_us);
+        spend(worker, 'l', login_key(address, name, key), cost_us, RATE_TRIES * cost_us);
     if (after_ms == 0 && address != 0)
         after_ms = spend(worker, 'f', (struct slice){&address, sizeof(address)}, address_us,
                          RATE_ADDRESS_TRIES * address_us);
@@ -207,10 +207,10 @@ bool rate_login(struct worker *worker, uint64_t address, struct slice name, stru
 
 void rate_refund_login(struct worker *worker, uint64_t address, struct slice name)
 {
-    uint64_t now_us = env_now_us(worker->env), share_us = (uint64_t)RATE_TRY_S * SECOND_US;
-    char key[TRY_BYTES];
-    struct rate *rate = rate_find(worker, 'l', try_name(address, name, key), now_us);
-    rate->full_us = rate->full_us > now_us + share_us ? rate->full_us - share_us : now_us;
+    uint64_t now_us = env_now_us(worker->env), cost_us = (uint64_t)RATE_TRY_S * SECOND_US;
+    char key[LOGIN_KEY_BYTES];
+    struct rate *rate = rate_find(worker, 'l', login_key(address, name, key), now_us);
+    rate->full_us = rate->full_us > now_us + cost_us ? rate->full_us - cost_us : now_us;
 }
 
 /* Refund only this attempt to the address's bucket, so that a valid login does not allow more
@@ -218,12 +218,12 @@ void rate_refund_login(struct worker *worker, uint64_t address, struct slice nam
 void rate_succeeded(struct worker *worker, uint64_t address, struct slice name)
 {
     uint64_t now_us = env_now_us(worker->env);
-    char key[TRY_BYTES];
-    rate_find(worker, 'l', try_name(address, name, key), now_us)->full_us = now_us;
+    char key[LOGIN_KEY_BYTES];
+    rate_find(worker, 'l', login_key(address, name, key), now_us)->full_us = now_us;
     if (address == 0) return;
-    const uint64_t share_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
+    const uint64_t cost_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
     struct rate *rate = rate_find(worker, 'f', (struct slice){&address, sizeof(address)}, now_us);
-    rate->full_us = rate->full_us > now_us + share_us ? rate->full_us - share_us : now_us;
+    rate->full_us = rate->full_us > now_us + cost_us ? rate->full_us - cost_us : now_us;
 }
 
 void rates_destroy(struct worker *worker)

@@ -34,12 +34,12 @@ static struct slice admission_rows(const struct admission *admission)
 
 /* ---- the access check ---- */
 
-static void ask_done(struct permit *permit, int err)
+static void check_done(struct permit *permit, int err)
 {
     struct admission *admission = CONTAINER_OF(permit, struct admission, permit);
     admission->access.version = permit->user.version;
     admission->access.factor = permit->user.factor;
-    admission->judged(admission, err, err == ERR_PERM ? refusal_text(permit->refusal) : NULL);
+    admission->checked(admission, err, err == ERR_PERM ? refusal_text(permit->refusal) : NULL);
 }
 
 bool access_cookie(struct slice cookie, struct auth_claims *out)
@@ -53,8 +53,8 @@ bool access_cookie(struct slice cookie, struct auth_claims *out)
     return true;
 }
 
-void access_ask(struct admission *admission, struct worker *worker, struct slice device,
-                struct slice agent, const struct auth_claims *claims)
+void access_check(struct admission *admission, struct worker *worker, struct slice device,
+                  struct slice agent, const struct auth_claims *claims)
 {
     struct credential *credential = &admission->permit.credential;
     CHECK(device.len <= ID_BYTES_MAX && agent.len <= AGENT_BYTES_MAX);
@@ -66,13 +66,13 @@ void access_ask(struct admission *admission, struct worker *worker, struct slice
     memcpy(admission->access.agent, agent.data, agent.len);
     admission->worker = worker;
     admission->stream_len = (uint8_t)user_stream(admission->stream, slice_str(claims->user)).len;
-    admission->permit.done = ask_done;
-    permit_ask(&admission->permit, worker, slice_str(claims->user));
+    admission->permit.done = check_done;
+    permit_check(&admission->permit, worker, slice_str(claims->user));
 }
 
-void access_ask_again(struct admission *admission)
+void access_recheck(struct admission *admission)
 {
-    permit_ask_again(&admission->permit);
+    permit_recheck(&admission->permit);
 }
 
 void access_end(struct admission *admission)
@@ -82,15 +82,15 @@ void access_end(struct admission *admission)
 
 /* ---- pruning the device list ---- */
 
-static void crowd_read(struct admission *admission, uint64_t version);
+static void device_list_read(struct admission *admission, uint64_t version);
 
 /* Fill `drops` and `checks` to evict the least recently seen devices, and return their number. Each
  * drop is conditional on its row's version. A disconnect updates a device's last-seen time, so
  * concurrent evictions could otherwise pick different rows and remove too many. */
-static unsigned evict(struct slice rows, unsigned more, struct txn_set drops[ACCESS_FORGET_MAX],
-                      struct txn_check checks[ACCESS_FORGET_MAX])
+static unsigned evict(struct slice rows, unsigned more, struct txn_set drops[ACCESS_PRUNE_MAX],
+                      struct txn_check checks[ACCESS_PRUNE_MAX])
 {
-    unsigned count = access_forget(rows, USER_DEVICE, more, ACCESS_DEVICES_MAX, drops);
+    unsigned count = access_prune(rows, USER_DEVICE, more, ACCESS_DEVICES_MAX, drops);
     for (unsigned i = 0; i < count; i++)
         checks[i] = (struct txn_check){.kind = TXN_IF_VERSION,
                                        .key = drops[i].key,
@@ -105,7 +105,7 @@ static void device_list_pruned(struct client_txn *txn, int err, const struct out
     (void)after_ms;
     bool conflict = err == 0 && outcome->status == ERR_REJECTED;
     if (conflict ? ++admission->conflicts < CONFLICTS_MAX : err == 0 && outcome->status == 0)
-        crowd_read(admission, admission->access.written);
+        device_list_read(admission, admission->access.written);
     else
         admission->entered(admission);
 }
@@ -113,8 +113,8 @@ static void device_list_pruned(struct client_txn *txn, int err, const struct out
 static void device_list_loaded(struct client_query *query, int err)
 {
     struct admission *admission = CONTAINER_OF(query, struct admission, query);
-    struct txn_set sets[ACCESS_FORGET_MAX];
-    struct txn_check checks[ACCESS_FORGET_MAX];
+    struct txn_set sets[ACCESS_PRUNE_MAX];
+    struct txn_check checks[ACCESS_PRUNE_MAX];
     unsigned count = err == 0 ? evict(buf_bytes(&query->query.rows), 0, sets, checks) : 0;
     const struct txn txn = {.stream = admission_stream(admission),
                             .checks = checks,
@@ -131,7 +131,7 @@ static void device_list_loaded(struct client_query *query, int err)
 /* Read the device list again in order to prune it. Devices that log in concurrently do not see each
  * other, so together they can overfill the list. The read requires that no device was added after
  * `version`, so only the last of them does the pruning. */
-static void crowd_read(struct admission *admission, uint64_t version)
+static void device_list_read(struct admission *admission, uint64_t version)
 {
     const struct txn_check last = {
         .kind = TXN_IF_VERSION, .key = slice_str(USER_DEVICES), .number = version};
@@ -156,7 +156,7 @@ static struct slice access_device(const struct access *access, int64_t now_ms, s
 
 /* Return whether the device's stored row is up to date. Also copies the row's `first_ms` and
  * version into admission->access. */
-static bool written_before(struct admission *admission, int64_t now_ms)
+static bool device_row_current(struct admission *admission, int64_t now_ms)
 {
     struct access *access = &admission->access;
     struct device_value value;
@@ -188,7 +188,7 @@ static struct slice browser_value(const struct admission *admission, int64_t now
     return buf_bytes(value);
 }
 
-static void named(void *arg, int err)
+static void directory_updated(void *arg, int err)
 {
     (void)arg;
     (void)err; /* Ignore a failed directory update. A login on a later day retries it. */
@@ -201,30 +201,31 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
     (void)after_ms;
     if (err == 0 && outcome->status == ERR_REJECTED && admission->evicted > 0) {
         admission->conflicts++; /* Write the device without evicting, and prune afterwards. */
-        access_enter(admission);
+        access_record_device(admission);
         return;
     }
     admission->access.written = err == 0 && outcome->status == 0 ? outcome->version : 0;
     if (!admission->today) /* Refresh the user's directory entry, at most once a day per device. */
-        directory_update(admission->worker->client, admission_stream(admission), named, NULL);
+        directory_update(admission->worker->client, admission_stream(admission), directory_updated,
+                         NULL);
     uint64_t written = admission->access.written;
     bool raced = written != admission->access.version + 1;
-    if (admission->added && written != 0 && (raced || admission->evicted == ACCESS_FORGET_MAX))
-        crowd_read(admission, written);
+    if (admission->added && written != 0 && (raced || admission->evicted == ACCESS_PRUNE_MAX))
+        device_list_read(admission, written);
     else
         admission->entered(admission);
 }
 
-void access_enter(struct admission *admission)
+void access_record_device(struct admission *admission)
 {
-    struct txn_set sets[3 + ACCESS_FORGET_MAX];
-    struct txn_check checks[2 + ACCESS_FORGET_MAX];
+    struct txn_set sets[3 + ACCESS_PRUNE_MAX];
+    struct txn_check checks[2 + ACCESS_PRUNE_MAX];
     char key[ACCESS_KEY_BYTES], dropped[ACCESS_KEY_BYTES], browser[ACCESS_KEY_BYTES];
     struct slice device = admission_device(admission),
                  token = slice_str(admission->access.credential.mark);
     struct buf value = {0}, browser_row = {0};
     int64_t now_ms = env_wall_ms(admission->worker->env);
-    if (written_before(admission, now_ms)) {
+    if (device_row_current(admission, now_ms)) {
         admission->entered(admission);
         return;
     }
@@ -281,10 +282,10 @@ static void owner_follow(struct session *session, const struct permit_owner *own
     session->access.owner_by_rank = owner->group[0] == '\0';
     session->access.owner_tail =
         client_tail_open(session->worker->client, user_stream(stream, slice_str(owner->id)),
-                         TAIL_ALL, owner->judged, false, &TAIL, session);
+                         TAIL_ALL, owner->checked, false, &TAIL, session);
 }
 
-static void standing_item(struct person *person, const struct item_view *item)
+static void apply_restrictions(struct person *person, const struct item_view *item)
 {
     silence_item(&person->silence, item);
     if (!slice_equal(item->key, slice_str(USER_GUEST)) || item->version <= person->guest.version)
@@ -292,16 +293,16 @@ static void standing_item(struct person *person, const struct item_view *item)
     person->guest = (struct person_guest){.version = item->version, .is = !item->dropped};
 }
 
-void access_learn(struct person *person, const struct permit *permit)
+void access_update_user(struct person *person, const struct permit *permit)
 {
     struct slice rows = buf_bytes(&permit->user.rows);
     for (struct item_view item; next_item(&rows, &item);)
-        standing_item(person, &item);
+        apply_restrictions(person, &item);
 }
 
 void access_join(struct session *session, const struct admission *admission)
 {
-    access_learn(session->person, &admission->permit);
+    access_update_user(session->person, &admission->permit);
     access_close(session);
     session->access = admission->access;
     if (admission->permit.owner.id[0] != '\0') owner_follow(session, &admission->permit.owner);
@@ -337,7 +338,7 @@ bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], str
 
 /* Close the session if this attribute revokes its access. A bot whose owner has changed must
  * reconnect, so that it follows the new owner's stream. */
-static void session_judge(struct session *session, const struct item_view *item)
+static void close_if_revoked(struct session *session, const struct item_view *item)
 {
     const struct access *access = &session->access;
     enum refusal refusal = permit_revokes(item, &access->credential, access->version);
@@ -368,7 +369,7 @@ void access_item(struct person *person, const struct item_view *item)
     struct slice name;
     bool listed =
         key_strip(item->key, USER_DEVICE, &name) || key_strip(item->key, USER_BROWSER, &name);
-    standing_item(person, item);
+    apply_restrictions(person, item);
     if (item->dropped || listed || slice_equal(item->key, slice_str(USER_GUEST))) return;
     if (slice_equal(item->key, slice_str(USER_SILENCE))) {
         silence_enforce(person);
@@ -376,5 +377,5 @@ void access_item(struct person *person, const struct item_view *item)
     }
     if (item->version > person->barred) person->barred = item->version;
     for (struct session *s = person->sessions; s != NULL; s = s->next_own)
-        session_judge(s, item);
+        close_if_revoked(s, item);
 }

@@ -4,8 +4,8 @@
  * user's device list is then updated if necessary. Each worker follows the user's stream, and
  * closes the connections whose access is revoked.
  *
- *     1. access_ask starts the check. Its callback reports allowed, denied or unknown.
- *     2. If access is allowed, access_enter records the device.
+ *     1. access_check starts the check. Its callback reports allowed, denied or unknown.
+ *     2. If access is allowed, access_record_device records the device.
  *     3. access_join attaches the result to the session, which is then watched for revocation.
  *
  * A token is self-contained. A browser's cookie is valid only while its session row exists, so it
@@ -44,7 +44,7 @@ struct access {
 struct admission {
     /* Receives the result. `err` is 0 if access is allowed, or ERR_PERM if it is denied, with a
      * static message for the client in `why`. Any other error means that the result is unknown. */
-    void (*judged)(struct admission *admission, int err, const char *why);
+    void (*checked)(struct admission *admission, int err, const char *why);
     void (*entered)(struct admission *admission);
     struct permit permit; /* The caller sets deadline_ms and credential.kind. */
     struct access access; /* Fields from here on are private. */
@@ -69,13 +69,13 @@ static inline bool access_by_browser(const struct access *access)
  * be looked up. Returns false if the cookie is malformed. */
 MUST_CHECK bool access_cookie(struct slice cookie, struct auth_claims *out);
 /* Check whether `device`, with user agent `agent`, may log in with `claims`. All are copied. */
-void access_ask(struct admission *admission, struct worker *worker, struct slice device,
-                struct slice agent, const struct auth_claims *claims);
+void access_check(struct admission *admission, struct worker *worker, struct slice device,
+                  struct slice agent, const struct auth_claims *claims);
 /* Retry a check whose result was unknown. */
-void access_ask_again(struct admission *admission);
+void access_recheck(struct admission *admission);
 /* Record an admitted device in the user's device list. The `entered` callback runs exactly once,
  * even if the write fails, and may run before this function returns. */
-void access_enter(struct admission *admission);
+void access_record_device(struct admission *admission);
 void access_end(struct admission *admission); /* Frees the admission's resources. */
 
 /* Attach the result of a successful check to the session, and start watching for revocations. If
@@ -84,7 +84,7 @@ void access_end(struct admission *admission); /* Frees the admission's resources
 void access_join(struct session *session, const struct admission *admission);
 /* Update the user's cached guest and mute status from the rows that `permit` read. They may be
  * newer than what the subscription to the user's stream has delivered. */
-void access_learn(struct person *person, const struct permit *permit);
+void access_update_user(struct person *person, const struct permit *permit);
 void access_close(struct session *session); /* Call when the session ends. */
 /* Close the session if it lacks a second factor that the organization now requires. */
 void access_require_factor(struct session *session);

@@ -16,11 +16,11 @@ static struct blocked *block_find(const struct person *person, struct slice user
     return blocked;
 }
 
-bool block_item(struct person *person, struct slice user, bool there)
+bool block_item(struct person *person, struct slice user, bool present)
 {
     struct blocked *blocked = block_find(person, user);
     if (blocked != NULL) blocked->stale = false;
-    if (!id_valid(user) || there == (blocked != NULL)) return false;
+    if (!id_valid(user) || present == (blocked != NULL)) return false;
     if (blocked != NULL) {
         HASH_DELETE(hh, person->blocked, blocked);
         free(blocked);
@@ -33,7 +33,7 @@ bool block_item(struct person *person, struct slice user, bool there)
     return true;
 }
 
-bool block_known(const struct person *person, struct slice user)
+bool block_contains(const struct person *person, struct slice user)
 {
     return block_find(person, user) != NULL;
 }
@@ -60,7 +60,7 @@ void blocks_stale(struct person *person)
         blocked->stale = true;
 }
 
-void blocks_settle(struct person *person)
+void blocks_drop_stale(struct person *person)
 {
     blocks_drop(person, false);
 }

@@ -26,16 +26,16 @@ struct blocked {
     bool stale; /* Not seen again since the subscription to the user's stream restarted. */
 };
 
-/* Add `user` to the cached block list of `person`, or remove them if `there` is false. Call this
+/* Add `user` to the cached block list of `person`, or remove them if `present` is false. Call this
  * when the attribute b/<user> changes. Returns whether the list changed. */
-bool block_item(struct person *person, struct slice user, bool there);
+bool block_item(struct person *person, struct slice user, bool present);
 /* Whether the person has blocked `user`. */
-bool block_known(const struct person *person, struct slice user);
+bool block_contains(const struct person *person, struct slice user);
 void blocks_free(struct person *person);
 /* blocks_stale marks all entries stale when the subscription to the user's stream restarts. Once it
- * has caught up, blocks_settle drops the entries that are still stale. */
+ * has caught up, blocks_drop_stale drops the entries that are still stale. */
 void blocks_stale(struct person *person);
-void blocks_settle(struct person *person);
+void blocks_drop_stale(struct person *person);
 
 /* Record in the two users' direct chat that `by` has blocked or unblocked `user`. `seq` identifies
  * the block list record with that change. Returns ERR_BUSY if too many attempts fail. */

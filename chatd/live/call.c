@@ -49,7 +49,7 @@ void session_refuse(struct session *session, struct op_id id, const struct fault
 {
     struct buf out = {0};
     session->worker->stats.refusals++;
-    request_log_record(session, &(struct answered){.id = id, .fault = fault});
+    request_log_record(session, &(struct request_result){.id = id, .fault = fault});
     reply_err(&out, id, fault, more);
     session_say(session, &out);
     buf_free(&out);
@@ -135,7 +135,7 @@ static void call_answered(const struct call *call, const struct fault *fault)
     if (call->session != NULL)
         request_log_record(
             call->session,
-            &(struct answered){
+            &(struct request_result){
                 .id = call->id, .chat = chat, .fault = fault, .begun_us = call->begun_us});
 }
 

@@ -70,7 +70,7 @@ static void push_event(struct seat *seat, struct room_event *event)
     if (seat->following.what & FOLLOW_EV)
         frame = event_frame(event, slice_equal(user, event->user));
     if (frame != NULL && room_hides(seat->room, user, event->kind, event->re))
-        frame = bare = event_bare(event);
+        frame = bare = event_frame_without_body(event);
     if (frame != NULL && !seat->following.live) session_charge_compression(seat->session, frame);
     if (frame != NULL) follow_push(seat, frame);
     if (bare != NULL) message_unref(bare);
@@ -310,11 +310,12 @@ void follow_signal(struct seat *seat, struct slice signal)
     if (!reader_done(&r)) return;
     struct session *session = seat->session;
     bool typing = slice_equal(kind, slice_str("typing"));
-    if (typing && load_defers(session->worker, LATE_TYPING)) return;
+    if (typing && load_defers(session->worker, LAG_TYPING_MS)) return;
     bool mine =
         slice_equal(user, session_user(session)) && slice_equal(device, session_device(session));
     if (mine || conn_blocked(session->conn)) return; /* Best effort: dropped. */
-    if (session->person == NULL || !session->person->loaded || block_known(session->person, user))
+    if (session->person == NULL || !session->person->loaded ||
+        block_contains(session->person, user))
         return;
     struct buf out = push_message_begin("note");
     out_key_string(&out, "c", room_chat(seat->room));

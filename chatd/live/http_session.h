@@ -5,10 +5,10 @@
  * and answered as on a WebSocket, and chats stay cached between requests. The session never counts
  * as online, never replaces another connection, and gets no pushes for the user's chats.
  *
- *   first request --hello--> OPEN --idle for VISIT_IDLE_MS, or closed like a socket--> freed
+ *   first request --hello--> OPEN --idle for HTTP_SESSION_IDLE_MS, or closed like a socket--> freed
  *
- * Owns: session and connection. Borrows: worker. Thread: the worker's. Bounds: VISITS_MAX per
- * worker, each with the usual session limits. */
+ * Owns: session and connection. Borrows: worker. Thread: the worker's. Bounds: HTTP_SESSIONS_MAX
+ * per worker, each with the usual session limits. */
 #ifndef CHATD_LIVE_HTTP_SESSION_H_
 #define CHATD_LIVE_HTTP_SESSION_H_
 
@@ -20,55 +20,56 @@ struct budget;
 struct worker;
 
 enum {
-    VISITS_MAX = 4000,
-    VISIT_IDLE_MS = 90 * 1000, /* Keeps chats loaded for clients that poll every minute. */
+    HTTP_SESSIONS_MAX = 4000,
+    HTTP_SESSION_IDLE_MS = 90 * 1000, /* Keeps chats loaded for clients that poll every minute. */
 };
 
-enum visit_kind {
-    VISIT_TOKEN,
-    VISIT_BROWSER, /* `token` is a cookie, which is passed with the connection, not in `hello`. */
-    VISIT_ERRAND,  /* An internal request; `token` is the user's id. */
+enum caller_kind {
+    CALLER_TOKEN,
+    CALLER_BROWSER,  /* `token` is a cookie, which is passed with the connection, not in `hello`. */
+    CALLER_INTERNAL, /* An internal request; `token` is the user's id. */
 };
 
 /* Identifies the sender of a request. `device` and `agent` become the "dev" and "ua" fields of
  * `hello`. All pointers are borrowed for the duration of the call. */
-struct visitor {
+struct http_caller {
     struct slice token, device, agent;
     struct slice origin; /* See conn_origin. */
     uint64_t address;    /* See conn_address. */
-    enum visit_kind kind;
-    const struct permit *permit; /* For VISIT_ERRAND, the access check that just succeeded. */
+    enum caller_kind kind;
+    const struct permit *permit; /* For CALLER_INTERNAL, the access check that just succeeded. */
 };
 
 /* Run the operation `name` with the JSON arguments `fields`, and respond with the result. */
-void visit_ask(struct worker *worker, struct request *request, const struct visitor *visitor,
-               const char *name, struct slice fields);
+void http_session_run(struct worker *worker, struct request *request,
+                      const struct http_caller *visitor, const char *name, struct slice fields);
 /* The authenticated user for whom an internal request ran. */
-struct errand_user {
+struct internal_user {
     char id[ID_BYTES_MAX + 1];
     struct credential credential;
 };
 /* An internal request that a front-end makes on a user's behalf. */
-struct errand {
+struct internal_request {
     /* Called once, possibly synchronously. `reply` is valid only during the call. */
-    void (*done)(struct errand *errand, const struct reply *reply);
-    struct errand_user *user; /* Optional: filled in on success, before `done` is called. */
-    struct budget *budget;    /* The user's budget while `done` runs; NULL if unknown. */
+    void (*done)(struct internal_request *internal, const struct reply *reply);
+    struct internal_user *user; /* Optional: filled in on success, before `done` is called. */
+    struct budget *budget;      /* The user's budget while `done` runs; NULL if unknown. */
 };
 /* Run an operation with the permissions of `user`, who need not be connected. It fails with 403 if
  * the user fails the access check (permit.h). The caller sets the `done` callback. `fields` and
  * `user` are copied; `name` must be static. */
-void visit_errand(struct worker *worker, struct errand *errand, struct slice user, const char *name,
-                  struct slice fields);
-/* Like visit_errand, but authenticate with a client's own credentials. Use this to run an operation
- * as one step in handling that client's HTTP request. */
-void visit_ask_for(struct worker *worker, struct errand *errand, const struct visitor *visitor,
-                   const char *name, struct slice fields);
+void internal_request_run(struct worker *worker, struct internal_request *internal,
+                          struct slice user, const char *name, struct slice fields);
+/* Like internal_request_run, but authenticate with a client's own credentials. Use this to run an
+ * operation as one step in handling that client's HTTP request. */
+void http_session_run_internal(struct worker *worker, struct internal_request *internal,
+                               const struct http_caller *visitor, const char *name,
+                               struct slice fields);
 /* Answer the request with the error in `fault`. */
 void request_refuse(struct request *request, const struct fault *fault);
 
 /* Begin shutdown: each HTTP session ends once it has no pending request. */
-void visits_stop(struct worker *worker);
-void visits_close(struct worker *worker); /* End all HTTP sessions immediately. */
+void http_sessions_stop(struct worker *worker);
+void http_sessions_close(struct worker *worker); /* End all HTTP sessions immediately. */
 
 #endif /* CHATD_LIVE_HTTP_SESSION_H_ */

@@ -29,7 +29,7 @@ void inbox_soon(struct session *session)
         env_timer_start(session->worker->env, &inbox->timer, INBOX_SOON_MS);
         return;
     }
-    unsigned ms = load_defers(session->worker, LATE_INBOX) ? INBOX_LATE_MS : INBOX_GATHER_MS;
+    unsigned ms = load_defers(session->worker, LAG_INBOX_MS) ? INBOX_LATE_MS : INBOX_GATHER_MS;
     env_timer_start_aligned(session->worker->env, &inbox->timer, ms, INBOX_GRID_MS);
 }
 
@@ -46,7 +46,7 @@ static bool hidden_after(const struct seat *seat, const struct room_event *event
 {
     const struct person *person = seat->session->person;
     if (person == NULL) return false;
-    struct chat_prefs mine = chat_prefs_find(&person->mines, room_chat(seat->room));
+    struct chat_prefs mine = chat_prefs_find(&person->prefs_cache, room_chat(seat->room));
     return mine.hidden && event->ordinal <= mine.ordinal;
 }
 

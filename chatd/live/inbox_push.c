@@ -78,7 +78,7 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
         pending_write(&seat->pending, mentions, seat->threads.replies.count, out);
     out_key_uint(out, "recv", me->recv);
     out_key_uint(out, "read", me->read);
-    struct chat_prefs mine = chat_prefs_find(&seat->session->person->mines, room_chat(room));
+    struct chat_prefs mine = chat_prefs_find(&seat->session->person->prefs_cache, room_chat(room));
     seq_t mentioned = seat->mentions.count > 0 ? seat->mentions.last : 0;
     if (mentioned < thread_counts_mentioned(seat)) mentioned = thread_counts_mentioned(seat);
     chat_prefs_write(&mine, room, me->read, mentioned, env_wall_ms(seat->session->worker->env),

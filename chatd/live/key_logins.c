@@ -15,11 +15,12 @@ enum { ATTEMPTS_MAX = 10 };
 struct sweep {
     struct worker *worker;
     struct slice user;
-    struct slice coming; /* Access rows that are not committed yet. */
+    struct slice uncommitted; /* Access rows that are not committed yet. */
     bool expired;
 };
 
-static enum refusal judge(struct worker *worker, const struct key_login *login, struct slice rows)
+static enum refusal validate_login(struct worker *worker, const struct key_login *login,
+                                   struct slice rows)
 {
     struct credential credential = {.kind = login->kind, .issued_ms = login->issued_ms};
     snprintf(credential.mark, sizeof(credential.mark), "%.*s", (int)login->mark.len,
@@ -47,10 +48,10 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
      * could report it instead of a permanent revocation. */
     for (struct item_view item; next_item(&stored, &item);)
         if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
-    buf_put(rows, sweep->coming.data, sweep->coming.len);
+    buf_put(rows, sweep->uncommitted.data, sweep->uncommitted.len);
     for (struct key_device *device = NULL; keys_next(keys, &device);) {
         if (device->dehydrated) continue;
-        enum refusal refusal = judge(sweep->worker, &device->login, buf_bytes(rows));
+        enum refusal refusal = validate_login(sweep->worker, &device->login, buf_bytes(rows));
         if (!refusal_final(refusal)) continue;
         err = keys->txn == NULL ? keys_edit(task, keys) : 0;
         if (err != 0) return err;
@@ -83,19 +84,19 @@ int key_logins_expire(struct task *task, struct worker *worker, struct slice use
 int key_logins_before(struct task *task, const struct session *caller, const struct txn *logout,
                       bool *own)
 {
-    struct buf *coming = task_buf(task);
+    struct buf *uncommitted = task_buf(task);
     *own = false;
     for (unsigned i = 0; i < logout->sets_count && caller != NULL; i++) {
         const struct txn_set *set = &logout->sets[i];
         const struct item_view item = {.key = set->key, .value = set->value, .version = INT64_MAX};
         if (set->flags & TXN_SET_DROP) continue;
         *own |= permit_revokes(&item, &caller->access.credential, 0) != REFUSAL_NONE;
-        item_encode(&item, coming);
+        item_encode(&item, uncommitted);
     }
     if (!*own) return 0;
     return run_sweep(task, (struct sweep){.worker = caller->worker,
                                           .user = task_copy(task, session_user(caller)),
-                                          .coming = buf_bytes(coming)});
+                                          .uncommitted = buf_bytes(uncommitted)});
 }
 
 static void sweep_in_background(struct task *task, void *sweep)

@@ -7,7 +7,7 @@
 #include "log/base/bytes.h"
 
 enum {
-    GATHER_MS = 5, /* Changes within this window share one push. */
+    COALESCE_MS = 5, /* Changes within this window share one push. */
     RETRY_MS = 1000,
 };
 
@@ -35,7 +35,7 @@ static void schedule(struct key_push *push, uint64_t delay_ms)
 static void tail_head(void *arg, const struct stream_head *head)
 {
     struct key_tail *tail = arg;
-    if (head->last != tail->last) schedule(tail->push, GATHER_MS);
+    if (head->last != tail->last) schedule(tail->push, COALESCE_MS);
     tail->last = head->last;
 }
 

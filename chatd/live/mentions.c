@@ -12,7 +12,7 @@
 
 enum { SEQ_BYTES = 16 }; /* The size of one result row. */
 
-struct counting {
+struct mention_query {
     struct call call;
     struct client_query request;
     char chat[CHAT_BYTES_MAX];
@@ -25,20 +25,21 @@ struct counting {
     uint32_t replies_count;
 };
 
-static void mentions_last(struct counting *ask, struct seat *seat)
+static void mentions_last(struct mention_query *lookup, struct seat *seat)
 {
-    struct slice rows = buf_bytes(&ask->request.query.rows);
+    struct slice rows = buf_bytes(&lookup->request.query.rows);
     for (struct item_view item; next_item(&rows, &item);) {
-        if (item.seq > ask->last) ask->last = item.seq;
-        if (!ask->everybody) buf_u64(&ask->picks.seqs, item.seq);
-        if (ask->everybody && seat != NULL) pending_add(&seat->pending, item.seq);
+        if (item.seq > lookup->last) lookup->last = item.seq;
+        if (!lookup->everybody) buf_u64(&lookup->picks.seqs, item.seq);
+        if (lookup->everybody && seat != NULL) pending_add(&seat->pending, item.seq);
     }
 }
 
-static struct seat *counting_seat(const struct counting *ask)
+static struct seat *query_seat(const struct mention_query *lookup)
 {
-    struct session *session = ask->call.session;
-    return session == NULL ? NULL : seat_find(session, (struct slice){ask->chat, ask->chat_len});
+    struct session *session = lookup->call.session;
+    return session == NULL ? NULL
+                           : seat_find(session, (struct slice){lookup->chat, lookup->chat_len});
 }
 
 static uint8_t capped(uint32_t count)
@@ -46,85 +47,85 @@ static uint8_t capped(uint32_t count)
     return (uint8_t)(count < TAG_SEQS_MAX ? count : TAG_SEQS_MAX);
 }
 
-static void counting_end(struct picks *picks, int err)
+static void query_done(struct picks *picks, int err)
 {
-    struct counting *ask = CONTAINER_OF(picks, struct counting, picks);
-    struct client_query *request = &ask->request;
-    struct seat *seat = counting_seat(ask);
-    call_end(&ask->call);
+    struct mention_query *lookup = CONTAINER_OF(picks, struct mention_query, picks);
+    struct client_query *request = &lookup->request;
+    struct seat *seat = query_seat(lookup);
+    call_end(&lookup->call);
     if (seat != NULL) {
         seat->mentions.asking = false;
         if (err == 0 || err == ERR_NO_STREAM) {
-            uint32_t count = err == 0 ? ask->count + request->query.rows_count : 0;
+            uint32_t count = err == 0 ? lookup->count + request->query.rows_count : 0;
             seat->mentions.count = capped(count);
-            seat->mentions.channel = err == 0 ? capped(count - ask->replies_count) : 0;
-            seat->mentions.replies = ask->replies_count > 0;
+            seat->mentions.channel = err == 0 ? capped(count - lookup->replies_count) : 0;
+            seat->mentions.replies = lookup->replies_count > 0;
             seat->mentions.read = request->query.from;
             seat->mentions.counted = request->query.head.last;
             seat->mentions.first = request->query.head.first;
-            if (ask->last > seat->mentions.last) seat->mentions.last = ask->last;
+            if (lookup->last > seat->mentions.last) seat->mentions.last = lookup->last;
             /* Do not trust the count while the chat's state is loading, because new events are not
              * reported during that time. */
-            seat->mentions.known = seat_is_known(seat) &&
-                                   seat->mentions.last <= seat->mentions.counted &&
-                                   (!ask->everybody || ask->counted == request->query.head.last);
+            seat->mentions.known =
+                seat_is_known(seat) && seat->mentions.last <= seat->mentions.counted &&
+                (!lookup->everybody || lookup->counted == request->query.head.last);
             inbox_dirty(seat);
         }
     }
     buf_free(&request->query.rows);
     buf_free(&picks->seqs);
-    free(ask);
+    free(lookup);
 }
 
 /* Classify a mention as a thread reply or a channel message. A record in cold history does not show
  * whether it is a reply, so it counts as a channel message. */
 static void record_picked(struct picks *picks, const struct record_view *record)
 {
-    struct counting *ask = CONTAINER_OF(picks, struct counting, picks);
-    struct seat *seat = counting_seat(ask);
+    struct mention_query *lookup = CONTAINER_OF(picks, struct mention_query, picks);
+    struct seat *seat = query_seat(lookup);
     if ((record->flags & RECORD_LISTED) != 0 || record->kind == EVENT_TOLD)
-        ask->replies_count++;
+        lookup->replies_count++;
     else if (seat != NULL)
         pending_add(&seat->pending, record->seq);
 }
 
 static void mentions_done(struct client_query *request, int err)
 {
-    struct counting *ask = CONTAINER_OF(request, struct counting, request);
-    struct client *client = ask->call.worker->client;
-    struct seat *seat = counting_seat(ask);
-    if (err == 0) mentions_last(ask, seat);
+    struct mention_query *lookup = CONTAINER_OF(request, struct mention_query, request);
+    struct client *client = lookup->call.worker->client;
+    struct seat *seat = query_seat(lookup);
+    if (err == 0) mentions_last(lookup, seat);
     /* Also count mentions of everyone (MENTION_ALL) if the chat has any, or if the cached chat
      * state is behind and might be missing the first one. */
     bool alls = seat != NULL && err == 0 &&
                 (seat->room->alls || request->query.head.last > seat->room->head.last);
-    if (alls && !ask->everybody) {
-        ask->everybody = true;
-        ask->count = request->query.rows_count;
-        ask->counted = request->query.head.last;
+    if (alls && !lookup->everybody) {
+        lookup->everybody = true;
+        lookup->count = request->query.rows_count;
+        lookup->counted = request->query.head.last;
         buf_free(&request->query.rows);
         request->query.prefix = slice_str(MENTION_ALL);
         client_query(client, request);
-    } else if (seat != NULL && err == 0 && ask->picks.seqs.len > 0 &&
+    } else if (seat != NULL && err == 0 && lookup->picks.seqs.len > 0 &&
                client_level(client) >= LEVEL_LISTS) {
-        ask->picks.each = record_picked;
-        ask->picks.done = counting_end;
-        picks_read(&ask->picks, client, request->query.stream);
+        lookup->picks.each = record_picked;
+        lookup->picks.done = query_done;
+        picks_read(&lookup->picks, client, request->query.stream);
     } else {
-        counting_end(&ask->picks, err);
+        query_done(&lookup->picks, err);
     }
 }
 
-static void mentions_ask(struct seat *seat, seq_t read)
+static void mentions_load(struct seat *seat, seq_t read)
 {
     if (seat->mentions.asking) return;
-    struct counting *ask = mem_zero(sizeof(*ask));
-    call_begin(&ask->call, seat->session, (struct op_id){0});
-    memcpy(ask->chat, seat->room->chat, seat->room->chat_len);
-    ask->chat_len = seat->room->chat_len;
-    ask->request = (struct client_query){
+    struct mention_query *lookup = mem_zero(sizeof(*lookup));
+    call_begin(&lookup->call, seat->session, (struct op_id){0});
+    memcpy(lookup->chat, seat->room->chat, seat->room->chat_len);
+    lookup->chat_len = seat->room->chat_len;
+    lookup->request = (struct client_query){
         .query = {.kind = STORE_TAG,
-                  .stream = {ask->chat, ask->chat_len},
+                  .stream = {lookup->chat, lookup->chat_len},
                   .prefix = session_user(seat->session),
                   .from = read,
                   .limit_count = TAG_SEQS_MAX,
@@ -132,7 +133,7 @@ static void mentions_ask(struct seat *seat, seq_t read)
         .done = mentions_done,
     };
     seat->mentions.asking = true;
-    client_query(seat->session->worker->client, &ask->request);
+    client_query(seat->session->worker->client, &lookup->request);
 }
 
 static void event_count(struct seat *seat, const struct room_event *event)
@@ -176,7 +177,7 @@ void mentions_reload(struct seat *seat)
 void mentions_none(struct seat *seat, seq_t counted)
 {
     if (counted == 0 || seat->mentions.known || seat->mentions.asking) return;
-    seat->mentions = (struct mentioned){.behind = true, .counted = counted};
+    seat->mentions = (struct mention_counts){.behind = true, .counted = counted};
     thread_counts_none(seat, counted);
 }
 
@@ -184,7 +185,7 @@ void mentions_none(struct seat *seat, seq_t counted)
  * mentions->counted, the count stays unknown, and the caller must query the log store. */
 static void catch_up(struct seat *seat, seq_t read)
 {
-    struct mentioned *mentions = &seat->mentions;
+    struct mention_counts *mentions = &seat->mentions;
     const struct events *events = &seat->room->events;
     mentions->behind = false;
     mentions->read = read;
@@ -198,7 +199,7 @@ static void catch_up(struct seat *seat, seq_t read)
         if (event->tags.len > 0 && seq > read) event_count(seat, event);
     }
     mentions->known = seq > last;
-    if (!mentions->known) *mentions = (struct mentioned){0};
+    if (!mentions->known) *mentions = (struct mention_counts){0};
 }
 
 bool mentions_are_none(struct seat *seat)
@@ -212,7 +213,7 @@ static bool ignores_author(struct pending_list *list, struct slice author, bool 
 {
     const struct session *session = CONTAINER_OF(list, struct seat, pending)->session;
     return (!kept && slice_equal(author, session_user(session))) ||
-           block_known(session->person, author);
+           block_contains(session->person, author);
 }
 
 static void pending_loaded(struct pending_list *list)
@@ -230,11 +231,11 @@ bool mentions_ready(struct seat *seat, seq_t read)
     if (seat->mentions.count > 0 && fewer) seat->mentions.known = false;
     if (!seat->mentions.known && !seat->mentions.asking) {
         /* Start at the read position, since earlier mentions do not count as unread. */
-        seat->mentions = (struct mentioned){.counted = read};
+        seat->mentions = (struct mention_counts){.counted = read};
         catch_up(seat, read);
     }
     if (!seat->mentions.known) {
-        mentions_ask(seat, read);
+        mentions_load(seat, read);
         return false;
     }
     seat->mentions.read = read;

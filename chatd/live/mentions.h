@@ -14,7 +14,7 @@
 struct seat;
 
 /* The mention counts of one session in one chat. Only mentions.c writes this struct. */
-struct mentioned {
+struct mention_counts {
     bool known, asking;
     /* There are no unread mentions up to `counted`, but later events have not been counted yet. */
     bool behind;

@@ -72,7 +72,7 @@ static void note_deliver(struct person *person, struct slice whole)
     note.to = read_slice(&r, ID_BYTES_MAX);
     note.kind = read_slice(&r, ID_BYTES_MAX);
     note.body = read_slice(&r, NOTE_BODY_BYTES_MAX);
-    if (!reader_done(&r) || !person->loaded || block_known(person, note.user)) return;
+    if (!reader_done(&r) || !person->loaded || block_contains(person, note.user)) return;
     struct buf out = push_message_begin("note");
     out_key_string(&out, "c", note.chat);
     out_key_string(&out, "u", note.user);

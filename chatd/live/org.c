@@ -9,7 +9,7 @@
 
 enum { RETRY_MS = 1000 };
 
-static void trace_take(struct org *org, struct slice value)
+static void apply_trace(struct org *org, struct slice value)
 {
     struct reader r = reader_of(value);
     org->trace_ms = (int64_t)read_u64(&r);
@@ -18,7 +18,7 @@ static void trace_take(struct org *org, struct slice value)
     if (user.len > 0) memcpy(org->traced, user.data, user.len);
 }
 
-static void factor_take(struct org *org, struct slice value)
+static void apply_factor_policy(struct org *org, struct slice value)
 {
     struct worker *worker = CONTAINER_OF(org, struct worker, org);
     org->factor = factor_policy_of(value);
@@ -26,7 +26,7 @@ static void factor_take(struct org *org, struct slice value)
         access_require_factor(session);
 }
 
-static void emoji_take(struct org *org, struct slice value)
+static void apply_emoji(struct org *org, struct slice value)
 {
     uint64_t hash = value.len > 0 ? hash64(value) : 0;
     if (hash == org->emoji) return;
@@ -37,9 +37,9 @@ static void emoji_take(struct org *org, struct slice value)
 static void org_item(void *arg, const struct item_view *item)
 {
     struct org *org = arg;
-    if (slice_equal(item->key, slice_str(ORG_TRACE))) trace_take(org, item->value);
-    if (slice_equal(item->key, slice_str(ORG_FACTOR))) factor_take(org, item->value);
-    if (slice_equal(item->key, slice_str(ORG_EMOJI))) emoji_take(org, item->value);
+    if (slice_equal(item->key, slice_str(ORG_TRACE))) apply_trace(org, item->value);
+    if (slice_equal(item->key, slice_str(ORG_FACTOR))) apply_factor_policy(org, item->value);
+    if (slice_equal(item->key, slice_str(ORG_EMOJI))) apply_emoji(org, item->value);
     if (slice_equal(item->key, slice_str(ORG_PEOPLE)))
         org->shared = slice_equal(item->value, slice_str(PEOPLE_SHARED));
     if (slice_equal(item->key, slice_str(ORG_ENCRYPTION)))
@@ -120,7 +120,7 @@ static void org_begin(struct org *org)
         client_tail_open(worker->client, slice_str(ORG_STREAM), TAIL_ALL, from, false, &TAIL, org);
 }
 
-static void org_again(struct env_timer *timer)
+static void org_retry(struct env_timer *timer)
 {
     org_begin(CONTAINER_OF(timer, struct org, retry));
 }
@@ -128,7 +128,7 @@ static void org_again(struct env_timer *timer)
 void org_open(struct worker *worker, org_announce *announce)
 {
     worker->org.announce = announce;
-    env_timer_init(&worker->org.retry, org_again);
+    env_timer_init(&worker->org.retry, org_retry);
     org_begin(&worker->org);
 }
 

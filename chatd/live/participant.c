@@ -11,7 +11,7 @@
 
 #include "chatd/worker.h"
 
-enum { LOOK_MS = 5000 };
+enum { CHECK_INTERVAL_MS = 5000 };
 
 /* A device's participation in a call. A device is in at most one call. */
 struct participant {
@@ -24,12 +24,12 @@ struct participant {
     uint8_t chat_len, key_len;
 };
 
-static struct slice attend_chat(const struct participant *participant)
+static struct slice participant_chat(const struct participant *participant)
 {
     return (struct slice){participant->chat, participant->chat_len};
 }
 
-static struct participant *attend_find(const struct session *session)
+static struct participant *participant_find(const struct session *session)
 {
     char text[PRODUCER_BYTES_MAX];
     struct slice key = session_producer(session, text);
@@ -38,43 +38,43 @@ static struct participant *attend_find(const struct session *session)
     return participant;
 }
 
-static void attend_free(struct participant *participant)
+static void participant_free(struct participant *participant)
 {
     env_timer_stop(participant->rooms->env, &participant->timer);
     HASH_DEL(participant->rooms->participant, participant);
     free(participant);
 }
 
-static void attend_release(struct participant *participant)
+static void participant_release(struct participant *participant)
 {
     struct slice key = {participant->key, participant->key_len};
-    client_release(participant->rooms->client, attend_chat(participant), key);
+    client_release(participant->rooms->client, participant_chat(participant), key);
     if (participant->session != NULL) conn_need(participant->session->conn, false);
-    attend_free(participant);
+    participant_free(participant);
 }
 
 /* Remove the device from the call if it has not reconnected in time, or has stopped sending data.
  * The latter takes two checks in a row, in case this process stalled and still has unread input. */
-static void attend_fired(struct env_timer *timer)
+static void check_liveness(struct env_timer *timer)
 {
     struct participant *participant = CONTAINER_OF(timer, struct participant, timer);
     bool before = participant->silent, lost = participant->session == NULL;
     participant->silent =
         !lost && conn_silent_ms(participant->session->conn) >= PARTICIPANT_SILENT_MS;
     if (lost || (before && participant->silent))
-        attend_release(participant);
+        participant_release(participant);
     else
-        env_timer_start(participant->rooms->env, timer, LOOK_MS);
+        env_timer_start(participant->rooms->env, timer, CHECK_INTERVAL_MS);
 }
 
-static struct participant *attend_make(const struct session *session, struct slice chat)
+static struct participant *participant_create(const struct session *session, struct slice chat)
 {
     struct participant *participant = mem_zero(sizeof(*participant));
     participant->rooms = &session->worker->rooms;
     memcpy(participant->chat, chat.data, chat.len);
     participant->chat_len = (uint8_t)chat.len;
     participant->key_len = (uint8_t)session_producer(session, participant->key).len;
-    env_timer_init(&participant->timer, attend_fired);
+    env_timer_init(&participant->timer, check_liveness);
     HASH_ADD_KEYPTR(hh, participant->rooms->participant, participant->key, participant->key_len,
                     participant);
     return participant;
@@ -82,30 +82,30 @@ static struct participant *attend_make(const struct session *session, struct sli
 
 void participant_begin(struct session *session, struct slice chat)
 {
-    struct participant *participant = attend_find(session);
-    if (participant != NULL && !slice_equal(attend_chat(participant), chat)) {
-        attend_release(participant);
+    struct participant *participant = participant_find(session);
+    if (participant != NULL && !slice_equal(participant_chat(participant), chat)) {
+        participant_release(participant);
         participant = NULL;
     }
-    if (participant == NULL) participant = attend_make(session, chat);
+    if (participant == NULL) participant = participant_create(session, chat);
     participant->session = session;
     participant->silent = false;
     conn_need(session->conn, true);
-    env_timer_start(participant->rooms->env, &participant->timer, LOOK_MS);
+    env_timer_start(participant->rooms->env, &participant->timer, CHECK_INTERVAL_MS);
     client_claim(participant->rooms->client, chat,
                  (struct slice){participant->key, participant->key_len}, session_claim(session));
 }
 
 void participant_end(struct session *session, struct slice chat)
 {
-    struct participant *participant = attend_find(session);
-    if (participant != NULL && (chat.len == 0 || slice_equal(attend_chat(participant), chat)))
-        attend_release(participant);
+    struct participant *participant = participant_find(session);
+    if (participant != NULL && (chat.len == 0 || slice_equal(participant_chat(participant), chat)))
+        participant_release(participant);
 }
 
 void participant_lost(struct session *session)
 {
-    struct participant *participant = attend_find(session);
+    struct participant *participant = participant_find(session);
     if (participant == NULL || participant->session != session) return;
     participant->session = NULL;
     env_timer_start(participant->rooms->env, &participant->timer, PARTICIPANT_RECONNECT_MS);
@@ -116,5 +116,5 @@ void participant_lost(struct session *session)
 void participant_stop(struct rooms *rooms)
 {
     struct participant *participant, *next;
-    HASH_ITER(hh, rooms->participant, participant, next) attend_free(participant);
+    HASH_ITER(hh, rooms->participant, participant, next) participant_free(participant);
 }

@@ -69,7 +69,7 @@ static bool expired(const struct permit *permit, int64_t until_ms)
     return until_ms != 0 && until_ms <= env_wall_ms(permit->state.worker->env);
 }
 
-static enum refusal credential_judge(struct permit *permit)
+static enum refusal check_credential(struct permit *permit)
 {
     const struct credential *credential = &permit->credential;
     struct slice rows = buf_bytes(&permit->user.rows);
@@ -92,7 +92,7 @@ enum refusal permit_validate(struct worker *worker, const struct credential *cre
 {
     struct permit permit = {.credential = *credential, .state.worker = worker};
     buf_put(&permit.user.rows, rows.data, rows.len);
-    enum refusal refusal = credential_judge(&permit);
+    enum refusal refusal = check_credential(&permit);
     permit_end(&permit);
     return refusal;
 }
@@ -227,7 +227,7 @@ static void member_read(struct client_query *query, int err)
         finish(permit, 0);
 }
 
-static void chat_ask(struct permit *permit)
+static void check_membership(struct permit *permit)
 {
     char key[CHAT_KEY_BYTES];
     const struct txn_check kept = {.kind = TXN_IF_NOT_ERASED, .number = permit->seq};
@@ -252,11 +252,11 @@ struct owner_permit {
 
 /* A bot works only while its owner still has the right to create it. A webhook's owner must be an
  * admin of its group. Any other bot's owner must be an administrator of the organization. */
-static void owner_judged(struct permit *owner, int err)
+static void owner_checked(struct permit *owner, int err)
 {
     struct owner_permit *asked = CONTAINER_OF(owner, struct owner_permit, permit);
     struct permit *bot = asked->bot;
-    bot->owner.judged = (struct tail_position){owner->state.head.last, owner->state.head.version};
+    bot->owner.checked = (struct tail_position){owner->state.head.last, owner->state.head.version};
     bool entitled = owner->chat.len == 0
                         ? owner->user.admin
                         : owner->member.role >= ROLE_ADMIN && !silenced(owner) && !guest(owner);
@@ -267,10 +267,10 @@ static void owner_judged(struct permit *owner, int err)
     else if (err != 0 || !entitled)
         refuse(bot, REFUSAL_SUSPENDED);
     else
-        chat_ask(bot);
+        check_membership(bot);
 }
 
-static void hook_known(struct client_query *query, int err)
+static void hook_loaded(struct client_query *query, int err)
 {
     struct permit *permit = permit_of(query);
     struct slice mark, chat = {"", 0};
@@ -282,14 +282,14 @@ static void hook_known(struct client_query *query, int err)
     }
     struct owner_permit *asked = mem_zero(sizeof(*asked));
     asked->bot = permit;
-    asked->permit.done = owner_judged;
+    asked->permit.done = owner_checked;
     asked->permit.deadline_ms = permit->deadline_ms;
     asked->permit.chat = (struct slice){memcpy(permit->owner.group, chat.data, chat.len), chat.len};
     asked->permit.state.depth = permit->state.depth + 1;
-    permit_ask(&asked->permit, permit->state.worker, slice_str(permit->owner.id));
+    permit_check(&asked->permit, permit->state.worker, slice_str(permit->owner.id));
 }
 
-static void bot_known(struct client_query *query, int err)
+static void bot_loaded(struct client_query *query, int err)
 {
     struct permit *permit = permit_of(query);
     struct item_view item = found(query);
@@ -298,12 +298,12 @@ static void bot_known(struct client_query *query, int err)
     if (err != 0 && err != ERR_NO_STREAM) {
         finish(permit, err);
     } else if (owner.len == 0) {
-        chat_ask(permit);
+        check_membership(permit);
     } else if (permit->state.depth == OWNERS_MAX) {
         refuse(permit, REFUSAL_SUSPENDED);
     } else {
         memcpy(permit->owner.id, owner.data, owner.len);
-        read_one(permit, (struct store_query){.prefix = slice_str(USER_HOOK)}, hook_known);
+        read_one(permit, (struct store_query){.prefix = slice_str(USER_HOOK)}, hook_loaded);
     }
 }
 
@@ -312,7 +312,7 @@ static void bot_known(struct client_query *query, int err)
 /* Look up the login methods of a user who has no valid browser session. If single sign-on is the
  * only method, refuse access, because only the identity provider knows whether the user is still
  * allowed in. */
-static void login_known(struct client_query *query, int err)
+static void login_loaded(struct client_query *query, int err)
 {
     static const char *const LOGINS[] = {USER_PROVIDER, USER_PASSKEY};
     const struct txn_check no_password = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_PASSWORD)};
@@ -321,7 +321,7 @@ static void login_known(struct client_query *query, int err)
     bool there = found(query).key.len > 0;
     if (err == ERR_REJECTED || err == ERR_NO_STREAM || (err == 0 && step == 1 && !there) ||
         (err == 0 && step == 2 && there))
-        chat_ask(permit);
+        check_membership(permit);
     else if (err != 0)
         finish(permit, err);
     else if (step == ARRAY_COUNT(LOGINS))
@@ -330,47 +330,48 @@ static void login_known(struct client_query *query, int err)
         read_one(permit,
                  (struct store_query){
                      .prefix = slice_str(LOGINS[step]), .checks = &no_password, .checks_count = 1},
-                 login_known);
+                 login_loaded);
 }
 
 /* ---- the second factor of a browser session ---- */
 
-static void factor_judge(struct permit *permit, enum factor_policy policy)
+static void apply_factor_policy(struct permit *permit, enum factor_policy policy)
 {
     if (factor_missing(policy, permit->user.factor))
         refuse(permit, REFUSAL_FACTOR);
     else
-        chat_ask(permit);
+        check_membership(permit);
 }
 
-static void policy_known(struct client_query *query, int err)
+static void policy_loaded(struct client_query *query, int err)
 {
     struct item_view item = found(query);
     bool set = slice_equal(item.key, slice_str(ORG_FACTOR));
     if (err != 0 && err != ERR_NO_STREAM)
         finish(permit_of(query), err);
     else
-        factor_judge(permit_of(query), set ? factor_policy_of(item.value) : FACTOR_FOR_NOBODY);
+        apply_factor_policy(permit_of(query),
+                            set ? factor_policy_of(item.value) : FACTOR_FOR_NOBODY);
 }
 
 /* Check the second-factor policy. A worker that has not cached the policy yet reads it first. */
-static void factor_ask(struct permit *permit)
+static void check_factor(struct permit *permit)
 {
     const struct org *org = &permit->state.worker->org;
     permit->user.factor = factor_state_of(buf_bytes(&permit->user.rows),
                                           slice_str(permit->credential.mark), permit->user.admin);
     if (org->known || !factor_missing(FACTOR_FOR_EVERYONE, permit->user.factor))
-        factor_judge(permit, org->factor);
+        apply_factor_policy(permit, org->factor);
     else
         read_one(
             permit,
             (struct store_query){.stream = slice_str(ORG_STREAM), .prefix = slice_str(ORG_FACTOR)},
-            policy_known);
+            policy_loaded);
 }
 
 /* ---- reading the user's access rows ---- */
 
-static void rows_known(struct client_query *query, int err);
+static void rows_loaded(struct client_query *query, int err);
 
 /* The checks sent with the read of the access rows, in order. Unneeded checks are omitted. */
 enum condition { IF_RANK, IF_NO_ACCOUNT, IF_CALLERS, CONDITIONS };
@@ -389,7 +390,7 @@ static unsigned conditions(const struct permit *permit, enum condition out[CONDI
 
 /* Read the user's access rows. Few users are administrators, so one read that assumes no role is
  * usually enough. */
-static void rows_ask(struct permit *permit)
+static void load_rows(struct permit *permit)
 {
     const struct txn_check no_rank = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)};
     const struct txn_check admin = {
@@ -407,7 +408,7 @@ static void rows_ask(struct permit *permit)
     permit->state.query = (struct client_query){
         .query = {.stream = permit_stream(permit), .checks = checks, .checks_count = count},
         .deadline_ms = permit->deadline_ms,
-        .done = rows_known};
+        .done = rows_loaded};
     access_rows_read(permit->state.worker->client, &permit->state.query);
 }
 
@@ -420,10 +421,10 @@ static void rows_rejected(struct permit *permit, unsigned failed)
         return;
     }
     permit->state.step++;
-    rows_ask(permit);
+    load_rows(permit);
 }
 
-static void rows_known(struct client_query *query, int err)
+static void rows_loaded(struct client_query *query, int err)
 {
     struct permit *permit = permit_of(query);
     bool bot = id_is_bot(permit_user(permit));
@@ -442,20 +443,20 @@ static void rows_known(struct client_query *query, int err)
     permit->user.rows = query->query.rows;
     query->query.rows = (struct buf){0};
     enum refusal refusal =
-        bot && permit->credential.restricted ? REFUSAL_KEY : credential_judge(permit);
+        bot && permit->credential.restricted ? REFUSAL_KEY : check_credential(permit);
     if (refusal != REFUSAL_NONE)
         refuse(permit, refusal);
     else if (bot)
-        read_one(permit, (struct store_query){.prefix = slice_str(USER_BOT)}, bot_known);
+        read_one(permit, (struct store_query){.prefix = slice_str(USER_BOT)}, bot_loaded);
     else if (permit->credential.kind == CREDENTIAL_ANY && !any_browser_valid(permit))
-        login_known(query, 0);
+        login_loaded(query, 0);
     else if (permit->credential.kind == CREDENTIAL_BROWSER)
-        factor_ask(permit);
+        check_factor(permit);
     else
-        chat_ask(permit);
+        check_membership(permit);
 }
 
-void permit_ask_again(struct permit *permit)
+void permit_recheck(struct permit *permit)
 {
     permit_end(permit);
     permit->refusal = REFUSAL_NONE;
@@ -463,14 +464,14 @@ void permit_ask_again(struct permit *permit)
     permit->member = (struct member_value){0};
     permit->owner = (struct permit_owner){0};
     permit->state.step = 0;
-    rows_ask(permit);
+    load_rows(permit);
 }
 
-void permit_ask(struct permit *permit, struct worker *worker, struct slice user)
+void permit_check(struct permit *permit, struct worker *worker, struct slice user)
 {
     permit->state.worker = worker;
     permit->state.stream_len = (uint8_t)user_stream(permit->state.stream, user).len;
-    permit_ask_again(permit);
+    permit_recheck(permit);
 }
 
 static void wake_task(struct permit *permit, int err)
@@ -483,7 +484,7 @@ int permit_await(struct task *task, struct permit *permit, struct worker *worker
     if (task->scheduler->stopped) return ERR_CANCELED;
     permit->done = wake_task;
     permit->state.task = task;
-    permit_ask(permit, worker, user);
+    permit_check(permit, worker, user);
     int err = task_wait(task);
     *task_buf(task) = permit->user.rows;
     return err;

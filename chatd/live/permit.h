@@ -99,7 +99,7 @@ struct permit {
     struct slice chat;
     seq_t seq; /* Optional: a message in `chat` that must be readable and not deleted. */
 
-    /* The results, valid until permit_end or the next permit_ask. */
+    /* The results, valid until permit_end or the next permit_check. */
     enum refusal refusal;
     struct permit_user {
         struct buf rows;  /* All attributes under USER_ACCESS. */
@@ -111,7 +111,7 @@ struct permit {
     struct member_value member; /* The user's membership, if `chat` was set. */
     struct permit_owner {
         char id[ID_BYTES_MAX + 1];      /* The bot's owner; empty if it has none. */
-        struct tail_position judged;    /* The position at which the owner's stream was read. */
+        struct tail_position checked;   /* The position at which the owner's stream was read. */
         char group[CHAT_BYTES_MAX + 1]; /* The webhook's group; empty for other bots. */
     } owner;
 
@@ -125,19 +125,19 @@ struct permit {
     } state;
 };
 /* Start the check. `user` is copied. */
-void permit_ask(struct permit *permit, struct worker *worker, struct slice user);
-/* Like permit_ask, but suspend the task and return the result. Use each struct only once, and do
+void permit_check(struct permit *permit, struct worker *worker, struct slice user);
+/* Like permit_check, but suspend the task and return the result. Use each struct only once, and do
  * not call permit_end, because the results are freed with the task. */
 MUST_CHECK int permit_await(struct task *task, struct permit *permit, struct worker *worker,
                             struct slice user);
 /* Repeat the check after `done` has run. */
-void permit_ask_again(struct permit *permit);
+void permit_recheck(struct permit *permit);
 /* The user's role in the organization: RANK_ADMIN, RANK_GUEST, or NULL for a member. */
 const char *permit_rank(const struct permit *permit);
 void permit_end(struct permit *permit); /* Frees the results. */
 
 /* Validate a credential against access rows that the caller has already read, with the same rules
- * as permit_ask. */
+ * as permit_check. */
 enum refusal permit_validate(struct worker *worker, const struct credential *credential,
                              struct slice rows);
 

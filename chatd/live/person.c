@@ -30,7 +30,7 @@ bool person_shares(const struct person *person, struct slice chat, seq_t last)
 static void chat_free(struct person_chat *chat)
 {
     table_remove(&chat->person->list.chats, &chat->link);
-    bell_leave(chat);
+    idle_watcher_leave(chat);
     free(chat);
 }
 
@@ -50,7 +50,7 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
         }
         known = mem_zero(sizeof(*known));
         known->person = person;
-        bell_join(person->worker, known, chat);
+        idle_watcher_join(person->worker, known, chat);
         table_add(&person->list.chats, &known->link, hash64(chat));
     }
     chat_order_drop(person);
@@ -60,7 +60,7 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
         if (s->visits) continue;
         if (listed && person->loaded) seating_take(s, chat); /* It is new: before others. */
         if (!listed) inbox_gone(s, chat);
-        if (listed && !seating_waits(s, known)) seating_add(s, known);
+        if (listed && !seating_defers(s, known)) seating_add(s, known);
     }
     if (!listed) chat_free(known);
 }
@@ -82,7 +82,7 @@ static void person_told(struct person *person, const char *what, struct slice us
 static void person_set(struct person *person, struct slice chat, const struct item_view *item)
 {
     struct person_chat *known = person_chat_find(person, chat);
-    chat_prefs_item(&person->mines, chat, item);
+    chat_prefs_item(&person->prefs_cache, chat, item);
     if (known == NULL) return;
     chat_order_drop(person); /* The chat may have been pinned or unpinned. */
     known->version = item->version & INT64_MAX;
@@ -156,7 +156,7 @@ static void person_head(void *arg, const struct stream_head *head)
     struct person *person = arg;
     person->version = head->version;
     person->last = head->last;
-    blocks_settle(person);
+    blocks_drop_stale(person);
     if (person->loaded) return;
     person->loaded = true;
     env_defer(person->worker->env, &person->timers.push); /* Who may see it is known now. */
@@ -300,7 +300,7 @@ void person_write(const struct person *person, struct slice watcher, struct buf 
     if (!person->seen || !person->loaded) return;
     out_object(out);
     out_key_string(out, "u", person_user(person));
-    if (block_known(person, watcher)) {
+    if (block_contains(person, watcher)) {
         out_key_bool(out, "on", false);
         out_object_end(out);
         return;
@@ -339,7 +339,7 @@ static void person_free(struct person *person)
         chat_free(chat);
     }
     table_free(&person->list.chats);
-    chat_prefs_free(&person->mines);
+    chat_prefs_free(&person->prefs_cache);
     free(person);
 }
 
@@ -363,7 +363,7 @@ static void person_push(struct env_task *task)
         return;
     }
     if (!person->seen || !person->loaded) return;
-    if (load_defers(person->worker, LATE_PRESENCE)) {
+    if (load_defers(person->worker, LAG_PRESENCE_MS)) {
         env_timer_start(person->worker->env, &person->timers.later, LOAD_LATER_MS);
         return;
     }
@@ -375,7 +375,7 @@ static void person_push(struct env_task *task)
             continue;
         }
         struct message *own =
-            block_known(person, watcher) ? presence_message(person, watcher) : NULL;
+            block_contains(person, watcher) ? presence_message(person, watcher) : NULL;
         (void)session_push(watch->session, own != NULL ? own : message);
         if (own != NULL) message_unref(own);
     }

@@ -22,7 +22,7 @@ struct worker;
 struct seat;
 struct session;
 
-enum { PERSON_CHATS_MAX = 100000 }; /* 64 bytes each, and their bells. */
+enum { PERSON_CHATS_MAX = 100000 }; /* 64 bytes each, and their idle watchers. */
 
 /* A session of any front-end. Most people have one or two; the cluster tells of 512 at most. */
 struct person_device {
@@ -82,8 +82,8 @@ struct person {
     struct person_guest guest;
     struct alert alert;
     struct person_list list;
-    struct mines mines;      /* What they set for some of them. */
-    struct blocked *blocked; /* By user. block.c writes them. */
+    struct chat_prefs_cache prefs_cache; /* What they set for some of them. */
+    struct blocked *blocked;             /* By user. block.c writes them. */
     struct person_device *devices;
     bool seen; /* The cluster told which devices are online. Before that watchers hear nothing. */
     struct session *sessions; /* Here, by session->next_own. */

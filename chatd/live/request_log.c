@@ -11,7 +11,7 @@
     (slice).len > 0 ? (int)(slice).len : 1, (slice).len > 0 ? (const char *)(slice).data : "-"
 
 /* Log a failed request. The error message is left out, because it may quote the client's input. */
-static void log_refusal(struct session *session, const struct answered *answered)
+static void log_refusal(struct session *session, const struct request_result *answered)
 {
     struct worker *worker = session->worker;
     struct request_log *request_log = &worker->told.request_log;
@@ -35,7 +35,7 @@ static void log_refusal(struct session *session, const struct answered *answered
               SHOWN(answered->chat), SHOWN(session_claim(session)), skipped);
 }
 
-static void trace(struct session *session, const struct answered *answered)
+static void trace(struct session *session, const struct request_result *answered)
 {
     struct worker *worker = session->worker;
     const struct env_address *listen = &worker->front->config->listen;
@@ -61,7 +61,7 @@ static void trace(struct session *session, const struct answered *answered)
     buf_free(&out);
 }
 
-void request_log_record(struct session *session, const struct answered *answered)
+void request_log_record(struct session *session, const struct request_result *answered)
 {
     struct worker *worker = session->worker;
     if (answered->fault != NULL) {

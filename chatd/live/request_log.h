@@ -21,13 +21,13 @@ struct request_log {
     uint64_t skipped_count;
 };
 
-struct answered {
+struct request_result {
     struct op_id id;
     struct slice chat;         /* Empty if the request has no chat, or the chat is unknown. */
     const struct fault *fault; /* NULL on success. */
     uint64_t begun_us;         /* When the request began, or 0 if it was answered immediately. */
     uint64_t proposed_us;      /* When a send was proposed to the partition leader, or 0. */
 };
-void request_log_record(struct session *session, const struct answered *answered);
+void request_log_record(struct session *session, const struct request_result *answered);
 
 #endif /* CHATD_LIVE_REQUEST_LOG_H_ */

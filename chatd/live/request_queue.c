@@ -37,7 +37,7 @@ static void throttle(struct session *session)
     request_queue->paused = paused;
 }
 
-static void turn_came(struct budget_waiter *waiter)
+static void run_queued(struct budget_waiter *waiter)
 {
     struct session *session = CONTAINER_OF(waiter, struct session, request_queue.turn);
     struct request_queue *request_queue = &session->request_queue;
@@ -61,7 +61,7 @@ void request_queue_resume(struct session *session)
     throttle(session);
     if (request_queue->lines != NULL && !session->entry.under_way &&
         !budget_waiting(&request_queue->turn))
-        budget_wait(session->budget, POOL_NONE, &request_queue->turn, turn_came);
+        budget_wait(session->budget, POOL_NONE, &request_queue->turn, run_queued);
 }
 
 void request_queue_add(struct session *session, struct slice line)

@@ -24,7 +24,7 @@ struct seat {
     unsigned holds;    /* Requests without an answer, and watches. */
     struct following following;
     struct inbox_seat inbox;
-    struct mentioned mentions;
+    struct mention_counts mentions;
     struct thread_counts threads;
     struct pending_list pending;
     struct sends sends;

@@ -10,35 +10,35 @@
 enum {
     /* The most subscriptions to examine per eviction. It is small because one inbox page can need
      * 200 evictions. */
-    YIELD_LOOK = 64,
-    SEATING_MS = 5, /* The interval between batches when subscribing to a long chat list. */
-    SEATING = 100,  /* Chats per batch, so 20,000 take one second. */
+    EVICT_SCAN_MAX = 64,
+    BATCH_MS = 5,      /* The interval between batches when subscribing to a long chat list. */
+    BATCH_CHATS = 100, /* Chats per batch, so 20,000 take one second. */
     WAIT_MS = 50, /* The poll interval while waiting for the first inbox page and the chat list. */
 };
 
 /* ---- watching idle chats ---- */
 
-static struct slice bell_chat(const struct bell *bell)
+static struct slice watcher_chat(const struct idle_watcher *watcher)
 {
-    return (struct slice){bell->chat, bell->chat_len};
+    return (struct slice){watcher->chat, watcher->chat_len};
 }
 
-static void tail_close(struct bell *bell)
+static void tail_close(struct idle_watcher *watcher)
 {
-    if (bell->tail != NULL) client_tail_close(bell->tail);
-    bell->tail = NULL;
+    if (watcher->tail != NULL) client_tail_close(watcher->tail);
+    watcher->tail = NULL;
 }
 
-static void rest_begin(struct person_chat *chat)
+static void waiter_add(struct person_chat *chat)
 {
-    struct bell *bell = chat->bell;
-    chat->next = bell->resting;
-    chat->at = &bell->resting;
+    struct idle_watcher *watcher = chat->watcher;
+    chat->next = watcher->waiters;
+    chat->at = &watcher->waiters;
     if (chat->next != NULL) chat->next->at = &chat->next;
-    bell->resting = chat;
+    watcher->waiters = chat;
 }
 
-static void rest_end(struct person_chat *chat)
+static void waiter_remove(struct person_chat *chat)
 {
     if (chat->at == NULL) return;
     *chat->at = chat->next;
@@ -54,15 +54,15 @@ static void wake(const struct person_chat *chat)
 
 /* The idle chat has changed, so resubscribe the sessions of all users who are watching it. A user
  * whose session cannot subscribe goes back to watching. */
-static void ring(struct bell *bell)
+static void wake_all(struct idle_watcher *watcher)
 {
-    struct person_chat *woken = bell->resting;
+    struct person_chat *woken = watcher->waiters;
     if (woken != NULL) woken->at = &woken;
-    bell->resting = NULL;
-    tail_close(bell);
+    watcher->waiters = NULL;
+    tail_close(watcher);
     while (woken != NULL) {
         struct person_chat *chat = woken;
-        rest_end(chat);
+        waiter_remove(chat);
         wake(chat);
         if (chat->at == NULL) chat->unmentioned = false;
     }
@@ -75,148 +75,151 @@ static bool client_missed(const struct session *session, const struct person_cha
     const struct position *asked = &session->inbox.seating.asked, *told = &session->inbox.told;
     part_t part = client_partition_of(session->worker->client, person_chat_name(chat));
     if (asked->parts_count == 0 && told->parts_count == 0) return false;
-    return chat->bell->index > position_of(asked, part) &&
-           chat->bell->index > position_of(told, part);
+    return chat->watcher->index > position_of(asked, part) &&
+           chat->watcher->index > position_of(told, part);
 }
 
-static void tail_open(struct bell *bell);
+static void tail_open(struct idle_watcher *watcher);
 
-static void bell_record(void *arg, const struct record_view *record)
+static void watcher_record(void *arg, const struct record_view *record)
 {
     (void)record;
-    ring(arg);
+    wake_all(arg);
 }
 
-static void bell_item(void *arg, const struct item_view *item)
+static void watcher_item(void *arg, const struct item_view *item)
 {
-    struct bell *bell = arg;
+    struct idle_watcher *watcher = arg;
     struct slice user;
     struct person *person;
     if (!item_is_receipt(item, &user)) {
-        ring(bell);
+        wake_all(watcher);
         return;
     }
-    bell->receipts = true;
-    HASH_FIND(hh, bell->worker->people, user.data, user.len, person);
+    watcher->receipts = true;
+    HASH_FIND(hh, watcher->worker->people, user.data, user.len, person);
     const struct person_chat *chat =
-        person == NULL ? NULL : person_chat_find(person, bell_chat(bell));
+        person == NULL ? NULL : person_chat_find(person, watcher_chat(watcher));
     if (chat != NULL && chat->at != NULL) wake(chat);
 }
 
 /* Handle a new head of a watched chat. If the watcher knew no version yet, this head only sets the
  * baseline, and only sessions whose client is behind it are resubscribed. */
-static void bell_head(void *arg, const struct stream_head *head)
+static void watcher_head(void *arg, const struct stream_head *head)
 {
-    struct bell *bell = arg;
-    bool changed = bell->version != 0 && bell->version != head->version;
-    if (changed && bell->heads_only && head->last == bell->last) {
-        tail_close(bell);
-        tail_open(bell); /* Reopen with TAIL_ALL, to see whether only read receipts have changed. */
+    struct idle_watcher *watcher = arg;
+    bool changed = watcher->version != 0 && watcher->version != head->version;
+    if (changed && watcher->heads_only && head->last == watcher->last) {
+        tail_close(watcher);
+        tail_open(
+            watcher); /* Reopen with TAIL_ALL, to see whether only read receipts have changed. */
         return;
     }
-    if (changed && !bell->receipts) {
-        ring(bell);
+    if (changed && !watcher->receipts) {
+        wake_all(watcher);
         return;
     }
-    bell->receipts = false;
-    bell->version = head->version;
-    bell->last = head->last;
-    bell->index = head->index;
+    watcher->receipts = false;
+    watcher->version = head->version;
+    watcher->last = head->last;
+    watcher->index = head->index;
     if (changed) return;
-    for (struct person_chat *chat = bell->resting, *next; chat != NULL; chat = next) {
+    for (struct person_chat *chat = watcher->waiters, *next; chat != NULL; chat = next) {
         next = chat->next;
         for (struct session *s = chat->person->sessions; s != NULL; s = s->next_own)
-            if (!s->visits && client_missed(s, chat)) seating_take(s, bell_chat(bell));
+            if (!s->visits && client_missed(s, chat)) seating_take(s, watcher_chat(watcher));
     }
 }
 
 /* The tail ended because its position is no longer valid. Either the chat has changed or its stream
  * was replaced, so treat this as a change. */
-static void bell_ended(void *arg, int err)
+static void watcher_ended(void *arg, int err)
 {
     (void)err;
-    ring(arg);
+    wake_all(arg);
 }
 
-static const struct tail_handlers BELL_TAIL = {
-    .head = bell_head, .record = bell_record, .item = bell_item, .ended = bell_ended};
+static const struct tail_handlers WATCHER_TAIL = {
+    .head = watcher_head, .record = watcher_record, .item = watcher_item, .ended = watcher_ended};
 
 /* Start following the chat's stream. If its version is unknown, request only heads, because
  * TAIL_ALL would replay the whole chat. */
-static void tail_open(struct bell *bell)
+static void tail_open(struct idle_watcher *watcher)
 {
-    bell->heads_only = bell->version == 0;
-    bell->receipts = false;
-    bell->tail = client_tail_open(
-        bell->worker->client, bell_chat(bell), bell->heads_only ? TAIL_HEADS : TAIL_ALL,
-        (struct tail_position){bell->last, bell->version}, false, &BELL_TAIL, bell);
+    watcher->heads_only = watcher->version == 0;
+    watcher->receipts = false;
+    watcher->tail = client_tail_open(
+        watcher->worker->client, watcher_chat(watcher), watcher->heads_only ? TAIL_HEADS : TAIL_ALL,
+        (struct tail_position){watcher->last, watcher->version}, false, &WATCHER_TAIL, watcher);
 }
 
 /* Start watching an idle chat for one user, so that all their sessions are subscribed when the chat
  * changes. `known` is the head that the sessions last saw. If `known` is NULL, the current head is
  * read, and sessions that have missed a change are then subscribed. Returns false if the chat is no
  * longer idle. */
-static bool bell_rest(struct person_chat *chat, const struct stream_head *known, bool unmentioned)
+static bool watch_idle_chat(struct person_chat *chat, const struct stream_head *known,
+                            bool unmentioned)
 {
-    struct bell *bell = chat->bell;
-    if (known == NULL && bell->tail == NULL) { /* Read the chat's head. */
-        bell->version = bell->last = 0;
-        tail_open(bell);
-    } else if (known != NULL && bell->tail == NULL) {
-        bell->version = known->version;
-        bell->last = known->last;
-        bell->index = known->index;
-        tail_open(bell);
-    } else if (known != NULL && bell->version != known->version) {
+    struct idle_watcher *watcher = chat->watcher;
+    if (known == NULL && watcher->tail == NULL) { /* Read the chat's head. */
+        watcher->version = watcher->last = 0;
+        tail_open(watcher);
+    } else if (known != NULL && watcher->tail == NULL) {
+        watcher->version = known->version;
+        watcher->last = known->last;
+        watcher->index = known->index;
+        tail_open(watcher);
+    } else if (known != NULL && watcher->version != known->version) {
         return false; /* The watcher is about to report a change. */
     }
-    if (chat->at == NULL) rest_begin(chat);
+    if (chat->at == NULL) waiter_add(chat);
     chat->unmentioned = unmentioned;
     return true;
 }
 
-static struct bell *bell_find(const struct worker *worker, struct slice name, uint64_t hash)
+static struct idle_watcher *watcher_find(const struct worker *worker, struct slice name,
+                                         uint64_t hash)
 {
-    struct table_link *link = table_find(&worker->bells, hash);
+    struct table_link *link = table_find(&worker->idle_watchers, hash);
     while (link != NULL) {
-        struct bell *bell = CONTAINER_OF(link, struct bell, link);
-        if (slice_equal(bell_chat(bell), name)) return bell;
+        struct idle_watcher *watcher = CONTAINER_OF(link, struct idle_watcher, link);
+        if (slice_equal(watcher_chat(watcher), name)) return watcher;
         link = table_find_next(link);
     }
     return NULL;
 }
 
-void bell_join(struct worker *worker, struct person_chat *chat, struct slice name)
+void idle_watcher_join(struct worker *worker, struct person_chat *chat, struct slice name)
 {
     uint64_t hash = hash64(name);
-    struct bell *bell = bell_find(worker, name, hash);
-    if (bell == NULL) {
-        bell = mem_zero(sizeof(*bell) + name.len);
-        bell->worker = worker;
-        memcpy(bell->chat, name.data, name.len);
-        bell->chat_len = (uint8_t)name.len;
-        table_add(&worker->bells, &bell->link, hash);
+    struct idle_watcher *watcher = watcher_find(worker, name, hash);
+    if (watcher == NULL) {
+        watcher = mem_zero(sizeof(*watcher) + name.len);
+        watcher->worker = worker;
+        memcpy(watcher->chat, name.data, name.len);
+        watcher->chat_len = (uint8_t)name.len;
+        table_add(&worker->idle_watchers, &watcher->link, hash);
     }
-    bell->uses++;
-    chat->bell = bell;
+    watcher->uses++;
+    chat->watcher = watcher;
 }
 
-void bell_leave(struct person_chat *chat)
+void idle_watcher_leave(struct person_chat *chat)
 {
-    struct bell *bell = chat->bell;
-    rest_end(chat);
-    if (bell->resting == NULL) tail_close(bell);
-    if (--bell->uses > 0) return;
-    table_remove(&bell->worker->bells, &bell->link);
-    if (bell->worker->bells.count == 0) table_free(&bell->worker->bells);
-    free(bell);
+    struct idle_watcher *watcher = chat->watcher;
+    waiter_remove(chat);
+    if (watcher->waiters == NULL) tail_close(watcher);
+    if (--watcher->uses > 0) return;
+    table_remove(&watcher->worker->idle_watchers, &watcher->link);
+    if (watcher->worker->idle_watchers.count == 0) table_free(&watcher->worker->idle_watchers);
+    free(watcher);
 }
 
 /* ---- subscribing and unsubscribing ---- */
 
 /* Replace the inbox's subscription to a chat with an idle watcher. Returns false if the chat is
  * loading, has an update to push, or has just changed. */
-static bool seat_rest(struct seat *seat)
+static bool seat_release_idle(struct seat *seat)
 {
     const struct room *room = seat->room;
     struct person_chat *chat = person_chat_find(seat->session->person, room_chat(room));
@@ -224,19 +227,19 @@ static bool seat_rest(struct seat *seat)
                  seat->pending.load != NULL || room->change.torn;
     if (waits || !seat_is_known(seat) || chat == NULL) return false;
     /* Keep the chat loaded during a group call, to detect when the last participant leaves. */
-    if (meeting_on(room)) return false;
-    if (!bell_rest(chat, &room->head, mentions_are_none(seat))) return false;
+    if (meeting_is_active(room)) return false;
+    if (!watch_idle_chat(chat, &room->head, mentions_are_none(seat))) return false;
     inbox_list(seat, false);
     return true;
 }
 
 /* Evict the least recently used subscription that can be released. Returns false if none was
  * found. */
-static bool seat_yield(struct session *session)
+static bool seat_evict(struct session *session)
 {
     struct seat *seat = session->inbox.listed;
-    for (unsigned i = 0; i < YIELD_LOOK && seat != NULL; i++, seat = seat->inbox.next) {
-        if (!seat_rest(seat)) continue;
+    for (unsigned i = 0; i < EVICT_SCAN_MAX && seat != NULL; i++, seat = seat->inbox.next) {
+        if (!seat_release_idle(seat)) continue;
         seats_look(session);
         return true;
     }
@@ -245,26 +248,26 @@ static bool seat_yield(struct session *session)
 
 /* Release the subscriptions to idle chats, unless an `inbox` request is pending. Chats in slow mode
  * stay subscribed, because their cached state tracks when each member last wrote. */
-static void seats_rest(struct session *session)
+static void seats_release_idle(struct session *session)
 {
     uint64_t now_ms = env_now_ms(session->worker->env);
     struct seat *seat = session->inbox.waiting != NULL ? NULL : session->inbox.listed, *next;
     for (; seat != NULL; seat = next) {
         next = seat->inbox.next;
         bool used = seat->inbox.awake_ms > now_ms || seat->following.on || seat->holds > 0;
-        if (!used && seat->room->about.rules.pace_s == 0) (void)seat_rest(seat);
+        if (!used && seat->room->about.rules.pace_s == 0) (void)seat_release_idle(seat);
     }
 }
 
-static void listed_seat(struct session *session, struct slice chat)
+static void subscribe_listed(struct session *session, struct slice chat)
 {
     struct person_chat *known = person_chat_find(session->person, chat);
     struct seat *seat = seat_take_summary(session, chat);
     if (seat == NULL) {
-        (void)bell_rest(known, NULL, false);
+        (void)watch_idle_chat(known, NULL, false);
         return;
     }
-    mentions_none(seat, known->unmentioned ? known->bell->last : 0);
+    mentions_none(seat, known->unmentioned ? known->watcher->last : 0);
     inbox_list(seat, true);
     inbox_dirty(seat);
 }
@@ -278,9 +281,9 @@ void seating_take(struct session *session, struct slice chat)
     }
     /* Evict subscriptions to stay within SESSION_CHATS_MAX. The limit is exceeded temporarily if
      * all the other chats are loading or have updates to push. */
-    while (session->inbox.listed_count >= SESSION_CHATS_MAX && seat_yield(session))
+    while (session->inbox.listed_count >= SESSION_CHATS_MAX && seat_evict(session))
         ;
-    listed_seat(session, chat);
+    subscribe_listed(session, chat);
 }
 
 void seating_want(struct session *session, struct slice chat)
@@ -305,8 +308,8 @@ void seating_add(struct session *session, struct person_chat *chat)
      * chat. */
     bool known = told->parts_count > 0 && chat->version <= told->listed;
     if (session->inbox.listed_count < SESSION_CHATS_MAX && !known)
-        listed_seat(session, name);
-    else if (bell_rest(chat, NULL, false) && chat->bell->version != 0 &&
+        subscribe_listed(session, name);
+    else if (watch_idle_chat(chat, NULL, false) && chat->watcher->version != 0 &&
              client_missed(session, chat))
         seating_take(session, name);
 }
@@ -314,7 +317,7 @@ void seating_add(struct session *session, struct person_chat *chat)
 static void seats_fired(struct env_timer *timer)
 {
     struct session *session = CONTAINER_OF(timer, struct session, seats.timer);
-    seats_rest(session);
+    seats_release_idle(session);
     seats_prune(session);
     if (session->seats.by_chat != NULL) seats_look(session);
 }
@@ -332,12 +335,12 @@ static void seating_fired(struct env_timer *timer)
     struct inbox *inbox = CONTAINER_OF(seating, struct inbox, seating);
     struct session *session = CONTAINER_OF(inbox, struct session, inbox);
     bool ready = inbox->waiting == NULL && session->person->loaded;
-    for (int i = 0; i < SEATING && ready && seating->on; i++) {
+    for (int i = 0; i < BATCH_CHATS && ready && seating->on; i++) {
         seating->last = person_chat_next(session->person, seating->last);
         seating->on = seating->last != NULL;
         if (seating->on) seating_add(session, seating->last);
     }
-    if (seating->on) env_timer_start(session->worker->env, timer, ready ? SEATING_MS : WAIT_MS);
+    if (seating->on) env_timer_start(session->worker->env, timer, ready ? BATCH_MS : WAIT_MS);
 }
 
 void seating_open(struct session *session)
@@ -353,7 +356,7 @@ void seating_close(struct session *session)
     position_free(&seating->asked);
 }
 
-bool seating_waits(struct session *session, struct person_chat *chat)
+bool seating_defers(struct session *session, struct person_chat *chat)
 {
     struct seating *seating = &session->inbox.seating;
     if (chat->person->loaded) {
@@ -364,7 +367,7 @@ bool seating_waits(struct session *session, struct person_chat *chat)
     if (session->inbox.waiting == NULL) return false;
     seating->on = true;
     seating->last = NULL;
-    env_timer_start(session->worker->env, &seating->timer, SEATING_MS);
+    env_timer_start(session->worker->env, &seating->timer, BATCH_MS);
     return true;
 }
 
@@ -376,7 +379,7 @@ void seating_left(struct session *session, const struct person_chat *chat)
     if (seating->last == chat) seating->last = NULL;
 }
 
-void seating_asked(struct session *session, const struct position *asked)
+void seating_set_position(struct session *session, const struct position *asked)
 {
     struct seating *seating = &session->inbox.seating;
     if (seating->on && seating->asked.parts_count == 0) position_copy(&seating->asked, asked);

@@ -25,11 +25,11 @@ struct session;
 struct worker;
 
 /* A lightweight watcher of an idle chat. Only seating.c writes it. */
-struct bell {
+struct idle_watcher {
     struct table_link link; /* In the worker's table of idle watchers, keyed by chat. */
     struct worker *worker;
-    struct client_tail *tail;    /* Open while `resting` is not empty. */
-    struct person_chat *resting; /* The users to resubscribe when the chat changes. */
+    struct client_tail *tail;    /* Open while `waiters` is not empty. */
+    struct person_chat *waiters; /* The users to resubscribe when the chat changes. */
     uint64_t version;            /* The chat's last seen version; 0 if unknown. */
     seq_t last;                  /* The chat's last event at `version`. */
     index_t index;               /* The commit index of `version`. */
@@ -46,8 +46,8 @@ struct person_chat {
      * seating.c writes the others. */
     struct table_link link;
     struct person *person;
-    struct bell *bell; /* The chat's idle watcher, which also stores its name. */
-    /* Links in the watcher's `resting` list. `at` is NULL if the chat is not in that list. */
+    struct idle_watcher *watcher; /* The chat's idle watcher, which also stores its name. */
+    /* Links in the watcher's `waiters` list. `at` is NULL if the chat is not in that list. */
     struct person_chat *next, **at;
     uint64_t version : 63;    /* The version of the chat's entry in the user's list. */
     uint64_t unmentioned : 1; /* The user has no unread mentions up to the watcher's `last`. */
@@ -55,7 +55,7 @@ struct person_chat {
 
 static inline struct slice person_chat_name(const struct person_chat *chat)
 {
-    return (struct slice){chat->bell->chat, chat->bell->chat_len};
+    return (struct slice){chat->watcher->chat, chat->watcher->chat_len};
 }
 
 /* Per-session state. Only seating.c writes it. */
@@ -66,9 +66,10 @@ struct seating {
     struct position asked;    /* The position at which the first inbox page was built. */
 };
 
-/* Call bell_join when a chat enters a user's list, and bell_leave when it is removed. */
-void bell_join(struct worker *worker, struct person_chat *chat, struct slice name);
-void bell_leave(struct person_chat *chat);
+/* Call idle_watcher_join when a chat enters a user's list, and idle_watcher_leave when it is
+ * removed. */
+void idle_watcher_join(struct worker *worker, struct person_chat *chat, struct slice name);
+void idle_watcher_leave(struct person_chat *chat);
 
 /* Initialize the timer that releases a new connection's idle subscriptions and frees unused
  * ones. */
@@ -78,14 +79,14 @@ void seating_close(struct session *session); /* Call when the session ends. */
 
 /* Call when a chat enters the user's list. Returns true if subscribing to the chat or watching it
  * is deferred until the first inbox page has been sent. */
-bool seating_waits(struct session *session, struct person_chat *chat);
+bool seating_defers(struct session *session, struct person_chat *chat);
 /* Subscribe the session to a chat in its user's list. The chat only gets an idle watcher if the
  * client is up to date on it, or if the session already has SESSION_CHATS_MAX subscriptions. */
 void seating_add(struct session *session, struct person_chat *chat);
 /* Call when a chat is removed from the user's list. */
 void seating_left(struct session *session, const struct person_chat *chat);
 /* Record the position at which an inbox page is built. */
-void seating_asked(struct session *session, const struct position *asked);
+void seating_set_position(struct session *session, const struct position *asked);
 
 /* Subscribe the session to a chat in its user's list, evicting the least recently used subscription
  * if necessary. */

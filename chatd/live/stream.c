@@ -31,7 +31,7 @@ static bool resume(json_t *pos, struct slice last)
 }
 
 /* Build the arguments of `hello`. Returns NULL and sets *fault if the request is invalid. */
-static json_t *hello_of(const struct visitor *visitor, struct slice fields, struct slice last,
+static json_t *hello_of(const struct http_caller *visitor, struct slice fields, struct slice last,
                         struct fault *fault)
 {
     struct buf line = {0};
@@ -41,7 +41,7 @@ static json_t *hello_of(const struct visitor *visitor, struct slice fields, stru
     CHECK(hello != NULL); /* frame_line has just parsed it. */
     json_object_set_new(hello, "v", json_pack("[i, i]", 1, 1));
     json_object_del(hello, "tok");
-    if (visitor->kind == VISIT_TOKEN)
+    if (visitor->kind == CALLER_TOKEN)
         json_object_set_new(hello, "tok", json_stringn(visitor->token.data, visitor->token.len));
     json_object_set_new(hello, "dev", json_stringn(visitor->device.data, visitor->device.len));
     json_object_set_new(hello, "ua", json_stringn(visitor->agent.data, visitor->agent.len));
@@ -52,8 +52,8 @@ static json_t *hello_of(const struct visitor *visitor, struct slice fields, stru
     return NULL;
 }
 
-void stream_ask(struct worker *worker, struct request *request, const struct visitor *visitor,
-                struct slice fields, struct slice last)
+void event_stream_start(struct worker *worker, struct request *request,
+                        const struct http_caller *visitor, struct slice fields, struct slice last)
 {
     struct fault fault = {.kind = FAULT_NOLEADER};
     json_t *hello = worker->stop.under_way ? NULL : hello_of(visitor, fields, last, &fault);

@@ -14,8 +14,8 @@ struct session;
 /* Answer `request` with an event stream. `fields` holds the arguments of hello as JSON, without
  * credentials. `last` is the Last-Event-ID of an earlier stream with the same fields, or a NULL
  * slice. */
-void stream_ask(struct worker *worker, struct request *request, const struct visitor *visitor,
-                struct slice fields, struct slice last);
+void event_stream_start(struct worker *worker, struct request *request,
+                        const struct http_caller *visitor, struct slice fields, struct slice last);
 /* Transport callback: append the stream's current event id to `out`. */
 void stream_position(void *session, struct buf *out);
 

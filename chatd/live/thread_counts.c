@@ -88,7 +88,7 @@ static void load(struct seat *seat, seq_t floor)
                                             .done = loaded};
     seat->threads.asking = true;
     seat->threads.stale = false;
-    replies_ask(&loading->query);
+    replies_query_start(&loading->query);
 }
 
 bool thread_counts_ready(struct seat *seat, bool old_replies)

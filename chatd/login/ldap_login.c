@@ -27,8 +27,8 @@ static int create(struct rpc *rpc, const struct managed_entry *entry,
 
 /* Find or create the account, and update it from `entry`. A deactivated account is not reactivated
  * here, because the periodic LDAP sync may have deactivated it based on newer data than `entry`. */
-static int provide_account(struct rpc *rpc, const struct managed_entry *entry,
-                           struct managed_account *account)
+static int provision_account(struct rpc *rpc, const struct managed_entry *entry,
+                             struct managed_account *account)
 {
     bool created = false;
     int err = ERR_REJECTED;
@@ -63,7 +63,7 @@ int ldap_log_in(struct rpc *rpc)
     struct slice browser = err == 0 ? browser_known(rpc, slice_str(account.user)) : slice_str("");
     err = ldap_check_password(rpc, person, browser, arg_text(rpc->args, "password"));
     const struct managed_entry entry = sync_entry(settings, person);
-    if (err == 0) err = provide_account(rpc, &entry, &account);
+    if (err == 0) err = provision_account(rpc, &entry, &account);
     if (err != 0) return err;
 
     struct db_txn *txn = account_txn(rpc->task, slice_str(account.user));

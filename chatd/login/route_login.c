@@ -77,15 +77,15 @@ static int log_in(struct rpc *rpc, struct slice login)
     int err = login_find(rpc->task, login, &guess.user);
     if (err != 0 && err != ERR_NOT_FOUND) return err;
     if (err == 0) guess.browser = browser_known(rpc, guess.user);
-    bool stranger = guess.browser.len == 0;
-    if (stranger && !rate_login(rpc->worker, rpc->address, login, &fault))
+    bool new_browser = guess.browser.len == 0;
+    if (new_browser && !rate_login(rpc->worker, rpc->address, login, &fault))
         return rpc_refuse(rpc, fault);
 
     if (err == 0) err = throttle_count(rpc->task, &guess);
     bool throttled = guess.after_ms > 0;
     /* This browser has logged in to the account before, so it is safe to reveal that the account
      * exists. */
-    if (throttled && !stranger)
+    if (throttled && !new_browser)
         return rpc_refuse(rpc, (struct fault){.kind = FAULT_RATE, .after_ms = guess.after_ms});
     if (err == 0 || err == ERR_NOT_FOUND || throttled) err = verify(rpc, &guess);
     if (err == ERR_NOT_FOUND) return try_directory(rpc, &guess);
@@ -100,7 +100,8 @@ static int log_in(struct rpc *rpc, struct slice login)
         (struct browser_login){.how = "by a password", .otp = arg_text(rpc->args, "otp")});
     /* ERR_PERM means that the password was correct but a later check failed, so refund that attempt
      * too. Wrong one-time codes have their own throttle. */
-    if (stranger && (err == 0 || err == ERR_PERM)) rate_succeeded(rpc->worker, rpc->address, login);
+    if (new_browser && (err == 0 || err == ERR_PERM))
+        rate_succeeded(rpc->worker, rpc->address, login);
     if (err != 0) return err;
     out_key_string(rpc->reply, "user", guess.user);
     return 0;

@@ -21,14 +21,14 @@ enum {
 
 /* ---- addresses ---- */
 
-/* Count the leading bytes that are alphanumeric, non-ASCII or listed in `signs`. This is enough for
- * the address syntax of RFC 5321, section 4.1.2, except quoted strings, which are too rare to
- * support. */
-static size_t letters(const char *at, const char *end, const char *signs)
+/* Count the leading bytes that are alphanumeric, non-ASCII or listed in `punctuation`. This is
+ * enough for the address syntax of RFC 5321, section 4.1.2, except quoted strings, which are too
+ * rare to support. */
+static size_t count_allowed(const char *at, const char *end, const char *punctuation)
 {
     const char *from = at;
     while (at < end && ((unsigned char)*at >= 0x80 || is_alnum(*at) ||
-                        (*at != '\0' && strchr(signs, *at) != NULL)))
+                        (*at != '\0' && strchr(punctuation, *at) != NULL)))
         at++;
     return (size_t)(at - from);
 }
@@ -37,10 +37,10 @@ bool mail_address_valid(struct slice text)
 {
     if (text.len == 0 || text.len > MAIL_ADDRESS_BYTES_MAX) return false;
     const char *name = text.data, *end = name + text.len;
-    size_t name_len = letters(name, end, ".!#$%&'*+/=?^_`{|}~-");
+    size_t name_len = count_allowed(name, end, ".!#$%&'*+/=?^_`{|}~-");
     const char *host = name + name_len + 1;
     return name_len > 0 && name_len <= NAME_BYTES_MAX && host < end && host[-1] == '@' &&
-           *host != '-' && letters(host, end, ".-") == (size_t)(end - host);
+           *host != '-' && count_allowed(host, end, ".-") == (size_t)(end - host);
 }
 
 /* Unquote a display name. Inside quotes, a backslash escapes the next character. */
@@ -167,7 +167,7 @@ static void put_quoted(struct buf *out, const char *text)
 static void put_display_name(struct buf *out, const char *name)
 {
     struct slice left = slice_str(name);
-    if (letters(name, name + left.len, " -") == left.len && text_plain(name)) {
+    if (count_allowed(name, name + left.len, " -") == left.len && text_plain(name)) {
         buf_printf(out, " %s ", name);
         return;
     }

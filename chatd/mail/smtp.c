@@ -65,7 +65,7 @@ struct session {
 
 bool smtp_url_valid(const char *url)
 {
-    return url_place(url, "smtp") != URL_NOWHERE;
+    return url_locality(url, "smtp") != URL_INVALID;
 }
 
 static enum smtp_outcome fail(struct smtp_result *result, enum smtp_stage stage, const char *cause)
@@ -184,8 +184,9 @@ static void set_connection_options(CURL *curl, struct session *session)
     curl_easy_setopt(curl, CURLOPT_URL, session->submission->url.data);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
     curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    curl_easy_setopt(curl, CURLOPT_USE_SSL,
-                     (long)(url_place(url, "smtp") == URL_HERE ? CURLUSESSL_NONE : CURLUSESSL_ALL));
+    curl_easy_setopt(
+        curl, CURLOPT_USE_SSL,
+        (long)(url_locality(url, "smtp") == URL_LOCAL ? CURLUSESSL_NONE : CURLUSESSL_ALL));
     authorities_use(curl);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L); /* Do not wait for a name server that hangs. */

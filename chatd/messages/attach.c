@@ -9,7 +9,7 @@ struct attachment {
     struct file file;
     /* ERR_NOT_FOUND or ERR_REJECTED if the file is missing or the sender may not use it. */
     int err;
-    struct errand errand;
+    struct internal_request internal;
     struct task *task;
 };
 
@@ -55,9 +55,9 @@ static void read_files(struct task *task, struct attachments *files)
     }
 }
 
-static void access_checked(struct errand *errand, const struct reply *reply)
+static void access_checked(struct internal_request *internal, const struct reply *reply)
 {
-    struct attachment *one = CONTAINER_OF(errand, struct attachment, errand);
+    struct attachment *one = CONTAINER_OF(internal, struct attachment, internal);
     if (reply->status != 200) one->err = reply->status == 404 ? ERR_NOT_FOUND : ERR_BUSY;
     task_wake(one->task, 0);
 }
@@ -65,16 +65,16 @@ static void access_checked(struct errand *errand, const struct reply *reply)
 /* Check that the sender may download each file in this chat, unless they uploaded it here. */
 static void check_access(struct task *task, const struct send *send, struct attachments *files)
 {
-    struct file_wanted wanted = {.user = send_user(send), .chat = send_chat(send)};
+    struct file_get_args wanted = {.user = send_user(send), .chat = send_chat(send)};
     unsigned asked = 0;
     for (struct attachment *one = files->all; one < files->all + files->count; one++) {
         if (one->err != 0) continue;
         if (slice_equal(one->file.chat, wanted.chat) && file_owned(&one->file, wanted.user))
             continue;
         one->task = task;
-        one->errand.done = access_checked;
+        one->internal.done = access_checked;
         wanted.id = one->id;
-        file_get_ask(send->call.worker, &one->errand, &wanted);
+        file_get_start(send->call.worker, &one->internal, &wanted);
         asked++;
     }
     (void)task_wait_all(task, asked);

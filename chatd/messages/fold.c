@@ -15,9 +15,9 @@
 
 void fold_add(struct fold *fold, const struct record_view *record)
 {
-    if (fold->count == fold->room) {
-        fold->room = fold->room == 0 ? 64 : 2 * fold->room;
-        fold->events = mem_resize(fold->events, fold->room * sizeof(fold->events[0]));
+    if (fold->count == fold->capacity) {
+        fold->capacity = fold->capacity == 0 ? 64 : 2 * fold->capacity;
+        fold->events = mem_resize(fold->events, fold->capacity * sizeof(fold->events[0]));
     }
     fold->events[fold->count++] =
         (struct fold_event){.record = *record, .reactions.message = record->seq, .known = true};
@@ -164,8 +164,8 @@ static bool event_deleted(const struct fold *fold, const struct fold_event *even
 
 /* Append the message's current state (edit, reactions, pin and thread summary) to `out`, which
  * holds the event's JSON without its closing brace. */
-static void about_write(const struct fold *fold, const struct fold_event *event, bool deleted,
-                        struct slice user, struct buf *out)
+static void write_folded_fields(const struct fold *fold, const struct fold_event *event,
+                                bool deleted, struct slice user, struct buf *out)
 {
     const struct record_view *edit = record_find(fold, event->edit);
     const struct record_view *pin = record_find(fold, event->pin);
@@ -189,8 +189,8 @@ static void about_write(const struct fold *fold, const struct fold_event *event,
 }
 
 /* Write one event as JSON to `out`, which must be empty. */
-static void event_tell(const struct fold *fold, const struct fold_event *event, struct slice chat,
-                       struct slice user, bool folded, struct buf *out)
+static void write_event(const struct fold *fold, const struct fold_event *event, struct slice chat,
+                        struct slice user, bool folded, struct buf *out)
 {
     struct record_view record = event->record;
     bool deleted = event_deleted(fold, event);
@@ -199,7 +199,7 @@ static void event_tell(const struct fold *fold, const struct fold_event *event, 
     if (!event_write(out, chat, &record, own) || !folded) return;
     if (record.kind != EVENT_MSG && !deleted) return;
     out->len--;
-    about_write(fold, event, deleted, user, out);
+    write_folded_fields(fold, event, deleted, user, out);
     out_object_end(out);
     if (event->edit != 0) edited_origin_rename(out, 0);
 }
@@ -208,23 +208,23 @@ struct fold_result fold_write(const struct fold *fold, struct slice chat, struct
                               bool folded, struct buf *out)
 {
     struct buf *texts = mem_zero((fold->count + 1) * sizeof(*texts));
-    struct fold_result told = {0};
+    struct fold_result result = {0};
     size_t bytes = 0;
-    for (; told.count < fold->count; told.count++) {
-        const struct fold_event *event = event_at(fold, told.count);
-        if (told.count >= fold->kept_min && !event->known) break;
-        event_tell(fold, event, chat, user, folded, &texts[told.count]);
-        bytes += texts[told.count].len;
-        if (told.count >= fold->kept_min && bytes > FOLD_TEXT_BYTES) break;
+    for (; result.count < fold->count; result.count++) {
+        const struct fold_event *event = event_at(fold, result.count);
+        if (result.count >= fold->kept_min && !event->known) break;
+        write_event(fold, event, chat, user, folded, &texts[result.count]);
+        bytes += texts[result.count].len;
+        if (result.count >= fold->kept_min && bytes > FOLD_TEXT_BYTES) break;
     }
-    for (unsigned i = 0; i < told.count; i++) {
-        unsigned at = fold->back ? told.count - 1 - i : i;
-        told.last = event_at(fold, at)->record.seq;
-        if (i == 0) told.first = told.last;
+    for (unsigned i = 0; i < result.count; i++) {
+        unsigned at = fold->back ? result.count - 1 - i : i;
+        result.last = event_at(fold, at)->record.seq;
+        if (i == 0) result.first = result.last;
         if (texts[at].len > 0) out_raw(out, buf_bytes(&texts[at]));
     }
     for (unsigned i = 0; i < fold->count; i++)
         buf_free(&texts[i]);
     free(texts);
-    return told;
+    return result;
 }

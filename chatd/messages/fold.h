@@ -40,7 +40,7 @@ struct fold {
     unsigned count;
 
     /* Private. */
-    unsigned room;
+    unsigned capacity;
     struct buf seqs;
     struct record_view *records; /* The edits and pins, sorted by seq. */
     unsigned records_count;

@@ -112,7 +112,7 @@ static bool take_event(struct page *page, const struct record_view *record, bool
 /* Add the events that one query returned. Returns whether another read is needed. */
 static bool take_events(struct page *page, const struct store_query *query, unsigned goal)
 {
-    bool down = query->backwards, hungry = true;
+    bool down = query->backwards, wants_more = true;
     seq_t last = query->head.last, to = page->request->to;
     if (page->fold.head == 0) { /* The page shows the chat as of its first read. */
         page->fold.head = last;
@@ -130,12 +130,12 @@ static bool take_events(struct page *page, const struct store_query *query, unsi
         page->low = page->high - 1;
         page->at_ms = 0;
     }
-    while (hungry && next_record(&rows, &record))
-        hungry = take_event(page, &record, down, goal);
-    if (hungry && down && query->number < page->low) page->low = query->number;
-    if (hungry && !down) advance_to(page, query->number);
+    while (wants_more && next_record(&rows, &record))
+        wants_more = take_event(page, &record, down, goal);
+    if (wants_more && down && query->number < page->low) page->low = query->number;
+    if (wants_more && !down) advance_to(page, query->number);
     if (page->high < page->bottom) page->high = page->bottom;
-    return hungry && (down ? page->low >= page->bottom : page->high <= page->top);
+    return wants_more && (down ? page->low >= page->bottom : page->high <= page->top);
 }
 
 /* Whether to stop at cold history, which may be slow or unavailable. A backward page stops there if
@@ -404,7 +404,7 @@ static void exclude_unwritten(struct page *page, const struct fold_result *writt
         page->high = written->last + 1;
 }
 
-static void write_answer(const struct page *page, const struct buf *events, struct buf *out)
+static void write_response(const struct page *page, const struct buf *events, struct buf *out)
 {
     bool before = page->low >= page->bottom, after = page->high <= page->top;
     out_key(out, "ev");
@@ -450,7 +450,7 @@ int hist_fold(struct rpc *rpc, struct hist_request request)
             continue;
         }
         exclude_unwritten(page, &written);
-        write_answer(page, events, rpc->reply);
+        write_response(page, events, rpc->reply);
         return 0;
     }
 }

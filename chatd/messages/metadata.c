@@ -67,10 +67,10 @@ void mentions_read(struct args *args, const struct value *list, struct mentions 
 
 static void media_read(struct args *args, const struct value *list, struct buf *out)
 {
-    bool sound = value_is(list, VALUE_ARRAY) && value_count(list) <= MEDIA_MAX;
-    for (const struct value *item = NULL; sound && (item = value_next(list, item)) != NULL;)
-        sound = value_is(item, VALUE_OBJECT);
-    if (sound && list->text.len <= MEDIA_BYTES_MAX)
+    bool valid = value_is(list, VALUE_ARRAY) && value_count(list) <= MEDIA_MAX;
+    for (const struct value *item = NULL; valid && (item = value_next(list, item)) != NULL;)
+        valid = value_is(item, VALUE_OBJECT);
+    if (valid && list->text.len <= MEDIA_BYTES_MAX)
         out_key_raw(out, "media", list->text);
     else
         args_refuse(args, "media", "must be an array of at most 10 objects, 16384 bytes in total");

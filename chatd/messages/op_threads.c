@@ -98,7 +98,7 @@ static int load_unread(struct rpc *rpc, const struct followed threads[], unsigne
                                                     .user = rpc->user,
                                                     .done = unread_loaded},
                                           .task = rpc->task};
-        replies_ask(&unread[i]->query);
+        replies_query_start(&unread[i]->query);
         asked++;
     }
     return task_wait_all(rpc->task, asked);

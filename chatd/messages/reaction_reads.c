@@ -11,9 +11,9 @@
 enum {
     /* A message with at least this many cached reactions is read separately. A shared query would
      * list all of them again, which costs about as much as an extra round of queries. */
-    MANY = 200,
+    MANY_REACTIONS = 200,
     /* The work limit for one reactions_read. Each reaction counts as 1, and each read_round as
-     * MANY. */
+     * MANY_REACTIONS. */
     WORK_MAX = 16000,
     CACHED_NS = 200, /* The charge to the user's work budget for scanning one cached reaction. */
     READ_BYTES = 768 * 1024,
@@ -85,7 +85,7 @@ static int read_round(const struct reaction_reader *reader,
         if (target != NULL) reactions_add(target->list, &record);
         if (record.payload.len > LONG_BODY_BYTES) progress->long_bytes += record.payload.len;
     }
-    progress->work += MANY + query.rows_count;
+    progress->work += MANY_REACTIONS + query.rows_count;
     progress->stalled = count == 1 && reactions_last(messages[0]->list) == before;
     task_free_since(reader->task, mark);
     return err;
@@ -112,7 +112,8 @@ int reactions_read(const struct reaction_reader *reader, struct message_reaction
         task_defer(reader->task, release, one->list);
         budget_charge(budgets_payer(room->rooms->budgets),
                       (uint64_t)reactions_added(one->list) * CACHED_NS);
-        if (!reactions_complete(one) && reactions_added(one->list) < MANY) few[few_count++] = one;
+        if (!reactions_complete(one) && reactions_added(one->list) < MANY_REACTIONS)
+            few[few_count++] = one;
     }
     int err = few_count > 1 ? read_round(reader, few, few_count, &progress) : 0;
     /* Reset the count, so that long reactions to other messages cannot keep the first message from

@@ -7,7 +7,7 @@
 #include "chatd/db/audit.h"
 
 /* Deliver the response and free the send. This is the last step of every send. */
-static void deliver_answer(struct sending *sending)
+static void deliver_response(struct sending *sending)
 {
     struct send *send = CONTAINER_OF(sending, struct send, sending);
     if (send->call.session != NULL && send->answer.len > 0)
@@ -32,7 +32,7 @@ struct send *send_create(struct session *session, struct op_id id, const struct 
     struct send *send = mem_alloc(sizeof(*send) + bytes);
     memset(send, 0, sizeof(*send));
     call_begin(&send->call, session, id);
-    send->sending.tell = deliver_answer;
+    send->sending.tell = deliver_response;
     send->sender.internal = session->errand;
     send->user_len = session->who.user_len;
     send->producer_len = (uint8_t)session_producer(session, send->producer).len;
@@ -67,7 +67,7 @@ static void step_main(struct task *task, void *arg)
     step->run(task, step->send);
 }
 
-static void step_placed(struct budget_waiter *place)
+static void step_admitted(struct budget_waiter *place)
 {
     struct step *step = CONTAINER_OF(place, struct step, place);
     task_start(step->task, step_main, step);
@@ -83,23 +83,23 @@ void send_run(struct send *send, void (*run)(struct task *task, struct send *sen
     *step = (struct step){.task = task, .send = send, .run = run};
     task->nested = send->sender.internal;
     budget_take(send->sender.internal ? NULL : budgets_payer(&worker->budgets), POOL_REQUESTS,
-                &step->place, step_placed);
+                &step->place, step_admitted);
 }
 
 /* ---- sending the response ---- */
 
 /* Log the result and queue the response. Responses go out in the order in which the requests
  * arrived. `fault` is NULL on success. */
-static void queue_answer(struct send *send, const struct fault *fault)
+static void queue_response(struct send *send, const struct fault *fault)
 {
     struct seat *seat = send_seat(send);
     int result = fault == NULL ? 0 : fault->kind == FAULT_UNKNOWN ? ERR_UNKNOWN : ERR_REJECTED;
     audit_end(send->commit.audit, result, NULL, NULL);
-    const struct answered answered = {.id = send->call.id,
-                                      .chat = send_chat(send),
-                                      .fault = fault,
-                                      .begun_us = send->call.begun_us,
-                                      .proposed_us = send->commit.proposed_us};
+    const struct request_result answered = {.id = send->call.id,
+                                            .chat = send_chat(send),
+                                            .fault = fault,
+                                            .begun_us = send->call.begun_us,
+                                            .proposed_us = send->commit.proposed_us};
     if (send->call.session != NULL) request_log_record(send->call.session, &answered);
     sends_decided(seat == NULL ? NULL : &seat->sends, &send->sending);
 }
@@ -121,14 +121,14 @@ void send_ok(struct send *send)
     out_object_end(&ok);
     if (send->call.id.given) reply_ok(&send->answer, send->call.id, buf_bytes(&ok));
     buf_free(&ok);
-    queue_answer(send, NULL);
+    queue_response(send, NULL);
 }
 
 void send_refuse(struct send *send, const struct fault *fault, bool used)
 {
     struct seat *seat = send_seat(send);
     struct buf more = {0};
-    if (send->sender.paced && seat != NULL)
+    if (send->sender.slow_mode_counted && seat != NULL)
         slow_mode_undo(seat->room, send_user(send), send_producer(send), send->n);
     /* Report the last used send number. By default, assume that the previous number is used or in
      * flight. send->n is 0 if the request's field was invalid. */
@@ -141,7 +141,7 @@ void send_refuse(struct send *send, const struct fault *fault, bool used)
     }
     reply_err(&send->answer, send->call.id, fault, buf_bytes(&more));
     buf_free(&more);
-    queue_answer(send, fault);
+    queue_response(send, fault);
 }
 
 void send_fail(struct send *send, int err)

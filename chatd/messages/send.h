@@ -37,9 +37,9 @@ enum send_refused {
 
 struct send_sender {
     enum role role;
-    bool archived;      /* The group is archived, according to the cached state. */
-    bool announcements; /* Only owners and admins write in the chat. */
-    bool paced;         /* This send counts against the group's slow mode. */
+    bool archived;          /* The group is archived, according to the cached state. */
+    bool announcements;     /* Only owners and admins write in the chat. */
+    bool slow_mode_counted; /* This send counts against the group's slow mode. */
     /* The server sends on the user's behalf, and a task may be waiting for the response. */
     bool internal;
     int64_t silenced_until_ms;

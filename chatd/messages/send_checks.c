@@ -151,7 +151,7 @@ struct fault send_block_fault(const struct send *send)
     struct slice a, b;
     CHECK(chat_parse(send_chat(send), &a, &b) == CHAT_DIRECT);
     if (session != NULL && session->person != NULL &&
-        (block_known(session->person, a) || block_known(session->person, b)))
+        (block_contains(session->person, a) || block_contains(session->person, b)))
         return (struct fault){.kind = FAULT_DENIED,
                               .msg = "you have blocked this user: unblock them to send a message"};
     return (struct fault){.kind = FAULT_DENIED, .msg = "you cannot send messages to this user"};

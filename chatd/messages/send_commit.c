@@ -138,7 +138,7 @@ static void propose(struct sending *sending)
     client_txn(send->call.worker->client, &send->commit.request);
 }
 
-static void propose_in_turn(struct send *send, struct seat *seat)
+static void propose_in_order(struct send *send, struct seat *seat)
 {
     send->sending.go = propose;
     sends_ready(seat == NULL ? NULL : &seat->sends, &send->sending);
@@ -154,7 +154,7 @@ static void propose_after_read(struct client_query *request, int err)
     }
     send->commit.withheld = err == ERR_REJECTED;
     if (seat != NULL) seat->sends.plain = err == 0;
-    propose_in_turn(send, seat);
+    propose_in_order(send, seat);
 }
 
 /* Whether to ask the log store if the chat is encrypted. The cached chat state may be stale, and a
@@ -177,7 +177,7 @@ void send_commit(struct send *send)
     if (plain && !send->commit.withheld && may_have_missed_encryption(send, seat))
         read_encryption(send, propose_after_read);
     else
-        propose_in_turn(send, seat);
+        propose_in_order(send, seat);
 }
 
 /* ---- the outcome ---- */
@@ -199,7 +199,7 @@ static bool is_compared_here(const struct send *send)
            (send->mentions.groups_count > 0 && !is_reencrypted(send));
 }
 
-static bool repeats(const struct send *send, const struct record_view *record)
+static bool matches_stored(const struct send *send, const struct record_view *record)
 {
     struct record_view own = send_record(send);
     own.flags = record_flags(send);
@@ -221,7 +221,7 @@ static void duplicate_read(struct client_query *request, int err)
     if (err == ERR_RESET || (err == ERR_COLD && request->query.hot_only)) {
         send->commit.trimmed = true;
         send_ok(send);
-    } else if (found && is_compared_here(send) && !repeats(send, &record)) {
+    } else if (found && is_compared_here(send) && !matches_stored(send, &record)) {
         refuse_reused(send);
     } else if (!found || record.seq != send->commit.outcome.last) {
         send_fail(send, ERR_UNKNOWN); /* The client will retry. */

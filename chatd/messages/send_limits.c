@@ -29,7 +29,7 @@ static bool has_own_limit(const struct send *send)
            client_level(send->call.worker->client) >= LEVEL_DEPENDENTS;
 }
 
-static bool undoes(const struct send *send)
+static bool is_removal(const struct send *send)
 {
     struct record_view record = send_record(send);
     return record.payload.len > 0 && !reaction_on(event_body(&record));
@@ -39,9 +39,9 @@ uint32_t send_dependents_max(const struct send *send)
 {
     if (!has_own_limit(send)) return 0;
     if (send->kind == EVENT_EDIT) return EDITS_MAX;
-    if (send->kind == EVENT_PIN) return undoes(send) ? PINS_MAX + 1 : PINS_MAX;
+    if (send->kind == EVENT_PIN) return is_removal(send) ? PINS_MAX + 1 : PINS_MAX;
     if (send->commit.withdrawn != 0) return CHECKED_MAX;
-    return undoes(send) ? UNCHECKED_MAX : REACTIONS_MAX;
+    return is_removal(send) ? UNCHECKED_MAX : REACTIONS_MAX;
 }
 
 struct fault send_limit_fault(const struct send *send)
@@ -66,7 +66,7 @@ bool send_may_need_reserve(const struct send *send, const struct room *room)
 {
     return send->kind == EVENT_REACT && room->head.last >= send->re + CHECKED_FROM &&
            send->sender.role != ROLE_NONE && send->target.readable &&
-           send->target.kind == EVENT_MSG && has_own_limit(send) && undoes(send);
+           send->target.kind == EVENT_MSG && has_own_limit(send) && is_removal(send);
 }
 
 struct send_read {

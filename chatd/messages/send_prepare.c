@@ -75,7 +75,7 @@ static int find_old_dm(struct task *task, struct send *send)
 /* Do the writes that must come first, and then commit the send. Before an event is erased, preserve
  * a copy if a legal hold requires it. Before a reply, add the thread's new followers, unless the
  * user may not reply. */
-static void write_ahead(struct task *task, struct send *send)
+static void write_prerequisites(struct task *task, struct send *send)
 {
     bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE;
     seq_t erased = deletes ? send->re : send->commit.withdrawn;
@@ -221,7 +221,7 @@ static void look_up(struct task *task, struct send *send)
     if (err == 0) err = drop_old_role(task, send);
     if (err == 0) err = audit_deletion(task, send);
     if (err == 0)
-        write_ahead(task, send);
+        write_prerequisites(task, send);
     else
         fail_unsent(send, err);
 }
@@ -247,8 +247,8 @@ static int check_limits(struct send *send, struct room *room, struct fault *faul
             MENTION_ALL_MEMBERS_MAX);
     if (send->kind != EVENT_MSG || send->sender.role >= ROLE_ADMIN) return 0;
     uint32_t after_ms = slow_mode_check(room, send_user(send), send_producer(send), send->n);
-    send->sender.paced = after_ms == 0;
-    if (send->sender.paced) return 0;
+    send->sender.slow_mode_counted = after_ms == 0;
+    if (send->sender.slow_mode_counted) return 0;
     (void)fault_set(fault, FAULT_RATE, "slow mode is on: members can send one message every %u s",
                     room->about.rules.pace_s);
     fault->after_ms = after_ms;
@@ -300,7 +300,7 @@ static void room_loaded(struct room_waiter *waiter, int err)
     if (!target_known || (send->sender.announcements && !has_permission(send, seat->room)))
         send_run(send, look_up);
     else if (send->thread != 0 || send->kind == EVENT_DEL)
-        send_run(send, write_ahead);
+        send_run(send, write_prerequisites);
     else if (send->mentions.online && send->sender.role != ROLE_NONE)
         send_run(send, find_online);
     else

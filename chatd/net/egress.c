@@ -31,7 +31,7 @@ static const char *const PRIVATE[] = {
 };
 static const char GLOBAL_UNICAST[] = "2000::/3";
 /* Prefixes with an IPv4 address in the last 32 bits: NAT64 (RFC 6052) and "IPv4-compatible". */
-static const char *const CARRIERS[] = {"64:ff9b::/96", "::/96"};
+static const char *const IPV4_EMBEDDING[] = {"64:ff9b::/96", "::/96"};
 
 const struct egress EGRESS_ALL = {.networks_count = 1}; /* A zeroed network is ::/0. */
 
@@ -57,7 +57,7 @@ static bool is_public(const uint8_t address[16])
            text_has(GLOBAL_UNICAST, address);
 }
 
-static bool is_named(const struct egress *reach, const uint8_t address[16])
+static bool is_listed(const struct egress *reach, const uint8_t address[16])
 {
     for (size_t i = 0; i < reach->networks_count; i++)
         if (network_has(&reach->networks[i], address)) return true;
@@ -76,8 +76,8 @@ bool egress_allows(const struct egress *reach, const struct sockaddr *address, b
     } else {
         return false;
     }
-    if (is_named(reach, bytes)) return true;
-    for (size_t i = 0; i < ARRAY_COUNT(CARRIERS); i++)
-        if (text_has(CARRIERS[i], bytes)) memcpy(bytes, IPV4_MAPPED, IPV4_MAPPED_BYTES);
-    return is_named(reach, bytes) || (!plain && is_public(bytes));
+    if (is_listed(reach, bytes)) return true;
+    for (size_t i = 0; i < ARRAY_COUNT(IPV4_EMBEDDING); i++)
+        if (text_has(IPV4_EMBEDDING[i], bytes)) memcpy(bytes, IPV4_MAPPED, IPV4_MAPPED_BYTES);
+    return is_listed(reach, bytes) || (!plain && is_public(bytes));
 }

@@ -12,7 +12,7 @@
 enum { CONNECT_MS = 3000 };
 
 struct fetch {
-    struct asker *asker; /* Created for the first request. */
+    struct transfer_pool *pool; /* Created for the first request. */
     const struct outbound_proxy *proxy;
     long left_ms;
 };
@@ -28,14 +28,14 @@ struct fetch *fetch_open(const struct outbound_proxy *proxy)
 void fetch_close(struct fetch *fetch)
 {
     if (fetch == NULL) return;
-    if (fetch->asker != NULL) asker_destroy(fetch->asker);
+    if (fetch->pool != NULL) transfer_pool_destroy(fetch->pool);
     free(fetch);
 }
 
 bool fetch_allowed(const char *url)
 {
-    enum url_place place = url_place(url, "http");
-    return place == URL_HERE || (place == URL_AWAY && starts_with(url, "https:"));
+    enum url_locality place = url_locality(url, "http");
+    return place == URL_LOCAL || (place == URL_REMOTE && starts_with(url, "https:"));
 }
 
 static int fail(char why[FETCH_WHY_BYTES], const char *reason)
@@ -59,19 +59,19 @@ int fetch_ask(struct fetch *fetch, const struct fetch_request *request, struct b
                                     .limit_ms = (uint32_t)fetch->left_ms,
                                     .bytes_max = FETCH_BYTES_MAX};
     if (request->form != NULL) http.body = slice_str(request->form);
-    struct errand errand = {.request = &http,
-                            .route = secure && !has_proxy ? ROUTE_ENVIRONMENT : ROUTE_DIRECT,
-                            .user = request->user,
-                            .password = request->password,
-                            .bearer = request->bearer,
-                            .connect_ms = CONNECT_MS};
-    if (fetch->asker == NULL) fetch->asker = asker_create();
-    asker_perform(fetch->asker, &errand);
-    fetch->left_ms -= errand.took_ms;
+    struct transfer transfer = {.request = &http,
+                                .route = secure && !has_proxy ? ROUTE_ENVIRONMENT : ROUTE_DIRECT,
+                                .user = request->user,
+                                .password = request->password,
+                                .bearer = request->bearer,
+                                .connect_ms = CONNECT_MS};
+    if (fetch->pool == NULL) fetch->pool = transfer_pool_create();
+    transfer_pool_perform(fetch->pool, &transfer);
+    fetch->left_ms -= transfer.took_ms;
     buf_append(body, buf_bytes(&http.answer));
     buf_free(&http.answer);
     if (http.status < 0) return fail(why, http.why);
-    return errand.truncated ? fail(why, "the response is too large") : http.status;
+    return transfer.truncated ? fail(why, "the response is too large") : http.status;
 }
 
 void fetch_field(struct buf *out, const char *name, struct slice value)

@@ -25,7 +25,7 @@ static enum chunks_state line_ended(struct http_chunks *chunks)
 }
 
 /* Handle one byte within a line, and return the next state. */
-static enum chunks_state line_grew(struct http_chunks *chunks, uint8_t byte)
+static enum chunks_state parse_line_byte(struct http_chunks *chunks, uint8_t byte)
 {
     int digit = hex_digit((char)byte);
     if (chunks->state == CHUNKS_SIZE && digit >= 0) {
@@ -53,7 +53,7 @@ static void read_framing(struct http_chunks *chunks, uint8_t byte)
     if (chunks->after_cr)
         chunks->state = byte == '\n' ? line_ended(chunks) : CHUNKS_MALFORMED;
     else if (byte != '\r')
-        chunks->state = line_grew(chunks, byte);
+        chunks->state = parse_line_byte(chunks, byte);
     chunks->after_cr = byte == '\r';
 }
 

@@ -26,7 +26,7 @@ struct http {
 
     bool head_only; /* The request was HEAD. */
     bool accepts_gzip;
-    bool keeps;        /* Keep the connection alive after the response. */
+    bool keep_alive;   /* Keep the connection alive after the response. */
     bool again;        /* The connection has already served a request. */
     const char *cache; /* The Cache-Control value, or NULL for the default. */
     bool wants_write;  /* An event stream is waiting for its socket to become writable. */
@@ -43,7 +43,7 @@ struct http {
     uint64_t left; /* Unread bytes of the request body, if it has a Content-Length. */
     bool chunked;  /* The body is chunked, and its end has not been read. */
     struct http_chunks chunks;
-    bool expects; /* The client is waiting for 100 Continue. */
+    bool expects_continue; /* The client is waiting for 100 Continue. */
 };
 
 /* Whether some of the request's body has not been read. */
@@ -62,17 +62,17 @@ void http_next(struct conn *conn);
  * status's default. */
 #define HTTP_ENDLESS SIZE_MAX
 #define TYPE_JSON "application/json"
-void answer_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
-                 uint32_t retry_ms);
-/* Send a response. answer_copy copies the body. answer_body borrows it, so a nonempty body must
- * live as long as conn->http. These functions may free `conn`. */
-void answer_body(struct conn *conn, int code, const char *type, const char *etag,
-                 struct slice body);
-void answer_copy(struct conn *conn, int code, const char *type, uint32_t retry_ms,
-                 struct slice body);
-void answer_write(struct conn *conn); /* Write as much as the socket accepts. */
+void response_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
+                   uint32_t retry_ms);
+/* Send a response. response_send_copy copies the body. response_send borrows it, so a nonempty body
+ * must live as long as conn->http. These functions may free `conn`. */
+void response_send(struct conn *conn, int code, const char *type, const char *etag,
+                   struct slice body);
+void response_send_copy(struct conn *conn, int code, const char *type, uint32_t retry_ms,
+                        struct slice body);
+void response_flush(struct conn *conn); /* Write as much as the socket accepts. */
 /* Write the pending output. Returns 0, LINK_LATER or LINK_DEAD. */
-MUST_CHECK ssize_t answer_some(struct conn *conn);
+MUST_CHECK ssize_t response_write_some(struct conn *conn);
 
 /* ---- transport_http.c ---- */
 /* Free the request, and return its connection or NULL. */
@@ -89,10 +89,10 @@ void pieces_polled(struct conn *conn, int events);
 
 /* ---- transport_cookie.c ---- */
 /* Save the request's login cookie in `conn`, if the request's origin may use it. */
-void cookie_take(struct conn *conn, const struct http_head *head);
+void cookie_save(struct conn *conn, const struct http_head *head);
 /* Return the temporary cookie that single sign-on uses across the redirect to the identity
  * provider. The result points into `head`. */
-struct slice cookie_trip(const struct conn *conn, const struct http_head *head);
+struct slice cookie_find_sso(const struct conn *conn, const struct http_head *head);
 
 /* ---- transport_csp.c ---- */
 #define CSP_SELF "default-src 'self'; base-uri 'none'; object-src 'none'; form-action 'self'"

@@ -17,7 +17,7 @@ enum {
     LOCATION_BYTES = 4096,
 };
 
-struct plain {
+struct http_redirect {
     struct MHD_Daemon *daemon;
     char *acme; /* The ACME webroot (owned), or NULL to serve no challenges. */
     uint16_t tls_port;
@@ -47,7 +47,7 @@ static enum MHD_Result refuse(struct MHD_Connection *connection, unsigned status
 }
 
 /* Only base64url characters are accepted in a token, which prevents path traversal. */
-static enum MHD_Result answer_challenge(const struct plain *plain,
+static enum MHD_Result answer_challenge(const struct http_redirect *plain,
                                         struct MHD_Connection *connection, const char *token)
 {
     char path[4096], text[CHALLENGE_BYTES_MAX];
@@ -69,12 +69,12 @@ static int host_bytes(const char *host)
     const char *port = strrchr(host, ':');
     if (host[bytes] != '\0' || bytes > HOST_BYTES_MAX) return 0;
     /* A colon inside brackets, as in [::1], does not start a port. */
-    bool numbered = port != NULL && strchr(port, ']') == NULL;
-    return numbered ? (int)(port - host) : (int)bytes;
+    bool has_port = port != NULL && strchr(port, ']') == NULL;
+    return has_port ? (int)(port - host) : (int)bytes;
 }
 
-static enum MHD_Result send_on(const struct plain *plain, struct MHD_Connection *connection,
-                               const char *target)
+static enum MHD_Result redirect(const struct http_redirect *plain,
+                                struct MHD_Connection *connection, const char *target)
 {
     char location[LOCATION_BYTES], port[8] = "";
     const char *host =
@@ -113,30 +113,30 @@ static enum MHD_Result request(void *arg, struct MHD_Connection *connection, con
                                const char *method, const char *version, const char *upload,
                                size_t *upload_bytes, void **target)
 {
-    const struct plain *plain = arg;
+    const struct http_redirect *plain = arg;
     (void)method;
     (void)version;
     (void)upload;
     (void)upload_bytes;
     if (plain->acme != NULL && starts_with(url, CHALLENGE))
         return answer_challenge(plain, connection, url + strlen(CHALLENGE));
-    return send_on(plain, connection, *target);
+    return redirect(plain, connection, *target);
 }
 
-int plain_create(const struct env_address *address, uint16_t tls_port, const char *acme,
-                 struct plain **out)
+int http_redirect_create(const struct env_address *address, uint16_t tls_port, const char *acme,
+                         struct http_redirect **out)
 {
     int fd, err = start_listen(address, &fd);
     if (err != 0) return err;
-    struct plain *plain = mem_zero(sizeof(*plain));
+    struct http_redirect *plain = mem_zero(sizeof(*plain));
     plain->tls_port = tls_port;
     plain->acme = acme == NULL ? NULL : mem_string(slice_str(acme));
     plain->daemon = MHD_start_daemon(
         MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_POLL, 0, NULL, NULL, request, plain,
         MHD_OPTION_LISTEN_SOCKET, fd, /* MHD closes fd. */
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)PLAIN_CONNECTIONS_MAX,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)REDIRECT_CONNECTIONS_MAX,
         MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)PER_ADDRESS_MAX,
-        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)PLAIN_SECONDS, MHD_OPTION_URI_LOG_CALLBACK,
+        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)REDIRECT_TIMEOUT_S, MHD_OPTION_URI_LOG_CALLBACK,
         target_seen, NULL, MHD_OPTION_NOTIFY_COMPLETED, request_ended, NULL, MHD_OPTION_END);
     if (plain->daemon == NULL) {
         free(plain->acme);
@@ -147,7 +147,7 @@ int plain_create(const struct env_address *address, uint16_t tls_port, const cha
     return 0;
 }
 
-void plain_destroy(struct plain *plain)
+void http_redirect_destroy(struct http_redirect *plain)
 {
     if (plain == NULL) return;
     MHD_stop_daemon(plain->daemon);

@@ -31,7 +31,7 @@ void https_destroy(struct https *https)
 /* ---- the certificate ---- */
 
 /* Move the certificate that matches `key` to the front. Returns false if none matches. */
-static bool order(STACK_OF(X509) *chain, EVP_PKEY *key)
+static bool move_leaf_first(STACK_OF(X509) *chain, EVP_PKEY *key)
 {
     for (int i = 0; i < sk_X509_num(chain); i++) {
         if (X509_check_private_key(sk_X509_value(chain, i), key) != 1) continue;
@@ -43,7 +43,7 @@ static bool order(STACK_OF(X509) *chain, EVP_PKEY *key)
 }
 
 /* Return why clients would reject the certificate at now_ms, or NULL if it is valid. */
-static const char *judge(const X509 *x509, int64_t now_ms, char date[CERT_DATE_BYTES])
+static const char *check_certificate(const X509 *x509, int64_t now_ms, char date[CERT_DATE_BYTES])
 {
     date[0] = '\0';
     if (X509_check_purpose((X509 *)(uintptr_t)x509, X509_PURPOSE_SSL_SERVER, 0) != 1)
@@ -105,22 +105,22 @@ int https_load(struct https *https, const char *cert_path, const char *key_path,
     EVP_PKEY *key = NULL;
     SSL_CTX *context = NULL;
     char date[CERT_DATE_BYTES] = "";
-    const char *wrong = NULL;
+    const char *problem = NULL;
     int rv = cert_read(cert_path, &chain, why);
     if (rv == 0) rv = cert_read_key(key_path, &key, why);
     if (rv != 0) goto free_files;
-    if (!order(chain, key)) wrong = "this certificate does not match the private key";
-    if (wrong == NULL) wrong = judge(sk_X509_value(chain, 0), now_ms, date);
-    if (wrong == NULL) {
+    if (!move_leaf_first(chain, key)) problem = "this certificate does not match the private key";
+    if (problem == NULL) problem = check_certificate(sk_X509_value(chain, 0), now_ms, date);
+    if (problem == NULL) {
         *until_ms = cert_until_ms(sk_X509_value(chain, 0));
         rv = in_use(https, sk_X509_value(chain, 0));
         if (rv == 1) goto free_files;
         context = context_of(chain, key);
-        if (context == NULL) wrong = ERR_reason_error_string(ERR_peek_last_error());
+        if (context == NULL) problem = ERR_reason_error_string(ERR_peek_last_error());
         ERR_clear_error();
     }
     if (context == NULL) {
-        snprintf(why, CERT_WHY_BYTES, "%.200s: %s%s", cert_path, wrong, date);
+        snprintf(why, CERT_WHY_BYTES, "%.200s: %s%s", cert_path, problem, date);
         rv = now_ms < cert_from_ms(sk_X509_value(chain, 0)) ? CERT_TOO_EARLY : -1;
         goto free_files;
     }

@@ -14,8 +14,8 @@
 
 struct host {
     UT_hash_handle hh; /* In outgoing->hosts, keyed by `name`. */
-    struct errand *waiting;
-    unsigned open_count, under_way_count;
+    struct transfer *waiting;
+    unsigned open_count, in_flight_count;
     bool in_ring;
     struct host *prev, *next; /* Links in outgoing->ring. */
     char name[URL_HOST_BYTES];
@@ -27,17 +27,17 @@ struct outgoing {
     struct env_work work;
     bool working; /* `work` has been submitted to the thread. */
     bool stopped;
-    struct asker *asker;
+    struct transfer_pool *pool;
     struct host *hosts, *ring;
-    unsigned open_count, under_way_count;
+    unsigned open_count, in_flight_count;
 };
 
 static bool host_ready(const struct host *host)
 {
-    return host->waiting != NULL && host->under_way_count < OUTGOING_HOST_IN_FLIGHT_MAX;
+    return host->waiting != NULL && host->in_flight_count < OUTGOING_HOST_IN_FLIGHT_MAX;
 }
 
-static void host_place(struct outgoing *outgoing, struct host *host)
+static void update_ring(struct outgoing *outgoing, struct host *host)
 {
     if (host->in_ring == host_ready(host)) return;
     host->in_ring = !host->in_ring;
@@ -49,59 +49,59 @@ static void host_place(struct outgoing *outgoing, struct host *host)
 
 static void begin(struct outgoing *outgoing)
 {
-    while (outgoing->ring != NULL && outgoing->under_way_count < OUTGOING_IN_FLIGHT_MAX) {
+    while (outgoing->ring != NULL && outgoing->in_flight_count < OUTGOING_IN_FLIGHT_MAX) {
         struct host *host = outgoing->ring;
-        struct errand *errand = host->waiting;
-        DL_DELETE(host->waiting, errand);
+        struct transfer *transfer = host->waiting;
+        DL_DELETE(host->waiting, transfer);
         DL_DELETE(outgoing->ring, host);
         host->in_ring = false;
-        host->under_way_count++;
-        outgoing->under_way_count++;
-        host_place(outgoing, host);
-        asker_begin(outgoing->asker, errand);
+        host->in_flight_count++;
+        outgoing->in_flight_count++;
+        update_ring(outgoing, host);
+        transfer_pool_add(outgoing->pool, transfer);
     }
-    if (outgoing->working || outgoing->under_way_count == 0) return;
+    if (outgoing->working || outgoing->in_flight_count == 0) return;
     outgoing->working = true;
     env_work_submit(outgoing->env, outgoing->lane, &outgoing->work);
 }
 
 /* Hand the finished request back to its owner. */
-static void errand_done(struct outgoing *outgoing, struct errand *errand)
+static void finish_request(struct outgoing *outgoing, struct transfer *transfer)
 {
-    struct outgoing_request *request = errand->request;
-    struct host *host = errand->host;
+    struct outgoing_request *request = transfer->request;
+    struct host *host = transfer->host;
     outgoing->open_count--;
     if (--host->open_count == 0) {
         HASH_DEL(outgoing->hosts, host);
         free(host);
     } else {
-        host_place(outgoing, host);
+        update_ring(outgoing, host);
     }
-    free(errand);
+    free(transfer);
     request->done(request);
 }
 
-static void take_ended(struct outgoing *outgoing)
+static void collect_finished(struct outgoing *outgoing)
 {
-    struct errand *ended = asker_ended(outgoing->asker), *errand, *after;
-    DL_FOREACH_SAFE(ended, errand, after)
+    struct transfer *ended = transfer_pool_collect(outgoing->pool), *transfer, *after;
+    DL_FOREACH_SAFE(ended, transfer, after)
     {
-        DL_DELETE(ended, errand);
-        outgoing->under_way_count--;
-        errand->host->under_way_count--;
-        errand_done(outgoing, errand);
+        DL_DELETE(ended, transfer);
+        outgoing->in_flight_count--;
+        transfer->host->in_flight_count--;
+        finish_request(outgoing, transfer);
     }
 }
 
 static void work_run(struct env_work *work)
 {
-    asker_run(CONTAINER_OF(work, struct outgoing, work)->asker);
+    transfer_pool_run(CONTAINER_OF(work, struct outgoing, work)->pool);
 }
 
 static void work_done(struct env_work *work)
 {
     struct outgoing *outgoing = CONTAINER_OF(work, struct outgoing, work);
-    take_ended(outgoing);
+    collect_finished(outgoing);
     outgoing->working = false;
     begin(outgoing);
 }
@@ -123,16 +123,16 @@ int outgoing_submit(struct outgoing *outgoing, struct outgoing_request *request)
         memcpy(host->name, name, sizeof(name));
         HASH_ADD_STR(outgoing->hosts, name, host);
     }
-    struct errand *errand = mem_zero(sizeof(*errand));
-    errand->request = request;
-    errand->host = host;
+    struct transfer *transfer = mem_zero(sizeof(*transfer));
+    transfer->request = request;
+    transfer->host = host;
     request->status = -1;
     request->answer = (struct buf){0};
     request->why[0] = request->type[0] = '\0';
     outgoing->open_count++;
     host->open_count++;
-    DL_APPEND(host->waiting, errand);
-    host_place(outgoing, host);
+    DL_APPEND(host->waiting, transfer);
+    update_ring(outgoing, host);
     if (outgoing->lane == NULL) outgoing->lane = env_lane_create(outgoing->env, "outgoing");
     begin(outgoing);
     return 0;
@@ -142,7 +142,7 @@ struct outgoing *outgoing_create(struct env *env)
 {
     struct outgoing *outgoing = mem_zero(sizeof(*outgoing));
     outgoing->env = env;
-    outgoing->asker = asker_create();
+    outgoing->pool = transfer_pool_create();
     outgoing->work = (struct env_work){.work = work_run, .done = work_done};
     return outgoing;
 }
@@ -150,24 +150,24 @@ struct outgoing *outgoing_create(struct env *env)
 void outgoing_destroy(struct outgoing *outgoing)
 {
     struct host *host, *next_host;
-    struct errand *waiting = NULL, *errand, *after;
+    struct transfer *waiting = NULL, *transfer, *after;
     if (outgoing == NULL) return;
     outgoing->stopped = true;
-    asker_stop(outgoing->asker);
+    transfer_pool_stop(outgoing->pool);
     if (outgoing->lane != NULL) env_lane_destroy(outgoing->env, outgoing->lane);
-    take_ended(outgoing);
+    collect_finished(outgoing);
     HASH_ITER(hh, outgoing->hosts, host, next_host)
     {
         DL_CONCAT(waiting, host->waiting);
         host->waiting = NULL;
-        host_place(outgoing, host);
+        update_ring(outgoing, host);
     }
-    DL_FOREACH_SAFE(waiting, errand, after)
+    DL_FOREACH_SAFE(waiting, transfer, after)
     {
-        snprintf(errand->request->why, OUTGOING_WHY_BYTES, "%s", OUTGOING_STOPS);
-        errand_done(outgoing, errand);
+        snprintf(transfer->request->why, OUTGOING_WHY_BYTES, "%s", OUTGOING_SHUTDOWN);
+        finish_request(outgoing, transfer);
     }
-    asker_destroy(outgoing->asker);
+    transfer_pool_destroy(outgoing->pool);
     free(outgoing);
 }
 

@@ -49,15 +49,15 @@ struct outgoing_request {
     bool sealed;
     /* Optional: receives the body of a 2xx response piece by piece, on another thread. The body is
      * then not stored in `answer`. Return false to stop the transfer. */
-    bool (*took)(struct outgoing_request *request, struct slice bytes);
+    bool (*on_body)(struct outgoing_request *request, struct slice bytes);
     void (*done)(struct outgoing_request *request);
 
     /* Results. */
     int status;                     /* The HTTP status, or -1 with the reason in `why`. */
     uint64_t retry_after_ms;        /* From Retry-After; 0 if absent. */
     struct buf answer;              /* The start of the response body. The caller frees it. */
-    char type[OUTGOING_TYPE_BYTES]; /* The Content-Type; set before `took` is called. */
-    struct buf *moved;              /* If set, receives a redirect's URL, NUL-terminated. */
+    char type[OUTGOING_TYPE_BYTES]; /* The Content-Type; set before `on_body` is called. */
+    struct buf *redirect_url;       /* If set, receives a redirect's URL, NUL-terminated. */
     char why[OUTGOING_WHY_BYTES];
     void *impl; /* `impl` and `task` are private. */
     struct task *task;

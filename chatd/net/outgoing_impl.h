@@ -1,7 +1,8 @@
 /* chatd/net/outgoing_impl.h -- the interface between the scheduler on the event loop (outgoing.c)
  * and the transfer thread (outgoing_transfer.c).
  *
- * Thread: the transfer thread owns a request from asker_begin until asker_ended returns it. */
+ * Thread: the transfer thread owns a request from transfer_pool_add until transfer_pool_collect
+ * returns it. */
 #ifndef CHATD_NET_OUTGOING_IMPL_H_
 #define CHATD_NET_OUTGOING_IMPL_H_
 
@@ -9,7 +10,8 @@
 
 #include "chatd/net/outgoing.h"
 
-#define OUTGOING_STOPS "this front-end is shutting down" /* The reason for a canceled request. */
+#define OUTGOING_SHUTDOWN "this front-end is shutting down" /* The reason for a canceled request. \
+                                                             */
 
 /* How a request reaches its server. */
 enum route {
@@ -20,7 +22,7 @@ enum route {
 };
 
 /* A queued or running request. */
-struct errand {
+struct transfer {
     /* Only fetch.c sets these options. */
     const char *user, *password, *bearer; /* Credentials; may be NULL. */
     long connect_ms;                      /* The connection timeout; 0 for the default. */
@@ -38,22 +40,23 @@ struct errand {
     char address[INET6_ADDRSTRLEN + 2];
     struct curl_slist *connect_to; /* Owned. */
     long spent_ms;                 /* Time spent on the DNS lookup. */
-    struct errand *prev, *next;    /* Links in the current owner's list. */
+    struct transfer *prev, *next;  /* Links in the current owner's list. */
 };
 
-struct asker;
-struct asker *asker_create(void);
-void asker_destroy(struct asker *asker); /* No request may be in flight. */
+struct transfer_pool;
+struct transfer_pool *transfer_pool_create(void);
+void transfer_pool_destroy(struct transfer_pool *pool); /* No request may be in flight. */
 /* Start a request. Call this on the event loop. */
-void asker_begin(struct asker *asker, struct errand *errand);
-/* Block until a request finishes, none is in flight, or asker_stop is called. */
-void asker_run(struct asker *asker);
-void asker_stop(struct asker *asker); /* Make asker_run return. This is permanent. */
-/* Return the finished requests as a utlist, or all requests after asker_stop. Call this on the
- * event loop while asker_run is not running. */
-struct errand *asker_ended(struct asker *asker);
+void transfer_pool_add(struct transfer_pool *pool, struct transfer *transfer);
+/* Block until a request finishes, none is in flight, or transfer_pool_stop is called. */
+void transfer_pool_run(struct transfer_pool *pool);
+void transfer_pool_stop(
+    struct transfer_pool *pool); /* Make transfer_pool_run return. This is permanent. */
+/* Return the finished requests as a utlist, or all requests after transfer_pool_stop. Call this on
+ * the event loop while transfer_pool_run is not running. */
+struct transfer *transfer_pool_collect(struct transfer_pool *pool);
 
-/* Send one request on the calling thread, and wait for it. `asker` must not be in use elsewhere. */
-void asker_perform(struct asker *asker, struct errand *errand);
+/* Send one request on the calling thread, and wait for it. `pool` must not be in use elsewhere. */
+void transfer_pool_perform(struct transfer_pool *pool, struct transfer *transfer);
 
 #endif /* CHATD_NET_OUTGOING_IMPL_H_ */

@@ -1,7 +1,7 @@
 /* chatd/net/outgoing_transfer.c -- see outgoing_impl.h. Calls libcurl.
  *
  * The threads share only the list of new requests. The other state needs no lock, because the loop
- * accesses it only after asker_run has returned.
+ * accesses it only after transfer_pool_run has returned.
  *
  * On a direct connection, the egress rules are checked on the socket's address. Through a proxy
  * that address is the proxy's, so a lookup comes first: a transfer that resolves the server's name
@@ -31,42 +31,42 @@ enum {
     PROBE_S = 15,        /* The TCP keepalive interval. Probes begin after a minute. */
 };
 
-struct asker {
+struct transfer_pool {
     CURLM *multi;
     pthread_mutex_t mutex;
-    struct errand *begun; /* New requests from the event loop. Guarded by `mutex`. */
+    struct transfer *submitted; /* New requests from the event loop. Guarded by `mutex`. */
     atomic_bool stopping;
-    struct errand *under_way, *ended;
+    struct transfer *in_flight, *ended;
 };
 
-struct asker *asker_create(void)
+struct transfer_pool *transfer_pool_create(void)
 {
-    struct asker *asker = mem_zero(sizeof(*asker));
-    asker->multi = curl_multi_init();
-    CHECK(asker->multi != NULL && pthread_mutex_init(&asker->mutex, NULL) == 0);
-    curl_multi_setopt(asker->multi, CURLMOPT_MAXCONNECTS, (long)IDLE_CONNS_MAX);
-    return asker;
+    struct transfer_pool *pool = mem_zero(sizeof(*pool));
+    pool->multi = curl_multi_init();
+    CHECK(pool->multi != NULL && pthread_mutex_init(&pool->mutex, NULL) == 0);
+    curl_multi_setopt(pool->multi, CURLMOPT_MAXCONNECTS, (long)IDLE_CONNS_MAX);
+    return pool;
 }
 
-void asker_destroy(struct asker *asker)
+void transfer_pool_destroy(struct transfer_pool *pool)
 {
-    CHECK(asker->begun == NULL && asker->under_way == NULL && asker->ended == NULL);
-    CHECK(curl_multi_cleanup(asker->multi) == CURLM_OK);
-    CHECK(pthread_mutex_destroy(&asker->mutex) == 0);
-    free(asker);
+    CHECK(pool->submitted == NULL && pool->in_flight == NULL && pool->ended == NULL);
+    CHECK(curl_multi_cleanup(pool->multi) == CURLM_OK);
+    CHECK(pthread_mutex_destroy(&pool->mutex) == 0);
+    free(pool);
 }
 
 /* ---- one request ---- */
 
-static bool is_plain(const struct errand *errand)
+static bool is_plain(const struct transfer *transfer)
 {
-    return starts_with(errand->request->url, "http:");
+    return starts_with(transfer->request->url, "http:");
 }
 
-static bool allowed(struct errand *errand, const struct sockaddr *address)
+static bool allowed(struct transfer *transfer, const struct sockaddr *address)
 {
-    errand->refused = !egress_allows(errand->request->reach, address, is_plain(errand));
-    return !errand->refused;
+    transfer->refused = !egress_allows(transfer->request->reach, address, is_plain(transfer));
+    return !transfer->refused;
 }
 
 /* Check the address before each request: a reused connection may have had laxer egress rules. */
@@ -94,18 +94,18 @@ static curl_socket_t socket_opened(void *arg, curlsocktype purpose, struct curl_
  * because the proxy may have no route for IPv6. */
 static curl_socket_t resolved(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    struct errand *errand = arg;
+    struct transfer *transfer = arg;
     const void *at = &address->addr;
     char text[INET6_ADDRSTRLEN];
     bool ipv4 = address->family == AF_INET;
     (void)purpose;
-    if (!egress_allows(errand->request->reach, at, is_plain(errand))) {
-        errand->refused = true;
-    } else if (errand->address[0] == '\0' || (ipv4 && errand->address[0] == '[')) {
+    if (!egress_allows(transfer->request->reach, at, is_plain(transfer))) {
+        transfer->refused = true;
+    } else if (transfer->address[0] == '\0' || (ipv4 && transfer->address[0] == '[')) {
         const void *bytes = ipv4 ? (const void *)&((const struct sockaddr_in *)at)->sin_addr
                                  : &((const struct sockaddr_in6 *)at)->sin6_addr;
         CHECK(inet_ntop(address->family, bytes, text, sizeof(text)) != NULL);
-        snprintf(errand->address, sizeof(errand->address), ipv4 ? "%s" : "[%s]", text);
+        snprintf(transfer->address, sizeof(transfer->address), ipv4 ? "%s" : "[%s]", text);
     }
     return CURL_SOCKET_BAD;
 }
@@ -113,36 +113,36 @@ static curl_socket_t resolved(void *arg, curlsocktype purpose, struct curl_socka
 /* libcurl's write callback. Returns less than `count` to abort a response that is too long. */
 static size_t received(char *bytes, size_t one, size_t count, void *arg)
 {
-    struct errand *errand = arg;
-    struct outgoing_request *request = errand->request;
+    struct transfer *transfer = arg;
+    struct outgoing_request *request = transfer->request;
     size_t most = request->bytes_max > 0 ? request->bytes_max : OUTGOING_ANSWER_BYTES_MAX;
-    size_t room = most - request->answer.len;
+    size_t free_bytes = most - request->answer.len;
     const char *type = NULL;
     long status = 0;
     (void)one; /* Always 1. */
-    curl_easy_getinfo(errand->curl, CURLINFO_RESPONSE_CODE, &status);
-    curl_easy_getinfo(errand->curl, CURLINFO_CONTENT_TYPE, &type);
+    curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(transfer->curl, CURLINFO_CONTENT_TYPE, &type);
     if (type != NULL && request->type[0] == '\0')
         snprintf(request->type, sizeof(request->type), "%s", type);
-    if (request->took != NULL && status / 100 == 2)
-        return request->took(request, (struct slice){bytes, count}) ? count : 0;
-    buf_put(&request->answer, bytes, count < room ? count : room);
-    return count <= room ? count : 0;
+    if (request->on_body != NULL && status / 100 == 2)
+        return request->on_body(request, (struct slice){bytes, count}) ? count : 0;
+    buf_put(&request->answer, bytes, count < free_bytes ? count : free_bytes);
+    return count <= free_bytes ? count : 0;
 }
 
-static void set_route(struct errand *errand)
+static void set_route(struct transfer *transfer)
 {
-    const struct outbound_proxy *proxy = errand->request->reach->proxy;
-    CURL *curl = errand->curl;
-    if (errand->route == ROUTE_ENVIRONMENT) return;
-    if (errand->route == ROUTE_PROXY) {
+    const struct outbound_proxy *proxy = transfer->request->reach->proxy;
+    CURL *curl = transfer->curl;
+    if (transfer->route == ROUTE_ENVIRONMENT) return;
+    if (transfer->route == ROUTE_PROXY) {
         outbound_proxy_use(proxy, curl);
-        curl_easy_setopt(curl, CURLOPT_CONNECT_TO, errand->connect_to);
+        curl_easy_setopt(curl, CURLOPT_CONNECT_TO, transfer->connect_to);
         return;
     }
     curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, errand);
-    if (errand->route == ROUTE_LOOKUP) {
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, transfer);
+    if (transfer->route == ROUTE_LOOKUP) {
         curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, resolved);
         curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, 1L);
         curl_easy_setopt(curl, CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, 1L);
@@ -152,29 +152,29 @@ static void set_route(struct errand *errand)
     }
     curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_opened);
     curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, connected);
-    curl_easy_setopt(curl, CURLOPT_PREREQDATA, errand);
+    curl_easy_setopt(curl, CURLOPT_PREREQDATA, transfer);
 }
 
-static void set_credentials(const struct errand *errand)
+static void set_credentials(const struct transfer *transfer)
 {
-    CURL *curl = errand->curl;
-    if (errand->bearer != NULL) {
+    CURL *curl = transfer->curl;
+    if (transfer->bearer != NULL) {
         curl_easy_setopt(curl, CURLOPT_HTTPAUTH, (long)CURLAUTH_BEARER);
-        curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, errand->bearer);
-    } else if (errand->user != NULL) {
+        curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, transfer->bearer);
+    } else if (transfer->user != NULL) {
         curl_easy_setopt(curl, CURLOPT_HTTPAUTH, (long)CURLAUTH_BASIC);
-        curl_easy_setopt(curl, CURLOPT_USERNAME, errand->user);
-        curl_easy_setopt(curl, CURLOPT_PASSWORD, errand->password);
+        curl_easy_setopt(curl, CURLOPT_USERNAME, transfer->user);
+        curl_easy_setopt(curl, CURLOPT_PASSWORD, transfer->password);
     }
 }
 
-static void transfer_begin(struct asker *asker, struct errand *errand)
+static void handle_open(struct transfer_pool *pool, struct transfer *transfer)
 {
-    struct outgoing_request *request = errand->request;
-    long left_ms = (request->limit_ms > 0 ? request->limit_ms : OUTGOING_MS) - errand->spent_ms;
-    CURL *curl = errand->curl = curl_easy_init();
+    struct outgoing_request *request = transfer->request;
+    long left_ms = (request->limit_ms > 0 ? request->limit_ms : OUTGOING_MS) - transfer->spent_ms;
+    CURL *curl = transfer->curl = curl_easy_init();
     CHECK(curl != NULL);
-    curl_easy_setopt(curl, CURLOPT_PRIVATE, errand);
+    curl_easy_setopt(curl, CURLOPT_PRIVATE, transfer);
     curl_easy_setopt(curl, CURLOPT_URL, request->url);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     if (request->ca_file == NULL) {
@@ -193,7 +193,7 @@ static void transfer_begin(struct asker *asker, struct errand *errand)
                      (long)slice_starts_nocase(slice_str(request->url), "https:"));
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, left_ms > 0 ? left_ms : 1L);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS,
-                     errand->connect_ms > 0 ? errand->connect_ms : CONNECT_MS);
+                     transfer->connect_ms > 0 ? transfer->connect_ms : CONNECT_MS);
     /* Apple asks that connections to APNs stay open. Probes keep them alive through NAT. */
     curl_easy_setopt(curl, CURLOPT_MAXAGE_CONN, (long)IDLE_S);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
@@ -201,7 +201,7 @@ static void transfer_begin(struct asker *asker, struct errand *errand)
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "parley");
     curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, request->why);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, received);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, errand);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, transfer);
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
     curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, request->sealed ? 0L : 1L);
     curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, request->sealed ? 0L : 2L);
@@ -209,168 +209,169 @@ static void transfer_begin(struct asker *asker, struct errand *errand)
         curl_easy_setopt(curl, CURLOPT_POST, 1L);
         curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)request->body.len);
         curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body.data);
-        errand->headers = curl_slist_append(NULL, "Expect:"); /* Do not wait for 100 Continue. */
+        transfer->headers = curl_slist_append(NULL, "Expect:"); /* Do not wait for 100 Continue. */
     }
     for (size_t i = 0; request->headers != NULL && request->headers[i] != NULL; i++)
-        errand->headers = curl_slist_append(errand->headers, request->headers[i]);
-    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, errand->headers);
-    set_credentials(errand);
-    set_route(errand);
-    CHECK(curl_multi_add_handle(asker->multi, curl) == CURLM_OK);
+        transfer->headers = curl_slist_append(transfer->headers, request->headers[i]);
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, transfer->headers);
+    set_credentials(transfer);
+    set_route(transfer);
+    CHECK(curl_multi_add_handle(pool->multi, curl) == CURLM_OK);
 }
 
-static void transfer_free(struct asker *asker, struct errand *errand)
+static void handle_close(struct transfer_pool *pool, struct transfer *transfer)
 {
-    CHECK(curl_multi_remove_handle(asker->multi, errand->curl) == CURLM_OK);
-    curl_easy_cleanup(errand->curl);
-    curl_slist_free_all(errand->headers);
-    curl_slist_free_all(errand->connect_to);
-    errand->headers = errand->connect_to = NULL;
+    CHECK(curl_multi_remove_handle(pool->multi, transfer->curl) == CURLM_OK);
+    curl_easy_cleanup(transfer->curl);
+    curl_slist_free_all(transfer->headers);
+    curl_slist_free_all(transfer->connect_to);
+    transfer->headers = transfer->connect_to = NULL;
 }
 
-static void errand_ask(struct asker *asker, struct errand *errand)
+static void transfer_start(struct transfer_pool *pool, struct transfer *transfer)
 {
-    const struct egress *reach = errand->request->reach;
+    const struct egress *reach = transfer->request->reach;
     char host[URL_HOST_BYTES];
-    CHECK(url_host(errand->request->url, "http", host));
-    if (outbound_proxy_serves(reach->proxy, host))
-        errand->route = egress_allows_all(reach) ? ROUTE_PROXY : ROUTE_LOOKUP;
-    transfer_begin(asker, errand);
-    DL_APPEND(asker->under_way, errand);
+    CHECK(url_host(transfer->request->url, "http", host));
+    if (outbound_proxy_applies(reach->proxy, host))
+        transfer->route = egress_allows_all(reach) ? ROUTE_PROXY : ROUTE_LOOKUP;
+    handle_open(pool, transfer);
+    DL_APPEND(pool->in_flight, transfer);
 }
 
 /* Send the actual request after its lookup. Returns false if no allowed address was found. */
-static bool errand_go_on(struct asker *asker, struct errand *errand)
+static bool transfer_after_lookup(struct transfer_pool *pool, struct transfer *transfer)
 {
-    const struct outbound_proxy *proxy = errand->request->reach->proxy;
-    char pin[sizeof(errand->address) + 3];
+    const struct outbound_proxy *proxy = transfer->request->reach->proxy;
+    char pin[sizeof(transfer->address) + 3];
     curl_off_t spent_us = 0;
     /* Let the proxy resolve the name only for HTTPS, where the certificate proves that the proxy
      * connected to the right server. */
-    bool by_name = proxy->resolves && !is_plain(errand) && !errand->refused;
-    bool found = errand->address[0] != '\0';
+    bool by_name = proxy->resolves && !is_plain(transfer) && !transfer->refused;
+    bool found = transfer->address[0] != '\0';
     if (!found && !by_name) return false;
-    curl_easy_getinfo(errand->curl, CURLINFO_TOTAL_TIME_T, &spent_us);
-    transfer_free(asker, errand);
-    errand->spent_ms = (long)(spent_us / 1000);
-    errand->refused = false;
-    errand->route =
-        found && !outbound_proxy_serves(proxy, errand->address) ? ROUTE_DIRECT : ROUTE_PROXY;
-    snprintf(pin, sizeof(pin), "::%s:", errand->address);
+    curl_easy_getinfo(transfer->curl, CURLINFO_TOTAL_TIME_T, &spent_us);
+    handle_close(pool, transfer);
+    transfer->spent_ms = (long)(spent_us / 1000);
+    transfer->refused = false;
+    transfer->route =
+        found && !outbound_proxy_applies(proxy, transfer->address) ? ROUTE_DIRECT : ROUTE_PROXY;
+    snprintf(pin, sizeof(pin), "::%s:", transfer->address);
     if (!by_name) {
-        errand->connect_to = curl_slist_append(NULL, pin);
-        CHECK(errand->connect_to != NULL);
+        transfer->connect_to = curl_slist_append(NULL, pin);
+        CHECK(transfer->connect_to != NULL);
     }
-    transfer_begin(asker, errand);
+    handle_open(pool, transfer);
     return true;
 }
 
-static void errand_end(struct asker *asker, struct errand *errand, CURLcode code)
+static void transfer_finish(struct transfer_pool *pool, struct transfer *transfer, CURLcode code)
 {
-    struct outgoing_request *request = errand->request;
+    struct outgoing_request *request = transfer->request;
     long status = 0;
     curl_off_t wait_s = 0, took_us = 0;
-    const char *moved = NULL;
-    curl_easy_getinfo(errand->curl, CURLINFO_REDIRECT_URL, &moved);
-    if (moved != NULL && request->moved != NULL) buf_put(request->moved, moved, strlen(moved) + 1);
-    curl_easy_getinfo(errand->curl, CURLINFO_RESPONSE_CODE, &status);
-    curl_easy_getinfo(errand->curl, CURLINFO_RETRY_AFTER, &wait_s);
-    curl_easy_getinfo(errand->curl, CURLINFO_TOTAL_TIME_T, &took_us);
-    errand->took_ms = (long)(took_us / 1000);
-    errand->truncated = code == CURLE_WRITE_ERROR;
+    const char *redirect_url = NULL;
+    curl_easy_getinfo(transfer->curl, CURLINFO_REDIRECT_URL, &redirect_url);
+    if (redirect_url != NULL && request->redirect_url != NULL)
+        buf_put(request->redirect_url, redirect_url, strlen(redirect_url) + 1);
+    curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(transfer->curl, CURLINFO_RETRY_AFTER, &wait_s);
+    curl_easy_getinfo(transfer->curl, CURLINFO_TOTAL_TIME_T, &took_us);
+    transfer->took_ms = (long)(took_us / 1000);
+    transfer->truncated = code == CURLE_WRITE_ERROR;
     bool answered = code == CURLE_OK || (code == CURLE_WRITE_ERROR && status > 0);
-    if (errand->route == ROUTE_PROXY &&
-        outbound_proxy_failed(request->reach->proxy, errand->curl, (int)code, request->why,
+    if (transfer->route == ROUTE_PROXY &&
+        outbound_proxy_failed(request->reach->proxy, transfer->curl, (int)code, request->why,
                               sizeof(request->why)))
         answered = false;
-    transfer_free(asker, errand);
+    handle_close(pool, transfer);
     request->status = answered ? (int)status : -1;
     request->retry_after_ms = (uint64_t)wait_s * 1000;
     if (answered)
         request->why[0] = '\0';
-    else if (errand->refused)
+    else if (transfer->refused)
         snprintf(request->why, sizeof(request->why),
                  "the URL is not https or not on the public internet; see the reach option");
-    else if (errand->route == ROUTE_LOOKUP && !asker->stopping)
+    else if (transfer->route == ROUTE_LOOKUP && !pool->stopping)
         snprintf(request->why, sizeof(request->why),
                  "cannot resolve the server's name; if only the outbound proxy can resolve public "
                  "names, set outbound-proxy-dns = proxy");
     else if (request->why[0] == '\0')
         snprintf(request->why, sizeof(request->why), "%s", curl_easy_strerror(code));
-    DL_DELETE(asker->under_way, errand);
-    DL_APPEND(asker->ended, errand);
+    DL_DELETE(pool->in_flight, transfer);
+    DL_APPEND(pool->ended, transfer);
 }
 
 /* ---- the transfer loop ---- */
 
-void asker_begin(struct asker *asker, struct errand *errand)
+void transfer_pool_add(struct transfer_pool *pool, struct transfer *transfer)
 {
-    pthread_mutex_lock(&asker->mutex);
-    DL_APPEND(asker->begun, errand);
-    pthread_mutex_unlock(&asker->mutex);
-    CHECK(curl_multi_wakeup(asker->multi) == CURLM_OK);
+    pthread_mutex_lock(&pool->mutex);
+    DL_APPEND(pool->submitted, transfer);
+    pthread_mutex_unlock(&pool->mutex);
+    CHECK(curl_multi_wakeup(pool->multi) == CURLM_OK);
 }
 
-void asker_stop(struct asker *asker)
+void transfer_pool_stop(struct transfer_pool *pool)
 {
-    asker->stopping = true;
-    CHECK(curl_multi_wakeup(asker->multi) == CURLM_OK);
+    pool->stopping = true;
+    CHECK(curl_multi_wakeup(pool->multi) == CURLM_OK);
 }
 
-static void take_begun(struct asker *asker)
+static void start_submitted(struct transfer_pool *pool)
 {
-    pthread_mutex_lock(&asker->mutex);
-    struct errand *begun = asker->begun, *errand, *after;
-    asker->begun = NULL;
-    pthread_mutex_unlock(&asker->mutex);
-    DL_FOREACH_SAFE(begun, errand, after)
+    pthread_mutex_lock(&pool->mutex);
+    struct transfer *submitted = pool->submitted, *transfer, *after;
+    pool->submitted = NULL;
+    pthread_mutex_unlock(&pool->mutex);
+    DL_FOREACH_SAFE(submitted, transfer, after)
     {
-        DL_DELETE(begun, errand);
-        errand_ask(asker, errand);
+        DL_DELETE(submitted, transfer);
+        transfer_start(pool, transfer);
     }
 }
 
-void asker_run(struct asker *asker)
+void transfer_pool_run(struct transfer_pool *pool)
 {
     int running, left;
-    while (!asker->stopping) {
-        take_begun(asker);
-        CHECK(curl_multi_perform(asker->multi, &running) == CURLM_OK);
-        CURLMsg *said;
-        while ((said = curl_multi_info_read(asker->multi, &left)) != NULL) {
-            struct errand *errand = NULL;
-            if (said->msg != CURLMSG_DONE) continue;
-            curl_easy_getinfo(said->easy_handle, CURLINFO_PRIVATE, &errand);
-            if (errand->route != ROUTE_LOOKUP || !errand_go_on(asker, errand))
-                errand_end(asker, errand, said->data.result);
+    while (!pool->stopping) {
+        start_submitted(pool);
+        CHECK(curl_multi_perform(pool->multi, &running) == CURLM_OK);
+        CURLMsg *message;
+        while ((message = curl_multi_info_read(pool->multi, &left)) != NULL) {
+            struct transfer *transfer = NULL;
+            if (message->msg != CURLMSG_DONE) continue;
+            curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
+            if (transfer->route != ROUTE_LOOKUP || !transfer_after_lookup(pool, transfer))
+                transfer_finish(pool, transfer, message->data.result);
         }
-        if (asker->ended != NULL || asker->under_way == NULL) return;
-        CHECK(curl_multi_poll(asker->multi, NULL, 0, WAIT_MS, NULL) == CURLM_OK);
+        if (pool->ended != NULL || pool->in_flight == NULL) return;
+        CHECK(curl_multi_poll(pool->multi, NULL, 0, WAIT_MS, NULL) == CURLM_OK);
     }
 }
 
-static void give_up(struct asker *asker)
+static void cancel_all(struct transfer_pool *pool)
 {
-    struct errand *errand, *after;
-    take_begun(asker);
-    DL_FOREACH_SAFE(asker->under_way, errand, after)
+    struct transfer *transfer, *after;
+    start_submitted(pool);
+    DL_FOREACH_SAFE(pool->in_flight, transfer, after)
     {
-        snprintf(errand->request->why, OUTGOING_WHY_BYTES, "%s", OUTGOING_STOPS);
-        errand_end(asker, errand, CURLE_ABORTED_BY_CALLBACK);
+        snprintf(transfer->request->why, OUTGOING_WHY_BYTES, "%s", OUTGOING_SHUTDOWN);
+        transfer_finish(pool, transfer, CURLE_ABORTED_BY_CALLBACK);
     }
 }
 
-struct errand *asker_ended(struct asker *asker)
+struct transfer *transfer_pool_collect(struct transfer_pool *pool)
 {
-    if (asker->stopping) give_up(asker);
-    struct errand *ended = asker->ended;
-    asker->ended = NULL;
+    if (pool->stopping) cancel_all(pool);
+    struct transfer *ended = pool->ended;
+    pool->ended = NULL;
     return ended;
 }
 
-void asker_perform(struct asker *asker, struct errand *errand)
+void transfer_pool_perform(struct transfer_pool *pool, struct transfer *transfer)
 {
-    errand_ask(asker, errand);
-    asker_run(asker);
-    CHECK(asker_ended(asker) == errand);
+    transfer_start(pool, transfer);
+    transfer_pool_run(pool);
+    CHECK(transfer_pool_collect(pool) == transfer);
 }

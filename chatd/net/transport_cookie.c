@@ -15,12 +15,12 @@ static const char *cookie_name(const struct conn *conn)
     return conn->from.tls ? "__Host-parley=" : "parley=";
 }
 
-static const char *trip_name(const struct conn *conn)
+static const char *sso_cookie_name(const struct conn *conn)
 {
     return conn->from.tls ? "__Host-parley-trip=" : "parley-trip=";
 }
 
-static bool page_may(const struct http_head *head)
+static bool origin_may_use_cookie(const struct http_head *head)
 {
     struct slice site = http_head_field(head, HTTP_FETCH_SITE);
     if (http_head_field(head, HTTP_ORIGIN).data != NULL) return true;
@@ -50,15 +50,15 @@ static struct slice cookie_of(const struct http_head *head, const char *name)
     return value;
 }
 
-struct slice cookie_trip(const struct conn *conn, const struct http_head *head)
+struct slice cookie_find_sso(const struct conn *conn, const struct http_head *head)
 {
-    return cookie_of(head, trip_name(conn));
+    return cookie_of(head, sso_cookie_name(conn));
 }
 
-void cookie_take(struct conn *conn, const struct http_head *head)
+void cookie_save(struct conn *conn, const struct http_head *head)
 {
     struct slice value = cookie_of(head, cookie_name(conn));
-    if (value.len > COOKIE_BYTES_MAX || !page_may(head)) value.len = 0;
+    if (value.len > COOKIE_BYTES_MAX || !origin_may_use_cookie(head)) value.len = 0;
     conn->cookie.len = conn->host.len = 0;
     buf_keep(&conn->origin, http_head_field(head, HTTP_ORIGIN));
     if (value.len == 0) return;
@@ -84,7 +84,7 @@ struct slice conn_cookie(const struct conn *conn)
     return buf_bytes(&conn->cookie);
 }
 
-static void cookie_give(struct request *request, const char *name, struct slice value, int age_s)
+static void set_cookie(struct request *request, const char *name, struct slice value, int age_s)
 {
     CHECK(value.len <= TRIP_BYTES_MAX);
     buf_printf(&request->conn->http->fields,
@@ -96,11 +96,12 @@ static void cookie_give(struct request *request, const char *name, struct slice 
 void request_cookie(struct request *request, struct slice value)
 {
     if (request->conn != NULL)
-        cookie_give(request, cookie_name(request->conn), value, COOKIE_MAX_AGE_S);
+        set_cookie(request, cookie_name(request->conn), value, COOKIE_MAX_AGE_S);
 }
 
 void request_trip(struct request *request, struct slice value)
 {
     if (request->conn != NULL)
-        cookie_give(request, trip_name(request->conn), value, value.len > 0 ? TRIP_MAX_AGE_S : 0);
+        set_cookie(request, sso_cookie_name(request->conn), value,
+                   value.len > 0 ? TRIP_MAX_AGE_S : 0);
 }

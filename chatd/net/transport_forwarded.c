@@ -62,9 +62,9 @@ static bool is_https_only(const struct transport *t, struct slice host)
 void forwarded_read(struct conn *conn, const struct http_head *head)
 {
     struct conn_from *from = &conn->from;
-    bool said = http_head_lists(head, HTTP_FORWARDED_PROTO, "https") ||
-                http_head_lists(head, HTTP_FORWARDED_PROTO, "wss");
+    bool forwarded_tls = http_head_lists(head, HTTP_FORWARDED_PROTO, "https") ||
+                         http_head_lists(head, HTTP_FORWARDED_PROTO, "wss");
     from->client = client_of(conn, head);
-    from->tls = conn->link->tls != NULL || (from->proxied && said);
+    from->tls = conn->link->tls != NULL || (from->proxied && forwarded_tls);
     from->secure = from->tls || is_https_only(conn->t, head->host);
 }

@@ -28,9 +28,9 @@ void http_refuse(struct conn *conn, int status, const char *why)
     CHECK(len > 0 && (size_t)len < sizeof(line));
     conn->t->stats.refused++;
     conn->t->stats.failed += status >= 400 && status != 404;
-    conn->http->keeps = false; /* What follows may be a body. */
+    conn->http->keep_alive = false; /* What follows may be a body. */
     begin_answer(conn);
-    answer_copy(conn, status, "text/plain", 0, (struct slice){line, (size_t)len});
+    response_send_copy(conn, status, "text/plain", 0, (struct slice){line, (size_t)len});
 }
 
 void http_late(struct conn *conn)
@@ -227,11 +227,11 @@ static void answer_file(struct conn *conn, const struct http_head *head, const s
     if (framed) conn->http->frames = buf_bytes(&conn->t->frames);
     if (file->forms_count > 1) buf_str(fields, "vary: accept-encoding\r\n");
     if (!whole && is_known(head, form->etag)) {
-        answer_body(conn, 304, NULL, form->etag, slice_str(""));
+        response_send(conn, 304, NULL, form->etag, slice_str(""));
         return;
     }
     if (form->coding != NULL) buf_printf(fields, "content-encoding: %s\r\n", form->coding);
-    answer_body(conn, 200, file->type, whole ? NULL : form->etag, form->body);
+    response_send(conn, 200, file->type, whole ? NULL : form->etag, form->body);
 }
 
 /* A page of another origin, which is allowed, asks before what it may send, and may read the answer
@@ -273,7 +273,7 @@ static void hand_over(struct conn *conn, const struct http_head *head, struct sl
         .last_event = http_head_field(head, HTTP_LAST_EVENT_ID),
         .cookie = conn_cookie(conn),
         .origin = conn_origin(conn),
-        .trip = cookie_trip(conn, head),
+        .trip = cookie_find_sso(conn, head),
         .host = head->host,
         .secure = conn->from.secure,
         .body = unmarked(body),
@@ -300,14 +300,14 @@ static void serve(struct conn *conn, const struct http_head *head, struct slice 
     const struct webfile *file = files == NULL ? NULL : webroot_find(files, head->path);
     begin_answer(conn);
     if (is_api(head)) {
-        conn->http->expects = http_head_lists(head, HTTP_EXPECT, "100-continue");
-        conn->http->keeps = !head->http_1_0 && !conn->t->drain.on &&
-                            !http_head_lists(head, HTTP_CONNECTION, "close");
+        conn->http->expects_continue = http_head_lists(head, HTTP_EXPECT, "100-continue");
+        conn->http->keep_alive = !head->http_1_0 && !conn->t->drain.on &&
+                                 !http_head_lists(head, HTTP_CONNECTION, "close");
         allow_page(conn->http, head);
     }
     if (head->method == HTTP_OPTIONS && !is_files(head)) {
         buf_str(&conn->http->fields, "allow: GET, HEAD, OPTIONS\r\n");
-        answer_body(conn, 204, NULL, NULL, slice_str(""));
+        response_send(conn, 204, NULL, NULL, slice_str(""));
     } else if (file != NULL)
         answer_file(conn, head, file);
     else
@@ -366,7 +366,7 @@ static void head_received(struct conn *conn)
             websocket ? judge_websocket(conn->t, &head, &why) : judge_request(conn->t, &head, &why);
     if (status == 403 && why == WHY_ORIGIN && conn->t->handlers.origin_refused != NULL)
         conn->t->handlers.origin_refused(conn->t->arg, http_head_field(&head, HTTP_ORIGIN));
-    if (status == 0) cookie_take(conn, &head);
+    if (status == 0) cookie_save(conn, &head);
     if (status != 0)
         http_refuse(conn, status, why);
     else if (conn->t->https != NULL && conn->link->tls == NULL)
@@ -493,7 +493,7 @@ void http_polled(struct conn *conn, int events)
     else if (conn->phase == CONN_HTTP && conn->http->request != NULL)
         pieces_polled(conn, events);
     else if (conn->phase == CONN_HTTP)
-        answer_write(conn);
+        response_flush(conn);
     else if (conn->phase == CONN_OPEN || conn->phase == CONN_CLOSING)
         stream_polled(conn, events);
     else
@@ -529,7 +529,7 @@ void http_next(struct conn *conn)
     answer_free(http);
     http->body = slice_str("");
     http->sent = http->head_bytes = 0;
-    http->keeps = false;
+    http->keep_alive = false;
     http->cache = NULL;
     http->again = true;
     conn_move(conn, CONN_HANDSHAKE);
@@ -563,20 +563,20 @@ struct conn *request_end(struct request *request)
     free(request);
     if (conn == NULL) return NULL;
     conn->http->request = NULL;
-    if (body_pending(conn->http)) conn->http->keeps = false;
+    if (body_pending(conn->http)) conn->http->keep_alive = false;
     return conn;
 }
 
 void request_reply(struct request *request, int status, const char *type, struct slice body)
 {
     struct conn *conn = request_end(request);
-    if (conn != NULL) answer_copy(conn, status, type, 0, body);
+    if (conn != NULL) response_send_copy(conn, status, type, 0, body);
 }
 
 void request_json(struct request *request, int status, uint32_t retry_ms, struct slice body)
 {
     struct conn *conn = request_end(request);
-    if (conn != NULL) answer_copy(conn, status, TYPE_JSON, retry_ms, body);
+    if (conn != NULL) response_send_copy(conn, status, TYPE_JSON, retry_ms, body);
 }
 
 bool request_json_compressed(struct request *request, struct slice body, enum compression how)
@@ -622,7 +622,7 @@ void *request_stream(struct request *request)
 {
     struct conn *conn = request_end(request);
     if (conn == NULL) return NULL;
-    conn->http->keeps = false;
+    conn->http->keep_alive = false;
     link_wait(conn, UV_READABLE);
     conn_opened(conn);
     return conn->user;

@@ -56,7 +56,7 @@ void link_wait(struct conn *conn, int events)
 
 /* ---- reading and writing ---- */
 
-static ssize_t of_socket(ssize_t bytes)
+static ssize_t socket_result(ssize_t bytes)
 {
     if (bytes >= 0) return bytes;
     return errno == EAGAIN || errno == EINTR ? LINK_LATER : LINK_DEAD;
@@ -65,7 +65,7 @@ static ssize_t of_socket(ssize_t bytes)
 /* Convert the result of a TLS read or write. Only the SSL error `awaited` means "try later". A read
  * that must write, or the reverse, is fatal: it happens only if a client stalls during a key
  * update, and retrying would spin. */
-static ssize_t of_tls(SSL *tls, int bytes, int awaited)
+static ssize_t tls_result(SSL *tls, int bytes, int awaited)
 {
     if (bytes > 0) return bytes;
     int error = SSL_get_error(tls, bytes);
@@ -85,13 +85,13 @@ static SSL *tls_ready(SSL *tls)
 
 ssize_t link_tls_read(SSL *tls, void *to, size_t bytes)
 {
-    return of_tls(tls, SSL_read(tls_ready(tls), to, (int)bytes), SSL_ERROR_WANT_READ);
+    return tls_result(tls, SSL_read(tls_ready(tls), to, (int)bytes), SSL_ERROR_WANT_READ);
 }
 
 ssize_t link_tls_write(SSL *tls, const void *from, size_t bytes)
 {
     int part = bytes < CONN_WRITE_BYTES ? (int)bytes : CONN_WRITE_BYTES;
-    ssize_t sent = of_tls(tls, SSL_write(tls_ready(tls), from, part), SSL_ERROR_WANT_WRITE);
+    ssize_t sent = tls_result(tls, SSL_write(tls_ready(tls), from, part), SSL_ERROR_WANT_WRITE);
     return sent == 0 ? LINK_DEAD : sent;
 }
 
@@ -104,7 +104,7 @@ void link_tls_shutdown(SSL *tls)
 ssize_t link_read(struct conn *conn, void *to, size_t bytes)
 {
     struct link *link = conn->link;
-    if (link->tls == NULL) return of_socket(recv(link->fd, to, bytes, 0));
+    if (link->tls == NULL) return socket_result(recv(link->fd, to, bytes, 0));
     ssize_t got = link_tls_read(link->tls, to, bytes);
     if (SSL_pending(link->tls) > 0) watch(link);
     return got;
@@ -113,8 +113,9 @@ ssize_t link_read(struct conn *conn, void *to, size_t bytes)
 ssize_t link_peek(struct conn *conn, void *to, size_t bytes)
 {
     struct link *link = conn->link;
-    if (link->tls == NULL) return of_socket(recv(link->fd, to, bytes, MSG_PEEK));
-    return of_tls(link->tls, SSL_peek(tls_ready(link->tls), to, (int)bytes), SSL_ERROR_WANT_READ);
+    if (link->tls == NULL) return socket_result(recv(link->fd, to, bytes, MSG_PEEK));
+    return tls_result(link->tls, SSL_peek(tls_ready(link->tls), to, (int)bytes),
+                      SSL_ERROR_WANT_READ);
 }
 
 /* Write one TLS record. OpenSSL requires that an unfinished write is retried with the same bytes.
@@ -142,7 +143,7 @@ ssize_t link_write(struct conn *conn, const struct iovec *parts, size_t count)
     struct link *link = conn->link;
     const struct msghdr message = {.msg_iov = (struct iovec *)(uintptr_t)parts,
                                    .msg_iovlen = count};
-    ssize_t sent = link->tls == NULL ? of_socket(sendmsg(link->fd, &message, MSG_NOSIGNAL))
+    ssize_t sent = link->tls == NULL ? socket_result(sendmsg(link->fd, &message, MSG_NOSIGNAL))
                                      : write_record(link, parts, count);
     return sent == 0 ? LINK_DEAD : sent;
 }

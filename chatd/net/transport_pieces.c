@@ -15,7 +15,7 @@ static struct http *http_of(struct request *request)
 }
 
 /* Restart the timeout after progress. */
-static void moved(struct conn *conn)
+static void reset_timeout(struct conn *conn)
 {
     conn->times.since_ms = transport_now_ms(conn->t);
 }
@@ -31,14 +31,14 @@ void request_pieces(struct request *request, const struct request_calls *calls, 
 void request_receive(struct request *request, bool on)
 {
     static char text[] = "HTTP/1.1 100 Continue\r\n\r\n";
-    static const struct iovec go_on = {text, sizeof(text) - 1};
+    static const struct iovec continue_line = {text, sizeof(text) - 1};
     struct http *http = http_of(request);
     if (http == NULL) return;
-    moved(request->conn);
+    reset_timeout(request->conn);
     on = on && body_pending(http);
     /* Ignore a failed write, because reading the body will detect a broken connection. */
-    if (on && http->expects) (void)!link_write(request->conn, &go_on, 1);
-    if (on) http->expects = false;
+    if (on && http->expects_continue) (void)!link_write(request->conn, &continue_line, 1);
+    if (on) http->expects_continue = false;
     link_wait(request->conn, on ? UV_READABLE : 0);
 }
 
@@ -70,10 +70,10 @@ static void refuse_malformed(struct conn *conn)
 {
     struct request *request = conn->http->request;
     conn->http->request = NULL;
-    conn->http->keeps = false;
+    conn->http->keep_alive = false;
     request->conn = NULL;
     link_wait(conn, 0);
-    answer_copy(conn, 400, "text/plain", 0, slice_str(WHY_MALFORMED "\n"));
+    response_send_copy(conn, 400, "text/plain", 0, slice_str(WHY_MALFORMED "\n"));
     request->calls->gone(request->arg);
 }
 
@@ -94,7 +94,7 @@ static void receive(struct conn *conn)
         conn_destroy(conn);
         return;
     }
-    moved(conn);
+    reset_timeout(conn);
     if (last) link_wait(conn, 0);
     request->calls->came(request->arg, (struct slice){piece, (size_t)got}, last);
 }
@@ -104,7 +104,7 @@ static void receive(struct conn *conn)
 void request_begin(struct request *request, int status, const char *type, uint64_t bytes)
 {
     struct http *http = http_of(request);
-    if (http != NULL) answer_head(http, status, type, NULL, bytes, 0);
+    if (http != NULL) response_head(http, status, type, NULL, bytes, 0);
 }
 
 /* Returns 0 once the whole piece is written. */
@@ -112,8 +112,8 @@ static ssize_t write_piece(struct conn *conn)
 {
     struct http *http = conn->http;
     size_t before = http->sent;
-    ssize_t rv = answer_some(conn);
-    if (http->sent != before) moved(conn);
+    ssize_t rv = response_write_some(conn);
+    if (http->sent != before) reset_timeout(conn);
     if (rv != 0) return rv;
     link_wait(conn, 0);
     buf_free(&http->head);
@@ -129,7 +129,7 @@ bool request_put(struct request *request, struct slice bytes)
     struct http *http = http_of(request);
     if (http == NULL) return false;
     http->body = bytes;
-    moved(request->conn);
+    reset_timeout(request->conn);
     if (write_piece(request->conn) == 0) return true;
     link_wait(request->conn, UV_WRITABLE);
     return false;
@@ -138,7 +138,7 @@ bool request_put(struct request *request, struct slice bytes)
 void request_finish(struct request *request)
 {
     struct conn *conn = request_end(request);
-    if (conn != NULL) answer_write(conn);
+    if (conn != NULL) response_flush(conn);
 }
 
 void request_break(struct request *request)

@@ -79,15 +79,16 @@ static void put_date(char out[DATE_BYTES])
     CHECK(strftime(out, DATE_BYTES, "%a, %d %b %Y %H:%M:%S GMT", &parts) > 0);
 }
 
-void answer_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
-                 uint32_t retry_ms)
+void response_head(struct http *http, int code, const char *type, const char *etag, size_t bytes,
+                   uint32_t retry_ms)
 {
     const struct status *status = status_of(code);
     struct buf *out = &http->head;
     char date[DATE_BYTES];
     put_date(date);
     buf_printf(out, "HTTP/1.1 %d %s\r\nserver: parley\r\ndate: %s\r\n", code, status->reason, date);
-    if (!http->keeps) buf_printf(out, "connection: close%s\r\n", code == 426 ? ", upgrade" : "");
+    if (!http->keep_alive)
+        buf_printf(out, "connection: close%s\r\n", code == 426 ? ", upgrade" : "");
     if (type != NULL) buf_printf(out, "content-type: %s\r\n", type);
     if (bytes != HTTP_ENDLESS && code != 204 && code != 304)
         buf_printf(out, "content-length: %zu\r\n", bytes);
@@ -117,7 +118,7 @@ static struct iovec rest_of(struct slice part, size_t from)
     return (struct iovec){(uint8_t *)(uintptr_t)part.data + from, part.len - from};
 }
 
-ssize_t answer_some(struct conn *conn)
+ssize_t response_write_some(struct conn *conn)
 {
     struct http *http = conn->http;
     while (http->sent < http->head.len + http->body.len) {
@@ -132,9 +133,9 @@ ssize_t answer_some(struct conn *conn)
     return 0;
 }
 
-void answer_write(struct conn *conn)
+void response_flush(struct conn *conn)
 {
-    ssize_t rv = answer_some(conn);
+    ssize_t rv = response_write_some(conn);
     if (rv == LINK_LATER) {
         link_wait(conn, UV_WRITABLE);
         return;
@@ -143,7 +144,7 @@ void answer_write(struct conn *conn)
         conn_destroy(conn);
         return;
     }
-    if (conn->http->keeps) {
+    if (conn->http->keep_alive) {
         http_next(conn);
         return;
     }
@@ -156,20 +157,21 @@ static void begin(struct conn *conn, struct slice body)
 {
     struct http *http = conn->http;
     if (!http->head_only) http->body = body;
-    answer_write(conn);
+    response_flush(conn);
 }
 
-void answer_body(struct conn *conn, int code, const char *type, const char *etag, struct slice body)
+void response_send(struct conn *conn, int code, const char *type, const char *etag,
+                   struct slice body)
 {
-    answer_head(conn->http, code, type, etag, body.len, 0);
+    response_head(conn->http, code, type, etag, body.len, 0);
     begin(conn, body);
 }
 
-void answer_copy(struct conn *conn, int code, const char *type, uint32_t retry_ms,
-                 struct slice body)
+void response_send_copy(struct conn *conn, int code, const char *type, uint32_t retry_ms,
+                        struct slice body)
 {
     struct http *http = conn->http;
     buf_put(&http->copy, body.data, body.len);
-    answer_head(http, code, type, NULL, body.len, retry_ms);
+    response_head(http, code, type, NULL, body.len, retry_ms);
     begin(conn, body.len == 0 ? slice_str("") : buf_bytes(&http->copy));
 }

@@ -39,10 +39,10 @@ static void begin(struct conn *conn)
     http->streams = true;
     http->refused = reply.given && reply.status != 200;
     if (!http->refused) {
-        answer_head(http, 200, "text/event-stream", NULL, HTTP_ENDLESS, 0);
+        response_head(http, 200, "text/event-stream", NULL, HTTP_ENDLESS, 0);
         return;
     }
-    answer_head(http, reply.status, TYPE_JSON, NULL, reply.body.len, reply.after_ms);
+    response_head(http, reply.status, TYPE_JSON, NULL, reply.body.len, reply.after_ms);
     buf_put(&http->head, reply.body.data, reply.body.len);
 }
 

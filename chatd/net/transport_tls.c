@@ -17,7 +17,7 @@ enum {
      * type. */
     STEPS_PER_TURN = 8,
     /* Stop accepting connections at this queue length, which is about 100 ms of work. */
-    LINE_LONG = 256,
+    HANDSHAKE_QUEUE_MAX = 256,
     TLS_HANDSHAKE = 22, /* The first byte that a TLS client sends. */
 };
 
@@ -57,7 +57,7 @@ void line_leave(struct conn *conn)
 
 bool line_long(const struct transport *t)
 {
-    return t->line.count >= LINE_LONG;
+    return t->line.count >= HANDSHAKE_QUEUE_MAX;
 }
 
 /* Detect plain HTTP before the handshake starts: users often type http instead of https. */

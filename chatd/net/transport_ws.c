@@ -45,8 +45,8 @@ struct websocket {
     struct ws_io io;
     bool wants_write; /* A writable callback has been requested. */
     bool paused;      /* Reading is paused. */
-    bool cut;         /* The last read ended within a frame. */
-    bool within;      /* The last read ended within a message. */
+    bool mid_frame;   /* The last read ended within a frame. */
+    bool mid_message; /* The last read ended within a message. */
 };
 
 /* ---- libwebsockets callbacks ---- */
@@ -99,12 +99,12 @@ static void received(struct conn *conn, struct slice piece)
     if (lws_frame_is_binary(wsi))
         conn_close(conn, CLOSE_UNSUPPORTED, "only text frames are supported");
     struct websocket *ws = conn->websocket;
-    ws->cut = lws_remaining_packet_payload(wsi) > 0;
-    if (ws->cut) ws_io_read_later(&ws->io);
-    if (!ws->within) conn->rx_compressed = lws_get_reserved_bits(wsi) & FRAME_COMPRESSED;
-    ws->within = !lws_is_final_fragment(wsi);
+    ws->mid_frame = lws_remaining_packet_payload(wsi) > 0;
+    if (ws->mid_frame) ws_io_read_later(&ws->io);
+    if (!ws->mid_message) conn->rx_compressed = lws_get_reserved_bits(wsi) & FRAME_COMPRESSED;
+    ws->mid_message = !lws_is_final_fragment(wsi);
     conn_heard(conn);
-    conn_received(conn, piece, !ws->within, lws_remaining_packet_payload(wsi));
+    conn_received(conn, piece, !ws->mid_message, lws_remaining_packet_payload(wsi));
 }
 
 /* Handle a close frame. If the peer initiated the close, let the library echo the frame. If the
@@ -152,15 +152,15 @@ static int ws_callback(struct lws *wsi, enum lws_callback_reasons reason, void *
     }
 }
 
-static void read_on(struct conn *conn, unsigned reads)
+static void read_more(struct conn *conn, unsigned reads)
 {
     struct transport *t = conn->t;
     struct websocket *ws = conn->websocket;
     uint64_t inflated_end = t->inflated_bytes + INFLATED_BYTES_MAX;
     t->ws.reading = conn;
-    for (; reads > 0 && !ws->paused && (ws->cut || ws_io_pending(&ws->io)); reads--) {
+    for (; reads > 0 && !ws->paused && (ws->mid_frame || ws_io_pending(&ws->io)); reads--) {
         struct lws_pollfd ready = {ws->io.fd, POLLIN, POLLIN};
-        ws->cut = false;
+        ws->mid_frame = false;
         (void)lws_service_fd(t->ws.context, &ready);
         if (t->ws.reading == NULL) return;
         if (t->inflated_bytes >= inflated_end) break;
@@ -183,9 +183,9 @@ void websockets_read_on(struct transport *t)
         struct ws_io *io = CONTAINER_OF(unread.next, struct ws_io, unread);
         list_remove(&io->unread);
         if (i < READERS_MAX)
-            read_on(io->conn, READS_MAX);
+            read_more(io->conn, READS_MAX);
         else if (ws_io_pending(io))
-            read_on(io->conn, 1);
+            read_more(io->conn, 1);
     }
     if (list_empty(&t->ws.unread)) uv_idle_stop(&t->ws.idle);
 }
@@ -325,7 +325,7 @@ void websocket_open(struct conn *conn, struct slice key)
 /* Make libwebsockets release the socket later. Only LWS_TO_KILL_ASYNC is reliable; it skips the
  * flush and the close frame. The library arms timers only during its own events, so wake it with
  * lws_cancel_service. */
-static void let_go(struct lws *wsi)
+static void release_wsi(struct lws *wsi)
 {
     lws_set_opaque_user_data(wsi, NULL);
     lws_set_timeout(wsi, PENDING_TIMEOUT_USER_REASON_BASE, LWS_TO_KILL_ASYNC);
@@ -340,7 +340,7 @@ void websocket_close(struct conn *conn)
     if (conn->t->ws.reading == conn) conn->t->ws.reading = NULL;
     if (ws->wsi != NULL) {
         ws_io_shutdown(&ws->io);
-        let_go(ws->wsi);
+        release_wsi(ws->wsi);
     }
     ws_io_close(&ws->io);
     free(ws);

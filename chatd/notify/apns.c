@@ -85,7 +85,7 @@ static void body_write(const struct notice *notice, struct buf *out)
     out_object_end(out);
     out_key_string(out, "c", news_chat(news));
     out_key_uint(out, news->withdrawal ? "read" : "s", news->message);
-    if (news_is_late(news)) out_key_uint(out, "told", news->seq);
+    if (news_is_late_mention(news)) out_key_uint(out, "told", news->seq);
     if (news->thread != 0) out_key_uint(out, "th", news->thread);
     if (!news->withdrawal) out_key_uint(out, "ts", (uint64_t)news->time_ms);
     out_object_end(out);
@@ -112,10 +112,10 @@ void apns_write(struct apns *apns, const struct front_apns *config, const struct
     body_write(notice, &out->body);
 }
 
-enum notification_result apns_end(int status, struct slice answer)
+enum notification_result apns_classify(int status, struct slice answer)
 {
     if (status == 410) return NOTICE_GONE;
-    if (status != 400) return notice_end_of(status);
+    if (status != 400) return notice_classify(status);
     json_t *tree = json_loadb(answer.data, answer.len, 0, NULL);
     const json_t *reason = json_object_get(tree, "reason");
     enum notification_result end = NOTICE_REQUEST;

@@ -24,6 +24,6 @@ void apns_close(struct apns *apns);
 void apns_write(struct apns *apns, const struct front_apns *config, const struct notice *notice,
                 struct notice_request *out);
 /* Classify a response from APNs. */
-enum notification_result apns_end(int status, struct slice answer);
+enum notification_result apns_classify(int status, struct slice answer);
 
 #endif /* CHATD_NOTIFY_APNS_H_ */

@@ -24,7 +24,7 @@ struct audience {
     struct buf title;
     bool group_dm;
     bool stale; /* The group changed while it was being read. */
-    struct audience_ask *asks;
+    struct audience_lookup *lookups;
     char chat[CHAT_BYTES_MAX];
     uint8_t chat_len;
 };
@@ -67,10 +67,10 @@ static void pick_subscribers(struct audience *audience)
 
 static void answer(struct audience *audience, int err)
 {
-    struct audience_ask *asks = audience->asks, *ask, *next;
-    audience->asks = NULL;
+    struct audience_lookup *lookups = audience->lookups, *ask, *next;
+    audience->lookups = NULL;
     if (err == 0) pick_subscribers(audience);
-    LL_FOREACH_SAFE(asks, ask, next)
+    LL_FOREACH_SAFE(lookups, ask, next)
     {
         ask->count = audience->subscribers_count;
         ask->direct = audience->group_dm;
@@ -87,7 +87,7 @@ static void evict_others(struct audience *audience)
     HASH_ITER(hh, all->by_chat, other, next)
     {
         if (all->bytes <= AUDIENCES_BYTES_MAX) break;
-        if (other != audience && other->asks == NULL) audience_free(other);
+        if (other != audience && other->lookups == NULL) audience_free(other);
     }
 }
 
@@ -155,7 +155,7 @@ static void members_read(struct client_query *query, int err)
 /* Complete the lookup for a direct chat. No read is needed, because the chat's id lists both
  * members in sorted order. */
 static void answer_direct(const struct audiences *all, const struct slice pair[2],
-                          struct audience_ask *ask)
+                          struct audience_lookup *ask)
 {
     struct buf users = {0};
     ask->count = 0;
@@ -177,12 +177,12 @@ bool audience_is_empty(struct audiences *all, struct slice chat, struct slice se
     if (chat_parse(chat, &a, &b) == CHAT_DIRECT)
         return !subscribers_have(all->subscribers, slice_equal(a, sender) ? b : a);
     HASH_FIND(hh, all->by_chat, chat.data, chat.len, audience);
-    if (audience == NULL || audience->asks != NULL) return false;
+    if (audience == NULL || audience->lookups != NULL) return false;
     pick_subscribers(audience);
     return audience->subscribers_count == 0;
 }
 
-void audience_ask(struct audiences *all, struct slice chat, struct audience_ask *ask)
+void audience_lookup(struct audiences *all, struct slice chat, struct audience_lookup *ask)
 {
     struct audience *audience;
     struct slice pair[2];
@@ -191,7 +191,7 @@ void audience_ask(struct audiences *all, struct slice chat, struct audience_ask 
         return;
     }
     HASH_FIND(hh, all->by_chat, chat.data, chat.len, audience);
-    bool known = audience != NULL && audience->asks == NULL;
+    bool known = audience != NULL && audience->lookups == NULL;
     if (audience == NULL) {
         audience = mem_zero(sizeof(*audience));
         audience->all = all;
@@ -201,7 +201,7 @@ void audience_ask(struct audiences *all, struct slice chat, struct audience_ask 
         HASH_ADD_KEYPTR(hh, all->by_chat, audience->chat, audience->chat_len, audience);
         read_page(audience, CHAT_MEMBER, (struct slice){0}, members_read);
     }
-    LL_PREPEND(audience->asks, ask);
+    LL_PREPEND(audience->lookups, ask);
     if (!known) return;
     HASH_DEL(all->by_chat, audience); /* Mark the group as most recently used. */
     HASH_ADD_KEYPTR(hh, all->by_chat, audience->chat, audience->chat_len, audience);
@@ -213,7 +213,7 @@ void audience_ask(struct audiences *all, struct slice chat, struct audience_ask 
 static void forget(struct audience *audience)
 {
     audience->stale = true;
-    if (audience->asks == NULL) audience_free(audience);
+    if (audience->lookups == NULL) audience_free(audience);
 }
 
 void audience_changed(struct audiences *all, struct slice chat)

@@ -21,17 +21,17 @@ struct audiences {
 
 /* A lookup of a chat's subscribers, sorted by id. The caller embeds this struct. `done` is called
  * once, possibly synchronously. */
-struct audience_ask {
+struct audience_lookup {
     /* `users` encodes each user as a slice (the id) and a varint (the seq of their join). `users`
      * and `title` are valid only during the call. */
-    void (*done)(struct audience_ask *ask, int err, struct slice users, struct slice title);
+    void (*done)(struct audience_lookup *ask, int err, struct slice users, struct slice title);
     /* Set before `done` is called. `count` is the number of users. `direct` is true for a direct
      * chat or a group direct message (an untitled group whose members can add people). */
     size_t count;
     bool direct;
-    struct audience_ask *next; /* Private. */
+    struct audience_lookup *next; /* Private. */
 };
-void audience_ask(struct audiences *all, struct slice chat, struct audience_ask *ask);
+void audience_lookup(struct audiences *all, struct slice chat, struct audience_lookup *ask);
 /* Whether the cached data proves that a message from `sender` has nobody to notify. */
 bool audience_is_empty(struct audiences *all, struct slice chat, struct slice sender);
 /* Invalidate a cached group, because its members or title may have changed. */

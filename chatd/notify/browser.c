@@ -37,7 +37,7 @@ void browser_write(struct vapid *vapid, const struct front_config *config,
     webpush_encrypt(&notice->to->keys, buf_bytes(&notice->news->notice), &out->body);
 }
 
-enum notification_result browser_end(int status)
+enum notification_result browser_classify(int status)
 {
-    return status == 404 || status == 410 ? NOTICE_GONE : notice_end_of(status);
+    return status == 404 || status == 410 ? NOTICE_GONE : notice_classify(status);
 }

@@ -16,6 +16,6 @@ struct slice browser_contact(const struct front_config *config, struct slice sit
 void browser_write(struct vapid *vapid, const struct front_config *config,
                    const struct notice *notice, struct notice_request *out);
 /* Classify a push service's response. */
-enum notification_result browser_end(int status);
+enum notification_result browser_classify(int status);
 
 #endif /* CHATD_NOTIFY_BROWSER_H_ */

@@ -26,17 +26,17 @@ enum {
     BACKOFF_MS_MAX = 3600000,
     /* Fan-outs pause at this many deliveries, leaving room for withdrawals and for users with many
      * devices. */
-    ROOM = DELIVERIES_MAX * 9 / 10,
+    FANOUT_LIMIT = DELIVERIES_MAX * 9 / 10,
     /* Fan-outs for large chats pause at this many deliveries. This is below DELIVERIES_MAX / 2,
      * where deliveries to a service that is down start to be dropped, so a short outage only delays
      * them. */
-    LARGE_ROOM = DELIVERIES_MAX * 4 / 10,
-    /* How long the fan-outs of large chats stay paused at LARGE_ROOM, waiting for a provider to
-     * recover. After that, they continue up to LARGE_OUTAGE_ROOM. That is above DELIVERIES_MAX / 2,
-     * so new notifications for the failed provider are dropped, and no longer hold up the other
-     * providers. */
+    LARGE_FANOUT_LIMIT = DELIVERIES_MAX * 4 / 10,
+    /* How long the fan-outs of large chats stay paused at LARGE_FANOUT_LIMIT, waiting for a
+     * provider to recover. After that, they continue up to LARGE_OUTAGE_LIMIT. That is above
+     * DELIVERIES_MAX / 2, so new notifications for the failed provider are dropped, and no longer
+     * hold up the other providers. */
     OUTAGE_MS = 30000,
-    LARGE_OUTAGE_ROOM = DELIVERIES_MAX * 7 / 10,
+    LARGE_OUTAGE_LIMIT = DELIVERIES_MAX * 7 / 10,
     LOG_PAUSE_MS = 60000,
     LOG_ANSWER_BYTES = 200,
 };
@@ -46,7 +46,7 @@ enum delivery_step { DELIVERY_QUEUED, DELIVERY_TOKEN, DELIVERY_SENDING, DELIVERY
 /* One user's usage of the delivery limits. */
 struct user_share {
     UT_hash_handle hh;
-    unsigned deliveries_count, asked_count;
+    unsigned deliveries_count, in_flight_count;
     char user[];
 };
 
@@ -55,8 +55,8 @@ struct delivery {
     uint64_t topic;
     struct deliveries *deliveries;
     struct user_share *share;
-    struct delivery *prev, *next; /* Links in deliveries->for_token. */
-    struct service_place place;
+    struct delivery *prev, *next; /* Links in deliveries->awaiting_token. */
+    struct service_link place;
     enum notification_channel way;
     enum delivery_step step;
     unsigned tries; /* Attempts for the first notification in the backlog. */
@@ -83,8 +83,8 @@ static uint64_t now_of(const struct deliveries *deliveries)
     return env_now_ms(deliveries->worker->env);
 }
 
-static struct notices_way_stats *stats_of(const struct deliveries *deliveries,
-                                          enum notification_channel way)
+static struct notice_channel_stats *stats_of(const struct deliveries *deliveries,
+                                             enum notification_channel way)
 {
     return &deliveries->worker->stats.notices.ways[way];
 }
@@ -142,8 +142,8 @@ static void backlog_add(struct delivery *delivery, struct news *news)
                    !service_down(&delivery->place, now_of(delivery->deliveries));
     delivery->backlog[delivery->count].news = news;
     delivery->backlog[delivery->count++].batch = awaited ? news->batch : NULL;
-    news_use(news);
-    if (awaited) batch_use(news->batch);
+    news_retain(news);
+    if (awaited) batch_retain(news->batch);
     note_latest(delivery, paused || (!awaited && !news->withdrawal));
 }
 
@@ -178,7 +178,7 @@ static void forget_device(const struct delivery *delivery)
                 &check, (struct txn_set){.key = delivery->key, .flags = TXN_SET_DROP});
 }
 
-static void turn_soon(struct deliveries *deliveries)
+static void schedule_attempts(struct deliveries *deliveries)
 {
     if (!deliveries->stopped && deliveries->services.ring != NULL &&
         !env_timer_started(&deliveries->turn))
@@ -189,7 +189,7 @@ static void delivery_queue(struct delivery *delivery)
 {
     delivery->step = DELIVERY_QUEUED;
     service_queue(&delivery->deliveries->services, &delivery->place, now_of(delivery->deliveries));
-    turn_soon(delivery->deliveries);
+    schedule_attempts(delivery->deliveries);
 }
 
 static void pause_over(struct env_timer *timer)
@@ -226,12 +226,12 @@ static void pause_for(struct delivery *delivery, uint64_t pause_ms)
     backlog_release(delivery, 0);
 }
 
-/* Retry the latest notification after an exponential backoff, but no sooner than `asked_ms`, the
- * delay that the provider requested. */
-static void back_off(struct delivery *delivery, uint64_t asked_ms)
+/* Retry the latest notification after an exponential backoff, but no sooner than `min_delay_ms`,
+ * the delay that the provider requested. */
+static void back_off(struct delivery *delivery, uint64_t min_delay_ms)
 {
     uint64_t pause_ms = (uint64_t)BACKOFF_MS << delivery->tries;
-    if (pause_ms < asked_ms) pause_ms = asked_ms;
+    if (pause_ms < min_delay_ms) pause_ms = min_delay_ms;
     if (++delivery->tries == TRIES_MAX || pause_ms > BACKOFF_MS_MAX) {
         stats_of(delivery->deliveries, delivery->way)->dropped++;
         delivery_free(delivery);
@@ -241,14 +241,14 @@ static void back_off(struct delivery *delivery, uint64_t asked_ms)
 }
 
 static void attempt_ended(struct delivery *delivery, enum notification_result end,
-                          uint64_t asked_ms)
+                          uint64_t min_delay_ms)
 {
     struct deliveries *deliveries = delivery->deliveries;
     int64_t took_ms = env_wall_ms(deliveries->worker->env) - delivery->backlog[0].news->time_ms;
-    delivery->share->asked_count--;
+    delivery->share->in_flight_count--;
     service_ended(&deliveries->services, &delivery->place, end != NOTICE_UNREACHABLE,
                   now_of(deliveries));
-    turn_soon(deliveries);
+    schedule_attempts(deliveries);
     stats_of(deliveries, delivery->way)->ends[end]++;
     if (end == NOTICE_SENT && !delivery->backlog[0].news->withdrawal)
         histogram_add(&deliveries->worker->stats.notices.delays,
@@ -257,7 +257,7 @@ static void attempt_ended(struct delivery *delivery, enum notification_result en
     if (end == NOTICE_GONE || deliveries->stopped)
         delivery_free(delivery);
     else if (end >= NOTICE_EXPIRED)
-        back_off(delivery, asked_ms);
+        back_off(delivery, min_delay_ms);
     else
         delivery_next(delivery);
 }
@@ -279,7 +279,7 @@ static void log_refusal(struct deliveries *deliveries, enum notification_channel
     (void)url_host(request->url, "http", host);
     diag_warn(&deliveries->worker->diag, "chatd",
               "push notification delivery failed provider=%s host=%s status=%d reason=\"%s\"",
-              NOTICE_WAY_NAMES[way], host, request->status,
+              NOTICE_CHANNEL_NAMES[way], host, request->status,
               request->status < 0 ? request->why : answer);
 }
 
@@ -287,19 +287,20 @@ static void provider_answered(struct outgoing_request *request)
 {
     struct delivery *delivery = CONTAINER_OF(request, struct delivery, request);
     struct slice answer = buf_bytes(&request->answer);
-    uint64_t asked_ms = request->retry_after_ms;
-    enum notification_result end = delivery->way == NOTICE_APNS  ? apns_end(request->status, answer)
-                                   : delivery->way == NOTICE_FCM ? fcm_end(request->status, answer)
-                                                                 : browser_end(request->status);
+    uint64_t min_delay_ms = request->retry_after_ms;
+    enum notification_result end =
+        delivery->way == NOTICE_APNS  ? apns_classify(request->status, answer)
+        : delivery->way == NOTICE_FCM ? fcm_classify(request->status, answer)
+                                      : browser_classify(request->status);
     if (end == NOTICE_EXPIRED)
         fcm_access_refused(&delivery->deliveries->fcm, delivery->written.headers[0]);
-    if (end == NOTICE_RATE && delivery->way == NOTICE_FCM && asked_ms == 0)
-        asked_ms = FCM_RATE_PAUSE_MS;
+    if (end == NOTICE_RATE && delivery->way == NOTICE_FCM && min_delay_ms == 0)
+        min_delay_ms = FCM_RATE_PAUSE_MS;
     if (end != NOTICE_SENT && end != NOTICE_GONE)
         log_refusal(delivery->deliveries, delivery->way, request);
     buf_free(&request->answer);
     notice_request_free(&delivery->written);
-    attempt_ended(delivery, end, asked_ms);
+    attempt_ended(delivery, end, min_delay_ms);
 }
 
 /* ---- making a delivery attempt ---- */
@@ -342,7 +343,7 @@ static void send_request(struct delivery *delivery)
     int err = write_request(delivery);
     if (err == ERR_BUSY) {
         delivery->step = DELIVERY_TOKEN;
-        DL_APPEND(deliveries->for_token, delivery);
+        DL_APPEND(deliveries->awaiting_token, delivery);
         return;
     }
     delivery->step = DELIVERY_SENDING;
@@ -387,9 +388,9 @@ static void permit_decided(struct permit *permit, int err)
         send_request(delivery);
         return;
     }
-    delivery->share->asked_count--;
-    service_unasked(&deliveries->services, &delivery->place);
-    turn_soon(deliveries);
+    delivery->share->in_flight_count--;
+    service_release_slot(&deliveries->services, &delivery->place);
+    schedule_attempts(deliveries);
     bool ended = err == ERR_PERM && refusal_final(permit->refusal) &&
                  delivery->checked_version == delivery->version;
     if (ended && !deliveries->stopped) forget_device(delivery);
@@ -423,7 +424,7 @@ static void check_permit(struct delivery *delivery)
         memcpy(permit->credential.mark, to.browser.data, to.browser.len);
     delivery->step = DELIVERY_SENDING;
     delivery->checked_version = delivery->version;
-    permit_ask(permit, delivery->deliveries->worker, delivery->user);
+    permit_check(permit, delivery->deliveries->worker, delivery->user);
 }
 
 /* Resume the deliveries that waited for the FCM token. There are at most SERVICE_IN_FLIGHT_MAX. */
@@ -431,28 +432,28 @@ static void token_fetched(struct fcm_access *access, enum notification_result en
                           const struct outgoing_request *request)
 {
     struct deliveries *deliveries = CONTAINER_OF(access, struct deliveries, fcm);
-    struct delivery *waiting = deliveries->for_token, *delivery, *next;
-    uint64_t asked_ms = request->retry_after_ms;
-    deliveries->for_token = NULL;
+    struct delivery *waiting = deliveries->awaiting_token, *delivery, *next;
+    uint64_t min_delay_ms = request->retry_after_ms;
+    deliveries->awaiting_token = NULL;
     if (end != NOTICE_SENT) log_refusal(deliveries, NOTICE_FCM, request);
     DL_FOREACH_SAFE(waiting, delivery, next)
     {
         if (end == NOTICE_SENT && !deliveries->stopped)
             check_permit(delivery);
         else
-            attempt_ended(delivery, end == NOTICE_SENT ? NOTICE_UNREACHABLE : end, asked_ms);
+            attempt_ended(delivery, end == NOTICE_SENT ? NOTICE_UNREACHABLE : end, min_delay_ms);
     }
 }
 
 /* Start an attempt. If the user is at their request limit, pause without counting an attempt. */
 static void attempt_begin(struct delivery *delivery)
 {
-    if (delivery->share->asked_count < DELIVERIES_USER_IN_FLIGHT_MAX) {
-        delivery->share->asked_count++;
+    if (delivery->share->in_flight_count < DELIVERIES_USER_IN_FLIGHT_MAX) {
+        delivery->share->in_flight_count++;
         check_permit(delivery);
         return;
     }
-    service_unasked(&delivery->deliveries->services, &delivery->place);
+    service_release_slot(&delivery->deliveries->services, &delivery->place);
     pause_for(delivery, BACKOFF_MS);
 }
 
@@ -461,22 +462,24 @@ static void deliveries_turn(struct env_timer *timer)
     struct deliveries *deliveries = CONTAINER_OF(timer, struct deliveries, turn);
     for (unsigned i = 0; i < TURN_ATTEMPTS && deliveries->services.ring != NULL; i++)
         attempt_begin(CONTAINER_OF(service_next(&deliveries->services), struct delivery, place));
-    turn_soon(deliveries);
+    schedule_attempts(deliveries);
 }
 
 /* ---- starting a delivery ---- */
 
-bool deliveries_have_room(const struct deliveries *deliveries, unsigned coming_count, bool large)
+bool deliveries_have_capacity(const struct deliveries *deliveries, unsigned coming_count,
+                              bool large)
 {
     unsigned count = HASH_COUNT(deliveries->by_topic);
-    if (count + coming_count >= (large ? LARGE_OUTAGE_ROOM : ROOM)) return false;
-    return !large || count < LARGE_ROOM || now_of(deliveries) - deliveries->roomy_ms >= OUTAGE_MS;
+    if (count + coming_count >= (large ? LARGE_OUTAGE_LIMIT : FANOUT_LIMIT)) return false;
+    return !large || count < LARGE_FANOUT_LIMIT ||
+           now_of(deliveries) - deliveries->below_limit_ms >= OUTAGE_MS;
 }
 
 /* Hash the device and the chat into a topic, the key under which a new notification replaces an
  * older one. The hash includes the browser's secret, so that the push service cannot guess the
  * chat. */
-static uint64_t topic_of(const struct addressee *device, const struct subscription *to,
+static uint64_t topic_of(const struct push_target *device, const struct subscription *to,
                          const struct news *news)
 {
     struct buf text = {0};
@@ -499,7 +502,7 @@ static struct delivery *delivery_create(struct deliveries *deliveries, struct sl
     const struct front_apps *apps = &deliveries->worker->front->config->apps;
     unsigned count = HASH_COUNT(deliveries->by_topic);
     if (count >= DELIVERIES_MAX || !provider_enabled(apps, to->way)) return NULL;
-    if (count < LARGE_ROOM) deliveries->roomy_ms = now_of(deliveries);
+    if (count < LARGE_FANOUT_LIMIT) deliveries->below_limit_ms = now_of(deliveries);
     struct user_share *share;
     HASH_FIND(hh, deliveries->shares, user.data, user.len, share);
     if (share == NULL) {
@@ -544,7 +547,7 @@ static bool is_outdated(const struct news *news, const struct retry *saved)
            (news->seq == saved->seq && saved->withdrawal && !news->withdrawal);
 }
 
-void delivery_send(struct deliveries *deliveries, const struct addressee *to, struct news *news)
+void delivery_send(struct deliveries *deliveries, const struct push_target *to, struct news *news)
 {
     struct subscription subscription;
     struct delivery *delivery;
@@ -563,7 +566,7 @@ void delivery_send(struct deliveries *deliveries, const struct addressee *to, st
         stats_of(deliveries, subscription.way)->dropped++;
         return;
     }
-    unread_use(to->unread);
+    unread_retain(to->unread);
     if (delivery->unread != NULL) unread_release(delivery->unread);
     delivery->unread = to->unread;
     buf_keep(&delivery->value, to->value);

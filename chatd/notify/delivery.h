@@ -43,10 +43,11 @@ struct deliveries {
     struct services services;
     struct apns apns;
     struct fcm_access fcm;
-    struct delivery *for_token; /* Deliveries that are waiting for FCM's token. */
+    struct delivery *awaiting_token; /* Deliveries that are waiting for FCM's token. */
     struct env_timer turn;
-    uint64_t quiet_ms[NOTICE_WAYS]; /* Failures are not logged until this time. */
-    uint64_t roomy_ms; /* The last time that the number of deliveries was below LARGE_ROOM. */
+    uint64_t quiet_ms[NOTICE_CHANNELS]; /* Failures are not logged until this time. */
+    uint64_t below_limit_ms;            /* The last time that the number of deliveries was below
+                                           LARGE_FANOUT_LIMIT. */
     bool stopped;
 };
 
@@ -58,10 +59,11 @@ void deliveries_close(struct deliveries *deliveries); /* Call after outgoing_des
 
 /* Whether there is capacity for a fan-out to continue, given that `coming_count` more deliveries
  * are about to start. The limit is lower for a `large` chat, to leave capacity for other chats. */
-bool deliveries_have_room(const struct deliveries *deliveries, unsigned coming_count, bool large);
+bool deliveries_have_capacity(const struct deliveries *deliveries, unsigned coming_count,
+                              bool large);
 
 /* The device to notify. delivery_send copies the slices. */
-struct addressee {
+struct push_target {
     struct slice user, device;
     /* The delivery keeps a reference to this, so that each attempt has the current badge count. */
     struct unread *unread;
@@ -71,7 +73,7 @@ struct addressee {
 /* Queue a notification for the device. The delivery holds a reference to news->batch, which keeps
  * the feed from advancing, until the provider first responds. It takes none if the provider is
  * down. */
-void delivery_send(struct deliveries *deliveries, const struct addressee *to, struct news *news);
+void delivery_send(struct deliveries *deliveries, const struct push_target *to, struct news *news);
 /* End a delivery that another front-end has taken over, unless an attempt is in progress. */
 void delivery_abandon(struct deliveries *deliveries, uint64_t topic);
 

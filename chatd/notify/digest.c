@@ -17,7 +17,7 @@ enum {
     CHATS_MAX = 20, /* Chats shown with an excerpt. Further chats are only counted. */
     /* The maximum length of the lease that a front-end takes for its first attempt to send a
      * digest. Each retry doubles the length. */
-    CLAIM_MS = 5 * 60000,
+    LEASE_MS = 5 * 60000,
     /* The retry delay if data is still loading, or another front-end got the lease. */
     RETRY_MS = 1000,
     LOAD_POLL_MS = 5,
@@ -38,7 +38,7 @@ struct pending_digest {
     int64_t active_ms; /* When this worker last saw the user active. */
     struct digest_state state;
     struct task *task;
-    int64_t claim_ms;         /* The length of this attempt's lease. */
+    int64_t lease_ms;         /* The length of this attempt's lease. */
     struct env_timer renewal; /* Renews the lease while the email is being sent. */
     bool email_ended;
     enum smtp_outcome outcome;
@@ -110,7 +110,7 @@ static uint64_t message_id(struct task *task, const struct digest_state *state)
 
 /* Extend the lease on sending this digest, if this task still holds it. If another front-end had
  * taken it over or finished the digest, the stored `tries` would differ. */
-static void renew_claim(struct task *task, struct pending_digest *digest)
+static void renew_lease(struct task *task, struct pending_digest *digest)
 {
     struct digest_state *state = &digest->state;
     struct slice stream = db_name(task, USER_STREAM, slice_str(digest->user));
@@ -120,7 +120,7 @@ static void renew_claim(struct task *task, struct pending_digest *digest)
     if (current.version != state->progress.version || current.tries != state->progress.tries)
         return;
     state->progress_version = stored.version;
-    state->progress.claimed_ms = env_wall_ms(task->env) + digest->claim_ms;
+    state->progress.claimed_ms = env_wall_ms(task->env) + digest->lease_ms;
     /* A failure is harmless, because the next renewal comes before the lease expires. */
     (void)write_progress(task, digest, true);
 }
@@ -146,9 +146,9 @@ static enum smtp_outcome await_email(struct task *task, struct pending_digest *d
 {
     for (const struct task_block *mark = task_mark(task); !digest->email_ended;
          task_free_since(task, mark)) {
-        env_timer_start(task->env, &digest->renewal, (uint64_t)digest->claim_ms / 3);
+        env_timer_start(task->env, &digest->renewal, (uint64_t)digest->lease_ms / 3);
         (void)task_wait(task);
-        if (!digest->email_ended) renew_claim(task, digest);
+        if (!digest->email_ended) renew_lease(task, digest);
     }
     return digest->outcome;
 }
@@ -222,8 +222,8 @@ static int64_t send_if_due(struct task *task, struct pending_digest *digest)
         finish(task, digest, false);
         return 0;
     }
-    digest->claim_ms = (after_ms < CLAIM_MS ? after_ms : CLAIM_MS) << state->progress.tries++;
-    state->progress.claimed_ms = now_ms + digest->claim_ms;
+    digest->lease_ms = (after_ms < LEASE_MS ? after_ms : LEASE_MS) << state->progress.tries++;
+    state->progress.claimed_ms = now_ms + digest->lease_ms;
     if (write_progress(task, digest, true) != 0) return 0;
     return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }

@@ -136,7 +136,7 @@ static int find_message(struct task *task, struct excerpt *excerpt)
                                      .brief = true,
                                      .done = positions_loaded},
                                     task};
-    replies_ask(unread);
+    replies_query_start(unread);
     int err = task_wait(task);
     if (err != 0) return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 
@@ -170,8 +170,8 @@ struct slice excerpt_sender(struct task *task, const struct news *news, struct s
                             bool guest)
 {
     const size_t most = NEWS_NAME_BYTES_MAX - sizeof(" (guest)");
-    if (!guest && !id_is_bot(news_by(news))) return name;
-    if (name.len == 0) name = news_by(news);
+    if (!guest && !id_is_bot(news_sender(news))) return name;
+    if (name.len == 0) name = news_sender(news);
     if (name.len > most) name.len = utf8_valid_bytes(slice_range(name, 0, most));
     return task_format(task, "%.*s (%s)", (int)name.len, (const char *)name.data,
                        guest ? "guest" : "bot");
@@ -180,7 +180,7 @@ struct slice excerpt_sender(struct task *task, const struct news *news, struct s
 static int write_notification(struct task *task, struct excerpt *excerpt)
 {
     struct item_view title, name, guest;
-    struct slice sender = db_name(task, USER_STREAM, news_by(excerpt->news));
+    struct slice sender = db_name(task, USER_STREAM, news_sender(excerpt->news));
     int err = excerpt_apply_edit(task, excerpt->news);
     if (err == 0) err = db_get(task, excerpt->chat, slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, sender, slice_str(USER_NAME), &name);

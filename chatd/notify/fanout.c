@@ -44,8 +44,8 @@ struct pass {
     unsigned stuck_count; /* Stalled operations, which no longer count toward WINDOW. */
     /* One of the pass's messages was edited or deleted, so a new pass must read it again. */
     bool outdated;
-    bool counted;         /* The pass's messages were already counted as dropped. */
-    uint64_t visiting_ms; /* When the pass reached its first user. */
+    bool counted;                /* The pass's messages were already counted as dropped. */
+    uint64_t notifying_since_ms; /* When the pass reached its first user. */
     struct env_timer expiry;
 };
 
@@ -168,10 +168,10 @@ static void tick(struct env_timer *timer)
 /* ---- looking up the chat's subscribers ---- */
 
 struct members {
-    struct audience_ask ask;
+    struct audience_lookup ask;
     struct task *task;
     struct fanouts *all;
-    struct slice users, title; /* As in struct audience_ask. */
+    struct slice users, title; /* As in struct audience_lookup. */
     bool large;
 };
 
@@ -180,7 +180,7 @@ static void large_ended(void *all)
     ((struct fanouts *)all)->large_count--;
 }
 
-static void audience_known(struct audience_ask *ask, int err, struct slice users,
+static void audience_known(struct audience_lookup *ask, int err, struct slice users,
                            struct slice title)
 {
     struct members *members = CONTAINER_OF(ask, struct members, ask);
@@ -230,7 +230,7 @@ static void expire_lookups(struct env_timer *timer)
     struct mailing *mailing = &pass->mailing;
     struct worker *worker = pass->fanout->all->worker;
     env_timer_start(worker->env, timer, TICK_MS);
-    batch_use(mailing->batch);
+    batch_retain(mailing->batch);
     while (mailing->waiting_count > 0 && first_lookup_expired(pass)) {
         if (!pass->counted && !pass->fanout->closed)
             worker->stats.dropped[DROPPED_FANOUT] += mailing->news_count;
@@ -292,7 +292,7 @@ static int read_followers(struct task *task, struct news *news)
     struct thread_id thread = {news_chat(news), news->thread};
     struct slice *users;
     unsigned count;
-    int err = followers_read_all(task, thread, news_by(news), &users, &count);
+    int err = followers_read_all(task, thread, news_sender(news), &users, &count);
     if (err == 0) news_set_followers(news, users, count);
     task_free_since(task, mark);
     return err;
@@ -317,7 +317,8 @@ static int read_messages(struct task *task, struct pass *pass)
         DL_APPEND(pass->mailing.news, news);
         pass->mailing.news_count++;
         all->news_count++;
-        bool may_be_edited = age_ms >= LATE_MS || pass->fanout->changed || news_is_late(news);
+        bool may_be_edited =
+            age_ms >= LATE_MS || pass->fanout->changed || news_is_late_mention(news);
         if (may_be_edited && news->message < page.head.last) err = excerpt_apply_edit(task, news);
         if (err == 0) err = read_followers(task, news);
     }
@@ -332,8 +333,8 @@ static void write_notifications(struct task *task, const struct mailing *mailing
     int *errs = task_alloc(task, mailing->news_count * sizeof(errs[0]));
     unsigned i = 0;
     for (const struct news *news = mailing->news; news != NULL; news = news->next)
-        names[i++] =
-            query_attributes(db_name(task, USER_STREAM, news_by(news)), slice_str(USER_NAME), 1);
+        names[i++] = query_attributes(db_name(task, USER_STREAM, news_sender(news)),
+                                      slice_str(USER_NAME), 1);
     const struct txn_check no_guest = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_GUEST)};
     for (i = 0; i < mailing->news_count; i++) {
         names[i].checks = &no_guest;
@@ -357,13 +358,13 @@ static void write_notifications(struct task *task, const struct mailing *mailing
 
 /* ---- notifying each subscriber ---- */
 
-static bool has_room(struct pass *pass, bool large)
+static bool has_capacity(struct pass *pass, bool large)
 {
     const struct recipients *recipients = pass->fanout->all->recipients;
     unsigned open_count = pass->mailing.batch->uses;
     if (pass->stuck_count > open_count) pass->stuck_count = open_count;
     return open_count - pass->stuck_count < WINDOW &&
-           deliveries_have_room(recipients->deliveries, recipients->waiting_count, large);
+           deliveries_have_capacity(recipients->deliveries, recipients->waiting_count, large);
 }
 
 /* Stop counting the currently pending operations toward WINDOW, so that a hung provider or
@@ -381,14 +382,14 @@ static void skip_stuck(struct pass *pass)
 static bool must_end(const struct pass *pass)
 {
     uint64_t now_ms = env_now_ms(pass->fanout->all->worker->env);
-    return pass->fanout->closed || (pass->outdated && now_ms - pass->visiting_ms >= TICK_MS);
+    return pass->fanout->closed || (pass->outdated && now_ms - pass->notifying_since_ms >= TICK_MS);
 }
 
-static int notify_when_room(struct task *task, struct pass *pass, struct slice user, seq_t joined)
+static int notify_when_ready(struct task *task, struct pass *pass, struct slice user, seq_t joined)
 {
     struct mailing *mailing = &pass->mailing;
     for (uint64_t waited_ms = 0, pause_ms = 1; !must_end(pass);) {
-        if (has_room(pass, mailing->large) &&
+        if (has_capacity(pass, mailing->large) &&
             recipient_notify(pass->fanout->all->recipients, user, joined, mailing))
             return 0;
         if (waited_ms >= PUSH_OLD_MS) return ERR_BUSY;
@@ -400,13 +401,13 @@ static int notify_when_room(struct task *task, struct pass *pass, struct slice u
     return ERR_CANCELED;
 }
 
-static int visit_all(struct task *task, struct pass *pass, struct slice users)
+static int notify_all(struct task *task, struct pass *pass, struct slice users)
 {
     struct fanout *fanout = pass->fanout;
     unsigned checks_count = 0;
     int err = 0;
     fanout->until = pass->until;
-    pass->visiting_ms = env_now_ms(task->env);
+    pass->notifying_since_ms = env_now_ms(task->env);
     for (struct reader r = reader_of(users); err == 0 && reader_left(&r) > 0;) {
         struct slice user = read_slice(&r, ID_BYTES_MAX);
         seq_t joined = read_varint(&r);
@@ -418,7 +419,7 @@ static int visit_all(struct task *task, struct pass *pass, struct slice users)
             checks_count = 0;
             err = task_sleep(task, 1);
         }
-        if (err == 0) err = notify_when_room(task, pass, user, joined);
+        if (err == 0) err = notify_when_ready(task, pass, user, joined);
     }
     return err;
 }
@@ -429,14 +430,14 @@ static int pass_run(struct task *task, struct pass *pass)
     struct mailing *mailing = &pass->mailing;
     struct members members = {.ask.done = audience_known, .task = task, .all = all};
     if (pass->fanout->closed) return ERR_CANCELED;
-    audience_ask(all->audiences, pass->fanout->chat, &members.ask);
+    audience_lookup(all->audiences, pass->fanout->chat, &members.ask);
     int err = task_wait(task);
     if (err == 0 && members.ask.count > 0) err = read_messages(task, pass);
     if (err != 0 || mailing->news == NULL) return err == ERR_NO_STREAM ? 0 : err;
     write_notifications(task, mailing, &members);
     mailing->large = members.large;
     mailing->rules_current = rules_refresh(task, &all->recipients->rules, members.ask.count);
-    return visit_all(task, pass, members.users);
+    return notify_all(task, pass, members.users);
 }
 
 /* Run one pass. If it fails, the next tick retries. */
@@ -538,7 +539,7 @@ void fanout_add(struct fanouts *all, struct slice chat, seq_t seq, struct batch 
             return;
         }
         fanout->batch = batch;
-        batch_use(batch);
+        batch_retain(batch);
     }
     extend(fanout, seq);
 }

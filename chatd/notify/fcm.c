@@ -22,7 +22,7 @@ static void data_write(const struct notice *notice, struct buf *out)
     out_key_string(out, "c", news_chat(news));
     put_number(out, "badge", notice->badge);
     put_number(out, news->withdrawal ? "read" : "s", news->message);
-    if (news_is_late(news)) put_number(out, "told", news->seq);
+    if (news_is_late_mention(news)) put_number(out, "told", news->seq);
     if (news->thread != 0) put_number(out, "th", news->thread);
     if (!news->withdrawal) put_number(out, "ts", (uint64_t)news->time_ms);
     if (news->name.len > 0) out_key_string(out, "name", buf_bytes(&news->name));
@@ -86,9 +86,9 @@ static bool token_dead(struct slice answer)
     return dead && !other;
 }
 
-enum notification_result fcm_end(int status, struct slice answer)
+enum notification_result fcm_classify(int status, struct slice answer)
 {
     if (status == 401) return NOTICE_EXPIRED;
     if ((status == 400 || status == 404) && token_dead(answer)) return NOTICE_GONE;
-    return notice_end_of(status);
+    return notice_classify(status);
 }

@@ -16,6 +16,6 @@ enum { FCM_RATE_PAUSE_MS = 60000 };
 void fcm_write(const struct front_fcm *config, struct slice access, const struct notice *notice,
                struct notice_request *out);
 /* Classify a response from FCM. NOTICE_EXPIRED means that the access token is no longer valid. */
-enum notification_result fcm_end(int status, struct slice answer);
+enum notification_result fcm_classify(int status, struct slice answer);
 
 #endif /* CHATD_NOTIFY_FCM_H_ */

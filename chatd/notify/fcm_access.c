@@ -28,7 +28,7 @@ static bool token_take(struct fcm_access *access, struct slice answer)
 static void fetch_done(struct outgoing_request *request)
 {
     struct fcm_access *access = CONTAINER_OF(request, struct fcm_access, request);
-    enum notification_result end = notice_end_of(request->status);
+    enum notification_result end = notice_classify(request->status);
     if (end == NOTICE_REQUEST) end = NOTICE_CREDENTIALS; /* OAuth uses 400 for bad credentials. */
     if (end == NOTICE_SENT && !token_take(access, buf_bytes(&request->answer))) {
         end = NOTICE_SERVER;

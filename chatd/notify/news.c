@@ -41,7 +41,7 @@ void batch_write(struct batch *batch, struct client *client, struct slice stream
                             .sets_count = 1};
     struct batch_write *write = mem_alloc(sizeof(*write));
     *write = (struct batch_write){{.txn = &txn, .done = write_done}, batch};
-    if (batch != NULL) batch_use(batch);
+    if (batch != NULL) batch_retain(batch);
     client_txn(client, &write->request);
 }
 
@@ -159,7 +159,7 @@ static bool has_tag(const struct news *news, struct slice wanted)
 bool news_mentions(const struct news *news, struct slice user)
 {
     char key[CHAT_KEY_BYTES];
-    if (news_is_late(news)) return has_tag(news, late_mention_tag(key, user));
+    if (news_is_late_mention(news)) return has_tag(news, late_mention_tag(key, user));
     if (has_tag(news, slice_str(MENTION_ALL))) return true;
     if (news->thread != 0 && has_tag(news, reply_mention_tag(key, user))) return true;
     /* Following a thread does not count as a mention in a direct chat. Everybody follows those
@@ -178,7 +178,7 @@ static void write_notice(struct news *news, enum org_notices shown)
     out_object(out);
     out_key_string(out, "c", news_chat(news));
     out_key_uint(out, "s", news->message);
-    if (news_is_late(news)) out_key_uint(out, "told", news->seq);
+    if (news_is_late_mention(news)) out_key_uint(out, "told", news->seq);
     if (news->thread != 0) out_key_uint(out, "th", news->thread);
     out_key_uint(out, "ts", (uint64_t)news->time_ms);
     if (news->name.len > 0) out_key_string(out, "name", buf_bytes(&news->name));
@@ -192,7 +192,7 @@ static void write_notice(struct news *news, enum org_notices shown)
 
 void news_write(struct news *news, enum org_notices shown, struct slice name, struct slice title)
 {
-    put_text(&news->name, name.len > 0 ? name : news_by(news), NEWS_NAME_BYTES_MAX, false);
+    put_text(&news->name, name.len > 0 ? name : news_sender(news), NEWS_NAME_BYTES_MAX, false);
     put_text(&news->title, title, NEWS_NAME_BYTES_MAX, false);
     write_notice(news, shown);
 }

@@ -26,7 +26,7 @@ struct batch {
     void *arg;
     uint64_t *failed_count; /* The metric that counts the batch's failed writes. */
 };
-static inline void batch_use(struct batch *batch)
+static inline void batch_retain(struct batch *batch)
 {
     batch->uses++;
 }
@@ -52,7 +52,7 @@ struct news {
     bool legacy_tags;
     enum org_notices shown;
     seq_t seq;     /* The event that caused the notification. It orders a chat's notifications. */
-    seq_t message; /* The message to show. It differs from `seq` only if news_is_late. */
+    seq_t message; /* The message to show. It differs from `seq` only if news_is_late_mention. */
     seq_t thread;  /* The thread's root, if the message is a reply. */
     int64_t time_ms;
     struct buf tags; /* As in struct record_view. */
@@ -73,14 +73,14 @@ static inline struct slice news_chat(const struct news *news)
 {
     return (struct slice){news->chat, news->chat_len};
 }
-static inline struct slice news_by(const struct news *news)
+static inline struct slice news_sender(const struct news *news)
 {
     return slice_str(news->by);
 }
 
 /* Whether this is for a mention that was added after the message was sent
  * (chatd/messages/late_mention.h). */
-static inline bool news_is_late(const struct news *news)
+static inline bool news_is_late_mention(const struct news *news)
 {
     return news->message != news->seq;
 }
@@ -93,7 +93,7 @@ struct news *news_make(struct slice chat, const struct record_view *record);
 /* Replace the text with that of an edit. Call it before news_write. */
 void news_edit(struct news *news, const struct record_view *edit);
 struct news *news_withdrawal(struct slice chat, seq_t seq);
-static inline void news_use(struct news *news)
+static inline void news_retain(struct news *news)
 {
     news->uses++;
 }

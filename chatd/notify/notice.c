@@ -34,7 +34,7 @@ void notice_request_free(struct notice_request *request)
     *request = (struct notice_request){0};
 }
 
-enum notification_result notice_end_of(int status)
+enum notification_result notice_classify(int status)
 {
     if (status == -1) return NOTICE_UNREACHABLE;
     if (status >= 200 && status < 300) return NOTICE_SENT;

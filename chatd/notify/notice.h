@@ -38,6 +38,6 @@ void notice_header(struct notice_request *request, const char *start, struct sli
 void notice_request_free(struct notice_request *request); /* Leaves the request empty. */
 
 /* Classify an HTTP status by the rules that all providers share. -1 means no response. */
-enum notification_result notice_end_of(int status);
+enum notification_result notice_classify(int status);
 
 #endif /* CHATD_NOTIFY_NOTICE_H_ */

@@ -5,8 +5,8 @@
 #include "log/base/histogram.h"
 
 /* The delivery channel. These values are stored on disk: never change them. */
-enum notification_channel { NOTICE_WEBPUSH, NOTICE_APNS, NOTICE_FCM, NOTICE_MAIL, NOTICE_WAYS };
-static const char *const NOTICE_WAY_NAMES[NOTICE_WAYS] = {"webpush", "apns", "fcm", "mail"};
+enum notification_channel { NOTICE_WEBPUSH, NOTICE_APNS, NOTICE_FCM, NOTICE_MAIL, NOTICE_CHANNELS };
+static const char *const NOTICE_CHANNEL_NAMES[NOTICE_CHANNELS] = {"webpush", "apns", "fcm", "mail"};
 
 /* The result of one attempt. NOTICE_EXPIRED and later values are retried. */
 enum notification_result {
@@ -18,16 +18,16 @@ enum notification_result {
     NOTICE_RATE,        /* The provider is rate limiting us. */
     NOTICE_SERVER,      /* The provider had a server error. */
     NOTICE_UNREACHABLE, /* There was no answer. */
-    NOTICE_ENDS
+    NOTICE_RESULTS
 };
 
-struct notices_way_stats {
-    uint64_t ends[NOTICE_ENDS];
+struct notice_channel_stats {
+    uint64_t ends[NOTICE_RESULTS];
     uint64_t dropped; /* Notifications that were abandoned or never attempted. */
 };
 
 struct notices_stats {
-    struct notices_way_stats ways[NOTICE_WAYS];
+    struct notice_channel_stats ways[NOTICE_CHANNELS];
     struct histogram delays; /* Time from a message to its successful push. */
 };
 

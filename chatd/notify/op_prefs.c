@@ -40,7 +40,7 @@ static bool write_section(const struct value *list, const struct value *section,
     const struct value *name = value_member(section, "name");
     const struct value *collapsed = value_member(section, "collapsed");
     int64_t id = value_integer(value_member(section, "id"));
-    if (id < 1 || id > MINE_SECTION_MAX || !is_line(name, SECTION_NAME_BYTES_MAX)) return false;
+    if (id < 1 || id > SECTION_ID_MAX || !is_line(name, SECTION_NAME_BYTES_MAX)) return false;
     if (value_given(collapsed) && !value_is_bool(collapsed)) return false;
     for (const struct value *other = NULL; (other = value_next(list, other)) != section;)
         if (value_integer(value_member(other, "id")) == id) return false;

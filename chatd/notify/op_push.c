@@ -132,7 +132,7 @@ static int op_push_set(struct rpc *rpc)
 
 static bool is_web_url(struct task *task, struct slice text)
 {
-    return url_place(task_copy(task, text).data, "http") != URL_NOWHERE;
+    return url_locality(task_copy(task, text).data, "http") != URL_INVALID;
 }
 
 static int parse_browser(struct rpc *rpc, struct subscription *out)
@@ -254,9 +254,9 @@ static int op_push_get(struct rpc *rpc)
     out_key_string(reply, "key", buf_bytes(key));
     out_key(reply, "providers");
     out_array(reply);
-    for (enum notification_channel way = 0; way < NOTICE_WAYS; way++)
+    for (enum notification_channel way = 0; way < NOTICE_CHANNELS; way++)
         if (provider_enabled(&rpc->worker->front->config->apps, way))
-            out_string(reply, slice_str(NOTICE_WAY_NAMES[way]));
+            out_string(reply, slice_str(NOTICE_CHANNEL_NAMES[way]));
     out_array_end(reply);
     out_key_bool(reply, "on", find_item(rows, KEY(USER_PUSH_DEVICE, rpc->device)).version != 0);
     out_key_bool(reply, "mail", wants_digests(rows));
@@ -318,7 +318,7 @@ const struct op_row PUSH_OPS[] = {
              "`read`. An app should then remove that chat's notifications up to the seq in `read`.",
      .fields = FIELDS(
          OPTIONAL("provider", CHOICE, "`webpush` (default), `apns` or `fcm`",
-                  .choices = NOTICE_WAY_NAMES, .choices_count = NOTICE_FCM + 1),
+                  .choices = NOTICE_CHANNEL_NAMES, .choices_count = NOTICE_FCM + 1),
          OPTIONAL(
              "token", STRING,
              "the app's token from its push provider (in hex for APNs); required for a native app",

@@ -89,7 +89,7 @@ static bool part_wanted(void *arg, struct slice stream, const struct stream_head
 }
 
 /* Whether the message is new, as far as this worker remembers. */
-static bool part_first(struct push_part *part, struct slice chat, seq_t seq)
+static bool is_unseen(struct push_part *part, struct slice chat, seq_t seq)
 {
     uint64_t hash = hash64(chat);
     struct seen *seen = &part->seen[hash % SEEN_SLOTS];
@@ -102,7 +102,7 @@ static void part_record(void *arg, struct slice stream, const struct record_view
 {
     struct push_part *part = arg;
     struct push *push = part->push;
-    if (!part_first(part, stream, record->seq)) return;
+    if (!is_unseen(part, stream, record->seq)) return;
     if (record->kind >= EVENT_JOIN && record->kind != EVENT_TOLD)
         audience_changed(&push->audiences, stream);
     if (record->kind == EVENT_EDIT || record->kind == EVENT_DEL)
@@ -143,7 +143,7 @@ static void batch_over(void *arg)
 static void hold_over(struct env_timer *timer)
 {
     struct push_part *part = CONTAINER_OF(timer, struct push_part, hold);
-    batch_use(part->batch);
+    batch_retain(part->batch);
     fanouts_save(&part->push->fanouts, part->batch);
     batch_release(part->batch);
 }

@@ -45,7 +45,7 @@ struct recipient {
     struct device_entry *subscriptions;
     struct device_entry *sessions;
     struct unread *unread;
-    struct mines mines;
+    struct chat_prefs_cache prefs_cache;
     struct prefs prefs;
     struct buf keywords, blocked;
     bool wants_digests; /* The user wants email digests. */
@@ -129,13 +129,13 @@ static struct news *next_wanted(const struct recipients *all, const struct rules
     return news;
 }
 
-/* Return the subscription's provider, or NOTICE_WAYS if it is corrupt. delivery.c checks whether
- * the subscription is still valid. */
+/* Return the subscription's provider, or NOTICE_CHANNELS if it is corrupt. delivery.c checks
+ * whether the subscription is still valid. */
 static enum notification_channel provider_of(const struct device_entry *entry)
 {
     struct subscription subscription;
     bool good = subscription_decode(buf_bytes(&entry->value), &subscription) == 0;
-    return good ? subscription.way : NOTICE_WAYS;
+    return good ? subscription.way : NOTICE_CHANNELS;
 }
 
 static bool has_app(struct recipient *recipient)
@@ -154,12 +154,12 @@ static void send_one(struct recipient *recipient, const struct device_entry *ent
                      struct news *news)
 {
     enum notification_channel way = provider_of(entry);
-    const struct addressee to = {.user = recipient->user,
-                                 .device = buf_bytes(&entry->key),
-                                 .unread = recipient->unread,
-                                 .value = buf_bytes(&entry->value),
-                                 .version = entry->version};
-    if (way != NOTICE_WAYS && (way != NOTICE_WEBPUSH || !news->withdrawal))
+    const struct push_target to = {.user = recipient->user,
+                                   .device = buf_bytes(&entry->key),
+                                   .unread = recipient->unread,
+                                   .value = buf_bytes(&entry->value),
+                                   .version = entry->version};
+    if (way != NOTICE_CHANNELS && (way != NOTICE_WEBPUSH || !news->withdrawal))
         delivery_send(recipient->all->deliveries, &to, news);
 }
 
@@ -182,7 +182,7 @@ static void notify(struct recipient *recipient, const struct mailing *mailing, s
 {
     if (is_active(recipient)) return;
     struct rules rules = rules_of(recipient);
-    rules.mine = chat_prefs_find(&recipient->mines, news_chat(mailing->news));
+    rules.mine = chat_prefs_find(&recipient->prefs_cache, news_chat(mailing->news));
     struct news *news = next_wanted(recipient->all, &rules, mailing->news, joined), *next;
     if (news == NULL) return;
     int64_t now_ms = env_wall_ms(recipient->watch.env);
@@ -240,7 +240,7 @@ static void recipient_item(void *watch, const struct item_view *item)
     if (item->cursor) return;
     unread_item(recipient->unread, item);
     if (key_strip(item->key, USER_CHAT_PREFS, &name)) {
-        chat_prefs_item(&recipient->mines, name, item);
+        chat_prefs_item(&recipient->prefs_cache, name, item);
     } else if (key_strip(item->key, USER_BLOCK, &name)) {
         rules_block(&recipient->blocked, name, !item->dropped);
     } else if (slice_after(item->key, USER_PUSH_DEVICE, &name)) {
@@ -328,7 +328,7 @@ static void recipient_free(struct recipient *recipient)
     HASH_DEL(recipient->all->by_user, recipient);
     list_free(&recipient->subscriptions);
     list_free(&recipient->sessions);
-    chat_prefs_free(&recipient->mines);
+    chat_prefs_free(&recipient->prefs_cache);
     buf_free(&recipient->blocked);
     buf_free(&recipient->keywords);
     unread_close(recipient->unread);
@@ -381,7 +381,8 @@ static bool make_room(struct recipients *all)
         struct recipient *oldest = recipient_find(all, all->by_user->user);
         if (!oldest->settled || oldest->waiting != NULL || unread_is_busy(oldest->unread)) continue;
         const struct rules rules = rules_of(oldest);
-        if (oldest->loaded) rules_remember(&all->rules, &rules, &oldest->mines, oldest->version);
+        if (oldest->loaded)
+            rules_remember(&all->rules, &rules, &oldest->prefs_cache, oldest->version);
         recipient_free(oldest);
     }
     return true;
@@ -401,7 +402,7 @@ static struct recipient *recipient_of(struct recipients *all, struct slice user)
  * chats are checked once they are loaded. */
 bool recipient_read(struct recipients *all, struct slice user, struct slice chat, seq_t seq)
 {
-    if (!deliveries_have_room(all->deliveries, all->loading_count, true)) return false;
+    if (!deliveries_have_capacity(all->deliveries, all->loading_count, true)) return false;
     struct recipient *recipient = recipient_of(all, user);
     if (recipient != NULL && recipient->loaded) unread_read(recipient->unread, chat, seq);
     return recipient != NULL;
@@ -439,7 +440,7 @@ static bool may_want(const struct recipients *all, struct slice user, seq_t join
     if (mailing->rules_current && rules_find(&all->rules, user, news_chat(mailing->news), &rules))
         return next_wanted(all, &rules, mailing->news, joined) != NULL;
     for (const struct news *news = mailing->news; news != NULL; news = news->next)
-        if (news->seq >= joined && !slice_equal(user, news_by(news))) return true;
+        if (news->seq >= joined && !slice_equal(user, news_sender(news))) return true;
     return false;
 }
 
@@ -462,7 +463,7 @@ bool recipient_notify(struct recipients *all, struct slice user, seq_t joined,
     list_init(&waiting->link);
     list_append(&mailing->waiting, &waiting->link);
     DL_APPEND(recipient->waiting, waiting);
-    batch_use(mailing->batch);
+    batch_retain(mailing->batch);
     mailing->waiting_count++;
     all->waiting_count++;
     return true;

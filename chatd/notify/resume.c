@@ -35,7 +35,7 @@ static bool resume(struct task *task, struct resumer *resumer, const struct retr
         resumer->worker->stats.dropped[DROPPED_RETRY]++;
         return true;
     }
-    if (!deliveries_have_room(resumer->recipients->deliveries, 0, false)) return false;
+    if (!deliveries_have_capacity(resumer->recipients->deliveries, 0, false)) return false;
     /* Start loading the user now, in parallel with reading the message. */
     recipient_load(resumer->recipients, retry->user);
     if (read_news(task, resumer->worker, retry, &news) != 0) return false;

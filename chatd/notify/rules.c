@@ -34,9 +34,9 @@ struct entry {
 static enum prefs_rule rule_of_chat(const struct rules *rules, bool direct, const struct org *org)
 {
     enum prefs_rule general = prefs_rule_in(&rules->prefs, org);
-    if (rules->mine.rule == MINE_ALL) return PREFS_ALL;
-    if (rules->mine.rule == MINE_MENTIONS) return PREFS_MENTIONS;
-    if (rules->mine.rule == MINE_NOTHING) return PREFS_NOTHING;
+    if (rules->mine.rule == CHAT_NOTIFY_ALL) return PREFS_ALL;
+    if (rules->mine.rule == CHAT_NOTIFY_MENTIONS) return PREFS_MENTIONS;
+    if (rules->mine.rule == CHAT_NOTIFY_NOTHING) return PREFS_NOTHING;
     return direct && general == PREFS_MENTIONS ? PREFS_ALL : general;
 }
 
@@ -63,13 +63,13 @@ void rules_block(struct buf *list, struct slice user, bool blocked)
 bool rules_match(const struct rules *rules, struct news *news, const struct org *org,
                  int64_t now_ms)
 {
-    if (blocked_find(rules->blocked, news_by(news)) < rules->blocked.len) return false;
+    if (blocked_find(rules->blocked, news_sender(news)) < rules->blocked.len) return false;
     const struct chat_prefs *mine = &rules->mine;
     enum prefs_rule rule = rule_of_chat(rules, news->direct, org);
-    if (!rules->reachable || rule == PREFS_NOTHING || slice_equal(rules->user, news_by(news)))
+    if (!rules->reachable || rule == PREFS_NOTHING || slice_equal(rules->user, news_sender(news)))
         return false;
     if (news_mentions(news, rules->user)) return true;
-    if (news_is_late(news)) return false;
+    if (news_is_late_mention(news)) return false;
     if (mine->muted && (mine->until_ms == 0 || mine->until_ms > now_ms)) return false;
     if (rule == PREFS_ALL && (news->thread == 0 || news->broadcast || news->direct)) return true;
     return keywords_match(rules->keywords, &news->searched);
@@ -100,15 +100,15 @@ static void entry_replace(struct rules_cache *cache, struct slice user, const st
     table_add(&cache->users, &entry->link, hash64(user));
 }
 
-void rules_remember(struct rules_cache *cache, const struct rules *rules, const struct mines *mines,
-                    uint64_t version)
+void rules_remember(struct rules_cache *cache, const struct rules *rules,
+                    const struct chat_prefs_cache *prefs_cache, uint64_t version)
 {
     const struct entry *old = entry_find(cache, rules->user);
     struct buf data = {0};
     if (old != NULL && old->version > version) return; /* The caller's data is stale. */
     buf_slice(&data, rules->keywords);
-    for (const struct mine_chat *at = mines->by_chat; at != NULL; at = at->hh.next) {
-        if (!at->mine.muted && at->mine.rule == MINE_DEFAULT) continue;
+    for (const struct chat_prefs_entry *at = prefs_cache->by_chat; at != NULL; at = at->hh.next) {
+        if (!at->mine.muted && at->mine.rule == CHAT_NOTIFY_DEFAULT) continue;
         buf_u64(&data, hash64((struct slice){at->chat, at->chat_len}));
         buf_u8(&data, (uint8_t)at->mine.rule);
         buf_u8(&data, at->mine.muted);

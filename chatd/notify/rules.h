@@ -46,9 +46,9 @@ struct rules_cache {
 };
 
 /* Cache the rules as of this `version` of the user's stream. The per-chat preferences come from
- * `mines`, and rules->mine is ignored. */
-void rules_remember(struct rules_cache *cache, const struct rules *rules, const struct mines *mines,
-                    uint64_t version);
+ * `prefs_cache`, and rules->mine is ignored. */
+void rules_remember(struct rules_cache *cache, const struct rules *rules,
+                    const struct chat_prefs_cache *prefs_cache, uint64_t version);
 /* Invalidate the entries of all users whose streams changed before this call. Returns false if the
  * cache must not be used, because it is empty, the refresh failed, or it is cheaper to load
  * `users_count` users directly. */

@@ -14,17 +14,17 @@ struct service {
     UT_hash_handle hh;
     struct service *prev, *next; /* Links in services->ring. */
     bool in_ring;
-    struct service_place *queue;
-    unsigned uses, asked_count;
+    struct service_link *queue;
+    unsigned uses, in_flight_count;
     bool unanswered;
     /* When a request to the service last ended, or the service stopped being idle. */
-    uint64_t heard_ms;
+    uint64_t last_activity_ms;
     char name[1 + URL_HOST_BYTES]; /* A digit for the provider, followed by the host name. */
 };
 
-static void service_settle(struct services *all, struct service *service)
+static void update_ring(struct services *all, struct service *service)
 {
-    bool ready = service->queue != NULL && service->asked_count < SERVICE_IN_FLIGHT_MAX;
+    bool ready = service->queue != NULL && service->in_flight_count < SERVICE_IN_FLIGHT_MAX;
     if (service->in_ring == ready) return;
     service->in_ring = ready;
     if (ready)
@@ -35,10 +35,10 @@ static void service_settle(struct services *all, struct service *service)
 
 static bool service_idle(const struct service *service)
 {
-    return service->queue == NULL && service->asked_count == 0;
+    return service->queue == NULL && service->in_flight_count == 0;
 }
 
-void service_join(struct services *all, struct service_place *place, enum notification_channel way,
+void service_join(struct services *all, struct service_link *place, enum notification_channel way,
                   const char *url)
 {
     char name[1 + URL_HOST_BYTES] = {(char)('0' + way)};
@@ -52,7 +52,7 @@ void service_join(struct services *all, struct service_place *place, enum notifi
     place->service->uses++;
 }
 
-void service_leave(struct services *all, struct service_place *place)
+void service_leave(struct services *all, struct service_link *place)
 {
     if (--place->service->uses > 0) return;
     CHECK(service_idle(place->service));
@@ -60,50 +60,49 @@ void service_leave(struct services *all, struct service_place *place)
     free(place->service);
 }
 
-void service_queue(struct services *all, struct service_place *place, uint64_t now_ms)
+void service_queue(struct services *all, struct service_link *place, uint64_t now_ms)
 {
-    if (service_idle(place->service)) place->service->heard_ms = now_ms;
+    if (service_idle(place->service)) place->service->last_activity_ms = now_ms;
     DL_APPEND(place->service->queue, place);
-    service_settle(all, place->service);
+    update_ring(all, place->service);
 }
 
-void service_cancel(struct services *all, struct service_place *place)
+void service_cancel(struct services *all, struct service_link *place)
 {
     DL_DELETE(place->service->queue, place);
-    service_settle(all, place->service);
+    update_ring(all, place->service);
 }
 
-struct service_place *service_next(struct services *all)
+struct service_link *service_next(struct services *all)
 {
     struct service *service = all->ring;
     if (service == NULL) return NULL;
-    struct service_place *place = service->queue;
+    struct service_link *place = service->queue;
     DL_DELETE(all->ring, service);
     service->in_ring = false;
-    service->asked_count++;
+    service->in_flight_count++;
     /* Dequeue the delivery. If the service can start another request, this also puts it back at the
      * end of the ring. */
     service_cancel(all, place);
     return place;
 }
 
-void service_unasked(struct services *all, struct service_place *place)
+void service_release_slot(struct services *all, struct service_link *place)
 {
-    place->service->asked_count--;
-    service_settle(all, place->service);
+    place->service->in_flight_count--;
+    update_ring(all, place->service);
 }
 
-void service_ended(struct services *all, struct service_place *place, bool answered,
-                   uint64_t now_ms)
+void service_ended(struct services *all, struct service_link *place, bool answered, uint64_t now_ms)
 {
     place->service->unanswered = !answered;
-    place->service->heard_ms = now_ms;
-    service_unasked(all, place);
+    place->service->last_activity_ms = now_ms;
+    service_release_slot(all, place);
 }
 
-bool service_down(const struct service_place *place, uint64_t now_ms)
+bool service_down(const struct service_link *place, uint64_t now_ms)
 {
     const struct service *service = place->service;
     return service->unanswered ||
-           (!service_idle(service) && now_ms - service->heard_ms >= SERVICE_SILENT_MS);
+           (!service_idle(service) && now_ms - service->last_activity_ms >= SERVICE_SILENT_MS);
 }

@@ -123,7 +123,7 @@ static struct chat_request *request_create(struct unread *unread, struct slice c
     struct chat_request *request = mem_zero(sizeof(*request));
     request->unread = unread;
     unread->requests_count++;
-    unread_use(unread);
+    unread_retain(unread);
     memcpy(request->chat, chat.data, chat.len);
     request->chat_len = (uint8_t)chat.len;
     return request;
@@ -192,7 +192,7 @@ static void chat_write(struct unread *unread, struct unread_chat *chat, seq_t fi
     chat->checked = true;
     struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
     request->batch = batch;
-    if (batch != NULL) batch_use(batch);
+    if (batch != NULL) batch_retain(batch);
     request->txn.done = added;
     request_write(request, chat->first, false);
 }
@@ -327,7 +327,7 @@ static void chat_check(struct unread *unread, struct unread_chat *chat, bool bri
                                             .brief = brief,
                                             .probe = chat->last,
                                             .done = checked};
-    replies_ask(&request->query);
+    replies_query_start(&request->query);
 }
 
 void unread_read(struct unread *unread, struct slice name, seq_t seq)
@@ -360,7 +360,7 @@ void unread_close(struct unread *unread)
     unread_release(unread);
 }
 
-void unread_use(struct unread *unread)
+void unread_retain(struct unread *unread)
 {
     unread->uses++;
 }

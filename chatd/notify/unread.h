@@ -47,7 +47,7 @@ struct unread;
 struct unread *unread_open(struct client *client, struct slice user,
                            const struct unread_calls *calls, void *arg);
 void unread_close(struct unread *unread);
-void unread_use(struct unread *unread);
+void unread_retain(struct unread *unread);
 void unread_release(struct unread *unread);
 unsigned unread_count(const struct unread *unread);
 /* Whether a request is in progress. unread_close would suppress that request's callback. */

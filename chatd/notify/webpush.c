@@ -183,7 +183,8 @@ bool webpush_keys_read(struct slice point, struct slice auth, struct webpush_key
     return true;
 }
 
-static void share(EVP_PKEY *own, const uint8_t theirs[WEBPUSH_POINT_BYTES], uint8_t out[SECRET_LEN])
+static void shared_secret(EVP_PKEY *own, const uint8_t theirs[WEBPUSH_POINT_BYTES],
+                          uint8_t out[SECRET_LEN])
 {
     size_t len = SECRET_LEN;
     EVP_PKEY *key = key_of(theirs);
@@ -244,7 +245,7 @@ void webpush_encrypt(const struct webpush_keys *keys, struct slice text, struct 
     CHECK(text.len <= WEBPUSH_TEXT_BYTES_MAX && key != NULL);
     CHECK(RAND_bytes(salt, sizeof(salt)) == 1);
     put_point(key, own);
-    share(key, keys->point, secret);
+    shared_secret(key, keys->point, secret);
     EVP_PKEY_free(key);
     memcpy(info, INFO, sizeof(INFO));
     memcpy(info + sizeof(INFO), keys->point, WEBPUSH_POINT_BYTES);

@@ -46,11 +46,11 @@ static bool fetch(struct fetcher *fetcher, struct slice target, size_t bytes_max
                                              .headers = HEADERS,
                                              .limit_ms = (uint32_t)(LINK_MS - spent_ms),
                                              .bytes_max = bytes_max,
-                                             .moved = task_buf(rpc->task)};
+                                             .redirect_url = task_buf(rpc->task)};
         if (outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, request) != 0) break;
         budget_charge(budgets_payer(&rpc->worker->budgets), request->answer.len * WORK_INPUT_NS);
-        if (request->status / 100 == 3 && request->moved->len > 0) {
-            target = slice_str((const char *)request->moved->data);
+        if (request->status / 100 == 3 && request->redirect_url->len > 0) {
+            target = slice_str((const char *)request->redirect_url->data);
         } else if (request->status < 0 && starts_with(request->url, "http:")) {
             /* Retry over HTTPS, because plain HTTP is not allowed for public hosts. */
             target = task_format(rpc->task, "https%s", request->url + strlen("http"));

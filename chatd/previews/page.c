@@ -16,7 +16,7 @@ enum {
     TAG_BYTES = 4096,
     TAGS_BYTES = 32 * 1024,
     /* How much of a page is used if it must be converted to UTF-8 before its tags can be found. */
-    WHOLE_BYTES = 128 * 1024,
+    DECODE_BYTES_MAX = 128 * 1024,
 };
 
 /* The meta tags for each field, in order of preference. */
@@ -39,7 +39,7 @@ static bool begins(const char *at, const char *end, const char *text)
 
 /* Return the position after the next match of `text`, or `end` if there is no match. `text` must
  * not start with a letter. */
-static const char *behind(const char *at, const char *end, const char *text)
+static const char *skip_past(const char *at, const char *end, const char *text)
 {
     for (; (at = memchr(at, text[0], (size_t)(end - at))) != NULL; at++)
         if (begins(at, end, text)) return at + strlen(text);
@@ -59,16 +59,16 @@ static const char *tag_end(const char *at, const char *end)
     return end;
 }
 
-static void tags_cut(struct slice html, struct buf *out)
+static void tags_extract(struct slice html, struct buf *out)
 {
     const char *at = html.len == 0 ? "" : html.data, *end = at + html.len;
     while ((at = memchr(at, '<', (size_t)(end - at))) != NULL && out->len < TAGS_BYTES) {
         const char *from = at++;
         bool meta = begins(from, end, "<meta"), title = begins(from, end, "<title");
-        if (begins(from, end, "<!--")) at = behind(at, end, "-->");
-        if (begins(from, end, "<script")) at = behind(at, end, "</script");
+        if (begins(from, end, "<!--")) at = skip_past(at, end, "-->");
+        if (begins(from, end, "<script")) at = skip_past(at, end, "</script");
         if (meta) at = tag_end(at, end);
-        if (title) at = behind(at, end, "</title>");
+        if (title) at = skip_past(at, end, "</title>");
         if ((meta || title) && at - from <= TAG_BYTES) buf_put(out, from, (size_t)(at - from));
     }
 }
@@ -105,7 +105,7 @@ static void tags_decode(struct slice html, const char *type, struct buf *out)
 {
     char label[CHARSET_BYTES];
     struct buf text = {0};
-    tags_cut(html, &text);
+    tags_extract(html, &text);
     const char *charset = charset_of(html, buf_bytes(&text), type, label);
     if (charset == NULL) {
         *out = text;
@@ -115,9 +115,9 @@ static void tags_decode(struct slice html, const char *type, struct buf *out)
         /* Decode first, because in these encodings a byte such as < or " can be part of another
          * character. */
         text.len = 0;
-        if (html.len > WHOLE_BYTES) html.len = WHOLE_BYTES;
+        if (html.len > DECODE_BYTES_MAX) html.len = DECODE_BYTES_MAX;
         decode_text(html, charset, &text);
-        tags_cut(buf_bytes(&text), out);
+        tags_extract(buf_bytes(&text), out);
     } else {
         decode_text(buf_bytes(&text), charset, out);
     }
@@ -126,7 +126,7 @@ static void tags_decode(struct slice html, const char *type, struct buf *out)
 
 /* ---- parsing the tags ---- */
 
-struct reading {
+struct parse_state {
     struct page *page;
     size_t ranks[PAGE_FIELDS]; /* The priority of each field's source tag; higher wins. */
     struct buf title;
@@ -155,35 +155,35 @@ static const char *value_of(const xmlChar **attributes, const char *name)
     return "";
 }
 
-static void tag_begins(void *arg, const xmlChar *tag, const xmlChar **attributes)
+static void on_start_tag(void *arg, const xmlChar *tag, const xmlChar **attributes)
 {
-    struct reading *reading = arg;
+    struct parse_state *state = arg;
     const char *content = value_of(attributes, "content"), *name = value_of(attributes, "property");
-    reading->in_title = !reading->had_title && strcmp((const char *)tag, "title") == 0;
-    reading->had_title |= reading->in_title;
+    state->in_title = !state->had_title && strcmp((const char *)tag, "title") == 0;
+    state->had_title |= state->in_title;
     if (name[0] == '\0') name = value_of(attributes, "name");
     for (size_t field = 0; field < PAGE_FIELDS && content[0] != '\0'; field++) {
         const char *const *names = FIELDS[field].names;
         for (size_t i = 0; i < ARRAY_COUNT(FIELDS[0].names) && names[i] != NULL; i++) {
             size_t rank = ARRAY_COUNT(FIELDS[0].names) - i;
-            if (strcasecmp(name, names[i]) != 0 || rank <= reading->ranks[field]) continue;
-            reading->ranks[field] = rank;
-            line_put(slice_str(content), FIELDS[field].bytes_max, &reading->page->fields[field]);
+            if (strcasecmp(name, names[i]) != 0 || rank <= state->ranks[field]) continue;
+            state->ranks[field] = rank;
+            line_put(slice_str(content), FIELDS[field].bytes_max, &state->page->fields[field]);
         }
     }
 }
 
-static void text_comes(void *arg, const xmlChar *text, int len)
+static void on_text(void *arg, const xmlChar *text, int len)
 {
-    struct reading *reading = arg;
-    if (reading->in_title) buf_put(&reading->title, text, (size_t)len);
+    struct parse_state *state = arg;
+    if (state->in_title) buf_put(&state->title, text, (size_t)len);
 }
 
-static void tags_parse(struct slice tags, struct reading *reading)
+static void tags_parse(struct slice tags, struct parse_state *state)
 {
-    htmlSAXHandler calls = {.startElement = tag_begins, .characters = text_comes};
+    htmlSAXHandler calls = {.startElement = on_start_tag, .characters = on_text};
     htmlParserCtxtPtr parser =
-        htmlCreatePushParserCtxt(&calls, reading, NULL, 0, NULL, XML_CHAR_ENCODING_UTF8);
+        htmlCreatePushParserCtxt(&calls, state, NULL, 0, NULL, XML_CHAR_ENCODING_UTF8);
     CHECK(parser != NULL);
     (void)htmlCtxtUseOptions(parser, HTML_PARSE_NONET | HTML_PARSE_NOERROR | HTML_PARSE_NOWARNING |
                                          HTML_PARSE_IGNORE_ENC);
@@ -194,14 +194,14 @@ static void tags_parse(struct slice tags, struct reading *reading)
 
 void page_read(struct slice html, const char *type, struct page *out)
 {
-    struct reading reading = {.page = out};
+    struct parse_state state = {.page = out};
     struct buf tags = {0};
     *out = (struct page){0};
     tags_decode(html, type, &tags);
-    if (tags.len > 0) tags_parse(buf_bytes(&tags), &reading);
+    if (tags.len > 0) tags_parse(buf_bytes(&tags), &state);
     if (out->fields[PAGE_TITLE].len == 0)
-        line_put(buf_bytes(&reading.title), FIELDS[PAGE_TITLE].bytes_max, &out->fields[PAGE_TITLE]);
-    buf_free(&reading.title);
+        line_put(buf_bytes(&state.title), FIELDS[PAGE_TITLE].bytes_max, &out->fields[PAGE_TITLE]);
+    buf_free(&state.title);
     buf_free(&tags);
 }
 

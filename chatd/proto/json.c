@@ -3,7 +3,7 @@
 
 /* Whether a surrogate escape (\uD800 to \uDFFF) starts at offset `i`, and its second hex digit is
  * one of `digits`. */
-static bool is_half(const struct buf *text, size_t i, const char *digits)
+static bool is_surrogate(const struct buf *text, size_t i, const char *digits)
 {
     const char *at = (const char *)text->data + i;
     return i + 6 <= text->len && memcmp(at, "\\u", 2) == 0 && (at[2] | 32) == 'd' &&
@@ -14,9 +14,9 @@ static void repair(struct buf *text)
 {
     for (size_t i = 0; i < text->len; i++) {
         if (text->data[i] != '\\') continue;
-        if (is_half(text, i, "89ab") && is_half(text, i + 6, "cdef"))
+        if (is_surrogate(text, i, "89ab") && is_surrogate(text, i + 6, "cdef"))
             i += 6;
-        else if (is_half(text, i, "89abcdef") ||
+        else if (is_surrogate(text, i, "89abcdef") ||
                  (i + 6 <= text->len && memcmp(text->data + i, "\\u0000", 6) == 0))
             memcpy(text->data + i + 2, "fffd", 4);
         i++;

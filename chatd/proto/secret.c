@@ -30,22 +30,22 @@ void secret_challenge(struct slice secret, char out[SECRET_BYTES + 1])
                       sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 
-#define KEY_BEGIN "whsec_"
-#define SIGNATURE_BEGIN "v1,"
+#define KEY_PREFIX "whsec_"
+#define SIGNATURE_PREFIX "v1,"
 
 void secret_key_make(char out[SECRET_KEY_BYTES + 1])
 {
     uint8_t bytes[RANDOM_BYTES];
     randombytes_buf(bytes, sizeof(bytes));
-    memcpy(out, KEY_BEGIN, strlen(KEY_BEGIN));
-    sodium_bin2base64(out + strlen(KEY_BEGIN), SECRET_KEY_BYTES + 1 - strlen(KEY_BEGIN), bytes,
+    memcpy(out, KEY_PREFIX, strlen(KEY_PREFIX));
+    sodium_bin2base64(out + strlen(KEY_PREFIX), SECRET_KEY_BYTES + 1 - strlen(KEY_PREFIX), bytes,
                       sizeof(bytes), sodium_base64_VARIANT_ORIGINAL);
 }
 
 void secret_sign(struct slice key, struct slice text, char out[SECRET_SIGNATURE_BYTES + 1])
 {
     uint8_t bytes[SECRET_KEY_BYTES], digest[crypto_auth_hmacsha256_BYTES];
-    size_t begin = strlen(KEY_BEGIN), bytes_count = 0;
+    size_t begin = strlen(KEY_PREFIX), bytes_count = 0;
     crypto_auth_hmacsha256_state state;
     if (key.len > begin)
         (void)!sodium_base642bin(bytes, sizeof(bytes), (const char *)key.data + begin,
@@ -54,9 +54,9 @@ void secret_sign(struct slice key, struct slice text, char out[SECRET_SIGNATURE_
     crypto_auth_hmacsha256_init(&state, bytes, bytes_count);
     crypto_auth_hmacsha256_update(&state, text.data, text.len);
     crypto_auth_hmacsha256_final(&state, digest);
-    memcpy(out, SIGNATURE_BEGIN, strlen(SIGNATURE_BEGIN));
-    sodium_bin2base64(out + strlen(SIGNATURE_BEGIN),
-                      SECRET_SIGNATURE_BYTES + 1 - strlen(SIGNATURE_BEGIN), digest, sizeof(digest),
+    memcpy(out, SIGNATURE_PREFIX, strlen(SIGNATURE_PREFIX));
+    sodium_bin2base64(out + strlen(SIGNATURE_PREFIX),
+                      SECRET_SIGNATURE_BYTES + 1 - strlen(SIGNATURE_PREFIX), digest, sizeof(digest),
                       sodium_base64_VARIANT_ORIGINAL);
 }
 
@@ -76,16 +76,16 @@ enum {
     SEAL_BYTES = NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES,
 };
 
-void secret_seal(struct slice secret, struct slice bound, struct slice text, struct buf *out)
+void secret_seal(struct slice secret, struct slice associated, struct slice text, struct buf *out)
 {
     uint8_t key[crypto_hash_sha256_BYTES], *nonce = buf_grow(out, SEAL_BYTES + text.len);
     crypto_hash_sha256(key, secret.data, secret.len);
     randombytes_buf(nonce, NONCE_BYTES);
     crypto_aead_xchacha20poly1305_ietf_encrypt(nonce + NONCE_BYTES, NULL, text.data, text.len,
-                                               bound.data, bound.len, NULL, nonce, key);
+                                               associated.data, associated.len, NULL, nonce, key);
 }
 
-bool secret_open(struct slice secret, struct slice bound, struct slice sealed, struct buf *out)
+bool secret_open(struct slice secret, struct slice associated, struct slice sealed, struct buf *out)
 {
     uint8_t key[crypto_hash_sha256_BYTES];
     const uint8_t *nonce = sealed.data;
@@ -93,8 +93,8 @@ bool secret_open(struct slice secret, struct slice bound, struct slice sealed, s
     crypto_hash_sha256(key, secret.data, secret.len);
     uint8_t *text = buf_grow(out, sealed.len - SEAL_BYTES);
     if (crypto_aead_xchacha20poly1305_ietf_decrypt(text, NULL, NULL, nonce + NONCE_BYTES,
-                                                   sealed.len - NONCE_BYTES, bound.data, bound.len,
-                                                   nonce, key) == 0)
+                                                   sealed.len - NONCE_BYTES, associated.data,
+                                                   associated.len, nonce, key) == 0)
         return true;
     buf_free(out);
     return false;

@@ -33,10 +33,11 @@ void secret_sign(struct slice key, struct slice text, char out[SECRET_SIGNATURE_
 enum { SECRET_HMAC_BYTES = 64 };
 void secret_hmac(struct slice key, struct slice text, char out[SECRET_HMAC_BYTES + 1]);
 
-/* Encrypt or decrypt with `secret`, and append the result to `out`. `bound` is the associated data.
- * secret_open returns false if the secret or `bound` differs, or the ciphertext was modified. */
-void secret_seal(struct slice secret, struct slice bound, struct slice text, struct buf *out);
-MUST_CHECK bool secret_open(struct slice secret, struct slice bound, struct slice sealed,
+/* Encrypt or decrypt with `secret`, and append the result to `out`. `associated` is the associated
+ * data. secret_open returns false if the secret or `associated` differs, or the ciphertext was
+ * modified. */
+void secret_seal(struct slice secret, struct slice associated, struct slice text, struct buf *out);
+MUST_CHECK bool secret_open(struct slice secret, struct slice associated, struct slice sealed,
                             struct buf *out);
 
 /* Split a cookie into its unverified user and secret, which point into `cookie`. Returns false if

@@ -13,16 +13,16 @@
 #include "log/base/bytes.h"
 
 enum {
-    VALUES_FIRST = 20, /* The initial capacity, enough for a typical request. */
+    VALUES_INITIAL = 20, /* The initial capacity, enough for a typical request. */
     /* The duplicate check compares up to this many keys pairwise, and sorts larger objects'
      * keys. */
-    KEYS_FEW = 16,
+    KEYS_PAIRWISE_MAX = 16,
     SURROGATE_HIGH = 0xd800,
     SURROGATE_LOW = 0xdc00,
     SURROGATE_END = 0xe000,
 };
 
-struct pass {
+struct parser {
     const char *text; /* The original input. */
     char *copy, *at, *end;
     struct buf *all;
@@ -30,27 +30,27 @@ struct pass {
     unsigned depth, depth_max;
 };
 
-static void skip_space(struct pass *pass)
+static void skip_space(struct parser *parser)
 {
-    while (*pass->at == ' ' || *pass->at == '\t' || *pass->at == '\n' || *pass->at == '\r')
-        pass->at++;
+    while (*parser->at == ' ' || *parser->at == '\t' || *parser->at == '\n' || *parser->at == '\r')
+        parser->at++;
 }
 
-static bool skip_char(struct pass *pass, char c)
+static bool skip_char(struct parser *parser, char c)
 {
-    if (*pass->at != c) return false;
-    pass->at++;
+    if (*parser->at != c) return false;
+    parser->at++;
     return true;
 }
 
 /* ---- strings ---- */
 
 /* Read the four hex digits of a \uXXXX escape. */
-static bool read_hex(struct pass *pass, uint32_t *out)
+static bool read_hex(struct parser *parser, uint32_t *out)
 {
     *out = 0;
-    for (int i = 0; i < 4; i++, pass->at++) {
-        unsigned char c = (unsigned char)*pass->at;
+    for (int i = 0; i < 4; i++, parser->at++) {
+        unsigned char c = (unsigned char)*parser->at;
         if (!isxdigit(c)) return false;
         *out = *out << 4 | (c <= '9' ? c - (unsigned)'0' : (c | 0x20u) - 'a' + 10);
     }
@@ -58,13 +58,13 @@ static bool read_hex(struct pass *pass, uint32_t *out)
 }
 
 /* Read the code point after \u, which may be a surrogate pair. */
-static bool read_point(struct pass *pass, uint32_t *out)
+static bool read_point(struct parser *parser, uint32_t *out)
 {
     uint32_t low;
-    if (!read_hex(pass, out)) return false;
+    if (!read_hex(parser, out)) return false;
     if (*out < SURROGATE_HIGH || *out >= SURROGATE_END) return true;
-    if (*out >= SURROGATE_LOW || !skip_char(pass, '\\') || !skip_char(pass, 'u')) return false;
-    if (!read_hex(pass, &low) || low < SURROGATE_LOW || low >= SURROGATE_END) return false;
+    if (*out >= SURROGATE_LOW || !skip_char(parser, '\\') || !skip_char(parser, 'u')) return false;
+    if (!read_hex(parser, &low) || low < SURROGATE_LOW || low >= SURROGATE_END) return false;
     *out = 0x10000 + ((*out - SURROGATE_HIGH) << 10) + (low - SURROGATE_LOW);
     return true;
 }
@@ -81,55 +81,55 @@ static char *put_point(char *to, uint32_t point)
 }
 
 /* Decode the escape after a backslash into `to`. Returns the output's end, or NULL if invalid. */
-static char *read_escape(struct pass *pass, char *to)
+static char *read_escape(struct parser *parser, char *to)
 {
-    static const char NAMES[] = "\"\\/bfnrt", MEANS[] = "\"\\/\b\f\n\r\t";
+    static const char NAMES[] = "\"\\/bfnrt", DECODED[] = "\"\\/\b\f\n\r\t";
     uint32_t point;
-    if (skip_char(pass, 'u')) return read_point(pass, &point) ? put_point(to, point) : NULL;
-    const char *name = memchr(NAMES, *pass->at, sizeof(NAMES) - 1);
+    if (skip_char(parser, 'u')) return read_point(parser, &point) ? put_point(to, point) : NULL;
+    const char *name = memchr(NAMES, *parser->at, sizeof(NAMES) - 1);
     if (name == NULL) return NULL;
-    pass->at++;
-    *to = MEANS[name - NAMES];
+    parser->at++;
+    *to = DECODED[name - NAMES];
     return to + 1;
 }
 
 /* Skip unescaped characters. Returns false if they are not valid UTF-8. */
-static bool skip_plain(struct pass *pass)
+static bool skip_plain(struct parser *parser)
 {
-    pass->at += ascii_plain_bytes((struct slice){pass->at, (size_t)(pass->end - pass->at)});
-    struct slice rest = {pass->at, 0};
-    for (; (uint8_t)*pass->at >= ' ' && *pass->at != '"' && *pass->at != '\\'; pass->at++)
+    parser->at += ascii_plain_bytes((struct slice){parser->at, (size_t)(parser->end - parser->at)});
+    struct slice rest = {parser->at, 0};
+    for (; (uint8_t)*parser->at >= ' ' && *parser->at != '"' && *parser->at != '\\'; parser->at++)
         rest.len++;
     return rest.len == 0 || utf8_valid_bytes(rest) == rest.len;
 }
 
-static bool read_string(struct pass *pass, struct slice *out)
+static bool read_string(struct parser *parser, struct slice *out)
 {
-    if (!skip_char(pass, '"')) return false;
-    char *first = pass->at, *to = first;
+    if (!skip_char(parser, '"')) return false;
+    char *first = parser->at, *to = first;
     do {
-        const char *plain = pass->at;
-        if (!skip_plain(pass)) return false;
-        if (to != plain) memmove(to, plain, (size_t)(pass->at - plain));
-        to += pass->at - plain;
-        if (skip_char(pass, '"')) {
+        const char *plain = parser->at;
+        if (!skip_plain(parser)) return false;
+        if (to != plain) memmove(to, plain, (size_t)(parser->at - plain));
+        to += parser->at - plain;
+        if (skip_char(parser, '"')) {
             *to = '\0';
             *out = (struct slice){first, (size_t)(to - first)};
             return true;
         }
-    } while (skip_char(pass, '\\') && (to = read_escape(pass, to)) != NULL);
+    } while (skip_char(parser, '\\') && (to = read_escape(parser, to)) != NULL);
     return false;
 }
 
 /* ---- numbers and literals ---- */
 
 /* Skip digits. Returns false if there are none. */
-static bool skip_digits(struct pass *pass)
+static bool skip_digits(struct parser *parser)
 {
-    const char *first = pass->at;
-    while (is_digit(*pass->at))
-        pass->at++;
-    return pass->at > first;
+    const char *first = parser->at;
+    while (is_digit(*parser->at))
+        parser->at++;
+    return parser->at > first;
 }
 
 /* Parse an integer, or return false on overflow. The digits are accumulated as a negative number,
@@ -146,41 +146,41 @@ static bool integer_of(const char *text, int64_t *out)
     return true;
 }
 
-static bool read_number(struct pass *pass, struct value *value)
+static bool read_number(struct parser *parser, struct value *value)
 {
-    const char *first = pass->at;
-    (void)skip_char(pass, '-');
-    if (skip_char(pass, '0') ? is_digit(*pass->at) : !skip_digits(pass)) return false;
-    const char *whole_end = pass->at;
-    if (skip_char(pass, '.') && !skip_digits(pass)) return false;
-    if (skip_char(pass, 'e') || skip_char(pass, 'E')) {
-        if (!skip_char(pass, '+')) (void)skip_char(pass, '-');
-        if (!skip_digits(pass)) return false;
+    const char *first = parser->at;
+    (void)skip_char(parser, '-');
+    if (skip_char(parser, '0') ? is_digit(*parser->at) : !skip_digits(parser)) return false;
+    const char *whole_end = parser->at;
+    if (skip_char(parser, '.') && !skip_digits(parser)) return false;
+    if (skip_char(parser, 'e') || skip_char(parser, 'E')) {
+        if (!skip_char(parser, '+')) (void)skip_char(parser, '-');
+        if (!skip_digits(parser)) return false;
     }
-    value->kind = pass->at == whole_end ? VALUE_INTEGER : VALUE_REAL;
+    value->kind = parser->at == whole_end ? VALUE_INTEGER : VALUE_REAL;
     if (value->kind == VALUE_INTEGER) return integer_of(first, &value->as.integer);
     return !isinf(strtod(first, NULL));
 }
 
-static bool read_word(struct pass *pass, const char *word, enum value_kind kind,
+static bool read_word(struct parser *parser, const char *word, enum value_kind kind,
                       struct value *value)
 {
     value->kind = kind;
-    while (*word != '\0' && skip_char(pass, *word))
+    while (*word != '\0' && skip_char(parser, *word))
         word++;
     return *word == '\0';
 }
 
 /* ---- objects and arrays ---- */
 
-static struct value *value_at(const struct pass *pass, size_t place)
+static struct value *value_at(const struct parser *parser, size_t place)
 {
-    return (struct value *)(void *)pass->all->data + place;
+    return (struct value *)(void *)parser->all->data + place;
 }
 
-static size_t values_count(const struct pass *pass)
+static size_t values_count(const struct parser *parser)
 {
-    return pass->all->len / sizeof(struct value);
+    return parser->all->len / sizeof(struct value);
 }
 
 static bool key_is(const struct value *member, const char *key)
@@ -217,95 +217,95 @@ static bool many_keys_differ(const struct value *object)
 
 static bool keys_differ(const struct value *object)
 {
-    if (object->as.count > KEYS_FEW) return many_keys_differ(object);
+    if (object->as.count > KEYS_PAIRWISE_MAX) return many_keys_differ(object);
     for (const struct value *a = NULL; (a = value_next(object, a)) != NULL;)
         for (const struct value *b = a; (b = value_next(object, b)) != NULL;)
             if (key_is(b, a->key)) return false;
     return true;
 }
 
-static bool nest_begin(struct pass *pass, enum value_kind kind, struct value *value)
+static bool nest_begin(struct parser *parser, enum value_kind kind, struct value *value)
 {
-    if (pass->depth == pass->depth_max) return false;
-    pass->at++;
-    pass->open[pass->depth++] = values_count(pass) - 1;
+    if (parser->depth == parser->depth_max) return false;
+    parser->at++;
+    parser->open[parser->depth++] = values_count(parser) - 1;
     value->kind = kind;
     return true;
 }
 
-static const char *as_sent(const struct pass *pass)
+static const char *source_position(const struct parser *parser)
 {
-    return pass->text + (pass->at - pass->copy);
+    return parser->text + (parser->at - parser->copy);
 }
 
-static void text_end(const struct pass *pass, struct value *value)
+static void text_end(const struct parser *parser, struct value *value)
 {
-    value->text.len = (size_t)(as_sent(pass) - (const char *)value->text.data);
+    value->text.len = (size_t)(source_position(parser) - (const char *)value->text.data);
 }
 
 /* Finish the innermost object or array, after its closing bracket. */
-static bool nest_end(struct pass *pass)
+static bool nest_end(struct parser *parser)
 {
-    size_t place = pass->open[--pass->depth];
-    struct value *nest = value_at(pass, place);
-    nest->span = (uint32_t)(values_count(pass) - place);
-    text_end(pass, nest);
+    size_t place = parser->open[--parser->depth];
+    struct value *nest = value_at(parser, place);
+    nest->span = (uint32_t)(values_count(parser) - place);
+    text_end(parser, nest);
     return nest->kind == VALUE_ARRAY || keys_differ(nest);
 }
 
 /* Read a scalar, or the opening bracket of an object or array. */
-static bool read_value(struct pass *pass, const char *key)
+static bool read_value(struct parser *parser, const char *key)
 {
-    struct value *value = (struct value *)(void *)buf_grow(pass->all, sizeof(*value));
-    bool sound;
-    *value = (struct value){.span = 1, .key = key, .text.data = as_sent(pass)};
-    switch (*pass->at) {
+    struct value *value = (struct value *)(void *)buf_grow(parser->all, sizeof(*value));
+    bool valid;
+    *value = (struct value){.span = 1, .key = key, .text.data = source_position(parser)};
+    switch (*parser->at) {
         case '{':
-            return nest_begin(pass, VALUE_OBJECT, value);
+            return nest_begin(parser, VALUE_OBJECT, value);
         case '[':
-            return nest_begin(pass, VALUE_ARRAY, value);
+            return nest_begin(parser, VALUE_ARRAY, value);
         case '"':
             value->kind = VALUE_STRING;
-            sound = read_string(pass, &value->as.string);
+            valid = read_string(parser, &value->as.string);
             break;
         case 'n':
-            sound = read_word(pass, "null", VALUE_NULL, value);
+            valid = read_word(parser, "null", VALUE_NULL, value);
             break;
         case 'f':
-            sound = read_word(pass, "false", VALUE_FALSE, value);
+            valid = read_word(parser, "false", VALUE_FALSE, value);
             break;
         case 't':
-            sound = read_word(pass, "true", VALUE_TRUE, value);
+            valid = read_word(parser, "true", VALUE_TRUE, value);
             break;
         default:
-            sound = read_number(pass, value);
+            valid = read_number(parser, value);
     }
-    text_end(pass, value);
-    return sound;
+    text_end(parser, value);
+    return valid;
 }
 
 /* Read a key, its colon, and the whitespace around the colon. */
-static bool read_key(struct pass *pass, const char **out)
+static bool read_key(struct parser *parser, const char **out)
 {
     struct slice key;
-    if (!read_string(pass, &key) || strlen(key.data) != key.len) return false;
+    if (!read_string(parser, &key) || strlen(key.data) != key.len) return false;
     *out = key.data;
-    skip_space(pass);
-    if (!skip_char(pass, ':')) return false;
-    skip_space(pass);
+    skip_space(parser);
+    if (!skip_char(parser, ':')) return false;
+    skip_space(parser);
     return true;
 }
 
 /* Read the next value of the innermost object or array, or its closing bracket. */
-static bool read_next(struct pass *pass)
+static bool read_next(struct parser *parser)
 {
-    struct value *nest = value_at(pass, pass->open[pass->depth - 1]);
+    struct value *nest = value_at(parser, parser->open[parser->depth - 1]);
     bool object = nest->kind == VALUE_OBJECT;
     const char *key = NULL;
-    if (skip_char(pass, object ? '}' : ']')) return nest_end(pass);
-    if (nest->as.count++ > 0 && !skip_char(pass, ',')) return false;
-    skip_space(pass);
-    return (!object || read_key(pass, &key)) && read_value(pass, key);
+    if (skip_char(parser, object ? '}' : ']')) return nest_end(parser);
+    if (nest->as.count++ > 0 && !skip_char(parser, ',')) return false;
+    skip_space(parser);
+    return (!object || read_key(parser, &key)) && read_value(parser, key);
 }
 
 const struct value *values_read(struct slice text, unsigned depth_max, struct values *out)
@@ -316,18 +316,18 @@ const struct value *values_read(struct slice text, unsigned depth_max, struct va
     struct values values = {.strings = mem_alloc(text.len + 1), .strings_bytes = text.len};
     memcpy(values.strings, text.data, text.len);
     values.strings[text.len] = '\0';
-    buf_reserve(&values.all, VALUES_FIRST * sizeof(struct value));
-    struct pass pass = {.text = text.data,
-                        .copy = values.strings,
-                        .at = values.strings,
-                        .end = values.strings + text.len,
-                        .all = &values.all,
-                        .depth_max = depth_max};
-    skip_space(&pass);
-    bool sound = read_value(&pass, NULL) && pass.depth > 0;
-    for (skip_space(&pass); sound && pass.depth > 0; skip_space(&pass))
-        sound = read_next(&pass);
-    if (!sound || pass.at != pass.end) {
+    buf_reserve(&values.all, VALUES_INITIAL * sizeof(struct value));
+    struct parser parser = {.text = text.data,
+                            .copy = values.strings,
+                            .at = values.strings,
+                            .end = values.strings + text.len,
+                            .all = &values.all,
+                            .depth_max = depth_max};
+    skip_space(&parser);
+    bool valid = read_value(&parser, NULL) && parser.depth > 0;
+    for (skip_space(&parser); valid && parser.depth > 0; skip_space(&parser))
+        valid = read_next(&parser);
+    if (!valid || parser.at != parser.end) {
         values_free(&values);
         return NULL;
     }

@@ -206,7 +206,7 @@ void words_free(struct words *words)
     words->count = 0;
 }
 
-bool words_begin(const struct words *words, struct slice part, unsigned *first)
+bool words_find_prefix(const struct words *words, struct slice part, unsigned *first)
 {
     for (unsigned i = 0; i < words->count; i++) {
         if (words->at[i].len < part.len || memcmp(words->at[i].data, part.data, part.len) != 0)
@@ -225,8 +225,8 @@ bool words_match(struct slice text, const struct words *wanted)
     words_of(text, &basic);
     words_indexed(text, &normalized);
     for (unsigned i = 0; i < wanted->count && all; i++)
-        all = words_begin(&basic, wanted->at[i], &first) ||
-              words_begin(&normalized, wanted->at[i], &first);
+        all = words_find_prefix(&basic, wanted->at[i], &first) ||
+              words_find_prefix(&normalized, wanted->at[i], &first);
     words_free(&normalized);
     words_free(&basic);
     return all;

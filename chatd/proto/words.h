@@ -33,7 +33,7 @@ void words_indexed(struct slice text, struct words *out);
 void words_free(struct words *words);
 
 /* Whether any word starts with `part`. If so, *first is set to the index of the first such word. */
-bool words_begin(const struct words *words, struct slice part, unsigned *first);
+bool words_find_prefix(const struct words *words, struct slice part, unsigned *first);
 
 /* Whether every word in `wanted` is a prefix of some word of `text`, as split by either words_of or
  * words_indexed. */

@@ -77,9 +77,9 @@ static void *job_begin(struct worker *worker)
 }
 
 /* There is nothing to stop or free, because the task ends with the worker's scheduler. */
-static void job_nothing(void *state)
+static void job_noop(void *state)
 {
     (void)state;
 }
 
-const struct job LDAP_SYNC_JOB = {job_begin, job_nothing, job_nothing};
+const struct job LDAP_SYNC_JOB = {job_begin, job_noop, job_noop};

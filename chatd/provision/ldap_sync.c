@@ -33,7 +33,7 @@ struct managed_entry sync_entry(const struct ldap_settings *settings,
                                   .assigns_guests = settings->guests != NULL};
 }
 
-static int rest(struct task *task, const struct sync_run *run)
+static int pause_or_cancel(struct task *task, const struct sync_run *run)
 {
     return run->stop != NULL && *run->stop ? ERR_CANCELED : task_sleep(task, PAUSE_MS);
 }
@@ -80,7 +80,7 @@ static int read_accounts(struct task *task, struct sync_run *run)
             if (key_strip(item.key, DIRECTORY_SUBJECT USER_STREAM, &user) && id_valid(user))
                 memcpy(users[count++].user, user.data, user.len);
         err = scan->err != 0 ? scan->err : add_managed(task, users, count, steps);
-        if (err == 0) err = rest(task, run);
+        if (err == 0) err = pause_or_cancel(task, run);
     }
     run->steps = (struct sync_step *)steps->data;
     run->accounts_count = steps->len / sizeof(*run->steps);
@@ -116,7 +116,7 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
 {
     size_t active = 0, leavers = 0;
     for (size_t i = 0; i < run->accounts_count; i++) {
-        if (i % COMPARE_ACCOUNTS == 0 && rest(task, run) != 0) return ERR_CANCELED;
+        if (i % COMPARE_ACCOUNTS == 0 && pause_or_cancel(task, run) != 0) return ERR_CANCELED;
         struct sync_step step = run->steps[i];
         step.person = ldap_person_find(everyone, step.account.id);
         plan_step(run, &step);
@@ -169,7 +169,7 @@ bool sync_plan(struct task *task, struct sync_run *run)
 
 /* Apply one step. Before deactivating or logging out a user who is missing from the directory, look
  * them up again, because a paged search can miss an entry that moves during the search. */
-static int take_step(struct task *task, struct sync_run *run, struct sync_step *step)
+static int apply_step(struct task *task, struct sync_run *run, struct sync_step *step)
 {
     struct managed_entry entry = sync_entry(run->settings, step->person);
     entry.may_promote = run->promote_guests;
@@ -209,8 +209,8 @@ void sync_apply(struct task *task, struct sync_run *run)
             err = db_lock(task, slice_str(LOCK_LDAP), (struct slice){&holder, sizeof(holder)},
                           &lease);
         }
-        if (err == 0) err = rest(task, run);
-        if (err == 0) err = take_step(task, run, &run->steps[i]);
+        if (err == 0) err = pause_or_cancel(task, run);
+        if (err == 0) err = apply_step(task, run, &run->steps[i]);
     }
     db_unlock(task, &lease, 0);
     if (err == 0)

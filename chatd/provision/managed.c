@@ -31,7 +31,7 @@ static const char *const KEYS[] = {USER_MANAGED, USER_MANAGED_PROFILE, USER_MANA
                                    USER_ACCOUNT, USER_ERASED,          USER_OFF,
                                    USER_RANK,    USER_GUEST,           LOGIN_EMAIL};
 
-static void take_item(struct managed_account *account, const struct item_view *item)
+static void parse_item(struct managed_account *account, const struct item_view *item)
 {
     struct reader value = reader_of(item->value);
     uint64_t number = read_u64(&value);
@@ -79,7 +79,7 @@ int managed_read(struct task *task, struct managed_account accounts[], size_t co
         struct slice rows = buf_bytes(&queries[i].rows);
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) return errs[i];
         for (struct item_view item; next_item(&rows, &item);)
-            take_item(&accounts[i], &item);
+            parse_item(&accounts[i], &item);
     }
     return 0;
 }
@@ -345,7 +345,7 @@ int managed_create(struct task *task, const struct managed_entry *entry, const c
         err = login_claim(task, slice_str(""), stream, slice_str(holder.user));
     }
     const struct account created = {.user = slice_str(holder.user),
-                                    .came = slice_str(source),
+                                    .created_via = slice_str(source),
                                     .name = entry->name.len > 0 ? entry->name : entry->login,
                                     .login = entry->login,
                                     .login_stream = stream,
@@ -373,7 +373,7 @@ int managed_link(struct task *task, const struct managed_account *account,
     db_drop(txn, slice_str(USER_MANAGED_PROFILE));
     db_set(txn, slice_str(USER_MANAGED_PENDING), slice_str(PENDING_LOG_OUT));
     db_set(txn, slice_str(USER_PASSWORD), slice_str(PASSWORD_MANAGED));
-    db_put(txn, reset_links_cut(task));
+    db_put(txn, reset_links_invalidate(task));
     err = db_commit(txn);
     if (err == 0 && moves) login_release(task, former, user);
     if (err == 0) err = read_user(task, user, &linked);

@@ -6,8 +6,8 @@ bool permission_held(const struct permission *permission, struct room *room, str
 {
     enum role role = room_role(room, user);
     bool direct = chat_parse(room_chat(room), NULL, NULL) == CHAT_DIRECT;
-    bool equals = room->about.rules.group_dm && permission->group > ROLE_MEMBER;
-    enum role least = direct || equals                 ? permission->direct
+    bool lacks_admins = room->about.rules.group_dm && permission->group > ROLE_MEMBER;
+    enum role least = direct || lacks_admins           ? permission->direct
                       : room->about.rules.admins_write ? permission->announcements
                                                        : permission->group;
     bool frozen = room->about.archived && permission->group == ROLE_MEMBER;
@@ -16,7 +16,7 @@ bool permission_held(const struct permission *permission, struct room *room, str
         *fault = (struct fault){.kind = FAULT_NOCHAT};
     else if (frozen)
         *fault = (struct fault){.kind = FAULT_DENIED, .msg = WHY_ARCHIVED};
-    else if (equals)
+    else if (lacks_admins)
         *fault = (struct fault){.kind = FAULT_DENIED, .msg = WHY_GROUP_DM};
     else if (direct)
         (void)fault_set(

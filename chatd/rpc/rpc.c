@@ -11,8 +11,8 @@
 static void rpc_free(void *data)
 {
     struct rpc_impl *impl = data;
-    budget_leave(&impl->pool_place);
-    budget_leave(&impl->stack_place);
+    budget_leave(&impl->pool_slot);
+    budget_leave(&impl->stack_slot);
     values_wipe(&impl->op.values); /* A field may be a password. */
     op_free(&impl->op);
     buf_free(&impl->reply);
@@ -93,18 +93,18 @@ void rpc_end(struct rpc_impl *impl, int err)
 
 void rpc_leave_pool(struct rpc *rpc)
 {
-    budget_leave(&rpc_impl(rpc)->pool_place);
+    budget_leave(&rpc_impl(rpc)->pool_slot);
 }
 
 struct internal_call {
-    struct errand errand;
+    struct internal_request internal;
     struct task *task;
     struct reply reply;
 };
 
-static void call_answered(struct errand *errand, const struct reply *reply)
+static void call_answered(struct internal_request *internal, const struct reply *reply)
 {
-    struct internal_call *call = CONTAINER_OF(errand, struct internal_call, errand);
+    struct internal_call *call = CONTAINER_OF(internal, struct internal_call, internal);
     call->reply = *reply;
     call->reply.body = task_copy(call->task, reply->body);
     task_wake(call->task, 0);
@@ -113,9 +113,9 @@ static void call_answered(struct errand *errand, const struct reply *reply)
 struct reply rpc_call(struct task *task, struct worker *worker, struct slice user, const char *name,
                       struct slice fields)
 {
-    struct internal_call call = {.errand.done = call_answered, .task = task};
+    struct internal_call call = {.internal.done = call_answered, .task = task};
     if (task->scheduler->stopped) return (struct reply){.status = fault_code(FAULT_NOLEADER)};
-    visit_errand(worker, &call.errand, user, name, fields);
+    internal_request_run(worker, &call.internal, user, name, fields);
     (void)task_wait(task);
     return call.reply;
 }

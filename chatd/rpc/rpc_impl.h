@@ -15,7 +15,7 @@ struct rpc_impl {
     bool refused; /* True if `fault` is set. */
     struct audit *audit;
     bool audit_due; /* The request needs an audit entry, and has none yet. */
-    struct budget_waiter pool_place, stack_place;
+    struct budget_waiter pool_slot, stack_slot;
 
     /* The remaining fields are unused on an HTTP route. */
     struct call call;

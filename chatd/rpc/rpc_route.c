@@ -42,8 +42,8 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
 }
 
 /* Deep-copy `asked`, storing its strings in `text`. */
-static const struct asked *copy_asked(struct task *task, const struct asked *asked,
-                                      struct buf *text)
+static const struct asked *copy_http_request(struct task *task, const struct asked *asked,
+                                             struct buf *text)
 {
     struct asked *copy = memcpy(task_alloc(task, sizeof(*copy)), asked, sizeof(*copy));
     struct http_head *head = memcpy(task_alloc(task, sizeof(*head)), asked->head, sizeof(*head));
@@ -79,9 +79,9 @@ static int parse_body(struct rpc_impl *impl)
     return rpc_parse(impl, name, buf_bytes(line));
 }
 
-static void turn_came(struct budget_waiter *place)
+static void stack_granted(struct budget_waiter *place)
 {
-    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_place);
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_slot);
     struct rpc *rpc = &impl->rpc;
     int err = 0;
     budget_charge(budgets_payer(&rpc->worker->budgets),
@@ -107,13 +107,13 @@ void rpc_serve(struct worker *worker, const struct op_row *route, struct request
     struct rpc_impl *impl = rpc_create(worker, route, respond);
     struct rpc *rpc = &impl->rpc;
     struct buf *text = task_secret_buf(rpc->task);
-    rpc->http = copy_asked(rpc->task, asked, text);
+    rpc->http = copy_http_request(rpc->task, asked, text);
     rpc->request = request;
     rpc->address = asked->address;
     worker->signins.open++;
     size_t bytes = sizeof(*impl) + sizeof(*asked->head) + text->len;
     if (budget_waiters(budget, POOL_REQUESTS) * bytes < WAITING_BYTES_MAX) {
-        budget_wait(budget, POOL_REQUESTS, &impl->stack_place, turn_came);
+        budget_wait(budget, POOL_REQUESTS, &impl->stack_slot, stack_granted);
     } else {
         worker->stats.limited++;
         rpc_end(impl, ERR_BUSY);

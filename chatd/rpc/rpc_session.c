@@ -43,7 +43,7 @@ static bool still_open(struct rpc_impl *impl)
 
 static void stack_granted(struct budget_waiter *place)
 {
-    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_place);
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_slot);
     if (!still_open(impl)) return;
     if (impl->call.session != NULL) call_holds(&impl->call, STACK_USED_BYTES);
     rpc_run(impl);
@@ -51,13 +51,13 @@ static void stack_granted(struct budget_waiter *place)
 
 static void wait_for_stack(struct rpc_impl *impl)
 {
-    budget_take(impl->rpc.task->nested ? NULL : impl->budget, POOL_REQUESTS, &impl->stack_place,
+    budget_take(impl->rpc.task->nested ? NULL : impl->budget, POOL_REQUESTS, &impl->stack_slot,
                 stack_granted);
 }
 
 static void pool_granted(struct budget_waiter *place)
 {
-    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, pool_place);
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, pool_slot);
     if (still_open(impl)) wait_for_stack(impl);
 }
 
@@ -70,10 +70,10 @@ static void wait_for_pool(struct rpc_impl *impl)
     else if (budget_queued(budget, pool) >= SESSION_CALLS_MAX)
         rpc_end(impl, ERR_BUSY);
     else
-        budget_wait(budget, pool, &impl->pool_place, pool_granted);
+        budget_wait(budget, pool, &impl->pool_slot, pool_granted);
 }
 
-static void turn_came(struct queued *queued)
+static void turn_granted(struct queued *queued)
 {
     struct rpc_impl *impl = CONTAINER_OF(queued, struct rpc_impl, queued);
     impl->has_turn = true;
@@ -92,7 +92,7 @@ static void turn_dropped(struct queued *queued)
 static void orphaned(struct call *call)
 {
     struct rpc_impl *impl = CONTAINER_OF(call, struct rpc_impl, call);
-    bool waiting = budget_waiting(&impl->pool_place) || budget_waiting(&impl->stack_place);
+    bool waiting = budget_waiting(&impl->pool_slot) || budget_waiting(&impl->stack_slot);
     if (waiting && !detached(impl)) rpc_end(impl, ERR_CANCELED);
 }
 
@@ -132,7 +132,7 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     } else if (op->flags & OP_INSTANT) {
         rpc_end(impl, op->run(rpc));
     } else if (takes_turn(session->worker, op)) {
-        impl->queued = (struct queued){.begin = turn_came, .drop = turn_dropped};
+        impl->queued = (struct queued){.begin = turn_granted, .drop = turn_dropped};
         queue_add(session, &impl->queued);
     } else {
         wait_for_pool(impl);
@@ -141,12 +141,12 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
 
 /* ---- waiting for a slow client ---- */
 
-static void turn_came_again(struct queued *queued)
+static void reader_ready(struct queued *queued)
 {
     task_wake(CONTAINER_OF(queued, struct rpc_impl, queued)->rpc.task, 0);
 }
 
-static void turn_dropped_again(struct queued *queued)
+static void reader_closed(struct queued *queued)
 {
     struct rpc_impl *impl = CONTAINER_OF(queued, struct rpc_impl, queued);
     impl->has_turn = false;
@@ -160,7 +160,7 @@ int rpc_await_reader(struct rpc *rpc, bool *waited)
     CHECK(impl->has_turn);
     *waited = session != NULL && conn_blocked(session->conn);
     if (!*waited) return session == NULL ? ERR_CANCELED : 0;
-    impl->queued = (struct queued){.begin = turn_came_again, .drop = turn_dropped_again};
+    impl->queued = (struct queued){.begin = reader_ready, .drop = reader_closed};
     queue_again(session, &impl->queued);
     return task_wait(rpc->task);
 }

@@ -8,7 +8,7 @@
 enum {
     /* The time allowed per S3_BODY_BYTES_MAX of data, which is enough at about 0.5 MB/s. */
     TIMEOUT_MS = 120 * 1000,
-    QUIET_MS = 60 * 1000,
+    LOG_INTERVAL_MS = 60 * 1000,
 };
 
 struct transfer {
@@ -16,7 +16,7 @@ struct transfer {
     struct s3_request *request;
 };
 
-static bool took(struct outgoing_request *http, struct slice bytes)
+static bool on_body(struct outgoing_request *http, struct slice bytes)
 {
     return s3_receive(CONTAINER_OF(http, struct transfer, http)->request, true, bytes);
 }
@@ -37,7 +37,7 @@ int s3_transfer(struct task *task, struct outgoing *outgoing, struct s3_session 
                  .body = request->http.body,
                  .limit_ms = TIMEOUT_MS * (uint32_t)(1 + bytes / S3_BODY_BYTES_MAX),
                  .bytes_max = request->http.body.len + OUTGOING_ANSWER_BYTES_MAX,
-                 .took = took},
+                 .on_body = on_body},
         .request = request};
     int err = outgoing_fetch(task, outgoing, &transfer.http);
     if (err == 0) request->http.status = transfer.http.status;
@@ -52,7 +52,7 @@ static void report_failure(struct s3 *s3, int status, const char *code, const ch
 {
     s3->failures++;
     if (env_now_ms(s3->env) < s3->quiet_ms) return;
-    s3->quiet_ms = env_now_ms(s3->env) + QUIET_MS;
+    s3->quiet_ms = env_now_ms(s3->env) + LOG_INTERVAL_MS;
     diag_warn(s3->diag, "files", "S3 request failed status=%d reason=\"%s%s%.200s\"", status, code,
               code[0] != '\0' ? ": " : "", message);
 }

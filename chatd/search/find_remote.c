@@ -12,9 +12,9 @@
 #define PATH "/v1/index"
 
 enum {
-    REQUEST_MS = 4000,        /* A search takes a second at most; clients wait for 10. */
-    FRESH_MS = 5 * 60 * 1000, /* The allowed clock skew. */
-    QUIET_MS = 60 * 1000,     /* The minimum time between warnings. */
+    REQUEST_MS = 4000,                 /* A search takes a second at most; clients wait for 10. */
+    CLOCK_SKEW_MS_MAX = 5 * 60 * 1000, /* The allowed clock skew. */
+    QUIET_MS = 60 * 1000,              /* The minimum time between warnings. */
     KEY_ATTEMPTS_MAX = 3,
 };
 
@@ -128,7 +128,7 @@ struct serving {
     struct worker *worker;
     struct request *request;
     struct client_query key;
-    struct errand errand;
+    struct internal_request internal;
     struct buf sealed;
 };
 
@@ -146,9 +146,9 @@ static void serving_end(struct serving *serving, int status, struct slice body)
     free(serving);
 }
 
-static void found(struct errand *errand, const struct reply *reply)
+static void found(struct internal_request *internal, const struct reply *reply)
 {
-    struct serving *serving = CONTAINER_OF(errand, struct serving, errand);
+    struct serving *serving = CONTAINER_OF(internal, struct serving, internal);
     struct buf plain = {0}, sealed = {0};
     buf_u16(&plain, (uint16_t)reply->status);
     buf_put(&plain, reply->body.data, reply->body.len);
@@ -167,18 +167,18 @@ static void serve(struct client_query *query, int err)
     struct reader r = reader_of(buf_bytes(&plain));
     int64_t age_ms = env_wall_ms(serving->worker->env) - (int64_t)read_u64(&r);
     struct slice user = read_slice(&r, ID_BYTES_MAX);
-    serving->errand.done = found;
+    serving->internal.done = found;
     if (err != 0 && err != ERR_NO_STREAM)
         serving_end(serving, 503, slice_str(""));
     else if (!ours || r.failed)
         serving_end(serving, 403, slice_str(""));
     else if (serving->worker->front->index == NULL)
         serving_end(serving, 409, slice_str("that front-end has no index = FOLDER setting"));
-    else if (age_ms > FRESH_MS || age_ms < -FRESH_MS)
+    else if (age_ms > CLOCK_SKEW_MS_MAX || age_ms < -CLOCK_SKEW_MS_MAX)
         serving_end(serving, 409, slice_str("the clocks of the two front-ends differ by minutes"));
     else
-        visit_errand(serving->worker, &serving->errand, user, "find",
-                     read_bytes(&r, reader_left(&r)));
+        internal_request_run(serving->worker, &serving->internal, user, "find",
+                             read_bytes(&r, reader_left(&r)));
     buf_free(&plain);
 }
 

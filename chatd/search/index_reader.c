@@ -20,7 +20,7 @@
 #include "log/base/bytes.h"
 
 enum {
-    FEW = 2000, /* The most candidates that a search buffers at a time. */
+    CANDIDATES_MAX = 2000, /* The most candidates that a search buffers at a time. */
     /* The most rows, of all users, that search_all_chats reads before it gives up. */
     LIST_ROWS_MAX = 20000,
     WINDOW = 1024,    /* How many of a chat's latest records are searched first. */
@@ -100,7 +100,7 @@ int index_reader_open(const char *path, const struct index_key *key, struct inde
 /* ---- the FTS5 expression ---- */
 
 /* The longest indexed prefix of a word. It is empty if the word is too short. */
-static struct slice beginning(const struct term *term)
+static struct slice indexed_prefix(const struct term *term)
 {
     size_t letters = 0, found = 0;
     for (size_t at = 1; at <= term->len; at++) {
@@ -113,11 +113,11 @@ static struct slice beginning(const struct term *term)
 
 static void key_put(const struct query_key *key, struct buf *out)
 {
-    if (key->prefix && beginning(&key->term).len == 0) return;
+    if (key->prefix && indexed_prefix(&key->term).len == 0) return;
     buf_str(out, out->data[out->len - 1] == '(' ? "(" : " AND (");
     for (unsigned i = 0; i < term_variants_count(&key->term); i++) {
         struct term term = term_variant(&key->term, i);
-        int len = key->prefix ? (int)beginning(&term).len : term.len;
+        int len = key->prefix ? (int)indexed_prefix(&term).len : term.len;
         /* No escaping is needed, because terms never contain quotes. */
         buf_printf(out, "%s\"%.*s\"%s", i > 0 ? " OR " : "", len, term.text,
                    key->prefix ? "*" : "");
@@ -177,9 +177,9 @@ static bool check_candidate(struct run *run, const struct chat *chat, int64_t id
                                   .has = (unsigned)sqlite3_column_int(get, 3),
                                   .text = sql_text(get, 4),
                                   .met = chat->met};
-    bool goes_on = search_offer(search, &candidate) || candidate.seq <= chat->late;
+    bool keep_going = search_offer(search, &candidate) || candidate.seq <= chat->late;
     (void)sqlite3_reset(get);
-    return goes_on;
+    return keep_going;
 }
 
 /* ---- chats ---- */
@@ -202,7 +202,7 @@ static int find_chats(struct run *run)
     struct search *search = run->search;
     struct slice list = buf_bytes(&search->chats), name;
     sqlite3_stmt *get = run->reader->statements[CHAT_GET];
-    unsigned room = 0;
+    unsigned capacity = 0;
     for (seq_t joined; search_next_chat(search, &list, &name, &joined);) {
         sql_bind(get, 1, name);
         int rc = sqlite3_step(get);
@@ -210,9 +210,9 @@ static int find_chats(struct run *run)
             rc == SQLITE_ROW ? search_chat_conditions(search, name, sql_text(get, 3)) : 0;
         if (rc == SQLITE_ROW &&
             query_allows(&search->query, search->query.of_kind[QUERY_IN], met)) {
-            if (run->chats_count == room) {
-                room = room == 0 ? 64 : 2 * room;
-                run->chats = mem_resize(run->chats, room * sizeof(run->chats[0]));
+            if (run->chats_count == capacity) {
+                capacity = capacity == 0 ? 64 : 2 * capacity;
+                run->chats = mem_resize(run->chats, capacity * sizeof(run->chats[0]));
             }
             run->chats[run->chats_count++] =
                 (struct chat){.id = sqlite3_column_int64(get, 0),
@@ -264,8 +264,9 @@ static void search_messages(struct run *run, const struct chat *chat, int64_t lo
 }
 
 /* Count the rows from `low` to `high` that match the FTS5 expression. The id of match i is stored
- * in ring[i % FEW], so only the last ones remain. */
-static uint64_t candidates_read(struct run *run, int64_t low, int64_t high, int64_t ring[FEW])
+ * in ring[i % CANDIDATES_MAX], so only the last ones remain. */
+static uint64_t candidates_read(struct run *run, int64_t low, int64_t high,
+                                int64_t ring[CANDIDATES_MAX])
 {
     sqlite3_stmt *next = run->reader->statements[WORDS_IN];
     uint64_t count = 0;
@@ -274,7 +275,7 @@ static uint64_t candidates_read(struct run *run, int64_t low, int64_t high, int6
     (void)sqlite3_bind_int64(next, 2, low);
     (void)sqlite3_bind_int64(next, 3, high);
     while ((rc = sqlite3_step(next)) == SQLITE_ROW)
-        ring[count++ % FEW] = sqlite3_column_int64(next, 0);
+        ring[count++ % CANDIDATES_MAX] = sqlite3_column_int64(next, 0);
     (void)sqlite3_reset(next);
     run->err = sql_err(rc);
     return count;
@@ -284,15 +285,15 @@ static uint64_t candidates_read(struct run *run, int64_t low, int64_t high, int6
  * the chat in windows, which grow until their matches fill the ring buffer. */
 static void search_candidates(struct run *run, const struct chat *chat, int64_t low, int64_t high)
 {
-    int64_t ring[FEW];
+    int64_t ring[CANDIDATES_MAX];
     for (int64_t width = WINDOW; high >= low;) {
         int64_t from = high - low < width ? low : high - width + 1;
         uint64_t count = candidates_read(run, from, high, ring);
-        uint64_t lost = count > FEW ? count - FEW : 0;
+        uint64_t lost = count > CANDIDATES_MAX ? count - CANDIDATES_MAX : 0;
         if (run->err != 0) return;
         for (uint64_t i = count; i > lost; i--)
-            if (!check_candidate(run, chat, ring[(i - 1) % FEW])) return;
-        if (lost > 0) from = ring[lost % FEW];
+            if (!check_candidate(run, chat, ring[(i - 1) % CANDIDATES_MAX])) return;
+        if (lost > 0) from = ring[lost % CANDIDATES_MAX];
         width = lost > 0 ? high - from + 1 : 4 * width;
         high = from - 1;
     }
@@ -332,12 +333,12 @@ static bool search_all_chats(struct run *run)
 {
     sqlite3_stmt *next = run->reader->statements[WORDS_ALL];
     bool intersects = strstr((const char *)run->words.data, " AND ") != NULL;
-    unsigned count = 0, rows_left = intersects ? FEW : LIST_ROWS_MAX;
-    int64_t ids[FEW];
+    unsigned count = 0, rows_left = intersects ? CANDIDATES_MAX : LIST_ROWS_MAX;
+    int64_t ids[CANDIDATES_MAX];
     int rc;
     qsort(run->chats, run->chats_count, sizeof(run->chats[0]), by_id);
     sql_bind(next, 1, buf_bytes(&run->words));
-    while ((rc = sqlite3_step(next)) == SQLITE_ROW && count < FEW && rows_left-- > 0) {
+    while ((rc = sqlite3_step(next)) == SQLITE_ROW && count < CANDIDATES_MAX && rows_left-- > 0) {
         ids[count] = sqlite3_column_int64(next, 0);
         count += chat_of_row(run, ids[count]) != NULL;
     }

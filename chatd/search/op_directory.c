@@ -31,8 +31,8 @@ enum {
 
 struct search {
     struct rpc *rpc;
-    bool users;    /* True for user.find, and false for chat.find. */
-    bool confined; /* Some users are hidden from the caller. */
+    bool users;      /* True for user.find, and false for chat.find. */
+    bool restricted; /* Some users are hidden from the caller. */
     struct words words;
     struct slice word; /* The query word whose entries are scanned. */
     char prefix[DIRECTORY_KEY_BYTES];
@@ -67,7 +67,7 @@ static struct slice cursor_key(struct task *task)
 static struct slice write_cursor(const struct search *search)
 {
     struct task *task = search->rpc->task;
-    if (!search->confined) return (struct slice){search->after, search->after_len};
+    if (!search->restricted) return (struct slice){search->after, search->after_len};
     struct buf *sealed = task_buf(task), *text = task_buf(task);
     secret_seal(cursor_key(task), slice_str(DIRECTORY_PEOPLE),
                 (struct slice){search->after, sizeof(search->after)}, sealed);
@@ -94,7 +94,7 @@ static bool read_cursor(struct search *search, struct slice from)
         while (key->len > 0 && key->data[key->len - 1] == '\0')
             key->len--;
         from = buf_bytes(key);
-    } else if (search->confined) {
+    } else if (search->restricted) {
         return false;
     }
     if (from.len > sizeof(search->after)) return false;
@@ -196,7 +196,7 @@ static int write_users(struct search *search, const struct directory_entry entri
     for (unsigned i = 0; i < count; i++)
         users[i] = slice_from(entries[i].subject, strlen(USER_STREAM));
     if (count > 0 && !sees_all) {
-        search->confined = true;
+        search->restricted = true;
         search->cost += VISIBLE_COST * count;
         int err =
             visibility_check(rpc->task, rpc->worker, rpc->user, users, count, VISIBLE_NOW, visible);
@@ -259,25 +259,25 @@ static int find(struct rpc *rpc, bool users)
     struct search *search = task_alloc_with(rpc->task, sizeof(*search), search_free);
     *search = (struct search){.rpc = rpc,
                               .users = users,
-                              .confined = users && !visibility_unrestricted(session),
+                              .restricted = users && !visibility_unrestricted(session),
                               .limit = (unsigned)arg_number(rpc->args, "limit")};
     directory_words(rpc->task->client, text, &search->words);
     if (!read_cursor(search, arg_text(rpc->args, "from")))
         return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
 
     /* Guests find no groups, and a query like "..." has no word that could match. */
-    bool hopeless =
+    bool cannot_match =
         (!users && session->person->guest.is) || (text.len > 0 && search->words.count == 0);
     out_key(rpc->reply, users ? "users" : "groups");
     out_array(rpc->reply);
-    int err = hopeless ? 0 : write_matches(search);
+    int err = cannot_match ? 0 : write_matches(search);
     bool nobody = search->found == 0 && !search->more && arg_text(rpc->args, "from").len == 0;
     if (err == 0 && users && nobody && text.len > 0) err = write_by_username(search, text);
     if (err != 0) return err;
     out_array_end(rpc->reply);
     /* With restricted visibility, a full page always reports `more`. Otherwise the flag would
      * reveal whether a hidden user matches. */
-    bool more = search->more || (search->confined && search->found == search->limit);
+    bool more = search->more || (search->restricted && search->found == search->limit);
     if (more) out_key_string(rpc->reply, "next", write_cursor(search));
     out_key_bool(rpc->reply, "more", more);
     return 0;

@@ -108,7 +108,7 @@ static int resolve_name(struct rpc *rpc, struct search *search, unsigned name)
     /* "-" is a placeholder that matches no directory entry. */
     struct slice word = words.count > 0 ? words.at[0] : slice_str("-");
     int err = db_list(rpc->task, slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, word),
-                      SEARCH_NAMESAKES_MAX, &rows);
+                      SEARCH_USERS_PER_NAME_MAX, &rows);
     struct directory_entry entry;
     for (struct item_view item; next_item(&rows, &item);)
         if (directory_decode(&item, &entry) == 0 && key_strip(entry.subject, USER_STREAM, &user) &&

@@ -15,7 +15,7 @@
 static const char LEAVES[] = "SELECT block FROM word_data WHERE id>10 AND (id>>31)&63=0";
 
 /* Read an SQLite varint, which has its most significant seven bits first. */
-static size_t number_read(struct reader *r)
+static size_t read_varint(struct reader *r)
 {
     size_t number = 0;
     for (uint8_t byte = 0x80; byte & 0x80;) {
@@ -35,9 +35,9 @@ static bool leaf_has(struct slice leaf, struct slice wanted, struct buf *term)
     (void)read_bytes(&list, list_at);
     for (bool first = true; !list.failed && reader_left(&list) > 0; first = false) {
         struct reader r = reader_of(leaf);
-        (void)read_bytes(&r, at += number_read(&list));
-        size_t shared = first ? 0 : number_read(&r);
-        struct slice rest = read_bytes(&r, number_read(&r));
+        (void)read_bytes(&r, at += read_varint(&list));
+        size_t shared = first ? 0 : read_varint(&r);
+        struct slice rest = read_bytes(&r, read_varint(&r));
         if (r.failed || shared > term->len) return false;
         term->len = shared;
         buf_put(term, rest.data, rest.len);
@@ -63,9 +63,9 @@ static int leaves_have(sqlite3 *db, const struct term *word, bool *has)
     return sql_err(rc);
 }
 
-static int number_ask(sqlite3 *db, const char *question, struct slice text, uint64_t *out)
+static int select_number(sqlite3 *db, const char *sql_query, struct slice text, uint64_t *out)
 {
-    sqlite3_stmt *statement = sql_prepare(db, question);
+    sqlite3_stmt *statement = sql_prepare(db, sql_query);
     if (statement == NULL) return ERR_CORRUPT;
     sql_bind(statement, 1, text);
     int rc = sqlite3_step(statement);
@@ -87,13 +87,13 @@ int remains_find(const char *folder, const struct data_keys *keys, struct slice 
     if (err == 0) err = sql_open(path, &key, false, &db);
     if (err != 0) return err;
     *out = (struct remains){0};
-    err = number_ask(db, "SELECT count(*) FROM message WHERE instr(lower(text), lower(?))", text,
-                     &out->messages_count);
+    err = select_number(db, "SELECT count(*) FROM message WHERE instr(lower(text), lower(?))", text,
+                        &out->messages_count);
     while (err == 0 && term_next(&terms, &word)) {
         uint64_t used = 0;
         bool left = false;
-        err = number_ask(db, "SELECT EXISTS(SELECT 1 FROM word WHERE word MATCH '\"'||?||'\"')",
-                         (struct slice){word.text, word.len}, &used);
+        err = select_number(db, "SELECT EXISTS(SELECT 1 FROM word WHERE word MATCH '\"'||?||'\"')",
+                            (struct slice){word.text, word.len}, &used);
         if (err == 0 && used == 0) err = leaves_have(db, &word, &left);
         out->words_count += left;
     }

@@ -29,14 +29,14 @@ static bool hit_before(const struct search *search, const struct search_hit *a,
  * excerpt. */
 static void hit_add(struct search *search, struct search_hit *hit)
 {
-    unsigned at = search->hits_count, room = search->limit + 1;
+    unsigned at = search->hits_count, capacity = search->limit + 1;
     while (at > 0 && hit_before(search, hit, &search->hits[at - 1]))
         at--;
-    if (at == room) {
+    if (at == capacity) {
         buf_free(&hit->excerpt);
         return;
     }
-    if (search->hits_count == room) buf_free(&search->hits[--search->hits_count].excerpt);
+    if (search->hits_count == capacity) buf_free(&search->hits[--search->hits_count].excerpt);
     memmove(&search->hits[at + 1], &search->hits[at], (search->hits_count - at) * sizeof(*hit));
     search->hits[at] = *hit;
     search->hits_count++;

@@ -18,8 +18,8 @@ enum {
     /* Hits per page. It is small enough for one read to fetch all the hits in a chat. */
     SEARCH_HITS_MAX = 25,
     /* The most users that a name in a filter can match by display name. */
-    SEARCH_NAMESAKES_MAX = 50,
-    SEARCH_USERS_MAX = QUERY_NAMES_MAX * (1 + SEARCH_NAMESAKES_MAX),
+    SEARCH_USERS_PER_NAME_MAX = 50,
+    SEARCH_USERS_MAX = QUERY_NAMES_MAX * (1 + SEARCH_USERS_PER_NAME_MAX),
 };
 
 /* A position in the results, which are sorted by time, then chat, then seq. */

@@ -23,7 +23,7 @@ static const char *lookup(struct slice name, struct slice tones)
              tones.len > 0 ? ":" : "", (int)tones.len, (const char *)tones.data);
     const struct emoji_name *row =
         bsearch(key, EMOJI_NAMES, EMOJI_NAMES_COUNT, sizeof(EMOJI_NAMES[0]), name_order);
-    return row == NULL ? NULL : row->sign;
+    return row == NULL ? NULL : row->emoji;
 }
 
 /* Remove one Mattermost skin tone suffix from `name`, and return Slack's digit for that tone.
@@ -43,10 +43,10 @@ static char take_tone_suffix(struct slice *name)
     return 0;
 }
 
-size_t emoji_find(struct slice text, const char **sign)
+size_t emoji_find(struct slice text, const char **emoji)
 {
     size_t end = 1;
-    *sign = NULL;
+    *emoji = NULL;
     while (end <= NAME_BYTES_MAX &&
            (is_alnum(byte_at(text, end)) || is_one_of(byte_at(text, end), "_+-")))
         end++;
@@ -67,19 +67,19 @@ size_t emoji_find(struct slice text, const char **sign)
     }
     char tones[] = {first, '-', second};
     if (second != 0)
-        *sign = lookup(name, first == 0 || first == second ? (struct slice){tones + 2, 1}
-                                                           : (struct slice){tones, 3});
-    if (*sign == NULL) *sign = lookup(name, slice_str(""));
+        *emoji = lookup(name, first == 0 || first == second ? (struct slice){tones + 2, 1}
+                                                            : (struct slice){tones, 3});
+    if (*emoji == NULL) *emoji = lookup(name, slice_str(""));
     return end;
 }
 
 char *emoji_reaction(const char *name)
 {
     struct buf text = {0};
-    const char *sign;
+    const char *emoji;
     buf_printf(&text, ":%s:", name);
-    (void)emoji_find(buf_bytes(&text), &sign);
-    char *result = mem_string(sign != NULL ? slice_str(sign) : buf_bytes(&text));
+    (void)emoji_find(buf_bytes(&text), &emoji);
+    char *result = mem_string(emoji != NULL ? slice_str(emoji) : buf_bytes(&text));
     buf_free(&text);
     return result;
 }

@@ -9,14 +9,14 @@
 /* The emoji table, sorted by name. A variant with skin tones has a name like wave:3 or
  * handshake:2-5. The build generates the table with emoji.mjs. */
 struct emoji_name {
-    const char *name, *sign;
+    const char *name, *emoji;
 };
 extern const struct emoji_name EMOJI_NAMES[];
 extern const size_t EMOJI_NAMES_COUNT;
 
 /* Return the length of the :name: at the start of `text`, including any skin tone, or 0 if there is
- * none. *sign is set to the emoji, or to NULL for an unknown name, such as a custom emoji. */
-size_t emoji_find(struct slice text, const char **sign);
+ * none. *emoji is set to the emoji, or to NULL for an unknown name, such as a custom emoji. */
+size_t emoji_find(struct slice text, const char **emoji);
 
 /* Return the emoji for a reaction's name, or ":name:" for a custom emoji. The caller frees the
  * result. */

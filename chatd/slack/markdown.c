@@ -309,12 +309,12 @@ static void remove_huge_urls(struct document *doc)
  * round shortens the text in proportion to the excess, and by at least 2%. */
 static void put_truncated(struct buf *out, struct document *doc)
 {
-    size_t from = out->len, room = doc->bytes_max - strlen("\n" MARKDOWN_TRUNCATED);
-    for (size_t bytes = room;; bytes = bytes * (room - room / 50) / (out->len - from)) {
+    size_t from = out->len, capacity = doc->bytes_max - strlen("\n" MARKDOWN_TRUNCATED);
+    for (size_t bytes = capacity;; bytes = bytes * (capacity - capacity / 50) / (out->len - from)) {
         out->len = from;
         bytes = find_cut(doc, bytes);
         put_start(out, doc, bytes);
-        if (out->len - from <= room) break;
+        if (out->len - from <= capacity) break;
     }
     buf_str(out, out->len > from ? "\n" MARKDOWN_TRUNCATED : MARKDOWN_TRUNCATED);
 }

@@ -39,16 +39,16 @@ static bool put_code_points(const char *hex, struct buf *out)
 static void put_emoji(struct converter *c, const json_t *element, unsigned flags)
 {
     struct buf text = {0};
-    const char *sign = NULL;
+    const char *emoji = NULL;
     double tone = json_number_value(json_object_get(element, "skin_tone"));
     if (!put_code_points(json_member_text(element, "unicode"), &text) ||
         (tone >= 2 && memmem(text.data, text.len, "\xf0\x9f\x8f", 3) == NULL)) {
         text.len = 0;
         buf_printf(&text, ":%s:", json_member_text(element, "name"));
         if (tone >= 2 && tone <= 6) buf_printf(&text, ":skin-tone-%d:", (int)tone);
-        (void)emoji_find(buf_bytes(&text), &sign);
+        (void)emoji_find(buf_bytes(&text), &emoji);
     }
-    doc_text(&c->doc, sign != NULL ? slice_str(sign) : buf_bytes(&text), flags);
+    doc_text(&c->doc, emoji != NULL ? slice_str(emoji) : buf_bytes(&text), flags);
     buf_free(&text);
 }
 

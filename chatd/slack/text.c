@@ -72,11 +72,11 @@ static bool continues_word(const struct scanner *s, size_t i)
 
 static size_t scan_emoji(struct scanner *s, size_t i)
 {
-    const char *sign;
+    const char *emoji;
     if (continues_word(s, i) || (byte_at(s->text, i - 1) == ':' && i != s->emoji_end)) return i;
-    size_t end = i + emoji_find(slice_from(s->text, i), &sign);
-    if (sign != NULL)
-        doc_text(&s->c->doc, slice_str(sign), s->flags);
+    size_t end = i + emoji_find(slice_from(s->text, i), &emoji);
+    if (emoji != NULL)
+        doc_text(&s->c->doc, slice_str(emoji), s->flags);
     else
         put(s, i, end);
     return s->emoji_end = end;

@@ -22,34 +22,35 @@ struct slice oidc_login(const char *issuer, const char *subject, char out[LOGIN_
 
 /* Derive a value such as the state or nonce by hashing the label `what` with the login's secret.
  * The result reveals neither the secret nor the other derived values. */
-static void derive(const struct oidc_trip *trip, const char *what, char out[SECRET_HASH_BYTES + 1])
+static void derive(const struct oidc_flow *trip, const char *what, char out[SECRET_HASH_BYTES + 1])
 {
     char text[SECRET_BYTES + 16];
     int len = snprintf(text, sizeof(text), "%s %s", what, trip->secret);
     secret_hash((struct slice){text, (size_t)len}, out);
 }
 
-void oidc_state(const struct oidc_trip *trip, char out[SECRET_HASH_BYTES + 1])
+void oidc_state(const struct oidc_flow *trip, char out[SECRET_HASH_BYTES + 1])
 {
     derive(trip, trip->without_groups ? "state 2" : "state", out);
 }
 
-static bool wants_groups_scope(const struct oidc_talk *talk)
+static bool wants_groups_scope(const struct oidc_exchange *exchange)
 {
-    return (talk->settings->admins != NULL || talk->settings->guests != NULL) &&
-           json_contains(json_object_get(talk->known, "scopes_supported"), "groups");
+    return (exchange->settings->admins != NULL || exchange->settings->guests != NULL) &&
+           json_contains(json_object_get(exchange->discovery, "scopes_supported"), "groups");
 }
 
-static void put_query(const struct oidc_talk *talk, const struct oidc_trip *trip, struct buf *query)
+static void put_query(const struct oidc_exchange *exchange, const struct oidc_flow *trip,
+                      struct buf *query)
 {
     char state[SECRET_HASH_BYTES + 1], nonce[SECRET_HASH_BYTES + 1];
     char challenge[SECRET_BYTES + 1];
-    bool groups = wants_groups_scope(talk) && !trip->without_groups;
+    bool groups = wants_groups_scope(exchange) && !trip->without_groups;
     oidc_state(trip, state);
     derive(trip, "nonce", nonce);
     secret_challenge(slice_str(trip->secret), challenge);
     fetch_field(query, "response_type", slice_str("code"));
-    fetch_field(query, "client_id", slice_str(talk->settings->client));
+    fetch_field(query, "client_id", slice_str(exchange->settings->client));
     fetch_field(query, "redirect_uri", slice_str(trip->back));
     fetch_field(query, "scope",
                 slice_str(groups ? "openid profile email groups" : "openid profile email"));
@@ -59,34 +60,35 @@ static void put_query(const struct oidc_talk *talk, const struct oidc_trip *trip
     fetch_field(query, "code_challenge_method", slice_str("S256"));
 }
 
-enum oidc_result oidc_address(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,
-                              struct buf *out, char why[OIDC_WHY_BYTES])
+enum oidc_result oidc_authorization_url(struct oidc *oidc, int64_t now_ms,
+                                        const struct oidc_flow *trip, struct buf *out,
+                                        char why[OIDC_WHY_BYTES])
 {
-    struct oidc_talk talk;
+    struct oidc_exchange exchange;
     struct buf query = {0};
-    enum oidc_result end = talk_begin(&talk, oidc, now_ms, why);
-    if (end == OIDC_IN) {
-        const char *address = json_member_text(talk.known, "authorization_endpoint");
-        put_query(&talk, trip, &query);
+    enum oidc_result end = oidc_begin(&exchange, oidc, now_ms, why);
+    if (end == OIDC_OK) {
+        const char *address = json_member_text(exchange.discovery, "authorization_endpoint");
+        put_query(&exchange, trip, &query);
         buf_str(out, address);
         buf_put(out, strchr(address, '?') == NULL ? "?" : "&", 1);
         buf_put(out, query.data, query.len);
     }
     buf_free(&query);
-    talk_end(&talk);
+    oidc_end(&exchange);
     return end;
 }
 
 /* ---- the code exchange ---- */
 
-static enum oidc_result refused(struct oidc_talk *talk, const json_t *answer)
+static enum oidc_result refused(struct oidc_exchange *exchange, const json_t *answer)
 {
     const char *error = json_member_text(answer, "error");
-    enum oidc_result end = OIDC_ODD;
-    if (strcmp(error, "invalid_grant") == 0) end = OIDC_LATE;
+    enum oidc_result end = OIDC_INVALID;
+    if (strcmp(error, "invalid_grant") == 0) end = OIDC_EXPIRED;
     if (strcmp(error, "invalid_client") == 0 || strcmp(error, "unauthorized_client") == 0)
         end = OIDC_CLIENT;
-    return talk_fail(talk, end, "the provider rejected %s: %.64s: %.160s",
+    return oidc_fail(exchange, end, "the provider rejected %s: %.64s: %.160s",
                      end == OIDC_CLIENT ? "oidc-client and oidc-secret" : "the request", error,
                      json_member_text(answer, "error_description"));
 }
@@ -103,13 +105,14 @@ static char *escape(const char *text)
 }
 
 /* Exchange the authorization code for tokens. The caller releases *out with json_decref. */
-static enum oidc_result tokens_ask(struct oidc_talk *talk, const struct oidc_trip *trip,
-                                   struct slice code, json_t **out)
+static enum oidc_result fetch_tokens(struct oidc_exchange *exchange, const struct oidc_flow *trip,
+                                     struct slice code, json_t **out)
 {
     static const char METHODS[] = "token_endpoint_auth_methods_supported";
-    bool basic = json_object_get(talk->known, METHODS) == NULL ||
-                 json_contains(json_object_get(talk->known, METHODS), "client_secret_basic");
-    char *user = escape(talk->settings->client), *password = escape(talk->settings->secret);
+    bool basic =
+        json_object_get(exchange->discovery, METHODS) == NULL ||
+        json_contains(json_object_get(exchange->discovery, METHODS), "client_secret_basic");
+    char *user = escape(exchange->settings->client), *password = escape(exchange->settings->secret);
     struct buf form = {0};
     int status;
     fetch_field(&form, "grant_type", slice_str("authorization_code"));
@@ -117,17 +120,18 @@ static enum oidc_result tokens_ask(struct oidc_talk *talk, const struct oidc_tri
     fetch_field(&form, "redirect_uri", slice_str(trip->back));
     fetch_field(&form, "code_verifier", slice_str(trip->secret));
     if (!basic) {
-        fetch_field(&form, "client_id", slice_str(talk->settings->client));
-        fetch_field(&form, "client_secret", slice_str(talk->settings->secret));
+        fetch_field(&form, "client_id", slice_str(exchange->settings->client));
+        fetch_field(&form, "client_secret", slice_str(exchange->settings->secret));
     }
     buf_u8(&form, 0);
-    const struct fetch_request request = {.url = json_member_text(talk->known, "token_endpoint"),
-                                          .form = (const char *)form.data,
-                                          .user = basic ? user : NULL,
-                                          .password = password};
-    enum oidc_result end = talk_ask(talk, &request, &status, out);
-    if (end == OIDC_IN && status != 200) {
-        end = refused(talk, *out);
+    const struct fetch_request request = {
+        .url = json_member_text(exchange->discovery, "token_endpoint"),
+        .form = (const char *)form.data,
+        .user = basic ? user : NULL,
+        .password = password};
+    enum oidc_result end = oidc_fetch(exchange, &request, &status, out);
+    if (end == OIDC_OK && status != 200) {
+        end = refused(exchange, *out);
         json_decref(*out);
         *out = NULL;
     }
@@ -137,38 +141,40 @@ static enum oidc_result tokens_ask(struct oidc_talk *talk, const struct oidc_tri
     return end;
 }
 
-static enum oidc_result judge(struct oidc_talk *talk, const json_t *claims, const char *nonce,
-                              struct oidc_person *out)
+static enum oidc_result validate_claims(struct oidc_exchange *exchange, const json_t *claims,
+                                        const char *nonce, struct oidc_person *out)
 {
-    const struct oidc_expected expected = {.issuer = json_member_text(talk->known, "issuer"),
-                                           .client = talk->settings->client,
-                                           .nonce = nonce,
-                                           .now_ms = talk->now_ms};
-    return oidc_claims_validate(claims, &expected, out, talk->why);
+    const struct oidc_expected expected = {
+        .issuer = json_member_text(exchange->discovery, "issuer"),
+        .client = exchange->settings->client,
+        .nonce = nonce,
+        .now_ms = exchange->now_ms};
+    return oidc_claims_validate(claims, &expected, out, exchange->why);
 }
 
 /* Fetch the userinfo response, because some providers put only the subject in the ID token. If the
  * request fails, the login continues, and talk->why has the reason for the log. */
-static enum oidc_result profile_ask(struct oidc_talk *talk, const json_t *tokens,
-                                    struct oidc_person *person)
+static enum oidc_result fetch_userinfo(struct oidc_exchange *exchange, const json_t *tokens,
+                                       struct oidc_person *person)
 {
-    const struct fetch_request request = {.url = json_member_text(talk->known, "userinfo_endpoint"),
-                                          .bearer = json_member_text(tokens, "access_token")};
+    const struct fetch_request request = {
+        .url = json_member_text(exchange->discovery, "userinfo_endpoint"),
+        .bearer = json_member_text(tokens, "access_token")};
     json_t *claims;
-    if (request.url[0] == '\0') return OIDC_IN;
-    enum oidc_result end = talk_ask_claims(talk, &request, &claims);
-    if (end != OIDC_IN) {
+    if (request.url[0] == '\0') return OIDC_OK;
+    enum oidc_result end = oidc_fetch_claims(exchange, &request, &claims);
+    if (end != OIDC_OK) {
         person->incomplete = true;
         /* Keep the user's current role only if the provider is down. A user could cause other
          * failures on purpose, by editing the authorization request, to avoid a demotion. */
-        person->keep_role = end == OIDC_AWAY && !person->has_groups;
-        person->guest |= talk->settings->guests != NULL && !person->has_groups;
-        return OIDC_IN;
+        person->keep_role = end == OIDC_UNAVAILABLE && !person->has_groups;
+        person->guest |= exchange->settings->guests != NULL && !person->has_groups;
+        return OIDC_OK;
     }
     if (strcmp(json_member_text(claims, "sub"), person->subject) == 0)
-        oidc_claims_profile(claims, talk->settings->admins, talk->settings->guests, person);
+        oidc_claims_profile(claims, exchange->settings->admins, exchange->settings->guests, person);
     else
-        end = talk_fail(talk, OIDC_ODD, "%.128s: the response describes a different user",
+        end = oidc_fail(exchange, OIDC_INVALID, "%.128s: the response describes a different user",
                         request.url);
     json_decref(claims);
     return end;
@@ -176,60 +182,60 @@ static enum oidc_result profile_ask(struct oidc_talk *talk, const json_t *tokens
 
 /* Return a scope that could reveal the user's groups but was not granted, or NULL. A guest could
  * remove such a scope from the authorization request, which passes through their browser. */
-static const char *scope_withheld(const struct oidc_talk *talk, const json_t *tokens)
+static const char *scope_withheld(const struct oidc_exchange *exchange, const json_t *tokens)
 {
     const char *granted = json_member_text(tokens, "scope");
     if (granted[0] == '\0') return NULL;
     if (strstr(granted, "profile") == NULL) return "profile";
-    return wants_groups_scope(talk) && strstr(granted, "groups") == NULL ? "groups" : NULL;
+    return wants_groups_scope(exchange) && strstr(granted, "groups") == NULL ? "groups" : NULL;
 }
 
-static enum oidc_result person_read(struct oidc_talk *talk, const struct oidc_trip *trip,
+static enum oidc_result person_read(struct oidc_exchange *exchange, const struct oidc_flow *trip,
                                     const json_t *tokens, struct oidc_person *out)
 {
-    const char *admins = talk->settings->admins, *guests = talk->settings->guests;
+    const char *admins = exchange->settings->admins, *guests = exchange->settings->guests;
     char nonce[SECRET_HASH_BYTES + 1];
     json_t *claims;
     derive(trip, "nonce", nonce);
     enum oidc_result end =
-        talk_verify(talk, slice_str(json_member_text(tokens, "id_token")), &claims);
-    if (end == OIDC_IN) end = judge(talk, claims, nonce, out);
-    if (end == OIDC_IN) oidc_claims_profile(claims, admins, guests, out);
-    bool thin = json_object_get(claims, "name") == NULL || (admins != NULL && !out->admin) ||
-                (guests != NULL && !out->guest);
-    if (end == OIDC_IN && thin) end = profile_ask(talk, tokens, out);
+        oidc_verify(exchange, slice_str(json_member_text(tokens, "id_token")), &claims);
+    if (end == OIDC_OK) end = validate_claims(exchange, claims, nonce, out);
+    if (end == OIDC_OK) oidc_claims_profile(claims, admins, guests, out);
+    bool needs_userinfo = json_object_get(claims, "name") == NULL ||
+                          (admins != NULL && !out->admin) || (guests != NULL && !out->guest);
+    if (end == OIDC_OK && needs_userinfo) end = fetch_userinfo(exchange, tokens, out);
     json_decref(claims);
-    const char *scope = scope_withheld(talk, tokens);
-    if (end != OIDC_IN || guests == NULL || out->has_groups || scope == NULL) return end;
+    const char *scope = scope_withheld(exchange, tokens);
+    if (end != OIDC_OK || guests == NULL || out->has_groups || scope == NULL) return end;
     out->guest = true;
-    return talk_fail(talk, OIDC_IN,
+    return oidc_fail(exchange, OIDC_OK,
                      "the provider sent no groups and did not grant the scope %s, so the user is "
                      "treated as a guest: allow that scope for this client",
                      scope);
 }
 
-enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,
+enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_flow *trip,
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES])
 {
-    struct oidc_talk talk;
+    struct oidc_exchange exchange;
     json_t *tokens = NULL;
-    enum oidc_result end = talk_begin(&talk, oidc, now_ms, why);
-    if (end == OIDC_IN) end = tokens_ask(&talk, trip, code, &tokens);
-    if (end == OIDC_IN) end = person_read(&talk, trip, tokens, out);
+    enum oidc_result end = oidc_begin(&exchange, oidc, now_ms, why);
+    if (end == OIDC_OK) end = fetch_tokens(&exchange, trip, code, &tokens);
+    if (end == OIDC_OK) end = person_read(&exchange, trip, tokens, out);
     json_decref(tokens);
-    talk_end(&talk);
+    oidc_end(&exchange);
     return end;
 }
 
 enum oidc_result oidc_logout(struct oidc *oidc, int64_t now_ms, struct slice token,
                              struct oidc_person *out, char why[OIDC_WHY_BYTES])
 {
-    struct oidc_talk talk;
+    struct oidc_exchange exchange;
     json_t *claims = NULL;
-    enum oidc_result end = talk_begin(&talk, oidc, now_ms, why);
-    if (end == OIDC_IN) end = talk_verify(&talk, token, &claims);
-    if (end == OIDC_IN) end = judge(&talk, claims, NULL, out);
+    enum oidc_result end = oidc_begin(&exchange, oidc, now_ms, why);
+    if (end == OIDC_OK) end = oidc_verify(&exchange, token, &claims);
+    if (end == OIDC_OK) end = validate_claims(&exchange, claims, NULL, out);
     json_decref(claims);
-    talk_end(&talk);
+    oidc_end(&exchange);
     return end;
 }

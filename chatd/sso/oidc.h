@@ -2,7 +2,7 @@
  *
  * It uses the authorization code flow with PKCE. A user is identified by issuer and subject.
  * Owns: the cached provider data. Borrows: the settings.
- * Thread: oidc_address, oidc_person and oidc_logout block on the provider, and may run
+ * Thread: oidc_authorization_url, oidc_person and oidc_logout block on the provider, and may run
  * concurrently. Errors: as in oidc_provider.h.
  * Format: OpenID Connect Core, Discovery and Back-Channel Logout 1.0; RFC 7636. */
 #ifndef CHATD_SSO_OIDC_H_
@@ -18,19 +18,20 @@ struct oidc *oidc_create(const struct front_oidc *settings);
 void oidc_destroy(struct oidc *oidc); /* Accepts NULL. */
 
 /* The state of a browser's round trip to the provider. */
-struct oidc_trip {
+struct oidc_flow {
     char secret[SECRET_BYTES + 1]; /* Stored only in the browser's cookie. */
     const char *back;              /* Our redirect URI. */
     bool without_groups; /* Set when retrying after the provider refused the "groups" scope. */
 };
 /* Derive the OAuth `state` parameter from the login's secret. */
-void oidc_state(const struct oidc_trip *trip, char out[SECRET_HASH_BYTES + 1]);
+void oidc_state(const struct oidc_flow *trip, char out[SECRET_HASH_BYTES + 1]);
 
 /* Append the authorization URL to `out`. */
-enum oidc_result oidc_address(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,
-                              struct buf *out, char why[OIDC_WHY_BYTES]);
+enum oidc_result oidc_authorization_url(struct oidc *oidc, int64_t now_ms,
+                                        const struct oidc_flow *trip, struct buf *out,
+                                        char why[OIDC_WHY_BYTES]);
 /* Exchange an authorization code for the user's identity. */
-enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_trip *trip,
+enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_flow *trip,
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 /* Validate a logout token, and return its subject and session in *out. */
 enum oidc_result oidc_logout(struct oidc *oidc, int64_t now_ms, struct slice token,

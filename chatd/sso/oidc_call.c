@@ -32,7 +32,7 @@ struct oidc_call *oidc_call_create(struct rpc *rpc)
 
 /* Reserve a call slot. `address` is 0 for local or unknown clients, which are exempt from the
  * per-address limit. */
-static bool place_take(struct worker_signins *signins, uint64_t address)
+static bool slot_acquire(struct worker_signins *signins, uint64_t address)
 {
     unsigned same = 0;
     for (unsigned i = 0; i < signins->asking_count; i++)
@@ -42,7 +42,7 @@ static bool place_take(struct worker_signins *signins, uint64_t address)
     return true;
 }
 
-static void place_leave(struct worker_signins *signins, uint64_t address)
+static void slot_release(struct worker_signins *signins, uint64_t address)
 {
     unsigned i = 0;
     while (signins->asking[i] != address)
@@ -65,7 +65,8 @@ static void ask(void *arg)
     if (call->rpc->worker->stop.late)
         pending->end = OIDC_BUSY;
     else if (pending->question == OIDC_ASK_ADDRESS)
-        pending->end = oidc_address(call->oidc, call->now_ms, &call->trip, call->text, call->why);
+        pending->end =
+            oidc_authorization_url(call->oidc, call->now_ms, &call->trip, call->text, call->why);
     else if (pending->question == OIDC_ASK_PERSON)
         pending->end =
             oidc_person(call->oidc, call->now_ms, &call->trip, text, &call->person, call->why);
@@ -78,9 +79,9 @@ enum oidc_result oidc_call(struct oidc_call *call, enum oidc_question question)
     struct rpc *rpc = call->rpc;
     struct worker *worker = rpc->worker;
     struct pending_call pending = {.call = call, .question = question};
-    if (worker->stop.under_way || !place_take(&worker->signins, rpc->address)) return OIDC_BUSY;
+    if (worker->stop.under_way || !slot_acquire(&worker->signins, rpc->address)) return OIDC_BUSY;
     task_offload(rpc->task, NULL, ENV_CLASS_REMOTE, ask, &pending);
-    place_leave(&worker->signins, rpc->address);
+    slot_release(&worker->signins, rpc->address);
     /* Stop charging this request to the rate limit of the client's IP address, which a whole office
      * may share. The remaining work is done only for users that the provider has verified. */
     (void)budgets_switch(&worker->budgets, NULL);

@@ -14,7 +14,7 @@ struct oidc_call {
     struct oidc *oidc;
     const struct front_oidc *settings; /* The settings of `oidc`. A reload does not change them. */
     int64_t now_ms;
-    struct oidc_trip trip;     /* For a login, the caller sets its `secret`. */
+    struct oidc_flow trip;     /* For a login, the caller sets its `secret`. */
     struct buf *text;          /* Input: the code or logout token. Output: the authorization URL. */
     struct oidc_person person; /* The result of a login or logout call. */
     char why[OIDC_WHY_BYTES];  /* An error message for the log; may be empty. */
@@ -23,7 +23,7 @@ struct oidc_call {
 struct oidc_call *oidc_call_create(struct rpc *rpc);
 
 enum oidc_question { OIDC_ASK_ADDRESS, OIDC_ASK_PERSON, OIDC_ASK_LOGOUT };
-/* Call oidc_address, oidc_person or oidc_logout, and wait for the result. */
+/* Call oidc_authorization_url, oidc_person or oidc_logout, and wait for the result. */
 enum oidc_result oidc_call(struct oidc_call *call, enum oidc_question question);
 
 /* Copy a query or form field into the task's memory. Returns NULL if the field is absent. */

@@ -15,7 +15,7 @@ enum {
 static const char LOGOUT[] = "http://schemas.openid.net/event/backchannel-logout";
 
 /* Return whether `value` equals `text`, or is an array that contains `text`. */
-static bool names(const json_t *value, const char *text)
+static bool has_value(const json_t *value, const char *text)
 {
     return json_is_text(value, text) || json_contains(value, text);
 }
@@ -28,7 +28,7 @@ static int64_t time_of(const json_t *value)
 
 /* Check for clock skew. A token arrives right after it was signed, so its iat claim shows the
  * provider's clock. */
-static bool judge_time(const json_t *claims, int64_t now_ms, char why[OIDC_WHY_BYTES])
+static bool check_clock(const json_t *claims, int64_t now_ms, char why[OIDC_WHY_BYTES])
 {
     int64_t late_ms = now_ms - time_of(json_object_get(claims, "iat"));
     if (late_ms < CLOCK_MS && late_ms > -CLOCK_MS) return true;
@@ -52,14 +52,15 @@ static const char *check_expiry(const json_t *claims, const struct oidc_expected
 }
 
 /* Return why the token is not meant for us, or NULL if it is. */
-static const char *judge_parties(const json_t *claims, const struct oidc_expected *expected)
+static const char *check_recipient(const json_t *claims, const struct oidc_expected *expected)
 {
     const json_t *party = json_object_get(claims, "azp");
     const json_t *events = json_object_get(claims, "events");
     const json_t *nonce = json_object_get(claims, "nonce");
     if (!json_is_text(json_object_get(claims, "iss"), expected->issuer))
         return "it is from another issuer";
-    if (!names(json_object_get(claims, "aud"), expected->client)) return "it is for another client";
+    if (!has_value(json_object_get(claims, "aud"), expected->client))
+        return "it is for another client";
     if (party != NULL && !json_is_text(party, expected->client))
         return "it was requested by another client";
     if (expected->nonce != NULL && !json_is_text(nonce, expected->nonce))
@@ -76,24 +77,24 @@ enum oidc_result oidc_claims_validate(const json_t *claims, const struct oidc_ex
                  *session = json_object_get(claims, "sid");
     size_t bytes = json_string_length(subject);
     bool named = subject != NULL || expected->nonce != NULL || !json_is_string(session);
-    const char *wrong = judge_parties(claims, expected);
+    const char *wrong = check_recipient(claims, expected);
     if (wrong == NULL && named && (bytes == 0 || bytes > OIDC_SUBJECT_BYTES_MAX))
         wrong = "its sub claim must be 1 to 255 bytes long";
     if (wrong == NULL) wrong = check_expiry(claims, expected);
     if (wrong != NULL) {
         snprintf(why, OIDC_WHY_BYTES, "a token from the provider was rejected: %s", wrong);
-        return OIDC_ODD;
+        return OIDC_INVALID;
     }
-    if (!judge_time(claims, expected->now_ms, why)) return OIDC_CLOCK;
-    *out = (struct oidc_person){.session_told = json_is_string(session)};
+    if (!check_clock(claims, expected->now_ms, why)) return OIDC_CLOCK;
+    *out = (struct oidc_person){.has_session = json_is_string(session)};
     if (bytes > 0) memcpy(out->subject, json_string_value(subject), bytes);
     secret_hash(json_slice(session), out->session);
-    return OIDC_IN;
+    return OIDC_OK;
 }
 
 /* Copy the first nonempty claim named in `keys` to `out`, truncated to `bytes_max`. Returns false
  * if there is none. */
-static bool keep(const json_t *claims, const char *const keys[], char *out, size_t bytes_max)
+static bool copy_claim(const json_t *claims, const char *const keys[], char *out, size_t bytes_max)
 {
     for (; *keys != NULL; keys++) {
         const json_t *value = json_object_get(claims, *keys);
@@ -122,17 +123,17 @@ void oidc_claims_profile(const json_t *claims, const char *admins, const char *g
     static const char *const NAMES[] = {"name", "preferred_username", "nickname", "email", NULL};
     static const char *const LOGINS[] = {"email", "preferred_username", "upn", NULL};
     static const char *const GROUPS[] = {"groups", "roles"};
-    (void)keep(claims, NAMES, out->name, ACCOUNT_NAME_BYTES_MAX);
-    (void)keep(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
+    (void)copy_claim(claims, NAMES, out->name, ACCOUNT_NAME_BYTES_MAX);
+    (void)copy_claim(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
     out->email_is_verified |=
         email_verified(claims) && json_is_text(json_object_get(claims, "email"), out->login);
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
         out->has_groups |= json_object_get(claims, GROUPS[i]) != NULL;
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS) && admins != NULL; i++)
-        out->admin |= names(json_object_get(claims, GROUPS[i]), admins);
+        out->admin |= has_value(json_object_get(claims, GROUPS[i]), admins);
     if (guests == NULL) return;
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
-        out->guest |= names(json_object_get(claims, GROUPS[i]), guests);
+        out->guest |= has_value(json_object_get(claims, GROUPS[i]), guests);
     /* Entra ID omits a group list that is too long. Treat such a user as a guest, because the list
      * may include the guest group. */
     out->guest |= json_object_get(json_object_get(claims, "_claim_names"), "groups") != NULL;

@@ -10,22 +10,22 @@
 #include "chatd/accounts/account.h"
 
 /* The results of single sign-on, as X(name, code). The web client receives `code` in the URL. */
-#define OIDC_ENDS(X)                                                                      \
-    X(IN, "in")         /* Success. */                                                    \
-    X(AWAY, "away")     /* The provider does not answer. */                               \
-    X(BUSY, "busy")     /* Too many concurrent logins, or the cluster has no leader. */   \
-    X(CLOCK, "clock")   /* The provider's clock differs from ours. */                     \
-    X(CLIENT, "client") /* The provider rejected our client id or secret. */              \
-    X(DENIED, "denied") /* The provider or the user denied access. */                     \
-    X(LINKED, "linked") /* The identity was linked to the logged-in account. */           \
-    X(TAKEN, "taken")   /* The identity belongs to another account. */                    \
-    X(LATE, "late")     /* The attempt expired, was used, or began in another browser. */ \
-    X(ODD, "odd")       /* The provider's response is invalid. */                         \
-    X(OFF, "off")       /* The account is deactivated. */
+#define OIDC_RESULTS(X)                                                                      \
+    X(OK, "in")            /* Success. */                                                    \
+    X(UNAVAILABLE, "away") /* The provider does not answer. */                               \
+    X(BUSY, "busy")        /* Too many concurrent logins, or the cluster has no leader. */   \
+    X(CLOCK, "clock")      /* The provider's clock differs from ours. */                     \
+    X(CLIENT, "client")    /* The provider rejected our client id or secret. */              \
+    X(DENIED, "denied")    /* The provider or the user denied access. */                     \
+    X(LINKED, "linked")    /* The identity was linked to the logged-in account. */           \
+    X(TAKEN, "taken")      /* The identity belongs to another account. */                    \
+    X(EXPIRED, "late")     /* The attempt expired, was used, or began in another browser. */ \
+    X(INVALID, "odd")      /* The provider's response is invalid. */                         \
+    X(DEACTIVATED, "off")  /* The account is deactivated. */
 
 enum oidc_result {
 #define X(name, code) OIDC_##name,
-    OIDC_ENDS(X)
+    OIDC_RESULTS(X)
 #undef X
 };
 
@@ -36,7 +36,7 @@ struct oidc_person {
     /* The user's permanent id at the provider. Empty if a logout token names only a session. */
     char subject[OIDC_SUBJECT_BYTES_MAX + 1];
     char session[SECRET_HASH_BYTES + 1]; /* A hash of the provider's session id. */
-    bool session_told;                   /* The token has a sid claim. */
+    bool has_session;                    /* The token has a sid claim. */
     bool admin;                          /* The user is in the oidc-admins group. */
     bool guest;                          /* The user is in the oidc-guests group. */
     bool has_groups;                     /* The provider sent a groups or roles claim. */
@@ -54,7 +54,7 @@ struct oidc_expected {
     int64_t now_ms;
 };
 
-/* Validate the claims. On OIDC_IN, subject and session are set; otherwise `why` has the reason. */
+/* Validate the claims. On OIDC_OK, subject and session are set; otherwise `why` has the reason. */
 enum oidc_result oidc_claims_validate(const json_t *claims, const struct oidc_expected *expected,
                                       struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 

@@ -96,8 +96,8 @@ static int route_unlink(struct rpc *rpc)
     db_drop(txn, slice_str(LOGIN_EMAIL));
     err = keep_login_method(rpc, txn);
     if (err == 0)
-        err = second_factor_keep(rpc, txn, slice_str(""),
-                                 "add a passkey or set up an authenticator app");
+        err = second_factor_check_removal(rpc, txn, slice_str(""),
+                                          "add a passkey or set up an authenticator app");
     if (err == 0) err = rpc_audit(rpc, slice_str(""), slice_str(""));
     const struct browser_filter others = {
         .except = rpc->browser, .via = slice_str(BROWSER_VIA_ANY), .recheck = true};

@@ -73,14 +73,14 @@ static void return_to_page(struct oidc_call *call, const struct trip *trip, enum
 {
     static const char *const CODES[] = {
 #define X(name, code) [OIDC_##name] = (code),
-        OIDC_ENDS(X)
+        OIDC_RESULTS(X)
 #undef X
     };
     struct rpc *rpc = call->rpc;
-    enum fault_kind kind = end == OIDC_AWAY   ? FAULT_NOLEADER
-                           : end == OIDC_BUSY ? FAULT_RATE
-                                              : FAULT_AUTH;
-    bool failed = end != OIDC_IN && end != OIDC_LINKED;
+    enum fault_kind kind = end == OIDC_UNAVAILABLE ? FAULT_NOLEADER
+                           : end == OIDC_BUSY      ? FAULT_RATE
+                                                   : FAULT_AUTH;
+    bool failed = end != OIDC_OK && end != OIDC_LINKED;
     if (failed) rpc->worker->stats.logins_refused[kind]++;
     log_problem(rpc->worker, failed, call->why);
     request_go(rpc_take_request(rpc),
@@ -93,7 +93,7 @@ static void go_to_provider(struct oidc_call *call, const struct trip *trip)
 {
     struct rpc *rpc = call->rpc;
     enum oidc_result end = oidc_call(call, OIDC_ASK_ADDRESS);
-    if (end != OIDC_IN) {
+    if (end != OIDC_OK) {
         return_to_page(call, trip, end);
         return;
     }
@@ -113,7 +113,7 @@ static int route_oidc_login(struct rpc *rpc)
     if (!linking) secret_make(call->trip.secret);
     if (page != NULL) set_page(&trip, slice_str(page));
     if (late)
-        return_to_page(call, &trip, OIDC_LATE);
+        return_to_page(call, &trip, OIDC_EXPIRED);
     else
         go_to_provider(call, &trip);
     return 0;
@@ -139,7 +139,8 @@ static void put_role(struct db_txn *txn, const struct oidc_call *call, bool crea
 /* An account that was created while the userinfo endpoint was down uses the subject as a
  * placeholder for its login and name. Replace the placeholders once the provider sends real
  * values. */
-static int put_late_names(struct db_txn *txn, const struct account *account, const char *subject)
+static int replace_placeholders(struct db_txn *txn, const struct account *account,
+                                const char *subject)
 {
     struct item_view login, name;
     if (slice_is(account->login, subject)) return 0;
@@ -163,7 +164,7 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
     struct db_txn *txn = account_txn(task, account->user);
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice email, none = slice_str("");
-    int err = created ? 0 : put_late_names(txn, account, person->subject);
+    int err = created ? 0 : replace_placeholders(txn, account, person->subject);
     struct item_view managed; /* If present, the LDAP sync controls the role and email. */
     if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
     if (err != 0) return err;
@@ -242,7 +243,7 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
         if (err == 0 || err == ERR_NOT_FOUND) err = log_in(call, account, true);
     }
     if (err != 0) return err;
-    if (call->person.session_told)
+    if (call->person.has_session)
         oidc_session_record(task, slice_str(call->person.session), account->user,
                             call->settings->days);
     if (created) warn_of_second_account(call, account->user);
@@ -271,11 +272,11 @@ static enum oidc_result admit(struct oidc_call *call, const char *linker)
     if (person->guest && client_level(call->rpc->task->client) < LEVEL_GUESTS) {
         snprintf(call->why, sizeof(call->why),
                  "guests cannot log in until you run `parley cluster upgrade`");
-        return OIDC_ODD;
+        return OIDC_INVALID;
     }
     struct account account = {
         .user = slice_str(linker),
-        .came = slice_str(call->settings->issuer),
+        .created_via = slice_str(call->settings->issuer),
         .name = slice_str(person->name[0] == '\0' ? person->subject : person->name),
         .login = slice_str(person->login[0] == '\0' ? person->subject : person->login)};
     bool linking = account.user.len > 0;
@@ -283,8 +284,8 @@ static enum oidc_result admit(struct oidc_call *call, const char *linker)
     if (err == 0)
         err = linking ? oidc_link_finish(call->rpc, &account, slice_str(call->trip.secret))
                       : log_in_or_create(call, &account);
-    if (err == 0) return linking ? OIDC_LINKED : OIDC_IN;
-    if (err == ERR_NOT_FOUND) return linking ? OIDC_LATE : OIDC_OFF;
+    if (err == 0) return linking ? OIDC_LINKED : OIDC_OK;
+    if (err == ERR_NOT_FOUND) return linking ? OIDC_EXPIRED : OIDC_DEACTIVATED;
     if (err == ERR_EXISTS && linking) return OIDC_TAKEN;
     snprintf(call->why, sizeof(call->why), "%s",
              err == ERR_EXISTS ? WHY_SUBJECT_RESERVED : err_text(err));
@@ -319,7 +320,7 @@ static enum oidc_result identify(struct oidc_call *call, const char *error)
     snprintf(call->why, sizeof(call->why), "the provider returned an error: %.64s%s%.200s",
              error == NULL ? "the provider sent no authorization code" : error,
              description == NULL ? "" : ": ", description == NULL ? "" : description);
-    return error != NULL && strcmp(error, "access_denied") == 0 ? OIDC_DENIED : OIDC_ODD;
+    return error != NULL && strcmp(error, "access_denied") == 0 ? OIDC_DENIED : OIDC_INVALID;
 }
 
 static int route_oidc_back(struct rpc *rpc)
@@ -338,8 +339,8 @@ static int route_oidc_back(struct rpc *rpc)
         return 0;
     }
     request_trip(rpc->request, (struct slice){NULL, 0}); /* Clear the single-use cookie. */
-    enum oidc_result end = expected ? identify(call, error) : OIDC_LATE;
-    if (end == OIDC_IN) end = admit(call, trip.linker);
+    enum oidc_result end = expected ? identify(call, error) : OIDC_EXPIRED;
+    if (end == OIDC_OK) end = admit(call, trip.linker);
     return_to_page(call, &trip, end);
     return 0;
 }

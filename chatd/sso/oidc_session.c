@@ -49,7 +49,7 @@ static int log_out_user(struct oidc_call *call, struct slice user)
 {
     struct task *task = call->rpc->task;
     const struct oidc_person *person = &call->person;
-    struct slice via = slice_str(person->session_told ? person->session : BROWSER_VIA_ANY);
+    struct slice via = slice_str(person->has_session ? person->session : BROWSER_VIA_ANY);
     int err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
     /* Expire the encryption devices of the ended logins even if no session was found, because an
      * earlier attempt may have failed between the two steps. */
@@ -90,11 +90,11 @@ static int route_oidc_logout(struct rpc *rpc)
     const char *token = oidc_field(rpc->task, rpc->http->body, "logout_token");
     if (token != NULL) buf_str(call->text, token);
     enum oidc_result end = oidc_call(call, OIDC_ASK_LOGOUT);
-    int err = end == OIDC_IN ? log_out(call) : 0;
+    int err = end == OIDC_OK ? log_out(call) : 0;
 
-    struct slice why = slice_str(err != 0 ? err_text(err) : end != OIDC_IN ? call->why : "");
-    int status = end == OIDC_AWAY || end == OIDC_BUSY ? 503 : 400;
-    if (end == OIDC_IN) status = why.len == 0 ? 200 : 503;
+    struct slice why = slice_str(err != 0 ? err_text(err) : end != OIDC_OK ? call->why : "");
+    int status = end == OIDC_UNAVAILABLE || end == OIDC_BUSY ? 503 : 400;
+    if (end == OIDC_OK) status = why.len == 0 ? 200 : 503;
     why.len = utf8_valid_bytes(why);
     if (status != 200) out_key_string(rpc->reply, "error", slice_str("invalid_request"));
     if (why.len > 0) out_key_string(rpc->reply, "error_description", why);

@@ -78,7 +78,7 @@ struct txn app_append_txn(struct app_append *append)
 
 /* An idempotency key moves to its next number only after a rejected append, so only the append with
  * its latest number can have succeeded. */
-bool app_append_again(struct txn *txn, const struct outcome *outcome)
+bool app_append_needs_retry(struct txn *txn, const struct outcome *outcome)
 {
     if (!slice_starts(txn->producer, KEY_PRODUCER) || !outcome->duplicate) return false;
     if (outcome->details && outcome->status != ERR_REJECTED) return false;

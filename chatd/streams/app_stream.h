@@ -54,7 +54,7 @@ struct txn app_append_txn(struct app_append *append);
 /* Return whether the caller must send `txn` again. A rejected append consumes its producer number,
  * but its idempotency key must stay usable. So if `outcome` only repeats the rejection of an
  * earlier append with the same key, this advances txn->n and returns true. */
-bool app_append_again(struct txn *txn, const struct outcome *outcome);
+bool app_append_needs_retry(struct txn *txn, const struct outcome *outcome);
 
 /* ---- consumers and retention ---- */
 

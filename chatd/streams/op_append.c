@@ -131,7 +131,7 @@ static void committed(struct client_txn *request, int err, const struct outcome 
                             "the outcome is unknown, and without key or producer a retry may "
                             "append the records twice");
         refuse(append, fault, NULL, 0);
-    } else if (app_append_again(&append->txn, outcome)) {
+    } else if (app_append_needs_retry(&append->txn, outcome)) {
         /* The idempotency key was already counted toward the quota when its first append was
          * rejected. */
         append->records[0].flags = 0;

@@ -12,19 +12,19 @@ static struct tenant *hold_tenant(struct rpc *rpc)
     return tenant;
 }
 
-struct opening {
+struct stream_wait {
     struct stream_use use;
     struct task *task;
 };
 
 static void opened(struct stream_use *use, int err)
 {
-    task_wake(CONTAINER_OF(use, struct opening, use)->task, err);
+    task_wake(CONTAINER_OF(use, struct stream_wait, use)->task, err);
 }
 
-static void opening_end(void *opening)
+static void stream_wait_end(void *wait)
 {
-    stream_use_end(&((struct opening *)opening)->use, (struct usage_range){0});
+    stream_use_end(&((struct stream_wait *)wait)->use, (struct usage_range){0});
 }
 
 /* Wait until the stream is in the catalog. A namespace over its quota cannot add streams, but may
@@ -32,14 +32,14 @@ static void opening_end(void *opening)
 static int open_for_writing(struct rpc *rpc, struct tenant *tenant, struct slice name)
 {
     if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
-    struct opening *opening = task_alloc_with(rpc->task, sizeof(*opening), opening_end);
-    *opening = (struct opening){.use.ready = opened, .task = rpc->task};
-    stream_use_begin(&opening->use, tenant, name);
+    struct stream_wait *wait = task_alloc_with(rpc->task, sizeof(*wait), stream_wait_end);
+    *wait = (struct stream_wait){.use.ready = opened, .task = rpc->task};
+    stream_use_begin(&wait->use, tenant, name);
     int err = task_wait(rpc->task);
     if (err != 0) return rpc_refuse(rpc, stream_fault(err));
     const struct session *session = rpc_session(rpc);
     if (session == NULL || !conn_is_open(session->conn)) return ERR_CANCELED;
-    return opening->use.stream->listed ? 0 : rpc_refuse(rpc, quota_fault(tenant));
+    return wait->use.stream->listed ? 0 : rpc_refuse(rpc, quota_fault(tenant));
 }
 
 static int op_commit(struct rpc *rpc)

@@ -71,7 +71,7 @@ static void registry_changed(void *arg, const struct item_view *item)
     struct tenant *tenant = arg;
     struct namespace now = tenant->namespace;
     if (item->version <= tenant->read_version || !namespace_apply(&now, item)) return;
-    if (item->version > tenant->heard_version) tenant->heard_version = item->version;
+    if (item->version > tenant->seen_version) tenant->seen_version = item->version;
     update(tenant, &now);
 }
 
@@ -99,8 +99,8 @@ static void join(struct session *session, const struct namespace *read, uint64_t
 {
     static const struct tail_handlers HANDLERS = {.item = registry_changed, .ended = registry_lost};
     struct tenant *tenant = tenant_open(session->worker, read);
-    if (version >= tenant->heard_version) {
-        tenant->read_version = tenant->heard_version = version;
+    if (version >= tenant->seen_version) {
+        tenant->read_version = tenant->seen_version = version;
         update(tenant, read);
     }
     session->who.tenant = tenant;

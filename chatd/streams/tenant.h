@@ -34,7 +34,7 @@ struct tenant {
     struct namespace namespace;
     struct slice name; /* Points into `namespace`. */
     /* The registry's version as read by the latest `hello`, and the newest version seen so far. */
-    uint64_t read_version, heard_version;
+    uint64_t read_version, seen_version;
     struct client_tail *tail; /* The subscription to the registry, open while there are sessions. */
     struct budget *budget;
 
@@ -44,7 +44,7 @@ struct tenant {
     uint64_t used_bytes; /* The namespace's total usage, as last read from the catalog. */
     struct {             /* Only tenant_streams.c modifies these fields. */
         struct tenant_stream *by_name, *opening, *dirty;
-        bool opener_runs, meter_runs;
+        bool opener_running, meter_running;
         bool used_again; /* A stream has been used since the last round of measurements. */
         uint64_t next_sweep_ms;
         struct buf sweep_cursor, sweep_all_cursor;

@@ -106,14 +106,14 @@ static void run_meter(struct task *task, void *arg)
         tries = tenant->streams.used_again || tenant->sessions_count > 0 ? 0 : tries + 1;
         tenant->streams.used_again = false;
     }
-    tenant->streams.meter_runs = false;
+    tenant->streams.meter_running = false;
 }
 
 static void measure_later(struct tenant *tenant, struct tenant_stream *stream)
 {
     mark_dirty(tenant, stream);
     tenant->streams.used_again = true;
-    start_once(tenant, &tenant->streams.meter_runs, run_meter);
+    start_once(tenant, &tenant->streams.meter_running, run_meter);
 }
 
 void tenant_measure_later(struct tenant *tenant, struct slice name)
@@ -184,7 +184,7 @@ static void run_opener(struct task *task, void *arg)
         open_batch(task, tenant);
         task_free_since(task, mark);
     }
-    tenant->streams.opener_runs = false;
+    tenant->streams.opener_running = false;
 }
 
 void stream_use_begin(struct stream_use *use, struct tenant *tenant, struct slice name)
@@ -203,7 +203,7 @@ void stream_use_begin(struct stream_use *use, struct tenant *tenant, struct slic
     if (stream->waiting == NULL)
         DL_APPEND2(tenant->streams.opening, stream, opening_prev, opening_next);
     DL_APPEND(stream->waiting, use);
-    start_once(tenant, &tenant->streams.opener_runs, run_opener);
+    start_once(tenant, &tenant->streams.opener_running, run_opener);
 }
 
 void stream_use_end(struct stream_use *use, struct usage_range appended)

@@ -76,7 +76,7 @@ static bool is_shown_author(const struct rpc *rpc, struct slice author)
 {
     const struct session *session = rpc_session(rpc);
     return session != NULL && id_valid(author) && !slice_equal(author, rpc->user) &&
-           !block_known(session->person, author);
+           !block_contains(session->person, author);
 }
 
 /* Keep only one item per thread, by removing the page's older item from the thread of `ref`.
@@ -141,7 +141,7 @@ static struct store_query source_query(struct source *source, enum store_query_k
 }
 
 /* Ignore the errors that mean that the user has just left the chat. */
-static int unless_left(int err)
+static int ignore_not_member(int err)
 {
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 }
@@ -182,7 +182,7 @@ static int narrow_sources(struct task *task, struct source *const sources[], uns
         struct member_value member = {0};
         struct record_view record;
         int err = errs[i] == 0 && cursor_ms > 0 ? errs[count + i] : errs[i];
-        if (err != ERR_COLD && unless_left(err) != 0) return err;
+        if (err != ERR_COLD && ignore_not_member(err) != 0) return err;
         seq_t before = next_record(&later, &record) ? record.seq : UINT64_MAX;
         if (err != 0 || member_decode(item.value, &member) != 0) before = 0;
         sources[i]->joined = member.joined;
@@ -209,7 +209,7 @@ static int open_sources(struct rpc *rpc, struct source *const batch[], unsigned 
     for (size_t i = 0; i < 2 * count; i++) {
         struct source *source = opened[i / 2];
         struct slice rows = buf_bytes(&queries[i].rows);
-        if (unless_left(errs[i]) != 0) return errs[i];
+        if (ignore_not_member(errs[i]) != 0) return errs[i];
         for (struct item_view item; next_item(&rows, &item);)
             buf_put(source->seqs, &item.seq, sizeof(item.seq));
         if (i % 2 == 1 && source->seqs->len > 0) tagged[tagged_count++] = source;
@@ -296,7 +296,7 @@ static int add_latest_replies(struct rpc *rpc, struct source sources[], size_t c
             at++;
         if (at < count) buf_put(sources[at].seqs, &thread.seq, sizeof(thread.seq));
     }
-    return unless_left(err);
+    return ignore_not_member(err);
 }
 
 static int find_items(struct activity *activity)
@@ -338,7 +338,7 @@ static void positions_loaded(struct replies_query *query, int err)
 {
     struct positions *positions = CONTAINER_OF(query, struct positions, query);
     positions->member = err == 0;
-    task_wake(positions->task, unless_left(err));
+    task_wake(positions->task, ignore_not_member(err));
 }
 
 /* Load the user's read positions in the items' chats, in parallel and once per chat. positions[i]
@@ -362,7 +362,7 @@ static int load_positions(struct rpc *rpc, const struct item items[], unsigned c
                                                      .brief = true,
                                                      .done = positions_loaded},
                                            .task = rpc->task};
-        replies_ask(&positions[i]->query);
+        replies_query_start(&positions[i]->query);
         requests++;
     }
     return task_wait_all(rpc->task, requests);

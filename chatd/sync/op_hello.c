@@ -190,7 +190,7 @@ static void hello_answer(struct hello *hello)
     } else {
         call_begin(&hello->call, session, (struct op_id){0});
         hello->admission.permit.deadline_ms = 0;
-        access_ask_again(&hello->admission);
+        access_recheck(&hello->admission);
     }
     session_entered(session);
 }
@@ -233,14 +233,14 @@ static void hello_judged(struct admission *admission, int err, const char *why)
         return;
     }
     if (err == 0) {
-        access_enter(admission);
+        access_record_device(admission);
         return;
     }
     bool late = err == ERR_BUSY || err == ERR_TIMEOUT;
     bool passing = err == ERR_NO_LEADER || err == ERR_TIMEOUT;
     if (late && !answered && session != NULL && admission->permit.deadline_ms == ACCESS_MS) {
         admission->permit.deadline_ms = HELLO_LATE_MS;
-        access_ask_again(admission);
+        access_recheck(admission);
         return;
     }
     if (err == ERR_PERM) {
@@ -255,7 +255,7 @@ static void hello_judged(struct admission *admission, int err, const char *why)
     if (!answered)
         hello_known(hello);
     else if (hello->call.session != NULL)
-        access_ask_again(admission);
+        access_recheck(admission);
     else
         hello_free(hello);
 }
@@ -333,7 +333,7 @@ static struct hello *hello_make(struct session *session, struct op *op, const st
     struct hello *hello = mem_zero(sizeof(*hello) + count * sizeof(hello->chats[0]));
     call_begin(&hello->call, session, op->id);
     hello->producer_len = (uint8_t)session_producer(session, hello->producer).len;
-    hello->admission.judged = hello_judged;
+    hello->admission.checked = hello_judged;
     hello->admission.entered = hello_entered;
     hello->admission.permit.deadline_ms = ACCESS_MS;
     for (size_t i = 0; i < count; i++)
@@ -462,7 +462,7 @@ static void op_hello(struct session *session, struct op *op, struct args *args)
     if (same) buf_put(&hello->iv, iv.data, iv.len);
     hello->admission.permit.credential.kind = browser ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
     if (browser || !far_overdrawn(session) || hello_authenticate(hello))
-        access_ask(&hello->admission, session->worker, device, agent, &claims);
+        access_check(&hello->admission, session->worker, device, agent, &claims);
     else
         hello_free(hello);
 }
@@ -501,7 +501,7 @@ static void renewal_judged(struct admission *admission, int err, const char *why
 {
     struct renewal *renewal = CONTAINER_OF(admission, struct renewal, admission);
     if (err == 0) {
-        access_enter(admission);
+        access_record_device(admission);
         return;
     }
     struct fault fault = fault_from_err(err == ERR_PERM ? ERR_NO_LEADER : err);
@@ -532,10 +532,10 @@ static void op_auth(struct session *session, struct op *op, struct args *args)
     }
     renewal->expires_ms = claims.exp_ms;
     renewal->admission.permit.credential.kind = kept ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
-    renewal->admission.judged = renewal_judged;
+    renewal->admission.checked = renewal_judged;
     renewal->admission.entered = renewal_entered;
-    access_ask(&renewal->admission, session->worker, session_device(session),
-               slice_str(session->access.agent), &claims);
+    access_check(&renewal->admission, session->worker, session_device(session),
+                 slice_str(session->access.agent), &claims);
 }
 
 const struct op_row HELLO_OPS[] = {

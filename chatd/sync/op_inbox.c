@@ -256,7 +256,7 @@ static void request_done(struct inbox_call *inbox, int err)
         return;
     }
     positions_set(inbox);
-    seating_asked(inbox->call.session, &inbox->to);
+    seating_set_position(inbox->call.session, &inbox->to);
     page_choose(inbox);
     if (!inbox->changes) order_keep(inbox);
     rows_load(inbox);
@@ -380,15 +380,15 @@ static void chats_copy(struct inbox_call *inbox, const struct person *person)
     inbox->names = mem_alloc(bytes + 1);
     char *at = inbox->names;
     while ((known = person_chat_next(person, known)) != NULL) {
-        struct slice name = {at, known->bell->chat_len};
-        memcpy(at, known->bell->chat, name.len);
+        struct slice name = {at, known->watcher->chat_len};
+        memcpy(at, known->watcher->chat, name.len);
         at += name.len;
         part_t part = client_partition_of(client, name);
         struct inbox_chat *chat = &inbox->chats[begins[part]++];
         *chat = (struct inbox_chat){
             .name = name, .part = part, .place = (uint16_t)(1 + hash64(name) % (PLACES - 1))};
         if (known->version > inbox->from.listed) chat->listed = known->version;
-        if (!inbox->changes) chat->pinned = chat_prefs_find(&person->mines, name).pinned;
+        if (!inbox->changes) chat->pinned = chat_prefs_find(&person->prefs_cache, name).pinned;
     }
 }
 

@@ -8,42 +8,42 @@
 
 enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only if another device writes concurrently. */
 
-/* Copy the preferences that the request specifies from `want` to `mine`. */
-static void merge(const struct args *args, const struct chat_prefs *want, struct chat_prefs *mine)
+/* Copy the preferences that the request specifies from `want` to `prefs`. */
+static void merge(const struct args *args, const struct chat_prefs *want, struct chat_prefs *prefs)
 {
     if (arg_given(args, "mute")) {
-        mine->muted = want->muted;
-        mine->until_ms = want->until_ms;
+        prefs->muted = want->muted;
+        prefs->until_ms = want->until_ms;
     }
-    if (arg_given(args, "pin")) mine->pinned = want->pinned;
+    if (arg_given(args, "pin")) prefs->pinned = want->pinned;
     if (arg_given(args, "hide")) {
-        mine->hidden = want->hidden;
-        mine->ordinal = want->ordinal;
-        mine->seq = want->seq;
+        prefs->hidden = want->hidden;
+        prefs->ordinal = want->ordinal;
+        prefs->seq = want->seq;
     }
     if (arg_given(args, "unseen")) {
-        mine->unseen = want->unseen;
-        mine->read = want->read;
-        mine->unread_from = want->unread_from;
+        prefs->unseen = want->unseen;
+        prefs->read = want->read;
+        prefs->unread_from = want->unread_from;
     }
-    if (arg_given(args, "section")) mine->section = want->section;
-    if (arg_given(args, "rule")) mine->rule = want->rule;
+    if (arg_given(args, "section")) prefs->section = want->section;
+    if (arg_given(args, "rule")) prefs->rule = want->rule;
 }
 
 /* Merge and store the preferences. Returns ERR_REJECTED if another device changed them first. */
 static int store(struct rpc *rpc, struct slice key, const struct chat_prefs *want)
 {
     struct item_view item;
-    struct chat_prefs mine;
+    struct chat_prefs prefs;
     struct buf *value = task_buf(rpc->task);
     int err = db_get(rpc->task, rpc->user_stream, key, &item);
     if (err != 0) return err;
-    if (item.version == 0 || chat_prefs_decode(item.value, &mine) != 0)
-        mine = (struct chat_prefs){0};
-    merge(rpc->args, want, &mine);
-    if (mine.muted || mine.pinned || mine.hidden || mine.unseen || mine.rule != MINE_DEFAULT ||
-        mine.section != 0)
-        chat_prefs_encode(&mine, value);
+    if (item.version == 0 || chat_prefs_decode(item.value, &prefs) != 0)
+        prefs = (struct chat_prefs){0};
+    merge(rpc->args, want, &prefs);
+    if (prefs.muted || prefs.pinned || prefs.hidden || prefs.unseen ||
+        prefs.rule != CHAT_NOTIFY_DEFAULT || prefs.section != 0)
+        chat_prefs_encode(&prefs, value);
     if (slice_equal(buf_bytes(value), item.value)) return 0;
 
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
@@ -63,7 +63,7 @@ static int read_fields(struct rpc *rpc, struct chat_prefs *want)
                                 .unseen = arg_flag(args, "unseen"),
                                 .unread_from = (seq_t)arg_number(args, "unread_from"),
                                 .section = (uint32_t)arg_number(args, "section"),
-                                .rule = (enum mine_rule)arg_choice(args, "rule")};
+                                .rule = (enum chat_notify_rule)arg_choice(args, "rule")};
     if (mute != NULL && !value_is_bool(mute) &&
         (want->until_ms <= 0 || want->until_ms >= INT_MAX_53))
         return rpc_bad_field(rpc, "mute", "must be true, false, or the time when the mute expires");
@@ -79,8 +79,8 @@ static int read_fields(struct rpc *rpc, struct chat_prefs *want)
 
 static bool pin_fits(const struct person *person, struct slice chat)
 {
-    return person == NULL || person->mines.pins_count < MINE_PINS_MAX ||
-           chat_prefs_find(&person->mines, chat).pinned;
+    return person == NULL || person->prefs_cache.pins_count < PINNED_CHATS_MAX ||
+           chat_prefs_find(&person->prefs_cache, chat).pinned;
 }
 
 static int op_chat_mine(struct rpc *rpc)
@@ -97,7 +97,7 @@ static int op_chat_mine(struct rpc *rpc)
     if (err != 0) return err;
     if (want.pinned && !pin_fits(rpc_session(rpc)->person, chat))
         return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d pinned chats",
-                        MINE_PINS_MAX);
+                        PINNED_CHATS_MAX);
     if (want.unread_from > query.head.last)
         return rpc_bad_field(rpc, "unread_from", "must not be greater than the chat's head");
     /* Record the chat's current head, so that a newer message unhides the chat. */
@@ -135,7 +135,7 @@ const struct op_row MINE_OPS[] = {
              "which messages in this chat cause notifications: `all`, `mentions` or `nothing`. "
              "This overrides the user's general rule, which is set with `push.set`. The value "
              "`default` removes the override. A muted chat stays muted, whatever the rule",
-             .choices = MINE_RULE_NAMES, .choices_count = MINE_RULES),
+             .choices = CHAT_NOTIFY_RULE_NAMES, .choices_count = CHAT_NOTIFY_RULES),
          OPTIONAL("pin", BOOL,
                   "keep the chat at the top of the list. A user can pin up to 100 chats. All "
                   "pinned chats are on the first page of `inbox`"),
@@ -150,7 +150,7 @@ const struct op_row MINE_OPS[] = {
          OPTIONAL("section", INT,
                   "the `id` of the chat's sidebar section (see `me.prefs`), or 0 for none. "
                   "Requires cluster level 9",
-                  .max = MINE_SECTION_MAX)),
+                  .max = SECTION_ID_MAX)),
      .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` returned")),
      .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
      .answer = "{\"iv\":\"2.7\"}"},

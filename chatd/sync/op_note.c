@@ -30,14 +30,14 @@ static void note_ok(struct call *call)
 
 /* ---- notes to one member ---- */
 
-struct telling {
+struct direct_note {
     struct reading reading;
     struct sending sending;
     struct txn_check checks[2]; /* The sender and the recipient must be members. */
     char to[ID_BYTES_MAX], to_key[CHAT_KEY_BYTES];
     uint8_t to_len;
-    bool rings;  /* The note is a call offer, which makes the recipient's devices ring. */
-    bool listed; /* The chat is in the sender's chat list; see person_shares. */
+    bool is_offer; /* The note is a call offer, which makes the recipient's devices ring. */
+    bool listed;   /* The chat is in the sender's chat list; see person_shares. */
     bool refused;
     struct fault fault;
     struct buf packed;
@@ -55,74 +55,74 @@ static bool is_call(const struct store_query *query)
 
 /* Send the note, or its error, once the connection's earlier notes are done. Send it even if the
  * connection has closed, because a client may disconnect right after its final "end" note. */
-static void telling_tell(struct sending *sending)
+static void direct_note_deliver(struct sending *sending)
 {
-    struct telling *telling = CONTAINER_OF(sending, struct telling, sending);
-    struct reading *reading = &telling->reading;
-    if (!telling->refused) {
-        note_post(reading->call.worker, (struct slice){telling->to, telling->to_len},
-                  buf_bytes(&telling->packed));
+    struct direct_note *direct = CONTAINER_OF(sending, struct direct_note, sending);
+    struct reading *reading = &direct->reading;
+    if (!direct->refused) {
+        note_post(reading->call.worker, (struct slice){direct->to, direct->to_len},
+                  buf_bytes(&direct->packed));
         note_ok(&reading->call);
     } else if (reading->call.id.given) {
-        call_fault(&reading->call, &telling->fault);
+        call_fault(&reading->call, &direct->fault);
     }
-    buf_free(&telling->packed);
+    buf_free(&direct->packed);
     reading_close(reading);
 }
 
-static void telling_asked(struct client_query *request, int err)
+static void direct_note_checked(struct client_query *request, int err)
 {
-    struct telling *telling = CONTAINER_OF(request, struct telling, reading.request);
-    struct seat *seat = reading_seat(&telling->reading);
-    if (err == 0 && request->query.head.last == 0 && !telling->listed) err = ERR_NO_STREAM;
-    telling->refused = err != 0;
+    struct direct_note *direct = CONTAINER_OF(request, struct direct_note, reading.request);
+    struct seat *seat = reading_seat(&direct->reading);
+    if (err == 0 && request->query.head.last == 0 && !direct->listed) err = ERR_NO_STREAM;
+    direct->refused = err != 0;
     if (err == ERR_REJECTED && request->query.failed == 1)
-        (void)fault_set(&telling->fault, FAULT_FIELD, "to.u must be a member of the chat");
+        (void)fault_set(&direct->fault, FAULT_FIELD, "to.u must be a member of the chat");
     else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
-        telling->fault.kind = FAULT_NOCHAT;
+        direct->fault.kind = FAULT_NOCHAT;
     else if (err != 0 && err != ERR_RESET)
-        telling->fault = fault_from_err(err);
-    else if (err != 0 || (telling->rings && !is_call(&request->query))) {
-        telling->refused = true;
-        (void)fault_set(&telling->fault, FAULT_FIELD,
+        direct->fault = fault_from_err(err);
+    else if (err != 0 || (direct->is_offer && !is_call(&request->query))) {
+        direct->refused = true;
+        (void)fault_set(&direct->fault, FAULT_FIELD,
                         "re must be the seq of the event that started the call");
     }
-    sends_decided(seat == NULL ? NULL : &seat->notes, &telling->sending);
+    sends_decided(seat == NULL ? NULL : &seat->notes, &direct->sending);
 }
 
 /* Check the sender's role in the cached chat state. A sender who is missing from the cache may have
  * just joined, so leave the membership check to the query. This does not apply if only admins may
  * write, because a new member is never an admin. */
-static void telling_loaded(struct room_waiter *waiter, int err)
+static void direct_note_loaded(struct room_waiter *waiter, int err)
 {
-    struct telling *telling = CONTAINER_OF(waiter, struct telling, reading.waiter);
-    struct reading *reading = &telling->reading;
+    struct direct_note *direct = CONTAINER_OF(waiter, struct direct_note, reading.waiter);
+    struct reading *reading = &direct->reading;
     struct seat *seat = reading_seat(reading);
     struct slice user = reading_user(reading);
     if (err != 0 || seat == NULL) {
-        telling_asked(&reading->request, err != 0 ? err : ERR_CANCELED);
+        direct_note_checked(&reading->request, err != 0 ? err : ERR_CANCELED);
         return;
     }
     bool newcomer =
         room_role(seat->room, user) == ROLE_NONE && !seat->room->about.rules.admins_write;
-    telling->refused = !newcomer && !permission_held(&WRITERS, seat->room, user, &telling->fault);
-    if (telling->refused)
-        sends_decided(&seat->notes, &telling->sending);
+    direct->refused = !newcomer && !permission_held(&WRITERS, seat->room, user, &direct->fault);
+    if (direct->refused)
+        sends_decided(&seat->notes, &direct->sending);
     else
         client_query(reading->call.worker->client, &reading->request);
 }
 
-/* The send queue requires a `go` callback, but telling_tell does all the work. */
-static void telling_go(struct sending *sending)
+/* The send queue requires a `go` callback, but direct_note_deliver does all the work. */
+static void direct_note_noop(struct sending *sending)
 {
     (void)sending;
 }
 
-static void tell_member(struct session *session, struct op *op, struct args *args,
-                        const struct note *note, struct slice to, bool rings)
+static void send_to_member(struct session *session, struct op *op, struct args *args,
+                           const struct note *note, struct slice to, bool is_offer)
 {
-    struct telling *telling = mem_zero(sizeof(*telling));
-    struct reading *reading = &telling->reading;
+    struct direct_note *direct = mem_zero(sizeof(*direct));
+    struct reading *reading = &direct->reading;
     uint32_t wait_ms = args_failed(args) ? 0 : note_spend(session, note->body.len);
     if (wait_ms > 0) {
         (void)fault_set(&args->fault, FAULT_RATE, "too many notes: try again shortly");
@@ -130,26 +130,27 @@ static void tell_member(struct session *session, struct op *op, struct args *arg
         args->failed = true;
     }
     if (!reading_begin(reading, session, op, args, note->chat)) return;
-    memcpy(telling->to, to.data, to.len);
-    telling->to_len = (uint8_t)to.len;
-    note_pack(note, &telling->packed);
-    telling->rings = rings;
-    telling->checks[0] = reading->check;
-    telling->checks[1] =
-        (struct txn_check){.kind = TXN_IF_PRESENT, .key = KEY_IN(telling->to_key, CHAT_MEMBER, to)};
-    telling->sending.go = telling_go;
-    telling->sending.tell = telling_tell;
-    sends_add(&reading_seat(reading)->notes, &telling->sending);
-    reading->request = (struct client_query){.query = {.kind = rings ? STORE_RECORDS : STORE_HEAD,
-                                                       .stream = reading_chat(reading),
-                                                       .from = note->re,
-                                                       .checks = telling->checks,
-                                                       .checks_count = 2,
-                                                       .limit_count = 1,
-                                                       .limit_bytes = PAYLOAD_BYTES_MAX},
-                                             .done = telling_asked};
-    telling->listed = person_shares(session->person, note->chat, 0);
-    reading_wait(reading, telling_loaded);
+    memcpy(direct->to, to.data, to.len);
+    direct->to_len = (uint8_t)to.len;
+    note_pack(note, &direct->packed);
+    direct->is_offer = is_offer;
+    direct->checks[0] = reading->check;
+    direct->checks[1] =
+        (struct txn_check){.kind = TXN_IF_PRESENT, .key = KEY_IN(direct->to_key, CHAT_MEMBER, to)};
+    direct->sending.go = direct_note_noop;
+    direct->sending.tell = direct_note_deliver;
+    sends_add(&reading_seat(reading)->notes, &direct->sending);
+    reading->request =
+        (struct client_query){.query = {.kind = is_offer ? STORE_RECORDS : STORE_HEAD,
+                                        .stream = reading_chat(reading),
+                                        .from = note->re,
+                                        .checks = direct->checks,
+                                        .checks_count = 2,
+                                        .limit_count = 1,
+                                        .limit_bytes = PAYLOAD_BYTES_MAX},
+                              .done = direct_note_checked};
+    direct->listed = person_shares(session->person, note->chat, 0);
+    reading_wait(reading, direct_note_loaded);
 }
 
 /* ---- notes to all of the chat's followers ---- */
@@ -179,8 +180,8 @@ static void typing_loaded(struct room_waiter *waiter, int err)
     reading_close(reading);
 }
 
-static void tell_followers(struct session *session, struct op *op, struct args *args,
-                           const struct note *note)
+static void send_to_followers(struct session *session, struct op *op, struct args *args,
+                              const struct note *note)
 {
     struct typing *typing = mem_zero(sizeof(*typing));
     if (!reading_begin(&typing->reading, session, op, args, note->chat)) return;
@@ -219,9 +220,9 @@ static void op_note(struct session *session, struct op *op, struct args *args)
                     "must be the seq of the event that started the call: send that event first");
     note.body = given ? arg_object_within(args, "b", NOTE_BODY_BYTES_MAX) : arg_text(args, "b");
     if (given)
-        tell_member(session, op, args, &note, user, kind == KIND_OFFER);
+        send_to_member(session, op, args, &note, user, kind == KIND_OFFER);
     else
-        tell_followers(session, op, args, &note);
+        send_to_followers(session, op, args, &note);
 }
 
 const struct op_row NOTE_OPS[] = {

@@ -62,7 +62,7 @@ static void switch_sides(struct side *from, struct side *to)
     CHECK(setcontext(&to->context) == 0);
 }
 
-static void arrive_inside(struct coroutine *coroutine)
+static void finish_switch_in(struct coroutine *coroutine)
 {
     (void)coroutine;
     ASAN(__sanitizer_finish_switch_fiber(coroutine->inside.sanitizer, &coroutine->outside.stack,
@@ -74,7 +74,7 @@ static void arrive_inside(struct coroutine *coroutine)
 static void start(unsigned high, unsigned low)
 {
     struct coroutine *coroutine = (struct coroutine *)(uintptr_t)((uint64_t)high << 32 | low);
-    arrive_inside(coroutine);
+    finish_switch_in(coroutine);
     coroutine->body(coroutine->arg);
     CHECK(false);
 }
@@ -132,5 +132,5 @@ void coroutine_enter(struct coroutine *coroutine)
 void coroutine_leave(struct coroutine *coroutine)
 {
     switch_sides(&coroutine->inside, &coroutine->outside);
-    arrive_inside(coroutine);
+    finish_switch_in(coroutine);
 }

@@ -52,7 +52,7 @@ static struct slice key_of(struct task *task, const struct timer *timer)
 
 /* Notify the author that the message was not sent. The deduplication key includes `order`, which
  * changes on rescheduling, so each failure gets its own notification. */
-static int tell_refusal(const struct firing *firing, struct timer *timer)
+static int notify_failure(const struct firing *firing, struct timer *timer)
 {
     struct slice key =
         task_format(firing->task, "refused %016" PRIx64 " %" PRIu64, timer->origin, timer->order);
@@ -69,7 +69,7 @@ static int refuse(const struct firing *firing, struct timer *timer, struct slice
 {
     timer->error = error;
     int err = move(firing, timer, TIMER_REFUSED);
-    return err != 0 ? err : tell_refusal(firing, timer);
+    return err != 0 ? err : notify_failure(firing, timer);
 }
 
 static struct reply send_as_owner(const struct firing *firing, const struct timer *timer)
@@ -88,7 +88,7 @@ static struct reply send_as_owner(const struct firing *firing, const struct time
 }
 
 /* Mark the sent message as read by its author, if they had read all earlier messages. */
-static int read_own_message(const struct firing *firing, struct slice chat, struct slice sent)
+static int mark_sent_as_read(const struct firing *firing, struct slice chat, struct slice sent)
 {
     struct slice seq, ordinal;
     if (!scan_member(sent, "s", &seq) || !scan_member(sent, "o", &ordinal)) return 0;
@@ -108,7 +108,7 @@ static int fire_message(struct firing *firing, struct timer *timer)
     if (err != 0) return err;
     struct reply reply = send_as_owner(firing, timer);
     if (reply.status == 200) {
-        if (timer->thread == 0) (void)read_own_message(firing, timer->chat, reply.body);
+        if (timer->thread == 0) (void)mark_sent_as_read(firing, timer->chat, reply.body);
         return store(firing, timer, TIMER_REMOVAL);
     }
     struct slice error, used;
@@ -143,7 +143,7 @@ static int fire(struct firing *firing, struct timer *timer)
     if (timer->state == TIMER_FAILED) return store(firing, timer, TIMER_REMOVAL);
     int err = timer_read_content(firing->task, firing->timers, timer);
     if (err != 0) return err;
-    if (timer->state == TIMER_REFUSED) return tell_refusal(firing, timer);
+    if (timer->state == TIMER_REFUSED) return notify_failure(firing, timer);
     return timer->chat.len > 0 ? fire_message(firing, timer) : fire_reminder(firing, timer);
 }
 

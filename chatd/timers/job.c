@@ -109,7 +109,7 @@ static void remove_entry(struct shard *shard, struct entry *entry)
 }
 
 /* Queue the entry if it is due. Otherwise dequeue it, and update the shard's next due time. */
-static void place_entry(struct entry *entry, int64_t now_ms)
+static void schedule_entry(struct entry *entry, int64_t now_ms)
 {
     struct shard *shard = entry->shard;
     if (entry->running) return;
@@ -141,7 +141,7 @@ static void on_item(void *watch, const struct item_view *item)
     struct reader r = reader_of(item->value);
     entry->due_ms = (int64_t)read_u64(&r);
     entry->version = item->version;
-    place_entry(entry, time_ms(shard->job));
+    schedule_entry(entry, time_ms(shard->job));
 }
 
 static void clear_entries(struct shard *shard)
@@ -233,7 +233,7 @@ static void start_passes(struct env_timer *timer)
         struct entry *entry = CONTAINER_OF(job->ready.next, struct entry, ready);
         /* Check again that the entry is due, because check_clock may have found since it was queued
          * that the local clock is ahead. */
-        place_entry(entry, time_ms(job));
+        schedule_entry(entry, time_ms(job));
         if (!list_empty(&entry->ready)) start_pass(job, entry);
     }
 }
@@ -255,7 +255,7 @@ static void tick(struct env_timer *timer)
         if (shard->next_ms > now_ms) continue;
         shard->next_ms = TIMER_NEVER;
         for (struct entry *entry = shard->entries; entry != NULL; entry = entry->hh.next)
-            place_entry(entry, now_ms);
+            schedule_entry(entry, now_ms);
     }
     start_passes(&job->dispatch);
     env_timer_start(job->worker->env, &job->tick, TICK_MS);

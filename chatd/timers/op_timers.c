@@ -77,7 +77,7 @@ static int read_mentions(struct rpc *rpc, struct slice *mentions)
 }
 
 /* Reject encrypted chats, because the server must never store their messages as plaintext. */
-static int check_plain(struct rpc *rpc, struct slice chat)
+static int check_unencrypted(struct rpc *rpc, struct slice chat)
 {
     const struct txn_check checks[] = {
         {TXN_IF_PRESENT, .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)},
@@ -149,7 +149,7 @@ static int op_timer_send(struct rpc *rpc)
     struct room *room;
     int err = rpc_enter_chat(rpc, chat);
     if (err == 0) err = rpc_permit(rpc, &room);
-    if (err == 0) err = check_plain(rpc, chat);
+    if (err == 0) err = check_unencrypted(rpc, chat);
     return err != 0 ? err : with_timers(rpc, try_send);
 }
 
@@ -179,7 +179,7 @@ static int try_set(struct rpc *rpc, struct timers *timers)
         return rpc_bad_field(rpc, "text", "is only for reminders: use b");
     if (timer->chat.len == 0 && body.len + mentions.len > 0)
         return rpc_bad_field(rpc, "b", "and ment are only for scheduled messages: use text");
-    if (timer->chat.len > 0) err = check_plain(rpc, timer->chat);
+    if (timer->chat.len > 0) err = check_unencrypted(rpc, timer->chat);
     if (err == 0) err = timer_read_content(rpc->task, timers, timer);
     if (err != 0) return err;
     if (arg_given(rpc->args, "at")) set_time(rpc, timers, timer);

@@ -171,7 +171,7 @@ static void false_alarms(struct verdict *v)
     const struct history *h = v->history;
     int64_t calm_ns = calm_since(h), quiet_ns = last_outage_end(h, calm_ns);
     int64_t settle_ns = (int64_t)(v->limits.settle_s * v->limits.patience) * SECOND;
-    enum { GOOD = 1, BAD_ONCE, TOLD };
+    enum { GOOD = 1, BAD_ONCE, REPORTED };
     struct map state = {0};
     for (size_t i = h->healths_count; i-- > 0;) {
         const struct health *sample = &h->healths[i];
@@ -181,8 +181,8 @@ static void false_alarms(struct verdict *v)
     for (size_t i = h->healths_count; i-- > 0;) {
         const struct health *sample = &h->healths[i];
         uint64_t key = map_pair(sample->source, sample->node), was = map_get(&state, key);
-        if (sample->time_ns - settle_ns < quiet_ns || was == GOOD || was == TOLD) continue;
-        map_put(&state, key, was == 0 ? BAD_ONCE : TOLD);
+        if (sample->time_ns - settle_ns < quiet_ns || was == GOOD || was == REPORTED) continue;
+        map_put(&state, key, was == 0 ? BAD_ONCE : REPORTED);
         if (was == BAD_ONCE)
             found(v, CHECK_HEALTH, 0, sample->time_ns, NULL, 0,
                   "%.32s %.64s still reports a problem long after the last fault: %s",

@@ -37,7 +37,7 @@ static void record(struct health_probes *probes, const char *source, name_t node
                                              .text = why == NULL ? 0 : history_word(history, why)});
 }
 
-static void status_told(struct status_probe *status, const char *why)
+static void status_done(struct status_probe *status, const char *why)
 {
     record(CONTAINER_OF(status, struct health_probes, status), HEALTH_STATUS, 0, why);
 }
@@ -117,7 +117,7 @@ static void round_fired(struct env_timer *timer)
     struct health_probes *probes = CONTAINER_OF(timer, struct health_probes, round);
     if (!probes->closing && !status_probe_busy(&probes->status))
         status_probe_ask(&probes->status, probes->load->client, (1u << probes->nodes_count) - 1,
-                         status_told);
+                         status_done);
     bool busy = status_probe_busy(&probes->status);
     for (unsigned i = 0; i < probes->http_count; i++) {
         http_turn(&probes->http[i]);

@@ -118,7 +118,7 @@ static void setup_turn(struct visitor *v)
         visitor_ask(v, "chat.encrypt", "\"c\":\"%s\"", v->chat);
 }
 
-static void setup_told(struct visitor *v, json_t *ok)
+static void setup_succeeded(struct visitor *v, json_t *ok)
 {
     struct actor *actor = actor_of(v);
     if (actor->keys->setups[actor->user] == SET_UP)
@@ -144,7 +144,7 @@ static void upload_turn(struct visitor *v)
                 actor->count + 2, keys);
 }
 
-static void upload_told(struct visitor *v, json_t *ok)
+static void upload_succeeded(struct visitor *v, json_t *ok)
 {
     if (number_of(ok, "one_time_keys") < STOCK_LOW) actor_of(v)->cursor += UPLOAD_KEYS;
     finished(v, ok);
@@ -159,7 +159,7 @@ static void claim_turn(struct visitor *v)
                 keys->users[MEMBER]);
 }
 
-static void claim_told(struct visitor *v, json_t *ok)
+static void claim_succeeded(struct visitor *v, json_t *ok)
 {
     json_t *devices =
         json_object_get(json_object_get(ok, "keys"), actor_of(v)->keys->users[MEMBER]);
@@ -190,7 +190,7 @@ static void receive_turn(struct visitor *v)
     visitor_ask(v, "keys.receive", "\"device\":\"main\",\"from\":%lu", actor->cursor);
 }
 
-static void receive_told(struct visitor *v, json_t *ok)
+static void receive_succeeded(struct visitor *v, json_t *ok)
 {
     struct actor *actor = actor_of(v);
     json_t *events = json_object_get(ok, "events");
@@ -243,7 +243,7 @@ static void guest_turn(struct visitor *v)
                     actor->keys->users[GUEST], actor->keys->users[GUEST]);
 }
 
-static void guest_told(struct visitor *v, json_t *ok)
+static void guest_succeeded(struct visitor *v, json_t *ok)
 {
     struct actor *actor = actor_of(v);
     if (actor->cursor == v->known) {
@@ -271,7 +271,7 @@ static void send_turn(struct visitor *v)
             v->chat, load_writer(v->load), actor->cursor);
 }
 
-static void send_told(struct visitor *v, json_t *ok)
+static void send_succeeded(struct visitor *v, json_t *ok)
 {
     if (v->op.f == OP_ROSTER)
         v->op.keys.value = actor_of(v)->cursor = number_of(ok, "roster");
@@ -295,22 +295,22 @@ static const struct role {
     void (*told)(struct visitor *visitor, json_t *ok);
     void (*refused)(struct visitor *visitor, json_t *err);
 } ROLES[VISITORS] = {
-    {OWNER, 200, setup_turn, setup_told, NULL},
-    {GUEST, 200, setup_turn, setup_told, NULL},
-    {MEMBER, 200, setup_turn, setup_told, NULL},
-    {MEMBER, 400, upload_turn, upload_told, NULL},
-    {OWNER, 700, claim_turn, claim_told, NULL},
-    {OWNER, 700, claim_turn, claim_told, NULL},
-    {GUEST, 700, claim_turn, claim_told, NULL},
-    {GUEST, 700, claim_turn, claim_told, NULL},
+    {OWNER, 200, setup_turn, setup_succeeded, NULL},
+    {GUEST, 200, setup_turn, setup_succeeded, NULL},
+    {MEMBER, 200, setup_turn, setup_succeeded, NULL},
+    {MEMBER, 400, upload_turn, upload_succeeded, NULL},
+    {OWNER, 700, claim_turn, claim_succeeded, NULL},
+    {OWNER, 700, claim_turn, claim_succeeded, NULL},
+    {GUEST, 700, claim_turn, claim_succeeded, NULL},
+    {GUEST, 700, claim_turn, claim_succeeded, NULL},
     {OWNER, 500, enqueue_turn, finished_or_repeated, NULL},
     {GUEST, 500, enqueue_turn, finished_or_repeated, NULL},
-    {MEMBER, 500, receive_turn, receive_told, NULL},
-    {MEMBER, 2000, receive_turn, receive_told, NULL},
+    {MEMBER, 500, receive_turn, receive_succeeded, NULL},
+    {MEMBER, 2000, receive_turn, receive_succeeded, NULL},
     {MEMBER, 2000, device_turn, finished, NULL},
-    {OWNER, 2000, guest_turn, guest_told, NULL},
-    {OWNER, 200, send_turn, send_told, send_refused},
-    {MEMBER, 200, send_turn, send_told, send_refused},
+    {OWNER, 2000, guest_turn, guest_succeeded, NULL},
+    {OWNER, 200, send_turn, send_succeeded, send_refused},
+    {MEMBER, 200, send_turn, send_succeeded, send_refused},
 };
 
 static void *keys_begin(struct load *load, struct rooms *rooms)

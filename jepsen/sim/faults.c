@@ -71,7 +71,7 @@ bool faults_all_well(const struct faults *faults)
     return true;
 }
 
-static const struct fault_action *action_of(const struct act *f)
+static const struct fault_action *action_of(const struct active_fault *f)
 {
     static const struct fault_action *const tables[] = {
         fault_process_actions, fault_network_actions, fault_clock_actions,
@@ -82,7 +82,7 @@ static const struct fault_action *action_of(const struct act *f)
     }
 }
 
-static void act_tell(const struct act *f, bool begins)
+static void act_tell(const struct active_fault *f, bool begins)
 {
     struct faults *faults = f->faults;
     const char *name = fault_name(f->plan->kind);
@@ -99,7 +99,7 @@ static void act_tell(const struct act *f, bool begins)
                                                    .target = history_word(faults->history, node)});
 }
 
-static void act_over(struct act *f)
+static void act_over(struct active_fault *f)
 {
     if (!f->on) return;
     f->on = false;
@@ -113,7 +113,7 @@ static void act_ends(void *arg)
     act_over(arg);
 }
 
-static void act_begin(struct act *f)
+static void act_begin(struct active_fault *f)
 {
     f->on = true;
     f->faults->on_count++;
@@ -124,7 +124,7 @@ static void act_begin(struct act *f)
 
 static void act_begins(void *arg)
 {
-    struct act *f = arg;
+    struct active_fault *f = arg;
     if (f->faults->over) return;
     act_begin(f);
     world_at(f->faults->grid->world, f->plan->for_us, act_ends, f);
@@ -134,9 +134,9 @@ void faults_inject(struct faults *faults, enum fault_kind kind, unsigned node, u
 {
     CHECK(faults->injected_count < INJECTED_MAX);
     struct fault_planned *plan = &faults->injected[faults->injected_count++];
-    struct act *f = &faults->all[faults->count++];
+    struct active_fault *f = &faults->all[faults->count++];
     *plan = (struct fault_planned){.kind = kind, .node = node, .dice = dice};
-    *f = (struct act){.faults = faults, .plan = plan, .id = faults->count};
+    *f = (struct active_fault){.faults = faults, .plan = plan, .id = faults->count};
     act_begin(f);
 }
 
@@ -149,7 +149,8 @@ struct faults *faults_begin(struct grid *grid, const struct plan *plan, const ui
     faults->moves_groups =
         plan->groups && (plan->kinds >> FAULT_add & 1) && (plan->kinds >> FAULT_remove & 1);
     for (unsigned i = 0; i < plan->count; i++) {
-        faults->all[i] = (struct act){.faults = faults, .plan = &plan->faults[i], .id = i + 1};
+        faults->all[i] =
+            (struct active_fault){.faults = faults, .plan = &plan->faults[i], .id = i + 1};
         if (skip != NULL && (skip[i / 8] >> i % 8 & 1)) continue;
         world_at(grid->world, plan->faults[i].at_us, act_begins, &faults->all[i]);
     }

@@ -82,7 +82,7 @@ static const struct sim_program program = {node_boot, node_died};
 
 static void groups_form(const struct grid *grid, struct identity *map)
 {
-    char names[GRID_NODES_MAX][16], why[ROLL_WHY_BYTES];
+    char names[GRID_NODES_MAX][16], why[STATUS_POLL_WHY_BYTES];
     const char *zones[GRID_NODES_MAX] = {0};
     for (unsigned i = 0; i < map->nodes_count; i++) {
         snprintf(names[i], sizeof(names[i]), "z%u", grid->nodes[i].zone);

@@ -2,8 +2,8 @@
  *
  * A partition's backup is a chain of deltas (`struct link`). Adding a delta takes four phases: get
  * the partition's current index (POINT), open the changes since the previous delta (OPEN), read
- * them (READ), and release them on the node (GIVE). A busy node is retried. After any other error,
- * the partition starts over on the next node. */
+ * them (READ), and release them on the node (RELEASE). A busy node is retried. After any other
+ * error, the partition starts over on the next node. */
 #include "jepsen/sim/grid_backup.h"
 
 #include <stdio.h>
@@ -11,7 +11,13 @@
 
 #include "log/base/level.h"
 
-enum { LINKS_MAX = 8, ASK_MS = 500, AGAIN_US = 20000, WAIT_US = 20000000, TRIES_MAX = 1000 };
+enum {
+    LINKS_MAX = 8,
+    REQUEST_TIMEOUT_MS = 500,
+    RETRY_US = 20000,
+    WAIT_US = 20000000,
+    TRIES_MAX = 1000
+};
 /* The id of the restored cluster. identity.h requires restored clusters to have even ids. */
 static const uint64_t RESTORED = 0xb0;
 
@@ -26,7 +32,7 @@ struct grid_backup {
         struct link links[LINKS_MAX];
         unsigned count;
     } chains[GRID_PARTS];
-    enum { POINT, OPEN, READ, GIVE } phase;
+    enum { POINT, OPEN, READ, RELEASE } phase;
     struct client_point point; /* point.part is the current partition. */
     struct client_rows rows;
     struct link link; /* The delta that is being read. */
@@ -67,7 +73,7 @@ void grid_backup_free(struct grid_backup *backup)
 static void answered(struct grid_backup *backup, int err)
 {
     backup->asking = false;
-    if (err != 0) backup->ask_us = world_now_us(backup->grid->world) + AGAIN_US;
+    if (err != 0) backup->ask_us = world_now_us(backup->grid->world) + RETRY_US;
 }
 
 static void part_next(struct grid_backup *backup)
@@ -77,7 +83,7 @@ static void part_next(struct grid_backup *backup)
     backup->ended = backup->point.part == 0;
 }
 
-static void point_told(struct client_point *point, int err)
+static void point_done(struct client_point *point, int err)
 {
     struct grid_backup *backup = CONTAINER_OF(point, struct grid_backup, point);
     const struct chain *chain = &backup->chains[point->part];
@@ -113,11 +119,11 @@ static void link_end(struct grid_backup *backup)
     part_next(backup);
 }
 
-static void rows_told(struct client_rows *rows, int err)
+static void rows_done(struct client_rows *rows, int err)
 {
     struct grid_backup *backup = CONTAINER_OF(rows, struct grid_backup, rows);
     answered(backup, err);
-    if (backup->phase == GIVE) {
+    if (backup->phase == RELEASE) {
         link_end(backup);
     } else if (err != 0 && (err != ERR_BUSY || backup->phase == READ)) {
         rows->node = (rows->node + 1) % backup->grid->nodes_count;
@@ -127,7 +133,7 @@ static void rows_told(struct client_rows *rows, int err)
     } else if (err == 0) {
         buf_put(&backup->link.run, rows->answer.data, rows->answer.len);
         rows->offset += rows->answer.len;
-        if (rows->offset == rows->run_bytes) backup->phase = GIVE;
+        if (rows->offset == rows->run_bytes) backup->phase = RELEASE;
     }
 }
 
@@ -141,9 +147,9 @@ bool grid_backup_step(struct grid_backup *backup)
     if (backup->asking || world_now_us(backup->grid->world) < backup->ask_us) return false;
     if (client_partitions(client) == 0) return false;
     backup->asking = true;
-    backup->point.done = point_told;
-    backup->rows.done = rows_told;
-    backup->rows.deadline_ms = ASK_MS;
+    backup->point.done = point_done;
+    backup->rows.done = rows_done;
+    backup->rows.deadline_ms = REQUEST_TIMEOUT_MS;
     if (backup->phase == POINT)
         client_point(client, &backup->point);
     else
@@ -153,33 +159,33 @@ bool grid_backup_step(struct grid_backup *backup)
 
 /* ---- restoring ---- */
 
-struct stepping {
+struct restore_step {
     struct client_seed request;
     bool done;
     int err;
 };
 
-static void step_told(struct client_seed *request, int err)
+static void step_done(struct client_seed *request, int err)
 {
-    struct stepping *stepping = CONTAINER_OF(request, struct stepping, request);
-    stepping->err = err;
-    stepping->done = true;
+    struct restore_step *restore_step = CONTAINER_OF(request, struct restore_step, request);
+    restore_step->err = err;
+    restore_step->done = true;
 }
 
-static bool is_told(void *arg)
+static bool is_done(void *arg)
 {
-    return ((struct stepping *)arg)->done;
+    return ((struct restore_step *)arg)->done;
 }
 
 static bool step_take(struct grid *grid, struct seed seed)
 {
     for (unsigned try = 0; try < TRIES_MAX; try++) {
-        struct stepping stepping = {
-            .request = {.seed = seed, .deadline_ms = 10 * ASK_MS, .done = step_told}};
-        client_seed(grid->client, &stepping.request);
-        CHECK(world_run_until(grid->world, is_told, &stepping, WAIT_US));
-        if (stepping.err != ERR_BUSY) return stepping.err == 0;
-        world_run_for(grid->world, AGAIN_US);
+        struct restore_step restore_step = {
+            .request = {.seed = seed, .deadline_ms = 10 * REQUEST_TIMEOUT_MS, .done = step_done}};
+        client_seed(grid->client, &restore_step.request);
+        CHECK(world_run_until(grid->world, is_done, &restore_step, WAIT_US));
+        if (restore_step.err != ERR_BUSY) return restore_step.err == 0;
+        world_run_for(grid->world, RETRY_US);
     }
     return false;
 }

@@ -8,8 +8,8 @@
 #include "jepsen/sim/splitmix.h"
 
 enum {
-    ASK_MS = 500,
-    AGAIN_US = 50000, /* The polling interval is AGAIN_US * (1 + nodes * partitions / 1024). */
+    REQUEST_TIMEOUT_MS = 500,
+    RETRY_US = 50000, /* The polling interval is RETRY_US * (1 + nodes * partitions / 1024). */
     UNUSED_MAX = 7,   /* The maximum number of unused machines in a large cluster. */
 };
 
@@ -174,8 +174,8 @@ bool grid_resized(struct grid *grid)
     if (resizing->asking || now_us < resizing->ask_us) return false;
     if (client_partitions(grid->client) == 0) return false;
     resizing->asking = true;
-    resizing->ask_us = now_us + (uint64_t)AGAIN_US * (1 + grid_status_size(grid) / 1024);
-    resizing->req.deadline_ms = ASK_MS;
+    resizing->ask_us = now_us + (uint64_t)RETRY_US * (1 + grid_status_size(grid) / 1024);
+    resizing->req.deadline_ms = REQUEST_TIMEOUT_MS;
     resizing->req.done = resize_done;
     client_resize(grid->client, &resizing->req);
     return false;

@@ -18,7 +18,7 @@ static void record(struct sim_health *health, const char *source, const char *no
                                     .text = why == NULL ? 0 : history_word(history, why)});
 }
 
-static void status_told(struct status_probe *probe, const char *why)
+static void status_done(struct status_probe *probe, const char *why)
 {
     struct sim_health *health = CONTAINER_OF(probe, struct sim_health, probe);
     if (strcmp(health->why, why == NULL ? "" : why) != 0)
@@ -40,7 +40,7 @@ void health_sample(struct sim_health *health, struct grid *grid, struct load *lo
     health->trace = load->trace;
     if (!status_probe_busy(&health->probe) && now_us >= health->status_due_us) {
         health->status_due_us = now_us + (uint64_t)SAMPLE_US * (1 + grid_status_size(grid) / 4096);
-        status_probe_ask(&health->probe, grid->client, grid_members(grid), status_told);
+        status_probe_ask(&health->probe, grid->client, grid_members(grid), status_done);
     }
     for (unsigned i = 0; i < LOAD_CLIENTS; i++) {
         const struct load_client *client = &load->clients[i];

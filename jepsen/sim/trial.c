@@ -242,7 +242,7 @@ static void line_heard(void *arg, const struct grid_node *node, struct slice lin
               (const char *)line.data);
     struct slice installed = slice_str("snapshot installed");
     if (memmem(line.data, line.len, installed.data, installed.len) == NULL) return;
-    if (run->keys != NULL && sim_keys_cover(run->keys, node->number - 1))
+    if (run->keys != NULL && sim_keys_is_encrypted(run->keys, node->number - 1))
         run->trial->storage.encrypted_installs++;
     if (run->cold != NULL && sim_cold_any(run->cold)) run->trial->storage.cold_installs++;
 }
@@ -644,7 +644,7 @@ static void erasure_check(struct running *run)
     (run->cold != NULL ? hours_pass : days_pass)(run);
     if (run->trial->end != TRIAL_OPEN) return;
     load_erased_needles(run->load, &needles);
-    if (scene_disks_hold(&run->scene, &needles, where, sizeof(where)))
+    if (scene_disks_contain(&run->scene, &needles, where, sizeof(where)))
         end_with(run, TRIAL_VIOLATED, "a payload that was erased over a day ago is still in %s",
                  where);
     if (run->cold != NULL) sim_cold_check_erased(run->cold, &needles);

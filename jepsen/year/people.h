@@ -10,7 +10,7 @@
 
 /* Connect as `user`, send "USER says 1." through "USER says COUNT." to a direct chat, and
  * disconnect. Call at most once per user and chat. */
-void person_says(struct site *site, struct load *load, const char *user, const char *chat,
-                 unsigned count);
+void user_send_messages(struct site *site, struct load *load, const char *user, const char *chat,
+                        unsigned count);
 
 #endif /* JEPSEN_YEAR_PEOPLE_H_ */

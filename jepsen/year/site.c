@@ -15,7 +15,7 @@
 #include "jepsen/rig/proc.h"
 
 enum {
-    LOOK_MS = 10,
+    POLL_MS = 10,
     START_S = 60, /* The startup timeout, which allows for log replay. */
     STOP_S = 30,  /* The shutdown timeout, as in the systemd units. */
     /* The command timeout. The slowest commands copy an hour of writes, which takes about a
@@ -89,7 +89,7 @@ bool site_wait(struct site *site, bool (*over)(void *arg), void *arg, unsigned s
     uint64_t until_ms = env_now_ms(env) + (uint64_t)seconds * 1000 * site->config.patience;
     while (!over(arg)) {
         if (env_now_ms(env) > until_ms) return false;
-        site_pause(site, LOOK_MS);
+        site_pause(site, POLL_MS);
     }
     return true;
 }
@@ -124,7 +124,7 @@ void site_install(struct site *site, unsigned machine, enum build build)
     site->machines[machine].build = build;
 }
 
-bool site_runs(const struct site *site, unsigned machine, enum daemon daemon)
+bool site_is_running(const struct site *site, unsigned machine, enum daemon daemon)
 {
     return site->machines[machine].procs[daemon].pid != 0;
 }
@@ -158,7 +158,7 @@ void site_check(struct site *site)
 {
     for (unsigned machine = 1; machine <= SITE_MACHINES; machine++)
         for (enum daemon daemon = 0; daemon < DAEMONS; daemon++)
-            if (site_runs(site, machine, daemon) &&
+            if (site_is_running(site, machine, daemon) &&
                 has_ended(&site->machines[machine].procs[daemon]))
                 daemon_reap(site, machine, daemon, -1);
 }
@@ -174,8 +174,8 @@ static bool has_started(void *arg)
     return has_ended(starting->proc) || proc_listens(starting->proc, starting->at);
 }
 
-static int ours_start(struct site *site, unsigned machine, enum daemon daemon,
-                      struct proc_start start)
+static int parley_start(struct site *site, unsigned machine, enum daemon daemon,
+                        struct proc_start start)
 {
     struct machine *m = &site->machines[machine];
     const char *name = DAEMON_ROWS[daemon].name;
@@ -206,13 +206,13 @@ void site_start(struct site *site, unsigned machine, enum daemon daemon)
     const char *name = DAEMON_ROWS[daemon].name;
     char log[64];
     if (site->failed) return;
-    CHECK(!site_runs(site, machine, daemon));
+    CHECK(!site_is_running(site, machine, daemon));
     snprintf(log, sizeof(log), "machine-%u/%s.log", machine, name);
     struct proc_start start = {
         .log = log, .net_fd = net_namespace(site->net, m->place), .in_fd = -1};
     struct starting starting = {&m->procs[daemon], site_address(site, machine, daemon)};
     int err = daemon == MINIO ? minio_start(site, machine, start)
-                              : ours_start(site, machine, daemon, start);
+                              : parley_start(site, machine, daemon, start);
     if (err != 0)
         site_fail(site, "cannot start %s on machine %u: %s", name, machine, err_text(err));
     else if (!site_wait(site, has_started, &starting, START_S))
@@ -221,7 +221,7 @@ void site_start(struct site *site, unsigned machine, enum daemon daemon)
         daemon_reap(site, machine, daemon, -1);
 }
 
-void site_ends(struct site *site, unsigned machine, enum daemon daemon, int code)
+void site_expect_exit(struct site *site, unsigned machine, enum daemon daemon, int code)
 {
     if (site->failed) return;
     if (site_wait(site, has_ended, &site->machines[machine].procs[daemon], STOP_S))
@@ -232,9 +232,9 @@ void site_ends(struct site *site, unsigned machine, enum daemon daemon, int code
 
 void site_stop(struct site *site, unsigned machine, enum daemon daemon, int signal)
 {
-    if (site->failed || !site_runs(site, machine, daemon)) return;
+    if (site->failed || !site_is_running(site, machine, daemon)) return;
     proc_signal(&site->machines[machine].procs[daemon], signal);
-    site_ends(site, machine, daemon, signal == SIGKILL ? 128 + SIGKILL : 0);
+    site_expect_exit(site, machine, daemon, signal == SIGKILL ? 128 + SIGKILL : 0);
 }
 
 void site_reload(struct site *site, unsigned machine, enum daemon daemon)

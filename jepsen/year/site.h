@@ -67,8 +67,8 @@ void site_start(struct site *site, unsigned machine, enum daemon daemon);
 void site_stop(struct site *site, unsigned machine, enum daemon daemon, int signal);
 void site_reload(struct site *site, unsigned machine, enum daemon daemon); /* Sends SIGHUP. */
 /* Wait for the daemon to exit on its own with this code. */
-void site_ends(struct site *site, unsigned machine, enum daemon daemon, int code);
-bool site_runs(const struct site *site, unsigned machine, enum daemon daemon);
+void site_expect_exit(struct site *site, unsigned machine, enum daemon daemon, int code);
+bool site_is_running(const struct site *site, unsigned machine, enum daemon daemon);
 
 /* ---- the operator's shell ---- */
 

@@ -43,7 +43,7 @@ static const char *nodes_list(const struct site *site, char out[LIST_BYTES])
     out[0] = '\0';
     for (unsigned machine = 1; machine <= SITE_MACHINES; machine++) {
         struct env_address at = site_address(site, machine, LOGD);
-        if (site_runs(site, machine, LOGD))
+        if (site_is_running(site, machine, LOGD))
             len += (size_t)snprintf(out + len, LIST_BYTES - len, "%s%s:%u", len == 0 ? "" : ",",
                                     at.host, at.port);
     }
@@ -51,7 +51,7 @@ static const char *nodes_list(const struct site *site, char out[LIST_BYTES])
 }
 
 /* Update the `nodes` setting in all configuration files. */
-static void nodes_note(struct site *site)
+static void nodes_setting_update(struct site *site)
 {
     char list[LIST_BYTES];
     site_do(site, "sed -i 's/^nodes = .*/nodes = %s/' machine-*/*.ini", nodes_list(site, list));
@@ -120,13 +120,13 @@ void step_install(const struct scene *scene)
     start_each(site, 1, STEP_FRONTS, CHATD);
 }
 
-static void people_come(const struct scene *scene)
+static void users_create(const struct scene *scene)
 {
-    person_says(scene->site, scene->load, "zoe", ERASED_CHAT, 3);
-    person_says(scene->site, scene->load, "yan", ERASED_CHAT, 3);
-    person_says(scene->site, scene->load, "wim", LATE_CHAT, 3);
-    person_says(scene->site, scene->load, "yan", LATE_CHAT, 3);
-    person_says(scene->site, scene->load, "xia", SHORT_CHAT, 40);
+    user_send_messages(scene->site, scene->load, "zoe", ERASED_CHAT, 3);
+    user_send_messages(scene->site, scene->load, "yan", ERASED_CHAT, 3);
+    user_send_messages(scene->site, scene->load, "wim", LATE_CHAT, 3);
+    user_send_messages(scene->site, scene->load, "yan", LATE_CHAT, 3);
+    user_send_messages(scene->site, scene->load, "xia", SHORT_CHAT, 40);
 }
 
 /* ---- upgrades and certificates ---- */
@@ -202,17 +202,17 @@ static void nodes_add(struct site *site, unsigned one, unsigned other)
     site_start(site, one, LOGD);
     site_start(site, other, LOGD);
     site_do(site, AGAIN_IF_BUSY("parley cluster add %s:%u %s:%u"), a.host, a.port, b.host, b.port);
-    nodes_note(site);
+    nodes_setting_update(site);
 }
 
 static void nodes_remove(struct site *site, unsigned one, unsigned other)
 {
     until(site, "parley status");
     site_do(site, AGAIN_IF_BUSY("parley cluster remove %u %u"), one, other);
-    site_ends(site, one, LOGD, EXIT_REMOVED);
-    site_ends(site, other, LOGD, EXIT_REMOVED);
+    site_expect_exit(site, one, LOGD, EXIT_REMOVED);
+    site_expect_exit(site, other, LOGD, EXIT_REMOVED);
     site_do(site, "rm -r machine-%u/data machine-%u/data", one, other);
-    nodes_note(site);
+    nodes_setting_update(site);
 }
 
 static void three_to_one(const struct scene *scene)
@@ -338,24 +338,24 @@ static void export_chat(const struct scene *scene)
 }
 
 /* Check that the erased user's messages are gone, and that those of the user "yan" remain. */
-static void erased_look(struct site *site, const char *chat, const char *gone)
+static void erasure_check(struct site *site, const char *chat, const char *gone)
 {
     site_do(site, "parley chat tail %s", chat);
     site_expect_output(site, "yan says 1.");
     site_expect_no_output(site, gone);
 }
 
-static void person_erase(const struct scene *scene)
+static void erase_user(const struct scene *scene)
 {
     struct site *site = scene->site;
     site_do(site, "parley user export zoe zoe-data; cat zoe-data/chat-*/events.jsonl");
     site_expect_output(site, "zoe says 3.");
     site_expect_no_output(site, "yan says");
     site_do(site, "parley user erase zoe");
-    erased_look(site, ERASED_CHAT, "zoe says");
+    erasure_check(site, ERASED_CHAT, "zoe says");
 }
 
-static void kept_look(struct site *site)
+static void retention_check(struct site *site)
 {
     site_do(site, "parley chat tail " SHORT_CHAT " --limit 100");
     site_expect_output(site, "xia says 40.");
@@ -369,7 +369,7 @@ static void retention(const struct scene *scene)
     struct site *site = scene->site;
     site_do(site, "parley org keep --days 365; parley keep " SHORT_CHAT " --bytes 1000");
     until(site, "parley keep " SHORT_CHAT " | grep -v 'records 1 to'");
-    kept_look(site);
+    retention_check(site);
 }
 
 /* ---- backups ---- */
@@ -437,23 +437,23 @@ static void restore(const struct scene *scene)
     with_backups(scene, "restore", nodes);
     start_each(site, 1, STEP_FRONTS, CHATD);
     step_fronts(site, scene->load->fronts);
-    erased_look(site, ERASED_CHAT, "zoe says");
-    erased_look(site, LATE_CHAT, "wim says");
-    kept_look(site);
+    erasure_check(site, ERASED_CHAT, "zoe says");
+    erasure_check(site, LATE_CHAT, "wim says");
+    retention_check(site);
 }
 
 static void audit(const struct scene *scene)
 {
-    static const char *const ACTS[] = {"cluster.add", "cluster.remove", "cluster.move",
-                                       "cluster.replace", "user.erase"};
+    static const char *const ACTIONS[] = {"cluster.add", "cluster.remove", "cluster.move",
+                                          "cluster.replace", "user.erase"};
     until(scene->site, "parley status");
     site_do(scene->site, "parley audit --json");
-    for (size_t i = 0; i < ARRAY_COUNT(ACTS); i++)
-        site_expect_output(scene->site, ACTS[i]);
+    for (size_t i = 0; i < ARRAY_COUNT(ACTIONS); i++)
+        site_expect_output(scene->site, ACTIONS[i]);
 }
 
 const struct step STEPS[] = {
-    {"create users", people_come, 0},
+    {"create users", users_create, 0},
     {"upgrade two of three", upgrade_two, STEP_EARLIER},
     {"roll them back", roll_back, STEP_EARLIER},
     {"upgrade all", upgrade_all, STEP_EARLIER},
@@ -471,7 +471,7 @@ const struct step STEPS[] = {
     {"undrain it, rebalance", undrain, 0},
     {"5 nodes to 3", five_to_three, 0},
     {"export a chat", export_chat, 0},
-    {"erase a user", person_erase, 0},
+    {"erase a user", erase_user, 0},
     {"retention", retention, 0},
     {"change one node's address", move_one, 0},
     {"replace a lost disk", disk_lost, 0},

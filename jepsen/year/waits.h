@@ -1,7 +1,7 @@
 /* jepsen/year/waits.h -- measures send latencies in the workload's chats, one interval at a time.
  *
  * Latency runs from a message's first attempt to its acknowledgment, including any retries and
- * reconnects. `silence_ns` is the longest gap between two acknowledgments in the same chat.
+ * reconnects. `longest_gap_ns` is the longest gap between two acknowledgments in the same chat.
  * Thread: the env's loop. Memory: 8 bytes per message in the current interval. */
 #ifndef JEPSEN_YEAR_WAITS_H_
 #define JEPSEN_YEAR_WAITS_H_
@@ -12,7 +12,7 @@ struct waits; /* Opaque. Made by waits_open, freed by waits_close. */
 
 struct waited {
     size_t count; /* The number of acknowledged messages. */
-    int64_t p99_ns, silence_ns;
+    int64_t p99_ns, longest_gap_ns;
 };
 
 /* Start the first interval. The chats must exist. `load` is borrowed until waits_close. */

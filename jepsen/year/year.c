@@ -20,7 +20,7 @@ enum {
     /* After a failure, each wait in read_back uses this short timeout, because the cluster may be
      * down. */
     FAILED_S = 10,
-    ASKED_MS = 100, /* How often to check for Ctrl-C between steps. */
+    INTERRUPT_POLL_MS = 100, /* How often to check for Ctrl-C between steps. */
 };
 
 /* Workloads that need only front-ends, and keep no state that a restore invalidates. */
@@ -35,7 +35,7 @@ struct year {
     const char *doing; /* The current step, for error messages. */
     /* The current step ends once every chat has acknowledged a message sent after this time. */
     int64_t served_ns;
-    bool asked_to_end;
+    bool interrupted;
     /* For polling the nodes' replica status. */
     struct tls_keys *keys;
     struct tls *tls;
@@ -51,9 +51,9 @@ static void failed(void *arg, const char *why)
     if (year->scene.waits != NULL) load_trouble(year->scene.load, "%s: %s", year->doing, why);
 }
 
-static void asked_to_end(void *arg)
+static void interrupted(void *arg)
 {
-    ((struct year *)arg)->asked_to_end = true;
+    ((struct year *)arg)->interrupted = true;
     puts("interrupted: skipping the remaining steps and checking the history so far");
 }
 
@@ -89,7 +89,7 @@ static void watch_begin(struct year *year)
     const char *names[SITE_MACHINES];
     unsigned count = 0;
     for (unsigned machine = 1; machine <= SITE_MACHINES; machine++) {
-        if (!site_runs(site, machine, LOGD)) continue;
+        if (!site_is_running(site, machine, LOGD)) continue;
         nodes[count] = site_address(site, machine, LOGD);
         names[count++] = ALL[machine - 1];
     }
@@ -118,7 +118,7 @@ static bool are_made(void *rooms)
     return rooms_made(rooms);
 }
 
-static void talk_begin(struct year *year)
+static void workload_begin(struct year *year)
 {
     static const char *const NAMES[STEP_FRONTS] = {"f1", "f2", "f3"};
     struct scene *scene = &year->scene;
@@ -204,7 +204,7 @@ static bool have_left(void *load)
 }
 
 /* Disconnect the users and stop the daemons. */
-static void talk_end(struct year *year)
+static void workload_end(struct year *year)
 {
     struct scene *scene = &year->scene;
     year->doing = "stop";
@@ -251,12 +251,12 @@ static void step_run(struct year *year, const struct step *step)
     struct waited waited = waits_take(scene->waits);
     printf("%7.1f s  %-26s %6.1f s %8zu %8.1f ms %8.0f ms%s\n", (double)begun_ns / 1e9, step->name,
            (double)(load_now_ns(scene->load) - begun_ns) / 1e9, waited.count,
-           (double)waited.p99_ns / 1e6, (double)waited.silence_ns / 1e6,
+           (double)waited.p99_ns / 1e6, (double)waited.longest_gap_ns / 1e6,
            site_failed(scene->site) ? "  FAILED" : "");
     fflush(stdout);
 }
 
-static bool is_taken(const struct year *year, const struct step *step)
+static bool is_enabled(const struct year *year, const struct step *step)
 {
     return year->scene.earlier || !(step->flags & STEP_EARLIER);
 }
@@ -265,9 +265,9 @@ static bool is_taken(const struct year *year, const struct step *step)
 static bool idle_until(struct year *year, double share)
 {
     int64_t until_ns = (int64_t)(year->config->seconds * share * 1e9);
-    while (!year->asked_to_end && !site_failed(year->scene.site)) {
+    while (!year->interrupted && !site_failed(year->scene.site)) {
         if (load_now_ns(year->scene.load) >= until_ns) return true;
-        site_pause(year->scene.site, ASKED_MS);
+        site_pause(year->scene.site, INTERRUPT_POLL_MS);
     }
     return false;
 }
@@ -277,10 +277,10 @@ static void steps_run(struct year *year)
     unsigned count = 0, done = 0;
     bool first_cluster = true;
     for (const struct step *step = STEPS; step < STEPS + STEPS_COUNT; step++)
-        count += is_taken(year, step);
+        count += is_enabled(year, step);
     printf("%9s  %-26s %8s %8s %11s %11s\n", "AT", "STEP", "TOOK", "SENDS", "P99", "LONGEST GAP");
     for (const struct step *step = STEPS; step < STEPS + STEPS_COUNT; step++) {
-        if (!is_taken(year, step)) continue;
+        if (!is_enabled(year, step)) continue;
         if (!idle_until(year, (double)done++ / count)) return;
         first_cluster &= !(step->flags & STEP_NEW_CLUSTER);
         watch_end(year);
@@ -291,10 +291,10 @@ static void steps_run(struct year *year)
 }
 
 /* Returns 0, or an exit code if the workload never started. */
-static int year_live(struct year *year)
+static int year_execute(struct year *year)
 {
     struct scene *scene = &year->scene;
-    if (env_uv_on_term(site_loop(scene->site), asked_to_end, year) != 0) return EXIT_FAILED;
+    if (env_uv_on_term(site_loop(scene->site), interrupted, year) != 0) return EXIT_FAILED;
     /* The checker normally requires some unknown outcomes and retries, as evidence that the faults
      * had an effect. Waive that, because these steps should not lose responses. */
     history_about(year->history, "limit unknown", "0");
@@ -303,13 +303,13 @@ static int year_live(struct year *year)
     history_about(year->history, "limit catch_up_s", "1");
     step_install(scene);
     if (!site_failed(scene->site)) watch_prepare(year);
-    talk_begin(year);
+    workload_begin(year);
     bool talks = scene->waits != NULL;
     if (talks) {
         steps_run(year);
         read_back(year);
     }
-    if (scene->load != NULL) talk_end(year);
+    if (scene->load != NULL) workload_end(year);
     return talks ? 0 : EXIT_FAILED;
 }
 
@@ -328,7 +328,7 @@ int year_run(const struct run_config *config, const char *earlier, const char *m
     }
     printf("%s; commands and logs are in %s\n", why, dir);
     int rv = run_history(config, &year.history);
-    if (rv == 0) rv = year_live(&year);
+    if (rv == 0) rv = year_execute(&year);
     site_close(year.scene.site);
     tls_destroy(year.tls);
     tls_keys_close(year.keys);

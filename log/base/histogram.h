@@ -10,11 +10,11 @@
 enum {
     /* The upper bound of the first bucket, which is about the latency of a fast disk. */
     HISTOGRAM_FIRST_US = 100,
-    HISTOGRAM_CLASSES = 18, /* The number of buckets. The last holds everything above 6.6 s. */
+    HISTOGRAM_BUCKETS = 18, /* The number of buckets. The last holds everything above 6.6 s. */
 };
 
 struct histogram {
-    uint64_t counts[HISTOGRAM_CLASSES];
+    uint64_t counts[HISTOGRAM_BUCKETS];
     uint64_t sum_us;
 };
 

@@ -40,12 +40,12 @@ static void standby_run(void *arg)
 {
     struct env_uv *uv = arg;
     struct env_uv_brief *brief = &uv->brief;
-    uint64_t rings_count;
+    uint64_t expirations_count;
     pthread_setname_np(pthread_self(), "stand-in");
     uv_mutex_lock(&brief->mutex);
     while (brief->made) {
         uv_mutex_unlock(&brief->mutex);
-        bool rang = read(brief->alarm, &rings_count, sizeof(rings_count)) > 0;
+        bool rang = read(brief->alarm, &expirations_count, sizeof(expirations_count)) > 0;
         uv_mutex_lock(&brief->mutex);
         if (!rang || brief->state != BRIEF_AWAY) continue;
         brief->state = BRIEF_STOOD_IN;

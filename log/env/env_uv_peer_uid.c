@@ -11,7 +11,7 @@
 
 #include "log/env/env_uv_impl.h"
 
-struct question {
+struct request {
     struct nlmsghdr head;
     struct inet_diag_req_v2 body;
 };
@@ -33,16 +33,16 @@ static void end_put(const struct sockaddr_storage *end, __be32 host[4], __be16 *
     *port = end->ss_family == AF_INET6 ? in6->sin6_port : in->sin_port;
 }
 
-static bool ask(const struct question *question, struct answer *answer)
+static bool ask(const struct request *request, struct answer *answer)
 {
     int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_SOCK_DIAG);
     if (fd < 0) return false;
     /* The kernel queues its reply before send() returns, so a nonblocking recv() is enough. */
-    bool told = send(fd, question, sizeof(*question), 0) == (ssize_t)sizeof(*question) &&
-                recv(fd, answer, sizeof(*answer), 0) >= (ssize_t)offsetof(struct answer, more) &&
-                answer->head.nlmsg_type == SOCK_DIAG_BY_FAMILY;
+    bool ok = send(fd, request, sizeof(*request), 0) == (ssize_t)sizeof(*request) &&
+              recv(fd, answer, sizeof(*answer), 0) >= (ssize_t)offsetof(struct answer, more) &&
+              answer->head.nlmsg_type == SOCK_DIAG_BY_FAMILY;
     close(fd);
-    return told;
+    return ok;
 }
 
 bool env_uv_own(int fd)
@@ -53,17 +53,17 @@ bool env_uv_own(int fd)
         getsockname(fd, (struct sockaddr *)&here, &here_bytes) != 0)
         return false;
     struct answer answer = {0};
-    struct question question = {
-        .head = {.nlmsg_len = sizeof(question),
+    struct request request = {
+        .head = {.nlmsg_len = sizeof(request),
                  .nlmsg_type = SOCK_DIAG_BY_FAMILY,
                  .nlmsg_flags = NLM_F_REQUEST},
         .body = {.sdiag_family = (uint8_t)peer.ss_family,
                  .sdiag_protocol = IPPROTO_TCP,
                  .id.idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
-    end_put(&peer, question.body.id.idiag_src, &question.body.id.idiag_sport);
-    end_put(&here, question.body.id.idiag_dst, &question.body.id.idiag_dport);
+    end_put(&peer, request.body.id.idiag_src, &request.body.id.idiag_sport);
+    end_put(&here, request.body.id.idiag_dst, &request.body.id.idiag_dport);
     /* Require an inode, because the kernel reports an orphaned socket with uid 0, as if root owned
      * it. */
-    return ask(&question, &answer) && answer.body.idiag_inode != 0 &&
+    return ask(&request, &answer) && answer.body.idiag_inode != 0 &&
            (answer.body.idiag_uid == geteuid() || answer.body.idiag_uid == 0);
 }

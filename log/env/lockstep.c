@@ -19,7 +19,7 @@ struct loop {
     struct env_uv *uv;
     struct timer_heap timers;
     struct env_work *works; /* Work that has not run yet, oldest first. */
-    uint64_t chance;
+    uint64_t random_counter;
 };
 
 struct lockstep {
@@ -56,7 +56,7 @@ static uint64_t loop_slept_ms(struct env *env)
 static uint64_t loop_random(struct env *env)
 {
     uint8_t count[8];
-    put_u64(count, loop_of(env)->chance++);
+    put_u64(count, loop_of(env)->random_counter++);
     return hash64((struct slice){count, sizeof(count)});
 }
 
@@ -190,7 +190,7 @@ void lockstep_add(struct lockstep *lockstep, struct env_uv *uv)
     *loop = (struct loop){.ops = *env->ops,
                           .lockstep = lockstep,
                           .uv = uv,
-                          .chance = (uint64_t)lockstep->loops_count << 48};
+                          .random_counter = (uint64_t)lockstep->loops_count << 48};
     loop->ops.now_us = loop_now_us;
     loop->ops.wall_ms = loop_wall_ms;
     loop->ops.slept_ms = loop_slept_ms;

@@ -280,11 +280,11 @@ void backup_tidy(struct env *env, const char *dir)
 }
 
 /* Rename a complete, synced file to its final name. */
-static int file_name(struct env *env, const char *dir, const char *path)
+static int file_commit(struct env *env, const char *dir, const char *path)
 {
-    char half[BACKUP_PATH_BYTES + 8];
-    snprintf(half, sizeof(half), "%s.new", path);
-    return env_replace(env, dir, half, path);
+    char temp_path[BACKUP_PATH_BYTES + 8];
+    snprintf(temp_path, sizeof(temp_path), "%s.new", path);
+    return env_replace(env, dir, temp_path, path);
 }
 
 /* ---- loading and saving list files and other small files ---- */
@@ -308,19 +308,19 @@ int backup_file_load(struct env *env, const char *path, const struct sealed_key 
 int backup_file_save(struct env *env, const char *dir, const char *path,
                      const struct sealed_key *key, struct slice bytes)
 {
-    char half[BACKUP_PATH_BYTES + 8];
+    char temp_path[BACKUP_PATH_BYTES + 8];
     struct sealed_writer *writer;
     uint64_t file_bytes;
-    snprintf(half, sizeof(half), "%s.new", path);
-    int err = sealed_create(env, half, key, &writer);
+    snprintf(temp_path, sizeof(temp_path), "%s.new", path);
+    int err = sealed_create(env, temp_path, key, &writer);
     if (err != 0) return err;
     err = sealed_put(writer, bytes);
     if (err == 0)
         err = sealed_end(writer, &file_bytes);
     else
         sealed_drop(writer);
-    if (err == 0) err = file_name(env, dir, path);
-    if (err != 0) (void)!env_unlink(env, half);
+    if (err == 0) err = file_commit(env, dir, path);
+    if (err != 0) (void)!env_unlink(env, temp_path);
     return err;
 }
 
@@ -366,7 +366,7 @@ struct backup_writer {
 int backup_rows_create(struct env *env, const char *dir, const struct sealed_key *key,
                        uint64_t number, const struct backup_rows *rows, struct backup_writer **out)
 {
-    char half[BACKUP_PATH_BYTES + 8];
+    char temp_path[BACKUP_PATH_BYTES + 8];
     struct buf head = {0}, length = {0};
     struct backup_writer *writer = mem_zero(sizeof(*writer));
     writer->env = env;
@@ -374,10 +374,10 @@ int backup_rows_create(struct env *env, const char *dir, const struct sealed_key
     writer->run.bytes = rows->run_bytes;
     writer->link = (struct backup_link){number, rows->from, rows->facts.index, 0};
     backup_rows_path(writer->path, dir, number, rows->part);
-    snprintf(half, sizeof(half), "%s.new", writer->path);
+    snprintf(temp_path, sizeof(temp_path), "%s.new", writer->path);
     backup_rows_encode(rows, &head);
     buf_u32(&length, (uint32_t)head.len);
-    int err = sealed_create(env, half, key, &writer->file);
+    int err = sealed_create(env, temp_path, key, &writer->file);
     if (err == 0) err = sealed_put(writer->file, buf_bytes(&length));
     if (err == 0) err = sealed_put(writer->file, buf_bytes(&head));
     buf_free(&head);
@@ -411,7 +411,7 @@ int backup_rows_end(struct backup_writer *writer, struct backup_link *out)
         writer->file = NULL;
         err = sealed_end(file, &link.file_bytes);
     }
-    if (err == 0) err = file_name(writer->env, writer->dir, writer->path);
+    if (err == 0) err = file_commit(writer->env, writer->dir, writer->path);
     if (err == 0) *out = link;
     backup_rows_drop(writer);
     return err;
@@ -419,11 +419,11 @@ int backup_rows_end(struct backup_writer *writer, struct backup_link *out)
 
 void backup_rows_drop(struct backup_writer *writer)
 {
-    char half[BACKUP_PATH_BYTES + 8];
+    char temp_path[BACKUP_PATH_BYTES + 8];
     if (writer == NULL) return;
     sealed_drop(writer->file);
-    snprintf(half, sizeof(half), "%s.new", writer->path);
-    (void)!env_unlink(writer->env, half); /* Fails harmlessly if the file was renamed. */
+    snprintf(temp_path, sizeof(temp_path), "%s.new", writer->path);
+    (void)!env_unlink(writer->env, temp_path); /* Fails harmlessly if the file was renamed. */
     run_stream_free(&writer->run);
     free(writer->dir);
     free(writer);

@@ -8,21 +8,21 @@
 
 enum { CACHE_BYTES = 16 * 1024 * 1024 }; /* Small, since each block is read once. */
 
-static void piece_unpack(const struct contents_visitor *taker, struct slice stream,
+static void piece_unpack(const struct contents_visitor *visitor, struct slice stream,
                          struct slice bytes)
 {
     struct cold_piece piece;
-    if (taker->piece != NULL && cold_piece_get(bytes, &piece))
-        taker->piece(taker->arg, stream, &piece);
+    if (visitor->piece != NULL && cold_piece_get(bytes, &piece))
+        visitor->piece(visitor->arg, stream, &piece);
 }
 
-static void txn_unpack(const struct contents_visitor *taker, struct slice stream,
+static void txn_unpack(const struct contents_visitor *visitor, struct slice stream,
                        struct slice bytes)
 {
     struct txn txn;
-    taker->each(taker->arg, stream, bytes);
-    if (taker->piece == NULL || txn_decode(bytes, &txn) != 0) return;
-    if (txn.cold_kind == TXN_COLD_PIECE) piece_unpack(taker, stream, txn.cold);
+    visitor->each(visitor->arg, stream, bytes);
+    if (visitor->piece == NULL || txn_decode(bytes, &txn) != 0) return;
+    if (txn.cold_kind == TXN_COLD_PIECE) piece_unpack(visitor, stream, txn.cold);
     txn_free(&txn);
 }
 
@@ -30,16 +30,16 @@ static void txn_unpack(const struct contents_visitor *taker, struct slice stream
  * either internal to Raft or only partly written. */
 static void entry_unpack(void *arg, struct slice entry)
 {
-    const struct contents_visitor *taker = arg;
+    const struct contents_visitor *visitor = arg;
     struct entry_view view;
     struct slice txn, stream;
     if (entry_open(entry, &view) != 0) return;
     while (entry_next(&view, &txn))
-        if (txn_peek_stream(txn, &stream) == 0) txn_unpack(taker, stream, txn);
+        if (txn_peek_stream(txn, &stream) == 0) txn_unpack(visitor, stream, txn);
     entry_view_free(&view);
 }
 
-static int rows_unpack(struct run *run, const struct contents_visitor *taker)
+static int rows_unpack(struct run *run, const struct contents_visitor *visitor)
 {
     struct run_iter iter;
     struct slice stream, rest;
@@ -47,9 +47,9 @@ static int rows_unpack(struct run *run, const struct contents_visitor *taker)
     run_iter_open(&iter, run, (struct slice){NULL, 0}, false);
     for (; iter.valid && row_key_split(iter.row.key, &stream, &class, &rest);
          run_iter_next(&iter)) {
-        taker->each(taker->arg, stream, iter.row.key);
-        taker->each(taker->arg, stream, iter.row.value);
-        if (class == ROW_PIECE) piece_unpack(taker, stream, iter.row.value);
+        visitor->each(visitor->arg, stream, iter.row.key);
+        visitor->each(visitor->arg, stream, iter.row.value);
+        if (class == ROW_PIECE) piece_unpack(visitor, stream, iter.row.value);
     }
     int err = iter.valid ? ERR_CORRUPT : iter.err;
     run_iter_close(&iter);
@@ -58,7 +58,7 @@ static int rows_unpack(struct run *run, const struct contents_visitor *taker)
 
 /* Decode a run. `start` is the beginning of the decrypted content, and `bytes` its full length. */
 static int run_unpack(struct env *env, const char *path, const struct file_key *key,
-                      struct slice start, uint64_t bytes, const struct contents_visitor *taker)
+                      struct slice start, uint64_t bytes, const struct contents_visitor *visitor)
 {
     struct reader head = reader_of(start);
     if (!slice_equal(read_bytes(&head, 8), slice_str("parlyrun"))) return 0;
@@ -70,7 +70,7 @@ static int run_unpack(struct env *env, const char *path, const struct file_key *
     struct run *run;
     int err = run_open(env, cache, path, key, id, bytes, &damage, &run);
     if (err == 0) {
-        err = rows_unpack(run, taker);
+        err = rows_unpack(run, visitor);
         run_unref(run);
     }
     cache_leave(cache);
@@ -80,7 +80,7 @@ static int run_unpack(struct env *env, const char *path, const struct file_key *
 /* Decode an encrypted run. Runs can be huge, so only the header is decrypted here, and run_unpack
  * reads the rest block by block. */
 static int sealed_unpack(struct env *env, const char *path, const struct file_key *key,
-                         const struct contents_visitor *taker)
+                         const struct contents_visitor *visitor)
 {
     struct data_reader *reader;
     uint8_t start[RUN_HEAD_BYTES];
@@ -91,26 +91,26 @@ static int sealed_unpack(struct env *env, const char *path, const struct file_ke
     err = data_reader_size(reader, &bytes);
     if (err == 0) err = data_reader_read(reader, start, sizeof(start), 0, &got);
     data_reader_close(reader);
-    return err != 0 ? err : run_unpack(env, path, key, (struct slice){start, got}, bytes, taker);
+    return err != 0 ? err : run_unpack(env, path, key, (struct slice){start, got}, bytes, visitor);
 }
 
 int contents_unpack(struct env *env, const char *path, struct slice file,
                     const struct data_keys *keys, contents_cb *each, void *arg)
 {
-    return contents_take(env, path, file, keys,
-                         &(struct contents_visitor){.each = each, .arg = arg});
+    return contents_visit(env, path, file, keys,
+                          &(struct contents_visitor){.each = each, .arg = arg});
 }
 
-int contents_take(struct env *env, const char *path, struct slice file,
-                  const struct data_keys *keys, const struct contents_visitor *given)
+int contents_visit(struct env *env, const char *path, struct slice file,
+                   const struct data_keys *keys, const struct contents_visitor *given)
 {
-    struct contents_visitor taker = *given;
+    struct contents_visitor visitor = *given;
     struct file_key key;
-    int err = wal_entries(file, keys, entry_unpack, &taker);
+    int err = wal_entries(file, keys, entry_unpack, &visitor);
     if (err != ERR_NOT_FOUND) return err;
     err = file_key_open(keys, file, &key);
-    if (err == ERR_NOT_FOUND) return run_unpack(env, path, NULL, file, file.len, &taker);
-    return err != 0 ? err : sealed_unpack(env, path, &key, &taker);
+    if (err == ERR_NOT_FOUND) return run_unpack(env, path, NULL, file, file.len, &visitor);
+    return err != 0 ? err : sealed_unpack(env, path, &key, &visitor);
 }
 
 int contents_decrypt(const struct data_keys *keys, struct slice file, struct buf *out)

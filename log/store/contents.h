@@ -18,15 +18,15 @@ typedef void contents_cb(void *arg, struct slice stream, struct slice bytes);
 MUST_CHECK int contents_unpack(struct env *env, const char *path, struct slice file,
                                const struct data_keys *keys, contents_cb *each, void *arg);
 
-/* Callbacks for contents_take, which is like contents_unpack but also reports cold history. It
+/* Callbacks for contents_visit, which is like contents_unpack but also reports cold history. It
  * calls `piece` (optional) for every piece whose encryption key is in the file. */
 struct contents_visitor {
     contents_cb *each;
     void *arg;
     void (*piece)(void *arg, struct slice stream, const struct cold_piece *piece);
 };
-MUST_CHECK int contents_take(struct env *env, const char *path, struct slice file,
-                             const struct data_keys *keys, const struct contents_visitor *taker);
+MUST_CHECK int contents_visit(struct env *env, const char *path, struct slice file,
+                              const struct data_keys *keys, const struct contents_visitor *visitor);
 
 /* Append the decrypted bytes of any of a node's files to `out`. An unencrypted file is copied. A
  * run yields the equivalent unencrypted run, and a WAL file keeps its layout. Torn and damaged

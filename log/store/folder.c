@@ -10,7 +10,7 @@
 
 struct names {
     char (*list)[64];
-    unsigned count, room;
+    unsigned count, capacity;
 };
 
 static void name_note(void *arg, const char *name)
@@ -18,19 +18,20 @@ static void name_note(void *arg, const char *name)
     struct names *names = arg;
     size_t len = strlen(name);
     if (len >= sizeof(names->list[0])) return; /* Too long to be one of the store's files. */
-    if (names->count == names->room) {
-        names->room = names->room == 0 ? 16 : names->room * 2;
-        names->list = mem_resize(names->list, names->room * sizeof(names->list[0]));
+    if (names->count == names->capacity) {
+        names->capacity = names->capacity == 0 ? 16 : names->capacity * 2;
+        names->list = mem_resize(names->list, names->capacity * sizeof(names->list[0]));
     }
     memcpy(names->list[names->count++], name, len + 1);
 }
 
-/* Return whether `name` is a numbered store file: the prefix `front`, 16 hex digits, then `end`. */
-static bool is_numbered(const char *name, const char *front, const char *end, uint64_t *number)
+/* Return whether `name` is a numbered store file: the prefix `prefix`, 16 hex digits, then `end`.
+ */
+static bool is_numbered(const char *name, const char *prefix, const char *end, uint64_t *number)
 {
     static const char digits[] = "0123456789abcdef";
-    size_t len = strlen(front), digits_count = strlen(name) < len ? 0 : strspn(name + len, digits);
-    if (strlen(name) != len + 16 + strlen(end) || strncmp(name, front, len) != 0) return false;
+    size_t len = strlen(prefix), digits_count = strlen(name) < len ? 0 : strspn(name + len, digits);
+    if (strlen(name) != len + 16 + strlen(end) || strncmp(name, prefix, len) != 0) return false;
     if (digits_count != 16 || strcmp(name + len + 16, end) != 0) return false;
     *number = strtoull(name + len, NULL, 16);
     return true;

@@ -40,8 +40,8 @@ static int listed_open(struct source *source, const struct manifest_run *named, 
     return err;
 }
 
-static int runs_look(struct source *source, const struct manifest *manifest,
-                     struct store_inspect *look, char *why, size_t why_bytes)
+static int runs_verify(struct source *source, const struct manifest *manifest,
+                       struct store_inspect *result, char *why, size_t why_bytes)
 {
     struct store_budget budget = {.limit_bytes = CACHE_BYTES};
     int err = 0;
@@ -50,14 +50,14 @@ static int runs_look(struct source *source, const struct manifest *manifest,
         struct run *run;
         err = listed_open(source, &manifest->runs[i], true, &run, why, why_bytes);
         if (err != 0) break;
-        look->rows_count += run_facts(run)->rows_count;
+        result->rows_count += run_facts(run)->rows_count;
         run_unref(run);
     }
     cache_leave(source->cache);
     return err;
 }
 
-static int manifest_look(struct env *env, const char *dir, struct manifest *out, char *why,
+static int manifest_load(struct env *env, const char *dir, struct manifest *out, char *why,
                          size_t why_bytes)
 {
     int err = manifest_read(env, dir, out);
@@ -70,7 +70,7 @@ int store_check_keys(struct env *env, const char *dir, const struct data_keys *k
 {
     char path[STORE_PATH_BYTES_MAX];
     struct manifest manifest;
-    int err = manifest_look(env, dir, &manifest, why, why_bytes);
+    int err = manifest_load(env, dir, &manifest, why, why_bytes);
     if (err != 0) return err_passes(err) ? err : 0;
     for (unsigned i = 0; i < manifest.runs_count && err == 0; i++) {
         run_path(path, dir, manifest.runs[i].number);
@@ -84,20 +84,20 @@ int store_inspect(struct env *env, const char *dir, const struct data_keys *keys
                   struct store_inspect *out, char *why, size_t why_bytes)
 {
     struct manifest manifest;
-    int err = manifest_look(env, dir, &manifest, why, why_bytes);
+    int err = manifest_load(env, dir, &manifest, why, why_bytes);
     if (err != 0) return err;
-    struct store_inspect look = {.owner = manifest.owner,
-                                 .index = manifest.facts.index,
-                                 .term = manifest.facts.term,
-                                 .time_ms = manifest.facts.time_ms,
-                                 .wal_from = manifest.facts.wal_from,
-                                 .runs_count = manifest.runs_count};
+    struct store_inspect result = {.owner = manifest.owner,
+                                   .index = manifest.facts.index,
+                                   .term = manifest.facts.term,
+                                   .time_ms = manifest.facts.time_ms,
+                                   .wal_from = manifest.facts.wal_from,
+                                   .runs_count = manifest.runs_count};
     for (unsigned i = 0; i < manifest.runs_count; i++)
-        look.runs_bytes += manifest.runs[i].bytes;
+        result.runs_bytes += manifest.runs[i].bytes;
     struct source source = {.env = env, .dir = dir, .keys = keys};
-    if (verify) err = runs_look(&source, &manifest, &look, why, why_bytes);
+    if (verify) err = runs_verify(&source, &manifest, &result, why, why_bytes);
     manifest_free(&manifest);
-    if (err == 0) *out = look;
+    if (err == 0) *out = result;
     return err;
 }
 
@@ -105,7 +105,7 @@ int store_inspect(struct env *env, const char *dir, const struct data_keys *keys
 
 /* Pass a row to the matching callback, unless it is obsolete. A stream's head row sorts first, and
  * is saved in *head to decide which of the following rows are obsolete. */
-static int row_give(const struct row *row, struct stream_head *head, const struct store_rows *rows)
+static int row_visit(const struct row *row, struct stream_head *head, const struct store_rows *rows)
 {
     struct slice stream, rest;
     enum row_class class;
@@ -131,8 +131,8 @@ static int row_give(const struct row *row, struct stream_head *head, const struc
     return wanted ? 0 : ERR_CANCELED;
 }
 
-static int rows_give(struct run *const runs[], unsigned count, struct slice only,
-                     const struct store_rows *rows)
+static int rows_visit(struct run *const runs[], unsigned count, struct slice only,
+                      const struct store_rows *rows)
 {
     struct merge merge;
     struct stream_head head = {.first = 0};
@@ -147,7 +147,7 @@ static int rows_give(struct run *const runs[], unsigned count, struct slice only
         merge_add_run(&merge, runs[i], false);
     merge_seek(&merge, row_key_bytes(&begins));
     while (err == 0 && merge.valid && slice_begins(merge.row.key, row_key_bytes(&begins))) {
-        err = row_give(&merge.row, &head, rows);
+        err = row_visit(&merge.row, &head, rows);
         merge_next(&merge);
     }
     if (err == 0) err = merge.err;
@@ -162,7 +162,7 @@ int store_inspect_rows(struct env *env, const char *dir, const struct data_keys 
     struct store_budget budget = {.limit_bytes = CACHE_BYTES};
     struct manifest manifest;
     unsigned count = 0;
-    int err = manifest_look(env, dir, &manifest, why, why_bytes);
+    int err = manifest_load(env, dir, &manifest, why, why_bytes);
     if (err != 0) return err;
     struct source source = {.env = env, .dir = dir, .keys = keys, .cache = cache_join(&budget)};
     struct run **runs = mem_zero((manifest.runs_count + 1) * sizeof(runs[0]));
@@ -171,7 +171,7 @@ int store_inspect_rows(struct env *env, const char *dir, const struct data_keys 
         count += err == 0;
     }
     if (err == 0) {
-        err = rows_give(runs, count, only, rows);
+        err = rows_visit(runs, count, only, rows);
         if (err != 0) snprintf(why, why_bytes, "%s: %s", dir, err_text(err));
     }
     while (count > 0)

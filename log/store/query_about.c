@@ -30,7 +30,7 @@ static bool about_from(const struct store_query *ask, seq_t ref, struct row_key 
 }
 
 /* Return the key prefix that all cross-reference rows of one record share. */
-static struct slice about_front(const struct row_key *from)
+static struct slice about_prefix(const struct row_key *from)
 {
     return (struct slice){from->bytes, from->len - sizeof(seq_t)};
 }
@@ -41,7 +41,7 @@ struct latest {
     unsigned count;
 };
 
-static void ref_give(struct store_query *ask, const struct ref_view *ref)
+static void ref_emit(struct store_query *ask, const struct ref_view *ref)
 {
     struct buf bytes = {0};
     ref_encode(ref, &bytes);
@@ -62,13 +62,13 @@ static bool latest_note(struct latest *latest, const struct ref_view *ref)
 }
 
 /* Add one record's dependents to the result. `merge` must be positioned at the first row to read,
- * and `front` is the rows' key prefix. *passed is incremented for each row scanned. */
-static int about_give(const struct reading *reading, struct merge *merge, struct slice front,
+ * and `prefix` is the rows' key prefix. *passed is incremented for each row scanned. */
+static int about_emit(const struct reading *reading, struct merge *merge, struct slice prefix,
                       struct store_query *ask, unsigned *passed)
 {
     struct latest latest;
     latest.count = 0;
-    for (; !ask->more && merge->valid && slice_begins(merge->row.key, front); merge_next(merge)) {
+    for (; !ask->more && merge->valid && slice_begins(merge->row.key, prefix); merge_next(merge)) {
         struct xref_row xref;
         if (++*passed > reading->pace && !reading->wait) return ERR_BUSY;
         if (!xref_row_get(merge->row.value, &xref)) return ERR_CORRUPT;
@@ -78,21 +78,21 @@ static int about_give(const struct reading *reading, struct merge *merge, struct
                                .count = xref.count,
                                .time_ms = xref.time_ms};
         if (!ask->latest_only || ref.count != 0)
-            ref_give(ask, &ref);
+            ref_emit(ask, &ref);
         else if (ask->to == 0 || ref.seq <= ask->to)
             ask->more = !latest_note(&latest, &ref);
         if (ask->latest_only && *passed > QUERY_ABOUT_SCAN_MAX) ask->more = true;
     }
     for (unsigned i = 0; i < latest.count && !ask->more; i++)
-        ref_give(ask, &latest.refs[i]);
+        ref_emit(ask, &latest.refs[i]);
     return 0;
 }
 
-/* Advance `merge` to the key `from`. `stands` is false on the first call, which needs a full
+/* Advance `merge` to the key `from`. `positioned` is false on the first call, which needs a full
  * seek. */
-static void merge_forward(struct merge *merge, struct slice from, bool stands)
+static void merge_forward(struct merge *merge, struct slice from, bool positioned)
 {
-    if (!stands)
+    if (!positioned)
         merge_seek(merge, from);
     else if (merge->valid && slice_compare(merge->row.key, from) < 0)
         merge_skip(merge, from);
@@ -104,16 +104,16 @@ int query_about(struct reading *reading, struct store_query *ask)
     struct row_key from;
     struct merge merge;
     unsigned passed = 0;
-    bool stands = false;
+    bool positioned = false;
     int err = reading_merge(reading, ask->stream, &merge);
     if (err != 0) return err;
     for (size_t i = 0; i < ask->picks.len && err == 0 && !ask->more; i += sizeof(seq_t)) {
         seq_t ref = get_u64(at + i);
         if (ref < ask->head.first || !about_from(ask, ref, &from)) continue;
-        merge_forward(&merge, row_key_bytes(&from), stands);
-        stands = true;
+        merge_forward(&merge, row_key_bytes(&from), positioned);
+        positioned = true;
         passed++;
-        err = about_give(reading, &merge, about_front(&from), ask, &passed);
+        err = about_emit(reading, &merge, about_prefix(&from), ask, &passed);
         if (!reading->wait && passed > reading->pace) err = ERR_BUSY;
     }
     if (merge.err != 0) err = merge.err;
@@ -279,7 +279,7 @@ static bool about_copy(const struct memtable *active, const struct store_query *
         if (!about_from(ask, get_u64(at + i), &from)) continue;
         for (memtable_seek(active, row_key_bytes(&from), &iter);
              found <= limit && memtable_row(&iter, &row) &&
-             slice_begins(row.key, about_front(&from));
+             slice_begins(row.key, about_prefix(&from));
              memtable_step(&iter)) {
             (void)memtable_put(copy, &row, NULL);
             if (++found > pace) return false;

@@ -251,7 +251,7 @@ static int record_late(struct reading *reading, const struct store_query *ask, s
     struct row_key key;
     struct row row;
     struct record_view record;
-    if (cold_has(&ask->head, seq)) return cold_late(reading, ask, seq);
+    if (cold_has(&ask->head, seq)) return cold_is_at_or_after(reading, ask, seq);
     row_key_record(&key, ask->stream, seq);
     int found = reading_get(reading, row_key_bytes(&key), &row);
     if (found < 0) return found;

@@ -17,7 +17,7 @@ static int footer_take(struct run_stream *stream, struct slice frame)
 
 /* Pass a frame's rows to stream->each. The frame's checksum has been verified, so if it does not
  * decode as a block of rows, it is another kind of block and is skipped. */
-static int rows_give(const struct run_stream *stream, struct slice frame)
+static int rows_visit(const struct run_stream *stream, struct slice frame)
 {
     struct run_place place = {stream->id, stream->offset, RUN_BLOCK_ROWS};
     struct rows_reader rows;
@@ -57,7 +57,7 @@ static int part_check(struct run_stream *stream, struct slice at, size_t *checke
     if (!run_frame_whole(frame, stream->id, stream->offset)) return ERR_CORRUPT;
     *checked = bytes;
     if (stream->offset + bytes == tail) return footer_take(stream, frame);
-    return stream->each != NULL ? rows_give(stream, frame) : 0;
+    return stream->each != NULL ? rows_visit(stream, frame) : 0;
 }
 
 int run_stream_put(struct run_stream *stream, struct slice bytes)

@@ -20,7 +20,7 @@ enum {
     SALT_AT = 16,
     SALT_BYTES = 32,
     /* The offset of the key check value, which distinguishes a wrong key from corruption. */
-    MARK_AT = 48,
+    KEY_CHECK_AT = 48,
     SUM_AT = 56,
     /* Sync after this many bytes, so that one huge sync cannot stall a node on the same disk. */
     SYNC_BYTES = 8 * 1024 * 1024,
@@ -147,7 +147,7 @@ static void head_fill(struct env *env, const struct sealed_key *key, struct seal
     put_u32(head + 12, key->given ? CIPHER_AES_256_GCM : CIPHER_NONE);
     for (unsigned i = 0; i < SALT_BYTES; i += 8)
         put_u64(head + SALT_AT + i, env_random(env));
-    put_u64(head + MARK_AT, key->given ? seal_keys(seal, key->bytes) : 0);
+    put_u64(head + KEY_CHECK_AT, key->given ? seal_keys(seal, key->bytes) : 0);
     put_u64(head + SUM_AT, hash64((struct slice){head, SUM_AT}));
 }
 
@@ -234,7 +234,7 @@ static int head_check(struct seal *seal, const struct sealed_key *key)
     uint32_t cipher = get_u32(head + 12);
     if (get_u32(head + 8) != VERSION || cipher > CIPHER_AES_256_GCM) return ERR_VERSION;
     if (key->given != (cipher != CIPHER_NONE)) return ERR_PERM;
-    uint64_t mark = get_u64(head + MARK_AT);
+    uint64_t mark = get_u64(head + KEY_CHECK_AT);
     if (!key->given || seal_keys(seal, key->bytes) == mark) return 0;
     return key->has_older && seal_keys(seal, key->older) == mark ? 0 : ERR_PERM;
 }

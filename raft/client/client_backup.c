@@ -10,18 +10,18 @@
 
 /* ---- a partition's current index ---- */
 
-struct pointing {
+struct point_request {
     struct client_changed changed;
     struct client_point *req;
 };
 
-static void pointed(struct client_changed *changed, int err)
+static void point_done(struct client_changed *changed, int err)
 {
-    struct pointing *pointing = CONTAINER_OF(changed, struct pointing, changed);
-    struct client_point *req = pointing->req;
+    struct point_request *point_request = CONTAINER_OF(changed, struct point_request, changed);
+    struct client_point *req = point_request->req;
     if (err == 0) req->index = changed->index;
     buf_free(&changed->streams);
-    free(pointing);
+    free(point_request);
     req->done(req, err);
 }
 
@@ -29,12 +29,12 @@ static void pointed(struct client_changed *changed, int err)
  * INT64_MAX ensures that the node scans no streams. */
 void client_point(struct client *client, struct client_point *req)
 {
-    struct pointing *pointing = mem_zero(sizeof(*pointing));
-    pointing->req = req;
-    pointing->changed = (struct client_changed){
-        .part = req->part, .since = INT64_MAX, .limit_count = 1, .done = pointed};
-    req->impl = pointing;
-    client_changed(client, &pointing->changed);
+    struct point_request *point_request = mem_zero(sizeof(*point_request));
+    point_request->req = req;
+    point_request->changed = (struct client_changed){
+        .part = req->part, .since = INT64_MAX, .limit_count = 1, .done = point_done};
+    req->impl = point_request;
+    client_changed(client, &point_request->changed);
 }
 
 /* ---- rows ---- */

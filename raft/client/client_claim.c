@@ -96,7 +96,7 @@ static void claim_encode(const struct claim *claim, bool release, struct buf *ou
     wire_claim_encode(&m, out);
 }
 
-static void say_claim(const struct claim *claim, struct client *client, bool release)
+static void send_claim(const struct claim *claim, struct client *client, bool release)
 {
     struct client_node *node = client->closing ? NULL : claim_node(claim, client);
     if (node == NULL) return;
@@ -200,14 +200,14 @@ void client_claim(struct client *client, struct slice stream, struct slice key,
     struct claim *claim = claim_find(client->claims, stream, key);
     if (claim == NULL) claim = claim_add(client, stream, key);
     buf_keep(&claim->payload, payload);
-    say_claim(claim, client, false);
+    send_claim(claim, client, false);
 }
 
 void client_release(struct client *client, struct slice stream, struct slice key)
 {
     struct claim *claim = claim_find(client->claims, stream, key);
     if (claim == NULL) return;
-    say_claim(claim, client, true);
+    send_claim(claim, client, true);
     claim_free(client->claims, claim);
 }
 

@@ -2,12 +2,12 @@
  * restored.h.
  *
  * During the hold, route_node returns NULL, so all requests and subscriptions wait as if there were
- * no leader. The client sends only one query, every ASK_MS, to check for the RESTORE_DONE
+ * no leader. The client sends only one query, every POLL_MS, to check for the RESTORE_DONE
  * attribute. */
 #include "raft/client/client_impl.h"
 #include "raft/client/restored.h"
 
-enum { ASK_MS = 250 };
+enum { POLL_MS = 250 };
 
 /* End the hold. Forgetting all leaders restarts leader discovery, which sends each partition's
  * waiting requests once its leader is found. */
@@ -31,10 +31,10 @@ static void hold_answered(struct client_query *query, int err)
         return;
     }
     if (err == ERR_REJECTED || err == ERR_NO_STREAM) client->hold.pending = true;
-    env_timer_start(client->env, &client->hold.timer, ASK_MS);
+    env_timer_start(client->env, &client->hold.timer, POLL_MS);
 }
 
-static void hold_ask(struct env_timer *timer)
+static void hold_poll(struct env_timer *timer)
 {
     struct client *client = CONTAINER_OF(timer, struct client, hold.timer);
     uint8_t cluster[8];
@@ -64,7 +64,7 @@ bool client_restore_pending(const struct client *client)
 void hold_mapped(struct client *client)
 {
     client->hold.on = client->hold.wanted && client_epoch(client) != 1;
-    env_timer_init(&client->hold.timer, hold_ask);
+    env_timer_init(&client->hold.timer, hold_poll);
     if (client->hold.on && !client->closing) env_timer_start(client->env, &client->hold.timer, 0);
 }
 

@@ -14,14 +14,14 @@
 struct resizing {
     struct client *client;
     struct client_resize *req;
-    struct asked {
+    struct status_request {
         struct client_status status;
         struct resizing *resizing;
-        json_t *said; /* The node's status response (owned), or NULL. */
-    } asked[ROLL_MAX];
+        json_t *response; /* The node's status response (owned), or NULL. */
+    } asked[STATUS_POLL_MAX];
     unsigned pending_count;
     uint64_t version; /* The map version when the poll began. */
-    struct roll roll;
+    struct status_poll polled;
     struct resize_step step;
     struct client_form form;
     struct client_txn txn;
@@ -29,8 +29,8 @@ struct resizing {
 
 static void end(struct resizing *r, int err)
 {
-    for (unsigned i = 0; i < r->roll.count; i++)
-        json_decref(r->asked[i].said);
+    for (unsigned i = 0; i < r->polled.count; i++)
+        json_decref(r->asked[i].response);
     r->req->done(r->req, err, r->step.why);
     free(r);
 }
@@ -43,7 +43,7 @@ static struct client_node *node_at(struct client *client, const struct env_addre
 
 /* ---- performing the chosen step ---- */
 
-static void form_told(struct client_form *form, int err, struct slice text)
+static void form_done(struct client_form *form, int err, struct slice text)
 {
     struct resizing *r = CONTAINER_OF(form, struct resizing, form);
     if (text.len == 0) text = slice_str(err_text(err));
@@ -55,7 +55,7 @@ static void form_told(struct client_form *form, int err, struct slice text)
     end(r, err == 0 ? 0 : ERR_BUSY);
 }
 
-static void txn_told(struct client_txn *txn, int err, const struct outcome *outcome,
+static void txn_done(struct client_txn *txn, int err, const struct outcome *outcome,
                      uint32_t after_ms)
 {
     struct resizing *r = CONTAINER_OF(txn, struct resizing, txn);
@@ -75,13 +75,13 @@ static void step_take(struct resizing *r)
 {
     struct buf text = {0};
     uint32_t deadline_ms = r->req->deadline_ms;
-    if (r->step.act == RESIZE_PUT_MAP) r->roll.map.version++;
-    identity_put_map(&r->roll.map, &text);
+    if (r->step.act == RESIZE_PUT_MAP) r->polled.map.version++;
+    identity_put_map(&r->polled.map, &text);
     if (r->step.act == RESIZE_PUT_MAP) {
-        r->txn = (struct client_txn){.deadline_ms = deadline_ms, .done = txn_told};
-        client_map_put(r->client, buf_bytes(&text), r->roll.map.version, &r->txn);
+        r->txn = (struct client_txn){.deadline_ms = deadline_ms, .done = txn_done};
+        client_map_put(r->client, buf_bytes(&text), r->polled.map.version, &r->txn);
     } else {
-        r->form = (struct client_form){.done = form_told};
+        r->form = (struct client_form){.done = form_done};
         client_ask(r->client, WIRE_FORM, node_at(r->client, &r->req->at[r->step.to]),
                    buf_bytes(&text), deadline_ms, &r->form, &r->form.impl);
     }
@@ -90,36 +90,36 @@ static void step_take(struct resizing *r)
 
 /* ---- the status poll ---- */
 
-static void all_told(struct resizing *r)
+static void poll_done(struct resizing *r)
 {
-    int err = roll_read_map(&r->roll, client_cluster(r->client), r->step.why);
+    int err = status_poll_read_map(&r->polled, client_cluster(r->client), r->step.why);
     if (r->client->closing) err = ERR_CANCELED;
-    if (err == 0 && r->roll.map.version != r->version) {
+    if (err == 0 && r->polled.map.version != r->version) {
         snprintf(r->step.why, sizeof(r->step.why), "the cluster map is being changed");
         err = ERR_BUSY;
     }
-    if (err == 0) err = resize_decide(&r->roll, r->req, &r->step);
+    if (err == 0) err = resize_decide(&r->polled, r->req, &r->step);
     if (err != 0 || r->req->dry || r->step.act == RESIZE_WAIT)
         end(r, err);
     else
         step_take(r);
 }
 
-static void node_told(struct client_status *status, int err, struct slice text)
+static void status_done(struct client_status *status, int err, struct slice text)
 {
-    struct asked *asked = CONTAINER_OF(status, struct asked, status);
+    struct status_request *asked = CONTAINER_OF(status, struct status_request, status);
     struct resizing *r = asked->resizing;
-    if (err == 0) asked->said = json_loadb(text.data, text.len, 0, NULL);
-    r->roll.said[asked - r->asked] = asked->said;
-    r->roll.errs[asked - r->asked] = err;
-    if (--r->pending_count == 0) all_told(r);
+    if (err == 0) asked->response = json_loadb(text.data, text.len, 0, NULL);
+    r->polled.response[asked - r->asked] = asked->response;
+    r->polled.errs[asked - r->asked] = err;
+    if (--r->pending_count == 0) poll_done(r);
 }
 
 static void node_ask(struct resizing *r, const struct env_address *address)
 {
-    CHECK(r->roll.count < ROLL_MAX);
-    struct asked *asked = &r->asked[r->roll.count++];
-    *asked = (struct asked){.status = {.done = node_told}, .resizing = r};
+    CHECK(r->polled.count < STATUS_POLL_MAX);
+    struct status_request *asked = &r->asked[r->polled.count++];
+    *asked = (struct status_request){.status = {.done = status_done}, .resizing = r};
     r->pending_count++;
     client_ask(r->client, WIRE_STATUS, node_at(r->client, address), (struct slice){NULL, 0},
                r->req->deadline_ms, &asked->status, &asked->status.impl);

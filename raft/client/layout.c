@@ -12,11 +12,12 @@
 
 enum { REPLICAS_MIN = 3 }; /* The fewest replicas that tolerate a failure. */
 
-PRINTF_LIKE(3, 4) static int refuse(char why[ROLL_WHY_BYTES], int err, const char *format, ...)
+PRINTF_LIKE(3, 4)
+static int refuse(char why[STATUS_POLL_WHY_BYTES], int err, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    vsnprintf(why, ROLL_WHY_BYTES, format, args);
+    vsnprintf(why, STATUS_POLL_WHY_BYTES, format, args);
     va_end(args);
     return err;
 }
@@ -102,7 +103,7 @@ void layout_read(const struct identity *map, const char *const zones[], struct s
 }
 
 static int machines_check(const struct identity *map, const struct spread *spread,
-                          char why[ROLL_WHY_BYTES])
+                          char why[STATUS_POLL_WHY_BYTES])
 {
     unsigned count = machines_count(spread, true);
     unsigned wanted = map->replicas_count > REPLICAS_MIN ? map->replicas_count : REPLICAS_MIN;
@@ -116,7 +117,7 @@ static int machines_check(const struct identity *map, const struct spread *sprea
 
 /* Require the operator to choose a replica count if forming node groups would reduce redundancy.
  * Groups have a fixed size, so partitions can no longer be replicated to all nodes. */
-static int group_size_check(const struct identity *map, char why[ROLL_WHY_BYTES])
+static int group_size_check(const struct identity *map, char why[STATUS_POLL_WHY_BYTES])
 {
     unsigned staying_count = 0;
     for (unsigned i = 0; i < map->placement.parts[0].count; i++)
@@ -129,7 +130,7 @@ static int group_size_check(const struct identity *map, char why[ROLL_WHY_BYTES]
 }
 
 int layout_plan(const struct identity *map, struct spread *spread, uint32_t generation,
-                struct placement *to, bool *differs, char why[ROLL_WHY_BYTES])
+                struct placement *to, bool *differs, char why[STATUS_POLL_WHY_BYTES])
 {
     CHECK(spread->nodes_count == map->nodes_count);
     int err = machines_check(map, spread, why);
@@ -160,7 +161,7 @@ void layout_write(struct identity *map, const struct spread *spread, const struc
 
 /* ---- a new cluster ---- */
 
-static int level_check(const struct identity *map, bool needs_rows, char why[ROLL_WHY_BYTES])
+static int level_check(const struct identity *map, bool needs_rows, char why[STATUS_POLL_WHY_BYTES])
 {
     unsigned level = needs_rows ? LEVEL_PLACE : LEVEL_FIRST;
     if (identity_exceeds_legacy_limits(map)) level = LEVEL_SCALE;
@@ -184,7 +185,7 @@ static void holder_add(struct identity *map, uint8_t holder)
 }
 
 int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t holder,
-                       char why[ROLL_WHY_BYTES])
+                       char why[STATUS_POLL_WHY_BYTES])
 {
     struct {
         struct spread spread;

@@ -26,7 +26,7 @@ void layout_read(const struct identity *map, const char *const zones[], struct s
  * is set to whether the plan changes anything. Returns ERR_INVAL if no plan is possible with these
  * nodes, and ERR_TOO_BIG if an earlier change must finish first. */
 MUST_CHECK int layout_plan(const struct identity *map, struct spread *spread, uint32_t generation,
-                           struct placement *to, bool *differs, char why[ROLL_WHY_BYTES]);
+                           struct placement *to, bool *differs, char why[STATUS_POLL_WHY_BYTES]);
 
 /* Write the node groups and the placement from layout_plan into the map. */
 void layout_write(struct identity *map, const struct spread *spread, const struct placement *rows);
@@ -36,7 +36,7 @@ void layout_write(struct identity *map, const struct spread *spread, const struc
  * of the node that starts with all the data, as after a restore, or 0 if there is none. Returns
  * ERR_INVAL if no plan is possible, and ERR_LEVEL if the map's cluster level is too low. */
 MUST_CHECK int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t holder,
-                                  char why[ROLL_WHY_BYTES]);
+                                  char why[STATUS_POLL_WHY_BYTES]);
 
 /* Check whether moving node `number` to `host` would put two replicas of a partition on one
  * machine. Returns the number of the conflicting node, or 0. */

@@ -16,7 +16,7 @@
  * ones. SHARED_PARTITION is negative, to keep nodes with the same data together. */
 static const int64_t SAME_MACHINE = 1LL << 40, SAME_ZONE = 1LL << 20, SHARED_PARTITION = -1;
 
-struct forming {
+struct group_plan {
     struct spread *spread;
     unsigned size;            /* The number of nodes per group. */
     uint8_t order[NODES_MAX]; /* The indexes of the usable nodes, as sorted by order_find. */
@@ -41,7 +41,7 @@ static const char *machine_zone(const struct spread *spread, unsigned i)
     return "";
 }
 
-static void domains_find(struct forming *f)
+static void domains_find(struct group_plan *f)
 {
     const char *names[NODES_MAX];
     for (unsigned i = 0; i < f->spread->nodes_count; i++) {
@@ -56,7 +56,7 @@ static void domains_find(struct forming *f)
     }
 }
 
-static void costs_find(struct forming *f, const struct placement *from)
+static void costs_find(struct group_plan *f, const struct placement *from)
 {
     const struct spread *spread = f->spread;
     for (unsigned p = 0; p < spread->parts_count; p++) {
@@ -74,7 +74,7 @@ static void costs_find(struct forming *f, const struct placement *from)
 
 /* Sort the usable nodes: members of intact groups first, then nodes with data, and spares last, so
  * that spares remain unused. */
-static void order_find(struct forming *f, const struct placement *from)
+static void order_find(struct group_plan *f, const struct placement *from)
 {
     const struct spread *spread = f->spread;
     unsigned ranks[NODES_MAX] = {0};
@@ -98,7 +98,7 @@ static void order_find(struct forming *f, const struct placement *from)
 
 /* Choose nodes for `groups_count` groups, such that no group needs more than `per_zone` nodes from
  * one zone. Returns false if there are not enough suitable nodes. */
-static bool members_choose(struct forming *f, unsigned groups_count, unsigned per_zone)
+static bool members_choose(struct group_plan *f, unsigned groups_count, unsigned per_zone)
 {
     unsigned on_machine[NODES_MAX] = {0}, in_zone[NODES_MAX] = {0};
     unsigned missing = groups_count * f->size;
@@ -116,7 +116,7 @@ static bool members_choose(struct forming *f, unsigned groups_count, unsigned pe
 
 /* Choose the nodes that will be in groups, and return the number of groups. Spreading each group
  * over zones takes priority over using more nodes, as it does when placing individual replicas. */
-static unsigned members_find(struct forming *f)
+static unsigned members_find(struct group_plan *f)
 {
     unsigned per_zone = 1, count = f->usable_count / f->size;
     while (!members_choose(f, 1, per_zone)) {
@@ -131,34 +131,34 @@ static unsigned members_find(struct forming *f)
 
 /* ---- assigning members to groups ---- */
 
-static void members_seat(struct forming *f, unsigned groups_count)
+static void members_assign(struct group_plan *f, unsigned groups_count)
 {
     struct spread_node *nodes = f->spread->nodes;
-    uint8_t free_seats[UINT8_MAX + 1] = {0}, groups[NODES_MAX] = {0};
+    uint8_t free_slots[UINT8_MAX + 1] = {0}, groups[NODES_MAX] = {0};
     bool exists[UINT8_MAX + 1] = {false};
     for (unsigned at = 0; at < f->usable_count; at++) {
         unsigned i = f->order[at], old = nodes[i].group;
         if (!f->members[i] || old == 0) continue;
         if (!exists[old] && groups_count > 0) {
             exists[old] = true;
-            free_seats[old] = (uint8_t)f->size;
+            free_slots[old] = (uint8_t)f->size;
             groups_count--;
         }
-        if (free_seats[old] == 0) continue;
-        free_seats[old]--;
+        if (free_slots[old] == 0) continue;
+        free_slots[old]--;
         groups[i] = (uint8_t)old;
     }
     for (unsigned group = 1; groups_count > 0; group++) {
         if (exists[group]) continue;
-        free_seats[group] = (uint8_t)f->size;
+        free_slots[group] = (uint8_t)f->size;
         groups_count--;
     }
     for (unsigned at = 0, group = 1; at < f->usable_count; at++) {
         unsigned i = f->order[at];
         if (!f->members[i] || groups[i] != 0) continue;
-        while (free_seats[group] == 0)
+        while (free_slots[group] == 0)
             group++;
-        free_seats[group]--;
+        free_slots[group]--;
         groups[i] = (uint8_t)group;
     }
     for (unsigned i = 0; i < f->spread->nodes_count; i++)
@@ -166,7 +166,7 @@ static void members_seat(struct forming *f, unsigned groups_count)
 }
 
 /* Return the added cost if node `in` replaces node `out` in its group. */
-static int64_t seat_cost(const struct forming *f, unsigned out, unsigned in)
+static int64_t replacement_cost(const struct group_plan *f, unsigned out, unsigned in)
 {
     const struct spread_node *nodes = f->spread->nodes;
     int64_t cost = 0;
@@ -178,7 +178,7 @@ static int64_t seat_cost(const struct forming *f, unsigned out, unsigned in)
 
 /* Swap the pair of nodes that lowers the total cost the most. Returns false if no swap lowers
  * it. */
-static bool swap_best(struct forming *f)
+static bool swap_best(struct group_plan *f)
 {
     struct spread_node *nodes = f->spread->nodes;
     int64_t best = 0;
@@ -187,7 +187,7 @@ static bool swap_best(struct forming *f)
         for (unsigned b = a + 1; b < f->usable_count; b++) {
             unsigned i = f->order[a], k = f->order[b];
             if (nodes[i].group == nodes[k].group) continue;
-            int64_t cost = seat_cost(f, i, k) + seat_cost(f, k, i);
+            int64_t cost = replacement_cost(f, i, k) + replacement_cost(f, k, i);
             if (cost >= best) continue;
             best = cost;
             first = i;
@@ -201,13 +201,13 @@ static bool swap_best(struct forming *f)
 
 void node_groups_form(struct spread *spread, const struct placement *from)
 {
-    struct forming *f = mem_zero(sizeof(*f));
+    struct group_plan *f = mem_zero(sizeof(*f));
     f->spread = spread;
     f->size = spread->replicas_count;
     domains_find(f);
     costs_find(f, from);
     order_find(f, from);
-    members_seat(f, members_find(f));
+    members_assign(f, members_find(f));
     while (swap_best(f))
         continue; /* Each swap lowers the total cost, so this ends. */
     free(f);

@@ -52,7 +52,7 @@ static int nodes_mark(struct identity *map, const struct client_resize *req,
 static bool replicas_are_leaving(const struct identity *map)
 {
     for (unsigned p = 0; p < map->parts_count; p++)
-        if (replicas_move(&map->placement.parts[p])) return true;
+        if (replicas_any_leaving(&map->placement.parts[p])) return true;
     return false;
 }
 
@@ -82,10 +82,10 @@ static int regions_note(struct identity *map, const struct resize_regions *regio
 }
 
 /* Apply the request to roll->map. Sets *fresh unless this change has already been started. */
-static int request_apply(struct roll *roll, struct client_resize *req, struct resize_step *step,
-                         bool *fresh)
+static int request_apply(struct status_poll *polled, struct client_resize *req,
+                         struct resize_step *step, bool *fresh)
 {
-    struct identity *map = &roll->map;
+    struct identity *map = &polled->map;
     for (unsigned i = 0; i < map->nodes_count && req->kind != RESIZE_REMOVE; i++) {
         unsigned number = map->nodes[i].number;
         if (map->nodes[i].leaving)
@@ -96,7 +96,7 @@ static int request_apply(struct roll *roll, struct client_resize *req, struct re
     }
     switch (req->kind) {
         case RESIZE_ADD:
-            return newcomers_admit(roll, req, step, fresh);
+            return new_nodes_admit(polled, req, step, fresh);
         case RESIZE_REPLICAS:
             *fresh = map->replicas_count != req->replicas_count;
             map->replicas_count = req->replicas_count;
@@ -147,16 +147,16 @@ static int counts_check(const struct identity *map, const struct client_resize *
 }
 
 /* Returns ERR_BUSY unless all usable nodes are healthy and every partition has a leader. */
-static int others_healthy(const struct roll *roll, const struct client_resize *req,
+static int others_healthy(const struct status_poll *polled, const struct client_resize *req,
                           struct resize_step *step)
 {
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        const struct identity_node *node = &roll->map.nodes[i];
+    for (unsigned i = 0; i < polled->map.nodes_count; i++) {
+        const struct identity_node *node = &polled->map.nodes[i];
         if (!is_usable(node) || (!req->begun && is_new(req, node))) continue;
-        if (roll_unhealthy(roll, node, step->why)) return ERR_BUSY;
+        if (status_poll_unhealthy(polled, node, step->why)) return ERR_BUSY;
     }
-    for (unsigned p = 0; p < roll->map.parts_count; p++)
-        if (roll_leader(roll, p) == NULL)
+    for (unsigned p = 0; p < polled->map.parts_count; p++)
+        if (status_poll_leader(polled, p) == NULL)
             return resize_refuse(step, ERR_BUSY, "partition %u has no leader", p);
     return 0;
 }
@@ -164,14 +164,14 @@ static int others_healthy(const struct roll *roll, const struct client_resize *r
 /* Return ERR_BUSY if a replica from an earlier change is not yet a voter, so that only one change
  * runs at a time. A removal is exempt, so that a node that is lost during a change can be
  * removed. */
-static int others_vote(const struct roll *roll, const struct client_resize *req,
+static int others_vote(const struct status_poll *polled, const struct client_resize *req,
                        struct resize_step *step)
 {
-    for (unsigned i = 0; i < roll->map.nodes_count && req->kind != RESIZE_REMOVE; i++) {
-        const struct identity_node *node = &roll->map.nodes[i];
-        for (unsigned p = 0; p < roll->map.parts_count && is_usable(node); p++)
-            if (replicas_stay(&roll->map.placement.parts[p], node->number) &&
-                !roll_votes(roll, node, p))
+    for (unsigned i = 0; i < polled->map.nodes_count && req->kind != RESIZE_REMOVE; i++) {
+        const struct identity_node *node = &polled->map.nodes[i];
+        for (unsigned p = 0; p < polled->map.parts_count && is_usable(node); p++)
+            if (replicas_stay(&polled->map.placement.parts[p], node->number) &&
+                !status_poll_votes(polled, node, p))
                 return resize_refuse(step, ERR_BUSY, "node %u is not yet a voter in partition %u",
                                      (unsigned)node->number, p);
     }
@@ -180,64 +180,66 @@ static int others_vote(const struct roll *roll, const struct client_resize *req,
 
 /* ---- the plan ---- */
 
-static const json_t *said_by(const struct roll *roll, const struct client_resize *req,
-                             const struct identity_node *node)
+static const json_t *status_of(const struct status_poll *polled, const struct client_resize *req,
+                               const struct identity_node *node)
 {
-    if (!is_new(req, node)) return roll_member(roll, node);
-    return roll
-        ->said[(const uint8_t *)memchr(req->numbers, node->number, req->count) - req->numbers];
+    if (!is_new(req, node)) return status_poll_member(polled, node);
+    return polled
+        ->response[(const uint8_t *)memchr(req->numbers, node->number, req->count) - req->numbers];
 }
 
 /* Estimate a partition's size and request rate. Use the highest rate of any replica, because the
  * rate is averaged over a node's whole uptime, and so is too low on a node that got its replica
  * recently. */
-static struct spread_part part_weigh(const struct roll *roll, unsigned p)
+static struct spread_part part_weigh(const struct status_poll *polled, unsigned p)
 {
-    const json_t *store = json_object_get(roll_leader(roll, p), "store");
-    struct spread_part part = {roll_number(store, "runs_bytes") + roll_number(store, "dirty_bytes"),
-                               0};
-    const struct replicas *row = &roll->map.placement.parts[p];
+    const json_t *store = json_object_get(status_poll_leader(polled, p), "store");
+    struct spread_part part = {
+        status_poll_number(store, "runs_bytes") + status_poll_number(store, "dirty_bytes"), 0};
+    const struct replicas *row = &polled->map.placement.parts[p];
     for (unsigned i = 0; i < row->count; i++) {
-        const json_t *said = roll_member(roll, identity_find(&roll->map, row->at[i].node)),
-                     *replica = roll_replica(said, p);
-        uint64_t count = roll_number(replica, "txns") + roll_number(replica, "reads");
-        uint64_t per_s = count / (roll_number(said, "uptime_ms") / 1000 + 1);
+        const json_t *response =
+                         status_poll_member(polled, identity_find(&polled->map, row->at[i].node)),
+                     *replica = status_poll_replica(response, p);
+        uint64_t count = status_poll_number(replica, "txns") + status_poll_number(replica, "reads");
+        uint64_t per_s = count / (status_poll_number(response, "uptime_ms") / 1000 + 1);
         if (per_s > part.per_s) part.per_s = per_s;
     }
     return part;
 }
 
-static void spread_read(const struct roll *roll, const struct client_resize *req,
+static void spread_read(const struct status_poll *polled, const struct client_resize *req,
                         struct spread *spread)
 {
-    const struct identity *map = &roll->map;
+    const struct identity *map = &polled->map;
     const char *zones[NODES_MAX];
     for (unsigned i = 0; i < map->nodes_count; i++)
-        zones[i] = json_string_value(json_object_get(said_by(roll, req, &map->nodes[i]), "zone"));
+        zones[i] =
+            json_string_value(json_object_get(status_of(polled, req, &map->nodes[i]), "zone"));
     layout_read(map, zones, spread);
     for (unsigned p = 0; p < map->parts_count; p++)
-        spread->parts[p] = part_weigh(roll, p);
+        spread->parts[p] = part_weigh(polled, p);
 }
 
 /* Check that each node has space for its new replicas. Departing replicas are deleted only
  * afterward, so their space does not count as free. */
-static int room_check(const struct roll *roll, const struct client_resize *req,
-                      struct resize_step *step)
+static int free_space_check(const struct status_poll *polled, const struct client_resize *req,
+                            struct resize_step *step)
 {
     const struct resize_plan *plan = &req->plan;
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        const struct identity_node *node = &roll->map.nodes[i];
-        const json_t *room = json_object_get(said_by(roll, req, node), "disk_free_bytes");
+    for (unsigned i = 0; i < polled->map.nodes_count; i++) {
+        const struct identity_node *node = &polled->map.nodes[i];
+        const json_t *free_bytes = json_object_get(status_of(polled, req, node), "disk_free_bytes");
         uint64_t bytes = 0;
-        for (unsigned p = 0; p < roll->map.parts_count; p++)
+        for (unsigned p = 0; p < polled->map.parts_count; p++)
             if (replicas_find(&plan->from.parts[p], node->number) == NULL &&
                 replicas_stay(&plan->to.parts[p], node->number))
                 bytes += plan->spread.parts[p].bytes;
-        if (json_is_integer(room) && bytes > (uint64_t)json_integer_value(room))
+        if (json_is_integer(free_bytes) && bytes > (uint64_t)json_integer_value(free_bytes))
             return resize_refuse(step, ERR_NO_SPACE,
                                  "node %u would receive %llu MiB, but has only %llu MiB free",
                                  (unsigned)node->number, (unsigned long long)(bytes >> 20) + 1,
-                                 (unsigned long long)json_integer_value(room) >> 20);
+                                 (unsigned long long)json_integer_value(free_bytes) >> 20);
     }
     return 0;
 }
@@ -263,12 +265,12 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
 /* Return whether this request undrains a node while another node is down. That is allowed, so that
  * the undrained node can stand in for the failed node, but it moves no replicas yet. They move when
  * the failed node is drained or removed. */
-static bool undrains_only(const struct roll *roll, const struct client_resize *req)
+static bool undrains_only(const struct status_poll *polled, const struct client_resize *req)
 {
     bool down = false;
-    for (unsigned i = 0; i < roll->map.nodes_count && req->kind == RESIZE_UNDRAIN; i++) {
-        const struct identity_node *node = &roll->map.nodes[i];
-        if (!is_usable(node) || roll_member(roll, node) != NULL) continue;
+    for (unsigned i = 0; i < polled->map.nodes_count && req->kind == RESIZE_UNDRAIN; i++) {
+        const struct identity_node *node = &polled->map.nodes[i];
+        if (!is_usable(node) || status_poll_member(polled, node) != NULL) continue;
         if (memchr(req->numbers, node->number, req->count) != NULL) return false;
         down = true;
     }
@@ -282,25 +284,26 @@ static void leaders_plan(const struct identity *map, struct resize_plan *plan)
     (void)regions_order(map, &plan->spread, &plan->from, &plan->to);
 }
 
-static int change_begin(struct roll *roll, struct client_resize *req, struct resize_step *step)
+static int change_begin(struct status_poll *polled, struct client_resize *req,
+                        struct resize_step *step)
 {
-    struct identity *map = &roll->map;
+    struct identity *map = &polled->map;
     struct resize_plan *plan = &req->plan;
-    if (undrains_only(roll, req)) {
-        spread_read(roll, req, &plan->spread);
+    if (undrains_only(polled, req)) {
+        spread_read(polled, req, &plan->spread);
         plan->from = plan->to = map->placement;
         plan->version = 0;
         step->act = RESIZE_PUT_MAP;
         return 0;
     }
     int err = counts_check(map, req, step);
-    if (err == 0) err = others_healthy(roll, req, step);
-    if (err == 0) err = others_vote(roll, req, step);
+    if (err == 0) err = others_healthy(polled, req, step);
+    if (err == 0) err = others_vote(polled, req, step);
     if (err != 0) return err;
     if (map->version + 1 >= REPLICA_VACANT)
         return resize_refuse(step, ERR_INVAL, "the cluster map has been changed too many times");
     if (plan->version != map->version) {
-        spread_read(roll, req, &plan->spread);
+        spread_read(polled, req, &plan->spread);
         plan->from = map->placement;
         bool differs = true;
         if (req->kind == RESIZE_REGIONS)
@@ -315,7 +318,7 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
     }
     layout_write(map, &plan->spread, &plan->to);
     step->act = RESIZE_PUT_MAP;
-    err = room_check(roll, req, step);
+    err = free_space_check(polled, req, step);
     return err != 0 ? err : map_check(map, req->replicas_count != 3, step);
 }
 
@@ -323,19 +326,20 @@ static int change_begin(struct roll *roll, struct client_resize *req, struct res
 
 /* Return whether a partition's replicas are where the map says. Ignore an unwanted replica that has
  * stopped after an error, because it stays on its node until that node is restarted or replaced. */
-static bool is_in_place(const struct roll *roll, unsigned p)
+static bool is_in_place(const struct status_poll *polled, unsigned p)
 {
-    const struct replicas *row = &roll->map.placement.parts[p];
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        const struct identity_node *node = &roll->map.nodes[i];
-        const json_t *replica = roll_replica(roll_member(roll, node), p);
-        bool holds = roll_number(replica, "id") + roll_number(replica, "applied") != 0 &&
-                     !json_is_string(json_object_get(replica, "stopped"));
-        if (replicas_find(row, node->number) != NULL ? !roll_votes(roll, node, p)
+    const struct replicas *row = &polled->map.placement.parts[p];
+    for (unsigned i = 0; i < polled->map.nodes_count; i++) {
+        const struct identity_node *node = &polled->map.nodes[i];
+        const json_t *replica = status_poll_replica(status_poll_member(polled, node), p);
+        bool holds =
+            status_poll_number(replica, "id") + status_poll_number(replica, "applied") != 0 &&
+            !json_is_string(json_object_get(replica, "stopped"));
+        if (replicas_find(row, node->number) != NULL ? !status_poll_votes(polled, node, p)
                                                      : holds && !node->leaving)
             return false;
     }
-    return !replicas_move(row);
+    return !replicas_any_leaving(row);
 }
 
 /* Remove leaving nodes from the map. Returns false if there were none. */
@@ -353,40 +357,42 @@ static bool map_retire(struct identity *map)
     return kept < count;
 }
 
-static void change_watch(struct roll *roll, struct client_resize *req, struct resize_step *step)
+static void change_watch(struct status_poll *polled, struct client_resize *req,
+                         struct resize_step *step)
 {
     /* A caller that resumes a change has no plan, so fill one in from the map. */
     if (req->plan.spread.parts_count == 0) {
-        spread_read(roll, req, &req->plan.spread);
-        req->plan.from = req->plan.to = roll->map.placement;
+        spread_read(polled, req, &req->plan.spread);
+        req->plan.from = req->plan.to = polled->map.placement;
     }
-    for (unsigned p = 0; p < roll->map.parts_count; p++)
-        req->done_count += is_in_place(roll, p);
-    bool well = others_healthy(roll, req, step) == 0;
-    if (req->done_count < roll->map.parts_count || (!well && req->kind == RESIZE_REMOVE)) return;
-    if (map_retire(&roll->map))
+    for (unsigned p = 0; p < polled->map.parts_count; p++)
+        req->done_count += is_in_place(polled, p);
+    bool healthy = others_healthy(polled, req, step) == 0;
+    if (req->done_count < polled->map.parts_count || (!healthy && req->kind == RESIZE_REMOVE))
+        return;
+    if (map_retire(&polled->map))
         step->act = RESIZE_PUT_MAP;
     else
         req->over = true;
 }
 
-int resize_decide(struct roll *roll, struct client_resize *req, struct resize_step *step)
+int resize_decide(struct status_poll *polled, struct client_resize *req, struct resize_step *step)
 {
     bool fresh = false;
     CHECK(req->count <= NODES_MAX);
     *step = (struct resize_step){.act = RESIZE_WAIT};
-    req->partitions_count = roll->map.parts_count;
+    req->partitions_count = polled->map.parts_count;
     req->done_count = req->nodes_count = 0;
     req->over = false;
-    if (roll->map.level < LEVEL_PLACE)
+    if (polled->map.level < LEVEL_PLACE)
         return resize_refuse(step, ERR_LEVEL, "%s", err_text(ERR_LEVEL));
-    int err = request_apply(roll, req, step, &fresh);
+    int err = request_apply(polled, req, step, &fresh);
     if (err != 0) return err;
-    for (unsigned i = 0; i < roll->map.nodes_count; i++)
-        req->nodes_count += !roll->map.nodes[i].leaving;
-    req->plan.regions = resize_regions_of(&roll->map);
+    for (unsigned i = 0; i < polled->map.nodes_count; i++)
+        req->nodes_count += !polled->map.nodes[i].leaving;
+    req->plan.regions = resize_regions_of(&polled->map);
     req->begun = !fresh;
-    if (fresh) return change_begin(roll, req, step);
-    if (step->act == RESIZE_WAIT || req->dry) change_watch(roll, req, step);
+    if (fresh) return change_begin(polled, req, step);
+    if (step->act == RESIZE_WAIT || req->dry) change_watch(polled, req, step);
     return 0;
 }

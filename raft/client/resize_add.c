@@ -6,21 +6,21 @@
 #include "raft/client/resize_impl.h"
 #include "raft/program/options.h"
 
-static bool address_read(const json_t *said, const char *key, struct env_address *out)
+static bool address_read(const json_t *response, const char *key, struct env_address *out)
 {
-    const char *allowed, *text = json_string_value(json_object_get(said, key));
+    const char *allowed, *text = json_string_value(json_object_get(response, key));
     return text != NULL && option_address(text, out, &allowed) == 0;
 }
 
 /* Return whether at least one member responded, and every member that responded has a
  * certificate. */
-static bool members_encrypt(const struct roll *roll)
+static bool members_encrypt(const struct status_poll *polled)
 {
     bool any = false;
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        const json_t *said = roll_member(roll, &roll->map.nodes[i]);
-        if (said != NULL && json_object_get(said, "cert_days") == NULL) return false;
-        any = any || said != NULL;
+    for (unsigned i = 0; i < polled->map.nodes_count; i++) {
+        const json_t *response = status_poll_member(polled, &polled->map.nodes[i]);
+        if (response != NULL && json_object_get(response, "cert_days") == NULL) return false;
+        any = any || response != NULL;
     }
     return any;
 }
@@ -35,21 +35,22 @@ static int uncertified_refuse(struct resize_step *step, const char *at)
 }
 
 /* Identify the node at req->at[i] and check that it can be added. *out gets its map entry. */
-static int newcomer_read(const struct roll *roll, struct client_resize *req, unsigned i,
+static int new_node_read(const struct status_poll *polled, struct client_resize *req, unsigned i,
                          struct identity_node *out, struct resize_step *step)
 {
-    const struct identity *map = &roll->map;
-    const json_t *said = roll->said[i];
+    const struct identity *map = &polled->map;
+    const json_t *response = polled->response[i];
     char at[IDENTITY_ADDRESS_BYTES];
     identity_address_text(&req->at[i], at);
-    *out = (struct identity_node){.number = (uint8_t)roll_number(said, "node"),
-                                  .folder = roll_hex(said, "folder")};
-    if (roll->errs[i] == ERR_TLS_OFF && members_encrypt(roll)) return uncertified_refuse(step, at);
-    if (roll->errs[i] != 0)
+    *out = (struct identity_node){.number = (uint8_t)status_poll_number(response, "node"),
+                                  .folder = status_poll_hex(response, "folder")};
+    if (polled->errs[i] == ERR_TLS_OFF && members_encrypt(polled))
+        return uncertified_refuse(step, at);
+    if (polled->errs[i] != 0)
         return resize_refuse(step, ERR_CONNECT, "no logd responds at client address %s: %s", at,
-                             err_text(roll->errs[i]));
-    if (out->number == 0 || !address_read(said, "client", &out->client) ||
-        !address_read(said, "peer", &out->peer))
+                             err_text(polled->errs[i]));
+    if (out->number == 0 || !address_read(response, "client", &out->client) ||
+        !address_read(response, "peer", &out->peer))
         return resize_refuse(step, ERR_CONNECT, "no logd responds at %s", at);
     if (memchr(req->numbers, out->number, i) != NULL)
         return resize_refuse(step, ERR_EXISTS,
@@ -57,19 +58,19 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
                              (unsigned)out->number);
     req->numbers[i] = out->number;
     const struct identity_node *known = identity_find(map, out->number);
-    if (known != NULL && roll_hex(said, "cluster") == map->cluster &&
-        roll_number(said, "raft_id") == identity_id_of(known)) {
+    if (known != NULL && status_poll_hex(response, "cluster") == map->cluster &&
+        status_poll_number(response, "raft_id") == identity_id_of(known)) {
         *out = *known;
         return 0;
     }
-    if (roll_hex(said, "cluster") != 0 || roll_number(said, "past") != 0)
+    if (status_poll_hex(response, "cluster") != 0 || status_poll_number(response, "past") != 0)
         return resize_refuse(step, ERR_EXISTS,
                              "the data directory of %s is not empty: if you do not need its data, "
                              "stop logd, empty the directory and start it again",
                              at);
-    if (json_object_get(said, "cert_days") == NULL && members_encrypt(roll))
+    if (json_object_get(response, "cert_days") == NULL && members_encrypt(polled))
         return uncertified_refuse(step, at);
-    if (roll_number(said, "level_max") < map->level)
+    if (status_poll_number(response, "level_max") < map->level)
         return resize_refuse(step, ERR_VERSION,
                              "the logd at %s does not support the current cluster level (%u): "
                              "install a newer version",
@@ -94,16 +95,16 @@ static int newcomer_read(const struct roll *roll, struct client_resize *req, uns
 
 /* Check a node number that the map already assigns to another data directory. Allow reusing the
  * number only if the earlier node was added at the same address and never became a voter. */
-static int number_check(const struct roll *roll, const struct identity_node *known,
+static int number_check(const struct status_poll *polled, const struct identity_node *known,
                         const struct identity_node *node, struct resize_step *step)
 {
     bool there = known->client.port == node->client.port &&
                  strcmp(known->client.host, node->client.host) == 0;
     bool votes = false;
-    for (unsigned p = 0; p < roll->map.parts_count && there; p++) {
-        const json_t *leader = roll_leader(roll, p);
+    for (unsigned p = 0; p < polled->map.parts_count && there; p++) {
+        const json_t *leader = status_poll_leader(polled, p);
         if (leader == NULL) return resize_refuse(step, ERR_BUSY, "partition %u has no leader", p);
-        if (roll_listed(leader, "voters", node->number) != 0) votes = true;
+        if (status_poll_listed(leader, "voters", node->number) != 0) votes = true;
     }
     if (there && !votes && !known->drained) return 0;
     return resize_refuse(step, ERR_EXISTS,
@@ -125,39 +126,40 @@ static void map_set(struct identity *map, const struct identity_node *node)
     *place = *node;
 }
 
-static int newcomer_admit(struct roll *roll, const struct identity_node *node,
+static int new_node_admit(struct status_poll *polled, const struct identity_node *node,
                           struct resize_step *step, bool *fresh)
 {
-    const struct identity_node *known = identity_find(&roll->map, node->number);
+    const struct identity_node *known = identity_find(&polled->map, node->number);
     if (known != NULL && known->incarnation == node->incarnation) return 0;
-    if (known == NULL && roll->map.nodes_count == NODES_MAX)
+    if (known == NULL && polled->map.nodes_count == NODES_MAX)
         return resize_refuse(step, ERR_INVAL, "a cluster can have at most %u nodes",
                              (unsigned)NODES_MAX);
-    if (known == NULL && roll->map.nodes_count == LEGACY_NODES_MAX && roll->map.level < LEVEL_SCALE)
+    if (known == NULL && polled->map.nodes_count == LEGACY_NODES_MAX &&
+        polled->map.level < LEVEL_SCALE)
         return resize_refuse(step, ERR_INVAL,
                              "more than %u nodes need cluster level %u: upgrade every node, then "
                              "run `parley cluster upgrade`",
                              (unsigned)LEGACY_NODES_MAX, (unsigned)LEVEL_SCALE);
-    int err = known == NULL ? 0 : number_check(roll, known, node, step);
+    int err = known == NULL ? 0 : number_check(polled, known, node, step);
     if (err != 0) return err;
     if (known == NULL) *fresh = true;
-    map_set(&roll->map, node);
+    map_set(&polled->map, node);
     step->act = RESIZE_PUT_MAP;
     return 0;
 }
 
-int newcomers_admit(struct roll *roll, struct client_resize *req, struct resize_step *step,
+int new_nodes_admit(struct status_poll *polled, struct client_resize *req, struct resize_step *step,
                     bool *fresh)
 {
     struct identity_node nodes[NODES_MAX];
     int err = 0;
     for (unsigned i = 0; i < req->count && err == 0; i++)
-        err = newcomer_read(roll, req, i, &nodes[i], step);
+        err = new_node_read(polled, req, i, &nodes[i], step);
     for (unsigned i = 0; i < req->count && err == 0; i++)
-        err = newcomer_admit(roll, &nodes[i], step, fresh);
+        err = new_node_admit(polled, &nodes[i], step, fresh);
     for (unsigned i = 0; i < req->count && step->act == RESIZE_WAIT; i++) {
-        if (roll_hex(roll->said[i], "cluster") != 0) continue;
-        step->act = RESIZE_GIVE_MAP;
+        if (status_poll_hex(polled->response[i], "cluster") != 0) continue;
+        step->act = RESIZE_SEND_MAP;
         step->to = i;
     }
     return err;

@@ -26,9 +26,9 @@ enum {
     /* Large enough that two replicas on one machine count as worse than any number in one zone. */
     MACHINE_WEIGHT = REPLICAS_MOVING_MAX,
 };
-static const double EVEN = 0.1; /* Nodes within 10% of the mean count as balanced. */
+static const double TOLERANCE = 0.1; /* Nodes within 10% of the mean count as balanced. */
 /* Extra copying must reduce the standard deviation, or an overloaded node's share, by this much. */
-static const double WORTH = 0.03;
+static const double GAIN_MIN = 0.03;
 static const double STEP_MIN = 1e-9; /* The smallest gain that is not rounding error. */
 
 struct search {
@@ -162,7 +162,7 @@ static bool is_better(const struct step *a, const struct step *b)
 
 /* Count the other nodes of `set` that are in the same zone as the node with index `place`. Each
  * that is also on the same machine adds MACHINE_WEIGHT. */
-static int neighbours(const struct search *s, uint64_t set, unsigned place)
+static int neighbors(const struct search *s, uint64_t set, unsigned place)
 {
     set &= ~(1ull << place);
     if ((set & s->zones[place]) == 0) return 0;
@@ -178,7 +178,7 @@ static void set_fill(struct search *s, unsigned p, unsigned count)
         uint64_t choice = sign > 0 ? s->allow[p] & ~s->sets[p] : s->sets[p];
         struct step best = {.crowding = INT_MAX};
         for (unsigned i = 0; i < s->spread->nodes_count; i++) {
-            struct step step = {.to = i, .crowding = sign * neighbours(s, s->sets[p], i)};
+            struct step step = {.to = i, .crowding = sign * neighbors(s, s->sets[p], i)};
             for (unsigned m = 0; m < MEASURES; m++)
                 step.cost += sign * s->weights[p][m] * s->sums[i][m];
             if (is_in(choice, i) && is_better(&step, &best)) best = step;
@@ -195,8 +195,7 @@ static bool may_move(const struct search *s, unsigned p, const struct step *step
 {
     unsigned from = back ? step->to : step->from, to = back ? step->from : step->to;
     if (!is_in(s->sets[p], from) || !is_in(s->allow[p] & ~s->sets[p], to)) return false;
-    int crowding =
-        neighbours(s, s->sets[p] & ~(1ull << from), to) - neighbours(s, s->sets[p], from);
+    int crowding = neighbors(s, s->sets[p] & ~(1ull << from), to) - neighbors(s, s->sets[p], from);
     return crowding < 0 ||
            (crowding == 0 && (copies || is_in(s->has[p], to) || !is_in(s->has[p], from)));
 }
@@ -205,7 +204,7 @@ static void step_weigh(const struct search *s, struct step step, struct step *be
 {
     uint64_t set = s->sets[step.part];
     step.crowding =
-        neighbours(s, set & ~(1ull << step.from), step.to) - neighbours(s, set, step.from);
+        neighbors(s, set & ~(1ull << step.from), step.to) - neighbors(s, set, step.from);
     for (unsigned m = 0; m < MEASURES; m++) {
         double w = s->weights[step.part][m] - (step.swaps ? s->weights[step.other][m] : 0);
         step.cost += w * (w + s->sums[step.to][m] - s->sums[step.from][m]);
@@ -275,7 +274,7 @@ static bool step_take(struct search *s, bool swaps, bool copies)
 static bool is_even(const struct search *s)
 {
     struct unevenness u = unevenness_of(s);
-    return u.peak <= 1 + EVEN && u.low >= 1 - EVEN;
+    return u.peak <= 1 + TOLERANCE && u.low >= 1 - TOLERANCE;
 }
 
 static void search_run(struct search *s)
@@ -286,8 +285,8 @@ static void search_run(struct search *s)
     for (unsigned i = 0; i < STEPS_MAX && !is_even(&further); i++)
         if (!step_take(&further, false, true) && !step_take(&further, true, true)) break;
     struct unevenness was = unevenness_of(s), is = unevenness_of(&further);
-    bool relieves = was.peak * 100 > SPREAD_PEAK_PERCENT && is.peak < was.peak - WORTH;
-    if (relieves || is.deviation < was.deviation - WORTH) *s = further;
+    bool relieves = was.peak * 100 > SPREAD_PEAK_PERCENT && is.peak < was.peak - GAIN_MIN;
+    if (relieves || is.deviation < was.deviation - GAIN_MIN) *s = further;
 }
 
 /* ---- node groups ---- */

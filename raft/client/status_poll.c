@@ -4,15 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-uint64_t roll_number(const json_t *said, const char *key)
+uint64_t status_poll_number(const json_t *response, const char *key)
 {
-    json_int_t value = json_integer_value(json_object_get(said, key));
+    json_int_t value = json_integer_value(json_object_get(response, key));
     return value < 0 ? 0 : (uint64_t)value;
 }
 
-uint64_t roll_hex(const json_t *said, const char *key)
+uint64_t status_poll_hex(const json_t *response, const char *key)
 {
-    const char *text = json_string_value(json_object_get(said, key));
+    const char *text = json_string_value(json_object_get(response, key));
     return text == NULL ? 0 : strtoull(text, NULL, 16);
 }
 
@@ -20,146 +20,154 @@ uint64_t roll_hex(const json_t *said, const char *key)
 
 /* Return the version of the map in a node's status. It is a JSON number at cluster level 1, and a
  * string at higher levels. */
-static uint64_t map_version(const json_t *said)
+static uint64_t map_version(const json_t *response)
 {
-    const json_t *map = json_object_get(said, "map");
+    const json_t *map = json_object_get(response, "map");
     const char *text = json_string_value(json_object_get(map, "version"));
-    return text != NULL ? strtoull(text, NULL, 10) : roll_number(map, "version");
+    return text != NULL ? strtoull(text, NULL, 10) : status_poll_number(map, "version");
 }
 
 /* Find the first response from the cluster member with this Raft id. */
-static const json_t *member_find(const struct roll *roll, uint64_t raft_id)
+static const json_t *member_find(const struct status_poll *polled, uint64_t raft_id)
 {
-    for (unsigned i = 0; i < roll->count; i++) {
-        const json_t *said = roll->said[i];
-        if (roll_number(said, "raft_id") == raft_id &&
-            roll_hex(said, "cluster") == roll->map.cluster && roll_number(said, "past") == 0)
-            return said;
+    for (unsigned i = 0; i < polled->count; i++) {
+        const json_t *response = polled->response[i];
+        if (status_poll_number(response, "raft_id") == raft_id &&
+            status_poll_hex(response, "cluster") == polled->map.cluster &&
+            status_poll_number(response, "past") == 0)
+            return response;
     }
     return NULL;
 }
 
 /* Record the partitions that this node reports leading. An isolated node may not know yet that it
  * was replaced, so the report with the highest term wins. */
-static void leaders_note(struct roll *roll, const json_t *said)
+static void leaders_note(struct status_poll *polled, const json_t *response)
 {
-    for (unsigned p = 0; p < roll->map.parts_count; p++) {
-        const json_t *replica = roll_replica(said, p);
+    for (unsigned p = 0; p < polled->map.parts_count; p++) {
+        const json_t *replica = status_poll_replica(response, p);
         if (json_is_true(json_object_get(replica, "leads")) &&
-            roll_number(replica, "term") > roll_number(roll->leaders[p], "term"))
-            roll->leaders[p] = replica;
+            status_poll_number(replica, "term") > status_poll_number(polled->leaders[p], "term"))
+            polled->leaders[p] = replica;
     }
 }
 
-static void answers_index(struct roll *roll)
+static void answers_index(struct status_poll *polled)
 {
-    memset(roll->members, 0, sizeof(roll->members));
-    memset(roll->leaders, 0, sizeof(roll->leaders));
-    for (unsigned i = 0; i < roll->map.nodes_count; i++) {
-        struct roll_member *member = &roll->members[roll->map.nodes[i].number];
-        member->raft_id = identity_id_of(&roll->map.nodes[i]);
-        member->said = member_find(roll, member->raft_id);
-        leaders_note(roll, member->said);
+    memset(polled->members, 0, sizeof(polled->members));
+    memset(polled->leaders, 0, sizeof(polled->leaders));
+    for (unsigned i = 0; i < polled->map.nodes_count; i++) {
+        struct status_poll_member *member = &polled->members[polled->map.nodes[i].number];
+        member->raft_id = identity_id_of(&polled->map.nodes[i]);
+        member->response = member_find(polled, member->raft_id);
+        leaders_note(polled, member->response);
     }
 }
 
-int roll_read_map(struct roll *roll, uint64_t cluster, char why[ROLL_WHY_BYTES])
+int status_poll_read_map(struct status_poll *polled, uint64_t cluster,
+                         char why[STATUS_POLL_WHY_BYTES])
 {
     const json_t *newest = NULL;
-    for (unsigned i = 0; i < roll->count; i++) {
-        const json_t *said = roll->said[i];
-        if (roll_hex(said, "cluster") == cluster && map_version(said) > map_version(newest))
-            newest = said;
+    for (unsigned i = 0; i < polled->count; i++) {
+        const json_t *response = polled->response[i];
+        if (status_poll_hex(response, "cluster") == cluster &&
+            map_version(response) > map_version(newest))
+            newest = response;
     }
-    snprintf(why, ROLL_WHY_BYTES, "no member of the cluster responds");
+    snprintf(why, STATUS_POLL_WHY_BYTES, "no member of the cluster responds");
     char *text = json_dumps(json_object_get(newest, "map"), JSON_COMPACT);
     if (text == NULL) return ERR_NOT_FORMED;
-    int err = identity_parse_map(slice_str(text), &roll->map, why, ROLL_WHY_BYTES);
+    int err = identity_parse_map(slice_str(text), &polled->map, why, STATUS_POLL_WHY_BYTES);
     free(text);
-    if (err == 0) answers_index(roll);
+    if (err == 0) answers_index(polled);
     return err;
 }
 
 /* ---- nodes and partitions ---- */
 
-const json_t *roll_member(const struct roll *roll, const struct identity_node *node)
+const json_t *status_poll_member(const struct status_poll *polled, const struct identity_node *node)
 {
-    const struct roll_member *member = &roll->members[node->number];
-    return member->raft_id == identity_id_of(node) ? member->said : NULL;
+    const struct status_poll_member *member = &polled->members[node->number];
+    return member->raft_id == identity_id_of(node) ? member->response : NULL;
 }
 
-const json_t *roll_replica(const json_t *said, unsigned part)
+const json_t *status_poll_replica(const json_t *response, unsigned part)
 {
-    return json_array_get(json_object_get(said, "partitions"), part);
+    return json_array_get(json_object_get(response, "partitions"), part);
 }
 
-const json_t *roll_leader(const struct roll *roll, unsigned part)
+const json_t *status_poll_leader(const struct status_poll *polled, unsigned part)
 {
-    return roll->leaders[part];
+    return polled->leaders[part];
 }
 
-uint64_t roll_listed(const json_t *replica, const char *list, uint8_t number)
+uint64_t status_poll_listed(const json_t *replica, const char *list, uint8_t number)
 {
     const json_t *member;
     size_t i;
     json_array_foreach(json_object_get(replica, list), i, member)
     {
-        if (roll_number(member, "node") == number) return roll_number(member, "id");
+        if (status_poll_number(member, "node") == number) return status_poll_number(member, "id");
     }
     return 0;
 }
 
-bool roll_votes(const struct roll *roll, const struct identity_node *node, unsigned part)
+bool status_poll_votes(const struct status_poll *polled, const struct identity_node *node,
+                       unsigned part)
 {
-    const json_t *leader = roll_leader(roll, part);
+    const json_t *leader = status_poll_leader(polled, part);
     return json_is_false(json_object_get(leader, "changing")) &&
-           roll_listed(leader, "voters", node->number) ==
-               identity_replica_id(&roll->map, part, node->number);
+           status_poll_listed(leader, "voters", node->number) ==
+               identity_replica_id(&polled->map, part, node->number);
 }
 
 /* ---- node health ---- */
 
-/* Return the number of an active node that the node with status `said` is not connected to, or
+/* Return the number of an active node that the node with status `response` is not connected to, or
  * 0. */
-static unsigned node_missed(const struct roll *roll, const json_t *said)
+static unsigned disconnected_peer(const struct status_poll *polled, const json_t *response)
 {
     const json_t *other;
     size_t i;
-    json_array_foreach(json_object_get(said, "nodes"), i, other)
+    json_array_foreach(json_object_get(response, "nodes"), i, other)
     {
         const struct identity_node *node =
-            identity_find(&roll->map, (uint8_t)roll_number(other, "node"));
+            identity_find(&polled->map, (uint8_t)status_poll_number(other, "node"));
         /* Also skip a peer that did not respond to the poll. Reporting that peer as down is more
          * useful than reporting a missing connection to it. */
-        if (node == NULL || node->leaving || node->drained || roll_member(roll, node) == NULL)
+        if (node == NULL || node->leaving || node->drained ||
+            status_poll_member(polled, node) == NULL)
             continue;
         if (!json_is_true(json_object_get(other, "connected"))) return node->number;
     }
     return 0;
 }
 
-static bool any_stopped(const struct roll *roll, const json_t *said)
+static bool any_stopped(const struct status_poll *polled, const json_t *response)
 {
-    for (unsigned p = 0; p < roll->map.parts_count; p++)
-        if (json_is_string(json_object_get(roll_replica(said, p), "stopped"))) return true;
+    for (unsigned p = 0; p < polled->map.parts_count; p++)
+        if (json_is_string(json_object_get(status_poll_replica(response, p), "stopped")))
+            return true;
     return false;
 }
 
-bool roll_unhealthy(const struct roll *roll, const struct identity_node *node,
-                    char why[ROLL_WHY_BYTES])
+bool status_poll_unhealthy(const struct status_poll *polled, const struct identity_node *node,
+                           char why[STATUS_POLL_WHY_BYTES])
 {
-    const json_t *said = roll_member(roll, node);
-    unsigned number = node->number, missed = node_missed(roll, said);
-    if (said == NULL)
-        snprintf(why, ROLL_WHY_BYTES, "node %u is down or has no data", number);
-    else if (json_is_true(json_object_get(said, "disk_low")))
-        snprintf(why, ROLL_WHY_BYTES, "the disk of node %u is full", number);
-    else if (map_version(said) < roll->map.version)
-        snprintf(why, ROLL_WHY_BYTES, "node %u does not have the newest cluster map", number);
+    const json_t *response = status_poll_member(polled, node);
+    unsigned number = node->number, missed = disconnected_peer(polled, response);
+    if (response == NULL)
+        snprintf(why, STATUS_POLL_WHY_BYTES, "node %u is down or has no data", number);
+    else if (json_is_true(json_object_get(response, "disk_low")))
+        snprintf(why, STATUS_POLL_WHY_BYTES, "the disk of node %u is full", number);
+    else if (map_version(response) < polled->map.version)
+        snprintf(why, STATUS_POLL_WHY_BYTES, "node %u does not have the newest cluster map",
+                 number);
     else if (missed != 0)
-        snprintf(why, ROLL_WHY_BYTES, "node %u has no connection to node %u", number, missed);
-    else if (any_stopped(roll, said))
-        snprintf(why, ROLL_WHY_BYTES, "a replica of node %u has stopped", number);
+        snprintf(why, STATUS_POLL_WHY_BYTES, "node %u has no connection to node %u", number,
+                 missed);
+    else if (any_stopped(polled, response))
+        snprintf(why, STATUS_POLL_WHY_BYTES, "a replica of node %u has stopped", number);
     else
         return false;
     return true;

@@ -34,7 +34,7 @@ static void message_send(struct mover *mover, uint8_t to, uint8_t what,
 
 /* ---- sending lookup requests ---- */
 
-static bool is_distant_witness(const struct mover *mover, const struct identity_node *node)
+static bool is_distant_verifier(const struct mover *mover, const struct identity_node *node)
 {
     return node->number != mover->config.identity->node &&
            !mover->config.is_partner[node->number] && !node->drained && !node->leaving;
@@ -51,7 +51,7 @@ void peers_ask(struct mover *mover)
     }
     for (unsigned i = 0, asked = 0; i < identity->nodes_count && asked < DISTANT_ASKED; i++) {
         unsigned at = (identity->node + mover->peers.distant_at++) % identity->nodes_count;
-        if (!is_distant_witness(mover, &identity->nodes[at])) continue;
+        if (!is_distant_verifier(mover, &identity->nodes[at])) continue;
         message_send(mover, identity->nodes[at].number, PEER_SILENT, &mover->round.object.name);
         asked++;
     }
@@ -59,7 +59,7 @@ void peers_ask(struct mover *mover)
 
 bool peers_agree(const struct mover *mover, struct buf *why)
 {
-    static const char *const SAID[] = {
+    static const char *const REASONS[] = {
         [PEER_SILENT] = "has not answered",
         [PEER_NOT_FOUND] = "does not find this node's objects in its bucket",
         [PEER_FAILED] = "cannot read from its bucket"};
@@ -70,7 +70,7 @@ bool peers_agree(const struct mover *mover, struct buf *why)
         uint8_t node = identity->nodes[i].number;
         bool found = node == identity->node || mover->peers.answers[node] == PEER_FOUND;
         if (node != identity->node && !mover->config.is_partner[node]) {
-            has_distant |= is_distant_witness(mover, &identity->nodes[i]);
+            has_distant |= is_distant_verifier(mover, &identity->nodes[i]);
             distant_agrees |= found;
             continue;
         }
@@ -79,7 +79,7 @@ bool peers_agree(const struct mover *mover, struct buf *why)
             agreeing++;
         else
             buf_printf(why, "%s node %u %s", why->len > 0 ? "," : "", node,
-                       SAID[mover->peers.answers[node]]);
+                       REASONS[mover->peers.answers[node]]);
     }
     if (!has_distant || distant_agrees) return agreeing > count / 2;
     buf_printf(why, "%s no node of another group has found this node's objects",

@@ -64,7 +64,7 @@ static void stream_skip(struct mover *mover, int err)
 
 /* Begin a query callback, and return the mover. Returns NULL if the round was interrupted, or if
  * the query failed, in which case the stream is skipped. */
-static struct mover *answered(struct store_query *query, int err)
+static struct mover *query_finished(struct store_query *query, int err)
 {
     struct mover *mover = CONTAINER_OF(query, struct mover, scan.query);
     if (round_interrupted(mover)) return NULL;
@@ -179,7 +179,7 @@ static void pieces_read(struct mover *mover)
 
 static void due_done(struct store_query *query, int err)
 {
-    struct mover *mover = answered(query, err);
+    struct mover *mover = query_finished(query, err);
     struct cold_piece piece;
     if (mover == NULL) return;
     if (query->rows_count == 0) {
@@ -211,7 +211,7 @@ static void recall_read(struct mover *mover);
 
 static void recall_done(struct store_query *query, int err)
 {
-    struct mover *mover = answered(query, err);
+    struct mover *mover = query_finished(query, err);
     if (mover == NULL) return;
     struct reader records = reader_of(buf_bytes(&query->rows));
     for (struct slice some; (some = cold_recall_next(&records)).len > 0;)
@@ -258,7 +258,7 @@ static void move_before(struct mover *mover, seq_t young)
 static void age_done(struct store_query *query, int err)
 {
     /* ERR_COLD means that the cutoff is among the records that have moved already. */
-    struct mover *mover = answered(query, err == ERR_COLD ? 0 : err);
+    struct mover *mover = query_finished(query, err == ERR_COLD ? 0 : err);
     if (mover == NULL) return;
     struct reader r = reader_of(buf_bytes(&query->rows));
     struct record_view young = {.seq = err == 0 ? query->head.last + 1 : 1};
@@ -268,7 +268,7 @@ static void age_done(struct store_query *query, int err)
 
 static void times_done(struct store_query *query, int err)
 {
-    struct mover *mover = answered(query, err);
+    struct mover *mover = query_finished(query, err);
     if (mover == NULL) return;
     struct reader r = reader_of(buf_bytes(&query->rows));
     struct item_view item = {0};
@@ -393,7 +393,7 @@ static void stream_next(struct mover *mover)
 
 static void resume_done(struct store_query *query, int err)
 {
-    struct mover *mover = answered(query, err);
+    struct mover *mover = query_finished(query, err);
     if (mover == NULL) return;
     mover->scan.head = query->head;
     step_fn step = stream_plan(mover);

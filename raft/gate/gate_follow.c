@@ -20,7 +20,7 @@ static void bound_commit(const struct gate *gate, struct raft_append_entries *a)
 /* Rule F9: libraft rejects an append that follows an entry we have compacted, because it has no
  * term to compare. Convert the append to a heartbeat at our snapshot's index, where our log matches
  * every leader's. */
-static void lift_to_snapshot(struct gate *gate, struct raft_message *m)
+static void rebase_on_snapshot(struct gate *gate, struct raft_message *m)
 {
     const struct raft *r = &gate->raft;
     struct raft_append_entries *a = &m->append_entries;
@@ -36,7 +36,7 @@ static void lift_to_snapshot(struct gate *gate, struct raft_message *m)
 void gate_follow_receive(struct gate *gate, struct raft_message *message)
 {
     bound_commit(gate, &message->append_entries);
-    lift_to_snapshot(gate, message);
+    rebase_on_snapshot(gate, message);
     gate_members_roll_back(gate, &message->append_entries);
 }
 
@@ -54,7 +54,7 @@ static void verify(struct gate *gate, term_t term, index_t index)
 
 /* Return the index up to which this message proves that our log matches the leader's, or 0 if it is
  * not from the leader of `term`. */
-static index_t shown_by(const struct raft_message *message, term_t term)
+static index_t matched_index(const struct raft_message *message, term_t term)
 {
     if (message == NULL) return 0;
     if (message->type == RAFT_IO_APPEND_ENTRIES && message->append_entries.term == term) {
@@ -77,7 +77,7 @@ void gate_follow_end(struct gate *gate, bool appended)
     const struct raft_message *m = gate->follow.current;
     gate->follow.current = NULL;
     if (m->type != RAFT_IO_APPEND_ENTRIES || !appended) return;
-    verify(gate, m->append_entries.term, shown_by(m, m->append_entries.term));
+    verify(gate, m->append_entries.term, matched_index(m, m->append_entries.term));
 }
 
 void gate_follow_installed(struct gate *gate, index_t index)
@@ -96,7 +96,7 @@ void gate_follow_installed(struct gate *gate, index_t index)
 static void correct_acknowledgement(struct gate *gate, struct raft_append_entries_result *result)
 {
     index_t commit = gate->raft.commit_index;
-    verify(gate, result->term, shown_by(gate->follow.current, result->term));
+    verify(gate, result->term, matched_index(gate->follow.current, result->term));
     verify(gate, result->term, commit);
     if (gate_on(gate, GATE_F2) && result->last_log_index > gate->follow.verified) {
         result->last_log_index = gate->follow.verified;

@@ -91,7 +91,7 @@ void gate_install_ask(struct gate *gate)
 /* Update the message to describe `later`, the newer state that the host actually fetched. Otherwise
  * this node would still need the entries between the two indexes. If all nodes with those entries
  * were lost, no new leader could bring this node up to date, or commit without it. */
-static void raise_to(struct raft_message *message, const struct gate_snapshot *later)
+static void update_snapshot(struct raft_message *message, const struct gate_snapshot *later)
 {
     struct raft_install_snapshot *m = &message->install_snapshot;
     struct raft_snapshot *s = gate_snapshot_copy(later);
@@ -112,7 +112,7 @@ void gate_install_ready(struct gate *gate, bool ok, const struct gate_snapshot *
     gate_enter(gate);
     if (ok) {
         install_move(gate, GATE_INSTALL_FETCHED);
-        if (later != NULL) raise_to(message, later);
+        if (later != NULL) update_snapshot(message, later);
         struct gate_arrival arrival = {.message = *message, .fetched = true};
         arrival.bytes = sizeof(arrival) + message->install_snapshot.data.len;
         gate_in_take(gate, &arrival);

@@ -81,7 +81,7 @@ int gate_member_remove(struct gate *gate, uint64_t id)
 /* ---- rollback ---- */
 
 /* Return the index of the last configuration entry in [first, last], or 0. */
-static index_t change_among(const struct gate *gate, index_t first, index_t last)
+static index_t last_change_in(const struct gate *gate, index_t first, index_t last)
 {
     for (index_t i = last; i >= first; i--) {
         const struct raft_entry *entry = gate_entry(gate, i);
@@ -94,7 +94,7 @@ static index_t change_among(const struct gate *gate, index_t first, index_t last
  * configuration in the log, or else the last committed one. *at receives its entry's index. */
 static struct slice configuration_before(const struct gate *gate, index_t index, index_t *at)
 {
-    *at = change_among(gate, gate->told.committed + 1, index - 1);
+    *at = last_change_in(gate, gate->told.committed + 1, index - 1);
     if (*at != 0) return gate_entry_bytes(gate_entry(gate, *at));
     *at = gate->told.configuration_index;
     return buf_bytes(&gate->told.configuration);
@@ -113,7 +113,7 @@ void gate_members_roll_back(struct gate *gate, const struct raft_append_entries 
     if (!gate_on(gate, GATE_F10) || a->term < r->current_term) return;
     if (a->prev_log_index > 0 && gate_term_of(gate, a->prev_log_index) != a->prev_log_term) return;
     index_t conflict = gate_conflict(gate, a);
-    if (conflict == 0 || change_among(gate, conflict, gate_last_index(gate)) == 0) return;
+    if (conflict == 0 || last_change_in(gate, conflict, gate_last_index(gate)) == 0) return;
     index_t at;
     struct slice bytes = configuration_before(gate, conflict, &at);
     struct raft_configuration before;
@@ -145,13 +145,13 @@ unsigned gate_member_at(const struct gate *gate, uint64_t id)
 bool gate_sole_voter(const struct gate *gate)
 {
     const struct raft_configuration *c = &gate->raft.configuration;
-    unsigned voters = 0, mine = 0;
+    unsigned voters = 0, self_count = 0;
     for (unsigned i = 0; i < c->n; i++) {
         if (c->servers[i].role != RAFT_VOTER) continue;
         voters++;
-        if (c->servers[i].id == gate->config.self) mine++;
+        if (c->servers[i].id == gate->config.self) self_count++;
     }
-    return voters == 1 && mine == 1;
+    return voters == 1 && self_count == 1;
 }
 
 size_t gate_members(const struct gate *gate, struct gate_member out[GATE_MEMBERS_MAX])

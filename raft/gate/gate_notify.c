@@ -22,7 +22,7 @@ void gate_notify_free(struct gate *gate)
 
 /* ---- entries ---- */
 
-static void tell_entry(struct gate *gate, index_t index, const struct raft_entry *entry)
+static void notify_entry(struct gate *gate, index_t index, const struct raft_entry *entry)
 {
     struct gate_told *told = &gate->told;
     CHECK(index == told->committed + 1);
@@ -43,7 +43,7 @@ void gate_notify_applied(struct gate *gate, index_t index)
         const struct raft_entry *entry = gate_entry(gate, gate->told.committed + 1);
         CHECK(entry != NULL);
         CHECK(entry->type != RAFT_COMMAND);
-        tell_entry(gate, gate->told.committed + 1, entry);
+        notify_entry(gate, gate->told.committed + 1, entry);
     }
 }
 
@@ -55,7 +55,7 @@ void gate_notify_command(struct gate *gate, const struct raft_buffer *data)
     CHECK(entry != NULL);
     CHECK(entry->buf.base == data->base);
     gate_notify_applied(gate, index - 1);
-    tell_entry(gate, index, entry);
+    notify_entry(gate, index, entry);
 }
 
 /* Have the host commit an installed snapshot. The entries that it covers are not reported

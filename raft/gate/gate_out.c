@@ -9,7 +9,7 @@
 
 /* Space in a link's buffer that entries may not use. It is enough for a thousand heartbeats or
  * votes, whose loss could cause or delay an election. */
-enum { ROOM_RESERVE_BYTES = 64 * 1024 };
+enum { LINK_RESERVE_BYTES = 64 * 1024 };
 
 /* A probe with at most this many bytes of entries is cheap enough to repeat with each heartbeat. */
 enum { SMALL_PROBE_BYTES = 4 * 1024 };
@@ -52,13 +52,15 @@ bool gate_out_finished(struct gate *gate)
 
 /* ---- sending, once the term and vote are durable ---- */
 
-static void pass(struct gate *gate, uint64_t to, struct slice bytes, enum gate_priority priority)
+static void send_now(struct gate *gate, uint64_t to, struct slice bytes,
+                     enum gate_priority priority)
 {
     gate->out.sent_count++;
     gate->config.host.send(gate->config.host.arg, to, bytes, priority);
 }
 
-static void keep(struct gate *gate, uint64_t to, struct slice bytes, enum gate_priority priority)
+static void hold_message(struct gate *gate, uint64_t to, struct slice bytes,
+                         enum gate_priority priority)
 {
     struct gate_out *out = &gate->out;
     if (out->bytes + bytes.len > gate->held_bytes_max) {
@@ -85,7 +87,7 @@ void gate_out_flush(struct gate *gate)
         out->first = p->next;
         if (out->first == NULL) out->end = &out->first;
         out->bytes -= p->bytes;
-        pass(gate, p->to, (struct slice){p->data, p->bytes}, p->priority);
+        send_now(gate, p->to, (struct slice){p->data, p->bytes}, p->priority);
         free(p);
     }
 }
@@ -135,9 +137,9 @@ static void dispatch(struct gate *gate, const struct raft_message *message)
     struct slice bytes = buf_bytes(&out->scratch);
     enum gate_priority priority = priority_of(gate, message);
     if (waits_for_ballot(gate, message)) {
-        keep(gate, message->server_id, bytes, priority);
+        hold_message(gate, message->server_id, bytes, priority);
     } else {
-        pass(gate, message->server_id, bytes, priority);
+        send_now(gate, message->server_id, bytes, priority);
     }
 }
 
@@ -197,7 +199,7 @@ static void send_entries(struct gate *gate, const struct raft_message *message)
         /* Send only a heartbeat while the previous probe awaits its response. */
         if (large_probe && probe_is_pending(gate, at, message)) count = 0;
         size_t room = gate->config.host.room(gate->config.host.arg, message->server_id);
-        if (count > 0 && room < bytes + ROOM_RESERVE_BYTES) {
+        if (count > 0 && room < bytes + LINK_RESERVE_BYTES) {
             gate->out.dropped_count++;
             /* The follower will reject the next append, which tells libraft where to resume. */
             return;

@@ -12,7 +12,7 @@
 
 #include "raft/gate/gate_impl.h"
 
-static void seed_move(struct gate *gate, enum gate_seed_state state)
+static void snapshot_move(struct gate *gate, enum gate_seed_state state)
 {
     static const bool allowed[GATE_SEED_STATES][GATE_SEED_STATES] = {
         [GATE_SEED_NONE] = {[GATE_SEED_ASKED] = true},
@@ -37,14 +37,14 @@ void gate_seed_get(struct gate *gate, struct raft_io_snapshot_get *req)
 void gate_seed_ask(struct gate *gate)
 {
     if (gate->seed.gets_count == 0 || gate->seed.state != GATE_SEED_NONE) return;
-    seed_move(gate, GATE_SEED_ASKED);
+    snapshot_move(gate, GATE_SEED_ASKED);
     const struct gate_host *host = &gate->config.host;
     host->snapshot_get(host->arg, gate->raft.log.snapshot.last_index);
 }
 
 void gate_seed_tick(struct gate *gate)
 {
-    if (gate->seed.state == GATE_SEED_REFUSED) seed_move(gate, GATE_SEED_NONE);
+    if (gate->seed.state == GATE_SEED_REFUSED) snapshot_move(gate, GATE_SEED_NONE);
 }
 
 struct raft_snapshot *gate_snapshot_copy(const struct gate_snapshot *from)
@@ -61,7 +61,7 @@ struct raft_snapshot *gate_snapshot_copy(const struct gate_snapshot *from)
 }
 
 /* Complete all pending snapshot requests. Their callbacks may add new ones. */
-static void hand_out(struct gate *gate, const struct gate_snapshot *snapshot)
+static void complete_requests(struct gate *gate, const struct gate_snapshot *snapshot)
 {
     struct gate_seed *seed = &gate->seed;
     struct raft_io_snapshot_get *gets[GATE_MEMBERS_MAX];
@@ -77,10 +77,10 @@ void gate_snapshot_ready(struct gate *gate, const struct gate_snapshot *snapshot
     gate_enter(gate);
     if (snapshot != NULL && snapshot->index >= gate->raft.log.snapshot.last_index) {
         CHECK(snapshot->data.len <= GATE_SNAPSHOT_DATA_MAX);
-        seed_move(gate, GATE_SEED_NONE);
-        hand_out(gate, snapshot);
+        snapshot_move(gate, GATE_SEED_NONE);
+        complete_requests(gate, snapshot);
     } else {
-        seed_move(gate, GATE_SEED_REFUSED);
+        snapshot_move(gate, GATE_SEED_REFUSED);
     }
     gate_after(gate);
 }
@@ -105,7 +105,7 @@ void gate_seed_send(struct gate *gate, struct raft_io_send *req, uint64_t to)
     seed->shipments = s;
 }
 
-static void shipment_end(struct gate *gate, struct gate_shipment **at, int status)
+static void send_finish(struct gate *gate, struct gate_shipment **at, int status)
 {
     struct gate_shipment *s = *at;
     *at = s->next;
@@ -127,7 +127,7 @@ bool gate_seed_end(struct gate *gate)
     struct gate_seed *seed = &gate->seed;
     for (struct gate_shipment **at = &seed->shipments; *at != NULL; at = &(*at)->next) {
         if (is_installing(gate, (*at)->to)) continue;
-        shipment_end(gate, at, 0);
+        send_finish(gate, at, 0);
         return true;
     }
     /* Cancel pending requests once we no longer lead. Otherwise they would pile up from term to
@@ -142,7 +142,7 @@ bool gate_seed_end(struct gate *gate)
 
 /* Rule F17: fail the send if the snapshot was lost, because libraft would wait hours for a timeout.
  * We assume a loss when the peer rejects our heartbeats and reports that it is not installing. */
-static void watch_shipment(struct gate *gate, const struct gate_arrival *arrival)
+static void detect_lost_snapshot(struct gate *gate, const struct gate_arrival *arrival)
 {
     const struct raft_message *m = &arrival->message;
     uint64_t now = env_now_ms(gate->config.env);
@@ -153,13 +153,13 @@ static void watch_shipment(struct gate *gate, const struct gate_arrival *arrival
     if (arrival->installing) (*at)->seen_ms = now;
     bool lost = m->append_entries_result.rejected != 0 && !arrival->installing &&
                 now - (*at)->seen_ms >= 2 * (uint64_t)gate->timing.election_ms;
-    if (lost) shipment_end(gate, at, RAFT_NOCONNECTION);
+    if (lost) send_finish(gate, at, RAFT_NOCONNECTION);
 }
 
 /* Rule F17: keep libraft from abandoning an install too early. It requests a new snapshot whenever
  * the peer rejects the snapshot's last index, which happens on every heartbeat of an idle leader.
- * Dozens of requests would pile up while the host creates the first snapshot. Only `watch_shipment`
- * may abandon an install. */
+ * Dozens of requests would pile up while the host creates the first snapshot. Only
+ * `detect_lost_snapshot` may abandon an install. */
 static void keep_installing(const struct gate *gate, struct raft_message *m)
 {
     if (!gate_on(gate, GATE_F17) || !is_installing(gate, m->server_id)) return;
@@ -172,7 +172,7 @@ static void keep_installing(const struct gate *gate, struct raft_message *m)
 
 void gate_seed_answered(struct gate *gate, struct gate_arrival *arrival)
 {
-    watch_shipment(gate, arrival);
+    detect_lost_snapshot(gate, arrival);
     keep_installing(gate, &arrival->message);
 }
 

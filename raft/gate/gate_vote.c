@@ -76,16 +76,16 @@ static struct slice boot_configuration(const struct gate_boot *boot)
 static bool boot_sole_voter(const struct gate_boot *boot, uint64_t self)
 {
     struct gate_member members[GATE_MEMBERS_MAX];
-    size_t count = 0, voters = 0, mine = 0;
+    size_t count = 0, voters = 0, self_count = 0;
     struct slice configuration = boot_configuration(boot);
     if (configuration.len == 0) return false;
     CHECK(gate_members_decode(configuration, members, &count) == 0);
     for (size_t i = 0; i < count; i++) {
         if (members[i].role != GATE_VOTER) continue;
         voters++;
-        if (members[i].id == self) mine++;
+        if (members[i].id == self) self_count++;
     }
-    return voters == 1 && mine == 1;
+    return voters == 1 && self_count == 1;
 }
 
 /* Load the term and vote. If the last entry's term is newer than the recorded term, adopt it with
@@ -109,7 +109,7 @@ void gate_vote_load(struct gate *gate, const struct gate_boot *boot)
 
 /* Rule F8: start a new term when a sole voter times out. libraft would make the voter leader in the
  * current term, which may already have had a leader. */
-static void raise_sole_voter(struct gate *gate)
+static void bump_sole_voter_term(struct gate *gate)
 {
     struct raft *r = &gate->raft;
     if (!gate_on(gate, GATE_F8) || r->state != RAFT_FOLLOWER || !gate_sole_voter(gate)) return;
@@ -125,7 +125,7 @@ static void raise_sole_voter(struct gate *gate)
  * voter died, would then raise the term on every timeout, and keep disrupting a candidate with a
  * longer log. Also clear disrupt_leader, so that a leadership transfer applies to only one
  * election. */
-static void ask_again(struct gate *gate)
+static void repeat_pre_vote(struct gate *gate)
 {
     struct raft *r = &gate->raft;
     if (!gate_on(gate, GATE_F21) || r->state != RAFT_CANDIDATE) return;
@@ -173,8 +173,8 @@ bool gate_vote_tick(struct gate *gate)
         /* Yielding to a rival lasts for only one round of pre-votes. */
         gate->ballot.yields = false;
     if (lets_others_campaign(gate)) return false;
-    raise_sole_voter(gate);
-    ask_again(gate);
+    bump_sole_voter_term(gate);
+    repeat_pre_vote(gate);
     return true;
 }
 

@@ -22,12 +22,12 @@ int network_parse(const char *text, struct network *out)
     size_t len = strcspn(text, "/");
     if (len >= sizeof(host)) return -1;
     snprintf(host, sizeof(host), "%.*s", (int)len, text);
-    bool short_one = inet_pton(AF_INET, host, made.address + IPV4_MAPPED_BYTES) == 1;
-    if (short_one)
+    bool is_ipv4 = inet_pton(AF_INET, host, made.address + IPV4_MAPPED_BYTES) == 1;
+    if (is_ipv4)
         memcpy(made.address, IPV4_MAPPED, IPV4_MAPPED_BYTES);
     else if (inet_pton(AF_INET6, host, made.address) != 1)
         return -1;
-    uint64_t most = short_one ? 32 : 128, bits = most;
+    uint64_t most = is_ipv4 ? 32 : 128, bits = most;
     if (text[len] == '/' && (!slice_number(slice_str(text + len + 1), &bits) || bits > most))
         return -1;
     made.bits = (uint8_t)(bits + 128 - most);

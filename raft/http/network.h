@@ -1,6 +1,6 @@
 /* raft/http/network.h -- IP networks in CIDR notation.
  *
- * Thread: any; no state. Tests: reach_test. */
+ * Thread: any; no state. Tests: egress_test. */
 #ifndef RAFT_HTTP_NETWORK_H_
 #define RAFT_HTTP_NETWORK_H_
 

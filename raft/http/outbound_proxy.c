@@ -124,7 +124,7 @@ static bool is_loopback(const char *host)
     return matches("localhost", host) || matches("127.0.0.0/8", host) || matches("::1", host);
 }
 
-bool outbound_proxy_serves(const struct outbound_proxy *proxy, const char *host)
+bool outbound_proxy_applies(const struct outbound_proxy *proxy, const char *host)
 {
     char own[URL_HOST_BYTES];
     if (proxy == NULL || proxy->url == NULL) return false;

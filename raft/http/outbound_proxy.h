@@ -35,7 +35,7 @@ void outbound_proxy_free(struct outbound_proxy *proxy);
 
 /* Return whether requests to `host` (a name or an IP address) use the proxy. `proxy` may be
  * NULL. */
-bool outbound_proxy_serves(const struct outbound_proxy *proxy, const char *host);
+bool outbound_proxy_applies(const struct outbound_proxy *proxy, const char *host);
 /* Send the request of a libcurl easy handle through the proxy, whatever the environment says. */
 void outbound_proxy_use(const struct outbound_proxy *proxy, void *curl);
 /* Return whether the proxy caused a request to fail, given the request's easy handle and CURLcode.

@@ -40,12 +40,12 @@ bool url_follow(struct buf *url, struct slice to)
     return good;
 }
 
-enum url_place url_place(const char *url, const char *scheme)
+enum url_locality url_locality(const char *url, const char *scheme)
 {
-    static const char *const HERE[] = {"127.0.0.1", "localhost", "[::1]"};
+    static const char *const LOCAL_HOSTS[] = {"127.0.0.1", "localhost", "[::1]"};
     char host[URL_HOST_BYTES];
-    if (!url_host(url, scheme, host)) return URL_NOWHERE;
-    for (size_t i = 0; i < ARRAY_COUNT(HERE); i++)
-        if (strcmp(host, HERE[i]) == 0) return URL_HERE;
-    return URL_AWAY;
+    if (!url_host(url, scheme, host)) return URL_INVALID;
+    for (size_t i = 0; i < ARRAY_COUNT(LOCAL_HOSTS); i++)
+        if (strcmp(host, LOCAL_HOSTS[i]) == 0) return URL_LOCAL;
+    return URL_REMOTE;
 }

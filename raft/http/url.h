@@ -6,16 +6,16 @@
 
 #include "log/base/codec.h"
 
-enum url_place {
-    URL_NOWHERE, /* The URL is invalid, has the wrong scheme, or contains a username. */
-    URL_HERE,    /* The host is this machine, so no encryption is needed. */
-    URL_AWAY,
+enum url_locality {
+    URL_INVALID, /* The URL is invalid, has the wrong scheme, or contains a username. */
+    URL_LOCAL,   /* The host is this machine, so no encryption is needed. */
+    URL_REMOTE,
 };
 /* Classify a URL. The `scheme` "http" also matches https, and "smtp" also matches smtps. */
-enum url_place url_place(const char *url, const char *scheme);
+enum url_locality url_locality(const char *url, const char *scheme);
 
 enum { URL_HOST_BYTES = 256 };
-/* Get the URL's lowercase host, without the port. Returns false in the URL_NOWHERE cases. */
+/* Get the URL's lowercase host, without the port. Returns false in the URL_INVALID cases. */
 bool url_host(const char *url, const char *scheme, char host[URL_HOST_BYTES]);
 
 /* Resolve the reference `to` against `url` (NUL-terminated or empty), and store the result in

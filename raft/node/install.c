@@ -19,14 +19,14 @@ static void install_free(struct install *install)
 static void install_end(struct env_task *task)
 {
     struct install *install = CONTAINER_OF(task, struct install, end);
-    if (install->lends.first != NULL) return; /* install_rested comes here again. */
+    if (install->exports.first != NULL) return; /* install_work_done comes here again. */
     void (*closed)(void *) = install->closed;
     void *arg = install->closed_arg;
     install_free(install);
     closed(arg);
 }
 
-void install_rested(struct install *install)
+void install_work_done(struct install *install)
 {
     if (install->closing) env_defer(install->env, &install->end);
 }
@@ -50,7 +50,7 @@ int install_receive(struct install *install, uint64_t from, uint8_t kind, struct
     switch (kind) {
         case INSTALL_OPEN:
         case INSTALL_READ:
-            return lend_receive(install, from, part, (enum install_item)kind, &r);
+            return export_receive(install, from, part, (enum install_item)kind, &r);
         case INSTALL_OPENED:
         case INSTALL_DATA:
         case INSTALL_REFUSED:
@@ -64,7 +64,7 @@ void install_tick(struct install *install)
 {
     uint64_t now_ms = env_now_ms(install->env);
     fetches_tick(install, now_ms);
-    lends_tick(install, now_ms);
+    exports_tick(install, now_ms);
 }
 
 void install_close(struct install *install, void (*closed)(void *arg), void *arg)
@@ -74,14 +74,14 @@ void install_close(struct install *install, void (*closed)(void *arg), void *arg
     install->closed = closed;
     install->closed_arg = arg;
     fetches_reset(install);
-    lends_end(install);
-    install_rested(install);
+    exports_end(install);
+    install_work_done(install);
 }
 
 void install_abandon(struct install *install)
 {
     install->closing = true; /* Nothing is sent any more. */
     fetches_reset(install);
-    lends_abandon(install);
+    exports_abandon(install);
     install_free(install);
 }

@@ -304,7 +304,7 @@ static bool read_allowed(const struct fetch *fetch)
 }
 
 /* Request more chunks if the rate limit and memory allow; otherwise a later tick does. */
-static void fetch_go_on(struct fetch *fetch)
+static void fetch_continue(struct fetch *fetch)
 {
     struct install *install = fetch->install;
     if (fetch->offset == fetch->bytes) {
@@ -353,7 +353,7 @@ static int opened_receive(struct fetch *fetch, uint64_t from, struct reader *r)
     fetch->tickets = mem_zero(INSTALL_READS_MAX * sizeof(*fetch->tickets));
     fetch->repeated_end = 0;
     fetch->tries = 0;
-    fetch_go_on(fetch);
+    fetch_continue(fetch);
     return 0;
 }
 
@@ -369,7 +369,7 @@ static int data_receive(struct fetch *fetch, struct reader *r)
     store_install_put(fetch->staged, read_bytes(r, bytes));
     read_answered(fetch, bytes);
     fetch->tries = 0;
-    fetch_go_on(fetch);
+    fetch_continue(fetch);
     return 0;
 }
 
@@ -405,7 +405,7 @@ int fetch_receive(struct install *install, uint64_t from, part_t part, enum inst
 static void reads_tick(struct fetch *fetch, uint64_t now_ms)
 {
     if (fetch->reads_count > 0 && now_ms - fetch->asked_ms >= INSTALL_AGAIN_MS) reads_forget(fetch);
-    fetch_go_on(fetch);
+    fetch_continue(fetch);
 }
 
 static void fetch_tick(struct fetch *fetch, uint64_t now_ms)

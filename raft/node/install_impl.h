@@ -26,17 +26,17 @@ MUST_CHECK int fetch_receive(struct install *install, uint64_t from, part_t part
 
 /* ---- install_source.c: the node that sends the rows ---- */
 
-struct install_lends {
-    struct lend *first;
+struct install_exports {
+    struct delta_export *first;
 };
 
-void lends_tick(struct install *install, uint64_t now_ms);
+void exports_tick(struct install *install, uint64_t now_ms);
 /* Release each outgoing delta once its pending work is done. */
-void lends_end(struct install *install);
-void lends_abandon(struct install *install); /* Free all outgoing deltas immediately. */
+void exports_end(struct install *install);
+void exports_abandon(struct install *install); /* Free all outgoing deltas immediately. */
 /* Handle an OPEN or READ request. */
-MUST_CHECK int lend_receive(struct install *install, uint64_t from, part_t part,
-                            enum install_item kind, struct reader *r);
+MUST_CHECK int export_receive(struct install *install, uint64_t from, part_t part,
+                              enum install_item kind, struct reader *r);
 
 /* ---- install.c ---- */
 
@@ -46,7 +46,7 @@ struct install {
     struct install_host host;
     unsigned parts_count;
     struct install_fetches fetches;
-    struct install_lends lends;
+    struct install_exports exports;
     struct env_task end;
     bool closing;
     void (*closed)(void *arg);
@@ -54,6 +54,6 @@ struct install {
 };
 
 /* Report that work on an outgoing delta has ended, so that a pending install_close can finish. */
-void install_rested(struct install *install);
+void install_work_done(struct install *install);
 
 #endif /* RAFT_NODE_INSTALL_IMPL_H_ */

@@ -16,7 +16,7 @@ static_assert(INSTALL_READS_MAX * INSTALL_CHUNK_BYTES <= DELTA_WINDOW_BYTES,
               "every open read can be repeated");
 
 /* A delta that a replica or a backup is downloading from this node. */
-struct lend {
+struct delta_export {
     struct install *install;
     uint64_t to;
     part_t part;
@@ -32,43 +32,43 @@ struct lend {
     /* The offsets of the READs that are not answered yet. A worker is reading the first. */
     uint64_t reads[INSTALL_READS_MAX];
     unsigned reads_count;
-    struct lend *next;
+    struct delta_export *next;
 };
 
-struct lend_read {
+struct export_read {
     struct env_work work;
-    struct lend *lend;
+    struct delta_export *delta_export;
     uint64_t offset;
     size_t bytes, got;
     int err;
     uint8_t data[];
 };
 
-static void lend_free(struct lend *lend)
+static void export_free(struct delta_export *delta_export)
 {
-    struct lend **at = &lend->install->lends.first;
-    while (*at != lend)
+    struct delta_export **at = &delta_export->install->exports.first;
+    while (*at != delta_export)
         at = &(*at)->next;
-    *at = lend->next;
-    if (lend->delta != NULL) store_delta_release(lend->delta);
-    buf_free(&lend->facts);
-    free(lend);
+    *at = delta_export->next;
+    if (delta_export->delta != NULL) store_delta_release(delta_export->delta);
+    buf_free(&delta_export->facts);
+    free(delta_export);
 }
 
-static void lend_end(struct lend *lend)
+static void export_end(struct delta_export *delta_export)
 {
-    lend->over = true;
-    if (lend->busy_count == 0) lend_free(lend);
+    delta_export->over = true;
+    if (delta_export->busy_count == 0) export_free(delta_export);
 }
 
-/* Called when a pending operation (a build or a read) on `lend` completes. */
-static void lend_rest(struct lend *lend)
+/* Called when a pending operation (a build or a read) on `delta_export` completes. */
+static void export_work_done(struct delta_export *delta_export)
 {
-    struct install *install = lend->install;
-    CHECK(lend->busy_count > 0);
-    lend->busy_count--;
-    if (lend->over && lend->busy_count == 0) lend_free(lend);
-    install_rested(install);
+    struct install *install = delta_export->install;
+    CHECK(delta_export->busy_count > 0);
+    delta_export->busy_count--;
+    if (delta_export->over && delta_export->busy_count == 0) export_free(delta_export);
+    install_work_done(install);
 }
 
 static void refuse(struct install *install, uint64_t to, part_t part, uint64_t id, int err)
@@ -81,53 +81,54 @@ static void refuse(struct install *install, uint64_t to, part_t part, uint64_t i
     buf_free(&out);
 }
 
-static void opened_send(struct lend *lend)
+static void opened_send(struct delta_export *delta_export)
 {
     struct buf out = {0};
-    buf_u16(&out, lend->part);
-    buf_u64(&out, lend->id);
-    buf_u64(&out, lend->base);
-    buf_u64(&out, store_delta_bytes(lend->delta));
-    buf_put(&out, lend->facts.data, lend->facts.len);
-    lend->install->host.send(lend->install->host.arg, lend->to, INSTALL_OPENED, buf_bytes(&out));
-    lend->used_ms = env_now_ms(lend->install->env);
+    buf_u16(&out, delta_export->part);
+    buf_u64(&out, delta_export->id);
+    buf_u64(&out, delta_export->base);
+    buf_u64(&out, store_delta_bytes(delta_export->delta));
+    buf_put(&out, delta_export->facts.data, delta_export->facts.len);
+    delta_export->install->host.send(delta_export->install->host.arg, delta_export->to,
+                                     INSTALL_OPENED, buf_bytes(&out));
+    delta_export->used_ms = env_now_ms(delta_export->install->env);
     buf_free(&out);
 }
 
 static void delta_made(void *arg, int err, struct store_delta *delta)
 {
-    struct lend *lend = arg;
-    const struct install_host *host = &lend->install->host;
-    if (err == ERR_CORRUPT) host->damaged(host->arg, lend->part);
-    lend->delta = err == 0 ? delta : NULL;
-    if (err == 0 && !lend->over) opened_send(lend);
-    if (err != 0 && !lend->over) {
-        refuse(lend->install, lend->to, lend->part, 0, err);
-        lend->over = true;
+    struct delta_export *delta_export = arg;
+    const struct install_host *host = &delta_export->install->host;
+    if (err == ERR_CORRUPT) host->damaged(host->arg, delta_export->part);
+    delta_export->delta = err == 0 ? delta : NULL;
+    if (err == 0 && !delta_export->over) opened_send(delta_export);
+    if (err != 0 && !delta_export->over) {
+        refuse(delta_export->install, delta_export->to, delta_export->part, 0, err);
+        delta_export->over = true;
     }
-    lend_rest(lend);
+    export_work_done(delta_export);
 }
 
-static struct lend *lend_find(struct install *install, uint64_t to, part_t part)
+static struct delta_export *export_find(struct install *install, uint64_t to, part_t part)
 {
-    for (struct lend *l = install->lends.first; l != NULL; l = l->next)
+    for (struct delta_export *l = install->exports.first; l != NULL; l = l->next)
         if (l->to == to && l->part == part && !l->over) return l;
     return NULL;
 }
 
 /* Return the disk space available for another delta, after reserving for those being made. */
-static uint64_t lend_room(const struct install *install)
+static uint64_t export_free_space(const struct install *install)
 {
     uint64_t room = install->host.room(install->host.arg);
-    for (const struct lend *l = install->lends.first; l != NULL; l = l->next)
+    for (const struct delta_export *l = install->exports.first; l != NULL; l = l->next)
         if (l->delta == NULL) room -= l->expected_bytes < room ? l->expected_bytes : room;
     return room;
 }
 
-static unsigned lends_count(const struct install *install)
+static unsigned exports_count(const struct install *install)
 {
     unsigned count = 0;
-    for (const struct lend *l = install->lends.first; l != NULL; l = l->next)
+    for (const struct delta_export *l = install->exports.first; l != NULL; l = l->next)
         count++;
     return count;
 }
@@ -139,48 +140,55 @@ static bool must_stream(const struct install *install, uint64_t to, part_t part,
     struct store *store = install_is_program(to) ? host->store(host->arg, part) : NULL;
     if (store == NULL) return false;
     if (host->disk_low != NULL && *host->disk_low) return true;
-    return lend_room(install) / 2 <= store_delta_estimate(store, base) + store_dirty_bytes(store);
+    return export_free_space(install) / 2 <=
+           store_delta_estimate(store, base) + store_dirty_bytes(store);
 }
 
-static int lend_make(struct install *install, uint64_t to, part_t part, index_t base, bool streamed)
+static int export_create(struct install *install, uint64_t to, part_t part, index_t base,
+                         bool streamed)
 {
     struct store *store = install->host.store(install->host.arg, part);
     uint64_t expected_bytes = streamed ? 0 : store_delta_estimate(store, base);
-    uint64_t room = lend_room(install);
+    uint64_t room = export_free_space(install);
     /* Fail early if the delta cannot fit. Use the size estimate only for a full copy, because it is
      * unreliable otherwise. */
     if (!streamed && (room == 0 || (base == 0 && expected_bytes > room))) return ERR_NO_SPACE;
-    struct lend *lend = mem_zero(sizeof(*lend));
-    *lend = (struct lend){.install = install,
-                          .to = to,
-                          .part = part,
-                          .base = base,
-                          .expected_bytes = expected_bytes,
-                          .id = env_random(install->env) | 1, /* Never 0, which means "no delta". */
-                          .used_ms = env_now_ms(install->env),
-                          .busy_count = 1,
-                          .streamed = streamed,
-                          .next = install->lends.first};
-    install->lends.first = lend;
-    facts_encode(streamed ? store_facts(store) : store_manifest(store), &lend->facts);
-    int err = streamed ? store_delta_stream(store, base, &lend->over, delta_made, lend)
-                       : store_delta_make(store, base, room, &lend->over, delta_made, lend);
+    struct delta_export *delta_export = mem_zero(sizeof(*delta_export));
+    *delta_export = (struct delta_export){
+        .install = install,
+        .to = to,
+        .part = part,
+        .base = base,
+        .expected_bytes = expected_bytes,
+        .id = env_random(install->env) | 1, /* Never 0, which means "no delta". */
+        .used_ms = env_now_ms(install->env),
+        .busy_count = 1,
+        .streamed = streamed,
+        .next = install->exports.first};
+    install->exports.first = delta_export;
+    facts_encode(streamed ? store_facts(store) : store_manifest(store), &delta_export->facts);
+    int err =
+        streamed
+            ? store_delta_stream(store, base, &delta_export->over, delta_made, delta_export)
+            : store_delta_make(store, base, room, &delta_export->over, delta_made, delta_export);
     if (err == 0) return 0;
-    lend->busy_count = 0;
-    lend_free(lend);
+    delta_export->busy_count = 0;
+    export_free(delta_export);
     return err;
 }
 
 /* Whether this delta, which may be unfinished, satisfies the request. */
-static bool lend_serves(const struct lend *lend, index_t base, index_t at_least)
+static bool export_satisfies(const struct delta_export *delta_export, index_t base,
+                             index_t at_least)
 {
-    return lend->base == base &&
-           (lend->delta == NULL || store_delta_facts(lend->delta)->index >= at_least);
+    return delta_export->base == base &&
+           (delta_export->delta == NULL ||
+            store_delta_facts(delta_export->delta)->index >= at_least);
 }
 
 /* Return 0 if a delta would include entry `index`, or ERR_BUSY if a checkpoint must finish
  * first. */
-static int rows_reach(struct install *install, part_t part, index_t index, bool streamed)
+static int require_index(struct install *install, part_t part, index_t index, bool streamed)
 {
     struct store *store = install->host.store(install->host.arg, part);
     if (store == NULL || store_facts(store)->index < index) return ERR_NOT_FOUND;
@@ -196,66 +204,69 @@ static int open_receive(struct install *install, uint64_t from, part_t part, str
     index_t base = read_u64(r);
     index_t at_least = read_u64(r);
     if (!reader_done(r)) return ERR_CORRUPT;
-    struct lend *lend = lend_find(install, from, part);
-    if (lend != NULL && !lend_serves(lend, base, at_least)) {
-        lend_end(lend);
-        lend = NULL;
+    struct delta_export *delta_export = export_find(install, from, part);
+    if (delta_export != NULL && !export_satisfies(delta_export, base, at_least)) {
+        export_end(delta_export);
+        delta_export = NULL;
     }
-    bool streamed =
-        lend != NULL ? lend->streamed : !install->closing && must_stream(install, from, part, base);
-    int err = install->closing ? ERR_NOT_FOUND : rows_reach(install, part, at_least, streamed);
-    if (err == 0 && lend != NULL && lend->delta != NULL)
+    bool streamed = delta_export != NULL
+                        ? delta_export->streamed
+                        : !install->closing && must_stream(install, from, part, base);
+    int err = install->closing ? ERR_NOT_FOUND : require_index(install, part, at_least, streamed);
+    if (err == 0 && delta_export != NULL && delta_export->delta != NULL)
         /* Respond again, because the first OPENED was lost or is still in flight. */
-        opened_send(lend);
-    else if (err == 0 && (lend != NULL || lends_count(install) >= INSTALL_LENDS_MAX))
+        opened_send(delta_export);
+    else if (err == 0 && (delta_export != NULL || exports_count(install) >= INSTALL_LENDS_MAX))
         err = ERR_BUSY;
     else if (err == 0)
-        err = lend_make(install, from, part, base, streamed);
+        err = export_create(install, from, part, base, streamed);
     if (err != 0) refuse(install, from, part, 0, err);
     return 0;
 }
 
 static void read_work(struct env_work *work)
 {
-    struct lend_read *read = CONTAINER_OF(work, struct lend_read, work);
-    read->err =
-        store_delta_read(read->lend->delta, read->offset, read->data, read->bytes, &read->got);
+    struct export_read *read = CONTAINER_OF(work, struct export_read, work);
+    read->err = store_delta_read(read->delta_export->delta, read->offset, read->data, read->bytes,
+                                 &read->got);
 }
 
-static void read_begin(struct lend *lend);
+static void read_begin(struct delta_export *delta_export);
 
 static void read_done(struct env_work *work)
 {
-    struct lend_read *read = CONTAINER_OF(work, struct lend_read, work);
-    struct lend *lend = read->lend;
-    struct install *install = lend->install;
-    if (read->err == 0 && read->got > 0 && !lend->over) {
+    struct export_read *read = CONTAINER_OF(work, struct export_read, work);
+    struct delta_export *delta_export = read->delta_export;
+    struct install *install = delta_export->install;
+    if (read->err == 0 && read->got > 0 && !delta_export->over) {
         struct buf out = {0};
-        buf_u16(&out, lend->part);
-        buf_u64(&out, lend->id);
+        buf_u16(&out, delta_export->part);
+        buf_u64(&out, delta_export->id);
         buf_u64(&out, read->offset);
         buf_put(&out, read->data, read->got);
-        install->host.send(install->host.arg, lend->to, INSTALL_DATA, buf_bytes(&out));
+        install->host.send(install->host.arg, delta_export->to, INSTALL_DATA, buf_bytes(&out));
         buf_free(&out);
-    } else if (!lend->over) {
-        refuse(install, lend->to, lend->part, lend->id, read->err == 0 ? ERR_INVAL : read->err);
-        lend->over = true; /* The next request gets a new delta. */
+    } else if (!delta_export->over) {
+        refuse(install, delta_export->to, delta_export->part, delta_export->id,
+               read->err == 0 ? ERR_INVAL : read->err);
+        delta_export->over = true; /* The next request gets a new delta. */
     }
     free(read);
-    memmove(lend->reads, lend->reads + 1, --lend->reads_count * sizeof(lend->reads[0]));
-    if (lend->reads_count > 0 && !lend->over) read_begin(lend);
-    lend_rest(lend);
+    memmove(delta_export->reads, delta_export->reads + 1,
+            --delta_export->reads_count * sizeof(delta_export->reads[0]));
+    if (delta_export->reads_count > 0 && !delta_export->over) read_begin(delta_export);
+    export_work_done(delta_export);
 }
 
-static void read_begin(struct lend *lend)
+static void read_begin(struct delta_export *delta_export)
 {
-    struct lend_read *read = mem_alloc(sizeof(*read) + INSTALL_CHUNK_BYTES);
-    *read = (struct lend_read){.work = {read_work, read_done, .class = ENV_CLASS_LONG},
-                               .lend = lend,
-                               .offset = lend->reads[0],
-                               .bytes = INSTALL_CHUNK_BYTES};
-    lend->busy_count++;
-    env_work_submit(lend->install->env, NULL, &read->work);
+    struct export_read *read = mem_alloc(sizeof(*read) + INSTALL_CHUNK_BYTES);
+    *read = (struct export_read){.work = {read_work, read_done, .class = ENV_CLASS_LONG},
+                                 .delta_export = delta_export,
+                                 .offset = delta_export->reads[0],
+                                 .bytes = INSTALL_CHUNK_BYTES};
+    delta_export->busy_count++;
+    env_work_submit(delta_export->install->env, NULL, &read->work);
 }
 
 static int read_receive(struct install *install, uint64_t from, part_t part, struct reader *r)
@@ -263,28 +274,28 @@ static int read_receive(struct install *install, uint64_t from, part_t part, str
     uint64_t id = read_u64(r);
     uint64_t offset = read_u64(r);
     if (!reader_done(r)) return ERR_CORRUPT;
-    struct lend *lend = lend_find(install, from, part);
-    if (lend == NULL || lend->id != id || lend->delta == NULL) {
+    struct delta_export *delta_export = export_find(install, from, part);
+    if (delta_export == NULL || delta_export->id != id || delta_export->delta == NULL) {
         refuse(install, from, part, id, ERR_NOT_FOUND);
         return 0;
     }
-    if (offset >= store_delta_bytes(lend->delta)) {
-        lend_end(lend);
+    if (offset >= store_delta_bytes(delta_export->delta)) {
+        export_end(delta_export);
         /* Confirm the release to a client, such as `parley backup`. Nodes expect no response. */
         if (install_is_program(from)) refuse(install, from, part, id, ERR_CANCELED);
         return 0;
     }
-    lend->used_ms = env_now_ms(install->env);
-    for (unsigned i = 0; i < lend->reads_count; i++)
-        if (lend->reads[i] == offset) return 0; /* A duplicate of a pending READ. */
-    if (lend->reads_count == INSTALL_READS_MAX) return 0;
-    lend->reads[lend->reads_count++] = offset;
-    if (lend->reads_count == 1) read_begin(lend);
+    delta_export->used_ms = env_now_ms(install->env);
+    for (unsigned i = 0; i < delta_export->reads_count; i++)
+        if (delta_export->reads[i] == offset) return 0; /* A duplicate of a pending READ. */
+    if (delta_export->reads_count == INSTALL_READS_MAX) return 0;
+    delta_export->reads[delta_export->reads_count++] = offset;
+    if (delta_export->reads_count == 1) read_begin(delta_export);
     return 0;
 }
 
-int lend_receive(struct install *install, uint64_t from, part_t part, enum install_item kind,
-                 struct reader *r)
+int export_receive(struct install *install, uint64_t from, part_t part, enum install_item kind,
+                   struct reader *r)
 {
     return kind == INSTALL_OPEN ? open_receive(install, from, part, r)
                                 : read_receive(install, from, part, r);
@@ -292,24 +303,24 @@ int lend_receive(struct install *install, uint64_t from, part_t part, enum insta
 
 /* ---- expiry and shutdown ---- */
 
-void lends_tick(struct install *install, uint64_t now_ms)
+void exports_tick(struct install *install, uint64_t now_ms)
 {
-    for (struct lend *l = install->lends.first, *next; l != NULL; l = next) {
+    for (struct delta_export *l = install->exports.first, *next; l != NULL; l = next) {
         next = l->next;
-        if (l->busy_count == 0 && now_ms - l->used_ms > INSTALL_LEND_MS) lend_end(l);
+        if (l->busy_count == 0 && now_ms - l->used_ms > INSTALL_LEND_MS) export_end(l);
     }
 }
 
-void lends_end(struct install *install)
+void exports_end(struct install *install)
 {
-    for (struct lend *l = install->lends.first, *next; l != NULL; l = next) {
+    for (struct delta_export *l = install->exports.first, *next; l != NULL; l = next) {
         next = l->next;
-        lend_end(l);
+        export_end(l);
     }
 }
 
-void lends_abandon(struct install *install)
+void exports_abandon(struct install *install)
 {
-    while (install->lends.first != NULL)
-        lend_free(install->lends.first);
+    while (install->exports.first != NULL)
+        export_free(install->exports.first);
 }

@@ -125,7 +125,7 @@ void link_out_closed(struct link_conn *c, int err)
 
 /* ---- peer responses ---- */
 
-static void out_say_refusal(struct links *links, struct link_peer *peer, const char *what,
+static void out_log_refusal(struct links *links, struct link_peer *peer, const char *what,
                             struct slice reason)
 {
     uint64_t now_ms = env_now_ms(links->env);
@@ -149,7 +149,7 @@ static int out_welcomed(struct link_conn *c, struct slice body)
     const char *objection = link_conn_impostor(c, node_of(welcome.from), text);
     if (objection != NULL) {
         out->backoff_ms = LINK_BACKOFF_MS_MAX;
-        out_say_refusal(c->links, peer, "not connected to", slice_str(objection));
+        out_log_refusal(c->links, peer, "not connected to", slice_str(objection));
         return ERR_FOREIGN;
     }
     /* Reject a replaced incarnation of the peer. It is told the reason when it connects to us. */
@@ -175,7 +175,7 @@ static int out_refused(struct link_conn *c, struct slice body)
     struct links *links = c->links;
     struct link_peer *peer = c->out->peer;
     c->out->backoff_ms = LINK_BACKOFF_MS_MAX;
-    out_say_refusal(links, peer, "refused by", said.reason);
+    out_log_refusal(links, peer, "refused by", said.reason);
     if (said.beyond != 0 && links_forget(links))
         links->handlers.forgotten(links->handlers.arg, node_of(peer->who.id), said.beyond);
     return ERR_CLOSED;
@@ -318,7 +318,7 @@ void link_out_dial(struct links *links, struct link_out *out, uint64_t now_ms)
 
 /* Keep resetting the connect timer while DNS is resolving, and log a slow lookup. With a dead name
  * server, each lookup takes 5 s. */
-static void out_looks_up(const struct link_conn *c, uint64_t now_ms)
+static void out_dns_tick(const struct link_conn *c, uint64_t now_ms)
 {
     const struct links *links = c->links;
     struct link_out *out = c->out;
@@ -334,7 +334,7 @@ static void out_looks_up(const struct link_conn *c, uint64_t now_ms)
 
 /* Return whether to abandon a connection attempt that is still pending although the peer has since
  * connected to us. The attempt probably began while the peer was down, and would only time out. */
-static bool out_is_vain(const struct link_out *out, uint64_t now_ms)
+static bool out_connect_is_stale(const struct link_out *out, uint64_t now_ms)
 {
     return out->peer->target.there_ms >= out->dial_ms && now_ms - out->dial_ms > LINK_GREET_MS;
 }
@@ -343,16 +343,16 @@ void link_out_tick(struct link_conn *c, uint64_t now_ms)
 {
     struct link_out *out = c->out;
     if (out->state == OUT_DIALING) {
-        out_looks_up(c, now_ms);
-        if (!out_is_vain(out, now_ms)) return;
+        out_dns_tick(c, now_ms);
+        if (!out_connect_is_stale(out, now_ms)) return;
         out->backoff_ms = LINK_BACKOFF_MS_MIN;
         link_conn_close(c);
         return;
     }
     uint64_t unanswered_ms = out->sending.unanswered_ms;
-    bool unwelcome = out->state == OUT_GREETING && now_ms - out->since_ms > LINK_OPEN_MS;
+    bool hello_timed_out = out->state == OUT_GREETING && now_ms - out->since_ms > LINK_OPEN_MS;
     bool silent = unanswered_ms != 0 && now_ms - unanswered_ms > LINK_SILENT_MS;
-    if (unwelcome || silent) link_conn_close(c);
+    if (hello_timed_out || silent) link_conn_close(c);
 }
 
 /* ---- peer status and events ---- */

@@ -58,7 +58,7 @@ static void send_frame_end(struct links *links, struct link_sending *sending, st
     sending->frame_at = NO_FRAME;
 }
 
-static void place_put(struct buf *buf, const struct seen_place *place)
+static void position_put(struct buf *buf, const struct seen_place *place)
 {
     buf_u64(buf, place->id);
     buf_u64(buf, place->start);
@@ -66,7 +66,7 @@ static void place_put(struct buf *buf, const struct seen_place *place)
 }
 
 /* If our WAL position has changed, send it before any item that may depend on it. */
-static void send_own_place(const struct links *links, struct link_out *out, struct buf *buf)
+static void send_own_position(const struct links *links, struct link_out *out, struct buf *buf)
 {
     batch_t durable = links->sending.durable;
     if (out->sending.told == durable || out->said.level < LEVEL_PLACES) return;
@@ -74,7 +74,7 @@ static void send_own_place(const struct links *links, struct link_out *out, stru
     out->sending.told = durable;
     buf_u8(buf, LINK_ITEM_PLACES);
     buf_u32(buf, LINK_PLACE_BYTES);
-    place_put(buf, &own);
+    position_put(buf, &own);
 }
 
 /* Open a frame if necessary, and return the connection's buffer for appending to it. */
@@ -94,7 +94,7 @@ static struct buf *send_frame(struct links *links, struct link_out *out)
         links_defer(links, out->peer);
     }
     if (sending->unanswered_ms == 0) sending->unanswered_ms = env_now_ms(links->env);
-    send_own_place(links, out, buf);
+    send_own_position(links, out, buf);
     buf_put(buf, sending->lazy.data, sending->lazy.len);
     sending->lazy.len = 0;
     return buf;
@@ -129,7 +129,7 @@ void link_send_places(struct links *links, struct link_out *out, uint64_t now_ms
     buf_u8(buf, LINK_ITEM_PLACES);
     buf_u32(buf, count * LINK_PLACE_BYTES);
     for (unsigned i = 0; i < count; i++)
-        place_put(buf, &places[i]);
+        position_put(buf, &places[i]);
     sending->told_version = version;
     sending->told_ms = now_ms;
 }
@@ -226,8 +226,8 @@ size_t links_patient_room(struct links *links, uint64_t to)
     return left < room ? left : room;
 }
 
-static struct buf *patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind,
-                                 bool deferred)
+static struct buf *queued_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind,
+                                bool deferred)
 {
     struct link_out *out = out_find(links, to, LINK_MESSAGES);
     if (out == NULL || links_patient_room(links, to) == 0) return NULL;
@@ -241,12 +241,12 @@ static struct buf *patient_begin(struct links *links, uint64_t to, uint16_t lane
 
 struct buf *links_patient_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind)
 {
-    return patient_begin(links, to, lane, kind, false);
+    return queued_begin(links, to, lane, kind, false);
 }
 
 struct buf *links_deferred_begin(struct links *links, uint64_t to, uint16_t lane, uint8_t kind)
 {
-    return patient_begin(links, to, lane, kind, true);
+    return queued_begin(links, to, lane, kind, true);
 }
 
 bool links_clogged(const struct links *links, uint64_t to)
@@ -256,7 +256,7 @@ bool links_clogged(const struct links *links, uint64_t to)
 }
 
 /* Send the next item, or one piece of it if it is large and the peer supports pieces. */
-static void patient_next(struct links *links, struct link_out *out)
+static void queued_send_next(struct links *links, struct link_out *out)
 {
     struct link_sending *sending = &out->sending;
     const uint8_t *item = link_queue_front(&sending->patient).data;
@@ -279,7 +279,7 @@ void link_send_patient(struct links *links, struct link_out *out)
 {
     while (out->sending.patient.bytes > 0 && !out->sending.deferred &&
            env_conn_backlog(links->env, out->conn->conn) <= LINK_PROMPT_BYTES)
-        patient_next(links, out);
+        queued_send_next(links, out);
 }
 
 void link_send_flush(struct links *links, struct link_out *out)

@@ -12,7 +12,7 @@
 #include "raft/node/node_impl.h"
 
 /* Check that this node matches its entry in the map. */
-static int map_admits(const struct node *node, struct identity *map, char *why, size_t why_bytes)
+static int validate_map(const struct node *node, struct identity *map, char *why, size_t why_bytes)
 {
     const struct identity_node *self = identity_find(map, node->config.node);
     const struct identity *past = past_is(node) ? &node->identity : NULL;
@@ -59,7 +59,7 @@ int form_asked(void *arg, struct slice map, struct buf *text)
         err = ERR_NOT_FORMED;
         snprintf(why, sizeof(why), "%s", err_text(err));
     }
-    if (err == 0) err = map_admits(node, &identity, why, sizeof(why));
+    if (err == 0) err = validate_map(node, &identity, why, sizeof(why));
     if (err == 0) {
         err = seed_clear(node, identity.cluster);
         snprintf(why, sizeof(why), "%s: %s", node->dir, err_text(err));
@@ -80,7 +80,7 @@ int form_asked(void *arg, struct slice map, struct buf *text)
 
 /* Log the failure and schedule a retry, since the cause may be transient or fixed by an
  * operator. */
-static void form_later(struct node *node, const char *why)
+static void bootstrap_retry(struct node *node, const char *why)
 {
     form_after(node, NODE_FORM_AGAIN_MS);
     diag_error(node->diag, "node", "cannot join the cluster yet, retrying: %s", why);
@@ -88,7 +88,7 @@ static void form_later(struct node *node, const char *why)
 
 /* Finish joining, now that the first records are durable. The peer links must not open earlier,
  * because a crash could then undo a promise made to a peer. */
-static void form_end(struct node *node)
+static void bootstrap_finish(struct node *node)
 {
     char why[512];
     struct identity formed = node->identity;
@@ -98,7 +98,7 @@ static void form_end(struct node *node)
     snprintf(why, sizeof(why), "%s: %s", node->dir, err_text(err));
     if (err == 0) err = member_connect(node, why, sizeof(why));
     if (err != 0) {
-        form_later(node, why);
+        bootstrap_retry(node, why);
         return;
     }
     node_identify(node, &formed);
@@ -117,9 +117,9 @@ void form_tick(struct node *node)
     char why[1024];
     if (env_now_ms(node->env) < node->forming.again_ms) return;
     if (node->state == NODE_FORMING && wal_durable(node->member.wal) >= node->member.formed_with)
-        form_end(node);
+        bootstrap_finish(node);
     if (node->state != NODE_CHOSEN || !past_clear(node)) return;
     if (member_open(node, why, sizeof(why)) == 0) return;
     member_shut(node);
-    form_later(node, why);
+    bootstrap_retry(node, why);
 }

@@ -41,7 +41,7 @@ static struct part *oldest_pin(const struct node *node)
 
 /* Return whether a checkpoint may start. Back off after a failure. Skip a checkpoint that would
  * hold nothing new: it would be due again at once, and starve the other partitions. */
-static bool checkpoint_may(struct node *node, struct part *part)
+static bool may_checkpoint(struct node *node, struct part *part)
 {
     struct part_stats stats;
     if (!part_can_checkpoint(part) || part_checkpointing(part)) return false;
@@ -55,7 +55,7 @@ static struct part *checkpoint_due(struct node *node)
 {
     bool long_log = wal_live_bytes(node->member.wal) > node->config.wal_file_bytes;
     struct part *pin = long_log || node->disk.rekeying ? oldest_pin(node) : NULL;
-    if (pin != NULL && checkpoint_may(node, pin)) return pin;
+    if (pin != NULL && may_checkpoint(node, pin)) return pin;
     struct part *largest = NULL, *longest = NULL;
     size_t largest_bytes = 0, dirty_bytes = 0;
     size_t longest_bytes = node->share.log_bytes;
@@ -65,7 +65,7 @@ static struct part *checkpoint_due(struct node *node)
         part_stats(part, &stats);
         size_t bytes = store_dirty_bytes(part_store(part));
         dirty_bytes += bytes;
-        if (!checkpoint_may(node, part)) continue;
+        if (!may_checkpoint(node, part)) continue;
         bool old = stats.checkpoint_ms < node->disk.hour_ms;
         /* Always retry a failed checkpoint. The failure blocks writes, so no new data would trigger
          * one. */
@@ -283,7 +283,7 @@ static void stopped_tick(struct node *node)
 
 /* Whether dirty rows exceed the memory budget by more than one tick's burst. Ignore replicas that
  * cannot checkpoint, since waiting would not reduce their rows. */
-static bool rows_full(const struct node *node)
+static bool memtables_full(const struct node *node)
 {
     size_t bytes = 0;
     for (unsigned i = 0; i < node->local.parts_count; i++)
@@ -296,7 +296,7 @@ static bool rows_full(const struct node *node)
  * hold them back while the WAL is too long or memory is full, so that checkpoints can catch up. A
  * long WAL is ignored if the replica that pins it cannot checkpoint, because it has stopped, is
  * installing a snapshot, or cannot commit its last entries. */
-static void press_tick(struct node *node)
+static void backpressure_tick(struct node *node)
 {
     uint64_t live_max = NODE_WAL_FILES_MAX * node->config.wal_file_bytes;
     struct part *pin = wal_live_bytes(node->member.wal) > live_max ? oldest_pin(node) : NULL;
@@ -306,7 +306,7 @@ static void press_tick(struct node *node)
                   long_log ? "write-ahead log is too long, delaying writes"
                            : "write-ahead log is back to normal size");
     node->disk.long_log = long_log;
-    bool pressed = node->disk.low || long_log || rows_full(node);
+    bool pressed = node->disk.low || long_log || memtables_full(node);
     if (pressed == node->disk.pressed) return;
     node->disk.pressed = pressed;
     for (unsigned i = 0; i < node->local.parts_count; i++)
@@ -326,7 +326,7 @@ void node_disk_tick(struct node *node)
     low_tick(node);
     scarce_tick(node);
     stopped_tick(node);
-    press_tick(node);
+    backpressure_tick(node);
 }
 
 bool node_disk_calm(const struct node *node)

@@ -15,7 +15,7 @@
 
 /* How often finished moves are reported and written to the cluster map. They are batched because
  * each new map costs a disk write on every node. */
-enum { TELL_MS = 250 };
+enum { REPORT_MS = 250 };
 
 static struct part_members members_of(const struct identity *map, unsigned part)
 {
@@ -37,7 +37,7 @@ uint64_t place_self(const struct node *node, unsigned part)
 
 /* ---- groups that have removed their leaving replicas ---- */
 
-static void left_note(struct node *node, uint64_t version, part_t part)
+static void removal_record(struct node *node, uint64_t version, part_t part)
 {
     struct node_place *place = &node->place;
     if (version != node->identity.version) return;
@@ -52,13 +52,13 @@ int place_receive(struct node *node, struct slice bytes)
     part_t part = read_u16(&r);
     uint64_t version = read_u64(&r);
     if (!reader_done(&r) || part >= node->identity.parts_count) return ERR_CORRUPT;
-    left_note(node, version, part);
+    removal_record(node, version, part);
     return 0;
 }
 
 /* Report that the leaving replicas have left this partition's group. The report goes to every
  * replica of partition 0, since this node may not know the leader. */
-static void left_tell(struct node *node, part_t part)
+static void removal_report(struct node *node, part_t part)
 {
     const struct identity *map = &node->identity;
     struct buf item = {0};
@@ -69,7 +69,7 @@ static void left_tell(struct node *node, part_t part)
         (void)links_send(node->member.links, identity_id_of(identity_find(map, row->at[i].node)),
                          LINK_MESSAGES, NODE_ITEM_LEFT, buf_bytes(&item));
     buf_free(&item);
-    left_note(node, map->version, part);
+    removal_record(node, map->version, part);
 }
 
 static void put_done(struct part_txn *req, int err, const struct outcome *outcome,
@@ -81,7 +81,7 @@ static void put_done(struct part_txn *req, int err, const struct outcome *outcom
     CONTAINER_OF(req, struct node, place.txn)->place.putting = false;
 }
 
-static void left_drop(struct node *node)
+static void removals_commit(struct node *node)
 {
     struct node_place *place = &node->place;
     if (place->version != node->identity.version || place->putting) return;
@@ -90,7 +90,7 @@ static void left_drop(struct node *node)
     struct buf map = {0}, encoded = {0};
     struct map_txn txn;
     for (unsigned p = 0; p < next.parts_count; p++)
-        if (place->left[p]) replicas_settle(&next.placement.parts[p]);
+        if (place->left[p]) replicas_drop_leaving(&next.placement.parts[p]);
     next.placement.listed = true;
     next.version++;
     identity_put_map(&next, &map);
@@ -108,7 +108,7 @@ static void left_drop(struct node *node)
 
 /* Rotate the WAL once the node is drained. A drained node writes nothing more and may be stopped
  * soon, so its current WAL file would retain data that users erase later. */
-static void log_turn(struct node *node)
+static void rotate_drained_wal(struct node *node)
 {
     bool empty = true;
     for (unsigned p = 0; p < node->local.parts_count && empty; p++)
@@ -122,7 +122,7 @@ void place_tick(struct node *node)
     uint64_t now_ms = env_now_ms(node->env);
     /* Wait for the newest map. With a stale map, a leader could re-add a leaving replica. */
     if (node->state != NODE_RUNNING || !map_is_newest(node)) return;
-    bool tells = now_ms >= node->place.tell_ms && map->level >= LEVEL_PLACE;
+    bool report_due = now_ms >= node->place.tell_ms && map->level >= LEVEL_PLACE;
     for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct part *part = node->local.parts[i];
         part_t p = part_number(part);
@@ -130,11 +130,12 @@ void place_tick(struct node *node)
         if (!part_leads(part)) continue;
         struct part_members members = members_of(map, p);
         part_set_members(part, &members);
-        if (tells && replicas_move(&map->placement.parts[p]) && part_has_members(part, &members))
-            left_tell(node, p);
+        if (report_due && replicas_any_leaving(&map->placement.parts[p]) &&
+            part_has_members(part, &members))
+            removal_report(node, p);
     }
-    log_turn(node);
-    if (!tells) return;
-    node->place.tell_ms = now_ms + TELL_MS;
-    left_drop(node);
+    rotate_drained_wal(node);
+    if (!report_due) return;
+    node->place.tell_ms = now_ms + REPORT_MS;
+    removals_commit(node);
 }

@@ -95,7 +95,7 @@ static int part_begin(struct node *node, const struct seed *seed)
 
 /* ---- installing the backup's deltas ---- */
 
-static int link_begin(struct seeding *seeding, const struct seed *seed)
+static int delta_begin(struct seeding *seeding, const struct seed *seed)
 {
     struct store_facts facts;
     struct reader r = reader_of(seed->bytes);
@@ -116,7 +116,7 @@ static int bytes_take(struct seeding *seeding, uint64_t offset, struct slice byt
     return 0;
 }
 
-static void link_committed(void *arg, int err)
+static void delta_committed(void *arg, int err)
 {
     struct node *node = arg;
     struct seeding *seeding = &node->seeding;
@@ -125,21 +125,21 @@ static void link_committed(void *arg, int err)
     step_ended(node, err);
 }
 
-static void link_finished(void *arg, int err)
+static void delta_finished(void *arg, int err)
 {
     struct node *node = arg;
     if (err == 0)
-        store_install_commit(node->seeding.install, 0, link_committed, node);
+        store_install_commit(node->seeding.install, 0, delta_committed, node);
     else
-        link_committed(node, err);
+        delta_committed(node, err);
 }
 
-static int link_take(struct node *node)
+static int delta_install(struct node *node)
 {
     struct seeding *seeding = &node->seeding;
     if (seeding->install == NULL) return ERR_INVAL;
     seeding->busy = true;
-    store_install_finish(seeding->install, link_finished, node);
+    store_install_finish(seeding->install, delta_finished, node);
     return 0;
 }
 
@@ -292,13 +292,13 @@ int seed_asked(void *arg, struct slice text)
         case SEED_PART:
             return part_begin(node, &seed);
         case SEED_LINK:
-            return link_begin(seeding, &seed);
+            return delta_begin(seeding, &seed);
         case SEED_BYTES:
             return bytes_take(seeding, seeding->taken_bytes, seed.bytes);
         case SEED_BYTES_AT:
             return bytes_take(seeding, seed.from, seed.bytes);
         case SEED_TAKE:
-            return link_take(node);
+            return delta_install(node);
         case SEED_END:
             return rows_end(node, seed.from == 1);
         case SEED_REPARTITION:

@@ -29,7 +29,7 @@ static bool peers_connected(const struct node *node)
 
 /* Start handing over the partitions that this node leads. Returns true while shutdown should keep
  * waiting for the handovers. */
-static bool leaderships_leave(struct node *node)
+static bool hand_over_leaderships(struct node *node)
 {
     bool leads = false;
     if (!peers_connected(node) || env_now_ms(node->env) - node->ending.since_ms > NODE_HAND_OVER_MS)
@@ -63,7 +63,7 @@ void node_stop_tick(struct node *node)
 {
     switch (node->state) {
         case NODE_LEAVING:
-            if (node->member.parts == NULL || past_is(node) || !leaderships_leave(node))
+            if (node->member.parts == NULL || past_is(node) || !hand_over_leaderships(node))
                 node_end(node);
             return;
         case NODE_ENDING:

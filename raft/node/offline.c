@@ -189,7 +189,7 @@ struct txn_visitor {
     void *arg;
 };
 
-static int entry_give(void *arg, index_t index, term_t term, struct slice entry)
+static int visit_entry_txns(void *arg, index_t index, term_t term, struct slice entry)
 {
     const struct txn_visitor *visitor = arg;
     struct entry_view view;
@@ -214,7 +214,7 @@ int offline_txns(struct offline *offline, unsigned part,
                  bool (*each)(void *arg, index_t index, int64_t time_ms, const struct txn *txn),
                  void *arg, char *why, size_t why_bytes)
 {
-    int err = offline_entries(offline, part, entry_give, &(struct txn_visitor){each, arg});
+    int err = offline_entries(offline, part, visit_entry_txns, &(struct txn_visitor){each, arg});
     return err == 0 ? 0 : log_fail(offline, part, err, why, why_bytes);
 }
 
@@ -223,7 +223,7 @@ int offline_entry_txns(struct slice entry, index_t index,
                                     const struct txn *txn),
                        void *arg)
 {
-    return entry_give(&(struct txn_visitor){each, arg}, index, 0, entry);
+    return visit_entry_txns(&(struct txn_visitor){each, arg}, index, 0, entry);
 }
 
 static int end_advance(void *arg, index_t index, term_t term, struct slice entry)

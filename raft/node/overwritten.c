@@ -222,8 +222,8 @@ void overwritten_tick(struct overwritten *o)
     }
     bool writes = o->pending.len > 0 || o->file_bytes == 0 || o->replacing.count > 0 ||
                   o->key_id != data_keys_writing(o->keys, o->level);
-    bool news = writes && !o->failing;
-    if (o->jobs.first != NULL || (!news && now_ms < o->check_ms)) return;
+    bool write_now = writes && !o->failing;
+    if (o->jobs.first != NULL || (!write_now && now_ms < o->check_ms)) return;
     struct append *append = mem_zero(sizeof(*append));
     append->owner = o;
     append->exists = o->file_bytes > 0;

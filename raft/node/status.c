@@ -192,7 +192,7 @@ static json_t *wal_json(const struct wal *wal)
 static json_t *counts_json(const struct histogram *histogram)
 {
     json_t *counts = json_array();
-    for (size_t i = 0; i < HISTOGRAM_CLASSES; i++)
+    for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++)
         json_array_append_new(counts, number(histogram->counts[i]));
     return counts;
 }

@@ -2,8 +2,8 @@
  *
  * All age-based deletion uses this time. At startup, a clock that is set too far ahead looks just
  * like a long downtime, so the trusted time catches up slowly in both cases. It runs at twice the
- * speed of real time for TRUSTED_PATIENCE_MS, so that an operator can notice the warning about the
- * gap, and after that at one day per hour.
+ * speed of real time for TRUSTED_SLOW_PHASE_MS, so that an operator can notice the warning about
+ * the gap, and after that at one day per hour.
  *
  * Thread: any; the caller owns the state. Tests: trusted_time_test, grid_keep_test. */
 #ifndef RAFT_NODE_TRUSTED_TIME_H_
@@ -13,7 +13,7 @@
 
 enum {
     /* How long the slow phase of catching up lasts. Three days cover a long weekend. */
-    TRUSTED_PATIENCE_MS = 3 * 24 * 3600 * 1000,
+    TRUSTED_SLOW_PHASE_MS = 3 * 24 * 3600 * 1000,
     TRUSTED_PAUSE_MS = 24 * 3600 * 1000,
 };
 
@@ -28,7 +28,7 @@ struct trusted_time {
 static inline void trusted_time_advance(struct trusted_time *time, int64_t clocks_ms,
                                         uint64_t passed_ms)
 {
-    int64_t pace = time->behind_ms < TRUSTED_PATIENCE_MS ? 2 : 24;
+    int64_t pace = time->behind_ms < TRUSTED_SLOW_PHASE_MS ? 2 : 24;
     int64_t limit_ms = time->ms + pace * (int64_t)passed_ms;
     time->behind_ms += passed_ms;
     if (time->ms == 0 && time->behind_ms < TRUSTED_PAUSE_MS) return;

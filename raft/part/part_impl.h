@@ -61,7 +61,7 @@ bool lead_told(const struct part *part);     /* This node leads, as was confirme
 const uint64_t *lead_voters(const struct part *part, unsigned *count);
 /* Hand leadership to this voter, because this replica is leaving. False: as for
  * part_hand_over_planned. */
-bool lead_hand_to(struct part *part, uint64_t heir);
+bool lead_hand_to(struct part *part, uint64_t successor);
 /* How far a member's log should be by now, given the peers' disks and their distance. */
 index_t lead_expected_match(const struct part *part);
 void lead_stats(const struct part *part, struct part_stats *out);

@@ -162,7 +162,7 @@ static void fetch_begin(struct part *part)
     part->host.fetch(part->host.arg, part->number, in->from, in->index);
 }
 
-static void ready_tell(struct part *part)
+static void report_ready(struct part *part)
 {
     struct installing *in = &part->installing;
     struct buf data = {0};
@@ -182,7 +182,7 @@ void installing_run(struct part *part)
      * same time as the install. */
     if (store_checkpointing(part->store)) return;
     if (in->state == INSTALL_WANTED) fetch_begin(part);
-    if (in->state == INSTALL_STAGED && !apply_fetches(part)) ready_tell(part);
+    if (in->state == INSTALL_STAGED && !apply_fetches(part)) report_ready(part);
     /* Wait until all batches before wal_from are durable. A restart numbers batches from the last
      * one on disk, so new entries could otherwise fall below wal_from and be discarded. */
     if (in->state == INSTALL_VOID && wal_durable(part->wal) + 1 >= in->wal_from &&

@@ -47,9 +47,9 @@ static void log_campaign(struct part *part)
 static void log_step_down(struct part *part)
 {
     term_t term = part->leading.logged_term;
-    uint64_t heir = part->leading.logged_successor;
+    uint64_t successor = part->leading.logged_successor;
     const char *reason = "another node started a newer term";
-    if (heir != 0 && gate_vote(part->gate) == heir) reason = "handed over";
+    if (successor != 0 && gate_vote(part->gate) == successor) reason = "handed over";
     if (gate_term(part->gate) == term) reason = "a majority did not respond";
     part->leading.logged_successor = 0;
     diag_info(election_diag(part), "election", "stepped down part=%u term=%llu reason=\"%s\"",
@@ -203,23 +203,24 @@ static uint8_t flags_of(const struct part *part, uint64_t id)
 
 /* Return the best successor that has none of the `refused` flags, or 0. We choose it ourselves,
  * because libraft might pick a dead node. */
-static uint64_t heir_find(const struct part *part, uint8_t refused)
+static uint64_t successor_find(const struct part *part, uint8_t refused)
 {
     const struct leading *leading = &part->leading;
-    uint64_t heir = 0;
-    bool heir_flagged = false;
+    uint64_t successor = 0;
+    bool successor_flagged = false;
     for (unsigned i = 0; i < leading->voters_count; i++) {
         uint64_t id = leading->voters[i];
         if (id == part->config.self || part->host.room(part->host.arg, id) == 0) continue;
         uint8_t flags = flags_of(part, id);
         if (was_tried(part, id) || (flags & refused) != 0) continue;
         bool flagged = flags != 0;
-        bool further = gate_match(part->gate, id) > gate_match(part->gate, heir);
-        if (heir != 0 && !(flagged == heir_flagged ? further : heir_flagged)) continue;
-        heir = id;
-        heir_flagged = flagged;
+        bool further = gate_match(part->gate, id) > gate_match(part->gate, successor);
+        if (successor != 0 && !(flagged == successor_flagged ? further : successor_flagged))
+            continue;
+        successor = id;
+        successor_flagged = flagged;
     }
-    return heir;
+    return successor;
 }
 
 static bool transfer(struct part *part, uint64_t to, const char *reason)
@@ -231,10 +232,10 @@ static bool transfer(struct part *part, uint64_t to, const char *reason)
     return true;
 }
 
-static bool hand_to(struct part *part, uint64_t heir, const char *reason)
+static bool hand_to(struct part *part, uint64_t successor, const char *reason)
 {
-    if (was_tried(part, heir) || !transfer(part, heir, reason)) return false;
-    part->leading.handed_to = heir;
+    if (was_tried(part, successor) || !transfer(part, successor, reason)) return false;
+    part->leading.handed_to = successor;
     part->leading.handed_ms = env_now_ms(part->env);
     return true;
 }
@@ -242,20 +243,20 @@ static bool hand_to(struct part *part, uint64_t heir, const char *reason)
 static bool hand_over(struct part *part, uint8_t refused, const char *reason)
 {
     if (part->gate == NULL || gate_state(part->gate) != GATE_LEADER) return false;
-    uint64_t heir = heir_find(part, refused | LINK_STATES_UNWRITABLE);
-    return heir != 0 && hand_to(part, heir, reason);
+    uint64_t successor = successor_find(part, refused | LINK_STATES_UNWRITABLE);
+    return successor != 0 && hand_to(part, successor, reason);
 }
 
-/* Hand leadership to `heir`, unless this node was only just elected. Clients have already waited
- * for one election, so allow time to commit the term's first entry and their writes, even on slow
- * disks, before starting another. */
-bool lead_hand_to(struct part *part, uint64_t heir)
+/* Hand leadership to `successor`, unless this node was only just elected. Clients have already
+ * waited for one election, so allow time to commit the term's first entry and their writes, even on
+ * slow disks, before starting another. */
+bool lead_hand_to(struct part *part, uint64_t successor)
 {
     const struct leading *leading = &part->leading;
     uint64_t led_ms = env_now_ms(part->env) - leading->since_ms;
     return led_ms >= 3 * (uint64_t)gate_durable_ms(leading->timing.peer_sync_ms) &&
-           (flags_of(part, heir) & LINK_STATE_BEHIND) == 0 &&
-           hand_to(part, heir, "this replica is being removed");
+           (flags_of(part, successor) & LINK_STATE_BEHIND) == 0 &&
+           hand_to(part, successor, "this replica is being removed");
 }
 
 bool part_hand_over(struct part *part)
@@ -362,7 +363,7 @@ static bool voter_behind(const struct part *part, uint64_t id, bool stuck)
 /* Counts the connected voters, and those that cannot acknowledge new writes because they are full,
  * stalled or lagging. */
 struct disks {
-    unsigned there_count, full_count, stalled_count, behind_count;
+    unsigned connected_count, full_count, stalled_count, behind_count;
     uint8_t own; /* LINK_STATE_* of this node. */
 };
 
@@ -376,7 +377,7 @@ static struct disks disks_count(struct part *part)
         bool self = id == part->config.self;
         if (!self && part->host.room(part->host.arg, id) == 0) continue;
         uint8_t flags = flags_of(part, id);
-        disks.there_count++;
+        disks.connected_count++;
         if (flags & LINK_STATE_LOW)
             disks.full_count++;
         else if (flags & LINK_STATE_STALLED)
@@ -399,19 +400,19 @@ void lead_tick(struct part *part)
 {
     struct leading *leading = &part->leading;
     struct disks disks = disks_count(part);
-    unsigned able_count = disks.there_count - disks.full_count - disks.stalled_count;
-    unsigned well_count = able_count - disks.behind_count;
+    unsigned writable_count = disks.connected_count - disks.full_count - disks.stalled_count;
+    unsigned healthy_count = writable_count - disks.behind_count;
     unsigned majority = leading->voters_count / 2 + 1;
     bool was = leading->no_space;
     leading->low = (disks.own & LINK_STATE_LOW) != 0;
     leading->no_space =
-        disks.full_count > 0 && disks.there_count >= majority && well_count < majority;
+        disks.full_count > 0 && disks.connected_count >= majority && healthy_count < majority;
     gate_need(part->gate, leading->no_space);
     /* If our disk is full or stalled and a majority can commit without us, hand leadership over. A
      * voter that is waiting for a snapshot counts toward that majority, because the next leader can
      * send the snapshot that we cannot. */
     if ((disks.own & LINK_STATES_UNWRITABLE) != 0 &&
-        (gate_seeding(part->gate) ? able_count : well_count) >= majority)
+        (gate_seeding(part->gate) ? writable_count : healthy_count) >= majority)
         (void)hand_over(part, 0, leading->low ? "the disk is full" : "the disk is stalled");
     else if ((disks.own & LINK_STATE_SLOW) != 0 && holds_up_majority(part))
         (void)hand_over(part, LINK_STATE_SLOW | LINK_STATE_BEHIND, "the disk is slow");
@@ -421,8 +422,9 @@ void lead_tick(struct part *part)
     part_defer(part);
     diag_warn(part->diag, "part", "%s part=%u full=%u gone=%u stalled=%u behind=%u voters=%u",
               leading->no_space ? "rejecting writes, disks are full" : "accepting writes again",
-              (unsigned)part->number, disks.full_count, leading->voters_count - disks.there_count,
-              disks.stalled_count, disks.behind_count, leading->voters_count);
+              (unsigned)part->number, disks.full_count,
+              leading->voters_count - disks.connected_count, disks.stalled_count,
+              disks.behind_count, leading->voters_count);
 }
 
 bool lead_no_space(const struct part *part)

@@ -8,7 +8,7 @@
 #include "raft/part/part_impl.h"
 
 enum {
-    TELL_MS = 1000,      /* How often the history hash is sent while it changes. */
+    SEND_HASH_MS = 1000, /* How often the history hash is sent while it changes. */
     STEP_DOWN_MS = 2000, /* Time limit for a stopped leader's handover. */
 };
 
@@ -35,7 +35,7 @@ void agree_tick(struct part *part)
     struct agreeing *agreeing = &part->agreeing;
     const struct store_facts *facts = store_facts(part->store);
     uint64_t now_ms = env_now_ms(part->env);
-    if (facts->index != agreeing->told_index && now_ms - agreeing->told_ms >= TELL_MS) {
+    if (facts->index != agreeing->told_index && now_ms - agreeing->told_ms >= SEND_HASH_MS) {
         agreeing->told_index = facts->index;
         agreeing->told_ms = now_ms;
         part->host.tell(part->host.arg, part->number, facts->index, facts->history);

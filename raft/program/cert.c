@@ -274,7 +274,7 @@ int cert_read_authorities(const char *path, X509_STORE *store, char why[CERT_WHY
 }
 
 /* Run the checks that need no CA. Returns an error message or NULL. */
-static const char *judge(const struct cert *cert)
+static const char *validate(const struct cert *cert)
 {
     unsigned node;
     if (X509_check_private_key(cert->x509, cert->key) != 1)
@@ -300,7 +300,7 @@ int cert_load(const char *path, const char *authorities_path, int64_t now_ms, st
         sk_X509_pop_free(found, X509_free);
         rv = cert_read_key(path, &cert.key, why);
     }
-    const char *fault = rv == 0 ? judge(&cert) : NULL;
+    const char *fault = rv == 0 ? validate(&cert) : NULL;
     if (fault != NULL) {
         snprintf(why, CERT_WHY_BYTES, "%.200s: %s", path, fault);
         rv = -1;

@@ -5,7 +5,7 @@
 
 enum { DAY_S = 86400 };
 
-static void look(struct env_timer *timer)
+static void check_expiry(struct env_timer *timer)
 {
     struct cert_watch *watch = CONTAINER_OF(timer, struct cert_watch, timer);
     uint64_t left_s;
@@ -26,13 +26,13 @@ void cert_watch_init(struct cert_watch *watch, struct env *env, struct diag *dia
                      const char *setting)
 {
     *watch = (struct cert_watch){.env = env, .diag = diag, .setting = setting};
-    env_timer_init(&watch->timer, look);
+    env_timer_init(&watch->timer, check_expiry);
 }
 
 void cert_watch_set(struct cert_watch *watch, int64_t until_ms)
 {
     watch->until_ms = until_ms;
-    look(&watch->timer);
+    check_expiry(&watch->timer);
 }
 
 void cert_watch_stop(struct cert_watch *watch)

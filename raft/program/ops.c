@@ -127,9 +127,9 @@ void ops_histogram(struct buf *text, const char *name, const char *help,
     uint64_t count = 0;
     char line[160];
     ops_metric(text, name, "histogram", help);
-    for (unsigned i = 0; i < HISTOGRAM_CLASSES; i++) {
+    for (unsigned i = 0; i < HISTOGRAM_BUCKETS; i++) {
         char end[16] = "+Inf";
-        if (i < HISTOGRAM_CLASSES - 1)
+        if (i < HISTOGRAM_BUCKETS - 1)
             snprintf(end, sizeof(end), "%.6g", (double)(HISTOGRAM_FIRST_US << i) / 1e6);
         count += histogram->counts[i];
         snprintf(line, sizeof(line), "%s_bucket{le=\"%s\"} %llu\n", name, end,

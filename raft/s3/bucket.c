@@ -97,7 +97,7 @@ static void put_signature(const struct signing *signing, struct slice request, s
     buf_free(&key);
 }
 
-bool bucket_guards(const struct bucket *bucket)
+bool bucket_needs_guard(const struct bucket *bucket)
 {
     static const char AMAZON[] = ".amazonaws.com";
     size_t len = strlen(bucket->origin);
@@ -130,7 +130,7 @@ static void sign_headers(const struct bucket *bucket, const struct bucket_link *
     if (link->md5[0] != '\0') sign_header(signing, "content-md5", link->md5);
     sign_header(signing, "host", strstr(bucket->origin, "://") + 3);
     if (link->create_only) sign_header(signing, "if-none-match", "*");
-    if (link->body_bytes > 0 && bucket_guards(bucket))
+    if (link->body_bytes > 0 && bucket_needs_guard(bucket))
         sign_header(signing, BUCKET_GUARD, BUCKET_GUARD_VALUE);
 }
 

@@ -39,7 +39,7 @@ struct bucket_link {
         const char *name;
         struct slice value;
     } fields[LINK_FIELDS_MAX];
-    uint64_t body_bytes;        /* If not 0, the required body size; see bucket_guards. */
+    uint64_t body_bytes;        /* If not 0, the required body size; see bucket_needs_guard. */
     char md5[BUCKET_MD5_BYTES]; /* If not empty, the request must have this Content-MD5. */
     int64_t from_ms;            /* Start of validity, in Unix time. */
     unsigned life_s;
@@ -48,13 +48,13 @@ struct bucket_link {
      * conditional writes replace the object anyway. */
     bool create_only;
 };
-/* bucket_guards returns whether an upload (body_bytes > 0) must have the header BUCKET_GUARD with
- * the value BUCKET_GUARD_VALUE. Unlike Amazon, MinIO accepts unsigned x-amz-* headers, so the
+/* bucket_needs_guard returns whether an upload (body_bytes > 0) must have the header BUCKET_GUARD
+ * with the value BUCKET_GUARD_VALUE. Unlike Amazon, MinIO accepts unsigned x-amz-* headers, so the
  * holder of an upload URL could add x-amz-copy-source and copy any object. The signed guard header
  * is a precondition that makes every such copy fail. */
 #define BUCKET_GUARD "x-amz-copy-source-if-match"
 #define BUCKET_GUARD_VALUE "never"
-bool bucket_guards(const struct bucket *bucket);
+bool bucket_needs_guard(const struct bucket *bucket);
 
 /* Set link->md5 to the checksum of `body`. A bucket with Object Lock rejects uploads that have no
  * checksum. The field stays empty if OpenSSL is configured to forbid MD5. */

@@ -54,7 +54,7 @@ static int attempt(struct s3_session *session, struct bucket_link link, struct s
              request->to - 1);
     if (request->to > 0) *next++ = range;
     if (link.create_only) *next++ = "If-None-Match: *";
-    if (link.body_bytes > 0 && bucket_guards(session->bucket))
+    if (link.body_bytes > 0 && bucket_needs_guard(session->bucket))
         *next++ = BUCKET_GUARD ": " BUCKET_GUARD_VALUE;
     /* Amazon requires a Content-Length for PUT and POST, even if it is 0. */
     if (link.method[0] == 'P' && body.data == NULL) body = slice_str("");

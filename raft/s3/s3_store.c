@@ -206,7 +206,7 @@ static const char *configure(struct s3_store *store)
     if (settings->proxy_login[0] != '\0' &&
         outbound_proxy_read_login(&store->proxy, settings->proxy_login) != 0)
         return "outbound-proxy-login: " OUTBOUND_LOGIN_EXPECTED;
-    store->proxied = outbound_proxy_serves(&store->proxy, host);
+    store->proxied = outbound_proxy_applies(&store->proxy, host);
     return NULL;
 }
 

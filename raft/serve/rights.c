@@ -5,9 +5,9 @@
 
 enum {
     /* Nodes have operator rights, because they could change any data through replication anyway. */
-    COMMAND = 1 << CERT_OPERATOR | 1 << CERT_NODE,
-    WORK = COMMAND | 1 << CERT_FRONT_END,
-    LOOK = WORK | 1 << CERT_VIEWER,
+    ADMIN_ROLES = 1 << CERT_OPERATOR | 1 << CERT_NODE,
+    DATA_ROLES = ADMIN_ROLES | 1 << CERT_FRONT_END,
+    VIEW_ROLES = DATA_ROLES | 1 << CERT_VIEWER,
 };
 
 /* The roles allowed for each request. `map` applies to the cluster map, the restore state and reads
@@ -15,20 +15,20 @@ enum {
 static const struct right {
     uint8_t any, map;
 } RIGHTS[WIRE_KINDS_END] = {
-    [WIRE_PROBE] = {.any = LOOK},
-    [WIRE_STATUS] = {.any = LOOK},
-    [WIRE_FORM] = {.any = COMMAND},
+    [WIRE_PROBE] = {.any = VIEW_ROLES},
+    [WIRE_STATUS] = {.any = VIEW_ROLES},
+    [WIRE_FORM] = {.any = ADMIN_ROLES},
     /* WIRE_ROWS is restricted because it exposes all data, including hashes of secrets. */
-    [WIRE_ROWS] = {.any = COMMAND},
-    [WIRE_SEED] = {.any = COMMAND},
-    [WIRE_TXN] = {.any = WORK, .map = COMMAND},
-    [WIRE_QUERY] = {.any = WORK, .map = LOOK},
-    [WIRE_TAIL_OPEN] = {.any = WORK, .map = LOOK},
-    [WIRE_TAIL_CLOSE] = {.any = LOOK},
-    [WIRE_HEADS] = {.any = WORK},
-    [WIRE_CHANGED] = {.any = WORK},
-    [WIRE_SIGNAL] = {.any = WORK},
-    [WIRE_CLAIMS] = {.any = WORK},
+    [WIRE_ROWS] = {.any = ADMIN_ROLES},
+    [WIRE_SEED] = {.any = ADMIN_ROLES},
+    [WIRE_TXN] = {.any = DATA_ROLES, .map = ADMIN_ROLES},
+    [WIRE_QUERY] = {.any = DATA_ROLES, .map = VIEW_ROLES},
+    [WIRE_TAIL_OPEN] = {.any = DATA_ROLES, .map = VIEW_ROLES},
+    [WIRE_TAIL_CLOSE] = {.any = VIEW_ROLES},
+    [WIRE_HEADS] = {.any = DATA_ROLES},
+    [WIRE_CHANGED] = {.any = DATA_ROLES},
+    [WIRE_SIGNAL] = {.any = DATA_ROLES},
+    [WIRE_CLAIMS] = {.any = DATA_ROLES},
 };
 
 bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
@@ -46,5 +46,5 @@ bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
  * erased. */
 bool rights_allow_query(enum cert_role role, enum store_query_kind kind)
 {
-    return kind != STORE_PIECES || (COMMAND >> role & 1) != 0;
+    return kind != STORE_PIECES || (ADMIN_ROLES >> role & 1) != 0;
 }

@@ -44,10 +44,10 @@ struct tls_conn {
     const struct env_conn_ops *ops;
     void *arg;
     enum conn_state state;
-    int err;        /* In CONN_CLOSING, the error to pass to closed(). */
-    bool plain;     /* Unencrypted, because the peer does not use TLS. */
-    bool knows_tls; /* The peer's first bytes were TLS. */
-    SSL *ssl;       /* NULL before the handshake, and in plaintext mode. */
+    int err;            /* In CONN_CLOSING, the error to pass to closed(). */
+    bool plain;         /* Unencrypted, because the peer does not use TLS. */
+    bool peer_uses_tls; /* The peer's first bytes were TLS. */
+    SSL *ssl;           /* NULL before the handshake, and in plaintext mode. */
     struct tls_fault fault;
 
     bool dialed;                /* This is an outgoing connection. */
@@ -87,7 +87,7 @@ struct tls {
     struct diag *diag;
     BIO_METHOD *bio; /* Connects OpenSSL to a connection's buffers. */
     uint8_t *text;   /* Plaintext buffer (TEXT_BYTES), shared by all received() calls. */
-    uint64_t told_ms;
+    uint64_t logged_ms;
     struct tls_conn *conns;
     struct tls_listener *listeners;
 };
@@ -100,7 +100,7 @@ static struct tls_conn *conn_of(struct env_conn *conn)
 {
     return (struct tls_conn *)(void *)conn;
 }
-static struct env_conn *conn_face(struct tls_conn *conn)
+static struct env_conn *conn_handle(struct tls_conn *conn)
 {
     return (struct env_conn *)(void *)conn;
 }
@@ -163,13 +163,13 @@ static BIO_METHOD *bio_make(void)
 
 /* ---- closing ---- */
 
-static void conn_say_fault(const struct tls_conn *conn)
+static void conn_log_fault(const struct tls_conn *conn)
 {
     struct tls *tls = conn->tls;
     uint64_t now_ms = env_now_ms(tls->env);
     if (conn->fault.err == 0) return;
-    if (tls->told_ms != 0 && now_ms - tls->told_ms < LOG_MS) return;
-    tls->told_ms = now_ms;
+    if (tls->logged_ms != 0 && now_ms - tls->logged_ms < LOG_MS) return;
+    tls->logged_ms = now_ms;
     diag_warn(tls->diag, "tls", "TLS connection failed %s=%s reason=\"%s\"",
               conn->dialed ? "to" : "from", env_conn_peer(tls->env, conn->wire), conn->fault.why);
 }
@@ -186,7 +186,7 @@ static void conn_end(struct tls_conn *conn, int err)
 {
     struct env *env = conn->tls->env;
     if (conn->state == CONN_CLOSING) return;
-    conn_say_fault(conn);
+    conn_log_fault(conn);
     conn_move(conn, CONN_CLOSING);
     conn->err = err;
     env_timer_stop(env, &conn->limit);
@@ -258,7 +258,7 @@ static void wire_drained(struct env_conn *wire, void *arg)
     (void)wire;
     if (conn->state != CONN_OPEN || !conn->owes_drained || conn->out.len > 0) return;
     conn->owes_drained = false;
-    conn->ops->drained(conn_face(conn), conn->arg);
+    conn->ops->drained(conn_handle(conn), conn->arg);
 }
 
 /* ---- input ---- */
@@ -279,7 +279,7 @@ static void conn_decrypt(struct tls_conn *conn)
     }
     if (why == SSL_ERROR_SSL) tls_record_error(&conn->fault);
     CHECK(conn->in.len == 0 || why != SSL_ERROR_WANT_READ);
-    if (bytes > 0) conn->ops->received(conn_face(conn), conn->arg, (struct slice){text, bytes});
+    if (bytes > 0) conn->ops->received(conn_handle(conn), conn->arg, (struct slice){text, bytes});
     if (why != SSL_ERROR_WANT_READ)
         conn_end(conn, conn->fault.err != 0 ? conn->fault.err : ERR_CLOSED);
 }
@@ -290,7 +290,7 @@ static void conn_take(struct tls_conn *conn, struct slice bytes)
     if (!conn->plain)
         conn_decrypt(conn);
     else if (bytes.len > 0)
-        conn->ops->received(conn_face(conn), conn->arg, bytes);
+        conn->ops->received(conn_handle(conn), conn->arg, bytes);
 }
 
 /* ---- handshake ---- */
@@ -301,7 +301,7 @@ static void conn_open(struct tls_conn *conn)
     conn_move(conn, CONN_OPEN);
     env_timer_stop(env, &conn->limit);
     if (conn->out.len > 0) env_defer(env, &conn->send);
-    if (conn->dialed) conn->ops->opened(conn_face(conn), conn->arg);
+    if (conn->dialed) conn->ops->opened(conn_handle(conn), conn->arg);
     /* Deliver any data that arrived together with the end of the handshake. */
     if (conn->state == CONN_OPEN) conn_take(conn, conn->in);
     buf_free(&conn->greeting.in);
@@ -317,7 +317,7 @@ static void greeting_begin(struct tls_conn *conn)
     BIO_set_init(bio, 1);
     conn->ssl = tls_session(conn->tls->keys, conn->dialed ? conn->address.host : NULL);
     SSL_set_bio(conn->ssl, bio, bio);
-    tls_fault_of(conn->ssl, &conn->fault);
+    tls_set_fault(conn->ssl, &conn->fault);
     if (conn->dialed)
         SSL_set_connect_state(conn->ssl);
     else
@@ -355,7 +355,7 @@ static void greeting_done(struct env_work *work)
 }
 
 /* Continue the handshake with the bytes received so far. */
-static void greeting_go_on(struct tls_conn *conn)
+static void greeting_continue(struct tls_conn *conn)
 {
     struct greeting *greeting = &conn->greeting;
     greeting->under_way = true;
@@ -369,7 +369,7 @@ static void greeting_go_on(struct tls_conn *conn)
 static void conn_greet(struct tls_conn *conn)
 {
     conn_move(conn, CONN_GREETING);
-    greeting_go_on(conn);
+    greeting_continue(conn);
 }
 
 /* ---- protocol detection ---- */
@@ -388,7 +388,7 @@ static void conn_dial_plain(struct tls_conn *conn)
 static void limit_fired(struct env_timer *timer)
 {
     struct tls_conn *conn = CONTAINER_OF(timer, struct tls_conn, limit);
-    if (conn->knows_tls || tls_required(conn->tls->keys))
+    if (conn->peer_uses_tls || tls_required(conn->tls->keys))
         conn_end(conn, ERR_TIMEOUT);
     else
         /* Try plaintext, because a peer without TLS may have mistaken our ClientHello for the start
@@ -397,17 +397,17 @@ static void limit_fired(struct env_timer *timer)
 }
 
 /* Detect TLS from the first bytes received. */
-static void conn_look(struct tls_conn *conn)
+static void conn_detect_tls(struct tls_conn *conn)
 {
     const struct buf *in = &conn->greeting.in;
     bool begins = in->data[0] == TLS_HANDSHAKE || (conn->dialed && in->data[0] == TLS_ALERT);
     if (begins && in->len < 2) return;
-    conn->knows_tls = begins && in->data[1] == TLS_MAJOR;
-    if (conn->dialed && conn->knows_tls) {
-        greeting_go_on(conn);
+    conn->peer_uses_tls = begins && in->data[1] == TLS_MAJOR;
+    if (conn->dialed && conn->peer_uses_tls) {
+        greeting_continue(conn);
     } else if (conn->dialed) {
         conn_dial_plain(conn);
-    } else if (conn->knows_tls) {
+    } else if (conn->peer_uses_tls) {
         conn_greet(conn);
     } else {
         conn->plain = true;
@@ -439,10 +439,10 @@ static void wire_received(struct env_conn *wire, void *arg, struct slice bytes)
         return;
     }
     buf_put(&conn->greeting.in, bytes.data, bytes.len);
-    if (conn->knows_tls)
-        greeting_go_on(conn);
+    if (conn->peer_uses_tls)
+        greeting_continue(conn);
     else
-        conn_look(conn);
+        conn_detect_tls(conn);
 }
 
 static void conn_dial(struct tls_conn *conn);
@@ -451,11 +451,11 @@ static void wire_closed(struct env_conn *wire, void *arg, int err)
 {
     struct tls_conn *conn = arg;
     struct tls *tls = conn->tls;
-    bool vain = conn->state == CONN_GREETING && conn->dialed && !conn->knows_tls;
+    bool peer_lacks_tls = conn->state == CONN_GREETING && conn->dialed && !conn->peer_uses_tls;
     (void)wire;
     env_timer_stop(tls->env, &conn->limit);
     greeting_stop(conn);
-    if (vain && !tls_required(tls->keys)) {
+    if (peer_lacks_tls && !tls_required(tls->keys)) {
         SSL_free(conn->ssl);
         conn->ssl = NULL;
         conn->plain = true;
@@ -466,7 +466,7 @@ static void wire_closed(struct env_conn *wire, void *arg, int err)
         return;
     }
     if (conn->state == CONN_CLOSING) err = conn->err;
-    if (conn->ops != NULL) conn->ops->closed(conn_face(conn), conn->arg, err);
+    if (conn->ops != NULL) conn->ops->closed(conn_handle(conn), conn->arg, err);
     env_undefer(tls->env, &conn->send);
     conn_free(conn);
 }
@@ -474,13 +474,13 @@ static void wire_closed(struct env_conn *wire, void *arg, int err)
 /* A drained() callback costs a loop iteration per write, so register it only if needed. */
 static const struct env_conn_ops *wire_ops(const struct tls_conn *conn)
 {
-    static const struct env_conn_ops quiet = {
+    static const struct env_conn_ops without_drained = {
         .opened = wire_opened, .received = wire_received, .closed = wire_closed};
-    static const struct env_conn_ops telling = {.opened = wire_opened,
-                                                .received = wire_received,
-                                                .drained = wire_drained,
-                                                .closed = wire_closed};
-    return conn->ops != NULL && conn->ops->drained != NULL ? &telling : &quiet;
+    static const struct env_conn_ops with_drained = {.opened = wire_opened,
+                                                     .received = wire_received,
+                                                     .drained = wire_drained,
+                                                     .closed = wire_closed};
+    return conn->ops != NULL && conn->ops->drained != NULL ? &with_drained : &without_drained;
 }
 
 static void conn_dial(struct tls_conn *conn)
@@ -511,7 +511,7 @@ static struct env_conn *tls_connect(struct env *env, const struct env_address *a
     conn->dialed = true;
     conn->address = *address;
     conn_dial(conn);
-    return conn_face(conn);
+    return conn_handle(conn);
 }
 
 static void tls_conn_accept(struct env *env, struct env_conn *face, const struct env_conn_ops *ops,
@@ -575,7 +575,7 @@ static void wire_accepted(void *arg, struct env_conn *wire)
     struct tls_conn *conn = conn_new(listener->tls, CONN_LOOKING);
     conn->wire = wire;
     /* This callback may close the listener, so do not use `listener` afterward. */
-    listener->accepted(listener->arg, conn_face(conn));
+    listener->accepted(listener->arg, conn_handle(conn));
     CHECK(conn->ops != NULL || conn->state == CONN_CLOSING);
 }
 

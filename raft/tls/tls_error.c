@@ -26,12 +26,12 @@ static const struct alert {
     {SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED, ERR_CERT, "the peer requires a certificate"},
 };
 
-static bool of_time(int error)
+static bool is_time_error(int error)
 {
     return error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID;
 }
 
-void tls_fault_of(SSL *ssl, struct tls_fault *fault)
+void tls_set_fault(SSL *ssl, struct tls_fault *fault)
 {
     CHECK(SSL_set_app_data(ssl, fault) == 1);
 }
@@ -43,7 +43,7 @@ int tls_verify(int good, X509_STORE_CTX *context)
     int error = X509_STORE_CTX_get_error(context);
     if (good) return 1;
     cert_refusal(error, X509_STORE_CTX_get0_cert(context), env_wall_ms(fault->env), fault->why);
-    fault->err = of_time(error) ? ERR_CERT_TIME : ERR_CERT;
+    fault->err = is_time_error(error) ? ERR_CERT_TIME : ERR_CERT;
     return 0;
 }
 

@@ -20,7 +20,7 @@ struct tls_fault {
     char why[CERT_WHY_BYTES];
 };
 /* Record this connection's errors in `fault`, which must outlive ssl. */
-void tls_fault_of(SSL *ssl, struct tls_fault *fault);
+void tls_set_fault(SSL *ssl, struct tls_fault *fault);
 /* SSL_verify_cb callbacks that record why a certificate is rejected. tls_verify_peer also requires
  * the server to have a node certificate. */
 int tls_verify(int good, X509_STORE_CTX *context);

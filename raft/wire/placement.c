@@ -16,14 +16,14 @@ bool replicas_stay(const struct replicas *row, uint8_t node)
     return replica != NULL && !replica->leaving;
 }
 
-bool replicas_move(const struct replicas *row)
+bool replicas_any_leaving(const struct replicas *row)
 {
     for (unsigned i = 0; i < row->count; i++)
         if (row->at[i].leaving) return true;
     return false;
 }
 
-void replicas_settle(struct replicas *row)
+void replicas_drop_leaving(struct replicas *row)
 {
     unsigned kept = 0;
     for (unsigned i = 0; i < row->count; i++)

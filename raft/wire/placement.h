@@ -68,9 +68,9 @@ const struct placed *replicas_find(const struct replicas *row, uint8_t node);
 /* Whether `node` has a replica that is not leaving. */
 bool replicas_stay(const struct replicas *row, uint8_t node);
 /* Whether any replica is leaving. */
-bool replicas_move(const struct replicas *row);
+bool replicas_any_leaving(const struct replicas *row);
 /* Drop the replicas that are leaving. */
-void replicas_settle(struct replicas *row);
+void replicas_drop_leaving(struct replicas *row);
 
 /* Parse a row from untrusted text, which is borrowed. On failure, *out is unchanged. */
 MUST_CHECK bool replicas_parse(const char *text, struct replicas *out);

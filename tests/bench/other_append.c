@@ -43,7 +43,7 @@ struct bench {
     struct server servers[SERVERS];
     unsigned leaders[LOGS];
     uint64_t *begin_us; /* Each writer's send time. NULL while logs are created. */
-    uint64_t until_us, chance;
+    uint64_t until_us, random_state;
     unsigned open_count;
     int leader; /* The leader of the most recently created NATS stream, or -1 if unknown. */
     struct latency latency;
@@ -60,7 +60,7 @@ static void writer_go(struct bench *bench, unsigned writer)
     bench->begin_us[writer] = now_us();
     if (bench->begin_us[writer] >= bench->until_us) return;
     for (size_t i = 0; i < ARRAY_COUNT(payload); i++)
-        payload[i] = bench->chance = bench->chance * 6364136223846793005u + 1;
+        payload[i] = bench->random_state = bench->random_state * 6364136223846793005u + 1;
     bench->open_count++;
     bench->send(bench, writer, (struct slice){payload, sizeof(payload)});
 }
@@ -91,27 +91,27 @@ static bool turn(struct bench *bench, int ms)
 
 /* ---- NATS ---- */
 
-static void nats_say(struct server *server, const char *text)
+static void nats_write(struct server *server, const char *text)
 {
     buf_put(&server->out, text, strlen(text));
 }
 
 /* Publish a request. The reply arrives on a subject that ends in `number`. */
-static void nats_ask(struct bench *bench, unsigned at, const char *subject, unsigned number,
-                     struct slice payload)
+static void nats_request(struct bench *bench, unsigned at, const char *subject, unsigned number,
+                         struct slice payload)
 {
     char line[128];
     snprintf(line, sizeof(line), "PUB %s to.%u.%u %zu\r\n", subject, at, number, payload.len);
-    nats_say(&bench->servers[at], line);
+    nats_write(&bench->servers[at], line);
     buf_put(&bench->servers[at].out, payload.data, payload.len);
-    nats_say(&bench->servers[at], "\r\n");
+    nats_write(&bench->servers[at], "\r\n");
 }
 
 static void nats_send(struct bench *bench, unsigned writer, struct slice payload)
 {
     char subject[16];
     snprintf(subject, sizeof(subject), "log.%u", writer % LOGS);
-    nats_ask(bench, bench->leaders[writer % LOGS], subject, writer, payload);
+    nats_request(bench, bench->leaders[writer % LOGS], subject, writer, payload);
 }
 
 /* Handle a reply. `head` is "MSG to.SERVER.NUMBER ...", and `body` is JSON. */
@@ -137,7 +137,7 @@ static void nats_receive(struct bench *bench, struct server *server)
     in->data[in->len] = '\0';
     char *line = (char *)in->data;
     for (char *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
-        if (strncmp(line, "PING", 4) == 0) nats_say(server, "PONG\r\n");
+        if (strncmp(line, "PING", 4) == 0) nats_write(server, "PONG\r\n");
         if (strncmp(line, "MSG ", 4) != 0) continue;
         char *body = end + 1;
         if ((end = strchr(body, '\n')) == NULL) break;
@@ -158,7 +158,7 @@ static void nats_connect(struct server *server, unsigned at, uint16_t port)
     CHECK(connect(server->fd, (struct sockaddr *)&address, sizeof(address)) == 0);
     CHECK(setsockopt(server->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) == 0);
     snprintf(hello, sizeof(hello), "CONNECT {\"verbose\":false}\r\nSUB to.%u.* 1\r\n", at);
-    nats_say(server, hello);
+    nats_write(server, hello);
 }
 
 static void nats_open(struct bench *bench, uint16_t port)
@@ -177,7 +177,7 @@ static void nats_open(struct bench *bench, uint16_t port)
         bench->leader = -1;
         for (unsigned tries = 0; bench->leader < 0; tries++) {
             CHECK(tries < TRIES_MAX);
-            nats_ask(bench, 0, subject, 0, slice_str(config));
+            nats_request(bench, 0, subject, 0, slice_str(config));
             while (bench->leader < 0 && turn(bench, TRY_MS))
                 continue;
         }

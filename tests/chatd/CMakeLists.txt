@@ -54,8 +54,8 @@ parley_fuzz(mail_fuzz parley_chat 3000
 parley_test(notify_test unit parley_chat
   notify/notify_test.c)
 target_compile_definitions(notify_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
-parley_test(reach_test unit parley_chat
-  net/reach_test.c)
+parley_test(egress_test unit parley_chat
+  net/egress_test.c)
 parley_test(outgoing_test process parley_chat
   net/outgoing_test.c)
 parley_test(outbound_proxy_test process "parley_chat;PkgConfig::SSL"
@@ -214,8 +214,8 @@ chat_test(console_test parley_chat
   lib/browser.c
   lib/people.c
   lib/receiver.c)
-chat_test(acts_test parley_chat
-  moderation/acts_test.c
+chat_test(audit_log_test parley_chat
+  moderation/audit_log_test.c
   lib/browser.c
   lib/people.c)
 # Plays the client library.
@@ -252,10 +252,10 @@ chat_test(welcome_test parley_chat
   lib/browser.c
   lib/people.c
   accounts/welcome_test.c)
-chat_test(sight_test parley_chat
+chat_test(visibility_test parley_chat
   lib/browser.c
   lib/people.c
-  live/sight_test.c)
+  live/visibility_test.c)
 parley_test(sends_test unit parley_chat
   live/sends_test.c)
 chat_test(repair_test parley_sim_grid
@@ -429,7 +429,7 @@ virtual_test(push_fanout_test parley_chat
   timing/push_fanout_test.c
   timing/scene.c)
 target_link_options(push_fanout_test PRIVATE
-  LINKER:--wrap=client_query,--wrap=db_watch_start,--wrap=deliveries_have_room,--wrap=webpush_encrypt)
+  LINKER:--wrap=client_query,--wrap=db_watch_start,--wrap=deliveries_have_capacity,--wrap=webpush_encrypt)
 virtual_test(group_mentions_test parley_chat
   lib/browser.c
   lib/people.c

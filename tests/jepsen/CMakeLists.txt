@@ -92,7 +92,7 @@ function(race_cases suite cases)
 endfunction()
 race_cases(search *) # The index's thread.
 race_cases(signin two_tabs_log_in*) # Password hashing.
-race_cases(hooks a_command_is_asked*) # Outgoing requests.
+race_cases(hooks a_slash_command_is_sent*) # Outgoing requests.
 parley_add_test(year_test harness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/year_test
   NEEDS release build:parley-jepsen)
 parley_add_test(usage_test process

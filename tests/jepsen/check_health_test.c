@@ -30,74 +30,75 @@ static void sample(struct tale *t, const char *source, const char *node, int sec
                                           .good = good});
 }
 
-/* Expect `check` to find an anomaly only if `lie` adds one to the history. Other checks are
+/* Expect `check` to find an anomaly only if `anomaly` adds one to the history. Other checks are
  * ignored, because these histories lack the final read that they need. */
-static void expect_found_only_when_lying(void (*story)(struct tale *t, bool lie), enum check check)
+static void expect_found_only_with_anomaly(void (*scenario)(struct tale *t, bool anomaly),
+                                           enum check check)
 {
-    for (int lie = 0; lie < 2; lie++) {
+    for (int anomaly = 0; anomaly < 2; anomaly++) {
         struct tale t;
         tale_begin(&t);
-        story(&t, lie);
+        scenario(&t, anomaly);
         struct verdict *verdict = tale_judge(&t);
-        cr_expect_eq(verdict->checks[check].found > 0, lie);
+        cr_expect_eq(verdict->checks[check].found > 0, anomaly);
         verdict_free(verdict);
         cr_assert_eq(history_close(t.h), 0);
     }
 }
 
-#define STORY(name, check)                         \
-    static void name(struct tale *t, bool lie);    \
-    Test(check_health, name)                       \
-    {                                              \
-        expect_found_only_when_lying(name, check); \
-    }                                              \
-    static void name(struct tale *t, bool lie)
+#define SCENARIO(name, check)                        \
+    static void name(struct tale *t, bool anomaly);  \
+    Test(check_health, name)                         \
+    {                                                \
+        expect_found_only_with_anomaly(name, check); \
+    }                                                \
+    static void name(struct tale *t, bool anomaly)
 
-STORY(status_must_notice_an_outage, CHECK_HEALTH)
+SCENARIO(status_must_notice_an_outage, CHECK_HEALTH)
 {
     for (int s = 0; s < 8; s++) {
         attempt(t, "c/1", "f1", s, false);
-        sample(t, HEALTH_STATUS, "", s, lie || s < 3);
+        sample(t, HEALTH_STATUS, "", s, anomaly || s < 3);
     }
 }
 
-STORY(an_unready_front_end_explains_an_outage, CHECK_HEALTH)
+SCENARIO(an_unready_front_end_explains_an_outage, CHECK_HEALTH)
 {
     for (int s = 0; s < 8; s++) {
         attempt(t, "c/1", "f1", s, false);
         sample(t, HEALTH_STATUS, "", s, true);
-        sample(t, HEALTH_READYZ, "f1", s, lie);
+        sample(t, HEALTH_READYZ, "f1", s, anomaly);
     }
 }
 
-STORY(a_short_outage_may_go_unnoticed, CHECK_HEALTH)
+SCENARIO(a_short_outage_may_go_unnoticed, CHECK_HEALTH)
 {
     for (int s = 0; s < 8; s++) {
-        attempt(t, "c/1", "f1", s, s == 0 || s > (lie ? 5 : 4));
+        attempt(t, "c/1", "f1", s, s == 0 || s > (anomaly ? 5 : 4));
         sample(t, HEALTH_STATUS, "", s, true);
     }
 }
 
-STORY(an_alert_must_page_during_an_outage, CHECK_HEALTH)
+SCENARIO(an_alert_must_page_during_an_outage, CHECK_HEALTH)
 {
     for (int s = 0; s < 8; s++) {
         attempt(t, "c/1", "f1", s, false);
         sample(t, HEALTH_STATUS, "", s, false);
-        sample(t, HEALTH_ALERTS, "", s, lie || s < 3);
+        sample(t, HEALTH_ALERTS, "", s, anomaly || s < 3);
     }
 }
 
-STORY(a_front_end_that_serves_nobody_must_not_be_ready, CHECK_HEALTH)
+SCENARIO(a_front_end_that_serves_nobody_must_not_be_ready, CHECK_HEALTH)
 {
     fault(t, true, 0);
     for (int s = 0; s < 20; s++) {
         attempt(t, "c/1", "f1", s, false);
         attempt(t, "c/1", "f2", s, true);
-        sample(t, HEALTH_READYZ, "f1", s, lie || s < 10);
+        sample(t, HEALTH_READYZ, "f1", s, anomaly || s < 10);
     }
 }
 
-STORY(a_partial_outage_must_leave_a_front_end_ready, CHECK_HEALTH)
+SCENARIO(a_partial_outage_must_leave_a_front_end_ready, CHECK_HEALTH)
 {
     for (int s = 0; s < 8; s++) {
         for (int i = 0; i < 9; i++) {
@@ -105,44 +106,45 @@ STORY(a_partial_outage_must_leave_a_front_end_ready, CHECK_HEALTH)
             snprintf(log, sizeof(log), "c/%d", i);
             attempt(t, log, "f1", s, s == 0 || i < 6);
         }
-        sample(t, HEALTH_READYZ, "f1", s, !lie);
+        sample(t, HEALTH_READYZ, "f1", s, !anomaly);
         sample(t, HEALTH_READYZ, "f2", s, false);
     }
 }
 
-STORY(complaints_must_end_after_the_last_fault, CHECK_HEALTH)
+SCENARIO(complaints_must_end_after_the_last_fault, CHECK_HEALTH)
 {
     fault(t, true, 0);
     fault(t, false, 1000);
     for (int s = 0; s < 14; s++)
-        sample(t, HEALTH_STATUS, "", s, s == 0 || (!lie && s == 12));
+        sample(t, HEALTH_STATUS, "", s, s == 0 || (!anomaly && s == 12));
 }
 
-STORY(a_long_stall_of_the_harness_counts_as_a_fault, CHECK_HEALTH)
+SCENARIO(a_long_stall_of_the_harness_counts_as_a_fault, CHECK_HEALTH)
 {
     fault(t, true, 0);
     fault(t, false, 1000);
-    history_stall(t->h, &(struct stall){.time_ns = 5000 * MS, .for_ns = (lie ? 1000 : 3000) * MS});
+    history_stall(t->h,
+                  &(struct stall){.time_ns = 5000 * MS, .for_ns = (anomaly ? 1000 : 3000) * MS});
     for (int s = 0; s < 16; s++)
         sample(t, HEALTH_STATUS, "", s, false);
 }
 
-STORY(with_patience_any_good_report_after_the_settling_time_counts, CHECK_HEALTH)
+SCENARIO(with_a_timeout_factor_any_good_report_after_settling_counts, CHECK_HEALTH)
 {
     history_about(t->h, "limit patience", "3");
     fault(t, true, 0);
     fault(t, false, 1000);
     for (int s = 0; s < 34; s++)
-        sample(t, HEALTH_STATUS, "", s, s == (lie ? 10 : 11));
+        sample(t, HEALTH_STATUS, "", s, s == (anomaly ? 10 : 11));
 }
 
-STORY(a_firewall_must_not_stop_writes_for_long, CHECK_WORKS)
+SCENARIO(a_firewall_must_not_stop_writes_for_long, CHECK_WORKS)
 {
     struct fault firewall = {.id = 1, .reachable = true, .name = history_word(t->h, "firewall")};
     firewall.begins = true;
     history_fault(t->h, &firewall);
     for (int s = 0; s < 9; s++)
-        attempt(t, "c/1", "f1", s, s >= (lie ? 8 : 4));
+        attempt(t, "c/1", "f1", s, s >= (anomaly ? 8 : 4));
     firewall.begins = false;
     firewall.time_ns = 9000 * MS;
     history_fault(t->h, &firewall);

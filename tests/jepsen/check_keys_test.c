@@ -1,5 +1,5 @@
 /* tests/jepsen/check_keys_test.c -- tests the end-to-end encryption checkers with small histories.
- * Each history must pass normally, and must fail its check when `lie` is true. */
+ * Each history must pass normally, and must fail its check when `anomaly` is true. */
 #include <criterion/criterion.h>
 
 #include "tests/jepsen/tale.h"
@@ -32,64 +32,64 @@ static void receive(struct tale *t, const char *messages, int64_t at_ms)
     tell(t, op, at_ms, at_ms + 5, OP_OK);
 }
 
-static void only_a_retry_gets_the_same_one_time_key(struct tale *t, bool lie)
+static void only_a_retry_gets_the_same_one_time_key(struct tale *t, bool anomaly)
 {
     keys(t, OP_CLAIM, (struct op_keys){1, 7}, 10, OP_OK);
     keys(t, OP_CLAIM, (struct op_keys){2, 0}, 20, OP_OK);
     /* Key 0 is the fallback key, which may be claimed more than once. */
     keys(t, OP_CLAIM, (struct op_keys){3, 0}, 30, OP_OK);
-    keys(t, OP_CLAIM, (struct op_keys){lie ? 4 : 1, 7}, 40, OP_OK);
+    keys(t, OP_CLAIM, (struct op_keys){anomaly ? 4 : 1, 7}, 40, OP_OK);
 }
 
-static void a_retried_message_is_queued_once(struct tale *t, bool lie)
+static void a_retried_message_is_queued_once(struct tale *t, bool anomaly)
 {
     enqueue(t, 1, 10, OP_INFO);
     enqueue(t, 2, 20, OP_OK);
     enqueue(t, 1, 30, OP_OK);
-    receive(t, lie ? "121" : "12", 40);
+    receive(t, anomaly ? "121" : "12", 40);
 }
 
-static void an_acknowledged_message_is_in_the_queue(struct tale *t, bool lie)
+static void an_acknowledged_message_is_in_the_queue(struct tale *t, bool anomaly)
 {
     enqueue(t, 1, 10, OP_OK);
     enqueue(t, 2, 20, OP_OK);
-    receive(t, "1", lie ? 30 : 22);
+    receive(t, "1", anomaly ? 30 : 22);
 }
 
-static void a_refused_message_is_not_in_the_queue(struct tale *t, bool lie)
+static void a_refused_message_is_not_in_the_queue(struct tale *t, bool anomaly)
 {
-    enqueue(t, 1, 10, lie ? OP_FAIL : OP_INFO);
+    enqueue(t, 1, 10, anomaly ? OP_FAIL : OP_INFO);
     receive(t, "1", 20);
 }
 
-static void only_concurrent_messages_swap_places(struct tale *t, bool lie)
+static void only_concurrent_messages_swap_places(struct tale *t, bool anomaly)
 {
     enqueue(t, 1, 10, OP_OK);
-    enqueue(t, 2, lie ? 20 : 12, OP_OK);
+    enqueue(t, 2, anomaly ? 20 : 12, OP_OK);
     receive(t, "21", 30);
 }
 
-static void readers_agree(struct tale *t, bool lie)
+static void readers_agree(struct tale *t, bool anomaly)
 {
     enqueue(t, 1, 10, OP_INFO);
     enqueue(t, 2, 10, OP_INFO);
     receive(t, "1", 20);
-    receive(t, lie ? "2" : "1", 30);
+    receive(t, anomaly ? "2" : "1", 30);
 }
 
-static void an_old_roster_works_until_the_change_is_acknowledged(struct tale *t, bool lie)
+static void an_old_roster_works_until_the_change_is_acknowledged(struct tale *t, bool anomaly)
 {
     keys(t, OP_ROSTER, (struct op_keys){.value = 5}, 10, OP_OK);
     keys(t, OP_CHANGE_ROSTER, (struct op_keys){.id = 1}, 20, OP_INFO);
     keys(t, OP_CHANGE_ROSTER, (struct op_keys){.id = 1}, 40, OP_OK);
-    keys(t, OP_SEND_ENCRYPTED, (struct op_keys){.value = 5}, lie ? 50 : 42, OP_OK);
+    keys(t, OP_SEND_ENCRYPTED, (struct op_keys){.value = 5}, anomaly ? 50 : 42, OP_OK);
 }
 
-static void a_retried_change_began_with_its_first_attempt(struct tale *t, bool lie)
+static void a_retried_change_began_with_its_first_attempt(struct tale *t, bool anomaly)
 {
     keys(t, OP_CHANGE_ROSTER, (struct op_keys){.id = 1}, 10, OP_INFO);
     keys(t, OP_ROSTER, (struct op_keys){.value = 6}, 20, OP_OK);
-    keys(t, OP_CHANGE_ROSTER, (struct op_keys){.id = lie ? 2 : 1}, 30, OP_OK);
+    keys(t, OP_CHANGE_ROSTER, (struct op_keys){.id = anomaly ? 2 : 1}, 30, OP_OK);
     keys(t, OP_SEND_ENCRYPTED, (struct op_keys){.value = 6}, 40, OP_OK);
 }
 

@@ -13,9 +13,9 @@ static uint8_t noise[PIECE_BYTES]; /* Incompressible. */
 
 static void set_up(void)
 {
-    struct splitmix chance = {1};
+    struct splitmix rng = {1};
     for (size_t i = 0; i < sizeof(noise); i++)
-        noise[i] = (uint8_t)splitmix_next(&chance);
+        noise[i] = (uint8_t)splitmix_next(&rng);
     world = world_create(1);
     rig_open(&rig, world, "n1", 64 << 20);
     rig_open(&other, world, "n2", 64 << 20);
@@ -95,7 +95,7 @@ static void expect_all(struct rig *of)
 
 /* Small bulk runs are merged until they reach a few MiB. Runs of messages are merged with each
  * other even if bulk runs lie between them. */
-Test(bulk, a_file_is_copied_once_at_most_and_messages_lie_in_few_runs)
+Test(bulk, compaction_copies_a_file_at_most_once_and_merges_messages)
 {
     const uint64_t file_bytes = (uint64_t)RUNS * PIECES * PIECE_BYTES;
     file_and_messages();
@@ -119,7 +119,7 @@ static void file_erase(void)
     }
 }
 
-Test(bulk, an_erased_file_leaves_the_disk_and_is_not_copied_for_it)
+Test(bulk, an_erased_file_is_removed_without_being_copied)
 {
     file_and_messages();
     world_run_for(world, 1000 * 1000);
@@ -139,7 +139,7 @@ Test(bulk, an_erased_file_leaves_the_disk_and_is_not_copied_for_it)
 
 /* A snapshot from another node has files and messages in a single run. Compaction must separate
  * them again. */
-Test(bulk, what_comes_from_another_node_is_taken_apart_again)
+Test(bulk, a_run_from_another_node_is_split)
 {
     file_and_messages();
     cr_assert_eq(rig_seed(&other, &rig, 0), 0);

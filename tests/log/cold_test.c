@@ -23,9 +23,9 @@ static int64_t now_ms = 1000;
 
 static void set_up(void)
 {
-    struct splitmix chance = {1};
+    struct splitmix rng = {1};
     for (size_t i = 0; i < sizeof(noise); i += 8)
-        put_u64(noise + i, splitmix_next(&chance));
+        put_u64(noise + i, splitmix_next(&rng));
     world = world_create(1);
     sim_bucket_init(&bucket, world, 1);
     rig_open(&rig, world, "n1", 64 << 20);
@@ -253,11 +253,11 @@ Test(cold, a_hot_only_query_ends_at_the_cold_records)
     cr_expect_eq(bucket.counts.gets, 0);
 }
 
-enum { CROWD = 3 * COLD_REQUESTS_MAX };
-static struct store_query crowd[CROWD];
+enum { BURST = 3 * COLD_REQUESTS_MAX };
+static struct store_query burst[BURST];
 static unsigned failed_count;
 
-static void crowd_done(struct store_query *one, int err)
+static void burst_done(struct store_query *one, int err)
 {
     cr_assert_eq(err, ERR_COLD);
     failed_count++;
@@ -265,28 +265,28 @@ static void crowd_done(struct store_query *one, int err)
 }
 
 /* Start more queries than can be served at once, on a bucket that hangs. */
-static void crowd_start(void)
+static void burst_start(void)
 {
     bucket.faults.hangs = true;
     failed_count = 0;
-    for (unsigned i = 0; i < CROWD; i++) {
-        crowd[i] = page(i * PIECE + 1, 1);
-        crowd[i].done = crowd_done;
-        store_query(rig.store, &crowd[i]);
+    for (unsigned i = 0; i < BURST; i++) {
+        burst[i] = page(i * PIECE + 1, 1);
+        burst[i].done = burst_done;
+        store_query(rig.store, &burst[i]);
     }
     world_run_for(world, SECOND_US);
 }
 
 Test(cold, the_deadline_also_covers_queries_that_wait_for_their_turn)
 {
-    make_cold(CROWD);
-    crowd_start();
+    make_cold(BURST);
+    burst_start();
     cr_expect(failed_count == 0 && bucket.counts.gets == COLD_REQUESTS_MAX);
     uint64_t before_ms = env_now_ms(rig.env);
-    (void)record_at(CROWD * PIECE + 1);
+    (void)record_at(BURST * PIECE + 1);
     cr_expect_lt(env_now_ms(rig.env) - before_ms, 100, "a hot read does not wait");
     world_run_for(world, (COLD_DEADLINE_MS - 1000 + 100) * 1000);
-    cr_expect_eq(failed_count, CROWD);
+    cr_expect_eq(failed_count, BURST);
     bucket.faults.hangs = false;
     world_run_for(world, SECOND_US);
     (void)record_at(1);
@@ -294,25 +294,25 @@ Test(cold, the_deadline_also_covers_queries_that_wait_for_their_turn)
 
 Test(cold, queries_do_not_queue_behind_a_bucket_that_is_known_to_hang)
 {
-    make_cold(CROWD + 1);
+    make_cold(BURST + 1);
     bucket.faults.hangs = true;
     cr_assert_eq(ask(page(1, 1)), ERR_COLD);
     world_run_for(world, SECOND_US);
-    crowd_start();
-    cr_expect_eq(failed_count, CROWD - COLD_REQUESTS_MAX);
+    burst_start();
+    cr_expect_eq(failed_count, BURST - COLD_REQUESTS_MAX);
     bucket.faults.hangs = false;
     world_run_for(world, 5 * SECOND_US);
-    (void)record_at(CROWD * PIECE + PIECE);
-    crowd_start();
+    (void)record_at(BURST * PIECE + PIECE);
+    burst_start();
     cr_expect_eq(failed_count, 0, "the bucket has answered since");
 }
 
 Test(cold, a_crash_or_a_close_drops_the_queries_that_wait)
 {
-    make_cold(CROWD);
-    crowd_start();
+    make_cold(BURST);
+    burst_start();
     rig_crash(&rig, SIM_KILL);
-    crowd_start();
+    burst_start();
     uint64_t before_ms = env_now_ms(rig.env);
     store_close(rig.store);
     rig.store = NULL;
@@ -482,21 +482,21 @@ Test(cold, a_large_piece_is_recalled_in_steps_while_records_are_erased)
 
 /* ---- feeds ---- */
 
-static bool changed_told;
+static bool changed_finished;
 static void changed_done(struct store_changed *changed, int err)
 {
     (void)changed;
     cr_assert_eq(err, 0);
-    changed_told = true;
+    changed_finished = true;
 }
 
 static uint32_t changed_since(index_t since, bool whole)
 {
     struct store_changed changed = {
         .since = since, .limit_count = 10, .whole = whole, .done = changed_done};
-    changed_told = false;
+    changed_finished = false;
     store_changed(rig.store, &changed);
-    rig_wait(&rig, &changed_told);
+    rig_wait(&rig, &changed_finished);
     buf_free(&changed.out);
     return changed.count;
 }

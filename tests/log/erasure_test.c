@@ -24,7 +24,7 @@ static const char *const STREAMS[] = {"c/1", "c/2", "f/1"}; /* "f/1" is a file s
 
 static struct world *world;
 static struct rig rigs[REPLICAS], *const ours = &rigs[0], *const peer = &rigs[1];
-static struct splitmix dice;
+static struct splitmix rng;
 static struct secret {
     uint8_t bytes[SECRET_BYTES];
     unsigned stream;
@@ -42,7 +42,7 @@ static struct buf proposed;
 static void begin(uint64_t seed)
 {
     world = world_create(seed);
-    dice = (struct splitmix){seed};
+    rng = (struct splitmix){seed};
     secrets_count = 0;
     memset(lasts, 0, sizeof(lasts));
     rig_open(ours, world, "n1", 8 << 20);
@@ -93,7 +93,7 @@ static struct secret *append(unsigned stream)
     struct secret *secret = &secrets[secrets_count++];
     *secret = (struct secret){.stream = stream, .seq = ++lasts[stream]};
     for (size_t i = 0; i < SECRET_BYTES; i += 8)
-        put_u64(secret->bytes + i, splitmix_next(&dice));
+        put_u64(secret->bytes + i, splitmix_next(&rng));
     struct txn_record record = {.payload = {secret->bytes, SECRET_BYTES}};
     apply(&(struct txn){
         .stream = slice_str(STREAMS[stream]), .records = &record, .records_count = 1});
@@ -416,7 +416,7 @@ Test(erasure, the_key_that_opens_an_erased_cold_record_is_destroyed)
 
 static unsigned below(uint64_t limit)
 {
-    return (unsigned)splitmix_below(&dice, limit);
+    return (unsigned)splitmix_below(&rng, limit);
 }
 
 static void records_change(void)
@@ -435,7 +435,7 @@ static void records_change(void)
 
 enum event { REPAIR, INSTALL, REBUILD, MERGE, ERASURE_BEGINS, ERASURE_ENDS, POWER_CUT, EVENTS };
 
-static void happen(enum event event)
+static void run_event(enum event event)
 {
     switch (event) {
         case REPAIR:
@@ -479,7 +479,7 @@ Test(erasure, no_sequence_of_events_leaves_a_payload_behind)
         for (unsigned i = 0, rest = sequence; i < length; i++, rest /= EVENTS) {
             if (sequence % 4 == 1) ours->keys = test_keys(i % 2 == 0 ? "ab" : "ba");
             records_change();
-            happen((enum event)(rest % EVENTS));
+            run_event((enum event)(rest % EVENTS));
         }
         records_change();
         cr_expect_eq(erased_left(ours) + erased_left(peer), 0, "sequence %u", sequence);
@@ -496,7 +496,7 @@ static void cold_round(void)
     records_change();
     pad(stream, 1 + below(COLD_PIECE_RECORDS + COLD_HOT_RECORDS));
     moves_commit();
-    if (below(2) == 0) happen((enum event)below(EVENTS));
+    if (below(2) == 0) run_event((enum event)below(EVENTS));
     if (below(4) == 0)
         cold_rig_recall(ours, name, 1 + below(2 * COLD_PIECE_RECORDS), &moves);
     else if (below(4) == 0)

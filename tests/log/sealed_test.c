@@ -115,13 +115,13 @@ static void expect_damage_is_found(const struct sealed_key *with)
     buf_free(&out);
 }
 
-Test(sealed, what_was_changed_or_cut_off_is_refused)
+Test(sealed, corrupted_and_truncated_files_are_rejected)
 {
     expect_damage_is_found(&no_key);
     expect_damage_is_found(&key);
 }
 
-Test(sealed, nobody_reads_it_with_another_key)
+Test(sealed, the_wrong_key_is_rejected)
 {
     struct sealed_key other;
     struct buf out = {0};
@@ -137,7 +137,7 @@ Test(sealed, nobody_reads_it_with_another_key)
 
 /* ---- backups ---- */
 
-static struct backup some(void)
+static struct backup sample_backup(void)
 {
     struct backup backup = {.cluster = 5, .level = 3, .number = 7, .time_ms = 99, .parts_count = 2};
     backup.parts = mem_zero(2 * sizeof(backup.parts[0]));
@@ -148,7 +148,7 @@ static struct backup some(void)
 
 Test(sealed, a_list_is_read_as_it_was_written)
 {
-    struct backup in = some(), out;
+    struct backup in = sample_backup(), out;
     struct backup_numbers numbers;
     cr_assert_eq(backup_save(env, "/data", &key, &in), 0);
     cr_assert_eq(backup_numbers(env, "/data", &numbers), 0);
@@ -164,7 +164,7 @@ Test(sealed, a_list_is_read_as_it_was_written)
 /* A gap between a partition's incremental backups would mean lost messages. */
 Test(sealed, a_list_with_a_gap_is_refused)
 {
-    struct backup in = some(), out;
+    struct backup in = sample_backup(), out;
     struct buf bytes = {0};
     in.parts[0].links[1].from = 11;
     backup_encode(&in, &bytes);
@@ -209,7 +209,7 @@ static int rows_write(struct slice run, index_t to, struct backup_link *link)
     return err;
 }
 
-Test(sealed, rows_are_checked_when_they_come_and_when_they_are_read)
+Test(sealed, rows_are_verified_on_write_and_on_read)
 {
     struct buf run = {0}, again = {0};
     struct backup_link link;
@@ -240,7 +240,7 @@ Test(sealed, rows_are_checked_when_they_come_and_when_they_are_read)
 }
 
 /* Files left incomplete by a power failure have temporary names, and are deleted. */
-Test(sealed, half_a_file_is_no_backup)
+Test(sealed, incomplete_files_are_ignored_and_deleted)
 {
     struct backup_numbers numbers;
     file_put("/data/00000004-000.rows.new", slice_str("half"));

@@ -79,10 +79,10 @@ static uint64_t bytes_under(char letter)
     return key_usage_of(&usage, test_key_id(letter));
 }
 
-static void compact(uint64_t room_bytes)
+static void compact(uint64_t free_bytes)
 {
     for (int quiet = 0; quiet < 3; world_run_for(world, 10000))
-        quiet = store_merge(rig.store, room_bytes) > 0 ? 0 : quiet + 1;
+        quiet = store_merge(rig.store, free_bytes) > 0 ? 0 : quiet + 1;
 }
 
 static struct store_delta *delta;

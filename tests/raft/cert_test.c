@@ -41,7 +41,7 @@ static void make(const char *name, const char *alt)
 static void want_role(const char *name, const char *alt, enum cert_role role, unsigned node,
                       const char *text)
 {
-    char file[32], told[CERT_TEXT_BYTES];
+    char file[32], description[CERT_TEXT_BYTES];
     unsigned found;
     STACK_OF(X509) *all;
     make(name, alt);
@@ -50,8 +50,8 @@ static void want_role(const char *name, const char *alt, enum cert_role role, un
     cr_assert_eq(cert_read(path, &all, why), 0, "%s", why);
     cr_expect_eq(cert_role(sk_X509_value(all, 0), &found), role, "%s", alt);
     cr_expect_eq(found, node, "%s", alt);
-    cert_text(sk_X509_value(all, 0), told);
-    cr_expect_str_eq(told, text);
+    cert_text(sk_X509_value(all, 0), description);
+    cr_expect_str_eq(description, text);
     sk_X509_pop_free(all, X509_free);
     free(path);
 }
@@ -66,7 +66,7 @@ Test(cert, one_uri_gives_the_role)
 }
 
 /* A certificate with two roles, or a malformed one, has no role. */
-Test(cert, what_is_no_role_gives_none)
+Test(cert, an_invalid_role_uri_gives_no_role)
 {
     static const char *const ALTS[] = {
         "DNS:a.example.org",    "DNS:parley:viewer",
@@ -84,9 +84,9 @@ Test(cert, what_is_no_role_gives_none)
 }
 
 /* Certificate names must be sanitized, because they are logged before the peer is verified. */
-Test(cert, a_strangers_name_cannot_write_lines)
+Test(cert, control_characters_in_names_are_replaced)
 {
-    char told[CERT_TEXT_BYTES], longest[300];
+    char description[CERT_TEXT_BYTES], longest[300];
     X509 *x509 = X509_new();
     memset(longest, 'x', sizeof(longest));
     memcpy(longest, "a\n\x1b[2J", 6);
@@ -97,9 +97,9 @@ Test(cert, a_strangers_name_cannot_write_lines)
                                      X509_NAME_get_entry(name, 0))),
                                  longest, sizeof(longest)),
                  1);
-    cert_text(x509, told);
-    cr_expect_eq(strlen(told), sizeof(told) - 1);
-    cr_expect_eq(strncmp(told, "a??[2Jxx", 8), 0, "%s", told);
+    cert_text(x509, description);
+    cr_expect_eq(strlen(description), sizeof(description) - 1);
+    cr_expect_eq(strncmp(description, "a??[2Jxx", 8), 0, "%s", description);
     X509_free(x509);
 }
 
@@ -118,21 +118,21 @@ static const char *load(const char *file, const char *authorities, int64_t now_m
     return why;
 }
 
-static void want_told(const char *said, const char *words)
+static void expect_message(const char *message, const char *words)
 {
-    cr_expect(mentions(said, words), "'%s' in '%s'", words, said);
+    cr_expect(mentions(message, words), "'%s' in '%s'", words, message);
 }
 
-Test(cert, holds_from_an_hour_ago_until_its_end)
+Test(cert, is_valid_from_an_hour_before_issue_until_expiry)
 {
     make("m3", "URI:parley:node/3");
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS), "");
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS - DAY_MS / 24), "");
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS + 396 * DAY_MS), "");
-    want_told(load("m3.pem", "ca.pem", NOW_MS + 398 * DAY_MS),
-              "m3.pem: *node 3*expired*2028-02-16 08:00 UTC*2028-02-17 08:00 UTC");
-    want_told(load("m3.pem", "ca.pem", 0),
-              "node 3*valid*2027-01-15 07:00 UTC*1970-01-01 00:00 UTC");
+    expect_message(load("m3.pem", "ca.pem", NOW_MS + 398 * DAY_MS),
+                   "m3.pem: *node 3*expired*2028-02-16 08:00 UTC*2028-02-17 08:00 UTC");
+    expect_message(load("m3.pem", "ca.pem", 0),
+                   "node 3*valid*2027-01-15 07:00 UTC*1970-01-01 00:00 UTC");
 }
 
 /* When a lost CA key is replaced, certificates from both the old and the new CA must be
@@ -147,7 +147,7 @@ Test(cert, several_authorities_are_taken_from_one_file)
     dir_remove(&dir, "ca.key");
     cr_assert_eq(authority_create(dir.path, AUTHORITY_DAYS, NOW_MS), 0);
     make("m4", "URI:parley:node/4");
-    want_told(load("m3.pem", "ca.pem", NOW_MS), "node 3*untrusted*Parley authority ");
+    expect_message(load("m3.pem", "ca.pem", NOW_MS), "node 3*untrusted*Parley authority ");
     dir_get(&dir, "ca.pem", &new, &new_bytes);
     dir_put(&dir, "ca.pem", new_bytes, (struct slice){old, old_bytes});
     cr_expect_str_eq(load("m3.pem", "ca.pem", NOW_MS), "");
@@ -156,18 +156,18 @@ Test(cert, several_authorities_are_taken_from_one_file)
     free(new);
 }
 
-Test(cert, what_is_wrong_with_a_file_is_named)
+Test(cert, file_errors_name_their_cause)
 {
     uint8_t *data;
     size_t bytes;
     make("m3", "URI:parley:node/3");
     make("m4", "URI:parley:node/4");
     make("web", "DNS:chat.example.org");
-    want_told(load("none.pem", "ca.pem", NOW_MS), "/none.pem: *No such");
-    want_told(load("ca.key", "ca.pem", NOW_MS), "/ca.key: *no certificate");
-    want_told(load("ca.pem", "ca.pem", NOW_MS), "/ca.pem: *no private key");
-    want_told(load("web.pem", "ca.pem", NOW_MS), "/web.pem: *no cluster role");
-    want_told(load("m3.pem", "m4.pem", NOW_MS), "/m4.pem: *node 4*not a CA");
+    expect_message(load("none.pem", "ca.pem", NOW_MS), "/none.pem: *No such");
+    expect_message(load("ca.key", "ca.pem", NOW_MS), "/ca.key: *no certificate");
+    expect_message(load("ca.pem", "ca.pem", NOW_MS), "/ca.pem: *no private key");
+    expect_message(load("web.pem", "ca.pem", NOW_MS), "/web.pem: *no cluster role");
+    expect_message(load("m3.pem", "m4.pem", NOW_MS), "/m4.pem: *node 4*not a CA");
     dir_get(&dir, "m4.pem", &data, &bytes);
     uint8_t *key = memmem(data, bytes, "-----BEGIN PRIVATE", 18);
     cr_assert(key != NULL);
@@ -176,7 +176,7 @@ Test(cert, what_is_wrong_with_a_file_is_named)
     dir_get(&dir, "m3.pem", &data, &bytes);
     dir_put(&dir, "both.pem", dir_size(&dir, "both.pem"), (struct slice){data, bytes});
     free(data);
-    want_told(load("both.pem", "ca.pem", NOW_MS), "/both.pem: *key*not match");
+    expect_message(load("both.pem", "ca.pem", NOW_MS), "/both.pem: *key*not match");
     dir_flip(&dir, "m3.pem", 100, 1);
     cr_expect_str_neq(load("m3.pem", "ca.pem", NOW_MS), "");
 }
@@ -216,7 +216,7 @@ static void put(const char *file, X509 *x509, EVP_PKEY *key, const char *passphr
 }
 
 /* A company's own CA may issue certificates that the daemons cannot use. */
-Test(cert, what_daemons_cannot_use_is_told)
+Test(cert, unusable_certificates_are_reported)
 {
     struct authority authority;
     struct cert cert;
@@ -225,7 +225,7 @@ Test(cert, what_daemons_cannot_use_is_told)
     cr_assert_eq(authority_open(dir.path, NOW_MS, &authority), 0);
     cr_assert_eq(cert_load(path, authorities_path, NOW_MS, &cert, why), 0, "%s", why);
     put("locked.pem", cert.x509, cert.key, "secret");
-    want_told(load("locked.pem", "ca.pem", NOW_MS), "locked.pem: *passphrase");
+    expect_message(load("locked.pem", "ca.pem", NOW_MS), "locked.pem: *passphrase");
 
     int at = X509_get_ext_by_NID(cert.x509, NID_ext_key_usage, -1);
     X509_EXTENSION_free(X509_delete_ext(cert.x509, at));
@@ -234,7 +234,7 @@ Test(cert, what_daemons_cannot_use_is_told)
     cr_assert_gt(X509_sign(cert.x509, authority.key, EVP_sha256()), 0);
     X509_EXTENSION_free(server);
     put("server.pem", cert.x509, cert.key, NULL);
-    want_told(load("server.pem", "ca.pem", NOW_MS), "serverAuth*clientAuth");
+    expect_message(load("server.pem", "ca.pem", NOW_MS), "serverAuth*clientAuth");
     cert_free(&cert);
     authority_close(&authority);
     free(path);

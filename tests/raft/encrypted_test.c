@@ -51,14 +51,14 @@ Test(device, dm_crypt_is_found_at_any_depth)
         "yes");
 }
 
-Test(device, one_disk_in_clear_text_makes_it_no)
+Test(device, one_unencrypted_disk_means_not_encrypted)
 {
     cr_expect_str_eq(verdict(":", "sda/sda1"), "no");
     cr_expect_str_eq(verdict("dm CRYPT-LUKS2-a a sda; dm LVM-x lv a sdb", "lv"), "no");
     cr_expect_str_eq(verdict("dm CRYPT-INTEGRITY-data i sda", "i"), "no");
 }
 
-Test(device, what_sysfs_does_not_tell_is_unknown)
+Test(device, missing_sysfs_information_means_unknown)
 {
     cr_expect_str_eq(verdict(":", "none"), "unknown");
     cr_expect_str_eq(verdict("on loop0; mkdir loop0/loop", "loop0"), "unknown");

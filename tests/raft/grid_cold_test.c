@@ -241,7 +241,7 @@ static const char *status(unsigned node, const char *field)
     return text;
 }
 
-static bool says(unsigned node, const char *field, const char *part)
+static bool status_contains(unsigned node, const char *field, const char *part)
 {
     return strstr(status(node, field), part) != NULL;
 }
@@ -253,8 +253,8 @@ static bool is_zero(unsigned node, const char *field)
 
 static bool idle(void)
 {
-    return says(0, "sweeping", "false") && says(1, "sweeping", "false") &&
-           says(2, "sweeping", "false");
+    return status_contains(0, "sweeping", "false") && status_contains(1, "sweeping", "false") &&
+           status_contains(2, "sweeping", "false");
 }
 
 static void hours_pass(unsigned hours)
@@ -359,11 +359,11 @@ Test(grid_cold, an_object_that_the_bucket_altered_is_not_committed)
     set_up_with(true, LEVEL_MAX);
     grid.bucket.faults.altered_put_percent = 100;
     rule("1");
-    EVENTUALLY(5, says(leader(), "error", "different bytes"));
+    EVENTUALLY(5, status_contains(leader(), "error", "different bytes"));
     cr_expect_eq(cold_of(CHAT), 0);
     grid.bucket.faults.altered_put_percent = 0;
     EVENTUALLY(10, cold_of(CHAT) == COLD);
-    cr_expect(says(leader(), "error", "null"));
+    cr_expect(status_contains(leader(), "error", "null"));
     expect_history(CHAT, RECORDS, 0);
     tear_down();
 }
@@ -433,7 +433,7 @@ Test(grid_cold, a_rule_is_followed_after_all_nodes_restart)
 {
     set_up_with(false, LEVEL_MAX);
     rule("1");
-    EVENTUALLY(5, says(leader(), "error", "cold-bucket is not set"));
+    EVENTUALLY(5, status_contains(leader(), "error", "cold-bucket is not set"));
     settle();
     for (unsigned node = 0; node < 3; node++)
         part_checkpoint(grid_part(&grid, node, part_of(CHAT)));
@@ -456,7 +456,7 @@ Test(grid_cold, a_leader_with_a_different_bucket_moves_nothing_and_says_why)
     restart(odd);
     EVENTUALLY(60, grid_balanced(&grid));
     rule("1");
-    EVENTUALLY(10, says(odd, "error", "does not find this node's objects"));
+    EVENTUALLY(10, status_contains(odd, "error", "does not find this node's objects"));
     world_run_for(grid.world, 10 * SECOND_US);
     cr_expect_eq(cold_of(CHAT), 0);
     cr_expect_eq(other.counts.puts, 1, "it does not fill its bucket with retries");
@@ -492,7 +492,7 @@ Test(grid_cold, a_node_group_with_a_different_bucket_moves_nothing_and_says_why)
     sim_bucket_init(&other, grid.world, 2);
     group_restart(&row, &other.bucket);
     rule("1");
-    EVENTUALLY(10, says(leader(), "error", "no node of another group"));
+    EVENTUALLY(10, status_contains(leader(), "error", "no node of another group"));
     cr_expect_eq(cold_of(CHAT), 0);
     group_restart(&row, NULL);
     EVENTUALLY(10, cold_of(CHAT) == COLD);
@@ -536,10 +536,10 @@ Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_lat
         disk_set_capacity(sim_node_disk(grid.nodes[node].sim), 1);
     EVENTUALLY(60, change(filler) == ERR_NO_SPACE);
     grid.bucket.faults.refuses = false;
-    EVENTUALLY(30, says(leader(), "error", "the disks are full"));
+    EVENTUALLY(30, status_contains(leader(), "error", "the disks are full"));
     for (unsigned node = 0; node < 3; node++)
         disk_set_capacity(sim_node_disk(grid.nodes[node].sim), UINT64_MAX);
-    EVENTUALLY(60, cold_of(CHAT) >= COLD && says(leader(), "error", "null"));
+    EVENTUALLY(60, cold_of(CHAT) >= COLD && status_contains(leader(), "error", "null"));
     tear_down();
 }
 
@@ -614,12 +614,12 @@ Test(grid_cold, a_failing_bucket_is_reported_by_a_node_that_only_reads_until_it_
     rule("0");
     grid.bucket.faults.refuses = true;
     cr_expect_eq(query((struct store_query){.kind = STORE_RECORDS}), ERR_COLD);
-    EVENTUALLY(2, !says(leader(), "error", "null") && !is_zero(leader(), "failing_ms"));
+    EVENTUALLY(2, !status_contains(leader(), "error", "null") && !is_zero(leader(), "failing_ms"));
     cr_expect_eq(query((struct store_query){.kind = STORE_RECORDS, .hot_only = true}), ERR_COLD);
     cr_expect_eq(answer->number, COLD);
     cr_expect_eq(answer->head.last, RECORDS);
     grid.bucket.faults.refuses = false;
-    EVENTUALLY(3, says(leader(), "error", "null") && is_zero(leader(), "failing_ms"));
+    EVENTUALLY(3, status_contains(leader(), "error", "null") && is_zero(leader(), "failing_ms"));
     tear_down();
 }
 
@@ -662,7 +662,7 @@ Test(grid_cold, reads_that_wait_for_a_hung_bucket_delay_no_other_request)
         buf_free(&reads[i].query.query.rows);
     }
     cr_expect_lt(env_now_ms(grid.env) - began_ms, 4000);
-    EVENTUALLY(10, !says(leader(), "error", "null"));
+    EVENTUALLY(10, !status_contains(leader(), "error", "null"));
 
     grid.bucket.faults.hangs = false;
     for (size_t i = 0; i < ARRAY_COUNT(reads); i++)
@@ -680,18 +680,18 @@ struct follower {
     unsigned items_count;
 };
 
-static void heard_record(void *arg, const struct record_view *record)
+static void on_record(void *arg, const struct record_view *record)
 {
     ((struct follower *)arg)->last = record->seq;
 }
 
-static void heard_item(void *arg, const struct item_view *item)
+static void on_item(void *arg, const struct item_view *item)
 {
     (void)item;
     ((struct follower *)arg)->items_count++;
 }
 
-static void heard_end(void *arg, int err)
+static void on_end(void *arg, int err)
 {
     ((struct follower *)arg)->ended = err;
 }
@@ -699,7 +699,7 @@ static void heard_end(void *arg, int err)
 static struct client_tail *follow(struct follower *follower, seq_t from)
 {
     static const struct tail_handlers handlers = {
-        .record = heard_record, .item = heard_item, .ended = heard_end};
+        .record = on_record, .item = on_item, .ended = on_end};
     return client_tail_open(grid.client, slice_str(CHAT), TAIL_ALL, (struct tail_position){from, 0},
                             false, &handlers, follower);
 }
@@ -739,7 +739,7 @@ Test(grid_cold, a_missing_object_ends_tails_and_is_reported_until_it_is_restored
     cr_expect_eq(query((struct store_query){.kind = STORE_RECORDS}), ERR_COLD_LOST);
     cold_name_text(&piece.object, name);
     world_run_for(grid.world, 6 * SECOND_US);
-    cr_expect(says(leader(), "lost_object", name));
+    cr_expect(status_contains(leader(), "lost_object", name));
     object->deleted = false;
     EVENTUALLY(6, is_zero(leader(), "lost"));
     client_tail_close(tail);

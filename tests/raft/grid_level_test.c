@@ -71,7 +71,7 @@ static bool raised(void *arg)
 
 /* New request types must be refused until the cluster level is raised. An older node would close
  * the connection on receiving one, which would fail all pending requests. */
-Test(grid_level, what_earlier_builds_do_not_know_waits_for_the_level, .timeout = 60)
+Test(grid_level, new_request_types_wait_for_the_cluster_level, .timeout = 60)
 {
     struct txn_set set = {.key = slice_str("role"), .value = slice_str("reader")};
     struct txn_check check = {

@@ -87,14 +87,14 @@ static bool is_decided(void *arg)
 }
 
 /* Request a placement change, and run until its plan is committed to the cluster map. */
-static void decide(enum resize_kind kind, unsigned nodes)
+static void commit_plan(enum resize_kind kind, unsigned nodes)
 {
     grid_place(&grid, kind, nodes, 3);
     cr_assert(world_run_until(grid.world, is_decided, NULL, CHANGE_US), "%s", grid.resizing.why);
 }
 
 /* Return a node that gets a new replica of the writer's partition under the plan. */
-static unsigned heir(void)
+static unsigned target_node(void)
 {
     const struct resize_plan *plan = &grid.resizing.req.plan;
     const struct replicas *row = &plan->to.parts[part_of_writer()];
@@ -132,7 +132,7 @@ Test(grid_place, a_partition_leaves_a_node_and_comes_back_under_another_id)
 }
 
 static unsigned added_counts[4];
-static void added_heard(void *arg, const struct grid_node *node, struct slice line)
+static void count_added(void *arg, const struct grid_node *node, struct slice line)
 {
     (void)arg;
     added_counts[node - grid.nodes] += memmem(line.data, line.len, "member added", 12) != NULL;
@@ -143,7 +143,7 @@ static void added_heard(void *arg, const struct grid_node *node, struct slice li
 Test(grid_place, a_leader_that_is_drained_hands_over_before_its_successor_is_added)
 {
     unsigned node = begin(1, 4), sum = 0;
-    grid.heard = added_heard;
+    grid.heard = count_added;
     change(RESIZE_DRAIN, 1u << node);
     for (unsigned i = 0; i < 4; i++)
         sum += added_counts[i];
@@ -192,7 +192,7 @@ Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
     part_checkpoint(grid_part(&grid, node, part_of_writer()));
     writer_end();
     cr_assert(has_payload(node));
-    decide(RESIZE_DRAIN, 1u << node);
+    commit_plan(RESIZE_DRAIN, 1u << node);
     world_run_for(grid.world, 3 * SECOND_US);
     cr_expect_not(has_payload(node));
     end();
@@ -244,11 +244,11 @@ Test(grid_place, three_nodes_are_kept_for_the_replicas)
 
 /* The node being drained and the node that replaces it are both down. Meanwhile, is_done() checks
  * that no partition drops below three voters. */
-Test(grid_place, a_leaving_voter_that_is_down_stays_until_its_heir_votes)
+Test(grid_place, a_leaving_voter_that_is_down_stays_until_replaced)
 {
     unsigned node = begin(1, 5);
-    decide(RESIZE_DRAIN, 1u << node);
-    unsigned next = heir();
+    commit_plan(RESIZE_DRAIN, 1u << node);
+    unsigned next = target_node();
     grid_crash(&grid, node, SIM_KILL);
     grid_crash(&grid, next, SIM_KILL);
     cr_assert_not(world_run_until(grid.world, is_done, NULL, 3 * SECOND_US));
@@ -268,7 +268,7 @@ Test(grid_place, a_replacement_is_not_done_while_the_lost_disk_is_a_leaving_vote
 {
     unsigned node = begin(1, 4);
     writer_end();
-    decide(RESIZE_DRAIN, 1u << node);
+    commit_plan(RESIZE_DRAIN, 1u << node);
     grid_replace(&grid, node);
     cr_assert(world_run_until(grid.world, is_replaced, &node, CHANGE_US));
     for (part_t p = 0; p < GRID_PARTS; p++) {
@@ -290,8 +290,8 @@ Test(grid_place, two_new_replicas_get_their_votes_together)
     unsigned other = node;
     for (unsigned i = 0; i < row->count; i++)
         if (!row->at[i].leaving && row->at[i].node != node + 1) other = row->at[i].node - 1u;
-    decide(RESIZE_DRAIN, 1u << node | 1u << other);
-    unsigned next = heir();
+    commit_plan(RESIZE_DRAIN, 1u << node | 1u << other);
+    unsigned next = target_node();
     grid_crash(&grid, next, SIM_KILL);
     cr_assert_not(world_run_until(grid.world, is_done, NULL, 3 * SECOND_US));
     cr_expect_eq(voters_count_of(grid_part(&grid, leader_of(part), part)), 3);
@@ -299,11 +299,11 @@ Test(grid_place, two_new_replicas_get_their_votes_together)
     end();
 }
 
-Test(grid_place, an_heir_that_dies_for_good_is_removed)
+Test(grid_place, a_target_node_that_dies_can_be_removed)
 {
     unsigned node = begin(1, 5);
-    decide(RESIZE_DRAIN, 1u << node);
-    unsigned next = heir();
+    commit_plan(RESIZE_DRAIN, 1u << node);
+    unsigned next = target_node();
     grid_crash(&grid, next, SIM_POWER);
     world_run_for(grid.world, SECOND_US);
     grid_remove(&grid, 1u << next);
@@ -345,11 +345,11 @@ Test(grid_place, a_node_is_not_replaced_while_one_of_its_partitions_has_no_major
     end();
 }
 
-Test(grid_place, a_drain_is_taken_back_half_way)
+Test(grid_place, a_drain_can_be_canceled_midway)
 {
     for (uint64_t ms = 0; ms < 1000; ms += 300) {
         unsigned node = begin(ms + 1, 4);
-        decide(RESIZE_DRAIN, 1u << node);
+        commit_plan(RESIZE_DRAIN, 1u << node);
         world_run_for(grid.world, ms * MS);
         grid_place(&grid, RESIZE_UNDRAIN, 1u << node, 0);
         end();
@@ -361,23 +361,23 @@ Test(grid_place, a_disk_is_lost_meanwhile)
     for (unsigned i = 0; i < 4; i++) {
         unsigned node = begin(i + 1, 4);
         writer_end();
-        decide(RESIZE_DRAIN, 1u << node);
+        commit_plan(RESIZE_DRAIN, 1u << node);
         world_run_for(grid.world, i / 2 * 300 * MS);
-        grid_replace(&grid, i % 2 == 0 ? node : heir());
+        grid_replace(&grid, i % 2 == 0 ? node : target_node());
         end();
     }
 }
 
-/* Drain a node, and cut the power of the move's source node (or of its target, if `gets` is true)
- * before that node's k-th disk change. The writer is idle, so each change is a step of the move.
- * Returns true if the move finished before the power cut. */
-static bool cut_at(bool gets, uint64_t k)
+/* Drain a node, and cut the power of the move's source node (or of its target, if `cut_target` is
+ * true) before that node's k-th disk change. The writer is idle, so each change is a step of the
+ * move. Returns true if the move finished before the power cut. */
+static bool cut_at(bool cut_target, uint64_t k)
 {
     unsigned node = begin(1, 4);
     part_checkpoint(grid_part(&grid, node, part_of_writer()));
     writer_end();
-    decide(RESIZE_DRAIN, 1u << node);
-    if (gets) node = heir();
+    commit_plan(RESIZE_DRAIN, 1u << node);
+    if (cut_target) node = target_node();
     struct sim_node *sim = grid.nodes[node].sim;
     disk_cut_before(sim_node_disk(sim), k);
     bool over = false;
@@ -391,7 +391,7 @@ static bool cut_at(bool gets, uint64_t k)
 
 Test(grid_place, a_power_cut_at_any_step)
 {
-    for (int gets = 0; gets < 2; gets++)
-        for (uint64_t k = 1; !cut_at(gets, k); k += 2 + k / (soaking() ? 3 : 1))
+    for (int cut_target = 0; cut_target < 2; cut_target++)
+        for (uint64_t k = 1; !cut_at(cut_target, k); k += 2 + k / (soaking() ? 3 : 1))
             cr_assert_lt(k, 2000);
 }

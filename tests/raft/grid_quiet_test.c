@@ -9,7 +9,7 @@
 #include "raft/gate/gate.h"
 #include "raft/node/links.h"
 
-enum { MS_US = 1000, ROOMY = 64 * MEMORY, WRITES = 200 };
+enum { MS_US = 1000, LARGE_MEMORY = 64 * MEMORY, WRITES = 200 };
 
 static bool balanced(void *arg)
 {
@@ -35,7 +35,7 @@ static void trickle(unsigned count)
 
 static void start(unsigned nodes_count)
 {
-    grid_set_up(&grid, 5, nodes_count, ROOMY);
+    grid_set_up(&grid, 5, nodes_count, LARGE_MEMORY);
     cr_assert(world_run_until(grid.world, balanced, NULL, 60 * SECOND_US));
     writer_start("s", 1);
     writer_wait();
@@ -177,9 +177,9 @@ Test(grid_quiet, the_follower_that_has_all_entries_takes_over_at_the_first_timeo
 {
     start(3);
     unsigned spare = write_until_deferred(), old = leader_of(part_of_writer());
-    unsigned heir = 3 - spare - old;
+    unsigned successor = 3 - spare - old;
     grid_crash(&grid, old, SIM_POWER);
     uint64_t limit_ms = NODE_ELECTION_MS + NODE_ELECTION_MS / 6 + NODE_HEARTBEAT_MS + 5;
-    cr_expect(world_run_until(grid.world, leads, &heir, limit_ms * MS_US));
+    cr_expect(world_run_until(grid.world, leads, &successor, limit_ms * MS_US));
     write_one(); /* The writer checks its record's seq, which proves that no record was lost. */
 }

@@ -157,7 +157,7 @@ static bool replicas_are_leaving(void *arg)
     cr_assert_not(grid_resized(&grid));
     node_view(grid.nodes[0].node, &view);
     for (part_t p = 0; p < GRID_PARTS; p++)
-        if (replicas_move(&view.identity->placement.parts[p])) return true;
+        if (replicas_any_leaving(&view.identity->placement.parts[p])) return true;
     return false;
 }
 

@@ -47,7 +47,7 @@ static void finish(void)
 }
 
 /* Let the operator retry for `us` microseconds, and wait for the last response. */
-static void go_on(uint64_t us)
+static void retry_for(uint64_t us)
 {
     uint64_t until_us = world_now_us(grid.world) + us;
     while (world_now_us(grid.world) < until_us || grid.resizing.asking) {
@@ -64,7 +64,7 @@ static bool is_decided(void *arg)
 }
 
 /* Run until the first map change is committed, but before any node acts on it. */
-static void decide(void)
+static void commit_plan(void)
 {
     cr_assert(world_run_until(grid.world, is_decided, NULL, RESIZE_US), "%s", grid.resizing.why);
 }
@@ -130,7 +130,7 @@ static void expect_ended(unsigned node, const char *words)
 static void expect_refused(int err, const char *words)
 {
     uint64_t version = view_of(0).identity->version;
-    go_on(SECOND_US);
+    retry_for(SECOND_US);
     cr_expect_eq(grid.resizing.err, err, "%s", grid.resizing.why);
     cr_expect_not_null(strstr(grid.resizing.why, words), "%s", grid.resizing.why);
     cr_expect_eq(view_of(0).identity->version, version);
@@ -185,7 +185,7 @@ Test(grid_resize, a_cluster_is_never_left_with_two_nodes_or_none)
     grid_tear_down(&grid);
 }
 
-Test(grid_resize, the_level_comes_first)
+Test(grid_resize, resizing_requires_the_cluster_level)
 {
     grid_set_up_spare(&grid, LEVEL_PLACE - 1, 1, 3, MEMORY);
     grid_add(&grid, N4);
@@ -193,7 +193,7 @@ Test(grid_resize, the_level_comes_first)
     grid_tear_down(&grid);
 }
 
-Test(grid_resize, a_members_number_is_not_given_to_another_folder)
+Test(grid_resize, a_node_number_in_use_cannot_be_added)
 {
     begin(1, 3);
     writer_end();
@@ -213,7 +213,7 @@ Test(grid_resize, a_lone_node_does_not_depend_on_one_newcomer)
     grid_add(&grid, N2 | N3);
     cr_assert(world_run_until(grid.world, has_map, &(unsigned){1}, RESIZE_US));
     grid_crash(&grid, 2, SIM_POWER);
-    go_on(SECOND_US);
+    retry_for(SECOND_US);
     grid_crash(&grid, 1, SIM_POWER);
     writer_end();
     grid_remove(&grid, N2 | N3);
@@ -226,9 +226,9 @@ Test(grid_resize, a_voter_stays_while_the_others_need_it)
     begin(1, 4);
     writer_end();
     grid_remove(&grid, N4);
-    decide();
+    commit_plan();
     grid_crash(&grid, 1, SIM_KILL);
-    go_on(2 * SECOND_US);
+    retry_for(2 * SECOND_US);
     cr_expect(identity_find(view_of(0).identity, 4)->leaving);
     cr_expect_not_null(strstr(grid.resizing.why, "node 2 is down"), "%s", grid.resizing.why);
     for (part_t p = 0; p < GRID_PARTS; p++)
@@ -256,11 +256,11 @@ Test(grid_resize, a_dead_node_is_removed_and_told_when_it_returns)
 
 /* Nodes 4 and 5 are in the cluster map, but are not voters yet. Nodes 1 and 2 must be able to
  * restart by themselves, since they are a majority of the three voters. */
-Test(grid_resize, newcomers_that_never_came_keep_nobody_from_starting)
+Test(grid_resize, unpromoted_nodes_do_not_block_a_restart)
 {
     begin(1, 3);
     grid_add(&grid, N4 | N5);
-    decide();
+    commit_plan();
     world_run_for(grid.world, 500 * MS);
     cr_assert_eq(view_of(1).identity->nodes_count, 5);
     for (unsigned i = 0; i < GRID_MACHINES; i++)
@@ -279,7 +279,7 @@ Test(grid_resize, a_node_with_an_old_map_learns_from_the_new_nodes)
 {
     begin(1, 3);
     grid_add(&grid, N4 | N5);
-    decide();
+    commit_plan();
     cr_assert_eq(view_of(2).identity->nodes_count, 3);
     grid_crash(&grid, 2, SIM_KILL);
     finish();
@@ -315,7 +315,7 @@ Test(grid_resize, a_number_that_is_used_again_has_another_raft_id)
 
 /* Node 1 restarts with a copy of its disk from when it was the only node. It elects itself in a
  * term that the real cluster has not reached, but must not receive any writes. */
-Test(grid_resize, a_folder_from_when_its_node_was_alone_gets_no_write)
+Test(grid_resize, an_old_single_node_directory_gets_no_writes)
 {
     begin(1, 1);
     struct disk *old = disk_clone(sim_node_disk(grid.nodes[0].sim));
@@ -379,7 +379,7 @@ Test(grid_resize, a_disk_is_lost_meanwhile)
         begin(i + 1, removes ? 5 : 3);
         writer_end();
         (removes ? grid_remove : grid_add)(&grid, N4 | N5);
-        go_on((20 + i / 4 * 130) * MS);
+        retry_for((20 + i / 4 * 130) * MS);
         grid_replace(&grid, i / 2 % 2 == 0 ? 0 : 3);
         end(removes ? N1 | N2 | N3 : N1 | N2 | N3 | N4 | N5);
     }

@@ -12,7 +12,7 @@ enum { MS = 1000, LARGE_MEMORY = 64 * 1024 * 1024 };
 
 static struct buf logged; /* The log lines about elections, from all nodes. */
 
-static void line_heard(void *arg, const struct grid_node *node, struct slice line)
+static void on_log_line(void *arg, const struct grid_node *node, struct slice line)
 {
     (void)arg;
     (void)node;
@@ -41,7 +41,7 @@ static void set_up(unsigned level, unsigned nodes_count, size_t memory_bytes)
     grid_set_up_at(&grid, level, 1, nodes_count, memory_bytes);
     cr_assert(world_run_until(grid.world, balanced, NULL, 30 * SECOND_US));
     world_run_for(grid.world, SECOND_US);
-    grid.heard = line_heard;
+    grid.heard = on_log_line;
 }
 
 static void tear_down(void)
@@ -169,7 +169,7 @@ Test(grid_slow, a_node_with_a_slow_disk_leads_nothing_until_it_is_fast_again)
 
 /* The third node is down, so the leader's majority depends on responses from the target of the
  * leadership transfer. */
-Test(grid_slow, a_leader_stays_in_office_while_its_successor_syncs)
+Test(grid_slow, a_leader_does_not_step_down_while_its_successor_syncs)
 {
     set_up(LEVEL_MAX, 3, MEMORY);
     writer_start("s", 1);
@@ -235,7 +235,7 @@ Test(grid_slow, a_restarted_node_leads_only_after_applying_its_log)
     cr_expect_lt(unapplied_after_restart(), 64);
 }
 
-Test(grid_slow, without_that_rule_it_leads_too_early)
+Test(grid_slow, the_mutant_leads_before_applying_its_log)
 {
     mutant_plant("handover_unapplied");
     cr_expect_gt(unapplied_after_restart(), 128);

@@ -152,7 +152,7 @@ Test(grid_sparse, a_majority_of_one_group_starts_while_all_other_nodes_are_down)
     tear_down();
 }
 
-Test(grid_sparse, a_directory_from_the_past_is_refused_by_its_group)
+Test(grid_sparse, an_outdated_directory_is_refused_by_its_group)
 {
     set_up(9);
     unsigned late = first_of(writer_group());

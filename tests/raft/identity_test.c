@@ -264,7 +264,7 @@ Test(identity, rows_of_replicas_are_checked_and_passed_on)
     identity_put_map(&got, &text);
     cr_assert_eq(identity_parse_map(buf_bytes(&text), &again, why, sizeof why), 0, "%s", why);
     cr_expect_eq(identity_replica_id(&again, 0, 1), replica_id(identity_raft_id(1, 1), 9));
-    cr_expect(again.nodes[1].drained && replicas_move(&again.placement.parts[0]));
+    cr_expect(again.nodes[1].drained && replicas_any_leaving(&again.placement.parts[0]));
     buf_free(&text);
 }
 

@@ -14,7 +14,7 @@
 
 static struct identity map;
 static char zone_of[IDENTITY_NODE_MAX + 1][2];
-static char why[ROLL_WHY_BYTES];
+static char why[STATUS_POLL_WHY_BYTES];
 static unsigned copies_count; /* The number of replicas that the last plan has to copy. */
 static bool differs;
 
@@ -97,7 +97,7 @@ static void describe(const char *machines, unsigned zones_count, unsigned parts_
     nodes_add(machines, zones_count);
 }
 
-static void form(const char *machines, unsigned zones_count, unsigned parts_count)
+static void create_cluster(const char *machines, unsigned zones_count, unsigned parts_count)
 {
     describe(machines, zones_count, parts_count);
     cr_assert_eq(layout_new_cluster(&map, zones(), 0, why), 0, "%s", why);
@@ -126,7 +126,7 @@ static void settle(void)
 {
     unsigned kept = 0;
     for (unsigned p = 0; p < map.parts_count; p++)
-        replicas_settle(&map.placement.parts[p]);
+        replicas_drop_leaving(&map.placement.parts[p]);
     for (unsigned i = 0; i < map.nodes_count; i++)
         if (!map.nodes[i].leaving) map.nodes[kept++] = map.nodes[i];
     map.nodes_count = kept;
@@ -184,7 +184,7 @@ static void group_remove(unsigned group)
 
 Test(layout, small_clusters_get_neither_groups_nor_rows)
 {
-    form("abcde", 0, 16);
+    create_cluster("abcde", 0, 16);
     cr_expect(!map.placement.listed && map.replicas_count == 0 && group_size(0) == 5);
     describe("aaa", 0, 16); /* Versions 0.1 and 0.2 allowed three nodes on one machine. */
     map.level = LEVEL_FIRST;
@@ -194,7 +194,8 @@ Test(layout, small_clusters_get_neither_groups_nor_rows)
 
 Test(layout, the_largest_cluster_is_even_before_and_after_a_group_is_removed_and_added)
 {
-    form("aaaaaaaabbbbbbbbccccccccddddddddeeeeeeeeffffffffgggggggghhhhhhhh", 4, PARTITIONS_MAX);
+    create_cluster("aaaaaaaabbbbbbbbccccccccddddddddeeeeeeeeffffffffgggggggghhhhhhhh", 4,
+                   PARTITIONS_MAX);
     cr_expect_eq(group_size(0), 1);
     cr_expect_eq(zone_peak(), 1);
     shares_check();
@@ -211,7 +212,7 @@ Test(layout, the_largest_cluster_is_even_before_and_after_a_group_is_removed_and
 
 Test(layout, three_nodes_become_one_of_three_groups_and_return_to_none)
 {
-    form("abc", 3, 48);
+    create_cluster("abc", 3, 48);
     nodes_add("ddeeff", 3);
     change();
     cr_expect(map.nodes[0].group == map.nodes[1].group && map.nodes[1].group == map.nodes[2].group);
@@ -226,7 +227,7 @@ Test(layout, three_nodes_become_one_of_three_groups_and_return_to_none)
 
 Test(layout, growing_past_seven_nodes_never_lowers_redundancy_unasked)
 {
-    form("abcde", 0, 16);
+    create_cluster("abcde", 0, 16);
     nodes_add("fghij", 0);
     cr_expect_eq(begin(), ERR_INVAL);
     map.replicas_count = 5;
@@ -240,7 +241,7 @@ Test(layout, growing_past_seven_nodes_never_lowers_redundancy_unasked)
 
 Test(layout, a_spare_takes_the_place_of_a_removed_node_and_nothing_else_moves)
 {
-    form("abcdefghi", 3, 48);
+    create_cluster("abcdefghi", 3, 48);
     nodes_add("k", 3); /* The new node is in the same zone as node 2. */
     change();
     cr_expect(copies_count == 0 && count_on(10) == 0);
@@ -253,7 +254,7 @@ Test(layout, a_spare_takes_the_place_of_a_removed_node_and_nothing_else_moves)
 
 Test(layout, draining_a_node_without_a_spare_dissolves_its_group_until_it_returns)
 {
-    form("abcdefghi", 0, 48);
+    create_cluster("abcdefghi", 0, 48);
     map.nodes[4].drained = true;
     change();
     cr_expect_eq(group_size(0), 3);
@@ -264,9 +265,9 @@ Test(layout, draining_a_node_without_a_spare_dissolves_its_group_until_it_return
     shares_check();
 }
 
-Test(layout, one_more_machine_joins_by_trading_seats_with_the_others)
+Test(layout, a_new_machine_joins_by_swapping_group_members)
 {
-    form("aaabbbccc", 0, 48);
+    create_cluster("aaabbbccc", 0, 48);
     nodes_add("ddd", 0);
     change();
     cr_expect_eq(group_size(0), 0);
@@ -291,9 +292,9 @@ Test(layout, nodes_of_one_machine_share_no_partition_whatever_their_zones_say)
 
 Test(layout, zones_and_the_partition_count_limit_the_groups)
 {
-    form("abcadgbeh", 3, 48); /* One zone has a single node. */
+    create_cluster("abcadgbeh", 3, 48); /* One zone has a single node. */
     cr_expect_eq(group_size(0), 6);
-    form("abcdefghi", 0, 2);
+    create_cluster("abcdefghi", 0, 2);
     cr_expect_eq(group_size(0), 3);
     describe("aabbccddee", 3, 16);
     map.replicas_count = 5;
@@ -324,13 +325,12 @@ Test(layout, a_row_that_would_overflow_is_refused)
     cr_expect_eq(begin(), ERR_TOO_BIG);
 }
 
-static void random_change(struct splitmix *chance, unsigned zones_count)
+static void random_change(struct splitmix *rng, unsigned zones_count)
 {
-    for (uint64_t count = 1 + splitmix_below(chance, 4); count > 0; count--) {
-        struct identity_node *node = &map.nodes[splitmix_below(chance, map.nodes_count)];
-        uint64_t kind = splitmix_below(chance, 4);
-        if (kind < 2)
-            nodes_add((char[]){(char)('a' + splitmix_below(chance, 7)), '\0'}, zones_count);
+    for (uint64_t count = 1 + splitmix_below(rng, 4); count > 0; count--) {
+        struct identity_node *node = &map.nodes[splitmix_below(rng, map.nodes_count)];
+        uint64_t kind = splitmix_below(rng, 4);
+        if (kind < 2) nodes_add((char[]){(char)('a' + splitmix_below(rng, 7)), '\0'}, zones_count);
         /* Never remove or drain the first five nodes, which are on different machines. */
         else if (node->number > 5)
             *(kind == 2 ? &node->leaving : &node->drained) = kind == 2 || !node->drained;
@@ -340,12 +340,12 @@ static void random_change(struct splitmix *chance, unsigned zones_count)
 Test(layout, random_changes_keep_the_rules_and_a_second_plan_copies_nothing)
 {
     for (uint64_t seed = 0; seed < 24; seed++) {
-        struct splitmix chance = {seed};
+        struct splitmix rng = {seed};
         unsigned zones_count = (unsigned[]){0, 2, 3, 4}[seed % 4];
-        form("abcde", zones_count, 24);
+        create_cluster("abcde", zones_count, 24);
         map.replicas_count = seed % 3 == 0 ? 5 : 3;
         for (unsigned step = 0; step < 12; step++) {
-            random_change(&chance, zones_count);
+            random_change(&rng, zones_count);
             change();
             if (zones_count > 0)
                 cr_assert_leq(zone_peak(), (map.replicas_count + zones_count - 1) / zones_count);

@@ -123,7 +123,7 @@ static void tear_down(void)
 }
 TestSuite(links_cert, .init = set_up, .fini = tear_down, .timeout = 60);
 
-Test(links_cert, another_nodes_certificate_does_not_do)
+Test(links_cert, another_nodes_certificate_is_refused)
 {
     call("URI:parley:node/3");
     cr_expect(mentions(reason, "node 2*certificate*node 3"), "%s", reason);
@@ -132,7 +132,7 @@ Test(links_cert, another_nodes_certificate_does_not_do)
     cr_expect_not(welcome);
 }
 
-Test(links_cert, who_does_not_encrypt_is_told_so)
+Test(links_cert, a_plaintext_peer_is_refused_with_a_reason)
 {
     struct env_address to = {"127.0.0.1", links_port(links)};
     theirs = env_uv_env(uv);
@@ -141,7 +141,7 @@ Test(links_cert, who_does_not_encrypt_is_told_so)
     cr_expect(strstr(reason, "cluster-tls") != NULL, "%s", reason);
 }
 
-Test(links_cert, its_own_does)
+Test(links_cert, a_matching_certificate_is_accepted)
 {
     call("URI:parley:node/2");
     cr_expect_str_eq(reason, "");

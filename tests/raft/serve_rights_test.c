@@ -10,7 +10,7 @@ static bool may(enum cert_role role, enum wire_kind kind, const char *stream)
     return rights_allow(role, kind, stream == NULL ? none : slice_str(stream));
 }
 
-Test(rights, who_serves_people_reads_and_writes_all_but_the_cluster)
+Test(rights, a_front_end_can_access_streams_but_not_change_the_cluster)
 {
     cr_expect(may(CERT_FRONT_END, WIRE_TXN, "c/42"));
     cr_expect(may(CERT_FRONT_END, WIRE_TXN, "sys/feed/finish/3"));
@@ -23,7 +23,7 @@ Test(rights, who_serves_people_reads_and_writes_all_but_the_cluster)
     cr_expect_not(may(CERT_FRONT_END, WIRE_SEED, NULL));
 }
 
-Test(rights, who_looks_sees_the_cluster_and_no_chat)
+Test(rights, a_viewer_can_read_only_cluster_state)
 {
     cr_expect(may(CERT_VIEWER, WIRE_STATUS, NULL));
     cr_expect(may(CERT_VIEWER, WIRE_QUERY, "sys/cluster"));

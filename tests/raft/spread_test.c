@@ -18,15 +18,15 @@ static uint32_t version;
 /* Every node starts with every partition. Partitions vary by a factor of 4 in size and load. */
 static void begin(uint64_t seed, unsigned nodes_count, unsigned parts_count)
 {
-    struct splitmix chance = {seed};
+    struct splitmix rng = {seed};
     spread = (struct spread){
         .replicas_count = 3, .nodes_count = nodes_count, .parts_count = parts_count};
     version = 1;
     for (unsigned i = 0; i < nodes_count; i++)
         spread.nodes[i] = (struct spread_node){.number = (uint8_t)(i + 1), .usable = true};
     for (unsigned p = 0; p < parts_count; p++) {
-        spread.parts[p].bytes = (250 + splitmix_below(&chance, 750)) << 20;
-        spread.parts[p].per_s = 250 + splitmix_below(&chance, 750);
+        spread.parts[p].bytes = (250 + splitmix_below(&rng, 750)) << 20;
+        spread.parts[p].per_s = 250 + splitmix_below(&rng, 750);
         now.parts[p].count = nodes_count;
         for (unsigned i = 0; i < nodes_count; i++)
             now.parts[p].at[i] = (struct placed){.node = (uint8_t)((p + i) % nodes_count + 1)};
@@ -58,7 +58,7 @@ static bool plan(bool settles)
     copies_count = 0;
     for (unsigned p = 0; p < spread.parts_count; p++) {
         row_check(&next.parts[p], &now.parts[p]);
-        if (settles) replicas_settle(&next.parts[p]);
+        if (settles) replicas_drop_leaving(&next.parts[p]);
     }
     now = next;
     return differs;
@@ -123,14 +123,14 @@ Test(spread, no_node_has_much_more_than_the_mean_after_any_change)
     }
 }
 
-Test(spread, a_plan_that_was_carried_out_stands_when_figures_vary_a_little)
+Test(spread, small_load_changes_move_no_replicas)
 {
     for (uint64_t seed = 0; seed < 60; seed++) {
-        struct splitmix chance = {seed};
+        struct splitmix rng = {seed};
         begin(seed, 4 + seed % 4, 16);
         cr_assert(plan(true));
         for (unsigned p = 0; p < spread.parts_count; p++)
-            spread.parts[p].per_s += splitmix_below(&chance, 10);
+            spread.parts[p].per_s += splitmix_below(&rng, 10);
         (void)plan(true);
         cr_assert_eq(copies_count, 0, "seed %d", (int)seed);
     }
@@ -182,7 +182,7 @@ Test(spread, with_two_zones_each_has_a_replica_and_neither_may_fail)
 
 /* While node 4 is being drained, node 3 dies and the drain is canceled. Node 4 must keep the
  * replicas that it still has, instead of copying them again. */
-Test(spread, a_replica_that_is_leaving_is_kept_rather_than_copied_anew)
+Test(spread, a_leaving_replica_is_reused_instead_of_copied)
 {
     begin(1, 4, 16);
     cr_assert(plan(true));

@@ -46,12 +46,12 @@ struct tls_settings rig_files(const char *authority, const char *alt, unsigned d
     return files;
 }
 
-void rig_trust(const char *authority, const char *too)
+void rig_trust(const char *authority, const char *other)
 {
     char from[32], to[32];
     uint8_t *text;
     size_t bytes;
-    snprintf(from, sizeof from, "%s/ca.pem", too);
+    snprintf(from, sizeof from, "%s/ca.pem", other);
     snprintf(to, sizeof to, "%s/ca.pem", authority);
     dir_get(&rig.dir, from, &text, &bytes);
     dir_put(&rig.dir, to, dir_size(&rig.dir, to), (struct slice){text, bytes});

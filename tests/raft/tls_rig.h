@@ -16,8 +16,8 @@ void rig_close(void); /* Call this after env_uv_destroy. */
  * for one day, starting `days_ago` days ago. `authority` names the CA, which is created on first
  * use. rig_open() uses the CA "a". */
 struct tls_settings rig_files(const char *authority, const char *alt, unsigned days_ago);
-/* Append the certificates of the CA named `too` to the trust file of the CA named `authority`. */
-void rig_trust(const char *authority, const char *too);
+/* Append the certificates of the CA named `other` to the trust file of the CA named `authority`. */
+void rig_trust(const char *authority, const char *other);
 /* Return an env that uses certificates from rig_files(), as if it had loaded them `days_ago` days
  * ago. */
 struct env *rig_env(struct env_uv *uv, const struct tls_settings *files, enum tls_mode mode,

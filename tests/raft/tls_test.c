@@ -12,27 +12,27 @@
 enum { CLIENTS = 50, DAY = 1 };
 
 static struct env_uv *uv;
-static struct env *there; /* The server's env. */
+static struct env *server_env; /* The server's env. */
 static struct env_listener *listener;
 
 /* One end of a connection. */
 struct end {
     struct env *env;
     struct env_conn *conn;
-    bool opened, asked;  /* `asked` is the result of env_conn_certificate(). */
-    enum cert_role peer; /* The role in the peer's certificate. */
+    bool opened, cert_checked; /* `cert_checked` is the result of env_conn_certificate(). */
+    enum cert_role peer;       /* The role in the peer's certificate. */
     size_t got;
     int err;
 };
 static struct end client = {.err = 1}, server = {.err = 1};
 static unsigned open_count;
-static unsigned words = 1; /* Round trips before the client closes. */
+static unsigned round_trips = 1; /* Round trips before the client closes. */
 
-static void end_look(struct end *end)
+static void inspect_peer(struct end *end)
 {
     const X509 *x509 = NULL;
     unsigned node;
-    end->asked = env_conn_certificate(end->env, end->conn, &x509);
+    end->cert_checked = env_conn_certificate(end->env, end->conn, &x509);
     end->peer = x509 == NULL ? CERT_NONE : cert_role(x509, &node);
 }
 
@@ -46,14 +46,14 @@ static void client_opened(struct env_conn *conn, void *arg)
     struct end *end = arg;
     end->conn = conn;
     end->opened = true;
-    end_look(end);
+    inspect_peer(end);
     say(end, 1);
 }
 static void client_received(struct env_conn *conn, void *arg, struct slice bytes)
 {
     struct end *end = arg;
     end->got += bytes.len;
-    if (end->got >= words)
+    if (end->got >= round_trips)
         env_conn_close(end->env, conn);
     else
         say(end, bytes.len);
@@ -63,7 +63,7 @@ static void server_received(struct env_conn *conn, void *arg, struct slice bytes
     struct end *end = arg;
     end->conn = conn;
     end->got += bytes.len;
-    end_look(end);
+    inspect_peer(end);
     say(end, bytes.len);
 }
 static void end_closed(struct env_conn *conn, void *arg, int err)
@@ -80,7 +80,7 @@ static const struct env_conn_ops server_ops = {.received = server_received, .clo
 static void accepted(void *arg, struct env_conn *conn)
 {
     open_count++;
-    env_conn_accept(there, conn, &server_ops, arg);
+    env_conn_accept(server_env, conn, &server_ops, arg);
 }
 
 static void set_up(void)
@@ -97,21 +97,21 @@ TestSuite(tls, .init = set_up, .fini = tear_down, .timeout = 120);
 static void listen_by(struct env *env)
 {
     struct env_address any = {"127.0.0.1", 0};
-    there = server.env = env;
+    server_env = server.env = env;
     cr_assert_eq(env_listen(env, &any, accepted, &server, &listener), 0);
 }
 
 static void dial(struct end *end)
 {
-    struct env_address to = {"127.0.0.1", env_listener_port(there, listener)};
+    struct env_address to = {"127.0.0.1", env_listener_port(server_env, listener)};
     open_count++;
     end->conn = env_connect(end->env, &to, &client_ops, end);
 }
 
-static void meet(struct env *env)
+static void connect_and_echo(struct env *env)
 {
     client = (struct end){.env = env, .err = 1};
-    server = (struct end){.env = there, .err = 1};
+    server = (struct end){.env = server_env, .err = 1};
     dial(&client);
     env_uv_run(uv);
 }
@@ -125,73 +125,73 @@ static struct env *env_of(const char *authority, const char *alt, enum tls_mode 
 Test(tls, each_side_knows_who_the_other_is)
 {
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
-    meet(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
+    connect_and_echo(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
     cr_expect_eq(client.got, 1);
-    cr_expect(client.asked && server.asked);
+    cr_expect(client.cert_checked && server.cert_checked);
     cr_expect_eq(client.peer, CERT_NODE);
     cr_expect_eq(server.peer, CERT_FRONT_END);
 }
 
-Test(tls, the_certificate_of_another_cluster_is_refused_by_whoever_sees_it)
+Test(tls, both_sides_refuse_another_clusters_certificate)
 {
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
-    meet(env_of("b", "URI:parley:front-end", TLS_REQUIRE));
+    connect_and_echo(env_of("b", "URI:parley:front-end", TLS_REQUIRE));
     cr_expect_eq(client.err, ERR_CERT);
     cr_expect_eq(server.err, ERR_CERT);
     cr_expect_not(client.opened);
 
     rig_trust("b", "a"); /* The client trusts the server, but not vice versa. */
-    meet(env_of("b", "URI:parley:front-end", TLS_REQUIRE));
+    connect_and_echo(env_of("b", "URI:parley:front-end", TLS_REQUIRE));
     cr_expect_eq(client.err, ERR_CERT);
     cr_expect_eq(server.err, ERR_CERT);
     cr_expect_eq(server.got, 0);
 }
 
 /* A wrong clock causes the same errors as an expired certificate. */
-Test(tls, a_certificate_that_has_ended_is_told_on_both_sides)
+Test(tls, an_expired_certificate_is_reported_on_both_sides)
 {
     const struct tls_settings old = rig_files("a", "URI:parley:node/2", 10 * DAY);
     struct env *late = rig_env(uv, &old, TLS_REQUIRE, 10 * DAY);
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
-    meet(late);
+    connect_and_echo(late);
     cr_expect_eq(client.err, ERR_CERT_TIME);
     cr_expect_eq(server.err, ERR_CERT_TIME);
     cr_expect_eq(server.got, 0);
-    env_listener_close(there, listener);
+    env_listener_close(server_env, listener);
     listen_by(late);
-    meet(env_of("a", "URI:parley:operator", TLS_REQUIRE));
+    connect_and_echo(env_of("a", "URI:parley:operator", TLS_REQUIRE));
     cr_expect_eq(client.err, ERR_CERT_TIME);
     cr_expect_eq(server.err, ERR_CERT_TIME);
 }
 
-Test(tls, only_a_node_is_connected_to)
+Test(tls, the_server_must_have_a_node_certificate)
 {
     listen_by(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
-    meet(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
+    connect_and_echo(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
     cr_expect_eq(client.err, ERR_CERT);
     cr_expect_eq(server.err, ERR_CERT);
 }
 
 /* Even if TLS is required, a plaintext connection is accepted (with no role), so that the
  * application can tell the client why it is refused. */
-Test(tls, who_does_not_encrypt_comes_without_a_certificate_where_it_must)
+Test(tls, a_plaintext_client_has_no_role_if_tls_is_required)
 {
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
-    meet(env_uv_env(uv));
-    cr_expect(server.asked);
+    connect_and_echo(env_uv_env(uv));
+    cr_expect(server.cert_checked);
     cr_expect_eq(server.peer, CERT_NONE);
     cr_expect_eq(client.got, 1);
 }
 
-Test(tls, who_must_encrypt_does_not_talk_to_one_that_cannot)
+Test(tls, a_client_that_requires_tls_refuses_a_plaintext_server)
 {
     listen_by(env_uv_env(uv));
-    meet(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
+    connect_and_echo(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
     cr_expect_eq(client.err, ERR_TLS_OFF);
     cr_expect_not(client.opened);
 }
 
-Test(tls, while_a_cluster_changes_all_can_talk_to_each_other)
+Test(tls, accept_mode_interoperates_with_all_modes)
 {
     struct env *plain = env_uv_env(uv), *either = env_of("a", "URI:parley:node/1", TLS_ACCEPT),
                *strict = env_of("a", "URI:parley:node/2", TLS_REQUIRE);
@@ -205,21 +205,21 @@ Test(tls, while_a_cluster_changes_all_can_talk_to_each_other)
                  {strict, either, true}};
     for (size_t i = 0; i < ARRAY_COUNT(PAIRS); i++) {
         listen_by(PAIRS[i].to);
-        meet(PAIRS[i].from);
+        connect_and_echo(PAIRS[i].from);
         cr_expect_eq(client.got, 1, "pair %zu: %s", i, err_text(client.err));
-        cr_expect_eq(client.asked, PAIRS[i].encrypted, "pair %zu", i);
-        cr_expect_eq(server.asked, PAIRS[i].encrypted, "pair %zu", i);
-        env_listener_close(there, listener);
+        cr_expect_eq(client.cert_checked, PAIRS[i].encrypted, "pair %zu", i);
+        cr_expect_eq(server.cert_checked, PAIRS[i].encrypted, "pair %zu", i);
+        env_listener_close(server_env, listener);
     }
 }
 
-Test(tls, who_spares_its_own_user_asks_all_others_for_a_certificate)
+Test(tls, the_same_local_user_needs_no_certificate)
 {
     listen_by(env_of("a", "URI:parley:node/1", TLS_OWN));
-    meet(env_uv_env(uv));
+    connect_and_echo(env_uv_env(uv));
     cr_expect_eq(client.got, 1);
-    cr_expect_not(server.asked);
-    meet(env_of("a", "URI:parley:front-end", TLS_OWN));
+    cr_expect_not(server.cert_checked);
+    connect_and_echo(env_of("a", "URI:parley:front-end", TLS_OWN));
     cr_expect_eq(server.peer, CERT_FRONT_END);
 }
 
@@ -231,19 +231,19 @@ Test(tls, another_local_user_is_asked_for_a_certificate)
     if (geteuid() != 0) cr_skip_test("only root can switch to another user");
     listen_by(env_of("a", "URI:parley:node/1", TLS_OWN));
     client = (struct end){.env = env_uv_env(uv), .err = 1};
-    server = (struct end){.env = there, .err = 1};
+    server = (struct end){.env = server_env, .err = 1};
     cr_assert_eq(seteuid(NOBODY), 0);
     dial(&client);
     cr_assert_eq(seteuid(0), 0);
     env_uv_run(uv);
-    cr_expect(server.asked);
+    cr_expect(server.cert_checked);
     cr_expect_eq(server.peer, CERT_NONE);
 }
 
 /* Bytes that start like a TLS record, sent one per packet. */
 static const uint8_t noise[] = {0x16, 3, 1, 0, 5, 'n', 'o', 'i', 's', 'e'};
 static size_t noise_at;
-static struct env_timer pace;
+static struct env_timer noise_timer;
 static void noise_fired(struct env_timer *timer)
 {
     if (client.err != 1) return;
@@ -254,23 +254,23 @@ static void noise_opened(struct env_conn *conn, void *arg)
 {
     (void)conn;
     (void)arg;
-    env_timer_init(&pace, noise_fired);
-    env_timer_start(client.env, &pace, 1);
+    env_timer_init(&noise_timer, noise_fired);
+    env_timer_start(client.env, &noise_timer, 1);
 }
 
-Test(tls, noise_that_begins_as_tls_does_ends_its_own_connection_alone)
+Test(tls, invalid_tls_data_closes_only_its_connection)
 {
     static const struct env_conn_ops ops = {
         .opened = noise_opened, .received = client_received, .closed = end_closed};
     listen_by(env_of("a", "URI:parley:node/1", TLS_ACCEPT));
-    struct env_address to = {"127.0.0.1", env_listener_port(there, listener)};
+    struct env_address to = {"127.0.0.1", env_listener_port(server_env, listener)};
     client.env = env_uv_env(uv);
     open_count++;
     client.conn = env_connect(client.env, &to, &ops, &client);
     env_uv_run(uv);
     cr_expect_eq(server.err, ERR_TLS);
     cr_expect_eq(server.got, 0);
-    meet(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
+    connect_and_echo(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
     cr_expect_eq(client.got, 1);
 }
 
@@ -282,12 +282,12 @@ static void renew_opened(struct env_conn *conn, void *arg)
     char why[CERT_WHY_BYTES];
     struct tls_settings wrong = others;
     wrong.cert[0] = '\0';
-    cr_expect_eq(tls_keys_renew(rig_keys(), &wrong, env_wall_ms(there), why), -1);
-    cr_assert_eq(tls_keys_renew(rig_keys(), &others, env_wall_ms(there), why), 0, "%s", why);
+    cr_expect_eq(tls_keys_renew(rig_keys(), &wrong, env_wall_ms(server_env), why), -1);
+    cr_assert_eq(tls_keys_renew(rig_keys(), &others, env_wall_ms(server_env), why), 0, "%s", why);
     client_opened(conn, arg);
 }
 
-Test(tls, new_files_count_for_new_connections_alone)
+Test(tls, renewal_affects_only_new_connections)
 {
     static const struct env_conn_ops ops = {
         .opened = renew_opened, .received = client_received, .closed = end_closed};
@@ -295,27 +295,27 @@ Test(tls, new_files_count_for_new_connections_alone)
     others.mode = TLS_REQUIRE;
     struct env *old = env_of("a", "URI:parley:front-end", TLS_REQUIRE);
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
-    struct env_address to = {"127.0.0.1", env_listener_port(there, listener)};
+    struct env_address to = {"127.0.0.1", env_listener_port(server_env, listener)};
     client.env = old;
     open_count++;
     client.conn = env_connect(old, &to, &ops, &client);
     env_uv_run(uv);
     cr_expect_eq(client.got, 1, "it was open: %s", err_text(client.err));
-    meet(old);
+    connect_and_echo(old);
     cr_expect_eq(client.err, ERR_CERT);
-    meet(env_of("b", "URI:parley:front-end", TLS_REQUIRE));
+    connect_and_echo(env_of("b", "URI:parley:front-end", TLS_REQUIRE));
     cr_expect_eq(client.got, 1);
 }
 
 /* ---- load ---- */
 
 /* Send more TLS records than one key may encrypt, to force a key update. */
-Test(tls, keys_change_under_way)
+Test(tls, keys_are_updated_on_a_long_connection)
 {
-    words = 6000;
+    round_trips = 6000;
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));
-    meet(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
-    cr_expect_eq(client.got, words);
+    connect_and_echo(env_of("a", "URI:parley:front-end", TLS_REQUIRE));
+    cr_expect_eq(client.got, round_trips);
     cr_expect_eq(client.err, 0);
 }
 

@@ -8,13 +8,13 @@
 #include "log/base/bytes.h"
 #include "log/base/sha.h"
 
-#define HALF ".new"
+#define TEMP_SUFFIX ".new"
 
 enum {
     INVENTORY_BYTES_MAX = INT32_MAX, /* Enough for about 50 million objects. */
     KEY_ID_BYTES = 8,
     LOCK_MS = 10 * 60 * 1000,
-    LOCK_AGAIN_MS = 100,
+    LOCK_RETRY_MS = 100,
     /* Run the event loop after reading this many blocks (8 MiB), to keep connections alive. */
     YIELD_PIECES = 128,
 };
@@ -63,15 +63,15 @@ int pool_lock(struct pool *pool, bool create, struct env_file **lock)
     snprintf(pool->path, sizeof(pool->path), "%s", pool->dir);
     int err = create ? env_dir_make(pool->root.env, pool->dir) : 0;
     if (err == 0) err = env_dir_lock(pool->root.env, pool->dir, lock);
-    for (unsigned ms = 0; err == ERR_LOCKED && create && ms < LOCK_MS; ms += LOCK_AGAIN_MS) {
-        cli_sleep(pool->root.link, LOCK_AGAIN_MS);
+    for (unsigned ms = 0; err == ERR_LOCKED && create && ms < LOCK_MS; ms += LOCK_RETRY_MS) {
+        cli_sleep(pool->root.link, LOCK_RETRY_MS);
         err = env_dir_lock(pool->root.env, pool->dir, lock);
     }
     return err;
 }
 
 struct listing {
-    struct inventory *whole, halves;
+    struct inventory *complete, partial;
 };
 
 static void name_listed(void *arg, const char *name)
@@ -80,18 +80,19 @@ static void name_listed(void *arg, const char *name)
     struct inventory_entry entry = {0};
     struct slice rest;
     if (!object_file_name_parse(slice_str(name), &entry.id, &rest)) return;
-    if (rest.len == 0) inventory_add(listing->whole, entry);
-    if (slice_is(rest, HALF)) inventory_add(&listing->halves, entry);
+    if (rest.len == 0) inventory_add(listing->complete, entry);
+    if (slice_is(rest, TEMP_SUFFIX)) inventory_add(&listing->partial, entry);
 }
 
 int pool_list(struct pool *pool, struct inventory *out)
 {
-    struct listing listing = {.whole = out};
+    struct listing listing = {.complete = out};
     snprintf(pool->path, sizeof(pool->path), "%s", pool->dir);
     int err = env_dir_list(pool->root.env, pool->dir, name_listed, &listing);
-    for (size_t i = 0; i < listing.halves.count && err == 0; i++)
-        (void)!env_unlink(pool->root.env, set_path(pool, &listing.halves.entries[i].id, HALF));
-    free(listing.halves.entries);
+    for (size_t i = 0; i < listing.partial.count && err == 0; i++)
+        (void)!env_unlink(pool->root.env,
+                          set_path(pool, &listing.partial.entries[i].id, TEMP_SUFFIX));
+    free(listing.partial.entries);
     inventory_sort(out);
     return err;
 }
@@ -108,7 +109,7 @@ int pool_has_copies(struct pool *pool, bool *any)
     *any = false;
     snprintf(pool->path, sizeof(pool->path), "%s", pool->dir);
     int err = env_dir_list(pool->root.env, pool->dir, copy_seen, any);
-    if (err == ERR_IO && remote_forgive_refusal(pool->root.remote)) return 0;
+    if (err == ERR_IO && remote_clear_refusal(pool->root.remote)) return 0;
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
@@ -124,7 +125,7 @@ int pool_create(struct pool *pool, const struct object_id *id, uint64_t bytes,
                 struct sealed_writer **out)
 {
     remote_expect(pool->root.remote, bytes);
-    int err = sealed_create(pool->root.env, set_path(pool, id, HALF), &pool->root.key, out);
+    int err = sealed_create(pool->root.env, set_path(pool, id, TEMP_SUFFIX), &pool->root.key, out);
     if (err != 0) return err;
     err = sealed_put(*out, (struct slice){id, sizeof(*id)});
     if (err != 0) pool_discard(pool, *out);
@@ -139,12 +140,12 @@ void pool_discard(struct pool *pool, struct sealed_writer *writer)
 
 int pool_commit(struct pool *pool, const struct object_id *id, struct sealed_writer *writer)
 {
-    char half[BACKUP_PATH_BYTES];
+    char temp_path[BACKUP_PATH_BYTES];
     uint64_t bytes = 0;
-    memcpy(half, pool->path, sizeof(half));
+    memcpy(temp_path, pool->path, sizeof(temp_path));
     int err = sealed_end(writer, &bytes);
-    if (err == 0) err = env_replace(pool->root.env, pool->dir, half, set_path(pool, id, ""));
-    if (err != 0) (void)!env_unlink(pool->root.env, half);
+    if (err == 0) err = env_replace(pool->root.env, pool->dir, temp_path, set_path(pool, id, ""));
+    if (err != 0) (void)!env_unlink(pool->root.env, temp_path);
     return err != 0 ? err : pool_check(pool, id, &bytes);
 }
 

@@ -48,8 +48,8 @@ static int next_bytes(void *arg, struct slice *out)
 /* Upload the backup's copy of an object to its bucket. `problem` says whether the original is
  * missing (ERR_NOT_FOUND) or damaged (ERR_CORRUPT), for the warning if the backup has no intact
  * copy either. */
-static int put_back(struct refill *refill, const struct object_id *id, const struct file *file,
-                    int problem)
+static int restore_object(struct refill *refill, const struct object_id *id,
+                          const struct file *file, int problem)
 {
     char key[COLD_NAME_TEXT_BYTES];
     struct copy_source source = {0};
@@ -120,7 +120,7 @@ int refill_cold(struct refill *refill)
     for (size_t i = 0; i < walk.suspects.count && rv == 0; i++) {
         const struct inventory_entry *entry = &walk.suspects.entries[i];
         rv = entry->damaged ? ERR_CORRUPT : bucket_probe(buckets, &entry->id, 1);
-        if (rv < 0) rv = put_back(refill, &entry->id, NULL, rv);
+        if (rv < 0) rv = restore_object(refill, &entry->id, NULL, rv);
     }
     free(walk.suspects.entries);
     return rv;
@@ -153,7 +153,7 @@ static int refill_upload(struct refill *refill, const struct inventory_entry *en
     int rv = needed ? 0 : upload_is_needed(task, file, &needed);
     if (rv != 0) return rv;
     if (!needed) return refill->restoring ? file_remove(task, file->id, file->use_version) : 0;
-    rv = put_back(refill, &entry->id, file, problem);
+    rv = restore_object(refill, &entry->id, file, problem);
     return rv != 0 ? rv : delete_if_removed(refill, entry);
 }
 

@@ -4,8 +4,8 @@
 #include "jepsen/sim/fault/fault_impl.h"
 
 enum {
-    WRITE_US = 100000,  /* Time allowed for a checkpoint. */
-    WROTE_US = 1500000, /* Time for nodes to persist their peers' WAL positions. */
+    CHECKPOINT_US = 100000, /* Time allowed for a checkpoint. */
+    PERSIST_US = 1500000,   /* Time for nodes to persist their peers' WAL positions. */
 };
 
 bool fault_is_lost(const struct faults *faults, unsigned node)
@@ -36,7 +36,7 @@ bool fault_may_lose(const struct faults *faults, unsigned node)
 void fault_forget_disk(struct faults *faults, unsigned node)
 {
     fault_note(faults, faults->grid->nodes[node].name, "gets an empty disk");
-    fault_leave_heap(faults, node);
+    fault_skip_free(faults, node);
     faults->damaged[node] = false;
     faults->past[node] = false;
     faults->eio[node] = false;
@@ -48,14 +48,14 @@ void fault_replace(struct faults *faults, unsigned node)
     grid_replace(faults->grid, node);
 }
 
-static void replace_begin(struct act *f)
+static void replace_begin(struct active_fault *f)
 {
     if (fault_may_lose(f->faults, f->plan->node)) fault_replace(f->faults, f->plan->node);
 }
 
 static void damage_strikes(void *arg)
 {
-    struct act *f = arg;
+    struct active_fault *f = arg;
     char what[160];
     unsigned node = f->plan->node;
     if (!f->on || fault_is_lost(f->faults, node)) return;
@@ -63,49 +63,50 @@ static void damage_strikes(void *arg)
     fault_crash(f, node, SIM_KILL);
     damage(fault_sim(f->faults, node), f->plan->dice, what, sizeof(what));
     if (what[0] == '\0') return;
-    f->harmed = f->faults->damaged[node] = true;
+    f->took_effect = f->faults->damaged[node] = true;
     fault_note(f->faults, f->faults->grid->nodes[node].name, what);
 }
 
 /* Checkpoint first, so that there are runs (SSTables) to damage as well as the WAL. */
-static void damage_begin(struct act *f)
+static void damage_begin(struct active_fault *f)
 {
     for (part_t p = 0; p < f->faults->grid->parts_count; p++) {
         struct part *part = grid_part(f->faults->grid, f->plan->node, p);
         if (part != NULL) part_checkpoint(part);
     }
-    world_at(f->faults->grid->world, WRITE_US, damage_strikes, f);
+    world_at(f->faults->grid->world, CHECKPOINT_US, damage_strikes, f);
 }
 
-static void damage_end(struct act *f)
+static void damage_end(struct active_fault *f)
 {
-    if (f->harmed && f->faults->damaged[f->plan->node]) fault_replace(f->faults, f->plan->node);
+    if (f->took_effect && f->faults->damaged[f->plan->node])
+        fault_replace(f->faults, f->plan->node);
 }
 
 static void wrongkey_strikes(void *arg)
 {
-    struct act *f = arg;
+    struct active_fault *f = arg;
     struct faults *faults = f->faults;
     unsigned node = f->plan->node;
     if (!f->on || fault_is_lost(faults, node) || faults->swapped || faults->eio[node]) return;
     if (faults->grid->nodes[node].spare) return;
-    f->harmed = true;
+    f->took_effect = true;
     faults->held[node]++;
     fault_crash(f, node, f->plan->dice & 2 ? SIM_KILL : SIM_POWER);
     sim_keys_start_wrong(faults->keys, node, f->plan->dice);
 }
 
 /* Half of these faults occur during a key rotation, when only some files need the missing key. */
-static void wrongkey_begin(struct act *f)
+static void wrongkey_begin(struct active_fault *f)
 {
     if (f->plan->dice & 1) sim_keys_rotate(f->faults->keys, f->plan->node);
     world_at(f->faults->grid->world, (f->plan->dice >> 8) % (f->plan->for_us + 1), wrongkey_strikes,
              f);
 }
 
-static void wrongkey_end(struct act *f)
+static void wrongkey_end(struct active_fault *f)
 {
-    if (f->harmed) f->faults->held[f->plan->node]--;
+    if (f->took_effect) f->faults->held[f->plan->node]--;
 }
 
 /* Act as the operator: replace a node once it reports that it was restored from an older copy. */
@@ -135,11 +136,11 @@ static bool knows(const struct grid_node *node, const struct seen_place *place)
 }
 
 /* Record whether all other nodes know that this node's WAL has advanced since its disk was copied.
- * This runs WROTE_US before the copy is restored, so that they have time to persist what they know
- * and cannot forget it in a crash. */
+ * This runs PERSIST_US before the copy is restored, so that they have time to persist what they
+ * know and cannot forget it in a crash. */
 static void past_known(void *arg)
 {
-    struct act *f = arg;
+    struct active_fault *f = arg;
     f->known = f->on;
     for (unsigned i = 0; i < f->faults->grid->nodes_count; i++) {
         const struct grid_node *other = &f->faults->grid->nodes[i];
@@ -147,7 +148,7 @@ static void past_known(void *arg)
     }
 }
 
-static void past_begin(struct act *f)
+static void past_begin(struct active_fault *f)
 {
     struct node_view view;
     unsigned node = f->plan->node;
@@ -160,10 +161,10 @@ static void past_begin(struct act *f)
     f->place = (struct seen_place){.id = view.raft_id, .batch = wal_next(view.wal)};
     f->was = disk_clone(sim_node_disk(at->sim));
     f->keys = at->keys;
-    world_at(f->faults->grid->world, f->plan->for_us - WROTE_US, past_known, f);
+    world_at(f->faults->grid->world, f->plan->for_us - PERSIST_US, past_known, f);
 }
 
-static void past_end(struct act *f)
+static void past_end(struct active_fault *f)
 {
     struct faults *faults = f->faults;
     unsigned node = f->plan->node;
@@ -180,14 +181,14 @@ static void past_end(struct act *f)
         return;
     }
     fault_note(faults, faults->grid->nodes[node].name, "gets its old disk back");
-    fault_leave_heap(faults, node);
+    fault_skip_free(faults, node);
     grid_put_back(faults->grid, node, was);
     faults->grid->nodes[node].keys = f->keys;
     fault_set_capacity(faults, node);
     faults->past[node] = true;
 }
 
-static void copy_begin(struct act *f)
+static void copy_begin(struct active_fault *f)
 {
     const struct grid_node *node = &f->faults->grid->nodes[f->plan->node];
     if (node->node == NULL || f->faults->copying || f->faults->swapped) return;
@@ -196,18 +197,18 @@ static void copy_begin(struct act *f)
     /* Skip a single-node cluster. With no peers to detect it, the copy would run as a cluster of
      * its own. */
     if (view.identity != NULL && view.identity->nodes_count == 1) return;
-    f->harmed = f->faults->copying = true;
+    f->took_effect = f->faults->copying = true;
     grid_copy_start(f->faults->grid, f->plan->node);
 }
 
-static void copy_end(struct act *f)
+static void copy_end(struct active_fault *f)
 {
-    if (!f->harmed) return;
-    f->harmed = f->faults->copying = false;
+    if (!f->took_effect) return;
+    f->took_effect = f->faults->copying = false;
     grid_copy_stop(f->faults->grid);
 }
 
-static void swap_disks(struct act *f)
+static void swap_disks(struct active_fault *f)
 {
     struct faults *faults = f->faults;
     unsigned a = f->plan->node, b = f->plan->other;
@@ -218,14 +219,14 @@ static void swap_disks(struct act *f)
     fault_set_capacity(faults, b);
 }
 
-static void swap_begin(struct act *f)
+static void swap_begin(struct active_fault *f)
 {
     struct faults *faults = f->faults;
     unsigned a = f->plan->node, b = f->plan->other;
     if (faults->swapped || fault_is_lost(faults, a) || fault_is_lost(faults, b)) return;
     if (faults->eio[a] || faults->eio[b] || fault_is_resizing(faults)) return;
     if (faults->grid->nodes[a].spare || faults->grid->nodes[b].spare) return;
-    f->harmed = faults->swapped = true;
+    f->took_effect = faults->swapped = true;
     faults->held[a]++;
     faults->held[b]++;
     swap_disks(f);
@@ -233,15 +234,15 @@ static void swap_begin(struct act *f)
     grid_start(faults->grid, b);
 }
 
-static void swap_end(struct act *f)
+static void swap_end(struct active_fault *f)
 {
     struct faults *faults = f->faults;
     unsigned a = f->plan->node, b = f->plan->other;
-    if (!f->harmed) return;
+    if (!f->took_effect) return;
     if (faults->grid->nodes[a].node != NULL || faults->grid->nodes[b].node != NULL)
         faults->wrong = "a node started with another node's disk";
     swap_disks(f);
-    f->harmed = faults->swapped = false;
+    f->took_effect = faults->swapped = false;
     faults->held[a]--;
     faults->held[b]--;
 }

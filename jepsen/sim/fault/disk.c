@@ -3,15 +3,15 @@
 #include "raft/node/links.h"
 
 /* How long a partition may be without a leader. This is enough for several elections. */
-enum { UNLED_MAX_US = 2000000 };
+enum { LEADERLESS_MAX_US = 2000000 };
 
-static void stall_begin(struct act *f)
+static void stall_begin(struct active_fault *f)
 {
     disk_stall(sim_node_disk(fault_sim(f->faults, f->plan->node)), f->plan->for_us);
 }
 
 /* Set the sync delay of one node, or of all. If such faults overlap, the latest change wins. */
-static void syncs_set(struct act *f, uint64_t max_us)
+static void syncs_set(struct active_fault *f, uint64_t max_us)
 {
     for (unsigned i = 0; i < f->faults->grid->nodes_count; i++)
         if (f->plan->dice & 1 || i == f->plan->node)
@@ -19,13 +19,13 @@ static void syncs_set(struct act *f, uint64_t max_us)
                                 max_us);
 }
 
-static void slowdisk_begin(struct act *f)
+static void slowdisk_begin(struct active_fault *f)
 {
     syncs_set(f,
               FAULT_SYNC_US_MIN + (f->plan->dice >> 8) % (FAULT_SYNC_US_MAX - FAULT_SYNC_US_MIN));
 }
 
-static void slowdisk_end(struct act *f)
+static void slowdisk_end(struct active_fault *f)
 {
     syncs_set(f, 0);
 }
@@ -36,13 +36,13 @@ void fault_set_capacity(struct faults *faults, unsigned node)
                       faults->full[node] > 0 ? 1 : UINT64_MAX / 2);
 }
 
-static void full_begin(struct act *f)
+static void full_begin(struct active_fault *f)
 {
     f->faults->full[f->plan->node]++;
     fault_set_capacity(f->faults, f->plan->node);
 }
 
-static void full_end(struct act *f)
+static void full_end(struct active_fault *f)
 {
     f->faults->full[f->plan->node]--;
     fault_set_capacity(f->faults, f->plan->node);
@@ -79,7 +79,7 @@ static bool known_as_slow(const struct faults *faults, unsigned observer, unsign
            links_heard(own.links, other.raft_id, &wall_ms, &flags) && (flags & LINK_STATE_SLOW);
 }
 
-static void scarce_begin(struct act *f)
+static void scarce_begin(struct active_fault *f)
 {
     unsigned other = f->plan->other;
     /* Require the partitions to keep their leaders only if the cluster was otherwise healthy. */
@@ -95,18 +95,18 @@ static void scarce_begin(struct act *f)
         replicas_stop(f->faults, other);
 }
 
-static void scarce_end(struct act *f)
+static void scarce_end(struct active_fault *f)
 {
     uint64_t now_us = world_now_us(f->faults->grid->world);
     for (part_t p = 0; p < f->faults->grid->parts_count && f->alone && !f->faults->over; p++)
-        if (now_us - f->faults->led_us[p] > UNLED_MAX_US)
+        if (now_us - f->faults->led_us[p] > LEADERLESS_MAX_US)
             f->faults->wrong =
                 "a partition has no leader while one disk is full and another node is unavailable";
     full_end(f);
     if (f->faults->damaged[f->plan->other]) fault_replace(f->faults, f->plan->other);
 }
 
-static void eio_begin(struct act *f)
+static void eio_begin(struct active_fault *f)
 {
     if (!sim_node_up(fault_sim(f->faults, f->plan->node)) || f->faults->swapped) return;
     f->faults->eio[f->plan->node] = true;

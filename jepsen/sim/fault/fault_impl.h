@@ -14,14 +14,14 @@ enum { INJECTED_MAX = GRID_NODES_MAX + 16 };
 /* Indexes into faults->cuts for the link endpoints that are not nodes. */
 enum { ALL_CLIENTS = GRID_NODES_MAX, LAST_CLIENT, ENDS };
 
-struct act {
+struct active_fault {
     struct faults *faults;
     const struct fault_planned *plan;
     uint32_t id;
     unsigned leader; /* For FAULT_deaf, the isolated leader, or GRID_NODES_MAX if there is none. */
     struct sim_node *client; /* For FAULT_client, the killed client, or NULL. */
     bool alone;              /* For FAULT_scarce, whether the cluster was healthy at the start. */
-    bool harmed;             /* The fault took effect, so its `end` function must clean up. */
+    bool took_effect;        /* The fault took effect, so its `end` function must clean up. */
     struct disk *was;        /* For FAULT_past, the saved copy of the disk (owned). */
     struct data_keys keys;   /* For FAULT_past, the node's keys when the disk was copied. */
     struct seen_place place; /* For FAULT_past, an upper bound on the copy's WAL position. */
@@ -52,15 +52,15 @@ struct faults {
     uint8_t cuts[ENDS][ENDS];        /* The number of faults that cut each directed link. */
     uint64_t led_us[PARTITIONS_MAX]; /* When each partition was last seen with a leader. */
     const char *wrong; /* A description of the violation, or NULL. See faults_wrong. */
-    struct act all[PLAN_MAX + INJECTED_MAX];
+    struct active_fault all[PLAN_MAX + INJECTED_MAX];
     struct fault_planned injected[INJECTED_MAX];
     unsigned injected_count;
     unsigned count;
 };
 
 struct fault_action {
-    void (*begin)(struct act *f); /* NULL if another table implements this fault. */
-    void (*end)(struct act *f);   /* NULL if the fault ends by itself. */
+    void (*begin)(struct active_fault *f); /* NULL if another table implements this fault. */
+    void (*end)(struct active_fault *f);   /* NULL if the fault ends by itself. */
 };
 extern const struct fault_action fault_process_actions[FAULT_KINDS];
 extern const struct fault_action fault_network_actions[FAULT_KINDS];
@@ -77,12 +77,12 @@ void fault_note(struct faults *faults, const char *who, const char *what); /* Ad
 /* ---- process.c ---- */
 /* Call this before killing a node. If the node has a pending I/O error, its memory is leaked on
  * purpose, because freeing it could abort. */
-void fault_leave_heap(struct faults *faults, unsigned node);
+void fault_skip_free(struct faults *faults, unsigned node);
 /* Crash the node, unless it is already down. */
-void fault_crash(struct act *f, unsigned node, enum sim_crash how);
+void fault_crash(struct active_fault *f, unsigned node, enum sim_crash how);
 /* Return the index of the machine after the last client. */
 unsigned fault_clients_end(const struct faults *faults);
-struct sim_node *fault_client(const struct act *f); /* The client that a fault targets. */
+struct sim_node *fault_client(const struct active_fault *f); /* The client that a fault targets. */
 
 /* ---- disk.c ---- */
 /* Set the capacity of the node's disk according to faults->full. */

@@ -41,7 +41,7 @@ bool faults_owe_group_move(const struct faults *faults)
 
 /* Start adding or removing a whole node group, if the run still has to do so. These two changes
  * come first, because a run has time for only a few. Returns false if neither is needed. */
-static bool group_move(struct act *f)
+static bool group_move(struct active_fault *f)
 {
     const struct grid *grid = f->faults->grid;
     /* A multiple of 4 makes grid_pick choose a whole node group. */
@@ -56,19 +56,19 @@ static bool group_move(struct act *f)
     return true;
 }
 
-static void add_begin(struct act *f)
+static void add_begin(struct active_fault *f)
 {
     if (!group_move(f)) nodes_add(f->faults, f->plan->dice);
 }
 
-static void remove_begin(struct act *f)
+static void remove_begin(struct active_fault *f)
 {
     if (!group_move(f)) nodes_remove(f->faults, f->plan->dice);
 }
 
 /* Start moving replicas, unless more than one disk is lost. A partition may end up with three
  * replicas, which tolerate only one failure. */
-static void place_begin(struct act *f)
+static void place_begin(struct active_fault *f)
 {
     static const enum resize_kind kinds[] = {RESIZE_REPLICAS, RESIZE_REPLICAS, RESIZE_DRAIN,
                                              RESIZE_DRAIN,    RESIZE_UNDRAIN,  RESIZE_BALANCE};

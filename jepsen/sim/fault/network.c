@@ -28,19 +28,19 @@ static void link_set(struct faults *faults, unsigned from, unsigned to, int by)
         }
 }
 
-static void both_ways(struct act *f, unsigned one, unsigned other, int by)
+static void both_ways(struct active_fault *f, unsigned one, unsigned other, int by)
 {
     link_set(f->faults, one, other, by);
     link_set(f->faults, other, one, by);
 }
 
-static void cut_set(struct act *f, int by)
+static void cut_set(struct active_fault *f, int by)
 {
     link_set(f->faults, f->plan->node, f->plan->other, by);
 }
 
 /* Half of the time, clients can still reach the isolated node and keep sending it requests. */
-static void isolate_set(struct act *f, int by)
+static void isolate_set(struct active_fault *f, int by)
 {
     for (unsigned i = 0; i < f->faults->grid->nodes_count; i++)
         if (i != f->plan->node) both_ways(f, f->plan->node, i, by);
@@ -50,7 +50,7 @@ static void isolate_set(struct act *f, int by)
 /* Isolate a leader and slow its clock, so that it still acts as leader after being replaced. The
  * last client, which only reads, can reach only this node. It gets stale data if the node serves a
  * read without confirming its leadership. */
-static void deaf_set(struct act *f, int by)
+static void deaf_set(struct active_fault *f, int by)
 {
     for (unsigned i = 0; i < f->faults->grid->nodes_count; i++) {
         if (i == f->leader) continue;
@@ -60,7 +60,7 @@ static void deaf_set(struct act *f, int by)
     sim_node_drift(fault_sim(f->faults, f->leader), by > 0 ? -900000 : 0);
 }
 
-static void deaf_begin(struct act *f)
+static void deaf_begin(struct active_fault *f)
 {
     int leader =
         grid_leader(f->faults->grid, (part_t)(f->plan->dice % f->faults->grid->parts_count));
@@ -72,14 +72,14 @@ static void deaf_begin(struct act *f)
     deaf_set(f, 1);
 }
 
-static void deaf_end(struct act *f)
+static void deaf_end(struct active_fault *f)
 {
     if (f->leader == GRID_NODES_MAX) return;
     f->faults->deaf = false;
     deaf_set(f, -1);
 }
 
-static void halves_set(struct act *f, int by)
+static void halves_set(struct active_fault *f, int by)
 {
     unsigned count = f->faults->grid->nodes_count;
     for (unsigned i = 0; i < count; i++)
@@ -87,38 +87,38 @@ static void halves_set(struct act *f, int by)
             if ((f->plan->dice >> i & 1) != (f->plan->dice >> j & 1)) both_ways(f, i, j, by);
 }
 
-static void cut_begin(struct act *f)
+static void cut_begin(struct active_fault *f)
 {
     cut_set(f, 1);
 }
 
-static void cut_end(struct act *f)
+static void cut_end(struct active_fault *f)
 {
     cut_set(f, -1);
 }
 
-static void isolate_begin(struct act *f)
+static void isolate_begin(struct active_fault *f)
 {
     isolate_set(f, 1);
 }
 
-static void isolate_end(struct act *f)
+static void isolate_end(struct active_fault *f)
 {
     isolate_set(f, -1);
 }
 
-static void halves_begin(struct act *f)
+static void halves_begin(struct active_fault *f)
 {
     halves_set(f, 1);
 }
 
-static void halves_end(struct act *f)
+static void halves_end(struct active_fault *f)
 {
     halves_set(f, -1);
 }
 
 /* Give each link a random delay or loss rate. This overrides any earlier fault of this kind. */
-static void links_change(struct act *f, uint64_t delay_us_max, uint32_t loss_ppm_max)
+static void links_change(struct active_fault *f, uint64_t delay_us_max, uint32_t loss_ppm_max)
 {
     struct world *world = f->faults->grid->world;
     unsigned count = world_nodes_count(world);
@@ -136,22 +136,22 @@ static void links_change(struct act *f, uint64_t delay_us_max, uint32_t loss_ppm
         }
 }
 
-static void lossy_begin(struct act *f)
+static void lossy_begin(struct active_fault *f)
 {
     links_change(f, 0, 20000);
 }
 
-static void slow_begin(struct act *f)
+static void slow_begin(struct active_fault *f)
 {
     links_change(f, 40000, 0);
 }
 
-static void links_calm(struct act *f)
+static void links_restore(struct active_fault *f)
 {
     links_change(f, 100, 0);
 }
 
-static void links_widen(const struct act *f, uint32_t bytes_per_ms)
+static void links_set_bandwidth(const struct active_fault *f, uint32_t bytes_per_ms)
 {
     struct world *world = f->faults->grid->world;
     for (unsigned i = 0; i < world_nodes_count(world); i++)
@@ -162,19 +162,19 @@ static void links_widen(const struct act *f, uint32_t bytes_per_ms)
         }
 }
 
-static void narrow_begin(struct act *f)
+static void narrow_begin(struct active_fault *f)
 {
-    links_widen(f, 20 + (uint32_t)(f->plan->dice % 500)); /* 20 to 520 KB a second. */
+    links_set_bandwidth(f, 20 + (uint32_t)(f->plan->dice % 500)); /* 20 to 520 KB a second. */
 }
 
-static void narrow_end(struct act *f)
+static void narrow_end(struct active_fault *f)
 {
-    links_widen(f, NET_BYTES_PER_MS);
+    links_set_bandwidth(f, NET_BYTES_PER_MS);
 }
 
 const struct fault_action fault_network_actions[FAULT_KINDS] = {
-    [FAULT_cut] = {cut_begin, cut_end},          [FAULT_isolate] = {isolate_begin, isolate_end},
-    [FAULT_deaf] = {deaf_begin, deaf_end},       [FAULT_halves] = {halves_begin, halves_end},
-    [FAULT_lossy] = {lossy_begin, links_calm},   [FAULT_slow] = {slow_begin, links_calm},
+    [FAULT_cut] = {cut_begin, cut_end},           [FAULT_isolate] = {isolate_begin, isolate_end},
+    [FAULT_deaf] = {deaf_begin, deaf_end},        [FAULT_halves] = {halves_begin, halves_end},
+    [FAULT_lossy] = {lossy_begin, links_restore}, [FAULT_slow] = {slow_begin, links_restore},
     [FAULT_narrow] = {narrow_begin, narrow_end},
 };

@@ -319,7 +319,7 @@ static void bucket_change(struct sim_cold *cold)
         bucket_set(cold, rows[row].faults, us, rows[row].what);
 }
 
-static void bucket_look(struct sim_cold *cold)
+static void bucket_check(struct sim_cold *cold)
 {
     const struct sim_bucket *bucket = &cold->scene->grid->bucket;
     struct storage_counts *counts = cold->scene->counts;
@@ -357,7 +357,7 @@ void sim_cold_check_erased(struct sim_cold *cold, const struct map *needles)
             map_put(&dead, get_u64(built.piece.key), 1);
     }
     cold->scene->counts->dead_keys = dead.count;
-    if (scene_disks_hold(cold->scene, &dead, where, sizeof(where)))
+    if (scene_disks_contain(cold->scene, &dead, where, sizeof(where)))
         scene_violate(cold->scene,
                       "a key in %s opens a payload in the bucket that was erased a day ago", where);
     buf_free(&records);
@@ -370,7 +370,7 @@ void sim_cold_step(struct sim_cold *cold)
 {
     if (!cold->scene->calm && now_us(cold) >= cold->rule_us) rule_change(cold);
     if (now_us(cold) >= cold->bucket_us) bucket_change(cold);
-    bucket_look(cold);
+    bucket_check(cold);
     for (part_t p = 0; p < cold->scene->grid->parts_count; p++)
         rule_step(&cold->rules[p]);
     for (unsigned i = 0; i < cold->listings_count; i++)

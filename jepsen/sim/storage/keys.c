@@ -270,7 +270,7 @@ void sim_keys_limit(struct sim_keys *keys, unsigned count)
     keys->changes_left = count;
 }
 
-bool sim_keys_cover(const struct sim_keys *keys, unsigned node)
+bool sim_keys_is_encrypted(const struct sim_keys *keys, unsigned node)
 {
     return is_encrypted(&keys->machines[node]);
 }

@@ -29,7 +29,7 @@ void sim_keys_limit(struct sim_keys *keys, unsigned count);
 /* Put a new key first in a node's key file, and reload it. */
 void sim_keys_rotate(struct sim_keys *keys, unsigned node);
 /* Whether the node has reported that all its files are encrypted. */
-bool sim_keys_cover(const struct sim_keys *keys, unsigned node);
+bool sim_keys_is_encrypted(const struct sim_keys *keys, unsigned node);
 /* Start a stopped node without one of the keys that it needs, and check that it refuses to run. The
  * node is down again before virtual time advances. Does nothing if the node needs no key. */
 void sim_keys_start_wrong(struct sim_keys *keys, unsigned node, uint64_t dice);

@@ -78,7 +78,7 @@ static void file_search(void *arg, const char *path, struct slice bytes)
     buf_free(&plain);
 }
 
-bool scene_disks_hold(struct scene *scene, const struct map *needles, char *where, size_t bytes)
+bool scene_disks_contain(struct scene *scene, const struct map *needles, char *where, size_t bytes)
 {
     struct search search = {.scene = scene, .needles = needles};
     for (unsigned i = 0; i < scene->grid->nodes_count && needles->count > 0; i++) {

@@ -29,7 +29,7 @@ void node_files_each(const struct grid_node *node, node_file_cb *each, void *arg
  * words in `needles`. On a match, returns true and writes the file and node names to `where`. A
  * file that cannot be decrypted is a violation. */
 struct map;
-bool scene_disks_hold(struct scene *scene, const struct map *needles, char *where, size_t bytes);
+bool scene_disks_contain(struct scene *scene, const struct map *needles, char *where, size_t bytes);
 /* Whether `bytes` contains one of the 8-byte words in `needles`. */
 bool needles_occur(const struct map *needles, struct slice bytes);
 

@@ -55,7 +55,7 @@ static bool piece_step(const struct stream_head *head, bool backwards, seq_t *se
 
 /* Count the consecutive cached pieces that precede the piece of `seq` in the query's reading
  * order. */
-static unsigned cached_behind(struct reading *reading, const struct store_query *ask, seq_t seq)
+static unsigned cached_before(struct reading *reading, const struct store_query *ask, seq_t seq)
 {
     struct cold_piece piece;
     unsigned count = 0;
@@ -91,7 +91,7 @@ static void plan_ahead(struct reading *reading, const struct store_query *ask,
 static int plan_range(struct reading *reading, const struct store_query *ask,
                       struct cold_piece edge, seq_t until)
 {
-    unsigned ahead = cached_behind(reading, ask, edge.last);
+    unsigned ahead = cached_before(reading, ask, edge.last);
     seq_t seq = edge.last;
     size_t bytes = ask->rows.len;
     while (piece_step(&ask->head, ask->backwards, &seq) &&
@@ -174,7 +174,7 @@ int cold_picked(struct cold_cursor *cursor, struct reading *reading, const struc
     return planned != 0 ? planned : err;
 }
 
-int cold_late(struct reading *reading, const struct store_query *ask, seq_t seq)
+int cold_is_at_or_after(struct reading *reading, const struct store_query *ask, seq_t seq)
 {
     struct cold_piece piece;
     struct cold_cursor cursor;

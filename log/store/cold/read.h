@@ -36,7 +36,8 @@ MUST_CHECK int cold_cursor_get(struct cold_cursor *cursor, seq_t seq, struct rec
 MUST_CHECK int cold_picked(struct cold_cursor *cursor, struct reading *reading,
                            const struct store_query *ask, size_t place, struct record_view *out);
 /* Return 1 if cold record `seq` was written at or after time ask->from, 0 if not, or an error. */
-MUST_CHECK int cold_late(struct reading *reading, const struct store_query *ask, seq_t seq);
+MUST_CHECK int cold_is_at_or_after(struct reading *reading, const struct store_query *ask,
+                                   seq_t seq);
 /* Run a STORE_PIECES query. */
 MUST_CHECK int cold_pieces(struct reading *reading, struct store_query *ask);
 

@@ -30,7 +30,7 @@ static void tear_down(void)
 TestSuite(authority, .init = set_up, .fini = tear_down, .timeout = 60);
 
 /* Run `parley ARGS` in the test directory. Expect exit code `code`, and `words` in the output. */
-static void want(int code, const char *words, const char *args)
+static void expect_command(int code, const char *words, const char *args)
 {
     char command[512], said[2048];
     snprintf(command, sizeof(command), "cd '%s' && '%s/parley' %s 2>&1", dir.path, PARLEY_PROGRAMS,
@@ -52,41 +52,43 @@ static unsigned mode_of(const char *name)
 
 Test(authority, makes_what_a_cluster_needs)
 {
-    want(0, "ca.pem: Parley authority ", "ca init");
-    want(0, "m3.pem: node 3, valid until ", "cert new m3 --role node --node 3");
-    want(0, "(397 days), signed by Parley authority ", "cert new chat1 --role front-end");
-    want(0, "(30 days)", "cert new anna --role Operator --days 30");
-    want(0, "Jürgen B.pem: viewer Jürgen B, valid until ", "cert new 'Jürgen B' --role viewer");
-    want(0, "web.pem: web, valid until ", "cert new web --host chat.example.org,192.0.2.1,::1");
-    want(0, "ca.pem: Parley authority ", "cert show ca.pem");
-    want(0, "m3.pem: node 3, valid until ", "cert show m3.pem");
+    expect_command(0, "ca.pem: Parley authority ", "ca init");
+    expect_command(0, "m3.pem: node 3, valid until ", "cert new m3 --role node --node 3");
+    expect_command(0, "(397 days), signed by Parley authority ", "cert new chat1 --role front-end");
+    expect_command(0, "(30 days)", "cert new anna --role Operator --days 30");
+    expect_command(0, "Jürgen B.pem: viewer Jürgen B, valid until ",
+                   "cert new 'Jürgen B' --role viewer");
+    expect_command(0, "web.pem: web, valid until ",
+                   "cert new web --host chat.example.org,192.0.2.1,::1");
+    expect_command(0, "ca.pem: Parley authority ", "cert show ca.pem");
+    expect_command(0, "m3.pem: node 3, valid until ", "cert show m3.pem");
     cr_expect_eq(mode_of("ca.key"), 0600);
     cr_expect_eq(mode_of("m3.pem"), 0600);
     cr_expect_eq(dir_count(&dir), 7);
 }
 
-Test(authority, files_that_are_there_stay)
+Test(authority, existing_files_are_not_overwritten)
 {
     uint8_t *before, *after;
     size_t bytes, again;
-    want(0, "", "ca init");
+    expect_command(0, "", "ca init");
     dir_get(&dir, "ca.key", &before, &bytes);
-    want(1, "ca.key: *exists", "ca init");
-    want(1, "ca.pem: *exists", "cert new ca --role viewer");
+    expect_command(1, "ca.key: *exists", "ca init");
+    expect_command(1, "ca.pem: *exists", "cert new ca --role viewer");
     dir_get(&dir, "ca.key", &after, &again);
     cr_expect(bytes == again && memcmp(before, after, bytes) == 0);
     dir_remove(&dir, "ca.key");
-    want(1, "ca.pem: *exists", "ca init");
+    expect_command(1, "ca.pem: *exists", "ca init");
     cr_expect(!dir_has(&dir, "ca.key"), "half an authority is none");
     free(before);
     free(after);
 }
 
 /* Simulate a full disk with the shell's file size limit. */
-Test(authority, what_cannot_be_written_whole_is_removed)
+Test(authority, a_partly_written_file_is_removed)
 {
     char command[512];
-    want(0, "", "ca init");
+    expect_command(0, "", "ca init");
     snprintf(command, sizeof(command),
              "cd '%s' && trap '' XFSZ && ulimit -f 0 && '%s/parley' cert new a --role viewer 2>&1 "
              "| grep -q 'a.pem: File too large'",
@@ -95,38 +97,38 @@ Test(authority, what_cannot_be_written_whole_is_removed)
     cr_expect(!dir_has(&dir, "a.pem"));
 }
 
-Test(authority, mistakes_are_told)
+Test(authority, invalid_arguments_are_reported)
 {
-    want(2, "ca.pem not found", "cert new a --role viewer");
-    want(0, "", "ca init");
-    want(2, "--role *required", "cert new a");
-    want(2, "node*front-end*operator*viewer", "cert new a --role boss");
-    want(2, "--node *required", "cert new a --role node");
-    want(2, "1 to 255", "cert new a --role node --node 0");
-    want(2, "--node *only*--role node", "cert new a --role viewer --node 1");
-    want(2, "invalid host \"a/b\"", "cert new a --host a.example,a/b");
-    want(2, "not both", "cert new a --host a.example --role viewer");
-    want(2, "invalid name \"a/b\"", "cert new a/b --role viewer");
-    want(2, "1 to 64", "cert new '' --role viewer");
-    want(
+    expect_command(2, "ca.pem not found", "cert new a --role viewer");
+    expect_command(0, "", "ca init");
+    expect_command(2, "--role *required", "cert new a");
+    expect_command(2, "node*front-end*operator*viewer", "cert new a --role boss");
+    expect_command(2, "--node *required", "cert new a --role node");
+    expect_command(2, "1 to 255", "cert new a --role node --node 0");
+    expect_command(2, "--node *only*--role node", "cert new a --role viewer --node 1");
+    expect_command(2, "invalid host \"a/b\"", "cert new a --host a.example,a/b");
+    expect_command(2, "not both", "cert new a --host a.example --role viewer");
+    expect_command(2, "invalid name \"a/b\"", "cert new a/b --role viewer");
+    expect_command(2, "1 to 64", "cert new '' --role viewer");
+    expect_command(
         2, "1 to 64",
         "cert new 12345678901234567890123456789012345678901234567890123456789012345 --role viewer");
-    want(1, "ca.key: *no certificate", "cert show ca.key");
+    expect_command(1, "ca.key: *no certificate", "cert show ca.key");
 }
 
-Test(authority, a_key_of_another_one_signs_nothing)
+Test(authority, a_mismatched_ca_key_is_rejected)
 {
-    want(0, "", "ca init");
+    expect_command(0, "", "ca init");
     dir_copy(&dir, "ca.key", "old");
     dir_remove(&dir, "ca.key");
     dir_remove(&dir, "ca.pem");
-    want(0, "", "ca init");
+    expect_command(0, "", "ca init");
     dir_copy(&dir, "old", "ca.key");
-    want(1, "ca.key: *ca.pem", "cert new a --role viewer");
+    expect_command(1, "ca.key: *ca.pem", "cert new a --role viewer");
 }
 
 /* Check that stderr contains `words`. */
-static void want_said(const char *words)
+static void expect_stderr(const char *words)
 {
     char said[512] = "";
     fflush(stderr);
@@ -134,23 +136,23 @@ static void want_said(const char *words)
     cr_expect(mentions(said, words), "'%s' in '%s'", words, said);
 }
 
-Test(authority, signs_nothing_while_a_clock_says_that_it_cannot)
+Test(authority, refuses_to_sign_outside_the_ca_validity)
 {
     struct authority authority;
     cr_redirect_stderr();
     cr_expect_eq(authority_create(dir.path, 10, 3600000), 1);
-    want_said("clock*1970-01-01 01:00 UTC");
+    expect_stderr("clock*1970-01-01 01:00 UTC");
     cr_assert_eq(authority_create(dir.path, 10, NOW_MS), 0);
     cr_expect_eq(authority_open(dir.path, 3600000, &authority), 1);
-    want_said("clock*1970-01-01 01:00 UTC");
+    expect_stderr("clock*1970-01-01 01:00 UTC");
     cr_expect_eq(authority_open(dir.path, NOW_MS - DAY_MS, &authority), 1);
-    want_said("2027-01-15 07:00 UTC*clock*2027-01-14 08:00 UTC");
+    expect_stderr("2027-01-15 07:00 UTC*clock*2027-01-14 08:00 UTC");
     cr_expect_eq(authority_open(dir.path, NOW_MS + 11 * DAY_MS, &authority), 1);
-    want_said("expired*2027-01-25 08:00 UTC*parley ca init");
+    expect_stderr("expired*2027-01-25 08:00 UTC*parley ca init");
 }
 
 /* A certificate must not outlive its CA, because expiration warnings do not check the CA. */
-Test(authority, nothing_it_signs_outlives_it)
+Test(authority, a_certificate_does_not_outlive_its_ca)
 {
     char why[CERT_WHY_BYTES];
     struct authority authority;

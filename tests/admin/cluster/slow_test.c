@@ -46,7 +46,7 @@ Test(slow, only_what_happened_between_the_answers_counts)
     cr_expect_not(measure(after, before).known, "it was restarted");
 }
 
-Test(slow, a_slow_disk_is_told_at_its_own_node)
+Test(slow, a_slow_disk_is_reported_for_its_own_node)
 {
     expect_why(0, NULL);
     nodes[0].commit_us = 204800;
@@ -75,6 +75,6 @@ Test(slow, too_many_writes_name_their_partition)
     nodes[0].queue_us = 102400;
     nodes[0].busiest = 7;
     expect_why(0, "partition 7 ");
-    nodes[0].merges_late = true;
+    nodes[0].compaction_behind = true;
     expect_why(0, "compaction");
 }

@@ -34,7 +34,7 @@ static int ask(const char *cookie, const char *operation, const char *fields)
 }
 
 /* Wait until the front-end learns from the user's stream that the session has ended. */
-static void expect_out(const char *cookie)
+static void expect_logged_out(const char *cookie)
 {
     while (ask(cookie, "me.get", "{}") == 200)
         ;
@@ -61,7 +61,7 @@ Test(account, the_cookie_works_behind_a_proxy_that_has_its_own_login)
     cr_expect_eq(ask_with("Bearer", own), 401);
 }
 
-Test(account, a_password_is_set_and_changed_by_who_knows_the_old_one)
+Test(account, changing_a_password_requires_the_old_one)
 {
     char *token = cluster_token(&cluster, "alice"), fields[1024], phone[256];
     cr_expect_eq(ask(zoe, "me.password", "{\"new\":\"correct horse\"}"), 422, "no log-in name");
@@ -96,7 +96,7 @@ Test(account, a_password_is_set_and_changed_by_who_knows_the_old_one)
 }
 
 /* Method: send all requests before reading any response. */
-Test(account, of_log_in_names_set_at_once_one_counts)
+Test(account, only_one_concurrent_login_change_succeeds)
 {
     enum { TABS = 4 };
     struct ws ws[TABS];
@@ -125,7 +125,7 @@ Test(account, of_log_in_names_set_at_once_one_counts)
 /* A login with the old password that is in progress when the password changes must not leave a
  * session. Method: logins queue for password hashing on one front-end while the other front-end
  * changes the password. */
-Test(account, nobody_comes_in_by_the_old_password_while_it_changes)
+Test(account, a_login_racing_a_password_change_gets_no_session)
 {
     enum { LOGINS = 8 };
     static const char OLD[] = "{\"login\":\"zoe\",\"password\":\"correct horse\"}";
@@ -174,13 +174,13 @@ Test(account, a_session_is_ended_from_another_one)
     cr_assert_eq(ask(zoe, "me.password", "{\"login\":\"zoe\",\"new\":\"correct horse\"}"), 200);
     cr_assert_eq(login(&b, 1, "zoe", "correct horse"), 200);
     snprintf(phone, sizeof(phone), "%s", b.cookie);
-    cr_assert_eq(come(&b, &tab, phone, 2), 0);
+    cr_assert_eq(browser_connect(&b, &tab, phone, 2), 0);
     char *id = session_id(zoe, false), *own = session_id(phone, true);
     cr_expect_str_eq(id, own);
     snprintf(fields, sizeof(fields), "{\"id\":\"%s\"}", id);
     cr_expect_eq(ask(zoe, "me.session.end", fields), 200);
     cr_expect_eq(ws_close_code(&tab.ws), 4501);
-    expect_out(phone);
+    expect_logged_out(phone);
     cr_expect_not_null(strstr(said(&b, "msg"), "browser"));
     cr_expect_eq(ask(zoe, "me.session.end", "{\"all\":true}"), 200);
     cr_expect_eq(ask(zoe, "me.get", "{}"), 200, "all others");
@@ -189,7 +189,7 @@ Test(account, a_session_is_ended_from_another_one)
 }
 
 /* Method: repeating a join with the same key logs another browser in to the same account. */
-Test(account, fifty_browsers_are_signed_in_and_the_one_used_longest_ago_goes)
+Test(account, the_least_recently_used_of_fifty_sessions_is_evicted)
 {
     static const char KEY[] = ",\"key\":\"0123456789abcdef\"";
     enum { BROWSERS = 50 };
@@ -220,7 +220,7 @@ static char *group_invite(void)
     return NULL;
 }
 
-Test(account, administrators_invite_to_their_groups_while_they_are_some)
+Test(account, invitations_work_only_while_their_creator_is_an_administrator)
 {
     char fields[256], code[2][64], ann[256], *out = NULL;
     cr_assert_eq(ask(zoe, "chat.new", "{\"key\":\"k\",\"title\":\"Team\"}"), 200);
@@ -282,11 +282,11 @@ static int reset(const char *code, const char *more)
     return post(&b, 2, "reset", fields);
 }
 
-Test(account, a_link_sets_a_password_once_and_ends_what_was_signed_in)
+Test(account, a_reset_link_works_once_and_ends_all_sessions)
 {
     struct talker tab;
     char *out = NULL;
-    cr_assert_eq(come(&b, &tab, zoe, 2), 0);
+    cr_assert_eq(browser_connect(&b, &tab, zoe, 2), 0);
     cr_assert_eq(cluster_parley(&cluster, &out, "user reset %s", user_of(zoe)), 0, "%s", out);
     char *code = strstr(out, "#reset=");
     cr_assert_not_null(code, "%s", out);
@@ -300,7 +300,7 @@ Test(account, a_link_sets_a_password_once_and_ends_what_was_signed_in)
     cr_expect_eq(ask(zoe, "me.get", "{}"), 200);
     cr_expect_eq(reset(code, ",\"login\":\"zoe\",\"password\":\"correct horse\""), 200);
     cr_expect_eq(ask(b.cookie, "me.get", "{}"), 200);
-    expect_out(zoe);
+    expect_logged_out(zoe);
     cr_expect_eq(ws_close_code(&tab.ws), 4501);
     cr_expect_eq(reset(code, ""), 410);
     cr_expect_str_eq(said(&b, "t"), "RESET");
@@ -319,7 +319,7 @@ static const char *link_for(const char *user, int status)
     return code;
 }
 
-Test(account, an_administrators_link_is_for_members_and_ends_with_the_rank)
+Test(account, a_reset_link_requires_an_administrator_and_a_member)
 {
     static const char LOGIN[] = ",\"login\":\"max\",\"password\":\"correct horse\"";
     static const char NEW[] = ",\"password\":\"battery staple\"";
@@ -359,7 +359,7 @@ static void operate(int code, const char *args, const char *text)
     free(out);
 }
 
-Test(account, an_operator_adds_somebody_who_then_comes_by_the_link)
+Test(account, a_user_added_by_an_operator_logs_in_with_the_link)
 {
     char *out = NULL, code[256];
     cr_assert_eq(cluster_parley(&cluster, &out, "user add 'Max M\033[31muster'"), 0, "%s", out);
@@ -384,7 +384,7 @@ static size_t found(void)
     return json_array_size(json_object_get(b.body, "users"));
 }
 
-Test(account, who_is_deactivated_is_out_at_once_and_back_when_that_is_taken_back)
+Test(account, deactivation_is_immediate_and_reversible)
 {
     struct talker tab;
     char *invitation = invite(&b, "--uses 2"), *unknown, max[256], fields[128];
@@ -394,10 +394,10 @@ Test(account, who_is_deactivated_is_out_at_once_and_back_when_that_is_taken_back
     cr_assert_eq(join(&b, invitation, "MAX", ""), 200);
     operate(1, "deactivate max", "several");
     snprintf(fields, sizeof(fields), "deactivate %s", user_of(max));
-    cr_assert_eq(come(&b, &tab, max, 2), 0);
+    cr_assert_eq(browser_connect(&b, &tab, max, 2), 0);
     operate(0, fields, "is deactivated");
     cr_expect_eq(ws_close_code(&tab.ws), 4501);
-    expect_out(max);
+    expect_logged_out(max);
     cr_expect_eq(found(), 1, "nobody begins a chat with them");
     operate(0, "list", "deactivated");
     cr_expect_eq(login(&b, 1, "nobody", "correct horse"), 401);
@@ -419,7 +419,7 @@ Test(account, who_is_deactivated_is_out_at_once_and_back_when_that_is_taken_back
 
 /* The administrator's id (alice) is a prefix of the only member's id (alice2), to catch a
  * membership check that matches by prefix. */
-Test(account, who_is_no_member_of_a_group_invites_nobody_to_it)
+Test(account, a_non_member_cannot_invite_to_a_group)
 {
     static const char *const USERS[] = {"alice", "alice2"};
     char fields[2][1024], body[256], *out = NULL;

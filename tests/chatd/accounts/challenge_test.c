@@ -64,7 +64,7 @@ static bool is_good(const char *text)
 }
 
 /* The first challenges are requested concurrently, so they race to create the secret. */
-Test(challenge, one_is_good_for_five_minutes_and_nothing_else_is)
+Test(challenge, is_valid_for_five_minutes_and_cannot_be_altered)
 {
     char made[4][CHALLENGE_BYTES + 1];
     for (unsigned i = 0; i < ARRAY_COUNT(made); i++) {

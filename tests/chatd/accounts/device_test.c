@@ -22,7 +22,7 @@ static void tear_down(void)
 TestSuite(device, .init = set_up, .fini = tear_down, .timeout = 120);
 
 /* Send hello. Returns 0 if it is accepted, or else the close code. */
-static int come(struct talker *p, const char *token, const char *device, unsigned front)
+static int connect_device(struct talker *p, const char *token, const char *device, unsigned front)
 {
     p->user = "alice";
     ws_open(&p->ws, cluster_front(&cluster, front));
@@ -34,10 +34,10 @@ static int come(struct talker *p, const char *token, const char *device, unsigne
     return accepted ? 0 : ws_close_code(&p->ws);
 }
 
-static int come_and_go(const char *token, const char *device, unsigned front)
+static int connect_and_close(const char *token, const char *device, unsigned front)
 {
     struct talker p;
-    int code = come(&p, token, device, front);
+    int code = connect_device(&p, token, device, front);
     ws_close(&p.ws);
     return code;
 }
@@ -59,13 +59,13 @@ static void devices(struct talker *p, char out[1024])
     json_decref(tree);
 }
 
-Test(device, who_is_dropped_is_closed_and_never_comes_again)
+Test(device, a_dropped_device_is_closed_and_cannot_reconnect)
 {
     struct talker phone, desk;
-    char list[1024], *mine = cluster_token(&cluster, "alice");
+    char list[1024], *phone_token = cluster_token(&cluster, "alice");
     char *lost = cluster_token(&cluster, "alice"), *later = cluster_token(&cluster, "alice");
-    cr_assert_eq(come(&phone, mine, "phone", 1), 0);
-    cr_assert_eq(come(&desk, lost, "desk", 2), 0);
+    cr_assert_eq(connect_device(&phone, phone_token, "phone", 1), 0);
+    cr_assert_eq(connect_device(&desk, lost, "desk", 2), 0);
     devices(&phone, list);
     cr_expect_str_eq(list, "desk phone ");
 
@@ -73,42 +73,42 @@ Test(device, who_is_dropped_is_closed_and_never_comes_again)
     expect_ok(&phone, 2);
     cr_expect_eq(ws_close_code(&desk.ws), 4501);
     for (unsigned front = 1; front <= 2; front++) {
-        cr_expect_eq(come_and_go(lost, "desk", front), 4501);
-        cr_expect_eq(come_and_go(later, "desk", front), 4501, "its name is refused");
-        cr_expect_eq(come_and_go(lost, "another", front), 4501, "its token is refused");
+        cr_expect_eq(connect_and_close(lost, "desk", front), 4501);
+        cr_expect_eq(connect_and_close(later, "desk", front), 4501, "its name is refused");
+        cr_expect_eq(connect_and_close(lost, "another", front), 4501, "its token is refused");
     }
     devices(&phone, list);
     cr_expect_str_eq(list, "phone ");
-    cr_expect_eq(come_and_go(later, "another", 2), 0);
+    cr_expect_eq(connect_and_close(later, "another", 2), 0);
     devices(&phone, list);
     cr_expect_str_eq(list, "another phone ");
-    free(mine);
+    free(phone_token);
     free(lost);
     free(later);
     ws_close(&phone.ws);
 }
 
-Test(device, all_tokens_of_before_end_at_once)
+Test(device, dropping_all_devices_revokes_earlier_tokens)
 {
     struct talker phone, desk;
-    char *mine = cluster_token(&cluster, "alice"), *other = cluster_token(&cluster, "alice");
+    char *phone_token = cluster_token(&cluster, "alice"), *other = cluster_token(&cluster, "alice");
     char *bob = cluster_token(&cluster, "bob");
-    cr_assert_eq(come(&phone, mine, "phone", 1), 0);
-    cr_assert_eq(come(&desk, other, "desk", 2), 0);
+    cr_assert_eq(connect_device(&phone, phone_token, "phone", 1), 0);
+    cr_assert_eq(connect_device(&desk, other, "desk", 2), 0);
     say(&phone, "{\"i\":2,\"me.device.drop\":{\"all\":true}}");
     cr_expect_eq(ws_close_code(&phone.ws), 4501);
     cr_expect_eq(ws_close_code(&desk.ws), 4501);
-    cr_expect_eq(come_and_go(mine, "phone", 2), 4501);
-    cr_expect_eq(come_and_go(bob, "phone", 2), 0, "that is somebody else");
+    cr_expect_eq(connect_and_close(phone_token, "phone", 2), 4501);
+    cr_expect_eq(connect_and_close(bob, "phone", 2), 0, "that is somebody else");
     int code = 4501;
     /* Retry, because tokens issued in the same second as the revocation are refused. */
     while (code == 4501) {
         char *fresh = cluster_token(&cluster, "alice");
-        code = come_and_go(fresh, "phone", 2);
+        code = connect_and_close(fresh, "phone", 2);
         free(fresh);
     }
     cr_expect_eq(code, 0);
-    free(mine);
+    free(phone_token);
     free(other);
     free(bob);
 }
@@ -117,17 +117,17 @@ Test(device, all_tokens_of_before_end_at_once)
 Test(device, a_renewed_token_is_refused_with_its_device)
 {
     struct talker phone, desk;
-    char *mine = cluster_token(&cluster, "alice"), *first = cluster_token(&cluster, "alice");
+    char *phone_token = cluster_token(&cluster, "alice"), *first = cluster_token(&cluster, "alice");
     char *second = cluster_token(&cluster, "alice");
-    cr_assert_eq(come(&phone, mine, "phone", 1), 0);
-    cr_assert_eq(come(&desk, first, "desk", 2), 0);
+    cr_assert_eq(connect_device(&phone, phone_token, "phone", 1), 0);
+    cr_assert_eq(connect_device(&desk, first, "desk", 2), 0);
     say(&desk, "{\"i\":2,\"auth\":{\"tok\":\"%s\"}}", second);
     expect_ok(&desk, 2);
     say(&phone, "{\"i\":2,\"me.device.drop\":{\"dev\":\"desk\"}}");
     expect_ok(&phone, 2);
     cr_expect_eq(ws_close_code(&desk.ws), 4501);
-    cr_expect_eq(come_and_go(second, "another", 1), 4501);
-    free(mine);
+    cr_expect_eq(connect_and_close(second, "another", 1), 4501);
+    free(phone_token);
     free(first);
     free(second);
     ws_close(&phone.ws);
@@ -135,25 +135,25 @@ Test(device, a_renewed_token_is_refused_with_its_device)
 
 /* Deactivation also applies to a user without an account, whose tokens another application
  * issues. */
-Test(device, who_is_deactivated_is_out_with_every_token_until_that_is_taken_back)
+Test(device, tokens_are_refused_while_the_user_is_deactivated)
 {
     char *token = cluster_token(&cluster, "alice"), *out = NULL;
     struct talker phones[2];
     for (unsigned i = 0; i < 2; i++)
-        cr_assert_eq(come(&phones[i], token, i == 0 ? "one" : "two", 1 + i), 0);
+        cr_assert_eq(connect_device(&phones[i], token, i == 0 ? "one" : "two", 1 + i), 0);
     cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate alice"), 0, "%s", out);
     free(out);
     for (unsigned i = 0; i < 2; i++) {
         cr_expect_eq(ws_close_code(&phones[i].ws), 4501);
-        cr_expect_eq(come_and_go(token, "three", 1 + i), 4501);
+        cr_expect_eq(connect_and_close(token, "three", 1 + i), 4501);
     }
     cr_assert_eq(cluster_parley(&cluster, &out, "user activate alice"), 0, "%s", out);
-    cr_expect_eq(come_and_go(token, "one", 2), 0);
+    cr_expect_eq(connect_and_close(token, "one", 2), 0);
     free(out);
     free(token);
 }
 
-Test(device, what_is_asked_for_behind_hello_waits_for_it)
+Test(device, requests_pipelined_after_hello_wait_for_it)
 {
     struct talker p = {.user = "alice"};
     char *token = cluster_token(&cluster, "alice");
@@ -179,9 +179,9 @@ Test(device, the_list_keeps_the_latest_fifty)
     char name[16], *token = cluster_token(&cluster, "alice");
     for (int i = 0; i < 60; i++) {
         snprintf(name, sizeof(name), "tab%02d", i);
-        cr_assert_eq(come_and_go(token, name, 1 + (unsigned)i % 2), 0);
+        cr_assert_eq(connect_and_close(token, name, 1 + (unsigned)i % 2), 0);
     }
-    cr_assert_eq(come(&phone, token, "phone", 1), 0);
+    cr_assert_eq(connect_device(&phone, token, "phone", 1), 0);
     say(&phone, "{\"i\":5,\"me.devices\":{}}");
     json_t *tree = answer(&phone, 5);
     json_t *list = json_object_get(json_object_get(tree, "ok"), "devices");
@@ -200,10 +200,10 @@ Test(device, an_eviction_from_a_stale_list_spares_a_device_that_was_just_used)
     struct talker desk, phone = {.user = "alice"};
     char name[16], list[1024], *token = cluster_token(&cluster, "alice");
     restart_front(&cluster, 1, "--workers 1"); /* One worker keeps the requests in order. */
-    cr_assert_eq(come(&desk, token, "desk", 1), 0);
+    cr_assert_eq(connect_device(&desk, token, "desk", 1), 0);
     for (int i = 1; i < ACCESS_DEVICES_MAX; i++) {
         snprintf(name, sizeof(name), "tab%02d", i);
-        cr_assert_eq(come_and_go(token, name, 1), 0);
+        cr_assert_eq(connect_and_close(token, name, 1), 0);
     }
     ws_open(&phone.ws, cluster_front(&cluster, 1));
     kill(cluster_pid(&cluster, "logd", 1), SIGSTOP);
@@ -224,7 +224,7 @@ Test(device, an_eviction_from_a_stale_list_spares_a_device_that_was_just_used)
 /* Method: fill the list of revoked sessions, newest first, then sign out 50 browsers at once. */
 Test(refused, however_many_are_signed_out_at_once_the_latest_hundred_are_remembered)
 {
-    struct txn_set sets[ACCESS_FORGET_MAX];
+    struct txn_set sets[ACCESS_PRUNE_MAX];
     struct buf rows = {0};
     for (uint8_t i = 0; i < ACCESS_REFUSED_MAX; i++) {
         const char name[] = {(char)('a' + i / 10), (char)('0' + i % 10)};
@@ -237,8 +237,8 @@ Test(refused, however_many_are_signed_out_at_once_the_latest_hundred_are_remembe
                                         .version = 1},
                     &rows);
     }
-    cr_assert_eq(access_forget(buf_bytes(&rows), USER_REVOKED_TOKEN, ACCESS_BROWSERS_MAX,
-                               ACCESS_REFUSED_MAX, sets),
+    cr_assert_eq(access_prune(buf_bytes(&rows), USER_REVOKED_TOKEN, ACCESS_BROWSERS_MAX,
+                              ACCESS_REFUSED_MAX, sets),
                  ACCESS_BROWSERS_MAX);
     cr_expect(slice_equal(sets[0].key, slice_str("a/t/j9")), "the oldest");
     cr_expect(slice_equal(sets[ACCESS_BROWSERS_MAX - 1].key, slice_str("a/t/f0")));

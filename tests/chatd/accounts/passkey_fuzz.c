@@ -8,13 +8,13 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 /* Parse `text` as a response. It is either base64url or the raw fuzzer input. */
-static void judge(struct slice text)
+static void check_response(struct slice text)
 {
     const struct slice origin = slice_str("http://localhost:1");
     struct buf memory = {0}, row = {0};
     struct passkey made = {.name = origin}, again;
     char challenge[CHALLENGE_BYTES + 1];
-    (void)passkey_client(text, PASSKEY_SIGNED, origin, challenge);
+    (void)passkey_client(text, PASSKEY_ASSERTION, origin, challenge);
     if (passkey_parse_new(text, origin, &made, &memory) == NULL) {
         passkey_encode(&made, &row);
         CHECK(passkey_decode(buf_bytes(&row), &again) == 0);
@@ -26,7 +26,7 @@ static void judge(struct slice text)
 }
 
 /* Prefix the input with the start of a valid response, so that it gets deeper into the parser. */
-static void judge_encoded(struct slice head, struct slice rest)
+static void check_encoded(struct slice head, struct slice rest)
 {
     struct buf whole = {0};
     buf_put(&whole, head.data, head.len);
@@ -38,7 +38,7 @@ static void judge_encoded(struct slice head, struct slice rest)
         if (text[i] == '/') text[i] = '_';
         if (text[i] == '=') len = i;
     }
-    judge((struct slice){text, (size_t)len});
+    check_response((struct slice){text, (size_t)len});
     free(text);
     buf_free(&whole);
 }
@@ -51,9 +51,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     const struct slice rest = {data, bytes};
     EVP_Digest("localhost", 9, good, NULL, EVP_sha256(), NULL);
     memcpy(good + X, KEY, sizeof(KEY));
-    judge(rest);
-    judge_encoded((struct slice){NULL, 0}, rest);
-    judge_encoded((struct slice){good, HEAD}, rest);
-    judge_encoded((struct slice){good, sizeof(good)}, rest);
+    check_response(rest);
+    check_encoded((struct slice){NULL, 0}, rest);
+    check_encoded((struct slice){good, HEAD}, rest);
+    check_encoded((struct slice){good, sizeof(good)}, rest);
     return 0;
 }

@@ -51,9 +51,9 @@ static struct ceremony ceremony_of(const char *type, unsigned front)
 /* Register a passkey, and return the HTTP status. `more` holds extra JSON fields. */
 static int add_with(const struct ceremony *ceremony, const char *more)
 {
-    struct spoken spoken;
+    struct authenticator_response spoken;
     char fields[3072];
-    authenticator_speak(&phone, ceremony, &spoken);
+    authenticator_respond(&phone, ceremony, &spoken);
     snprintf(fields, sizeof(fields), "{\"name\":\"Phone\",\"client\":\"%s\",\"data\":\"%s\"%s}",
              spoken.client, spoken.data, more);
     return post_as(&b, zoe, 1, "me.passkey.new", fields);
@@ -71,12 +71,12 @@ static void add_phone(void)
 }
 
 /* Build a passkey login request, as a page served by front-end `front` would send it. */
-static void put_signing(struct buf *out, const char *user, const struct ceremony *ceremony,
-                        unsigned front)
+static void put_login_request(struct buf *out, const char *user, const struct ceremony *ceremony,
+                              unsigned front)
 {
-    struct spoken spoken;
+    struct authenticator_response spoken;
     char fields[128], body[3072];
-    authenticator_speak(&phone, ceremony, &spoken);
+    authenticator_respond(&phone, ceremony, &spoken);
     snprintf(fields, sizeof(fields), "Origin: %s\r\n", origins[front]);
     snprintf(body, sizeof(body),
              "{\"user\":\"%.*s\",\"id\":\"%s\",\"client\":\"%s\",\"data\":\"%s\","
@@ -88,14 +88,14 @@ static void put_signing(struct buf *out, const char *user, const struct ceremony
 static int sign_in(const char *user, const struct ceremony *ceremony, unsigned front)
 {
     struct buf request = {0}, answer = {0};
-    put_signing(&request, user, ceremony, front);
+    put_login_request(&request, user, ceremony, front);
     int status = http_exchange(cluster_front(&cluster, front), buf_bytes(&request), &answer);
     browser_read(&b, &answer);
     buf_free(&request);
     return status;
 }
 
-Test(passkey, a_person_signs_in_by_it_at_every_front_end_until_it_is_removed)
+Test(passkey, works_on_every_front_end_until_removed)
 {
     char fields[64], *out = NULL;
     add_phone();
@@ -142,7 +142,7 @@ Test(passkey, an_operator_removes_it_along_with_the_password)
 
 /* A password reset removes all passkeys, because someone who signed up with another person's email
  * address may have added one. */
-Test(passkey, a_password_set_by_a_link_ends_it)
+Test(passkey, a_password_reset_removes_passkeys)
 {
     char *out = NULL, fields[512];
     add_phone();
@@ -164,7 +164,7 @@ Test(passkey, a_password_set_by_a_link_ends_it)
 
 /* Log in until the server refuses. It limits logins because it must remember each used challenge
  * until that challenge expires. */
-static void expect_end(void)
+static void expect_login_limit(void)
 {
     int status = 200;
     unsigned in = 1;
@@ -178,14 +178,14 @@ static void expect_end(void)
 }
 
 /* Method: send the same signature on several connections before reading any response. */
-Test(passkey, a_signature_opens_the_account_once)
+Test(passkey, a_signature_cannot_be_replayed)
 {
     struct buf request = {0};
     struct ws ws[4];
     unsigned in = 0;
     add_phone();
     struct ceremony get = ceremony_of("webauthn.get", 1);
-    put_signing(&request, zoe, &get, 1);
+    put_login_request(&request, zoe, &get, 1);
     for (unsigned i = 0; i < ARRAY_COUNT(ws); i++) {
         ws_connect(&ws[i], cluster_front(&cluster, 1));
         ws_write(&ws[i], buf_bytes(&request));
@@ -197,11 +197,11 @@ Test(passkey, a_signature_opens_the_account_once)
     cr_expect_eq(in, 1);
     cr_expect_eq(http_exchange(cluster_front(&cluster, 1), buf_bytes(&request), NULL), 401);
     buf_free(&request);
-    expect_end();
+    expect_login_limit();
 }
 
 /* Each response has exactly one defect. */
-Test(passkey, whatever_is_wrong_with_an_answer_it_opens_nothing)
+Test(passkey, invalid_responses_are_rejected)
 {
     char *code = invite(&b, ""), ann[256];
     cr_assert_eq(join(&b, code, "Ann", ""), 200);
@@ -237,25 +237,25 @@ Test(passkey, whatever_is_wrong_with_an_answer_it_opens_nothing)
 
 /* A signature from a subdomain must be rejected. Browsers let subdomains use the passkey, and a
  * subdomain's owner could forge our Origin header. */
-Test(passkey_page, one_of_a_name_below_its_host_cannot_use_it)
+Test(passkey_page, a_subdomain_cannot_use_the_passkey)
 {
-    struct ceremony deed = {.type = "webauthn.create",
-                            .origin = "https://example.org",
-                            .host = "example.org",
-                            .challenge = "",
-                            .flags = PERSON_VERIFIED};
+    struct ceremony attempt = {.type = "webauthn.create",
+                               .origin = "https://example.org",
+                               .host = "example.org",
+                               .challenge = "",
+                               .flags = PERSON_VERIFIED};
     static const char *const PAGES[] = {"https://blog.example.org", "https://example.org"};
     struct passkey passkey = {0};
     struct buf memory = {0};
-    struct spoken said;
+    struct authenticator_response said;
     authenticator_open(&phone, "phone");
-    authenticator_speak(&phone, &deed, &said);
+    authenticator_respond(&phone, &attempt, &said);
     cr_assert_null(
-        passkey_parse_new(slice_str(said.data), slice_str(deed.origin), &passkey, &memory));
-    deed.type = "webauthn.get";
+        passkey_parse_new(slice_str(said.data), slice_str(attempt.origin), &passkey, &memory));
+    attempt.type = "webauthn.get";
     for (size_t i = 0; i < ARRAY_COUNT(PAGES); i++) {
-        deed.origin = PAGES[i];
-        authenticator_speak(&phone, &deed, &said);
+        attempt.origin = PAGES[i];
+        authenticator_respond(&phone, &attempt, &said);
         cr_expect_eq(passkey_signed(&passkey, slice_str(said.client), slice_str(said.data),
                                     slice_str(said.signature)),
                      i == 1, "%s", PAGES[i]);
@@ -266,7 +266,7 @@ Test(passkey_page, one_of_a_name_below_its_host_cannot_use_it)
 
 /* Method: use passkey records that Parley 0.2 stored with libfido2. They cover ES256 and RS256, the
  * only algorithms that 0.2 accepted. */
-Test(passkey_row, those_that_version_0_2_stored_still_verify_signatures)
+Test(passkey_row, rows_from_version_0_2_still_verify_signatures)
 {
     static const char CLIENT[] = "eyJvcmlnaW4iOiJodHRwOi8vMTI3LjAuMC4xOjIyMDExIn0";
     static const char DATA[] = "EsoXtJryKJQ28wPgFmAwoh5SXSZuIJJnQzgBqP1AcaAFAAAAAA";
@@ -315,7 +315,7 @@ static void expect_full(void)
 
 /* Adding a passkey requires the password. Otherwise anyone who finds the user's browser open could
  * gain permanent access. */
-Test(passkey, who_has_a_password_adds_one_with_it)
+Test(passkey, adding_a_passkey_requires_the_password)
 {
     struct ceremony new = ceremony_of("webauthn.create", 1);
     cr_assert_eq(
@@ -325,7 +325,7 @@ Test(passkey, who_has_a_password_adds_one_with_it)
     cr_expect_eq(add_with(&new, ",\"old\":\"correct horse\""), 200);
 }
 
-Test(passkey, only_what_a_browser_made_for_this_page_is_added)
+Test(passkey, invalid_registrations_are_rejected)
 {
     struct ceremony right = ceremony_of("webauthn.create", 1), wrong = right;
     wrong.origin = "https://evil.example";

@@ -121,35 +121,35 @@ static const char *reset_code(const char *options)
     return code + strlen("#reset=");
 }
 
-static void require_of(const char *who)
+static void require_factor_for(const char *who)
 {
     char *out = NULL;
     cr_assert_eq(cluster_parley(&cluster, &out, "org second-factor %s", who), 0, "%s", out);
     free(out);
 }
 
-static struct spoken use_phone(const char *type)
+static struct authenticator_response use_phone(const char *type)
 {
     char origin[64];
-    struct spoken spoken;
+    struct authenticator_response spoken;
     snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", cluster_front(&cluster, 1));
     EXPECT("ok", "", "challenge", " ");
     const struct ceremony ceremony = {
         type, origin, "127.0.0.1", said(&b, "challenge"), PERSON_VERIFIED, 0};
-    authenticator_speak(&phone, &ceremony, &spoken);
+    authenticator_respond(&phone, &ceremony, &spoken);
     return spoken;
 }
 
 static const char *add_passkey(const char *cookie)
 {
-    struct spoken made = use_phone("webauthn.create");
+    struct authenticator_response made = use_phone("webauthn.create");
     return request(cookie, "factor/passkey", "'name':'Phone','client':'%s','data':'%s'",
                    made.client, made.data);
 }
 
 static void log_in_with_passkey(void)
 {
-    struct spoken got = use_phone("webauthn.get");
+    struct authenticator_response got = use_phone("webauthn.get");
     EXPECT("ok", "", "passkey",
            "'user':'%.16s','id':'%s','client':'%s','data':'%s','signature':'%s'", zoe, phone.id,
            got.client, got.data, got.signature);
@@ -184,13 +184,13 @@ static void expect_shut_out(const char *policy, const char *role)
 {
     struct talker tabs[2];
     for (unsigned i = 0; i < ARRAY_COUNT(tabs); i++)
-        cr_assert_eq(come(&b, &tabs[i], zoe, 1 + i), 0);
-    if (policy != NULL) require_of(policy);
+        cr_assert_eq(browser_connect(&b, &tabs[i], zoe, 1 + i), 0);
+    if (policy != NULL) require_factor_for(policy);
     if (role != NULL) (void)parley("user role", role);
     for (unsigned i = 0; i < ARRAY_COUNT(tabs); i++) {
         cr_expect_eq(ws_close_code(&tabs[i].ws), CLOSE_FACTOR);
         ws_close(&tabs[i].ws);
-        cr_expect_eq(come(&b, &tabs[i], zoe, 1 + i), CLOSE_FACTOR);
+        cr_expect_eq(browser_connect(&b, &tabs[i], zoe, 1 + i), CLOSE_FACTOR);
         ws_close(&tabs[i].ws);
     }
 }
@@ -227,7 +227,7 @@ static void a_requirement_shuts_out_sessions_until_the_user_has_an_app(void)
 {
     struct talker bob;
     connect_as(&bob, &cluster, "bob", "phone", 1);
-    require_of(FACTOR_ADMINS);
+    require_factor_for(FACTOR_ADMINS);
     expect_shut_out(NULL, "admin");
     EXPECT("FACTOR", zoe, "me.get", " ");
     (void)parley("user role", "member");
@@ -277,7 +277,7 @@ static void a_passkey_meets_the_requirement_and_the_password_then_is_not_enough(
     EXPECT("ok", zoe, "me.passkey.drop", "'id':'%s'", phone.id);
 
     char *admin = invite(&b, "--admin");
-    require_of(FACTOR_ADMINS);
+    require_factor_for(FACTOR_ADMINS);
     EXPECT("ok", "", "join", "'code':'%s','name':'Ann'", admin);
     free(admin);
     keep_cookie(ann);

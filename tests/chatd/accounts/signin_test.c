@@ -25,18 +25,22 @@ static void tear_down(void)
 }
 TestSuite(signin, .init = set_up, .fini = tear_down, .timeout = 120);
 
-#define NOBODYS "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
+#define UNKNOWN_SECRET "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
 
-Test(signin, a_stranger_gets_nowhere)
+Test(signin, invalid_credentials_are_rejected)
 {
-    static const char *const COOKIES[] = {
-        "", "x", "alice." NOBODYS, "." NOBODYS, "a b." NOBODYS, "alice/" NOBODYS};
+    static const char *const COOKIES[] = {"",
+                                          "x",
+                                          "alice." UNKNOWN_SECRET,
+                                          "." UNKNOWN_SECRET,
+                                          "a b." UNKNOWN_SECRET,
+                                          "alice/" UNKNOWN_SECRET};
     struct talker p = {.user = "nobody"};
     for (size_t i = 0; i < ARRAY_COUNT(COOKIES); i++)
-        cr_expect_eq(come(&b, &p, COOKIES[i], 1), 4501, "%s", COOKIES[i]);
-    cr_expect_eq(post_as(&b, "alice." NOBODYS, 1, "me.get", "{}"), 401);
+        cr_expect_eq(browser_connect(&b, &p, COOKIES[i], 1), 4501, "%s", COOKIES[i]);
+    cr_expect_eq(post_as(&b, "alice." UNKNOWN_SECRET, 1, "me.get", "{}"), 401);
     cr_expect_eq(post(&b, 1, "invitation", "{\"code\":\"x\"}"), 410);
-    cr_expect_eq(join(&b, NOBODYS, "Eve", ""), 410);
+    cr_expect_eq(join(&b, UNKNOWN_SECRET, "Eve", ""), 410);
     cr_expect_eq(login(&b, 1, "eve", "correct horse"), 401);
     cr_expect_eq(post(&b, 1, "logout", ""), 200);
     cr_expect_eq(post(&b, 1, "join", "{\"name\":\"Eve\"}"), 422);
@@ -73,14 +77,14 @@ Test(signin, refused_logins_are_counted_by_reason)
     cr_expect(logins_refused_is("code=\"400\",t=\"FRAME\"", 0));
 }
 
-Test(signin, a_page_learns_how_one_may_sign_in)
+Test(signin, login_methods_are_listed)
 {
     cr_assert_eq(post(&b, 1, "ways", ""), 200);
     json_t *first = json_array_get(json_object_get(b.body, "ways"), 0);
     cr_expect_str_eq(json_string_value(json_object_get(first, "way")), "password");
 }
 
-Test(signin, who_has_a_link_types_a_name_and_is_in_on_every_front_end)
+Test(signin, an_invited_user_is_logged_in_on_every_front_end)
 {
     struct talker zoe = {.user = "zoe"}, again = {.user = "zoe"};
     char *code = invite(&b, "--admin"), body[256];
@@ -93,8 +97,8 @@ Test(signin, who_has_a_link_types_a_name_and_is_in_on_every_front_end)
     cr_expect_eq(post(&b, 1, "invitation", body), 410, "it was good for one");
     cr_expect_eq(join(&b, code, "Eve", ""), 410);
 
-    cr_expect_eq(come(&b, &zoe, cookie, 1), 0);
-    cr_expect_eq(come(&b, &again, cookie, 2), 0);
+    cr_expect_eq(browser_connect(&b, &zoe, cookie, 1), 0);
+    cr_expect_eq(browser_connect(&b, &again, cookie, 2), 0);
     cr_expect_eq(post_as(&b, cookie, 2, "me.get", "{}"), 200);
     cr_expect_str_eq(said(&b, "name"), "Zoë");
     cr_expect_eq(post_as(&b, cookie, 2, "user.find", "{\"q\":\"zoe\"}"), 200);
@@ -108,7 +112,7 @@ Test(signin, who_has_a_link_types_a_name_and_is_in_on_every_front_end)
 }
 
 /* Browsers send the cookie with any site's request, so the origin must be checked. */
-Test(signin, a_page_of_another_site_gets_nothing_by_the_cookie)
+Test(signin, cross_site_requests_cannot_use_the_cookie)
 {
     char *code = invite(&b, ""), fields[512], request[1024];
     cr_assert_eq(join(&b, code, "Zoë", ""), 200);
@@ -134,7 +138,7 @@ Test(signin, a_page_of_another_site_gets_nothing_by_the_cookie)
 }
 
 /* Method: send all requests before reading any response. */
-Test(signin, an_invitation_lets_in_as_many_as_it_says)
+Test(signin, an_invitation_enforces_its_use_limit)
 {
     enum { USES = 3, PEOPLE = 8 };
     struct ws ws[PEOPLE];
@@ -178,7 +182,7 @@ Test(signin, a_front_end_that_dies_while_somebody_joins_costs_one_use)
 }
 
 /* A join request may be repeated after a lost response or a double click. */
-Test(signin, who_asks_again_with_the_same_key_is_the_same_account)
+Test(signin, a_join_retried_with_the_same_key_returns_the_same_account)
 {
     char *code = invite(&b, ""), user[64] = "", cookies[3][256];
     for (int i = 0; i < 3; i++) {
@@ -195,7 +199,7 @@ Test(signin, who_asks_again_with_the_same_key_is_the_same_account)
 
 /* Method: send pairs of requests that share a key, all before reading any response. The invitation
  * has one use per pair, so a request may find that its duplicate took the last use. */
-Test(signin, who_clicks_twice_is_in_by_both_and_keeps_the_log_in_name)
+Test(signin, concurrent_duplicate_joins_succeed_and_keep_the_login)
 {
     enum { PAIRS = 3, REQUESTS = 2 * PAIRS };
     struct ws ws[REQUESTS];
@@ -224,7 +228,7 @@ Test(signin, who_clicks_twice_is_in_by_both_and_keeps_the_log_in_name)
 
 #define ZOE ",\"login\":\" Zoë@Example.ORG \",\"password\":\"correct horse\""
 
-Test(signin, a_name_is_one_name_however_it_is_typed)
+Test(signin, logins_are_normalized)
 {
     char *code = invite(&b, "--uses 9");
     cr_expect_eq(join(&b, code, "Zoë", ",\"login\":\"zoe\",\"password\":\"12345678\""), 422);
@@ -281,7 +285,7 @@ static int try_from(const char *address, const char *cookie, const char *passwor
 }
 
 /* Method: use one worker, because each worker counts failed logins per IP address separately. */
-Test(signin, whoever_guesses_passwords_waits_and_the_owner_does_not)
+Test(signin, guessing_is_throttled_without_locking_out_the_owner)
 {
     char *code = invite(&b, ""), cookie[256];
     cr_assert_eq(join(&b, code, "Zoë", ZOE), 200);
@@ -292,7 +296,7 @@ Test(signin, whoever_guesses_passwords_waits_and_the_owner_does_not)
         cr_expect_eq(try_from("192.0.2.1", "", "wrong horse"), 401);
     cr_expect_eq(try_from("192.0.2.1", "", "correct horse"), 429);
     cr_expect_gt(json_integer_value(json_object_get(b.body, "after_ms")), 1000);
-    cr_expect_eq(try_from("192.0.2.1", "alice." NOBODYS, "correct horse"), 429);
+    cr_expect_eq(try_from("192.0.2.1", "alice." UNKNOWN_SECRET, "correct horse"), 429);
     cr_expect_eq(try_from("192.0.2.2", "", "correct horse"), 200, "from elsewhere");
     cr_expect_eq(try_from("192.0.2.1", cookie, "correct horse"), 200, "a browser she had before");
     free(code);
@@ -300,7 +304,7 @@ Test(signin, whoever_guesses_passwords_waits_and_the_owner_does_not)
 
 /* A throttled account must respond like an unknown one. Method: use up the account's login attempts
  * for unknown browsers, and date them an hour ahead so that they do not expire during the test. */
-Test(signin, nobody_learns_by_guessing_who_exists)
+Test(signin, throttling_does_not_reveal_that_an_account_exists)
 {
     char *code = invite(&b, ""), cookie[256], stream[64];
     struct buf counts = {0}, next = {0};
@@ -309,7 +313,7 @@ Test(signin, nobody_learns_by_guessing_who_exists)
     snprintf(cookie, sizeof(cookie), "%s", b.cookie);
     snprintf(stream, sizeof(stream), "u/%s", said(&b, "user"));
     cr_assert_eq(post_as(&b, cookie, 1, "logout", "{}"), 200);
-    while (tries_add(buf_bytes(&counts), 0, then_ms, &next) == 0) {
+    while (throttle_add_attempt(buf_bytes(&counts), 0, then_ms, &next) == 0) {
         buf_free(&counts);
         counts = next;
         next = (struct buf){0};
@@ -332,7 +336,7 @@ Test(signin, nobody_learns_by_guessing_who_exists)
 
 /* Method: send several logins, so that some refusals are still pending after the last password is
  * verified. A memory leak fails the teardown. */
-Test(signin, who_tries_while_a_front_end_stops_has_an_answer)
+Test(signin, logins_during_shutdown_get_a_response)
 {
     enum { REQUESTS = 6 };
     struct ws ws[REQUESTS];
@@ -353,25 +357,26 @@ Test(signin, who_tries_while_a_front_end_stops_has_an_answer)
 
 /* All unknown browsers share one limit, so attackers get about half a million guesses a year,
  * however many addresses they have. */
-Test(tries, strangers_count_together_and_each_browser_for_itself)
+Test(tries, unknown_browsers_share_a_limit_and_known_ones_have_their_own)
 {
     const int64_t begin_ms = 1790000000000;
     struct buf counts = {0}, next = {0};
     uint32_t wait_ms = 0;
     int strangers = 0, own = 0;
     for (uint64_t who = 0; who < 2; who++) {
-        while ((wait_ms = tries_add(buf_bytes(&counts), who, begin_ms, &next)) == 0) {
+        while ((wait_ms = throttle_add_attempt(buf_bytes(&counts), who, begin_ms, &next)) == 0) {
             *(who == 0 ? &strangers : &own) += 1;
             buf_free(&counts);
             counts = next;
             next = (struct buf){0};
         }
-        cr_expect_eq(wait_ms, TRIES_PAUSE_MS);
+        cr_expect_eq(wait_ms, GUESS_INTERVAL_MS);
     }
-    cr_expect_eq(strangers, TRIES_ALL);
-    cr_expect_eq(own, TRIES_OWN);
-    cr_expect_eq(tries_add(buf_bytes(&counts), 0, begin_ms + TRIES_PAUSE_MS, &next), 0);
-    cr_expect_eq(tries_add(buf_bytes(&counts), 2, begin_ms, &next), 0);
+    cr_expect_eq(strangers, BURST_SHARED);
+    cr_expect_eq(own, BURST_PER_BROWSER);
+    cr_expect_eq(throttle_add_attempt(buf_bytes(&counts), 0, begin_ms + GUESS_INTERVAL_MS, &next),
+                 0);
+    cr_expect_eq(throttle_add_attempt(buf_bytes(&counts), 2, begin_ms, &next), 0);
     buf_free(&counts);
     buf_free(&next);
 }
@@ -396,12 +401,12 @@ Test(signin, two_tabs_log_in_at_once_and_one_signs_out)
         cr_expect_eq(http_answer(&ws[i], &answer), 200);
         browser_read(&b, &answer);
         snprintf(cookies[i], sizeof(cookies[i]), "%s", b.cookie);
-        cr_expect_eq(come(&b, &tab[i], cookies[i], 1 + i), 0);
+        cr_expect_eq(browser_connect(&b, &tab[i], cookies[i], 1 + i), 0);
     }
     cr_expect_eq(post_as(&b, cookies[0], 2, "logout", "{}"), 200);
     cr_expect_eq(ws_close_code(&tab[0].ws), 4501, "at once, on the other front-end");
     for (unsigned front = 1; front <= 2; front++) {
-        cr_expect_eq(come(&b, &tab[0], cookies[0], front), 4501);
+        cr_expect_eq(browser_connect(&b, &tab[0], cookies[0], front), 4501);
         cr_expect_eq(post_as(&b, cookies[0], front, "me.get", "{}"), 401);
     }
     cr_expect_eq(post_as(&b, cookies[1], 1, "me.get", "{}"), 200);

@@ -63,7 +63,7 @@ static json_t *got(const char *key)
     return json_object_get(json_object_get(reply, "ok"), key);
 }
 
-static void keep(char out[64], const char *key)
+static void copy_field(char out[64], const char *key)
 {
     snprintf(out, 64, "%s", json_string_value(got(key)));
 }
@@ -98,7 +98,7 @@ static void expect_users(const char *fields, const char *names)
     cr_expect_str_eq(column("users", "name"), names, "%s: %s", fields, column("users", "name"));
 }
 
-Test(console, users_are_listed_changed_and_told_of_a_reset)
+Test(console, users_are_listed_changed_and_notified_of_a_reset)
 {
     struct browser browser = {.cluster = &cluster};
     struct talker ann;
@@ -107,7 +107,7 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
                       ",\"login\":\"b@example.org\",\"password\":\"correct horse\""),
                  200);
     snprintf(id, sizeof(id), "%s", said(&browser, "user"));
-    cr_assert_eq(come(&browser, &ann, browser.cookie, 1), 0);
+    cr_assert_eq(browser_connect(&browser, &ann, browser.cookie, 1), 0);
     OK(&alice, "me.set", "{'name':'Alice'}");
     OK(&bob, "me.set", "{'name':'Bob'}");
     OK(&alice, "bot.add", "{'name':'A bot'}");
@@ -161,7 +161,7 @@ Test(console, users_are_listed_changed_and_told_of_a_reset)
 
 /* The tombstones of removed items must be purged, or every read of the saved list would have to
  * skip them. */
-Test(console, removed_saved_messages_are_forgotten)
+Test(console, tombstones_of_saved_messages_are_purged)
 {
     enum { COUNT = 60 };
     for (unsigned s = 1; s <= COUNT; s++) {
@@ -223,7 +223,7 @@ Test(console, a_page_of_users_examines_a_bounded_number_of_them)
     cr_expect_str_eq(column("users", "name"), "Alice Bob ");
 }
 
-Test(console, settings_retention_and_reports_reach_no_further_than_they_should)
+Test(console, settings_retention_and_reports_are_limited_in_scope)
 {
     char secret[64], open[64], *out = NULL;
     OK(&alice, "admin.set", "{'setting':'visibility','value':'shared'}");
@@ -234,9 +234,9 @@ Test(console, settings_retention_and_reports_reach_no_further_than_they_should)
     expect_audit("'action':'org.people'", "how", "all shared ");
 
     OK(&bob, "chat.new", "{'key':'1','title':'Secret'}");
-    keep(secret, "c");
+    copy_field(secret, "c");
     OK(&bob, "chat.new", "{'key':'2','title':'Open','settings':{'join':'open'}}");
-    keep(open, "c");
+    copy_field(open, "c");
     cr_expect_eq(ask(&alice, "retention.set", "{'c':'%s','days':1}", secret), 404);
     cr_expect_eq(ask(&alice, "retention", "{'c':'%s'}", secret), 404);
     cr_expect_eq(ask(&alice, "retention.set", "{'kind':'groups'}"), 422);
@@ -289,21 +289,21 @@ Test(console, integrations_are_created_listed_and_removed)
     receiver_open(&server);
     snprintf(url, sizeof(url), "'url':'http://127.0.0.1:%u/?token=x'", server.port);
     OK(&bob, "chat.new", "{'key':'1','title':'Secret'}");
-    keep(secret, "c");
+    copy_field(secret, "c");
     OK(&bob, "hook.new", "{'c':'%s','name':'Alerts'}", secret);
     cr_expect_eq(ask(&alice, "webhook.add", "{'c':'%s','name':'Spy',%s}", secret, url), 404);
     cr_expect_eq(ask(&alice, "command.add", "{'c':'%s','name':'spy',%s}", secret, url), 404);
 
     OK(&alice, "chat.new", "{'key':'1','title':'Ops'}");
-    keep(own, "c");
+    copy_field(own, "c");
     OK(&alice, "send", "{'c':'%s','key':'1','k':'msg','b':{'text':'before'}}", own);
     OK(&alice, "bot.add", "{'name':'Echo'}");
     OK(&alice, "command.add", "{'c':'%s','name':'deploy',%s}", own, url);
-    keep(command, "u");
+    copy_field(command, "u");
     cr_expect_eq(ask(&alice, "command.add", "{'c':'%s','name':'deploy',%s}", own, url), 409);
     cr_expect_eq(ask(&alice, "webhook.add", "{'c':'%s','name':'A','url':'ftp://x'}", own), 422);
     OK(&alice, "webhook.add", "{'c':'%s','name':'Archive',%s}", own, url);
-    keep(relay, "u");
+    copy_field(relay, "u");
     OK(&alice, "send", "{'c':'%s','key':'2','k':'msg','b':{'text':'after'}}", own);
     receiver_take(&server);
     cr_expect_not_null(strstr(server.body, "after"), "%s", server.body);

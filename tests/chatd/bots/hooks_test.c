@@ -104,7 +104,7 @@ Test(hooks, an_administrator_makes_a_bot_and_removes_it)
     free(admin);
 }
 
-Test(hooks, a_bot_is_in_its_group_until_its_token_is_taken_back)
+Test(hooks, a_bot_has_access_until_its_token_is_revoked)
 {
     char body[512];
     json_t *bot = parley("bot add 'Build bot' --chat", group);
@@ -200,7 +200,7 @@ static const char *path_of(json_t *hook)
     return strstr(text_of(hook, "url"), "/hooks/");
 }
 
-Test(hooks, whoever_has_the_address_of_a_webhook_writes_and_nothing_else)
+Test(hooks, a_webhook_url_allows_only_posting)
 {
     char path[256], body[256];
     json_t *hook = parley("hook add Monitoring --chat", group);
@@ -267,7 +267,7 @@ Test(hooks, an_admin_of_a_group_makes_a_webhook)
 }
 
 /* A 10 MB request is refused from its headers, before the body arrives. */
-Test(hooks, a_webhook_takes_no_more_than_it_can_use)
+Test(hooks, webhooks_have_size_and_rate_limits)
 {
     json_t *hook = parley("hook add Monitoring --chat", group);
     char request[512];
@@ -285,7 +285,7 @@ Test(hooks, a_webhook_takes_no_more_than_it_can_use)
 /* ---- outgoing webhooks ---- */
 
 /* Restart the front-ends with access to the receiver, and reconnect Alice. */
-static void let_reach(void)
+static void allow_receiver(void)
 {
     ws_close(&alice.ws);
     for (unsigned front = 1; front <= 2; front++)
@@ -328,11 +328,11 @@ static char *take_signed(struct receiver *receiver, const char *key, const char 
     return id;
 }
 
-Test(hooks, what_happens_in_a_group_is_posted_in_order_until_it_is_taken)
+Test(hooks, events_are_posted_in_order_and_retried_until_accepted)
 {
     struct receiver receiver;
     char args[256];
-    let_reach();
+    allow_receiver();
     receiver_open(&receiver);
     snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
              receiver.port);
@@ -376,7 +376,7 @@ Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
 {
     struct receiver receiver;
     char args[256];
-    let_reach();
+    allow_receiver();
     receiver_open(&receiver);
     snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
              receiver.port);
@@ -407,7 +407,7 @@ Test(hooks, front_ends_stop_cleanly_after_a_webhook_was_deleted_during_its_reque
 {
     struct receiver receiver;
     char args[256];
-    let_reach();
+    allow_receiver();
     receiver_open(&receiver);
     snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
              receiver.port);
@@ -421,7 +421,7 @@ Test(hooks, front_ends_stop_cleanly_after_a_webhook_was_deleted_during_its_reque
     cr_assert_not(has_outgoing_webhooks());
     receiver_answer(&receiver, 410, "");
     if (cluster_is_virtual()) cluster_advance(1000);
-    let_reach(); /* This restarts both front-ends. */
+    allow_receiver(); /* This restarts both front-ends. */
     json_decref(hook);
     receiver_close(&receiver);
 }
@@ -441,11 +441,11 @@ static void expect_said(int i, const char *text)
     json_decref(tree);
 }
 
-Test(hooks, a_command_is_asked_of_its_server)
+Test(hooks, a_slash_command_is_sent_to_its_server)
 {
     struct receiver receiver;
     char args[256];
-    let_reach();
+    allow_receiver();
     receiver_open(&receiver);
     snprintf(args, sizeof(args), "command add deploy 'SERVICE' --to http://127.0.0.1:%u/ --chat",
              receiver.port);
@@ -491,7 +491,7 @@ Test(hooks, a_command_is_asked_of_its_server)
 }
 
 /* The example from the Standard Webhooks specification. */
-Test(signatures, are_those_that_others_know)
+Test(signatures, match_the_standard_webhooks_example)
 {
     char signature[SECRET_SIGNATURE_BYTES + 1];
     secret_sign(slice_str("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"),

@@ -30,7 +30,7 @@ static void expect_text(const char *text, const char *read)
     expect(body, "", read);
 }
 
-Test(slack, marks_and_links_are_those_of_our_messages)
+Test(slack, markup_and_links_are_converted_to_markdown)
 {
     expect_text("*Build* 7 is _green_, ~red~ and `*a*`",
                 "**Build** 7 is _green_, ~~red~~ and `*a*`");
@@ -46,7 +46,7 @@ Test(slack, marks_and_links_are_those_of_our_messages)
 }
 
 /* Slack's mention syntax and HTML tags become plain text, not mentions or markup. */
-Test(slack, what_looks_like_more_is_text)
+Test(slack, mention_syntax_and_html_become_plain_text)
 {
     expect_text("<!channel> <!here|here> <@U1> <@U1|zoe> <#C1|ops> <!subteam^S1|@sre>",
                 "@channel @here @U1 @zoe #ops @sre");
@@ -56,7 +56,7 @@ Test(slack, what_looks_like_more_is_text)
     expect_text("a\\u0007b", "ab");
 }
 
-Test(slack, alerts_are_read_as_a_title_and_what_is_known)
+Test(slack, alerts_become_a_title_fields_and_links)
 {
     expect(
         "{\"channel\":\"#ops\",\"username\":\"Alertmanager\",\"attachments\":[{"
@@ -96,7 +96,7 @@ Test(slack, blocks_are_read_from_top_to_bottom)
         "[Open](https://d.example)\n\nin 3 s\n[Undo]");
 }
 
-Test(slack, a_form_has_it_in_its_field)
+Test(slack, a_form_is_read_from_its_payload_field)
 {
     expect("payload=%7B%22text%22%3A%22Build+%2B1%22%2C%22username%22%3A%22Jenkins%22%7D",
            "Jenkins", "Build +1");
@@ -104,7 +104,7 @@ Test(slack, a_form_has_it_in_its_field)
            "", "\U0001f7e2 ok");
 }
 
-Test(slack, what_is_broken_or_empty_is_told_apart)
+Test(slack, malformed_and_empty_payloads_have_different_errors)
 {
     static const char *const BROKEN[] = {
         "", "{", "{\"text\":\"a\"b\"}", "[]", "payload=%zz", "payload=7", "<x/>", "text=hi"};
@@ -118,15 +118,15 @@ Test(slack, what_is_broken_or_empty_is_told_apart)
 }
 
 /* Each input is 60 KiB of one repeated pattern, such as a delimiter that is never closed. */
-Test(slack, a_long_text_is_cut_and_read_once, .timeout = 60)
+Test(slack, a_long_text_is_truncated_in_linear_time, .timeout = 60)
 {
-    static const char *const SIGNS[] = {" *a", "<", "`", "```", "~a ", "\xc3\xa9"};
-    for (size_t i = 0; i < ARRAY_COUNT(SIGNS); i++) {
+    static const char *const PATTERNS[] = {" *a", "<", "`", "```", "~a ", "\xc3\xa9"};
+    for (size_t i = 0; i < ARRAY_COUNT(PATTERNS); i++) {
         struct slack_message message;
         struct buf body = {0};
         buf_put(&body, "{\"text\":\"", 9);
         while (body.len < 60 * 1024)
-            buf_put(&body, SIGNS[i], strlen(SIGNS[i]));
+            buf_put(&body, PATTERNS[i], strlen(PATTERNS[i]));
         buf_put(&body, "\"}", 2);
         cr_assert_eq(slack_read(buf_bytes(&body), &message), 0);
         cr_expect_leq(message.text.len, SLACK_TEXT_BYTES_MAX);

@@ -8,15 +8,15 @@
 
 #include "tests/chatd/lib/people.h"
 
-/* The first PLACES + 1 users are one more than a call can hold. Hal, Ivy and Jon are for the
+/* The first CALL_CAPACITY + 1 users are one more than a call can hold. Hal, Ivy and Jon are for the
  * scenario with lost connections. */
-enum { PLACES = 6, HAL = PLACES + 1, IVY, JON, PEOPLE };
+enum { CALL_CAPACITY = 6, HAL = CALL_CAPACITY + 1, IVY, JON, PEOPLE };
 static const char *const USERS[PEOPLE] = {"ann", "ben", "cat", "dan", "eve",
                                           "fay", "gus", "hal", "ivy", "jon"};
 
 /* A client that only watches a call. It sends no requests after hello, because waiting for a reply
  * would discard pushes. */
-struct onlooker {
+struct observer {
     struct talker talker;
     char group[64];
     json_int_t version;
@@ -25,9 +25,9 @@ struct onlooker {
 
 static struct cluster cluster;
 static struct talker people[PEOPLE], owner, laptop = {.ws.fd = -1}; /* The laptop is Jon's. */
-/* The clients in `lookers` watch the current scenario's group. Those in `patient` watch the group
- * whose participants lose their connections. */
-static struct onlooker lookers[2], patient[2];
+/* The clients in `watchers` watch the current scenario's group. Those in `loss_watchers` watch the
+ * group whose participants lose their connections. */
+static struct observer watchers[2], loss_watchers[2];
 static char group[64]; /* The current group. */
 
 static void set_up(void)
@@ -37,8 +37,8 @@ static void set_up(void)
     for (unsigned i = 0; i < PEOPLE; i++)
         connect_as(&people[i], &cluster, USERS[i], "phone", 1 + i % 2);
     for (unsigned i = 0; i < 2; i++) {
-        connect_as(&lookers[i].talker, &cluster, "look", i == 0 ? "laptop" : "phone", i + 1);
-        connect_as(&patient[i].talker, &cluster, "wait", i == 0 ? "laptop" : "phone", i + 1);
+        connect_as(&watchers[i].talker, &cluster, "look", i == 0 ? "laptop" : "phone", i + 1);
+        connect_as(&loss_watchers[i].talker, &cluster, "wait", i == 0 ? "laptop" : "phone", i + 1);
     }
 }
 static void tear_down(void)
@@ -46,8 +46,8 @@ static void tear_down(void)
     for (unsigned i = 0; i < PEOPLE; i++)
         ws_close(&people[i].ws);
     for (unsigned i = 0; i < 2; i++) {
-        ws_close(&lookers[i].talker.ws);
-        ws_close(&patient[i].talker.ws);
+        ws_close(&watchers[i].talker.ws);
+        ws_close(&loss_watchers[i].talker.ws);
     }
     ws_close(&owner.ws);
     ws_close(&laptop.ws);
@@ -56,7 +56,7 @@ static void tear_down(void)
 TestSuite(call, .init = set_up, .fini = tear_down, .timeout = 300);
 
 /* Send keepalives, because a silent connection is removed from its call. */
-static void stay(void)
+static void send_keepalives(void)
 {
     for (unsigned i = 0; i < PEOPLE; i++)
         if (people[i].ws.fd >= 0) say(&people[i], "{}");
@@ -65,57 +65,57 @@ static void stay(void)
 
 /* ---- participants ---- */
 
-static void look_at(struct onlooker *looker, json_t *call)
+static void update_participants(struct observer *watcher, json_t *call)
 {
     size_t at, len = 0;
     json_t *one;
     const char *c = json_string_value(json_object_get(call, "c"));
-    if (c == NULL || strcmp(c, looker->group) != 0) return;
-    if (json_integer_value(json_object_get(call, "ver")) < looker->version) return;
-    looker->version = json_integer_value(json_object_get(call, "ver"));
-    looker->in[0] = '\0';
+    if (c == NULL || strcmp(c, watcher->group) != 0) return;
+    if (json_integer_value(json_object_get(call, "ver")) < watcher->version) return;
+    watcher->version = json_integer_value(json_object_get(call, "ver"));
+    watcher->in[0] = '\0';
     json_array_foreach(json_object_get(call, "in"), at, one)
     {
-        len += (size_t)snprintf(looker->in + len, sizeof(looker->in) - len, "%s/%s ",
+        len += (size_t)snprintf(watcher->in + len, sizeof(watcher->in) - len, "%s/%s ",
                                 json_string_value(json_object_get(one, "u")),
                                 json_string_value(json_object_get(one, "d")));
     }
 }
 
 /* Read the next push, and update the participants from its `call` or `inbox` member. */
-static void look(struct onlooker *looker)
+static void read_push(struct observer *watcher)
 {
     size_t at;
     json_t *chat;
-    for (int i = 0; i < WS_WAIT_MS / 1000 && !ws_waits(&looker->talker.ws, 1000); i++)
-        stay();
-    struct slice text = ws_text(&looker->talker.ws);
-    cr_assert_not_null(text.data, "%s hears no more; last: %s", looker->talker.user, looker->in);
+    for (int i = 0; i < WS_WAIT_MS / 1000 && !ws_waits(&watcher->talker.ws, 1000); i++)
+        send_keepalives();
+    struct slice text = ws_text(&watcher->talker.ws);
+    cr_assert_not_null(text.data, "%s hears no more; last: %s", watcher->talker.user, watcher->in);
     json_t *tree = json_loadb(text.data, text.len, 0, NULL);
-    look_at(looker, json_object_get(tree, "call"));
+    update_participants(watcher, json_object_get(tree, "call"));
     json_array_foreach(json_object_get(json_object_get(tree, "inbox"), "chats"), at, chat)
-        look_at(looker, json_object_get(chat, "call"));
+        update_participants(watcher, json_object_get(chat, "call"));
     json_decref(tree);
 }
 
 /* Wait until both observers see exactly these participants. */
-static void expect_seen(struct onlooker pair[2], const char *in)
+static void expect_seen(struct observer pair[2], const char *in)
 {
     for (unsigned i = 0; i < 2; i++)
         while (strcmp(pair[i].in, in) != 0)
-            look(&pair[i]);
+            read_push(&pair[i]);
 }
 
 static void expect_in(const char *in)
 {
-    expect_seen(lookers, in);
+    expect_seen(watchers, in);
 }
 
 /* ---- user actions ---- */
 
 static void ask(struct talker *who, const char *op)
 {
-    stay();
+    send_keepalives();
     say(who, "{\"i\":5,\"%s\":{\"c\":\"%s\"}}", op, group);
 }
 
@@ -150,7 +150,7 @@ static void change(const char *op, const char *user)
     expect_ok(&owner, 6);
 }
 
-static void make_group(const char *key, struct onlooker pair[2])
+static void make_group(const char *key, struct observer pair[2])
 {
     say(&owner,
         "{\"i\":2,\"chat.new\":{\"key\":\"%s\",\"users\":[\"%s\",\"ann\",\"ben\",\"cat\",\"dan\","
@@ -169,7 +169,7 @@ static void make_group(const char *key, struct onlooker pair[2])
 
 /* ---- scenarios ---- */
 
-static void of_two_who_come_for_the_last_place_one_gets_it(void)
+static void only_one_of_two_users_gets_the_last_slot(void)
 {
     for (unsigned i = 0; i < 5; i++)
         cr_assert_eq(join(&people[i]), 0);
@@ -187,7 +187,7 @@ static void of_two_who_come_for_the_last_place_one_gets_it(void)
 }
 
 /* A user who is added back to the group must still rejoin the call. */
-static void who_is_removed_is_out_and_comes_in_no_more(void)
+static void removed_members_cannot_rejoin(void)
 {
     cr_assert_eq(join(&people[0]), 0);
     cr_assert_eq(join(&people[1]), 0);
@@ -205,7 +205,7 @@ static void who_is_removed_is_out_and_comes_in_no_more(void)
 }
 
 /* An offer can refer to the call's start event. A second event records the duration. */
-static void the_chat_tells_that_there_was_a_call(void)
+static void the_chat_records_the_call(void)
 {
     cr_assert_eq(join(&people[0]), 0);
     cr_assert_eq(join(&people[1]), 0);
@@ -231,7 +231,7 @@ static void the_chat_tells_that_there_was_a_call(void)
 }
 
 /* Ivy soon reconnects on the same device, Hal never does, and Jon switches devices. */
-static void some_are_gone_without_a_word(void)
+static void disconnect_some_participants(void)
 {
     for (unsigned i = HAL; i <= JON; i++)
         cr_assert_eq(join(&people[i]), 0);
@@ -244,22 +244,22 @@ static void some_are_gone_without_a_word(void)
     cr_expect_eq(leave(&people[JON]), 0, "the phone is out already");
 }
 
-static void who_did_not_come_back_is_out(void)
+static void disconnected_participants_expire(void)
 {
-    expect_seen(patient, "ivy/phone jon/laptop ");
+    expect_seen(loss_watchers, "ivy/phone jon/laptop ");
 }
 
 /* Lost connections take a long time to expire, so that scenario starts first and is checked
  * last. */
-Test(call, everybody_sees_the_same_of_a_group_s_call)
+Test(call, all_members_see_the_same_participants)
 {
-    make_group("losses", patient);
-    some_are_gone_without_a_word();
-    make_group("places", lookers);
-    of_two_who_come_for_the_last_place_one_gets_it();
-    make_group("removals", lookers);
-    who_is_removed_is_out_and_comes_in_no_more();
-    make_group("events", lookers);
-    the_chat_tells_that_there_was_a_call();
-    who_did_not_come_back_is_out();
+    make_group("losses", loss_watchers);
+    disconnect_some_participants();
+    make_group("places", watchers);
+    only_one_of_two_users_gets_the_last_slot();
+    make_group("removals", watchers);
+    removed_members_cannot_rejoin();
+    make_group("events", watchers);
+    the_chat_records_the_call();
+    disconnected_participants_expire();
 }

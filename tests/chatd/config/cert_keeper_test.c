@@ -16,7 +16,7 @@ static struct dir dir;
 static struct world *world;
 static struct env *env;
 static struct diag diag;
-static struct buf said;
+static struct buf log_output;
 static struct front_config config;
 static struct cert_keeper keeper;
 static char why[CERT_WHY_BYTES];
@@ -24,7 +24,7 @@ static char why[CERT_WHY_BYTES];
 static void sink(void *arg, struct slice line)
 {
     (void)arg;
-    buf_put(&said, line.data, line.len);
+    buf_put(&log_output, line.data, line.len);
 }
 
 static void set_up(void)
@@ -40,7 +40,7 @@ static void tear_down(void)
 {
     cert_keeper_close(&keeper);
     world_destroy(world);
-    buf_free(&said);
+    buf_free(&log_output);
     free(config.tls_cert);
     dir_tear_down(&dir);
 }
@@ -63,28 +63,29 @@ static bool in_use(void)
                       why) == 1;
 }
 
-static bool was_said(const char *words)
+static bool was_logged(const char *words)
 {
-    return said.len > 0 && memmem(said.data, said.len, words, strlen(words)) != NULL;
+    return log_output.len > 0 &&
+           memmem(log_output.data, log_output.len, words, strlen(words)) != NULL;
 }
 
-Test(cert_keeper, is_looked_at_every_hour)
+Test(cert_keeper, checks_the_file_every_hour)
 {
     make();
     cr_assert_eq(cert_keeper_open(&keeper, env, &diag, &config, why), 0, "%s", why);
     world_run_for(world, 61 * MINUTE_US);
     cr_expect(in_use());
     make();
-    said.len = 0;
+    log_output.len = 0;
     world_run_for(world, 61 * MINUTE_US);
-    cr_expect(was_said("certificate loaded"));
+    cr_expect(was_logged("certificate loaded"));
     cr_expect(in_use());
     dir_remove(&dir, "web.pem");
     world_run_for(world, 61 * MINUTE_US);
-    cr_expect(was_said("keeping the current certificate: "));
+    cr_expect(was_logged("keeping the current certificate: "));
 }
 
-Test(cert_keeper, that_is_still_to_come_is_found_within_seconds)
+Test(cert_keeper, finds_a_pending_certificate_within_seconds)
 {
     cr_expect_eq(cert_keeper_open(&keeper, env, &diag, &config, why), -1);
     cert_keeper_close(&keeper);
@@ -92,5 +93,5 @@ Test(cert_keeper, that_is_still_to_come_is_found_within_seconds)
     cr_assert_eq(cert_keeper_open(&keeper, env, &diag, &config, why), 0);
     make();
     world_run_for(world, MINUTE_US / 4);
-    cr_expect(was_said("certificate loaded"));
+    cr_expect(was_logged("certificate loaded"));
 }

@@ -249,9 +249,9 @@ Test(front_config, the_outbound_proxy_serves_all_hosts_but_its_exceptions)
     cr_expect_str_eq(config.reach.proxy->url, "http://proxy.example:80");
     cr_expect_str_eq(config.oidc.proxy->login, "alice:p%40ss");
     for (size_t i = 0; i < ARRAY_COUNT(DIRECT); i++)
-        cr_expect_not(outbound_proxy_serves(config.reach.proxy, DIRECT[i]), "%s", DIRECT[i]);
+        cr_expect_not(outbound_proxy_applies(config.reach.proxy, DIRECT[i]), "%s", DIRECT[i]);
     for (size_t i = 0; i < ARRAY_COUNT(PROXIED); i++)
-        cr_expect(outbound_proxy_serves(config.files.bucket.proxy, PROXIED[i]), "%s", PROXIED[i]);
+        cr_expect(outbound_proxy_applies(config.files.bucket.proxy, PROXIED[i]), "%s", PROXIED[i]);
     cr_expect_neq(read_more("outbound-proxy = socks5://proxy.example:1080\n"), 0);
     cr_expect_neq(read_more("outbound-proxy = http://proxy.example/proxy.pac\n"), 0);
     cr_expect_neq(read_more("no-proxy = example.org:443\n"), 0);

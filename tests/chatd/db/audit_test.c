@@ -1,6 +1,6 @@
 /* tests/chatd/db/audit_test.c -- an action runs only after it is recorded in the audit log.
  *
- * Method: the test mocks the client library. acts_test uses a real cluster. */
+ * Method: the test mocks the client library. audit_log_test uses a real cluster. */
 #include <criterion/criterion.h>
 
 #include "chatd/db/audit.h"
@@ -8,18 +8,18 @@
 TestSuite(audit);
 
 /* The last request and its result. */
-static struct client_txn *asked;
+static struct client_txn *pending;
 static unsigned records_count, erases_count;
 static seq_t first_erased;
 static char payload[256];
-static int told_err = 1;
+static int begin_err = 1;
 static bool over;
 
 void client_txn(struct client *client, struct client_txn *req)
 {
     (void)client;
-    cr_assert_null(asked);
-    asked = req;
+    cr_assert_null(pending);
+    pending = req;
     records_count = req->txn->records_count;
     erases_count = req->txn->erases_count;
     if (erases_count > 0) first_erased = req->txn->erases[0];
@@ -31,16 +31,16 @@ void client_txn(struct client *client, struct client_txn *req)
 
 static void answer(int err, int status, seq_t last)
 {
-    struct client_txn *req = asked;
+    struct client_txn *req = pending;
     const struct outcome outcome = {.status = status, .last = last};
-    asked = NULL;
+    pending = NULL;
     req->done(req, err, &outcome, 0);
 }
 
 static void begun(void *arg, int err)
 {
     (void)arg;
-    told_err = err;
+    begin_err = err;
 }
 
 static void ended(void *arg)
@@ -59,13 +59,13 @@ static struct audit *begin(void)
     return audit;
 }
 
-Test(audit, an_act_is_done_once_it_is_recorded_and_its_end_takes_that_place)
+Test(audit, an_action_is_recorded_first_and_then_gets_its_outcome)
 {
     struct audit *audit = begin();
     cr_expect_str_eq(payload, "{\"by\":\"alice\",\"what\":\"user.silence\",\"on\":\"bob\"}");
-    cr_expect_eq(told_err, 1, "not yet");
+    cr_expect_eq(begin_err, 1, "not yet");
     answer(0, 0, 7);
-    cr_expect_eq(told_err, 0);
+    cr_expect_eq(begin_err, 0);
     audit_end(audit, ERR_REJECTED, ended, NULL);
     answer(ERR_UNKNOWN, 0, 0);
     cr_expect_not(over, "it is written again");
@@ -78,23 +78,23 @@ Test(audit, an_act_is_done_once_it_is_recorded_and_its_end_takes_that_place)
     cr_expect(over);
 }
 
-Test(audit, what_cannot_be_recorded_is_not_done)
+Test(audit, an_action_that_cannot_be_recorded_does_not_run)
 {
     struct audit *audit = begin();
     answer(ERR_UNKNOWN, 0, 0);
-    cr_expect_eq(told_err, ERR_NO_LEADER, "nothing was done, whatever is recorded");
-    audit_end(audit, told_err, ended, NULL);
+    cr_expect_eq(begin_err, ERR_NO_LEADER, "nothing was done, whatever is recorded");
+    audit_end(audit, begin_err, ended, NULL);
     cr_expect(over);
-    cr_expect_null(asked);
+    cr_expect_null(pending);
 }
 
 /* An action with an unknown outcome is not recorded as "failed", so that auditors investigate
  * it. */
-Test(audit, an_act_whose_end_nobody_knows_is_recorded_without_one)
+Test(audit, an_unknown_outcome_is_not_recorded)
 {
     struct audit *audit = begin();
     answer(0, 0, 7);
     audit_end(audit, ERR_UNKNOWN, ended, NULL);
     cr_expect(over);
-    cr_expect_null(asked);
+    cr_expect_null(pending);
 }

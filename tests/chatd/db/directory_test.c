@@ -100,16 +100,16 @@ static void change_one(void)
 
 /* ---- checking the directory ---- */
 
-struct look {
+struct lookup {
     struct client_query query;
     unsigned open;
 };
 
-static void look_done(struct client_query *query, int err)
+static void lookup_done(struct client_query *query, int err)
 {
-    struct look *look = CONTAINER_OF(query, struct look, query);
+    struct lookup *lookup = CONTAINER_OF(query, struct lookup, query);
     cr_assert(err == 0 || err == ERR_NO_STREAM, "%s", err_name(err));
-    look->open = 0;
+    lookup->open = 0;
 }
 
 /* Whether to expect keys for normalized words and the title's hash. */
@@ -117,33 +117,33 @@ static bool normalized = true;
 
 /* Count a title's directory keys: one per distinct word, one for the empty word, and any keys that
  * normalization adds. */
-static unsigned places_of(const char *title)
+static unsigned expected_key_count(const char *title)
 {
     struct words words;
     unsigned count = normalized && title == TITLES[3] ? 3 : 1, first = 0;
     words_of(slice_str(title), &words);
     for (unsigned i = 0; i < words.count; i++)
-        count += words_begin(&words, words.at[i], &first) && first == i;
+        count += words_find_prefix(&words, words.at[i], &first) && first == i;
     words_free(&words);
     return count;
 }
 
 /* Return true if the directory lists exactly the open groups that have a title, each under every
  * word of its title. */
-static bool is_right(void)
+static bool directory_matches(void)
 {
-    struct look look = {.open = 1};
-    unsigned places[GROUPS] = {0};
+    struct lookup lookup = {.open = 1};
+    unsigned key_counts[GROUPS] = {0};
     bool right = true;
-    look.query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
-                                                 .stream = slice_str(DIRECTORY_GROUPS),
-                                                 .prefix = slice_str("w/"),
-                                                 .limit_count = 1000,
-                                                 .limit_bytes = 1 << 18},
-                                       .done = look_done};
-    client_query(grid.client, &look.query);
-    cr_assert(world_run_until(grid.world, is_zero, &look.open, 60 * SECOND_US));
-    struct reader r = reader_of(buf_bytes(&look.query.query.rows));
+    lookup.query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
+                                                   .stream = slice_str(DIRECTORY_GROUPS),
+                                                   .prefix = slice_str("w/"),
+                                                   .limit_count = 1000,
+                                                   .limit_bytes = 1 << 18},
+                                         .done = lookup_done};
+    client_query(grid.client, &lookup.query);
+    cr_assert(world_run_until(grid.world, is_zero, &lookup.open, 60 * SECOND_US));
+    struct reader r = reader_of(buf_bytes(&lookup.query.query.rows));
     while (reader_left(&r) > 0) {
         struct item_view item;
         struct directory_entry found;
@@ -151,12 +151,12 @@ static bool is_right(void)
         cr_assert_eq(directory_decode(&item, &found), 0);
         unsigned group = (unsigned)(((const char *)found.subject.data)[3] - '0');
         right &= opens[group] && slice_equal(found.title, slice_str(titles[group]));
-        places[group]++;
+        key_counts[group]++;
     }
-    buf_free(&look.query.query.rows);
+    buf_free(&lookup.query.query.rows);
     for (unsigned i = 0; i < GROUPS; i++) {
         bool there = titles[i] != NULL && titles[i][0] != '\0' && opens[i];
-        right &= places[i] == (there ? places_of(titles[i]) : 0);
+        right &= key_counts[i] == (there ? expected_key_count(titles[i]) : 0);
     }
     return right;
 }
@@ -184,11 +184,11 @@ Test(directory, the_latest_title_wins_in_any_order)
         if (i % 10 == 9) grid_start(&grid, i / 10 % 3);
     }
     cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
-    cr_expect(is_right());
+    cr_expect(directory_matches());
 }
 
 /* The test never calls directory_update(), so the repair job has to make every update. */
-Test(directory, what_was_left_half_done_is_finished)
+Test(directory, the_repair_job_applies_missed_updates)
 {
     bool right = false;
     struct assignment *assignment = assignment_open(grid.client, slice_str(JOBS_STREAM));
@@ -200,7 +200,7 @@ Test(directory, what_was_left_half_done_is_finished)
     }
     for (unsigned waits = 0; waits < 60 && !right; waits++) {
         world_run_for(grid.world, SECOND_US);
-        right = is_right();
+        right = directory_matches();
     }
     cr_expect(right);
     repair_stop(repair);
@@ -227,7 +227,7 @@ Test(directory_upgrade, normalized_words_are_added)
     open--;
     cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
     normalized = false;
-    cr_expect(is_right());
+    cr_expect(directory_matches());
 
     for (unsigned i = 0; i < 600 && client_level(grid.client) < LEVEL_NORMALIZED; i++) {
         (void)grid_raised(&grid);
@@ -237,6 +237,6 @@ Test(directory_upgrade, normalized_words_are_added)
     task_start(task_create(&scheduler), backfill, &open);
     cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
     normalized = true;
-    cr_expect(is_right());
+    cr_expect(directory_matches());
     scheduler_close(&scheduler);
 }

@@ -11,7 +11,7 @@
 #include "log/env/env_uv.h"
 
 struct cluster cluster;
-struct buf whole_answer;
+struct buf raw_response;
 struct slice body;
 static char *tokens[PEOPLE];
 
@@ -26,7 +26,7 @@ void files_tear_down(void)
 {
     for (int i = 0; i < PEOPLE; i++)
         free(tokens[i]);
-    buf_free(&whole_answer);
+    buf_free(&raw_response);
     cluster_tear_down(&cluster);
 }
 
@@ -45,14 +45,14 @@ void put_request(struct buf *out, int who, const char *line, const char *fields,
 
 int exchange(uint16_t port, struct buf *request)
 {
-    buf_free(&whole_answer);
-    int status = http_exchange(port, buf_bytes(request), &whole_answer);
+    buf_free(&raw_response);
+    int status = http_exchange(port, buf_bytes(request), &raw_response);
     buf_free(request);
-    const uint8_t *end = memmem(whole_answer.data, whole_answer.len, "\r\n\r\n", 4);
+    const uint8_t *end = memmem(raw_response.data, raw_response.len, "\r\n\r\n", 4);
     cr_assert_not_null(end);
-    body = (struct slice){end + 4, whole_answer.len - (size_t)(end + 4 - whole_answer.data)};
-    buf_u8(&whole_answer, 0);
-    body.data = whole_answer.data + whole_answer.len - 1 - body.len;
+    body = (struct slice){end + 4, raw_response.len - (size_t)(end + 4 - raw_response.data)};
+    buf_u8(&raw_response, 0);
+    body.data = raw_response.data + raw_response.len - 1 - body.len;
     return status;
 }
 
@@ -68,7 +68,7 @@ const char *field(const char *name)
     static char value[2048];
     char line[64];
     snprintf(line, sizeof(line), "\r\n%s: ", name);
-    const char *at = strstr((char *)whole_answer.data, line);
+    const char *at = strstr((char *)raw_response.data, line);
     value[0] = '\0';
     if (at != NULL) {
         at += strlen(line);
@@ -95,7 +95,7 @@ void announce(int who, size_t bytes, const char *metadata, char id[64])
     snprintf(fields, sizeof(fields), "Upload-Length: %zu\r\nUpload-Metadata: %s\r\n", bytes,
              metadata);
     cr_assert_eq(ask(who, 1, "POST /v1/files?c=" CHAT, fields, slice_str("")), 201, "%s",
-                 (char *)whole_answer.data);
+                 (char *)raw_response.data);
     snprintf(id, 64, "%s", field("location") + strlen("/v1/files/"));
 }
 
@@ -118,7 +118,7 @@ void upload(int who, size_t count, const char *metadata, char id[64])
 {
     struct buf bytes = make_bytes(count);
     announce(who, count, metadata, id);
-    cr_assert_eq(patch(who, 1, id, 0, buf_bytes(&bytes)), 204, "%s", (char *)whole_answer.data);
+    cr_assert_eq(patch(who, 1, id, 0, buf_bytes(&bytes)), 204, "%s", (char *)raw_response.data);
     buf_free(&bytes);
 }
 
@@ -167,7 +167,7 @@ static void task_close(struct task *task)
     env_uv_destroy(scheduler->run_loop_arg);
 }
 
-void look_in(int64_t later_ms, const char *id)
+void run_gc_after(int64_t later_ms, const char *id)
 {
     struct scheduler scheduler;
     struct task *task = task_open(&scheduler);

@@ -13,7 +13,7 @@ enum { ALICE, BOB, CAROL, PEOPLE };
 #define HOUR_MS (3600 * 1000)
 
 extern struct cluster cluster;
-extern struct buf whole_answer; /* The last response, NUL-terminated. */
+extern struct buf raw_response; /* The last response, NUL-terminated. */
 extern struct slice body;       /* The body of the last response. */
 
 /* Use these as a test suite's .init and .fini. */
@@ -39,7 +39,7 @@ void announce(int who, size_t bytes, const char *metadata, char id[64]);
 void upload(int who, size_t count, const char *metadata, char id[64]);
 
 /* Run the garbage collector's check on a file, as if later_ms had passed. */
-void look_in(int64_t later_ms, const char *id);
+void run_gc_after(int64_t later_ms, const char *id);
 /* Run two concurrent removals of an unreferenced file. Returns true if its attributes are
  * purged. */
 bool remove_twice(const char *id);

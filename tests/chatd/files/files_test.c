@@ -25,7 +25,7 @@ TestSuite(files, .init = files_set_up, .fini = files_tear_down, .timeout = 120);
 /* Upload metadata for a file named bä"r.svg, of type image/svg+xml. */
 #define DRAWING "filename YsOkInIuc3Zn,filetype aW1hZ2Uvc3ZnK3htbA=="
 
-Test(files, what_was_sent_is_read_by_who_may)
+Test(files, only_authorized_users_can_download_a_file)
 {
     char id[64];
     struct buf bytes = make_bytes(200000);
@@ -43,7 +43,7 @@ Test(files, what_was_sent_is_read_by_who_may)
     cr_expect_str_eq(field("content-type"), "image/svg+xml");
     cr_expect_str_eq(field("content-disposition"),
                      "attachment; filename=\"b___r.svg\"; filename*=UTF-8''b%C3%A4%22r.svg");
-    cr_expect_not_null(strstr((char *)whole_answer.data, "content-security-policy: sandbox\r\n"));
+    cr_expect_not_null(strstr((char *)raw_response.data, "content-security-policy: sandbox\r\n"));
     cr_expect_eq(get(BOB, 2, id, ""), 404, "nobody told him of it");
     cr_expect_eq(get(CAROL, 2, id, ""), 404);
 
@@ -69,7 +69,7 @@ Test(files, a_long_name_is_shortened_and_a_type_keeps_its_parameters)
     upload(ALICE, 10, (const char *)metadata.data, id);
     cr_expect_eq(get(ALICE, 1, id, ""), 200);
     cr_expect_str_eq(field("content-type"), "video/webm; codecs=\"vp8, opus\"");
-    const char *name = strstr((char *)whole_answer.data, "UTF-8''") + 7;
+    const char *name = strstr((char *)raw_response.data, "UTF-8''") + 7;
     cr_expect_eq(strncmp(name + 124 * strlen("%D1%8F"), "%D1%8F.webm\r", 12), 0, "%s", name);
     buf_free(&metadata);
 }
@@ -100,7 +100,7 @@ Test(file_names, names_are_cut_at_a_character_and_types_cannot_hide_another)
 
 /* The server's file metadata overrides the message's. The file is kept while any message references
  * it. */
-Test(files, a_file_goes_with_the_last_message_that_carries_it)
+Test(files, a_file_is_deleted_with_its_last_message)
 {
     char id[64], line[128];
     upload(ALICE, 100, NOTE, id);
@@ -119,9 +119,9 @@ Test(files, a_file_goes_with_the_last_message_that_carries_it)
                       id),
                  422, "it is not of that chat");
     cr_expect_eq(post(BOB, "hist", "{\"c\":\"" CHAT "\",\"from\":1}"), 200);
-    cr_expect_not_null(strstr((char *)whole_answer.data, "\"name\":\"a.txt\""));
-    cr_expect_not_null(strstr((char *)whole_answer.data, "\"size\":100"));
-    cr_expect_not_null(strstr((char *)whole_answer.data, "\"w\":3"));
+    cr_expect_not_null(strstr((char *)raw_response.data, "\"name\":\"a.txt\""));
+    cr_expect_not_null(strstr((char *)raw_response.data, "\"size\":100"));
+    cr_expect_not_null(strstr((char *)raw_response.data, "\"w\":3"));
     cr_expect_eq(get(BOB, 2, id, ""), 200);
     cr_expect_eq(get(CAROL, 2, id, ""), 404);
 
@@ -133,18 +133,18 @@ Test(files, a_file_goes_with_the_last_message_that_carries_it)
     cr_expect_eq(ask(CAROL, 2, line, "", slice_str("")), 200);
     cr_expect_eq(post(ALICE, "send", "{\"c\":\"" CHAT "\",\"n\":3,\"k\":\"del\",\"re\":1}"), 200);
     cr_expect_eq(get(BOB, 2, id, ""), 404, "no message of this chat has it any more");
-    look_in(HOUR_MS, id);
+    run_gc_after(HOUR_MS, id);
     cr_expect_eq(ask(CAROL, 2, line, "", slice_str("")), 200);
     cr_expect_eq(post(BOB, "send", "{\"c\":\"d/bob/carol\",\"n\":3,\"k\":\"del\",\"re\":1}"), 200);
-    look_in(0, id);
+    run_gc_after(0, id);
     snprintf(line, sizeof(line), "HEAD /v1/files/%s", id);
     cr_expect_eq(ask(ALICE, 2, line, "Tus-Resumable: 1.0.0\r\n", slice_str("")), 200,
                  "another message may be on its way");
-    look_in(HOUR_MS, id);
+    run_gc_after(HOUR_MS, id);
     cr_expect_eq(ask(ALICE, 2, line, "Tus-Resumable: 1.0.0\r\n", slice_str("")), 404, "it is gone");
 }
 
-Test(files, who_joins_later_reads_no_file_of_the_messages_before)
+Test(files, a_new_member_cannot_read_files_of_earlier_messages)
 {
     char group[64], id[64], line[256];
     cr_assert_eq(post(ALICE, "chat.new", "{\"key\":\"k\",\"users\":[\"bob\"]}"), 200);
@@ -172,7 +172,7 @@ static void make_group(char group[64])
 }
 
 /* Announce a file with the hash of "abc". Returns the response's `known` flag. */
-static bool claim(int who, const char *chat, char id[64])
+static bool announce_by_hash(int who, const char *chat, char id[64])
 {
     cr_assert_eq(
         post(who, "file.new", "{\"c\":\"%s\",\"size\":3,\"sha256\":\"" ABC_SHA "\"}", chat), 200);
@@ -190,7 +190,7 @@ static int download(int who, const char *id)
 static void expect_hash_opens_nothing(int who, const char *chat, const char *id, const char *when)
 {
     char own[64];
-    (void)claim(who, chat, own);
+    (void)announce_by_hash(who, chat, own);
     cr_expect_str_neq(own, id, "%s", when);
     cr_expect_eq(download(who, id), 404, "%s", when);
     cr_expect_eq(download(who, own), 404, "%s", when);
@@ -201,12 +201,12 @@ Test(files, a_hash_finds_only_a_file_that_the_user_can_read)
 {
     char group[64], id[64], same[64];
     make_group(group);
-    cr_expect_not(claim(ALICE, group, id));
-    cr_expect_not(claim(BOB, group, same), "her upload has only begun");
+    cr_expect_not(announce_by_hash(ALICE, group, id));
+    cr_expect_not(announce_by_hash(BOB, group, same), "her upload has only begun");
     cr_assert_eq(patch(ALICE, 1, id, 0, slice_str("abc")), 204);
     expect_hash_opens_nothing(BOB, group, id, "before she sends it");
     cr_assert_eq(post(ALICE, "send", SEND, group, 1, id), 200);
-    cr_expect(claim(BOB, group, same));
+    cr_expect(announce_by_hash(BOB, group, same));
     cr_expect_str_eq(same, id, "the chat has it once");
     cr_expect_eq(post(BOB, "file.put", "{\"id\":\"%s\"}", id), 200);
     cr_assert_eq(post(ALICE, "chat.add", "{\"c\":\"%s\",\"users\":[\"carol\"]}", group), 200);
@@ -215,7 +215,7 @@ Test(files, a_hash_finds_only_a_file_that_the_user_can_read)
     expect_hash_opens_nothing(BOB, group, id, "the message is deleted");
     cr_expect_eq(post(BOB, "send", SEND, group, 1, id), 422);
 
-    (void)claim(BOB, group, same); /* Uploading the bytes gives Bob his own copy. */
+    (void)announce_by_hash(BOB, group, same); /* Uploading the bytes gives Bob his own copy. */
     cr_expect_eq(patch(BOB, 1, same, 0, slice_str("abc")), 204);
     cr_expect_eq(post(BOB, "send", SEND, group, 2, same), 200);
     cr_expect_eq(download(CAROL, same), 200);
@@ -229,22 +229,22 @@ static void file_new(int who, const char *chat, size_t size, char id[64])
     cr_assert_eq(sscanf(body.data, "{\"id\":\"%63[^\"]", id), 1);
 }
 
-static void bob_becomes(const char *group, const char *role)
+static void set_bob_role(const char *group, const char *role)
 {
     cr_assert_eq(
         post(ALICE, "chat.role", "{\"c\":\"%s\",\"users\":[\"bob\"],\"role\":\"%s\"}", group, role),
         200);
 }
 
-Test(files, an_upload_does_not_go_on_without_the_right_to_write)
+Test(files, an_upload_cannot_continue_without_write_access)
 {
     char group[64], id[64], *out = NULL;
     make_group(group);
     file_new(BOB, group, 3, id);
-    bob_becomes(group, "reader");
+    set_bob_role(group, "reader");
     cr_expect_eq(patch(BOB, 2, id, 0, slice_str("a")), 403);
     cr_expect_eq(post(BOB, "file.put", "{\"id\":\"%s\"}", id), 403);
-    bob_becomes(group, "member");
+    set_bob_role(group, "member");
     cr_assert_eq(cluster_parley(&cluster, &out, "user silence bob --hours 1"), 0, "%s", out);
     free(out);
     cr_expect_eq(post(BOB, "file.put", "{\"id\":\"%s\"}", id), 423);
@@ -451,13 +451,13 @@ Test(files, a_file_stays_while_a_message_after_many_deleted_ones_carries_it)
         cr_assert_eq(post(ALICE, "send", "{\"c\":\"" CHAT "\",\"n\":%d,\"k\":\"del\",\"re\":%d}",
                           DELETED + 1 + seq, seq),
                      200);
-    look_in(HOUR_MS, id);
+    run_gc_after(HOUR_MS, id);
     cr_expect_eq(get(BOB, 2, id, ""), 200);
 }
 
 /* A removal must purge (forget) the file's attributes, because only purged attributes are erased
  * from the disk within a day (tests/log/trim_test.c). */
-Test(files, overlapping_removals_end_and_the_name_is_forgotten)
+Test(files, concurrent_removals_finish_and_purge_the_name)
 {
     char id[64];
     upload(ALICE, 100, NOTE, id);
@@ -469,7 +469,7 @@ Test(files, overlapping_removals_end_and_the_name_is_forgotten)
 
 /* A front-end is killed during an upload. The other front-end resumes the upload, and its SHA-256
  * check must also cover the bytes that were uploaded before. */
-Test(files, an_upload_goes_on_at_another_front_end)
+Test(files, an_upload_resumes_on_another_front_end)
 {
     enum { BYTES = 3 * 1000 * 1000 };
     char id[64], line[512], metadata[256], hex[2 * SHA_BYTES + 1], sum[128] = "";
@@ -508,7 +508,7 @@ Test(files, an_upload_goes_on_at_another_front_end)
         at = strtoul(field("upload-offset"), NULL, 10);
         status = patch(ALICE, 2, id, at, (struct slice){bytes.data + at, BYTES - at});
     }
-    cr_expect_eq(status, 204, "%s", (char *)whole_answer.data);
+    cr_expect_eq(status, 204, "%s", (char *)raw_response.data);
     cr_expect_eq(get(ALICE, 2, id, ""), 200);
     cr_expect(slice_equal(body, buf_bytes(&bytes)));
     snprintf(line, sizeof(line), SEND, CHAT, 1, id);
@@ -526,7 +526,7 @@ Test(files, an_upload_goes_on_at_another_front_end)
     "sha256 MDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAw" \
     "MA=="
 
-Test(files, what_is_too_much_or_wrong_is_refused_and_leaves_nothing)
+Test(files, oversized_and_invalid_uploads_are_refused_and_cleaned_up)
 {
     char id[64], other[64], line[128];
     restart_front(&cluster, 1, "--file-bytes-max 1000 --file-quota 1500");
@@ -543,13 +543,13 @@ Test(files, what_is_too_much_or_wrong_is_refused_and_leaves_nothing)
     cr_expect_eq(ask(ALICE, 1, "POST /v1/files?c=" CHAT, "Upload-Length: 501\r\n", slice_str("")),
                  429);
     cr_expect_eq(post(ALICE, "me.files", "{}"), 200);
-    cr_expect_not_null(strstr((char *)whole_answer.data, "{\"used\":1000,\"max\":1500}"));
+    cr_expect_not_null(strstr((char *)raw_response.data, "{\"used\":1000,\"max\":1500}"));
     snprintf(line, sizeof(line), "DELETE /v1/files/%s", id);
     cr_expect_eq(ask(BOB, 1, line, "", slice_str("")), 404);
     cr_expect_eq(ask(ALICE, 1, line, "", slice_str("")), 204);
     cr_expect_eq(get(ALICE, 1, id, ""), 404);
     cr_expect_eq(post(ALICE, "me.files", "{}"), 200);
-    cr_expect_not_null(strstr((char *)whole_answer.data, "{\"used\":0,"));
+    cr_expect_not_null(strstr((char *)raw_response.data, "{\"used\":0,"));
 
     announce(ALICE, 1000, ZEROES, id);
     struct buf bytes = make_bytes(1000);
@@ -558,7 +558,7 @@ Test(files, what_is_too_much_or_wrong_is_refused_and_leaves_nothing)
     cr_expect_str_eq(other, id);
     cr_expect_str_eq(field("upload-offset"), "0");
     /* After a day, the abandoned upload is removed, which frees its quota. */
-    look_in((int64_t)25 * HOUR_MS, id);
+    run_gc_after((int64_t)25 * HOUR_MS, id);
     announce(ALICE, 1000, NOTE, other);
     buf_free(&bytes);
 }

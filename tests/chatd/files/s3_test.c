@@ -92,7 +92,7 @@ Test(credentials, are_read_as_people_and_tools_write_them)
     dir_tear_down(&dir);
 }
 
-Test(credentials, follow_their_file_while_it_is_valid)
+Test(credentials, are_reloaded_unless_the_file_is_invalid)
 {
     struct dir dir;
     dir_set_up(&dir);
@@ -181,7 +181,7 @@ static int store_count(const char *folder)
 #define OBJECTS "data/chat/files"
 
 /* Send a request to a presigned URL, and return the HTTP status. The response is stored in
- * `whole_answer`. */
+ * `raw_response`. */
 static int follow(const char *method, const char *url, const char *fields, struct slice bytes)
 {
     char head[4096];
@@ -259,12 +259,12 @@ static void send_file(const char *id, int n)
                       "{\"c\":\"" CHAT "\",\"n\":%d,\"k\":\"msg\",\"b\":{},"
                       "\"media\":[{\"id\":\"%s\"}]}",
                       n, id),
-                 200, "%s", whole_answer.data);
+                 200, "%s", raw_response.data);
 }
 
 static int read_by_link(const char *id, const char *fields)
 {
-    cr_assert_eq(get(BOB, 1, id, ""), 303, "%s", whole_answer.data);
+    cr_assert_eq(get(BOB, 1, id, ""), 303, "%s", raw_response.data);
     return follow("GET", field("location"), fields, slice_str(""));
 }
 
@@ -293,7 +293,7 @@ static void expect_no_copy(const char *id)
     buf_free(&bytes);
 }
 
-Test(s3, a_file_comes_and_goes_by_signed_links)
+Test(s3, files_are_transferred_with_presigned_urls)
 {
     char id[64];
     struct buf bytes = make_bytes(S3_PART_BYTES_MIN + 1000);
@@ -301,10 +301,10 @@ Test(s3, a_file_comes_and_goes_by_signed_links)
     file_new(bytes.len, ",\"name\":\"a \\\"b\\\" \\u00e4.html\",\"mime\":\"text/html\"", id);
     cr_expect_eq(file_put(BOB, 1, id), 404, "he has not announced it");
     cr_expect_eq(file_put(ALICE, 2, id), 405, "this one knows no bucket");
-    cr_assert_eq(file_put(ALICE, 1, id), 200, "%s", whole_answer.data);
+    cr_assert_eq(file_put(ALICE, 1, id), 200, "%s", raw_response.data);
     json_t *first = answered();
     cr_expect_eq(part_put(first, 1, &bytes, 1, ""), 403, "the link is for so many bytes");
-    cr_expect_eq(part_put(first, 1, &bytes, 0, ""), 200, "%s", whole_answer.data);
+    cr_expect_eq(part_put(first, 1, &bytes, 0, ""), 200, "%s", raw_response.data);
 
     restart_front(&cluster, 2, options);
     store_kill();
@@ -321,7 +321,7 @@ Test(s3, a_file_comes_and_goes_by_signed_links)
 
     send_file(id, 1);
     cr_expect_eq(get(CAROL, 1, id, ""), 404);
-    cr_assert_eq(read_by_link(id, ""), 200, "%s", whole_answer.data);
+    cr_assert_eq(read_by_link(id, ""), 200, "%s", raw_response.data);
     cr_expect(slice_equal(body, buf_bytes(&bytes)));
     cr_expect_str_eq(field("Content-Type"), "application/octet-stream", "no browser runs it");
     cr_expect_str_eq(field("Content-Disposition"),
@@ -333,7 +333,7 @@ Test(s3, a_file_comes_and_goes_by_signed_links)
     cr_expect_eq(store_count(OBJECTS), 1);
     expect_no_copy(id);
     cr_assert_eq(post(ALICE, "send", "{\"c\":\"" CHAT "\",\"n\":2,\"k\":\"del\",\"re\":1}"), 200);
-    look_in(HOUR_MS, id);
+    run_gc_after(HOUR_MS, id);
     await_no_objects();
     json_decref(first);
     buf_free(&bytes);
@@ -341,15 +341,15 @@ Test(s3, a_file_comes_and_goes_by_signed_links)
 
 #define ZEROES "0000000000000000000000000000000000000000000000000000000000000000"
 
-Test(s3, what_is_wrong_or_never_ends_leaves_nothing)
+Test(s3, corrupt_and_abandoned_uploads_are_cleaned_up)
 {
-    char endless[64], wrong[64];
+    char abandoned[64], wrong[64];
     struct buf bytes = make_bytes(1000);
     restart_front(&cluster, 1, options);
-    file_new(bytes.len, "", endless);
-    cr_assert_eq(file_put(ALICE, 1, endless), 200);
+    file_new(bytes.len, "", abandoned);
+    cr_assert_eq(file_put(ALICE, 1, abandoned), 200);
     json_t *left = answered();
-    look_in((int64_t)25 * HOUR_MS, endless);
+    run_gc_after((int64_t)25 * HOUR_MS, abandoned);
 
     file_new(bytes.len, ",\"sha256\":\"" ZEROES "\"", wrong);
     cr_assert_eq(file_put(ALICE, 1, wrong), 200);
@@ -439,7 +439,7 @@ static bool cluster_has(const char *id)
     return (record.flags & RECORD_ERASED) == 0;
 }
 
-Test(s3, what_lies_in_the_cluster_moves_into_the_bucket)
+Test(s3, files_in_the_cluster_migrate_to_the_bucket)
 {
     char id[64];
     struct buf bytes = make_bytes(S3_PART_BYTES_MIN + 70000);

@@ -84,7 +84,7 @@ static const char *last_text(void)
     return text;
 }
 
-#define NO_MORE " "
+#define NO_EXTRA_FIELDS " "
 #define EXPECT(result, who, op, ...)                                \
     do {                                                            \
         start(who, op, __VA_ARGS__);                                \
@@ -106,7 +106,7 @@ static long long number(const char *name)
 
 static long long roster(void)
 {
-    EXPECT("ok", &alice, "chat.members", NO_MORE);
+    EXPECT("ok", &alice, "chat.members", NO_EXTRA_FIELDS);
     return number("roster");
 }
 
@@ -126,7 +126,7 @@ static void make_group(const char *fields)
 static void make_encrypted(const char *fields)
 {
     make_group(fields);
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
 }
 
 /* Expect a message with the roster version `*known` to be refused as outdated, then update `*known`
@@ -178,23 +178,23 @@ static void fence(const char *user)
 static void a_direct_chat_is_created_encrypted(void)
 {
     use_chat("d/alice/dave");
-    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT_TEXT("'users':['dave']");
-    EXPECT("NOCHAT", &alice, "chat.get", NO_MORE);
+    EXPECT("NOCHAT", &alice, "chat.get", NO_EXTRA_FIELDS);
 
     use_chat("d/alice/bob");
-    EXPECT("NOCHAT", &carol, "chat.encrypt", NO_MORE);
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("NOCHAT", &carol, "chat.encrypt", NO_EXTRA_FIELDS);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     cr_assert(is_listed("alice") && is_listed("bob"));
     /* Bob's front-end has not loaded the chat yet, but must still refuse plaintext. */
     EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
     EXPECT_TEXT("'used':true");
     EXPECT("ENCRYPTED", &bob, "send", "'n':1,'k':'msg','b':{'text':'plain'}");
-    EXPECT("ok", &bob, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &bob, "chat.encrypt", NO_EXTRA_FIELDS);
     cr_assert_eq(number("seq"), 1);
     const char *const OPS[] = {"chat.get", "open", "inbox"};
     for (size_t i = 0; i < ARRAY_COUNT(OPS); i++) {
-        EXPECT("ok", &bob, OPS[i], NO_MORE);
+        EXPECT("ok", &bob, OPS[i], NO_EXTRA_FIELDS);
         EXPECT_TEXT("'encrypted':1");
     }
 
@@ -204,7 +204,7 @@ static void a_direct_chat_is_created_encrypted(void)
     /* A retry with the same `n` gets the same error, even without the condition. */
     EXPECT("HEAD", &alice, "send", "'n':2,'k':'msg','b':{}");
     EXPECT("ok", &carol, "me.block", "'user':'alice'");
-    EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("DENIED", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT("ok", &carol, "me.unblock", "'user':'alice'");
 }
 
@@ -213,9 +213,9 @@ static void the_policy_applies_only_to_turning_it_on(void)
     PARLEY(0, "users can turn on", "org encrypt");
     PARLEY(0, "users cannot", "org encrypt off");
     make_group("'users':['bob']");
-    EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("DENIED", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     use_chat("d/alice/bob");
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
     PARLEY(0, "new direct chats", "org encrypt default");
     PARLEY(0, "other-frontend", "org encrypt default");
@@ -255,9 +255,9 @@ static void only_ciphertext_under_the_current_roster_is_accepted(void)
     /* Pause Bob's front-end, so that it reads his next message before it learns that the chat is
      * encrypted. */
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGSTOP), 0);
-    EXPECT("ok", &alice, "chat.get", NO_MORE);
+    EXPECT("ok", &alice, "chat.get", NO_EXTRA_FIELDS);
     start(&bob, "send", "'n':3,'k':'msg','b':{}");
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGCONT), 0);
     long long head = number("seq");
     /* On a busy machine, SIGSTOP may take effect too late. The message is then accepted, but must
@@ -305,7 +305,7 @@ static void the_server_keeps_no_text(void)
     make_group("'users':['bob']");
     EXPECT("ok", &bob, "send", "'n':1,'k':'msg','b':{'text':'needle'}");
     EXPECT("ok", &bob, "send", "'n':2,'k':'msg','b':{'text':'needle'}");
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     long long known = roster();
     EXPECT("ok", &bob, "send", "'n':3,'k':'msg','b':{'text':'needle','x':'%049000d'},'roster':%lld",
            1, known);
@@ -325,7 +325,7 @@ static void the_server_keeps_no_text(void)
     PARLEY(0, "", "user role carol admin");
     EXPECT("ok", &alice, "report", "'s':3,'text':'forged'");
     EXPECT("ok", &alice, "report", "'s':5,'text':'insult%030000d'", 1);
-    EXPECT("ok", &carol, "reports", NO_MORE);
+    EXPECT("ok", &carol, "reports", NO_EXTRA_FIELDS);
     EXPECT_TEXT("'unverified_text':'insult");
     cr_assert_null(strstr(last_text(), "forged"));
 
@@ -334,7 +334,7 @@ static void the_server_keeps_no_text(void)
     PARLEY(0, "only ciphertext", "chat export Secret %s/export", cluster.dir.path);
 }
 
-static void programs_and_invitations_stay_out(void)
+static void bots_and_invitations_are_refused(void)
 {
     struct browser browser = {.cluster = &cluster};
     char text[128];
@@ -344,10 +344,10 @@ static void programs_and_invitations_stay_out(void)
     char *code = invite(&browser, text);
     EXPECT("ok", &alice, "hook.new", "'name':'Alerts'");
     json_t *hook = json_incref(last);
-    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT_TEXT("webhooks");
     put_identity(&cluster, json_string_value(json_object_get(hook, "u")));
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
 
     struct buf request = {0};
     buf_printf(&request,
@@ -365,7 +365,7 @@ static void programs_and_invitations_stay_out(void)
     }
 
     EXPECT("ENCRYPTED", &alice, "hook.new", "'name':'More'");
-    EXPECT("ENCRYPTED", &alice, "invite.new", NO_MORE);
+    EXPECT("ENCRYPTED", &alice, "invite.new", NO_EXTRA_FIELDS);
     EXPECT("ENCRYPTED", &alice, "command", "'name':'deploy'");
     PARLEY(1, "end-to-end encrypted", "chat post %s hello", chat);
     PARLEY(1, "end-to-end encrypted", "invite --group %s", chat);
@@ -386,7 +386,7 @@ Test(encryption, an_encrypted_chat_takes_only_ciphertext)
     only_ciphertext_under_the_current_roster_is_accepted();
     nothing_is_forwarded_in_or_out();
     the_server_keeps_no_text();
-    programs_and_invitations_stay_out();
+    bots_and_invitations_are_refused();
     a_new_front_end_announces_the_policy();
 }
 
@@ -395,9 +395,9 @@ Test(encryption, an_encrypted_chat_takes_only_ciphertext)
 static void send_through_a_lagging_front_end(void)
 {
     make_group("'users':['bob']");
-    EXPECT("ok", &bob, "open", NO_MORE);
+    EXPECT("ok", &bob, "open", NO_EXTRA_FIELDS);
     if (cluster_is_virtual()) cluster_hold_link(&cluster, 2);
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     start(&bob, "send", "'n':1,'k':'msg','b':{'text':'zanzibar'}");
     if (cluster_is_virtual()) {
         cluster_advance(50);
@@ -413,7 +413,7 @@ Test(encryption, refused_plain_text_reaches_no_disk)
     EXPECT("ok", &bob, "send", "'n':1,'k':'msg','b':{'text':'quokka'}");
     EXPECT("ok", &bob, "file.new", "'size':1,'name':'early.txt'");
     snprintf(upload, sizeof(upload), "%s", json_string_value(json_object_get(last, "id")));
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT("ENCRYPTED", &bob, "file.new", "'size':1,'name':'zanzibar'");
     EXPECT("ENCRYPTED", &bob, "file.get", "'id':'%s','upload':true", upload);
     EXPECT("ok", &bob, "file.new", "'size':1,'name':'encrypted'");
@@ -455,7 +455,7 @@ static void every_change_of_members_rewrites_the_roster(void)
     cr_assert(is_listed("carol"));
     expect_new_roster(&known);
     EXPECT_TEXT("'joined':1},{'u':'carol','role':'member','joined':4,'by':'bob','proof':'signed'}");
-    EXPECT("ok", &carol, "chat.leave", NO_MORE);
+    EXPECT("ok", &carol, "chat.leave", NO_EXTRA_FIELDS);
     expect_new_roster(&known);
     await_dropped("carol", KEY(KEYS_CHAT, slice_str(chat)));
     EXPECT("ok", &alice, "chat.add", "'users':['carol']");
@@ -465,7 +465,7 @@ static void every_change_of_members_rewrites_the_roster(void)
     expect_new_roster(&known);
     EXPECT("ok", &alice, "chat.ban", "'users':['bob']");
     expect_new_roster(&known);
-    EXPECT("ok", &alice, "chat.get", NO_MORE);
+    EXPECT("ok", &alice, "chat.get", NO_EXTRA_FIELDS);
     cr_assert_eq(number("encrypted"), 2);
 }
 
@@ -492,12 +492,12 @@ static void the_repair_job_finishes_a_fence(void)
 
 /* Race chat.encrypt against adding a member or making the group public. In either order, an
  * encrypted group must be private, and must be on each member's list of encrypted chats. */
-static void an_add_races_with_the_switch(void)
+static void an_add_races_with_enabling_encryption(void)
 {
     for (int round = 0; round < ROUNDS; round++) {
         make_group("'users':['bob']");
         EXPECT("ok", &alice, "chat.role", "'users':['bob'],'role':'admin'");
-        start(&alice, "chat.encrypt", NO_MORE);
+        start(&alice, "chat.encrypt", NO_EXTRA_FIELDS);
         /* Vary the delay, so that Bob's request arrives at different steps of Alice's request. */
         poll(NULL, 0, round / 3);
         if (round % 3 == 2)
@@ -518,9 +518,9 @@ static void a_group_has_at_most_256_members(void)
     for (int i = 0; i < 255; i++)
         snprintf(users + strlen(users), 16, ",'u%d'%s", i, i == 254 ? "]" : "");
     make_group(users);
-    EXPECT("QUOTA", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("QUOTA", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT("ok", &alice, "chat.kick", "'users':['bob']");
-    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT_TEXT(" and others");
     make_encrypted("'users':['carol']");
     EXPECT("QUOTA", &alice, "chat.add", "%s", users);
@@ -554,10 +554,10 @@ static void a_group_has_at_most_256_members(void)
 static void an_encrypted_group_is_never_open(void)
 {
     make_group("'settings':{'join':'open'}");
-    EXPECT("DENIED", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("DENIED", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     make_encrypted("'users':['bob']");
     EXPECT("ENCRYPTED", &alice, "chat.set", "'settings':{'join':'open'}");
-    EXPECT("NOCHAT", &carol, "chat.join", NO_MORE);
+    EXPECT("NOCHAT", &carol, "chat.join", NO_EXTRA_FIELDS);
     EXPECT("ok", &alice, "chat.set", "'title':'Secret'");
 }
 
@@ -575,7 +575,7 @@ static void deactivation_and_erasure_are_fenced(void)
     memcpy(group, chat, sizeof(chat));
     long long in_group = roster();
     use_chat("d/alice/bob");
-    EXPECT("ok", &alice, "chat.encrypt", NO_MORE);
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     long long known = roster();
     PARLEY(0, "", "user deactivate bob");
     expect_new_roster(&known);
@@ -612,7 +612,7 @@ Test(encryption, the_roster_follows_members_and_devices)
 {
     every_change_of_members_rewrites_the_roster();
     the_repair_job_finishes_a_fence();
-    an_add_races_with_the_switch();
+    an_add_races_with_enabling_encryption();
     a_group_has_at_most_256_members();
     an_encrypted_group_is_never_open();
     deactivation_and_erasure_are_fenced();

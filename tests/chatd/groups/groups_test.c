@@ -59,7 +59,8 @@ static json_int_t change(struct talker *p, const char *op, const char *fields)
     return seq;
 }
 
-static void cannot(struct talker *p, const char *op, const char *fields, int code, const char *name)
+static void expect_refused(struct talker *p, const char *op, const char *fields, int code,
+                           const char *name)
 {
     char text[400];
     snprintf(text, sizeof(text), "\"c\":\"%s\"%s%s", group, fields[0] == '\0' ? "" : ",", fields);
@@ -110,7 +111,7 @@ static size_t count_of(struct talker *p, const char *op, const char *list, const
 
 /* ---- bans ---- */
 
-Test(groups, who_is_banned_stays_out_until_that_ends)
+Test(groups, a_banned_user_stays_out_until_unbanned)
 {
     bool there;
     make_group("\"users\":[\"bob\",\"carol\"]");
@@ -123,8 +124,8 @@ Test(groups, who_is_banned_stays_out_until_that_ends)
     cr_expect_str_eq(json_string_value(json_object_get(json_object_get(closed, "closed"), "why")),
                      "gone");
     json_decref(closed);
-    cannot(&bob, "hist", "", 404, "NOCHAT");
-    cannot(&alice, "chat.add", "\"users\":[\"dave\",\"bob\"]", 403, "DENIED");
+    expect_refused(&bob, "hist", "", 404, "NOCHAT");
+    expect_refused(&alice, "chat.add", "\"users\":[\"dave\",\"bob\"]", 403, "DENIED");
     cr_expect_eq(count_of(&alice, "chat.members", "members", "dave", &there), 2);
     cr_expect_eq(count_of(&alice, "chat.bans", "users", "bob", &there), 1);
     cr_expect(there);
@@ -139,7 +140,7 @@ Test(groups, who_is_banned_stays_out_until_that_ends)
 }
 
 /* Banning a non-member neither notifies them nor gives them any access. */
-Test(groups, a_stranger_who_is_banned_does_not_learn_of_it)
+Test(groups, a_banned_non_member_is_not_notified)
 {
     json_t *before = ask(&carol, "inbox", "\"iv\":\"2.0\"");
     char iv[1024], text[1100];
@@ -149,8 +150,8 @@ Test(groups, a_stranger_who_is_banned_does_not_learn_of_it)
     make_group("\"title\":\"Open\",\"settings\":{\"join\":\"open\"}");
     (void)change(&alice, "chat.ban", "\"users\":[\"carol\"]");
     (void)change(&alice, "chat.kick", "\"users\":[\"carol\"]");
-    cannot(&carol, "chat.join", "", 404, "NOCHAT");
-    cannot(&carol, "chat.leave", "", 404, "NOCHAT");
+    expect_refused(&carol, "chat.join", "", 404, "NOCHAT");
+    expect_refused(&carol, "chat.leave", "", 404, "NOCHAT");
     snprintf(text, sizeof(text), "\"iv\":\"%s\"", iv);
     json_t *after = ask(&carol, "inbox", text);
     cr_expect_eq(json_array_size(json_object_get(json_object_get(after, "ok"), "gone")), 0);
@@ -159,7 +160,7 @@ Test(groups, a_stranger_who_is_banned_does_not_learn_of_it)
 
 /* These settings keys had no meaning in the first release, so applications may have stored their
  * own values under them. Such values must be kept, and must have no effect. */
-Test(groups, what_programs_kept_in_settings_before_works_and_means_nothing)
+Test(groups, legacy_application_settings_are_kept_and_ignored)
 {
     static const char OWN[] = "{\"join\":\"by mail\",\"send\":[\"email\"],\"pace\":-1}";
     char fields[200];
@@ -178,11 +179,11 @@ Test(groups, what_programs_kept_in_settings_before_works_and_means_nothing)
     cr_expect(json_equal(json_object_get(json_object_get(got, "ok"), "settings"), own));
     json_decref(got);
     json_decref(own);
-    cannot(&carol, "chat.join", "", 404, "NOCHAT");
+    expect_refused(&carol, "chat.join", "", 404, "NOCHAT");
 }
 
 /* One front-end adds a user while the other bans them. A banned user must never be a member. */
-Test(groups, a_ban_holds_against_whoever_adds_at_the_same_moment)
+Test(groups, a_ban_wins_over_a_concurrent_add)
 {
     enum { ROUNDS = 60 };
     struct talker other;
@@ -231,30 +232,30 @@ static void take_over_at_once(void)
 
 Test(groups, an_admin_takes_over_when_the_owner_is_gone)
 {
-    static void (*const GOES[])(void) = {erase_owner, deactivate_owner};
-    for (size_t i = 0; i < ARRAY_COUNT(GOES); i++) {
+    static void (*const REMOVALS[])(void) = {erase_owner, deactivate_owner};
+    for (size_t i = 0; i < ARRAY_COUNT(REMOVALS); i++) {
         make_group("\"users\":[\"bob\",\"carol\"]");
         (void)change(&alice, "chat.role", "\"users\":[\"bob\",\"carol\"],\"role\":\"admin\"");
-        cannot(&bob, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
-        GOES[i]();
+        expect_refused(&bob, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
+        REMOVALS[i]();
         take_over_at_once();
     }
 }
 
 /* An administrator can appoint an owner only if the previous owner was erased or deactivated. The
  * new owner must be a member. */
-Test(groups, an_administrator_of_the_organisation_names_an_owner_for_one_that_is_gone)
+Test(groups, an_administrator_replaces_a_deactivated_owner)
 {
     char *out = NULL;
     cr_assert_eq(cluster_parley(&cluster, &out, "user role carol admin"), 0, "%s", out);
     free(out);
     make_group("\"users\":[\"bob\"]");
-    cannot(&carol, "chat.owner", "\"user\":\"bob\"", 404, "NOCHAT");
+    expect_refused(&carol, "chat.owner", "\"user\":\"bob\"", 404, "NOCHAT");
     deactivate_owner();
-    cannot(&bob, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
-    cannot(&carol, "chat.owner", "\"user\":\"carol\"", 422, "FIELD");
+    expect_refused(&bob, "chat.owner", "\"user\":\"bob\"", 403, "DENIED");
+    expect_refused(&carol, "chat.owner", "\"user\":\"carol\"", 422, "FIELD");
     json_int_t seq = change(&carol, "chat.owner", "\"user\":\"bob\"");
-    cannot(&carol, "chat.owner", "\"user\":\"bob\"", 404, "NOCHAT");
+    expect_refused(&carol, "chat.owner", "\"user\":\"bob\"", 404, "NOCHAT");
     cr_expect_eq(change(&bob, "chat.owner", "\"user\":\"bob\""), seq, "twice is once");
     (void)change(&bob, "chat.kick", "\"users\":[\"alice\"]");
     cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what chat.owner"), 0, "%s", out);
@@ -271,7 +272,7 @@ Test(groups, an_administrator_of_the_organisation_names_an_owner_for_one_that_is
 
 /* Pause Bob's front-end while he loses the right to write, so that it sees his message before it
  * learns of the change. */
-static void say_too_late(const char *op, const char *fields, int n)
+static void send_while_losing_access(const char *op, const char *fields, int n)
 {
     char begun[160], rest[32];
     pid_t front = cluster_pid(&cluster, "chatd", 2);
@@ -289,7 +290,7 @@ static void say_too_late(const char *op, const char *fields, int n)
     json_decref(tree);
 }
 
-Test(groups, who_may_not_write_any_more_does_not)
+Test(groups, losing_write_access_takes_effect_immediately)
 {
     enum { TURNS = 5 };
     make_group("\"users\":[\"bob\"]");
@@ -297,9 +298,9 @@ Test(groups, who_may_not_write_any_more_does_not)
         char text[100];
         snprintf(text, sizeof(text), "\"n\":%d,\"k\":\"msg\",\"b\":{}", n);
         (void)change(&bob, "send", text);
-        say_too_late("chat.role", "\"users\":[\"bob\"],\"role\":\"reader\"", n + 1);
+        send_while_losing_access("chat.role", "\"users\":[\"bob\"],\"role\":\"reader\"", n + 1);
         (void)change(&alice, "chat.role", "\"users\":[\"bob\"],\"role\":\"member\"");
-        say_too_late("chat.set", "\"settings\":{\"send\":\"admins\"}", n + 2);
+        send_while_losing_access("chat.set", "\"settings\":{\"send\":\"admins\"}", n + 2);
         (void)change(&alice, "chat.role", "\"users\":[\"bob\"],\"role\":\"admin\"");
         snprintf(text, sizeof(text), "\"n\":%d,\"k\":\"msg\",\"b\":{}", n + 3);
         (void)change(&bob, "send", text);
@@ -350,7 +351,7 @@ Test(groups, an_open_group_is_found_by_its_title_and_joined)
     cr_expect_eq(find(&bob, "cafe bern", title), 0);
     cr_expect_eq(find(&bob, "...", title), 0);
     cr_expect_eq(find(&bob, "", title), 1, "all of them");
-    cannot(&bob, "hist", "", 404, "NOCHAT");
+    expect_refused(&bob, "hist", "", 404, "NOCHAT");
     json_int_t seq = change(&bob, "chat.join", "");
     cr_expect_eq(change(&bob, "chat.join", ""), seq, "twice is once");
     (void)change(&bob, "hist", "");
@@ -360,14 +361,14 @@ Test(groups, an_open_group_is_found_by_its_title_and_joined)
     cr_expect_eq(find(&bob, "te", title), 1);
     (void)change(&alice, "chat.set", "\"settings\":{\"join\":\"added\"}");
     cr_expect_eq(find(&bob, "te", title), 0);
-    cannot(&carol, "chat.join", "", 404, "NOCHAT");
+    expect_refused(&carol, "chat.join", "", 404, "NOCHAT");
     (void)change(&alice, "chat.set", "\"settings\":{\"join\":\"open\"}");
     (void)change(&carol, "chat.join", "");
 }
 
 /* Paging through the results lists each group once, in title order, even though every title
  * contains the search word twice. */
-Test(groups, what_is_found_comes_in_pages)
+Test(groups, search_results_are_paginated)
 {
     enum { GROUPS = 25, PAGE = 4 };
     char text[300], next[300] = "", last[64] = "";
@@ -436,7 +437,7 @@ static void expect_row(struct talker *p, const char *name, json_t *want)
     json_decref(want);
 }
 
-Test(groups, what_a_chat_is_for_oneself_is_so_on_all_devices)
+Test(groups, chat_preferences_sync_across_devices)
 {
     struct talker laptop;
     char text[100];
@@ -467,9 +468,9 @@ Test(groups, what_a_chat_is_for_oneself_is_so_on_all_devices)
     json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "chats"), 0);
     cr_expect(json_is_false(json_object_get(row, "pin")), "it is Bob's alone");
     json_decref(tree);
-    cannot(&carol, "chat.mine", "\"mute\":true", 404, "NOCHAT");
-    cannot(&bob, "chat.mine", "\"mute\":\"soon\"", 422, "FIELD");
-    cannot(&bob, "chat.mine", "", 422, "FIELD");
+    expect_refused(&carol, "chat.mine", "\"mute\":true", 404, "NOCHAT");
+    expect_refused(&bob, "chat.mine", "\"mute\":\"soon\"", 422, "FIELD");
+    expect_refused(&bob, "chat.mine", "", 422, "FIELD");
     ws_close(&laptop.ws);
 }
 
@@ -551,7 +552,7 @@ Test(groups, the_repair_job_completes_a_deletion)
                                    .records_count = 1});
     buf_free(&payload);
     json_decref(hear(&bob, "closed"));
-    cannot(&alice, "hist", "", 404, "NOCHAT");
+    expect_refused(&alice, "hist", "", 404, "NOCHAT");
 }
 
 /* Version 0.2 accepted any key in the settings, so an old "preview" key must not grant access. */
@@ -564,5 +565,5 @@ Test(groups, settings_from_before_the_upgrade_allow_no_preview)
             .key = slice_str(CHAT_SETTINGS),
             .value = slice_str("{\"join\":\"open\",\"history\":\"all\",\"preview\":\"open\"}")});
     change(&alice, "chat.set", "\"title\":\"Older\"");
-    cannot(&bob, "hist", "\"fold\":true,\"preview\":true", 404, "NOCHAT");
+    expect_refused(&bob, "hist", "\"fold\":true,\"preview\":true", 404, "NOCHAT");
 }

@@ -19,7 +19,7 @@ static struct cluster cluster; /* Each test runs in its own process. */
 /* `phone` is Alice's second connection, to the other front-end. */
 static struct talker alice, phone, bob, carol;
 static json_t *reply; /* The answer to the last request. */
-static int asked = 100;
+static int last_request_id = 100;
 
 static void set_up(void)
 {
@@ -57,9 +57,9 @@ static int PRINTF_LIKE(3, 4) begin(struct talker *who, const char *op, const cha
     va_start(args, format);
     cr_assert_lt(vsnprintf(fields, sizeof(fields), format, args), LINE_BYTES);
     va_end(args);
-    snprintf(line, sizeof(line), "{'i':%d,'%s':{%s}}", ++asked, op, fields);
+    snprintf(line, sizeof(line), "{'i':%d,'%s':{%s}}", ++last_request_id, op, fields);
     ws_send(&who->ws, requote(line));
-    return asked;
+    return last_request_id;
 }
 
 /* Return the value at a dotted path in the last reply, such as "ok.users.bob" or "ok.devices.0". */
@@ -250,7 +250,7 @@ static void expect_contents(const char *device, int from, const char *expected)
 
 /* Overwrite Bob's usage counters in Alice's key queue: he has queued `records` records, and his
  * rate limit timestamp is `ahead_ms` in the future. */
-static void set_share(uint64_t records, int64_t ahead_ms)
+static void set_sender_usage(uint64_t records, int64_t ahead_ms)
 {
     struct buf share = {0};
     buf_varint(&share, 1);
@@ -299,11 +299,11 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
 
     /* A timestamp this far ahead can only come from a front-end with a fast clock, so it must not
      * block Bob. */
-    set_share(0, 200000);
+    set_sender_usage(0, 200000);
     OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 6, 9);
-    set_share(0, 145000);
+    set_sender_usage(0, 145000);
     EXPECT("RATE", &bob, "keys.send", SEND "{'alice':{'*':{'n':0}}}", "A", 7, 4);
-    set_share(20000, 0);
+    set_sender_usage(20000, 0);
     OK(&bob, "keys.send", SEND "{'alice':{'*':{'n':0}},'carol':{'A':{'n':10}}}", "A", 7, 4);
     IS("ok.full", "['alice']");
     OK(&carol, "keys.receive", "'device':'A','from':0");
@@ -323,10 +323,10 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     expect_contents("Y", 0, "[5]");
     /* The sender's limit is doubled until the retired dehydrated device is removed and the queue is
      * trimmed. */
-    set_share(40000, 0);
+    set_sender_usage(40000, 0);
     OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 8, 5);
     IS("ok.full", "['alice']");
-    set_share(39999, 0);
+    set_sender_usage(39999, 0);
     OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 8, 5);
     IS("ok.full", "[]");
 
@@ -473,7 +473,7 @@ Test(keys, a_new_identity_replaces_all_of_the_old_one)
 static void zoe_logs_in(struct browser *browser, struct talker *zoe, const char *device)
 {
     cr_assert_eq(login(browser, 2, "zoe", "correct horse"), 200);
-    cr_assert_eq(come(browser, zoe, browser->cookie, 2), 0);
+    cr_assert_eq(browser_connect(browser, zoe, browser->cookie, 2), 0);
     add_device(zoe, device);
 }
 
@@ -574,7 +574,7 @@ Test(keys, a_user_who_is_logged_out_gets_no_new_keys_but_keeps_the_old)
     cr_assert_eq(join(&browser, code, "Zoe", ",\"login\":\"zoe\",\"password\":\"correct horse\""),
                  200);
     snprintf(user, sizeof(user), "%s", said(&browser, "user"));
-    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    cr_assert_eq(browser_connect(&browser, &zoe, browser.cookie, 1), 0);
     enroll(&zoe, "Z");
     enroll(&bob, "B");
     encrypted_group(&bob, user, chat);
@@ -602,7 +602,7 @@ Test(keys, an_identity_is_abandoned_by_a_logout_but_not_by_an_expired_login)
                  200);
     free(code);
     snprintf(user, sizeof(user), "%s", said(&browser, "user"));
-    cr_assert_eq(come(&browser, &other, browser.cookie, 1), 0);
+    cr_assert_eq(browser_connect(&browser, &other, browser.cookie, 1), 0);
     zoe_logs_in(&browser, &zoe, "A");
     enroll(&zoe, "Z");
     enroll(&alice, "M");
@@ -627,7 +627,7 @@ static void zoe_enrolls(struct browser *browser, struct talker *zoe, char user[I
                  200);
     free(code);
     snprintf(user, ID_BYTES_MAX + 1, "%s", said(browser, "user"));
-    cr_assert_eq(come(browser, zoe, browser->cookie, 1), 0);
+    cr_assert_eq(browser_connect(browser, zoe, browser->cookie, 1), 0);
     enroll(zoe, "Z");
 }
 
@@ -636,7 +636,7 @@ static void zoe_stays_locked(struct browser *browser, struct talker *zoe, const 
 {
     ws_close(&zoe->ws);
     cr_assert_eq(login(browser, 1, "zoe", "correct horse"), 200);
-    cr_assert_eq(come(browser, zoe, browser->cookie, 1), 0);
+    cr_assert_eq(browser_connect(browser, zoe, browser->cookie, 1), 0);
     /* Wait for the clock to pass the identity's creation time. A device added in the same
      * millisecond could be taken for the one that created the identity. */
     for (int tries = 0;; tries++) {
@@ -671,7 +671,7 @@ Test(keys, the_end_of_a_locked_device_does_not_decide_whether_an_identity_is_aba
 
 /* Adding a recovery key requires reauthentication. Otherwise an attacker with a stolen session
  * could make the user believe that they have a recovery key. */
-Test(keys, an_old_login_cannot_add_a_first_recovery_key_without_proof)
+Test(keys, an_old_login_must_reauthenticate_to_add_a_recovery_key)
 {
     struct browser browser = {.cluster = &cluster};
     struct talker zoe;
@@ -693,7 +693,7 @@ Test(keys, a_device_ends_with_its_login)
     cr_assert_eq(join(&browser, code, "Zoe", ",\"login\":\"zoe\",\"password\":\"correct horse\""),
                  200);
     snprintf(user, sizeof(user), "%s", said(&browser, "user"));
-    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    cr_assert_eq(browser_connect(&browser, &zoe, browser.cookie, 1), 0);
     char *cookie = mem_string(slice_str(browser.cookie));
     enroll(&zoe, "Z");
     enroll(&alice, "M");
@@ -836,7 +836,7 @@ static void check_query_pages(void)
     buf_free(&users);
 }
 
-Test(keys, only_users_who_may_meet_reach_each_other)
+Test(keys, only_permitted_users_can_exchange_keys)
 {
     char chat[64];
     enroll(&alice, "M");

@@ -13,12 +13,12 @@ enum {
     HALF_BYTES = 32,
     MODULUS_BYTES_MAX = 512,
     HAS_KEY = 0x40,
-    HAS_MORE = 0x80
+    HAS_EXTENSIONS = 0x80
 };
 
-static void encode(struct slice bytes, char *out, size_t room)
+static void encode(struct slice bytes, char *out, size_t capacity)
 {
-    cr_assert_lt(bytes.len * 4 / 3 + 4, room);
+    cr_assert_lt(bytes.len * 4 / 3 + 4, capacity);
     EVP_EncodeBlock((unsigned char *)out, bytes.data, (int)bytes.len);
     for (char *at = out; *at != '\0'; at++) {
         if (*at == '+') *at = '-';
@@ -61,7 +61,7 @@ void authenticator_close(struct authenticator *a)
 static void put_modulus(const struct authenticator *a, struct buf *data)
 {
     static const uint8_t N[] = {0xa4, 1, 3, 3, 0x39, 1, 0, 0x20, 0x59}, E[] = {0x21, 0x43, 1, 0, 1};
-    static const char MORE[] =
+    static const char EXTENSIONS[] =
         "\xa1\x6b"
         "credProtect\x02";
     BIGNUM *n = NULL;
@@ -71,7 +71,7 @@ static void put_modulus(const struct authenticator *a, struct buf *data)
     buf_u8(data, (uint8_t)BN_num_bytes(n));
     BN_bn2bin(n, buf_grow(data, (size_t)BN_num_bytes(n)));
     buf_put(data, E, sizeof(E));
-    buf_put(data, MORE, strlen(MORE));
+    buf_put(data, EXTENSIONS, strlen(EXTENSIONS));
     BN_free(n);
 }
 
@@ -99,8 +99,8 @@ static bool is_rsa(const struct authenticator *a)
 /* Append a zero AAGUID, the credential id and the COSE key (WebAuthn, section 6.5.1). */
 static void put_key(const struct authenticator *a, struct buf *data)
 {
-    static const uint8_t NOBODY[16] = {0};
-    buf_put(data, NOBODY, sizeof(NOBODY));
+    static const uint8_t ZERO_AAGUID[16] = {0};
+    buf_put(data, ZERO_AAGUID, sizeof(ZERO_AAGUID));
     buf_u8(data, 0);
     buf_u8(data, (uint8_t)strlen(a->id_bytes));
     buf_put(data, a->id_bytes, strlen(a->id_bytes));
@@ -111,7 +111,7 @@ static void put_key(const struct authenticator *a, struct buf *data)
 }
 
 static void sign(const struct authenticator *a, struct slice data, const uint8_t *hash, char *out,
-                 size_t room)
+                 size_t capacity)
 {
     uint8_t signature[MODULUS_BYTES_MAX];
     size_t len = sizeof(signature);
@@ -121,11 +121,11 @@ static void sign(const struct authenticator *a, struct slice data, const uint8_t
     cr_assert_eq(EVP_DigestSignUpdate(run, hash, SHA256_DIGEST_LENGTH), 1);
     cr_assert_eq(EVP_DigestSignFinal(run, signature, &len), 1);
     EVP_MD_CTX_free(run);
-    encode((struct slice){signature, len}, out, room);
+    encode((struct slice){signature, len}, out, capacity);
 }
 
-void authenticator_speak(const struct authenticator *a, const struct ceremony *ceremony,
-                         struct spoken *out)
+void authenticator_respond(const struct authenticator *a, const struct ceremony *ceremony,
+                           struct authenticator_response *out)
 {
     static const uint8_t COUNT[4] = {0};
     bool new = strcmp(ceremony->type, "webauthn.create") == 0;
@@ -139,7 +139,7 @@ void authenticator_speak(const struct authenticator *a, const struct ceremony *c
     encode(slice_str(client), out->client, sizeof(out->client));
     buf_put(&data, SHA256((const uint8_t *)ceremony->host, strlen(ceremony->host), hash),
             sizeof(hash));
-    buf_u8(&data, ceremony->flags | (new ? HAS_KEY : 0) | (new &&is_rsa(a) ? HAS_MORE : 0));
+    buf_u8(&data, ceremony->flags | (new ? HAS_KEY : 0) | (new &&is_rsa(a) ? HAS_EXTENSIONS : 0));
     buf_put(&data, COUNT, sizeof(COUNT));
     if (new) put_key(a, &data);
     data.len -= ceremony->cut;

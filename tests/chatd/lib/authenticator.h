@@ -32,10 +32,10 @@ struct ceremony {
     size_t cut; /* The number of bytes to remove from the end of the authenticator data. */
 };
 /* The response to send to the server, in base64url. `signature` is empty for a registration. */
-struct spoken {
+struct authenticator_response {
     char client[1024], data[1024], signature[768];
 };
-void authenticator_speak(const struct authenticator *a, const struct ceremony *ceremony,
-                         struct spoken *out);
+void authenticator_respond(const struct authenticator *a, const struct ceremony *ceremony,
+                           struct authenticator_response *out);
 
 #endif /* TESTS_CHATD_LIB_AUTHENTICATOR_H_ */

@@ -99,7 +99,7 @@ int login(struct browser *b, unsigned front, const char *name, const char *passw
     return post(b, front, "login", body);
 }
 
-int come(struct browser *b, struct talker *p, const char *cookie, unsigned front)
+int browser_connect(struct browser *b, struct talker *p, const char *cookie, unsigned front)
 {
     char headers[512];
     snprintf(headers, sizeof(headers),

@@ -36,6 +36,6 @@ int join(struct browser *b, const char *code, const char *name, const char *more
 int login(struct browser *b, unsigned front, const char *name, const char *password);
 
 /* Connect with this cookie and send hello without a token. Returns 0, or the close code. */
-int come(struct browser *b, struct talker *p, const char *cookie, unsigned front);
+int browser_connect(struct browser *b, struct talker *p, const char *cookie, unsigned front);
 
 #endif /* TESTS_CHATD_LIB_BROWSER_H_ */

@@ -37,7 +37,7 @@ static void await(int fd, int wait_ms)
 }
 
 /* Whether the whole request has arrived. The buffer is already NUL-terminated. */
-static bool whole(struct receiver *receiver)
+static bool request_complete(struct receiver *receiver)
 {
     const char *text = (const char *)receiver->heard.data;
     char *end = strstr(text, "\r\n\r\n"), *length = strcasestr(text, "\r\ncontent-length:");
@@ -61,7 +61,7 @@ void receiver_take(struct receiver *receiver)
         buf_put(heard, bytes, (size_t)got);
         buf_u8(heard, 0);
         heard->len--;
-    } while (!whole(receiver));
+    } while (!request_complete(receiver));
 }
 
 void receiver_answer(struct receiver *receiver, int status, const char *body)

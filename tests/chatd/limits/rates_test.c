@@ -76,7 +76,7 @@ Test(rates, refused_sends_keep_their_order)
     cr_expect_lt(sent, 20);
 }
 
-Test(rates, a_chat_is_limited_for_its_members_alone)
+Test(rates, only_members_count_toward_a_chat_limit)
 {
     struct talker carol;
     int refused = 0;
@@ -107,7 +107,7 @@ Test(rates, a_chat_is_limited_for_its_members_alone)
     ws_close(&carol.ws);
 }
 
-static int ask_for(const char *address)
+static int request_from(const char *address)
 {
     char text[512];
     snprintf(text, sizeof(text),
@@ -119,27 +119,27 @@ static int ask_for(const char *address)
 
 /* The front-end uses the last address in X-Forwarded-For that is not a trusted proxy. It ignores
  * earlier addresses, because a client can forge them. */
-Test(rates, a_proxy_tells_for_whom_it_asks)
+Test(rates, a_trusted_proxy_supplies_the_client_address)
 {
     int status = 0;
     restart_front(&cluster, 1, "--limit-address 1");
     for (int i = 0; i < 3 * RATE_BURST_S; i++)
-        cr_expect_eq(ask_for("192.0.2.1"), 401,
+        cr_expect_eq(request_from("192.0.2.1"), 401,
                      "nobody here is believed, and this machine is free");
     restart_front(&cluster, 1, "--limit-address 1 --proxy 127.0.0.1");
     for (int i = 0; i < RATE_BURST_S; i++)
-        cr_expect_eq(ask_for("192.0.2.1"), 401);
-    while ((status = ask_for("192.0.2.1")) == 401)
+        cr_expect_eq(request_from("192.0.2.1"), 401);
+    while ((status = request_from("192.0.2.1")) == 401)
         ;
     cr_expect_eq(status, 429);
-    cr_expect_eq(ask_for("192.0.2.2"), 401);
-    cr_expect_eq(ask_for("192.0.2.2, 127.0.0.1"), 401, "another proxy of ours");
-    cr_expect_eq(ask_for("2001:db8::1"), 401);
+    cr_expect_eq(request_from("192.0.2.2"), 401);
+    cr_expect_eq(request_from("192.0.2.2, 127.0.0.1"), 401, "another proxy of ours");
+    cr_expect_eq(request_from("2001:db8::1"), 401);
 }
 
 /* Each worker has its own counter, so more than RATE_MAILS_PER_MIN requests may succeed. No account
  * has this email address, so no email is sent. */
-Test(rates, an_address_asks_for_some_mails_a_minute)
+Test(rates, email_requests_are_limited_per_address)
 {
     static const char TEXT[] =
         "POST /v1/forgot HTTP/1.1\r\nHost: x\r\nConnection: close\r\nX-Forwarded-For: "
@@ -208,7 +208,7 @@ Test(rates, members_of_a_slow_group_write_one_message_at_a_time)
 
 /* ---- an overloaded front-end ---- */
 
-static bool put_off(void)
+static bool has_deferred_updates(void)
 {
     struct buf page = {0};
     cr_assert_eq(http_get((uint16_t)(cluster.port + 1101), "/metrics", &page), 200);
@@ -222,7 +222,7 @@ static bool put_off(void)
 
 /* Pausing the front-end makes its event loop lag as if it were overloaded, so it defers some
  * updates. Those updates must still arrive. */
-Test(rates, news_that_was_put_off_is_told)
+Test(rates, deferred_updates_are_delivered)
 {
     struct talker carol;
     connect_as(&alice, &cluster, "alice", "d1", 1);
@@ -234,7 +234,7 @@ Test(rates, news_that_was_put_off_is_told)
         "\n{\"i\":4,\"pres.watch\":{\"c\":\"d/alice/bob\",\"users\":[\"bob\"]}}");
     expect_ok(&alice, 4);
     pid_t front = cluster_pid(&cluster, "chatd", 1);
-    for (int n = 2; !put_off(); n++) {
+    for (int n = 2; !has_deferred_updates(); n++) {
         cr_assert_lt(n, 30, "nothing was ever put off");
         cr_assert_eq(kill(front, SIGSTOP), 0);
         say(&bob, SEND "\n{\"i\":1000,\"mark\":{\"c\":\"d/alice/bob\",\"read\":%d}}", n,
@@ -242,7 +242,7 @@ Test(rates, news_that_was_put_off_is_told)
         expect_ok(&bob, 1000);
         connect_as(&carol, &cluster, "bob", "d2", 2); /* A second connection comes and goes. */
         ws_close(&carol.ws);
-        poll(NULL, 0, 2 * LATE_INBOX); /* Stay paused for longer than the lag threshold. */
+        poll(NULL, 0, 2 * LAG_INBOX_MS); /* Stay paused for longer than the lag threshold. */
         cr_assert_eq(kill(front, SIGCONT), 0);
         json_t *ev = hear(&alice, "ev");
         cr_expect_eq(member(ev, "ev", "s"), n);

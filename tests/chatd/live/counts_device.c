@@ -23,7 +23,7 @@ static json_int_t number(const json_t *row, const char *key)
     return json_integer_value(json_object_get(row, key));
 }
 
-static bool holds(const json_t *row, const char *key)
+static bool is_true(const json_t *row, const char *key)
 {
     return json_is_true(json_object_get(row, key));
 }
@@ -44,7 +44,7 @@ static void note_json(struct device *device, const char *what, const json_t *jso
 }
 
 /* Merge an inbox row into the list, unless the stored row has a larger head. */
-static void row_take(struct device *device, const json_t *from)
+static void merge_row(struct device *device, const json_t *from)
 {
     struct model_row *row = row_of(device, json_string_value(json_object_get(from, "c")));
     note_json(device, "lists", from);
@@ -56,20 +56,20 @@ static void row_take(struct device *device, const json_t *from)
         .ment = number(from, "ment"),
         .recv = number(from, "recv"),
         .read = number(from, "read"),
-        .mute = holds(from, "mute"),
-        .pin = holds(from, "pin"),
-        .hide = holds(from, "hide"),
-        .unseen = holds(from, "unseen"),
+        .mute = is_true(from, "mute"),
+        .pin = is_true(from, "pin"),
+        .hide = is_true(from, "hide"),
+        .unseen = is_true(from, "unseen"),
     };
 }
 
-static void list_take(struct device *device, const json_t *list)
+static void merge_list(struct device *device, const json_t *list)
 {
     const json_t *one;
     size_t i;
     json_array_foreach(json_object_get(list, "gone"), i, one) row_of(device, json_string_value(one))
         ->listed = false;
-    json_array_foreach(json_object_get(list, "chats"), i, one) row_take(device, one);
+    json_array_foreach(json_object_get(list, "chats"), i, one) merge_row(device, one);
     const char *iv = json_string_value(json_object_get(list, "iv"));
     cr_assert_not_null(iv);
     free(device->iv);
@@ -78,12 +78,12 @@ static void list_take(struct device *device, const json_t *list)
 
 /* ---- requests ---- */
 
-static void asked_send(struct device *device, const struct device_asked *asked)
+static void request_send(struct device *device, const struct device_request *asked)
 {
     chat_send(&device->ws, "{\"i\":%lld,%s", (long long)asked->i, asked->text);
 }
 
-void device_ask(struct device *device, struct device_asked asked, const char *format, ...)
+void device_ask(struct device *device, struct device_request asked, const char *format, ...)
 {
     char text[TEXT_BYTES];
     va_list list;
@@ -95,7 +95,7 @@ void device_ask(struct device *device, struct device_asked asked, const char *fo
     asked.text = mem_string(slice_str(text));
     device->asked[device->asked_count++] = asked;
     note(device, "asks", text);
-    asked_send(device, &asked);
+    request_send(device, &asked);
 }
 
 /* Handle a response. A request with a temporary error is resent after a delay. */
@@ -106,10 +106,10 @@ static void answered(struct device *device, const json_t *tree)
     while (place < device->asked_count && device->asked[place].i != number(tree, "i"))
         place++;
     cr_assert_lt(place, device->asked_count);
-    struct device_asked asked = device->asked[place];
-    if (holds(err, "retry")) {
+    struct device_request asked = device->asked[place];
+    if (is_true(err, "retry")) {
         cluster_advance(AGAIN_MS);
-        asked_send(device, &asked);
+        request_send(device, &asked);
         return;
     }
     device->asked[place] = device->asked[--device->asked_count];
@@ -118,10 +118,10 @@ static void answered(struct device *device, const json_t *tree)
     free(asked.text);
 }
 
-static void hear_object(struct device *device, const json_t *tree)
+static void handle_object(struct device *device, const json_t *tree)
 {
     if (json_object_get(tree, "i") != NULL) answered(device, tree);
-    if (json_object_get(tree, "inbox") != NULL) list_take(device, json_object_get(tree, "inbox"));
+    if (json_object_get(tree, "inbox") != NULL) merge_list(device, json_object_get(tree, "inbox"));
 }
 
 bool device_receive(struct device *device, int wait_ms)
@@ -131,11 +131,11 @@ bool device_receive(struct device *device, int wait_ms)
     if (objects == NULL) { /* The front-end was killed, so reconnect. */
         device_leave(device);
         device_connect(device);
-        device->returned = true;
+        device->reconnected = true;
         return true;
     }
     for (size_t i = 0; i < json_array_size(objects); i++)
-        hear_object(device, json_array_get(objects, i));
+        handle_object(device, json_array_get(objects, i));
     json_decref(objects);
     return true;
 }
@@ -145,8 +145,8 @@ void device_settle(struct device *device)
     while (device->asked_count > 0)
         cr_assert(device_receive(device, WS_WAIT_MS), "%s waits for the answer to %s", device->user,
                   device->asked[0].text);
-    if (!device->returned) return;
-    device->returned = false;
+    if (!device->reconnected) return;
+    device->reconnected = false;
     device_list(device, PAGE);
 }
 
@@ -163,12 +163,12 @@ void device_connect(struct device *device)
     }
     if (device->iv != NULL) snprintf(iv, sizeof(iv), ",\"iv\":\"%s\"", device->iv);
     note(device, "connects", iv);
-    struct device_asked hello = {.i = ++device->i};
+    struct device_request hello = {.i = ++device->i};
     chat_hello(&device->ws, hello.i, device->token, device->name, iv);
     hello.text = mem_string(slice_str("hello"));
     device->asked[device->asked_count++] = hello;
     for (unsigned i = 0; i + 1 < device->asked_count; i++)
-        asked_send(device, &device->asked[i]);
+        request_send(device, &device->asked[i]);
 }
 
 void device_leave(struct device *device)
@@ -189,12 +189,12 @@ void device_forget(struct device *device)
     device->iv = NULL;
 }
 
-static void listed(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void listed(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     (void)asked;
     cr_assert_not_null(ok);
-    list_take(device, ok);
-    device->more = holds(ok, "more");
+    merge_list(device, ok);
+    device->more = is_true(ok, "more");
     device->before = number(ok, "before");
 }
 
@@ -208,7 +208,7 @@ void device_list(struct device *device, int limit)
             snprintf(from, sizeof(from), ",\"before\":%lld", (long long)device->before);
         else if (changes)
             snprintf(from, sizeof(from), ",\"iv\":\"%s\"", device->iv);
-        device_ask(device, (struct device_asked){.done = listed}, "\"inbox\":{\"limit\":%d%s}}",
+        device_ask(device, (struct device_request){.done = listed}, "\"inbox\":{\"limit\":%d%s}}",
                    limit, from);
         device_settle(device);
     } while (device->more);

@@ -16,11 +16,11 @@ enum { DEVICE_CHATS = 10, DEVICE_ASKED_MAX = 32 };
 struct device;
 
 /* A pending request. */
-struct device_asked {
+struct device_request {
     json_int_t i;
     char *text; /* The JSON after the "i" member. */
     /* Called once, with the response's `ok` member, or NULL if the request was refused. */
-    void (*done)(struct device *device, const struct device_asked *asked, const json_t *ok);
+    void (*done)(struct device *device, const struct device_request *asked, const json_t *ok);
     int chat; /* `chat`, `seq` and `value` are context for the callback. */
     json_int_t seq, value;
 };
@@ -34,14 +34,14 @@ struct device {
     unsigned front;
     struct ws ws;
     json_int_t i;
-    struct device_asked asked[DEVICE_ASKED_MAX];
+    struct device_request asked[DEVICE_ASKED_MAX];
     unsigned asked_count;
     struct model_row rows[DEVICE_CHATS]; /* The device's copy of the chat list. */
     char *iv;          /* The inbox cursor from the last response or push, or NULL. */
     json_int_t before; /* The cursor for the next page of the full chat list. */
     bool more;
     /* The device reconnected after its front-end died, and must fetch the chat list again. */
-    bool returned;
+    bool reconnected;
 };
 
 static inline bool device_online(const struct device *device)
@@ -56,7 +56,7 @@ void device_forget(struct device *device); /* Discard the cached chat list. */
 
 /* Send a request without waiting; see device_settle. `format` is the JSON from the operation's name
  * through the closing brace. */
-void device_ask(struct device *device, struct device_asked asked, const char *format, ...)
+void device_ask(struct device *device, struct device_request asked, const char *format, ...)
     PRINTF_LIKE(3, 4);
 /* Read until all requests have completed. */
 void device_settle(struct device *device);

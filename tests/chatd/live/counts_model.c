@@ -46,14 +46,14 @@ static struct model_event *event_at(struct model_chat *chat, json_int_t seq)
 
 /* Update a thread's followers after a reply. The root's author, repliers and mentioned users follow
  * the thread unless they have opted out. In a direct chat, both users follow it. */
-static void said_in_thread(struct model_chat *chat, struct model_event *event)
+static void apply_thread_reply(struct model_chat *chat, struct model_event *event)
 {
     struct model_event *root = event_at(chat, event->thread);
-    uint32_t part = (event->told | bit(root->user) | bit(event->user)) & members_of(chat);
+    uint32_t part = (event->notified | bit(root->user) | bit(event->user)) & members_of(chat);
     if (chat->id[0] == 'd') part = members_of(chat);
     root->following |= part & ~root->asked;
     root->asked |= part;
-    event->told |= root->following;
+    event->notified |= root->following;
 }
 
 static void joined(struct model_chat *chat, int user)
@@ -64,7 +64,7 @@ static void joined(struct model_chat *chat, int user)
     who->recv = who->read = chat->head;
 }
 
-static void moved(struct model_chat *chat, const json_t *event, bool join)
+static void apply_membership(struct model_chat *chat, const json_t *event, bool join)
 {
     uint32_t users = users_of(json_object_get(json_object_get(event, "b"), "users"), 0);
     for (int user = 0; user < MODEL_USERS; user++) {
@@ -77,7 +77,7 @@ static void moved(struct model_chat *chat, const json_t *event, bool join)
 }
 
 /* A direct chat is created by its first message. */
-static void direct_begins(struct model_chat *chat)
+static void create_direct_chat(struct model_chat *chat)
 {
     chat->users[model_user(chat->id + 2)].member = true;
     chat->users[model_user(strchr(chat->id + 2, '/') + 1)].member = true;
@@ -87,7 +87,7 @@ void model_event(struct model_chat *chat, json_t *event)
 {
     const char *kind = json_string_value(json_object_get(event, "k"));
     CHECK(number(event, "s") == chat->head + 1);
-    if (chat->head == 0 && chat->id[0] == 'd') direct_begins(chat);
+    if (chat->head == 0 && chat->id[0] == 'd') create_direct_chat(chat);
     if (chat->head == chat->capacity) {
         chat->capacity = chat->capacity * 2 + 256;
         chat->events = mem_resize(chat->events, (size_t)chat->capacity * sizeof(*chat->events));
@@ -102,13 +102,14 @@ void model_event(struct model_chat *chat, json_t *event)
     last->counted = last->message && last->thread == 0;
     if (strcmp(kind, "call") == 0) last->counted = number(event, "re") == 0;
     if (last->message) {
-        last->told = users_of(json_object_get(event, "ment"), last->thread == 0 ? ~0U : 0) |
-                     users_of(json_object_get(json_object_get(event, "b"), "mentions"), 0);
-        if (last->thread != 0) said_in_thread(chat, last);
+        last->notified = users_of(json_object_get(event, "ment"), last->thread == 0 ? ~0U : 0) |
+                         users_of(json_object_get(json_object_get(event, "b"), "mentions"), 0);
+        if (last->thread != 0) apply_thread_reply(chat, last);
     }
     if (last->counted) model_mark(chat, last->user, chat->head, chat->head);
-    if (strcmp(kind, "join") == 0) moved(chat, event, true);
-    if (strcmp(kind, "leave") == 0 || strcmp(kind, "kick") == 0) moved(chat, event, false);
+    if (strcmp(kind, "join") == 0) apply_membership(chat, event, true);
+    if (strcmp(kind, "leave") == 0 || strcmp(kind, "kick") == 0)
+        apply_membership(chat, event, false);
 }
 
 void model_mark(struct model_chat *chat, int user, json_int_t recv, json_int_t read)
@@ -145,8 +146,8 @@ struct model_row model_row(const struct model_chat *chat, int user)
         if (event->counted && seq > who->hidden_at) row.hide = false;
         if (seq <= who->read || seq < chat->first || event->user == user) continue;
         row.unread += event->counted;
-        row.ment += (event->told & bit(user)) != 0;
-        if ((event->told & bit(user)) != 0 && seq > who->hidden_at) row.hide = false;
+        row.ment += (event->notified & bit(user)) != 0;
+        if ((event->notified & bit(user)) != 0 && seq > who->hidden_at) row.hide = false;
     }
     if (row.ment > MODEL_MENTIONS_MAX) row.ment = MODEL_MENTIONS_MAX;
     if (row.unread < row.ment) row.unread = row.ment;

@@ -18,7 +18,7 @@ struct model_event {
     bool counted;      /* Counts as unread: a message outside any thread, or the start of a call. */
     bool message;      /* A `msg` event, which other events can refer to. */
     json_int_t thread; /* The thread's root, or 0. */
-    uint32_t told;     /* Mentioned users, and the thread's followers at the time. */
+    uint32_t notified; /* Mentioned users, and the thread's followers at the time. */
     uint32_t following; /* The followers of this message's thread. */
     uint32_t asked;     /* The followers, plus users who have opted out. */
 };

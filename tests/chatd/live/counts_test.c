@@ -20,7 +20,7 @@ enum {
     GROUPS = 4,
     DEVICES_MAX = 3 * MODEL_USERS,
     BURSTS = 30,
-    BURST_DEEDS_MAX = 40,
+    BURST_ACTIONS_MAX = 40,
     QUIET_MS = 20000, /* How long a device's chat list may take to match the model. */
     LINES_MAX = 150,  /* Log lines printed on failure. */
 };
@@ -31,20 +31,20 @@ static uint64_t seed;
 static struct model_chat chats[DEVICE_CHATS];
 static struct device devices[DEVICES_MAX];
 static unsigned devices_count;
-static struct buf said; /* A log of all devices' traffic, printed on failure. */
+static struct buf traffic_log; /* A log of all devices' traffic, printed on failure. */
 /* Bitmask of chats that may have events that the model has not read yet. */
 static uint32_t touched;
 static uint32_t moving; /* Bitmask of chats with a pending membership change or thread reply. */
-static unsigned deeds_done, deeds_refused;
+static unsigned actions_done, actions_refused;
 
-static uint64_t chance(uint64_t below)
+static uint64_t random_below(uint64_t below)
 {
     return splitmix_below(&random_state, below);
 }
 
 static bool one_in(uint64_t n)
 {
-    return chance(n) == 0;
+    return random_below(n) == 0;
 }
 
 /* ---- updating the model ---- */
@@ -103,7 +103,7 @@ static void settle(void)
 static struct device *some_device(void)
 {
     for (;;) {
-        struct device *device = &devices[chance(devices_count)];
+        struct device *device = &devices[random_below(devices_count)];
         if (device_online(device)) return device;
     }
 }
@@ -112,7 +112,7 @@ static struct device *some_device(void)
 static int some_chat(const struct device *device)
 {
     for (int tries = 0; tries < 20; tries++) {
-        int chat = (int)chance(DEVICE_CHATS);
+        int chat = (int)random_below(DEVICE_CHATS);
         if (chats[chat].users[model_user(device->user)].member) return chat;
         bool theirs = chats[chat].id[0] == 'd' && strstr(chats[chat].id, device->user) != NULL;
         if (theirs || (chat < GROUPS && one_in(10))) return chat;
@@ -122,7 +122,7 @@ static int some_chat(const struct device *device)
 
 static const char *some_user(void)
 {
-    return device_of((int)chance(MODEL_USERS))->user;
+    return device_of((int)random_below(MODEL_USERS))->user;
 }
 
 /* Pick a recent message outside any thread. Returns 0 if none is found. */
@@ -130,28 +130,28 @@ static json_int_t some_message(const struct model_chat *chat)
 {
     for (int tries = 0; tries < 10 && chat->head > 0; tries++) {
         json_int_t seq =
-            chat->head - (json_int_t)chance((uint64_t)(chat->head < 60 ? chat->head : 60));
+            chat->head - (json_int_t)random_below((uint64_t)(chat->head < 60 ? chat->head : 60));
         const struct model_event *event = &chat->events[seq - 1];
         if (event->message && event->thread == 0) return seq;
     }
     return 0;
 }
 
-static void done(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void done(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     (void)device, (void)asked;
-    deeds_done++;
-    deeds_refused += ok == NULL;
+    actions_done++;
+    actions_refused += ok == NULL;
 }
 
-static void marked(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void marked(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     if (ok != NULL)
         model_mark(&chats[asked->chat], model_user(device->user), asked->seq, asked->value);
     done(device, asked, ok);
 }
 
-static void followed(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void followed(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     if (ok != NULL)
         model_follow(&chats[asked->chat], model_user(device->user), asked->seq, asked->value != 0);
@@ -162,7 +162,7 @@ static void some_mentions(char out[200])
 {
     static const char *const FORMS[] = {",\"ment\":[\"%s\",\"%s\"]", ",\"ment\":[\"@all\",\"%s\"]",
                                         ",\"ment\":[\"@here\"]", ",\"ment\":[\"%s\"]"};
-    snprintf(out, 200, FORMS[chance(ARRAY_COUNT(FORMS))], some_user(), some_user());
+    snprintf(out, 200, FORMS[random_below(ARRAY_COUNT(FORMS))], some_user(), some_user());
 }
 
 static void do_send(struct device *device, int chat, json_int_t thread)
@@ -172,7 +172,7 @@ static void do_send(struct device *device, int chat, json_int_t thread)
     if (one_in(4)) some_mentions(mentions);
     if (one_in(8)) snprintf(body, sizeof(body), "\"mentions\":[\"%s\"]", some_user());
     if (thread != 0) snprintf(th, sizeof(th), ",\"th\":%lld", (long long)thread);
-    device_ask(device, (struct device_asked){.done = done},
+    device_ask(device, (struct device_request){.done = done},
                "\"send\":{\"c\":\"%s\",\"key\":\"%lld\",\"k\":\"%s\",\"b\":{%s}%s%s}}",
                chats[chat].id, ++keys, thread == 0 && one_in(12) ? "call" : "msg", body, mentions,
                th);
@@ -187,8 +187,8 @@ static void do_change(struct device *device, int chat)
     char form[100];
     json_int_t seq = some_message(&chats[chat]);
     if (seq == 0) return;
-    snprintf(form, sizeof(form), FORMS[chance(ARRAY_COUNT(FORMS))], some_user());
-    device_ask(device, (struct device_asked){.done = done},
+    snprintf(form, sizeof(form), FORMS[random_below(ARRAY_COUNT(FORMS))], some_user());
+    device_ask(device, (struct device_request){.done = done},
                "\"send\":{\"c\":\"%s\",\"key\":\"c%lld\",\"re\":%lld,\"k\":\"%s}}", chats[chat].id,
                ++keys, (long long)seq, form);
 }
@@ -196,12 +196,12 @@ static void do_change(struct device *device, int chat)
 static void do_mark(struct device *device, int chat)
 {
     json_int_t head = chats[chat].head;
-    json_int_t seq = head - (one_in(3) ? (json_int_t)chance((uint64_t)head + 1) : 0);
+    json_int_t seq = head - (one_in(3) ? (json_int_t)random_below((uint64_t)head + 1) : 0);
     bool read = !one_in(4);
     if (seq == 0) return;
     device_ask(
         device,
-        (struct device_asked){.done = marked, .chat = chat, .seq = seq, .value = read ? seq : 0},
+        (struct device_request){.done = marked, .chat = chat, .seq = seq, .value = read ? seq : 0},
         "\"mark\":{\"c\":\"%s\",\"%s\":%lld}}", chats[chat].id, read ? "read" : "recv",
         (long long)seq);
 }
@@ -213,13 +213,13 @@ static void do_follow(struct device *device, int chat)
     bool follow = one_in(2);
     if (seq == 0) return;
     device_ask(device,
-               (struct device_asked){.done = followed, .chat = chat, .seq = seq, .value = follow},
+               (struct device_request){.done = followed, .chat = chat, .seq = seq, .value = follow},
                "\"chat.thread\":{\"c\":\"%s\",\"th\":%lld,\"follow\":%s}}", chats[chat].id,
                (long long)seq, follow ? "true" : "false");
     settle();
 }
 
-static void was_set(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void was_set(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     struct model_user *who = &chats[asked->chat].users[model_user(device->user)];
     bool *const fields[] = {&who->mute, &who->pin, &who->hide, &who->unseen};
@@ -230,29 +230,29 @@ static void was_set(struct device *device, const struct device_asked *asked, con
     if (asked->seq == 3) who->unseen_at = who->read;
 }
 
-static void do_mine(struct device *device, int chat)
+static void do_set_preference(struct device *device, int chat)
 {
     static const char *const FIELDS[] = {"mute", "pin", "hide", "unseen"};
     settle();
-    json_int_t field = (json_int_t)chance(ARRAY_COUNT(FIELDS));
+    json_int_t field = (json_int_t)random_below(ARRAY_COUNT(FIELDS));
     bool on = !one_in(3);
     device_ask(device,
-               (struct device_asked){.done = was_set, .chat = chat, .seq = field, .value = on},
+               (struct device_request){.done = was_set, .chat = chat, .seq = field, .value = on},
                "\"chat.mine\":{\"c\":\"%s\",\"%s\":%s}}", chats[chat].id, FIELDS[field],
                on ? "true" : "false");
     settle();
 }
 
 /* The first user owns the groups, and adds or removes members. The others leave or join. */
-static void do_move(struct device *device, int chat)
+static void do_membership(struct device *device, int chat)
 {
     const char *const id = chats[chat].id;
-    struct device_asked asked = {.done = done};
+    struct device_request asked = {.done = done};
     if (chat >= GROUPS) return;
     if (model_user(device->user) == 0)
         device_ask(device, asked, "\"chat.%s\":{\"c\":\"%s\",\"users\":[\"%s\"]}}",
                    one_in(2) ? "kick" : "add", id,
-                   device_of(1 + (int)chance(MODEL_USERS - 1))->user);
+                   device_of(1 + (int)random_below(MODEL_USERS - 1))->user);
     else
         device_ask(device, asked, "\"chat.%s\":{\"c\":\"%s\"}}", one_in(2) ? "leave" : "join", id);
 }
@@ -260,24 +260,24 @@ static void do_move(struct device *device, int chat)
 /* Disconnect a device, or reconnect it with or without its cached list. */
 static void toggle_connection(void)
 {
-    struct device *device = &devices[chance(devices_count)];
+    struct device *device = &devices[random_below(devices_count)];
     settle();
     if (device_online(device)) {
         device_leave(device);
         return;
     }
-    device->front = 1 + (unsigned)chance(cluster.fronts);
+    device->front = 1 + (unsigned)random_below(cluster.fronts);
     if (one_in(3)) device_forget(device);
     device_connect(device);
     device_settle(device);
-    if (device->iv != NULL || one_in(2)) device_list(device, 1 + (int)chance(6));
+    if (device->iv != NULL || one_in(2)) device_list(device, 1 + (int)random_below(6));
 }
 
 static void do_something(void)
 {
     struct device *device = some_device();
     int chat = some_chat(device);
-    uint64_t what = chance(100);
+    uint64_t what = random_below(100);
     bool calm = (moving & 1U << chat) == 0;
     if (device->asked_count == DEVICE_ASKED_MAX) return;
     touched |= 1U << chat;
@@ -293,11 +293,11 @@ static void do_something(void)
         if (thread != 0) do_send(device, chat, thread);
     } else if (what < 92 && calm) {
         moving |= 1U << chat;
-        do_move(device, chat);
+        do_membership(device, chat);
     } else if (what < 94) {
         do_follow(device, chat);
     } else if (what < 97) {
-        do_mine(device, chat);
+        do_set_preference(device, chat);
     } else if (what >= 97) {
         toggle_connection();
     }
@@ -316,7 +316,7 @@ static void row_text(const struct model_row *row, char out[200])
 /* Print the last log lines about the chat: the requests, and what the device received. */
 static void log_print(const struct device *device, const char *chat)
 {
-    const char *lines[LINES_MAX], *at = (char *)said.data, *end = at + said.len;
+    const char *lines[LINES_MAX], *at = (char *)traffic_log.data, *end = at + traffic_log.len;
     size_t count = 0, name_len;
     char name[40];
     name_len = (size_t)snprintf(name, sizeof(name), "%s/%s@", device->user, device->name);
@@ -343,7 +343,7 @@ static void events_print(const struct model_chat *chat)
         const struct model_event *event = &chat->events[seq - 1];
         fprintf(stderr, "%lld by %c%s th %lld told %x, its thread: %x of %x\n", (long long)seq,
                 'a' + event->user, event->counted ? " counts" : "", (long long)event->thread,
-                event->told, event->following, event->asked);
+                event->notified, event->following, event->asked);
     }
 }
 
@@ -383,7 +383,7 @@ static int64_t now_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-static void got(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void got(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     struct model_row row = model_row(&chats[asked->chat], model_user(device->user));
     cr_assert_eq(ok != NULL, row.listed);
@@ -398,7 +398,7 @@ static void got(struct device *device, const struct device_asked *asked, const j
 
 /* Wait until pushes have made each device's chat list match the model. Then check that new queries
  * return the same state immediately. */
-static void look(void)
+static void check_lists(void)
 {
     settle();
     int64_t until = now_ms() + QUIET_MS;
@@ -414,19 +414,19 @@ static void look(void)
     }
     struct device *device = some_device();
     int chat = some_chat(device);
-    device_ask(device, (struct device_asked){.done = got, .chat = chat},
+    device_ask(device, (struct device_request){.done = got, .chat = chat},
                "\"chat.get\":{\"c\":\"%s\"}}", chats[chat].id);
     device_settle(device);
-    device_list(device, 1 + (int)chance(6));
+    device_list(device, 1 + (int)random_below(6));
     expect_right(device, "by what changed");
     device_forget(device);
-    device_list(device, 1 + (int)chance(6));
+    device_list(device, 1 + (int)random_below(6));
     expect_right(device, "by the whole list");
 }
 
 /* ---- running one seed ---- */
 
-static void made(struct device *device, const struct device_asked *asked, const json_t *ok)
+static void made(struct device *device, const struct device_request *asked, const json_t *ok)
 {
     (void)device;
     cr_assert_not_null(ok);
@@ -442,11 +442,11 @@ static void group_name(int i)
     snprintf(chats[i].id, sizeof(chats[0].id), "%.*s", (int)chat.len, (const char *)chat.data);
 }
 
-static void people_come(void)
+static void create_devices(void)
 {
     devices_count = 0;
     for (int user = 0; user < MODEL_USERS; user++) {
-        unsigned count = 1 + (unsigned)chance(3);
+        unsigned count = 1 + (unsigned)random_below(3);
         char name[24];
         snprintf(name, sizeof(name), "%c%llu", 'a' + user, (unsigned long long)seed);
         char *token = cluster_token(&cluster, name);
@@ -454,9 +454,9 @@ static void people_come(void)
             struct device *device = &devices[devices_count++];
             *device = (struct device){.cluster = &cluster,
                                       .chats = chats,
-                                      .log = &said,
+                                      .log = &traffic_log,
                                       .token = mem_string(slice_str(token)),
-                                      .front = 1 + (unsigned)chance(cluster.fronts)};
+                                      .front = 1 + (unsigned)random_below(cluster.fronts)};
             snprintf(device->user, sizeof(device->user), "%s", name);
             snprintf(device->name, sizeof(device->name), "d%u", i);
         }
@@ -464,7 +464,7 @@ static void people_come(void)
     }
 }
 
-static void chats_begin(void)
+static void create_chats(void)
 {
     static const int PAIRS[DEVICE_CHATS - GROUPS][2] = {{0, 1}, {1, 2}, {2, 2},
                                                         {3, 4}, {5, 6}, {0, 7}};
@@ -479,7 +479,7 @@ static void chats_begin(void)
     for (unsigned i = 0; i < devices_count; i++)
         device_connect(&devices[i]);
     for (int i = 0; i < GROUPS; i++)
-        device_ask(&devices[0], (struct device_asked){.done = made, .chat = i},
+        device_ask(&devices[0], (struct device_request){.done = made, .chat = i},
                    "\"chat.new\":{\"key\":\"%d\",\"title\":\"%d\",\"users\":[\"%s\",\"%s\"],"
                    "\"settings\":%s}}",
                    i, i, some_user(), some_user(), SETTINGS[i]);
@@ -487,7 +487,7 @@ static void chats_begin(void)
     settle();
 }
 
-static void all_leave(void)
+static void clean_up(void)
 {
     for (unsigned i = 0; i < devices_count; i++) {
         device_leave(&devices[i]);
@@ -496,7 +496,7 @@ static void all_leave(void)
     }
     for (int i = 0; i < DEVICE_CHATS; i++)
         model_free(&chats[i]);
-    buf_free(&said);
+    buf_free(&traffic_log);
 }
 
 static uint64_t number_of(const char *name, uint64_t otherwise)
@@ -517,7 +517,7 @@ static void front_dies(void)
 
 /* Set a retention limit on the longest chat, wait until its oldest events are deleted, and remove
  * the limit again. */
-static void some_are_trimmed(void)
+static void trim_longest_chat(void)
 {
     char *text;
     settle();
@@ -534,7 +534,7 @@ static void some_are_trimmed(void)
     cr_assert_eq(cluster_parley(&cluster, &text, "keep %s --forever", chat->id), 0, "%s", text);
     free(text);
     (void)chat_read(chat);
-    look();
+    check_lists();
 }
 
 /* Run `count` seeds. If `midway` is not NULL, call it once per seed while requests are pending. */
@@ -544,18 +544,18 @@ static void run_seeds(uint64_t count, void (*midway)(void))
     count = number_of("COUNTS_SEEDS", count);
     for (seed = first; seed < first + count; seed++) {
         random_state = splitmix_stream(seed, 0, 0);
-        people_come();
-        chats_begin();
+        create_devices();
+        create_chats();
         for (int i = 1; i <= BURSTS; i++) {
-            for (uint64_t deeds = 1 + chance(BURST_DEEDS_MAX); deeds > 0; deeds--)
+            for (uint64_t actions = 1 + random_below(BURST_ACTIONS_MAX); actions > 0; actions--)
                 do_something();
             if (midway != NULL && i == BURSTS / 2) midway();
             settle();
-            if (i % 10 == 0) look();
+            if (i % 10 == 0) check_lists();
         }
-        all_leave();
-        fprintf(stderr, "seed %llu: %u done, %u refused\n", (unsigned long long)seed, deeds_done,
-                deeds_refused);
+        clean_up();
+        fprintf(stderr, "seed %llu: %u done, %u refused\n", (unsigned long long)seed, actions_done,
+                actions_refused);
     }
 }
 
@@ -569,17 +569,17 @@ static void tear_down(void)
 }
 TestSuite(counts, .init = set_up, .fini = tear_down, .timeout = 36000);
 
-Test(counts, each_list_says_what_is_unread)
+Test(counts, match_the_model)
 {
     run_seeds(2, NULL);
 }
 
-Test(counts, also_when_a_front_end_dies)
+Test(counts, match_the_model_after_a_front_end_dies)
 {
     run_seeds(1, front_dies);
 }
 
-Test(counts, also_when_retention_took_messages)
+Test(counts, match_the_model_after_retention)
 {
-    run_seeds(1, some_are_trimmed);
+    run_seeds(1, trim_longest_chat);
 }

@@ -55,7 +55,7 @@ static int logged(const char *text)
     return count;
 }
 
-Test(trace, a_refusal_stands_in_the_log_but_a_flood_does_not)
+Test(trace, refusals_are_logged_at_a_limited_rate)
 {
     enum { FLOOD = 200 };
     struct buf frame = {0};

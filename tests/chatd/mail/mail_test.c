@@ -8,7 +8,7 @@
 
 TestSuite(mail, .timeout = 60);
 
-Test(mail, an_address_names_one_mailbox_and_ends_no_line)
+Test(mail, an_address_has_one_mailbox_and_no_line_break)
 {
     static const char *const GOOD[] = {"a@b", "zoe.smith+x@mail.example.org", "zoë@exämple.org"},
                              *const BAD[] = {"",

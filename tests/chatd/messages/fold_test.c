@@ -67,7 +67,7 @@ static json_t *hist(struct talker *who, const char *fields)
 }
 
 /* Return the field `key` of event `i` as JSON text, or "" if the field is missing. */
-static const char *told(json_t *ok, size_t i, const char *key)
+static const char *event_field(json_t *ok, size_t i, const char *key)
 {
     static char text[8][400];
     static unsigned used;
@@ -78,7 +78,7 @@ static const char *told(json_t *ok, size_t i, const char *key)
     return at;
 }
 
-Test(fold, a_message_has_its_latest_text_and_what_people_made_of_it)
+Test(fold, a_message_has_its_latest_text_reactions_and_pin)
 {
     json_int_t first = send_text(&alice, "helo"), second = send_text(&bob, "hi");
     change(&alice, "edit", first, "{\"text\":\"hallo\"}");
@@ -100,16 +100,16 @@ Test(fold, a_message_has_its_latest_text_and_what_people_made_of_it)
     json_t *ok = hist(&bob, "");
     json_t *events = json_object_get(ok, "ev");
     size_t at = json_array_size(events) - 3; /* The chat may start with a creation event. */
-    cr_expect_not_null(strstr(told(ok, at, "e"), "\"b\":{\"text\":\"hello\"}"));
-    cr_expect_str_eq(told(ok, at, "r"), "[[\"❤\",2,true],[\"+1\",1,false]]");
-    cr_expect_str_eq(told(ok, at, "pin"), "true");
-    cr_expect_str_eq(told(ok, at, "x"), "");
-    cr_expect_str_eq(told(ok, at + 1, "b"), "{\"text\":\"hi\"}");
-    cr_expect_str_eq(told(ok, at + 1, "pin"), "");
-    cr_expect_str_eq(told(ok, at + 1, "r"), "");
-    cr_expect_str_eq(told(ok, at + 2, "x"), "true");
-    cr_expect_str_eq(told(ok, at + 2, "b"), "");
-    cr_expect_str_eq(told(ok, at + 2, "r"), "");
+    cr_expect_not_null(strstr(event_field(ok, at, "e"), "\"b\":{\"text\":\"hello\"}"));
+    cr_expect_str_eq(event_field(ok, at, "r"), "[[\"❤\",2,true],[\"+1\",1,false]]");
+    cr_expect_str_eq(event_field(ok, at, "pin"), "true");
+    cr_expect_str_eq(event_field(ok, at, "x"), "");
+    cr_expect_str_eq(event_field(ok, at + 1, "b"), "{\"text\":\"hi\"}");
+    cr_expect_str_eq(event_field(ok, at + 1, "pin"), "");
+    cr_expect_str_eq(event_field(ok, at + 1, "r"), "");
+    cr_expect_str_eq(event_field(ok, at + 2, "x"), "true");
+    cr_expect_str_eq(event_field(ok, at + 2, "b"), "");
+    cr_expect_str_eq(event_field(ok, at + 2, "r"), "");
     json_decref(ok);
 }
 
@@ -139,7 +139,7 @@ static unsigned walk(bool back)
     return count;
 }
 
-Test(fold, pages_have_as_many_messages_as_asked_for_however_much_lies_between)
+Test(fold, page_limits_count_only_messages)
 {
     enum { MESSAGES = 24, BETWEEN = 12 };
     json_int_t middle = 0;
@@ -171,7 +171,7 @@ Test(fold, pages_have_as_many_messages_as_asked_for_however_much_lies_between)
 
 /* Reactions can be large. A page ends before a message whose reactions do not fit. If that message
  * comes first, it is returned with `part` set. */
-Test(fold, a_page_with_too_much_about_its_messages_is_short)
+Test(fold, large_reactions_shorten_a_page)
 {
     enum { MANY = 60, BODY_BYTES = 32000 };
     static char rest[BODY_BYTES + 100], filler[BODY_BYTES - 100];
@@ -192,14 +192,14 @@ Test(fold, a_page_with_too_much_about_its_messages_is_short)
     json_decref(ok);
     snprintf(fields, sizeof(fields), ",\"from\":%d", (int)heavy);
     ok = hist(&alice, fields);
-    cr_expect_str_eq(told(ok, 0, "part"), "true");
-    cr_expect_str_neq(told(ok, 0, "r"), "");
+    cr_expect_str_eq(event_field(ok, 0, "part"), "true");
+    cr_expect_str_neq(event_field(ok, 0, "r"), "");
     json_decref(ok);
 }
 
 /* ---- history from before a user joined ---- */
 
-static void expect_bare(json_t *event, json_int_t re)
+static void expect_no_body(json_t *event, json_int_t re)
 {
     char *text = json_dumps(event, 0);
     cr_expect_eq(json_integer_value(json_object_get(event, "re")), re, "%s", text);
@@ -207,7 +207,7 @@ static void expect_bare(json_t *event, json_int_t re)
     free(text);
 }
 
-Test(fold, who_joined_later_is_not_told_what_earlier_messages_say_now)
+Test(fold, a_new_member_cannot_read_edits_of_earlier_messages)
 {
     struct talker carol;
     say(&alice, "{\"i\":2,\"chat.new\":{\"key\":\"k\"}}");
@@ -229,16 +229,16 @@ Test(fold, who_joined_later_is_not_told_what_earlier_messages_say_now)
     expect_ok(&alice, 5);
 
     json_t *push = hear(&carol, "ev");
-    expect_bare(json_object_get(push, "ev"), seq);
+    expect_no_body(json_object_get(push, "ev"), seq);
     json_decref(push);
     say(&carol, "{\"i\":6,\"hist\":{\"c\":\"%s\",\"back\":true,\"limit\":1}}", chat);
     json_t *page = answer(&carol, 6);
-    expect_bare(json_array_get(json_object_get(json_object_get(page, "ok"), "ev"), 0), seq);
+    expect_no_body(json_array_get(json_object_get(json_object_get(page, "ok"), "ev"), 0), seq);
     json_decref(page);
     say(&carol, "{\"i\":7,\"inbox\":{}}");
     page = answer(&carol, 7);
     json_t *row = json_array_get(json_object_get(json_object_get(page, "ok"), "chats"), 0);
-    expect_bare(json_object_get(row, "last"), seq);
+    expect_no_body(json_object_get(row, "last"), seq);
     json_decref(page);
     say(&carol, "{\"i\":8,\"hist\":{\"c\":\"%s\",\"fold\":true}}", chat);
     page = answer(&carol, 8);
@@ -251,7 +251,7 @@ Test(fold, who_joined_later_is_not_told_what_earlier_messages_say_now)
 
 /* With this many reactions, the server caches the counts until the next reaction. Each reader must
  * still see which reactions are their own. */
-Test(fold, very_many_reactions_are_counted_anew_after_each)
+Test(fold, cached_reaction_counts_are_updated)
 {
     enum { MANY = 60 };
     char fields[60];
@@ -273,17 +273,18 @@ Test(fold, very_many_reactions_are_counted_anew_after_each)
         change(&bob, "react", seq, STEPS[i].then);
         for (int again = 0; again < 2; again++) {
             json_t *ok = hist(&alice, fields);
-            cr_expect_str_eq(told(ok, 0, "r"), STEPS[i].alice, "%s", told(ok, 0, "r"));
+            cr_expect_str_eq(event_field(ok, 0, "r"), STEPS[i].alice, "%s",
+                             event_field(ok, 0, "r"));
             json_decref(ok);
             ok = hist(&bob, fields);
-            cr_expect_str_eq(told(ok, 0, "r"), STEPS[i].bob, "%s", told(ok, 0, "r"));
+            cr_expect_str_eq(event_field(ok, 0, "r"), STEPS[i].bob, "%s", event_field(ok, 0, "r"));
             json_decref(ok);
         }
     }
     change(&alice, "del", seq, "{}");
     json_t *ok = hist(&bob, fields);
-    cr_expect_str_eq(told(ok, 0, "r"), "");
-    cr_expect_str_eq(told(ok, 0, "x"), "true");
+    cr_expect_str_eq(event_field(ok, 0, "r"), "");
+    cr_expect_str_eq(event_field(ok, 0, "x"), "true");
     json_decref(ok);
 }
 

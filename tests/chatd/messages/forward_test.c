@@ -115,7 +115,7 @@ Test(forward, it_has_the_latest_text_and_the_first_author)
     json_decref(tree);
 }
 
-Test(forward, an_edited_copy_is_the_editor_s_own)
+Test(forward, an_edited_copy_is_attributed_to_its_editor)
 {
     static const char AGAIN[] = "\"k\":\"msg\",\"fwd\":{\"c\":\"d/bob/bob\",\"s\":1}";
     (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{\"text\":\"hers\"}");
@@ -135,7 +135,7 @@ Test(forward, an_edited_copy_is_the_editor_s_own)
 }
 
 /* A retry has the same outcome even if the original has changed since. */
-Test(forward, a_number_has_one_outcome)
+Test(forward, a_retry_has_the_same_outcome)
 {
     (void)sends(&alice, SOURCE, 1, "\"k\":\"msg\",\"b\":{\"text\":\"old\"}");
     int seq = sends(&bob, TARGET, 1, FORWARD(1));

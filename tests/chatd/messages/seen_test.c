@@ -20,8 +20,8 @@ TestSuite(seen, .init = set_up, .fini = tear_down, .timeout = 120);
 
 /* Send a `seen` request, and return its read count. `out` receives text such as "bob:r carol:- ",
  * where r means read, d delivered, and - neither. */
-static json_int_t look(struct talker *p, const char *chat, json_int_t s, int limit,
-                       const char *from, char out[512])
+static json_int_t query_seen(struct talker *p, const char *chat, json_int_t s, int limit,
+                             const char *from, char out[512])
 {
     size_t i, len = 0;
     json_t *one;
@@ -46,7 +46,7 @@ static json_int_t look(struct talker *p, const char *chat, json_int_t s, int lim
     return count;
 }
 
-Test(seen, members_who_could_read_it_are_told_in_pages)
+Test(seen, members_with_access_are_listed_in_pages)
 {
     struct talker alice, bob, eve;
     char chat[64], text[512];
@@ -64,18 +64,18 @@ Test(seen, members_who_could_read_it_are_told_in_pages)
     json_decref(tree);
     say(&alice, "{\"i\":4,\"chat.add\":{\"c\":\"%s\",\"users\":[\"late\"]}}", chat);
     expect_ok(&alice, 4);
-    cr_expect_eq(look(&alice, chat, s, 100, NULL, text), 1);
+    cr_expect_eq(query_seen(&alice, chat, s, 100, NULL, text), 1);
     cr_expect_str_eq(text, "alice:r bob:- carol:- dave:- ", "who joined later cannot read it");
 
     say(&bob, "{\"i\":3,\"mark\":{\"c\":\"%s\",\"recv\":%lld}}", chat, (long long)s);
     expect_ok(&bob, 3);
-    cr_expect_eq(look(&alice, chat, s, 2, NULL, text), 1);
+    cr_expect_eq(query_seen(&alice, chat, s, 2, NULL, text), 1);
     cr_expect_str_eq(text, "alice:r bob:d > bob");
     say(&bob, "{\"i\":3,\"mark\":{\"c\":\"%s\",\"read\":%lld}}", chat, (long long)s);
     expect_ok(&bob, 3);
-    cr_expect_eq(look(&alice, chat, s, 2, "alice", text), 1);
+    cr_expect_eq(query_seen(&alice, chat, s, 2, "alice", text), 1);
     cr_expect_str_eq(text, "bob:r carol:- > carol");
-    cr_expect_eq(look(&alice, chat, s, 100, "carol", text), 0);
+    cr_expect_eq(query_seen(&alice, chat, s, 100, "carol", text), 0);
     cr_expect_str_eq(text, "dave:- ");
 
     say(&eve, "{\"i\":3,\"seen\":{\"c\":\"%s\",\"s\":%lld}}", chat, (long long)s);
@@ -100,7 +100,7 @@ static json_int_t first_of(struct talker *p, const char *user)
     }
 }
 
-Test(seen, marks_say_from_where_on_a_member_can_read)
+Test(seen, receipts_include_the_first_readable_seq)
 {
     struct talker alice;
     char chat[64];

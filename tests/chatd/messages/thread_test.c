@@ -80,46 +80,47 @@ static void expect_refused(json_t *tree, const char *name)
     json_decref(tree);
 }
 
-Test(thread, what_is_said_there_is_read_with_its_message_and_in_pages)
+Test(thread, replies_are_read_in_pages_with_their_root)
 {
-    enum { SAID = 9 };
-    json_int_t root = send(&alice, "msg", 0, 0), other = send(&bob, "msg", 0, 0), said[SAID];
-    for (int i = 0; i < SAID; i++)
-        said[i] = send(i % 2 ? &alice : &bob, "msg", root, i == 1 ? said[0] : 0);
-    (void)send(&bob, "edit", 0, said[2]);
+    enum { REPLIES = 9 };
+    json_int_t root = send(&alice, "msg", 0, 0), other = send(&bob, "msg", 0, 0),
+               reply_seq[REPLIES];
+    for (int i = 0; i < REPLIES; i++)
+        reply_seq[i] = send(i % 2 ? &alice : &bob, "msg", root, i == 1 ? reply_seq[0] : 0);
+    (void)send(&bob, "edit", 0, reply_seq[2]);
     char fields[100];
 
     json_t *ok = hist(&bob, ",\"fold\":true,\"back\":true,\"limit\":2");
     cr_expect_eq(number(ok, 0, "s"), root, "the chat without its threads");
     cr_expect_eq(number(ok, 1, "s"), other);
     json_t *thread = json_object_get(json_array_get(json_object_get(ok, "ev"), 0), "t");
-    cr_expect_eq(json_integer_value(json_array_get(thread, 0)), SAID);
-    cr_expect_eq(json_integer_value(json_array_get(thread, 2)), said[SAID - 1]);
+    cr_expect_eq(json_integer_value(json_array_get(thread, 0)), REPLIES);
+    cr_expect_eq(json_integer_value(json_array_get(thread, 2)), reply_seq[REPLIES - 1]);
     json_decref(ok);
 
     snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":4,\"fold\":true", (int)root);
     ok = hist(&bob, fields);
     cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 5, "the message, and four");
     cr_expect_eq(number(ok, 0, "s"), root);
-    cr_expect_eq(number(ok, 1, "s"), said[0]);
-    cr_expect_eq(number(ok, 2, "re"), said[0]);
+    cr_expect_eq(number(ok, 1, "s"), reply_seq[0]);
+    cr_expect_eq(number(ok, 2, "re"), reply_seq[0]);
     cr_expect_eq(number(ok, 2, "th"), root);
     cr_expect_not_null(json_object_get(json_array_get(json_object_get(ok, "ev"), 3), "e"));
     cr_expect_eq(json_integer_value(json_object_get(ok, "next")), 5);
-    cr_expect_eq(json_integer_value(json_object_get(ok, "count")), SAID);
+    cr_expect_eq(json_integer_value(json_object_get(ok, "count")), REPLIES);
     cr_expect(json_is_true(json_object_get(ok, "more")));
     json_decref(ok);
 
     snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":4,\"from\":5", (int)root);
     ok = hist(&bob, fields);
-    cr_expect_eq(number(ok, 0, "s"), said[4]);
-    cr_expect_eq(number(ok, 3, "s"), said[7]);
+    cr_expect_eq(number(ok, 0, "s"), reply_seq[4]);
+    cr_expect_eq(number(ok, 3, "s"), reply_seq[7]);
     json_decref(ok);
 
     snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":6,\"back\":true", (int)root);
     ok = hist(&bob, fields);
-    cr_expect_eq(number(ok, 0, "s"), said[3]);
-    cr_expect_eq(number(ok, 5, "s"), said[8]);
+    cr_expect_eq(number(ok, 0, "s"), reply_seq[3]);
+    cr_expect_eq(number(ok, 5, "s"), reply_seq[8]);
     cr_expect_eq(json_integer_value(json_object_get(ok, "prev")), 3);
     json_decref(ok);
     snprintf(fields, sizeof(fields), ",\"th\":%d,\"limit\":6,\"back\":true,\"from\":3", (int)root);
@@ -130,13 +131,13 @@ Test(thread, what_is_said_there_is_read_with_its_message_and_in_pages)
     json_decref(ok);
 }
 
-Test(thread, it_hangs_on_a_message_that_is_there_and_in_no_thread)
+Test(thread, the_root_must_exist_and_not_be_a_reply)
 {
-    json_int_t root = send(&alice, "msg", 0, 0), said = send(&bob, "msg", root, 0);
+    json_int_t root = send(&alice, "msg", 0, 0), reply_seq = send(&bob, "msg", root, 0);
     json_int_t gone = send(&alice, "msg", 0, 0);
     (void)send(&alice, "del", 0, gone);
     const char *text = "\"k\":\"msg\",\"b\":{}";
-    expect_refused(try_send(&bob, "\"th\":%d,%s", (int)said, text), "FIELD");
+    expect_refused(try_send(&bob, "\"th\":%d,%s", (int)reply_seq, text), "FIELD");
     expect_refused(try_send(&bob, "\"th\":%d,%s", (int)gone, text), "GONE");
     say(&bob, "{\"i\":3,\"chat.thread\":{\"c\":\"" CHAT "\",\"th\":%d}}", (int)gone);
     json_t *state = answer(&bob, 3);
@@ -271,7 +272,7 @@ static void make_group(const char *users)
     json_decref(made);
 }
 
-Test(thread, what_is_said_there_is_unread_for_those_who_follow_it)
+Test(thread, replies_are_unread_only_for_followers)
 {
     struct talker carol;
     connect_as(&carol, &cluster, "carol", "d", 1);
@@ -304,7 +305,7 @@ Test(thread, what_is_said_there_is_unread_for_those_who_follow_it)
 }
 
 /* A non-member tries to mention Alice in Bob's thread, and is refused. */
-Test(thread, nobody_follows_it_for_what_was_refused_or_tells_themselves)
+Test(thread, refused_replies_and_self_mentions_notify_nobody)
 {
     struct talker carol;
     char th[60];
@@ -326,7 +327,7 @@ Test(thread, nobody_follows_it_for_what_was_refused_or_tells_themselves)
 
 /* In a group of 101 members, the owner can use @here or @all, but an ordinary member cannot. Inside
  * a thread anyone can, because only the thread's followers are notified. */
-Test(thread, in_a_large_group_not_everybody_mentions_all)
+Test(thread, mentioning_everyone_is_restricted_in_large_groups)
 {
     char users[2000] = "\"bob\"";
     for (int i = 1; i < 100; i++)
@@ -350,7 +351,7 @@ Test(thread, in_a_large_group_not_everybody_mentions_all)
 
 /* `ment` and `media` are separate fields outside the body. The server parses them, and returns them
  * unchanged. */
-Test(thread, mentions_and_media_stand_beside_the_body)
+Test(thread, mentions_and_media_are_separate_from_the_body)
 {
     json_decref(try_send(&alice,
                          "\"k\":\"msg\",\"b\":{\"text\":\"look\"},\"ment\":[\"bob\"],"
@@ -369,7 +370,7 @@ Test(thread, mentions_and_media_stand_beside_the_body)
     json_decref(tree);
 }
 
-Test(thread, a_hidden_chat_is_back_while_something_there_is_unread)
+Test(thread, an_unread_reply_unhides_a_chat)
 {
     char th[40], text[100];
     make_group("\"bob\"");
@@ -380,20 +381,20 @@ Test(thread, a_hidden_chat_is_back_while_something_there_is_unread)
     say(&alice, "%s", text);
     expect_ok(&alice, 3);
     cr_expect(hidden(&alice), "what was said before does not count");
-    json_int_t said = send_group(&bob, 2, th);
+    json_int_t reply_seq = send_group(&bob, 2, th);
     cr_expect_not(hidden(&alice));
     struct talker laptop; /* A device that missed the event. */
     connect_as(&laptop, &cluster, "alice", "laptop", 1);
     cr_expect_not(hidden(&laptop));
     ws_close(&laptop.ws);
-    say(&alice, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)said);
+    say(&alice, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)reply_seq);
     expect_ok(&alice, 4);
     cr_expect(hidden(&alice));
 }
 
 /* A member who joined after a thread's root message cannot read the root, so the replies appear in
  * that member's main history. */
-Test(thread, who_joined_later_finds_what_is_said_there_in_the_chat)
+Test(thread, a_new_member_sees_replies_in_the_main_history)
 {
     struct talker carol;
     char th[40];
@@ -402,19 +403,19 @@ Test(thread, who_joined_later_finds_what_is_said_there_in_the_chat)
     (void)send_group(&bob, 1, th);
     say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"carol\"]}}", group);
     expect_ok(&alice, 3);
-    json_int_t said = send_group(&bob, 2, th);
+    json_int_t reply_seq = send_group(&bob, 2, th);
     connect_as(&carol, &cluster, "carol", "d", 1);
     say(&carol, "{\"i\":2,\"hist\":{\"c\":\"%s\",\"fold\":true}}", group);
     json_t *page = answer(&carol, 2), *ok = json_object_get(page, "ok");
     cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 2, "that they joined, and Bob's");
-    cr_expect_eq(number(ok, 1, "s"), said);
+    cr_expect_eq(number(ok, 1, "s"), reply_seq);
     json_decref(page);
     ws_close(&carol.ws);
 }
 
 /* The root message predates Carol's join, but she can still reply, and read the replies sent since
  * she joined. */
-Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
+Test(thread, a_new_member_can_reply_and_read_later_replies)
 {
     struct talker carol;
     char th[40];
@@ -424,7 +425,7 @@ Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
     (void)send_group(&bob, 1, th);
     say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"carol\"]}}", group);
     expect_ok(&alice, 3);
-    json_int_t said = send_group(&bob, 2, th);
+    json_int_t reply_seq = send_group(&bob, 2, th);
     connect_as(&carol, &cluster, "carol", "d", 1);
     json_int_t mine = send_group(&carol, 1, th);
     expect_unread(&bob, 1, 1); /* Bob follows the thread. */
@@ -436,7 +437,7 @@ Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
     say(&carol, "{\"i\":2,\"hist\":{\"c\":\"%s\"%s,\"limit\":3}}", group, th);
     json_t *page = answer(&carol, 2), *ok = json_object_get(page, "ok");
     cr_expect_eq(json_array_size(json_object_get(ok, "ev")), 2, "without the message, and one");
-    cr_expect_eq(number(ok, 0, "s"), said);
+    cr_expect_eq(number(ok, 0, "s"), reply_seq);
     cr_expect_eq(number(ok, 1, "s"), mine);
     json_decref(page);
 
@@ -450,7 +451,7 @@ Test(thread, who_joined_later_answers_there_and_reads_what_was_said_since)
 /* Alice's second reply is queued behind a forwarded message. The server reads the thread's
  * followers before queuing the reply, which is usually before Bob follows the thread. Bob should be
  * notified anyway. */
-Test(thread, who_begins_to_follow_while_something_is_on_its_way_is_told_of_it)
+Test(thread, a_new_follower_is_notified_of_a_pending_reply)
 {
     enum { ROUNDS = 10 };
     json_int_t notes = send(&alice, "msg", 0, 0);
@@ -470,8 +471,8 @@ Test(thread, who_begins_to_follow_while_something_is_on_its_way_is_told_of_it)
         expect_ok(&alice, 4);
         expect_ok(&alice, 5);
     }
-    json_int_t told = count(&bob, "ment");
-    cr_expect_gt(told, ROUNDS / 2, "%d of %d", (int)told, ROUNDS);
+    json_int_t notified = count(&bob, "ment");
+    cr_expect_gt(notified, ROUNDS / 2, "%d of %d", (int)notified, ROUNDS);
 }
 
 /* ---- followed threads ---- */
@@ -510,7 +511,7 @@ static void follow(struct talker *who, json_int_t thread, const char *how)
     expect_ok(who, 3);
 }
 
-Test(thread, those_that_one_follows_are_listed_the_latest_first)
+Test(thread, followed_threads_are_listed_newest_first)
 {
     char th[3][40], want[200];
     int root[3], n = 0;
@@ -523,12 +524,12 @@ Test(thread, those_that_one_follows_are_listed_the_latest_first)
     /* Replies from before Alice's own last message count as read. */
     snprintf(want, sizeof(want), "%d* %d %d ", root[2], root[1], root[0]);
     await_threads(&alice, "", want);
-    json_int_t said = send_group(&alice, ++n, th[0]);
+    json_int_t reply_seq = send_group(&alice, ++n, th[0]);
     snprintf(want, sizeof(want), "%d %d* %d ", root[0], root[2], root[1]);
     await_threads(&alice, "", want);
     snprintf(want, sizeof(want), "%d* %d %d ", root[0], root[2], root[1]);
     await_threads(&bob, "", want);
-    say(&bob, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)said);
+    say(&bob, "{\"i\":4,\"mark\":{\"c\":\"%s\",\"read\":%d}}", group, (int)reply_seq);
     expect_ok(&bob, 4);
     follow(&bob, root[2], "false");
     snprintf(want, sizeof(want), "%d %d ", root[0], root[1]);
@@ -634,7 +635,7 @@ static void expect_entry(struct talker *who, json_int_t last, bool unread, json_
 
 /* Send enough messages as Alice to overflow the front-end's cache of the chat's events. Returns the
  * last seq. */
-static json_int_t outrun_memory(int *n)
+static json_int_t overflow_cache(int *n)
 {
     static char text[30000];
     json_int_t seq = 0;
@@ -655,11 +656,11 @@ Test(thread, a_mention_stays_unread_until_its_thread_is_read)
     int n = 0;
     make_group("\"bob\"");
     json_int_t plain = send_group(&bob, 1, ""), root = send_group(&alice, ++n, "");
-    json_int_t said = reply(&alice, ++n, plain, "");
+    json_int_t reply_seq = reply(&alice, ++n, plain, "");
     (void)send_group(&alice, ++n, ",\"ment\":[\"bob\"]");
     json_int_t first = reply(&alice, ++n, root, "\"bob\""),
                last = reply(&alice, ++n, root, "\"bob\"");
-    json_int_t head = outrun_memory(&n);
+    json_int_t head = overflow_cache(&n);
     cr_expect_eq(count(&bob, "ment"), 4, "the older count includes plain replies");
     expect_counts(&bob, 3, 2);
     mark_channel(&bob, head);
@@ -672,12 +673,12 @@ Test(thread, a_mention_stays_unread_until_its_thread_is_read)
     mark_thread(&bob, root, first); /* The read position does not move back. */
     expect_counts(&bob, 0, 1);
     expect_entry(&bob, last, false, 0);
-    mark_thread(&bob, plain, said);
+    mark_thread(&bob, plain, reply_seq);
     expect_counts(&bob, 0, 0);
 
     ask_thread_mark(&bob, root, head + 1);
     expect_err(&bob, 4, 422, "FIELD");
-    ask_thread_mark(&bob, said, last);
+    ask_thread_mark(&bob, reply_seq, last);
     expect_err(&bob, 4, 422, "FIELD");
 }
 
@@ -685,10 +686,10 @@ Test(thread, other_devices_hear_that_it_was_read)
 {
     struct talker laptop;
     make_group("\"bob\"");
-    json_int_t root = send_group(&alice, 1, ""), said = reply(&alice, 2, root, "\"bob\"");
+    json_int_t root = send_group(&alice, 1, ""), reply_seq = reply(&alice, 2, root, "\"bob\"");
     connect_as(&laptop, &cluster, "bob", "laptop", 1);
     cr_expect_eq(count(&laptop, "mentions"), 1);
-    mark_thread(&bob, root, said);
+    mark_thread(&bob, root, reply_seq);
     for (json_int_t mentions = 1; mentions > 0;) {
         json_t *push = hear(&laptop, "inbox");
         json_t *row = json_array_get(json_object_get(json_object_get(push, "inbox"), "chats"), 0);
@@ -705,11 +706,11 @@ Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
     json_int_t root = send_group(&alice, ++n, "");
     (void)reply(&alice, ++n, root, "\"bob\"");
     expect_entry(&bob, reply(&bob, 1, root, ""), false, 0);
-    json_int_t said = reply(&alice, ++n, root, "");
-    (void)outrun_memory(&n);
+    json_int_t reply_seq = reply(&alice, ++n, root, "");
+    (void)overflow_cache(&n);
     expect_counts(&bob, 0, 1);
     follow(&bob, root, "true");
-    expect_entry(&bob, said, true, 0);
+    expect_entry(&bob, reply_seq, true, 0);
     follow(&bob, root, "false");
     (void)reply(&alice, ++n, root, "");
     expect_counts(&bob, 0, 0);
@@ -726,7 +727,7 @@ Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
 /* If a front-end dies right after storing a reply, a follower's thread list still points to the
  * previous reply. The new reply must count as unread, even if the follower wrote the previous
  * one. */
-Test(thread, a_reply_is_unread_even_if_the_entry_names_ones_own)
+Test(thread, a_reply_is_unread_despite_a_stale_list_entry)
 {
     char key[100];
     struct buf stale = {0};
@@ -776,7 +777,7 @@ Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
     json_int_t root[] = {send_group(&bob, 1, ""), send_group(&bob, 2, ""), send_group(&bob, 3, "")};
     mark_channel(&bob, reply(&alice, ++n, root[0], ""));
     (void)reply(&alice, ++n, root[1], "");
-    (void)outrun_memory(&n);
+    (void)overflow_cache(&n);
     put_attribute(&cluster, group,
                   (struct txn_set){.key = slice_str("replies"), .flags = TXN_SET_DROP});
     ws_close(&alice.ws);
@@ -793,18 +794,18 @@ Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
 Test(thread, the_positions_of_two_hundred_threads_are_kept)
 {
     enum { THREADS = 203, AT_ONCE = 20 };
-    json_int_t root[THREADS], said[THREADS];
+    json_int_t root[THREADS], reply_seq[THREADS];
     struct talker laptop, *devices[] = {&bob, &laptop};
     int n = 0;
     make_group("\"bob\"");
     connect_as(&laptop, &cluster, "bob", "laptop", 1);
     for (int i = 0; i < THREADS; i++) {
         root[i] = send_group(&alice, ++n, "");
-        said[i] = reply(&alice, ++n, root[i], "\"bob\"");
+        reply_seq[i] = reply(&alice, ++n, root[i], "\"bob\"");
     }
     for (int from = 0; from < THREADS - 1; from += AT_ONCE) {
         for (int i = from; i < from + AT_ONCE && i < THREADS - 1; i++)
-            ask_thread_mark(devices[i % 2], root[i], said[i]);
+            ask_thread_mark(devices[i % 2], root[i], reply_seq[i]);
         for (int i = from; i < from + AT_ONCE && i < THREADS - 1; i++)
             expect_ok(devices[i % 2], 4);
     }
@@ -814,7 +815,7 @@ Test(thread, the_positions_of_two_hundred_threads_are_kept)
                                                                .prefix = slice_str("p/bob"),
                                                                .limit_count = 1});
     struct reader r = reader_of(find_item(buf_bytes(&rows), slice_str("p/bob")).value);
-    cr_expect_eq(read_varint(&r), (seq_t)said[1], "the two oldest became the floor");
+    cr_expect_eq(read_varint(&r), (seq_t)reply_seq[1], "the two oldest became the floor");
     buf_free(&rows);
     ws_close(&laptop.ws);
 }

@@ -148,7 +148,7 @@ Test(reports, administrators_who_are_connected_hear_of_them)
     json_decref(tree);
 }
 
-Test(reports, who_cannot_read_a_message_cannot_report_it)
+Test(reports, reporting_requires_read_access)
 {
     struct talker carol;
     int seq = bob_sends(1, "\"k\":\"msg\",\"b\":{}");
@@ -204,7 +204,7 @@ Test(reports, the_longest_messages_are_reported_too)
     json_decref(tree);
 }
 
-Test(reports, a_user_reports_a_few_messages_a_minute)
+Test(reports, reporting_is_rate_limited)
 {
     int seq = bob_sends(1, "\"k\":\"msg\",\"b\":{}"), done = 0, code = 0;
     while (code == 0 && done < 20) {

@@ -8,7 +8,7 @@
 
 #include "tests/chatd/lib/people.h"
 
-#define LATE "4000000000000" /* A time in the year 2096, in Unix milliseconds. */
+#define FAR_FUTURE "4000000000000" /* A time in the year 2096, in Unix milliseconds. */
 #define DIRECT "d/alice/mallory"
 
 static struct cluster cluster;
@@ -64,9 +64,9 @@ static void await(struct talker *p, int code)
         ;
 }
 
-Test(silence, nothing_is_said_at_any_front_end_and_the_rest_goes_on)
+Test(silence, only_writing_is_blocked_on_every_front_end)
 {
-    static const char *const SAYING[][2] = {
+    static const char *const BLOCKED[][2] = {
         {"send", "\"c\":\"" DIRECT "\",\"n\":2,\"k\":\"msg\",\"b\":{}"},
         {"send", "\"c\":\"" DIRECT "\",\"n\":3,\"k\":\"edit\",\"re\":1,\"b\":{}"},
         {"send", "\"c\":\"" DIRECT "\",\"n\":4,\"k\":\"react\",\"re\":1,\"b\":{\"e\":\"+1\"}"},
@@ -79,7 +79,7 @@ Test(silence, nothing_is_said_at_any_front_end_and_the_rest_goes_on)
         {"chat.set", "\"c\":\"c/1\",\"title\":\"Rude\""},
         {"chat.add", "\"c\":\"c/1\",\"users\":[\"alice\"]"},
     };
-    static const char *const GOES_ON[][2] = {
+    static const char *const ALLOWED[][2] = {
         {"hist", "\"c\":\"" DIRECT "\""},
         {"mark", "\"c\":\"" DIRECT "\",\"read\":1"},
         {"me.block", "\"user\":\"alice\""},
@@ -87,15 +87,15 @@ Test(silence, nothing_is_said_at_any_front_end_and_the_rest_goes_on)
         {"send", "\"c\":\"" DIRECT "\",\"n\":8,\"k\":\"del\",\"re\":1"},
     };
     cr_assert_eq(code_of(&phone, "send", "\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"msg\",\"b\":{}"), 0);
-    silence(LATE);
+    silence(FAR_FUTURE);
     await(&phone, 423);
     await(&desk, 423);
-    for (size_t i = 0; i < ARRAY_COUNT(SAYING); i++)
-        cr_expect_eq(code_of(&phone, SAYING[i][0], SAYING[i][1]), 423, "%s", SAYING[i][1]);
+    for (size_t i = 0; i < ARRAY_COUNT(BLOCKED); i++)
+        cr_expect_eq(code_of(&phone, BLOCKED[i][0], BLOCKED[i][1]), 423, "%s", BLOCKED[i][1]);
     cr_expect_eq(code_of(&desk, "send", "\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"msg\",\"b\":{}"),
                  423);
-    for (size_t i = 0; i < ARRAY_COUNT(GOES_ON); i++)
-        cr_expect_eq(code_of(&phone, GOES_ON[i][0], GOES_ON[i][1]), 0, "%s", GOES_ON[i][1]);
+    for (size_t i = 0; i < ARRAY_COUNT(ALLOWED); i++)
+        cr_expect_eq(code_of(&phone, ALLOWED[i][0], ALLOWED[i][1]), 0, "%s", ALLOWED[i][1]);
     cr_expect_eq(code_of(&alice, "chat.get", "\"c\":\"d/bob/mallory\""), 404);
 
     struct talker fresh; /* A new connection is silenced from the start. */
@@ -105,7 +105,7 @@ Test(silence, nothing_is_said_at_any_front_end_and_the_rest_goes_on)
 }
 
 /* A retried send has the same outcome even if its sender was silenced in between. */
-Test(silence, what_was_said_before_stays_said_and_what_was_refused_stays_refused)
+Test(silence, retried_sends_keep_their_outcome)
 {
     static const char FIRST[] = "\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"msg\",\"b\":{}";
     static const char SECOND[] = "\"c\":\"" DIRECT "\",\"n\":2,\"k\":\"msg\",\"b\":{}";
@@ -114,7 +114,7 @@ Test(silence, what_was_said_before_stays_said_and_what_was_refused_stays_refused
         "\"fwd\":{\"c\":\"" DIRECT "\",\"s\":1}";
     cr_assert_eq(code_of(&phone, "send", FIRST), 0);
     cr_assert_eq(code_of(&phone, "send", FORWARDED), 0);
-    silence(LATE);
+    silence(FAR_FUTURE);
     await(&phone, 423);
     cr_expect_eq(code_of(&phone, "send", FIRST), 0);
     cr_expect_eq(code_of(&phone, "send", FORWARDED), 0);
@@ -130,9 +130,9 @@ Test(silence, what_was_said_before_stays_said_and_what_was_refused_stays_refused
     cr_expect_eq(code_of(&phone, "send", "\"c\":\"" DIRECT "\",\"n\":3,\"k\":\"msg\",\"b\":{}"), 0);
 }
 
-Test(silence, administrators_are_silenced_by_operators_alone)
+Test(silence, only_operators_can_silence_administrators)
 {
-    say(&alice, "{\"i\":2,\"user.silence\":{\"user\":\"alice\",\"until\":" LATE "}}");
+    say(&alice, "{\"i\":2,\"user.silence\":{\"user\":\"alice\",\"until\":" FAR_FUTURE "}}");
     expect_err(&alice, 2, 403, "DENIED");
     parley(0, "user silence alice --hours 2", "alice is silenced");
     await(&alice, 423);
@@ -146,7 +146,7 @@ Test(silence, a_request_goes_on_after_the_administrator_disconnects)
 {
     pid_t node = cluster_pid(&cluster, "logd", 1);
     cr_assert_eq(kill(node, SIGSTOP), 0);
-    say(&alice, "{\"user.silence\":{\"user\":\"mallory\",\"until\":" LATE "}}");
+    say(&alice, "{\"user.silence\":{\"user\":\"mallory\",\"until\":" FAR_FUTURE "}}");
     ws_send_frame(&alice.ws, WS_CLOSE, true, slice_str("\x03\xe8"));
     cr_expect(ws_ended(&alice.ws));
     cr_assert_eq(kill(node, SIGCONT), 0);

@@ -23,7 +23,7 @@ enum { DAY_MS = 86400000 };
 
 static struct dir dir; /* Each test runs in its own process. */
 static pid_t chatd;
-static char said[16384], *log_path;
+static char output[16384], *log_path;
 
 /* Write a certificate for localhost to NAME.pem. It was issued `days_ago` days ago, and is valid
  * for one day. */
@@ -53,13 +53,13 @@ static void tear_down(void)
 }
 TestSuite(https, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* Run a shell command in the test's folder, store its output in `said`, and return its status. */
+/* Run a shell command in the test's folder, store its output in `output`, and return its status. */
 static int run(const char *command)
 {
     char expanded[900], *out;
     ports_expand(command, expanded, sizeof(expanded));
     int code = shell_run(&out, "cd '%s' && %s 2>&1", dir.path, expanded);
-    snprintf(said, sizeof(said), "%s", out);
+    snprintf(output, sizeof(output), "%s", out);
     free(out);
     return code;
 }
@@ -69,7 +69,7 @@ static void want(const char *words, const char *command)
     char expanded[256];
     ports_expand(words, expanded, sizeof(expanded));
     run(command);
-    cr_expect(mentions(said, expanded), "'%s' in %s: %s", expanded, command, said);
+    cr_expect(mentions(output, expanded), "'%s' in %s: %s", expanded, command, output);
 }
 
 static void settings(const char *more)
@@ -146,8 +146,8 @@ static SSL *open_ws(char name[CERT_TEXT_BYTES])
     cert_text(x509, name);
     X509_free(x509);
     cr_assert_eq(SSL_write(ssl, ASK, sizeof(ASK) - 1), (int)sizeof(ASK) - 1);
-    cr_assert_gt(SSL_read(ssl, said, sizeof(said)), 0);
-    cr_expect_eq(memcmp(said, "HTTP/1.1 101 ", 13), 0);
+    cr_assert_gt(SSL_read(ssl, output, sizeof(output)), 0);
+    cr_expect_eq(memcmp(output, "HTTP/1.1 101 ", 13), 0);
     return ssl;
 }
 
@@ -162,10 +162,10 @@ static const char PING[] = "\x89\x81\0\0\0\0x";
 
 static bool ponged(SSL *ssl)
 {
-    return SSL_read(ssl, said, sizeof(said)) == 3 && memcmp(said, "\x8a\x01x", 3) == 0;
+    return SSL_read(ssl, output, sizeof(output)) == 3 && memcmp(output, "\x8a\x01x", 3) == 0;
 }
 
-static bool lives(SSL *ssl)
+static bool is_alive(SSL *ssl)
 {
     return SSL_write(ssl, PING, PING_BYTES) == PING_BYTES && ponged(ssl);
 }
@@ -177,7 +177,7 @@ static void want_name(const char *wanted)
     cr_expect_str_eq(name, wanted);
 }
 
-Test(https, another_certificate_counts_for_who_comes_next)
+Test(https, a_new_certificate_applies_to_new_connections)
 {
     char name[CERT_TEXT_BYTES];
     settings("first.pem\n");
@@ -191,14 +191,14 @@ Test(https, another_certificate_counts_for_who_comes_next)
     settings("second.pem\n");
     kill(chatd, SIGHUP);
     program_await_log(log_path, "file=.*/second.pem");
-    cr_expect(lives(ssl), "nobody is cut off");
+    cr_expect(is_alive(ssl), "nobody is cut off");
     want_name("second");
 
     settings("ended.pem\n");
     kill(chatd, SIGHUP);
     program_await_log(log_path, "reload failed.*ended.pem: .*expired");
     want_name("second");
-    cr_expect(lives(ssl));
+    cr_expect(is_alive(ssl));
     close_ws(ssl);
     SSL_CTX_free(context);
     kill(chatd, SIGTERM);
@@ -210,9 +210,9 @@ Test(https, another_certificate_counts_for_who_comes_next)
 static void answered(SSL *ssl, const char *head, const char *status)
 {
     cr_assert_gt(SSL_write(ssl, head, (int)strlen(head)), 0);
-    int got = SSL_read(ssl, said, sizeof(said) - 1);
-    said[got > 0 ? got : 0] = '\0';
-    cr_expect(strncmp(said, status, strlen(status)) == 0, "%s: %s", status, said);
+    int got = SSL_read(ssl, output, sizeof(output) - 1);
+    output[got > 0 ? got : 0] = '\0';
+    cr_expect(strncmp(output, status, strlen(status)) == 0, "%s: %s", status, output);
 }
 
 /* A bad signature leaves an error in OpenSSL's queue, which could be blamed on a connection that is
@@ -229,11 +229,11 @@ Test(https, a_bad_token_ends_nobody_elses_connection)
     settings(head);
     start();
     program_await_log(log_path, "serving");
-    SSL *innocent = open_ws(name), *stranger = SSL_new(context);
+    SSL *bystander = open_ws(name), *bad_client = SSL_new(context);
     struct ws ws;
     ws_connect(&ws, ports_get(LISTEN));
-    SSL_set_fd(stranger, ws.fd);
-    cr_assert_eq(SSL_connect(stranger), 1);
+    SSL_set_fd(bad_client, ws.fd);
+    cr_assert_eq(SSL_connect(bad_client), 1);
 
     memset(zeroes, 'A', sizeof(zeroes) - 1);
     zeroes[sizeof(zeroes) - 1] = '\0';
@@ -243,23 +243,23 @@ Test(https, a_bad_token_ends_nobody_elses_connection)
              "eyJhbGciOiJSUzI1NiIsInR5cCI6IkpXVCJ9",        /* {"alg":"RS256","typ":"JWT"} */
              "eyJzdWIiOiJhbGljZSIsImV4cCI6NDAwMDAwMDAwMH0", /* {"sub":"alice","exp":4000000000} */
              zeroes);
-    cr_expect(lives(innocent));
-    answered(stranger, head, "HTTP/1.1 401 ");
-    SSL_set0_wbio(innocent, BIO_new(BIO_s_mem()));
-    cr_assert_eq(SSL_write(innocent, PING, PING_BYTES), PING_BYTES);
+    cr_expect(is_alive(bystander));
+    answered(bad_client, head, "HTTP/1.1 401 ");
+    SSL_set0_wbio(bystander, BIO_new(BIO_s_mem()));
+    cr_assert_eq(SSL_write(bystander, PING, PING_BYTES), PING_BYTES);
     char *record;
-    long bytes = BIO_get_mem_data(SSL_get_wbio(innocent), &record);
-    cr_assert_eq(write(SSL_get_fd(innocent), record, 5), 5);
-    answered(stranger, "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n", "HTTP/1.1 200 ");
-    cr_assert_eq(write(SSL_get_fd(innocent), record + 5, (size_t)bytes - 5), bytes - 5);
-    cr_expect(ponged(innocent));
-    close_ws(innocent);
-    close_ws(stranger);
+    long bytes = BIO_get_mem_data(SSL_get_wbio(bystander), &record);
+    cr_assert_eq(write(SSL_get_fd(bystander), record, 5), 5);
+    answered(bad_client, "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n", "HTTP/1.1 200 ");
+    cr_assert_eq(write(SSL_get_fd(bystander), record + 5, (size_t)bytes - 5), bytes - 5);
+    cr_expect(ponged(bystander));
+    close_ws(bystander);
+    close_ws(bad_client);
     SSL_CTX_free(context);
 }
 
 /* With an unusable certificate, chatd refuses to start and prints the reason in one line. */
-Test(https, what_is_wrong_with_it_is_told_at_the_start)
+Test(https, certificate_errors_are_reported_at_startup)
 {
     static const char *const WRONG[][2] = {
         {"nowhere.pem\n", "nowhere.pem: "},
@@ -284,7 +284,7 @@ Test(https, what_is_wrong_with_it_is_told_at_the_start)
 
 /* ---- the plain HTTP port ---- */
 
-Test(https, the_plain_port_sends_people_on_and_answers_challenges)
+Test(https, the_plain_port_redirects_and_answers_acme_challenges)
 {
     char more[1024];
     snprintf(more, sizeof(more), "later.pem\nhttp = localhost:{1}\nacme = %s/web\n", dir.path);

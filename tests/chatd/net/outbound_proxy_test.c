@@ -40,7 +40,7 @@ static struct tinyproxy tiny;
 static struct outbound_proxy proxy;
 static struct egress reach = {.proxy = &proxy};
 
-static void converse(int fd)
+static void handle_connection(int fd)
 {
     static const char REPLY[] = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     char text[4096] = "";
@@ -60,7 +60,7 @@ static void converse(int fd)
 
 static void *serve(void *arg)
 {
-    for (int fd; (fd = accept(server.fd, NULL, NULL)) >= 0; converse(fd))
+    for (int fd; (fd = accept(server.fd, NULL, NULL)) >= 0; handle_connection(fd))
         server.connections++;
     return arg;
 }

@@ -1,7 +1,7 @@
 /* tests/chatd/net/outgoing_test.c -- requests to different servers do not block each other.
  *
  * Method: a local server with two addresses, whose behavior depends on the path. No other host is
- * contacted; reach_test covers forbidden addresses. */
+ * contacted; egress_test covers forbidden addresses. */
 #include "chatd/net/outgoing.h"
 
 #include <arpa/inet.h>
@@ -35,40 +35,41 @@ static unsigned wanted; /* The loop stops after this many responses. */
 
 /* Respond according to the request's path. The default response echoes the request's headers and
  * body. */
-static void reply(int fd, const char *heard)
+static void reply(int fd, const char *received)
 {
     char text[8192];
-    if (strstr(heard, "/hang ") != NULL) {
+    if (strstr(received, "/hang ") != NULL) {
         server.hung++;
         (void)read(fd, text, 1); /* Block until the client closes the connection. */
         return;
     }
-    const char *head = strstr(heard, "/busy ") != NULL    ? "503 Busy\r\nRetry-After: 7"
-                       : strstr(heard, "/moved ") != NULL ? "302 Found\r\nLocation: /echo"
-                                                          : "200 OK";
-    size_t more = strstr(heard, "/long ") != NULL ? 10000000 : 0;
+    const char *head = strstr(received, "/busy ") != NULL    ? "503 Busy\r\nRetry-After: 7"
+                       : strstr(received, "/moved ") != NULL ? "302 Found\r\nLocation: /echo"
+                                                             : "200 OK";
+    size_t more = strstr(received, "/long ") != NULL ? 10000000 : 0;
     int len = snprintf(text, sizeof(text),
                        "HTTP/1.1 %s\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n%s", head,
-                       strlen(heard) + more, heard);
+                       strlen(received) + more, received);
     (void)write(fd, text, (size_t)len);
     for (memset(text, '.', sizeof(text)); more >= sizeof(text); more -= sizeof(text))
         if (write(fd, text, sizeof(text)) < 0) break;
 }
 
-static void *converse(void *arg)
+static void *handle_connection(void *arg)
 {
-    char heard[4096] = "";
-    size_t len = 0, whole = sizeof(heard);
+    char received[4096] = "";
+    size_t len = 0, whole = sizeof(received);
     int fd = (int)(intptr_t)arg;
     while (len < whole) {
-        ssize_t got = read(fd, heard + len, sizeof(heard) - 1 - len);
+        ssize_t got = read(fd, received + len, sizeof(received) - 1 - len);
         if (got <= 0) break;
         len += (size_t)got;
-        const char *end = strstr(heard, "\r\n\r\n"), *bytes = strstr(heard, "Content-Length: ");
+        const char *end = strstr(received, "\r\n\r\n"),
+                   *bytes = strstr(received, "Content-Length: ");
         if (end == NULL) continue;
-        whole = (size_t)(end + 4 - heard) + (bytes == NULL ? 0 : strtoul(bytes + 16, NULL, 10));
+        whole = (size_t)(end + 4 - received) + (bytes == NULL ? 0 : strtoul(bytes + 16, NULL, 10));
     }
-    reply(fd, heard);
+    reply(fd, received);
     close(fd);
     return NULL;
 }
@@ -79,7 +80,7 @@ static void *serve(void *arg)
     while ((fd = accept(*(int *)arg, NULL, NULL)) >= 0) {
         pthread_t thread;
         server.asked++;
-        cr_assert_eq(pthread_create(&thread, NULL, converse, (void *)(intptr_t)fd), 0);
+        cr_assert_eq(pthread_create(&thread, NULL, handle_connection, (void *)(intptr_t)fd), 0);
         pthread_detach(thread);
     }
     return arg;
@@ -117,51 +118,53 @@ static void tear_down(void)
 }
 TestSuite(outgoing, .init = set_up, .fini = tear_down, .timeout = 60);
 
-struct question {
+struct test_request {
     struct outgoing_request request;
     char url[64];
     bool done;
 };
 
-static void question_done(struct outgoing_request *request)
+static void request_done(struct outgoing_request *request)
 {
-    struct question *question = CONTAINER_OF(request, struct question, request);
-    cr_assert_not(question->done);
-    question->done = true;
+    struct test_request *test_request = CONTAINER_OF(request, struct test_request, request);
+    cr_assert_not(test_request->done);
+    test_request->done = true;
     if (--wanted == 0) env_uv_stop(uv);
 }
 
-static int ask(struct question *question, size_t host, const char *path)
+static int ask(struct test_request *test_request, size_t host, const char *path)
 {
-    snprintf(question->url, sizeof(question->url), "http://%s:%u%s", HOSTS[host],
+    snprintf(test_request->url, sizeof(test_request->url), "http://%s:%u%s", HOSTS[host],
              server.ports[host], path);
-    question->request.reach = &reach;
-    question->request.url = question->url;
-    question->request.limit_ms = 50000;
-    question->request.done = question_done;
-    return outgoing_submit(outgoing, &question->request);
+    test_request->request.reach = &reach;
+    test_request->request.url = test_request->url;
+    test_request->request.limit_ms = 50000;
+    test_request->request.done = request_done;
+    return outgoing_submit(outgoing, &test_request->request);
 }
 
-static const char *answer(struct question *question)
+static const char *answer(struct test_request *test_request)
 {
-    buf_u8(&question->request.answer, 0);
-    return (const char *)question->request.answer.data;
+    buf_u8(&test_request->request.answer, 0);
+    return (const char *)test_request->request.answer.data;
 }
 
-Test(outgoing, what_is_posted_arrives_and_the_answer_comes_back)
+Test(outgoing, requests_and_responses_arrive_intact)
 {
     static const char *const HEADERS[] = {"TTL: 60", "Content-Type: text/plain", NULL};
-    struct question post = {.request = {.headers = HEADERS, .body = slice_str("a=1")}}, get = {0};
+    struct test_request post = {.request = {.headers = HEADERS, .body = slice_str("a=1")}},
+                        get = {0};
     wanted = 2;
     cr_assert_eq(ask(&post, HERE, "/echo"), 0);
     cr_assert_eq(ask(&get, HERE, "/busy"), 0);
     cr_expect_not(post.done, "not before it returned");
     env_uv_run(uv);
     cr_expect_eq(post.request.status, 200, "%s", post.request.why);
-    const char *heard = answer(&post);
-    cr_expect_eq(strncmp(heard, "POST /echo HTTP/1.1\r\n", 21), 0, "%s", heard);
-    cr_expect_not_null(strstr(heard, "\r\nTTL: 60\r\nContent-Type: text/plain\r\n"), "%s", heard);
-    cr_expect_not_null(strstr(heard, "\r\n\r\na=1"), "%s", heard);
+    const char *received = answer(&post);
+    cr_expect_eq(strncmp(received, "POST /echo HTTP/1.1\r\n", 21), 0, "%s", received);
+    cr_expect_not_null(strstr(received, "\r\nTTL: 60\r\nContent-Type: text/plain\r\n"), "%s",
+                       received);
+    cr_expect_not_null(strstr(received, "\r\n\r\na=1"), "%s", received);
     cr_expect_eq(get.request.status, 503);
     cr_expect_eq(get.request.retry_after_ms, 7000);
     cr_expect_eq(strncmp(answer(&get), "GET /busy ", 10), 0);
@@ -171,7 +174,7 @@ Test(outgoing, what_is_posted_arrives_and_the_answer_comes_back)
 
 Test(outgoing, no_redirect_is_followed_and_a_long_answer_is_cut)
 {
-    struct question moved = {0}, long_one = {0};
+    struct test_request moved = {0}, long_one = {0};
     wanted = 2;
     cr_assert_eq(ask(&moved, HERE, "/moved"), 0);
     cr_assert_eq(ask(&long_one, HERE, "/long"), 0);
@@ -186,8 +189,8 @@ Test(outgoing, no_redirect_is_followed_and_a_long_answer_is_cut)
 
 Test(outgoing, a_request_that_hangs_does_not_hold_up_the_next_to_its_host)
 {
-    static struct question hanging;
-    struct question next = {0};
+    static struct test_request hanging;
+    struct test_request next = {0};
     wanted = 1;
     cr_assert_eq(ask(&hanging, HERE, "/hang"), 0);
     cr_assert_eq(ask(&next, HERE, "/echo"), 0);
@@ -201,8 +204,8 @@ Test(outgoing, a_request_that_hangs_does_not_hold_up_the_next_to_its_host)
  * must complete the hanging requests. */
 Test(outgoing, a_host_that_hangs_holds_up_nobody_else)
 {
-    static struct question hanging[HANGING];
-    struct question other = {0};
+    static struct test_request hanging[HANGING];
+    struct test_request other = {0};
     wanted = 1;
     for (size_t i = 0; i < HANGING; i++)
         cr_assert_eq(ask(&hanging[i], THERE, "/hang"), 0);
@@ -218,10 +221,10 @@ Test(outgoing, a_host_that_hangs_holds_up_nobody_else)
     cr_expect_eq(hanging[HANGING - 1].request.status, -1);
 }
 
-Test(outgoing, one_host_has_no_more_requests_than_its_share)
+Test(outgoing, requests_per_host_are_limited)
 {
-    static struct question hanging[OUTGOING_HOST_MAX + 1];
-    struct question bad = {.request = {.url = "ftp://127.0.0.1/"}};
+    static struct test_request hanging[OUTGOING_HOST_MAX + 1];
+    struct test_request bad = {.request = {.url = "ftp://127.0.0.1/"}};
     wanted = OUTGOING_HOST_MAX;
     for (size_t i = 0; i < OUTGOING_HOST_MAX; i++)
         cr_assert_eq(ask(&hanging[i], THERE, "/hang"), 0);

@@ -9,7 +9,7 @@
 
 static struct fixture f; /* Each test runs in its own process. */
 static struct ws ws;
-static struct buf heard; /* Received bytes that expect() has not consumed. */
+static struct buf received; /* Received bytes that expect() has not consumed. */
 
 static void set_up(void)
 {
@@ -19,7 +19,7 @@ static void tear_down(void)
 {
     ws_close(&ws);
     fixture_stop(&f);
-    buf_free(&heard);
+    buf_free(&received);
 }
 TestSuite(transport_api, .init = set_up, .fini = tear_down, .timeout = 120);
 
@@ -28,17 +28,18 @@ static void expect(const char *text)
 {
     char bytes[4096];
     for (;;) {
-        uint8_t *at = heard.len == 0 ? NULL : memmem(heard.data, heard.len, text, strlen(text));
+        uint8_t *at =
+            received.len == 0 ? NULL : memmem(received.data, received.len, text, strlen(text));
         if (at != NULL) {
-            size_t end = (size_t)(at - heard.data) + strlen(text);
-            memmove(heard.data, heard.data + end, heard.len - end);
-            heard.len -= end;
+            size_t end = (size_t)(at - received.data) + strlen(text);
+            memmove(received.data, received.data + end, received.len - end);
+            received.len -= end;
             return;
         }
         ssize_t got = ws_waits(&ws, WS_WAIT_MS) ? recv(ws.fd, bytes, sizeof(bytes), 0) : 0;
-        cr_assert_gt(got, 0, "%s does not come after %.*s", text, (int)heard.len,
-                     (const char *)heard.data);
-        buf_put(&heard, bytes, (size_t)got);
+        cr_assert_gt(got, 0, "%s does not come after %.*s", text, (int)received.len,
+                     (const char *)received.data);
+        buf_put(&received, bytes, (size_t)got);
     }
 }
 
@@ -175,7 +176,7 @@ Test(transport_api, the_origins_give_the_scheme_behind_a_proxy_that_is_not_trust
     expect("; Secure\r\n");
 }
 
-Test(transport_api, a_client_that_waits_for_100_is_told_to_go_on)
+Test(transport_api, expect_100_continue_is_answered)
 {
     fixture_start(&f);
     ws_connect(&ws, f.port);
@@ -185,7 +186,7 @@ Test(transport_api, a_client_that_waits_for_100_is_told_to_go_on)
     expect("\r\n\r\npost ||hi");
 }
 
-Test(transport_api, what_is_no_good_is_refused_before_its_body_comes)
+Test(transport_api, invalid_requests_are_refused_early)
 {
     static const struct {
         const char *request;
@@ -241,7 +242,7 @@ Test(transport_api, a_body_that_never_ends_is_cut)
     expect("timed out");
 }
 
-Test(transport_api, a_socket_that_brings_nothing_more_is_closed)
+Test(transport_api, an_idle_connection_is_closed)
 {
     f.config.limits.idle_ms = 100;
     f.config.limits.walk_ms = 50;
@@ -275,7 +276,7 @@ Test(transport_api, pages_of_allowed_origins_may_read_answers)
 
 #define STREAM(says) "GET /v1/stream?" says " HTTP/1.1\r\nHost: x\r\n\r\n"
 
-Test(transport_api, a_stream_says_what_a_connection_is_sent)
+Test(transport_api, a_stream_delivers_server_sent_events)
 {
     fixture_start(&f);
     ws_connect(&ws, f.port);
@@ -289,7 +290,7 @@ Test(transport_api, a_stream_says_what_a_connection_is_sent)
     cr_expect(fixture_closed(&f, 1));
 }
 
-Test(transport_api, the_end_of_a_stream_is_told)
+Test(transport_api, a_stream_ends_with_a_close_event)
 {
     fixture_start(&f);
     ws_connect(&ws, f.port);
@@ -299,7 +300,7 @@ Test(transport_api, the_end_of_a_stream_is_told)
     cr_expect(fixture_closed(&f, 1));
 }
 
-Test(transport_api, a_quiet_stream_says_that_it_is_alive)
+Test(transport_api, an_idle_stream_sends_keepalives)
 {
     f.config.limits.ping_ms = 50;
     f.config.limits.silent_ms = 150;
@@ -336,7 +337,7 @@ Test(transport_api, a_slow_reader_of_a_stream_gets_all_of_it)
     cr_expect_eq(f.unblocked, 1);
 }
 
-Test(transport_api, a_stream_that_takes_nothing_is_killed)
+Test(transport_api, a_stream_that_stalls_is_closed)
 {
     f.config.limits.stall_ms = 300;
     f.config.limits.walk_ms = 50;

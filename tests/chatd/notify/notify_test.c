@@ -21,7 +21,7 @@
 enum { HOUR_MS = 3600000 };
 static const int64_t NOON_MS = 1782907200000; /* 1 July 2026, 12:00 UTC. */
 
-Test(prefs, what_is_stored_is_read_again_and_damage_is_told)
+Test(prefs, round_trip_and_reject_truncated_data)
 {
     const struct prefs prefs = {
         .rule = PREFS_MENTIONS, .from = 1, .to = 1439, .zone = "Asia/Tokyo"};
@@ -46,7 +46,7 @@ static struct news *news_of(const char *payload)
     return news_make(slice_str("d/alice/bob"), &record);
 }
 
-Test(news, a_message_that_was_imported_is_none)
+Test(news, imported_messages_do_not_notify)
 {
     cr_expect_null(news_of("{\"text\":\"Hello\"},\"ment\":[\"bob\"],\"at\":1500000000000"));
     struct news *news = news_of("{\"text\":\"Hello\",\"at\":1500000000000}");
@@ -102,7 +102,7 @@ static struct digest_state unread_since_noon(void)
                                  .chats_count = 1};
 }
 
-Test(digest, a_summary_waits_an_hour_from_the_message_and_from_their_last_visit)
+Test(digest, is_due_an_hour_after_the_message_and_the_last_activity)
 {
     struct digest_state state = unread_since_noon();
     cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), NOON_MS + HOUR_MS);
@@ -118,7 +118,7 @@ Test(digest, a_summary_waits_an_hour_from_the_message_and_from_their_last_visit)
     cr_expect_eq(digest_due_ms(&state, HOUR_MS, NOON_MS), DIGEST_NEVER);
 }
 
-Test(digest, after_a_summary_there_is_no_other_until_they_were_back_or_have_read_it)
+Test(digest, is_not_repeated_until_the_user_returns_or_reads)
 {
     struct digest_state state = unread_since_noon();
     state.progress.sent_ms = NOON_MS - HOUR_MS;
@@ -135,7 +135,7 @@ Test(digest, after_a_summary_there_is_no_other_until_they_were_back_or_have_read
 
 /* Older versions that support only Web Push must fail to decode a mobile app's subscription, or
  * they would use its device token as a URL. */
-Test(prefs, an_apps_subscription_is_none_of_a_browser)
+Test(prefs, mobile_subscriptions_do_not_decode_as_web_push)
 {
     const struct subscription app = {.way = NOTICE_FCM, .address = slice_str("token")};
     struct subscription read;
@@ -222,10 +222,10 @@ Test(webpush, the_contact_is_an_https_origin_if_there_is_one)
 }
 
 /* APNs gets more requests than its concurrency limit, and responds to none. */
-Test(service, one_that_hangs_takes_no_turn_of_another_and_counts_as_down)
+Test(service, a_hung_service_is_marked_down_and_blocks_no_other)
 {
     struct services all = {0};
-    struct service_place apple[SERVICE_IN_FLIGHT_MAX + 1], google;
+    struct service_link apple[SERVICE_IN_FLIGHT_MAX + 1], google;
     for (size_t i = 0; i < ARRAY_COUNT(apple); i++) {
         service_join(&all, &apple[i], NOTICE_APNS, "");
         service_queue(&all, &apple[i], 0);
@@ -332,7 +332,8 @@ static struct news *news_of_case(json_t *message)
 
 static void check_rules(json_t *table, json_t *row, size_t number)
 {
-    static const enum mine_rule OWN[PREFS_RULES] = {MINE_ALL, MINE_MENTIONS, MINE_NOTHING};
+    static const enum chat_notify_rule OWN[PREFS_RULES] = {CHAT_NOTIFY_ALL, CHAT_NOTIFY_MENTIONS,
+                                                           CHAT_NOTIFY_NOTHING};
     json_t *messages = json_object_get(table, "messages"), *notified = json_array();
     struct buf keywords = {0}, blocked = {0};
     keywords_load(&keywords, slice_str("[\"outage\"]"));
@@ -349,9 +350,9 @@ static void check_rules(json_t *table, json_t *row, size_t number)
         json_t *message = json_array_get(messages, i);
         struct news *news = news_of_case(message);
         news->direct = cell_is(row, "chat", "direct");
-        rules_block(&blocked, news_by(news), true);
+        rules_block(&blocked, news_sender(news), true);
         rules_block(&blocked, slice_str("other"), true);
-        rules_block(&blocked, news_by(news), json_is_true(json_object_get(row, "blocked")));
+        rules_block(&blocked, news_sender(news), json_is_true(json_object_get(row, "blocked")));
         rules.blocked = buf_bytes(&blocked);
         if (rules_match(&rules, news, &(struct org){0}, NOON_MS))
             json_array_append(notified, json_object_get(message, "name"));

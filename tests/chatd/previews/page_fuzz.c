@@ -7,11 +7,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
 {
-    static const char *const BEGINNINGS[] = {"", "<title>", "<meta name=description content="};
+    static const char *const PREFIXES[] = {"", "<title>", "<meta name=description content="};
     struct buf html = {0};
     struct page page;
     if (bytes == 0) return 0;
-    const char *beginning = BEGINNINGS[data[0] % ARRAY_COUNT(BEGINNINGS)];
+    const char *beginning = PREFIXES[data[0] % ARRAY_COUNT(PREFIXES)];
     buf_put(&html, beginning, strlen(beginning));
     buf_put(&html, data + 1, bytes - 1);
     page_read(buf_bytes(&html), data[0] & 4 ? "text/html; charset=shift_jis" : "", &page);

@@ -120,7 +120,7 @@ static void expect_answer(const char *wanted)
 #define MOVED(to) "HTTP/1.0 302 Found\r\nLocation: " to "\r\n\r\n"
 #define PAGE OK "\r\n<title>Ferry</title><meta property=og:image content='../p q'>"
 
-Test(preview, follows_redirects_and_passes_on_pictures_alone)
+Test(preview, follows_redirects_and_accepts_only_real_images)
 {
     ask();
     serve("/a", MOVED("/b/c/d"));
@@ -175,7 +175,7 @@ static void restart(const char *options)
     connect_as(&alice, &cluster, "alice", "phone", 1);
 }
 
-Test(preview, asks_nobody_that_the_settings_do_not_allow)
+Test(preview, fetches_only_from_allowed_hosts)
 {
     restart("");
     ask();

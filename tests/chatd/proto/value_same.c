@@ -57,7 +57,7 @@ static bool same(const struct value *value, json_t *json)
 
 /* Reject NUL bytes and deep nesting before calling jansson, which ignores a NUL after a number or
  * literal and has a higher depth limit. */
-enum likeness value_same(struct slice text)
+enum comparison value_same(struct slice text)
 {
     struct values values;
     json_t *json = NULL;
@@ -65,10 +65,10 @@ enum likeness value_same(struct slice text)
         scan_depth(text) <= JSON_DEPTH_MAX)
         json = json_loadb(text.data, text.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL);
     const struct value *value = values_read(text, JSON_DEPTH_MAX, &values);
-    enum likeness likeness = THEY_DIFFER;
-    if (json == NULL && value == NULL) likeness = BOTH_REFUSE;
-    if (json != NULL && same(value, json)) likeness = BOTH_READ;
+    enum comparison comparison = THEY_DIFFER;
+    if (json == NULL && value == NULL) comparison = BOTH_REFUSE;
+    if (json != NULL && same(value, json)) comparison = BOTH_READ;
     if (value != NULL) values_free(&values);
     json_decref(json);
-    return likeness;
+    return comparison;
 }

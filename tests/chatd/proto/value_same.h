@@ -4,10 +4,10 @@
 
 #include "log/base/base.h"
 
-enum likeness { BOTH_REFUSE, BOTH_READ, THEY_DIFFER };
+enum comparison { BOTH_REFUSE, BOTH_READ, THEY_DIFFER };
 
 /* Parse `text` with both parsers. BOTH_READ means that they found the same values in the same
  * order, and that each value matches its source text. */
-enum likeness value_same(struct slice text);
+enum comparison value_same(struct slice text);
 
 #endif /* TESTS_CHATD_PROTO_VALUE_SAME_H_ */

@@ -13,16 +13,16 @@ static void tear_down(void)
 }
 TestSuite(value, .fini = tear_down, .timeout = 60);
 
-static enum likeness judge(struct slice what)
+static enum comparison compare(struct slice what)
 {
-    enum likeness likeness = value_same(what);
-    counts[likeness]++;
-    if (likeness == THEY_DIFFER) cr_assert_fail("%.*s", (int)what.len, (const char *)what.data);
-    return likeness;
+    enum comparison comparison = value_same(what);
+    counts[comparison]++;
+    if (comparison == THEY_DIFFER) cr_assert_fail("%.*s", (int)what.len, (const char *)what.data);
+    return comparison;
 }
 
 /* Valid JSON texts, chosen so that changing a single byte reaches many edge cases. */
-static const char *const SOUND[] = {
+static const char *const VALID[] = {
     "{\"i\":7,\"send\":{\"k\":\"\",\"b\":{\"k\":[]}}}",
     " [ null , true,false , {\t} ,\r\n[ 1 ] ] ",
     "[0,-0,10,-1.5,2e3,0.1E-2,1e+308,1e-999]",
@@ -35,20 +35,20 @@ static const char *const SOUND[] = {
 };
 
 /* At each position, insert every byte, substitute every byte, delete the byte, and truncate. */
-Test(value, every_change_of_one_byte_is_judged_as_jansson_judges_it)
+Test(value, agrees_with_jansson_on_every_one_byte_change)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(SOUND); i++) {
-        struct slice sound = slice_str(SOUND[i]);
-        cr_assert_eq(judge(sound), BOTH_READ, "%s", SOUND[i]);
-        for (size_t at = 0; at < sound.len; at++) {
-            judge((struct slice){sound.data, at});
+    for (size_t i = 0; i < ARRAY_COUNT(VALID); i++) {
+        struct slice valid = slice_str(VALID[i]);
+        cr_assert_eq(compare(valid), BOTH_READ, "%s", VALID[i]);
+        for (size_t at = 0; at < valid.len; at++) {
+            compare((struct slice){valid.data, at});
             for (unsigned change = 0; change <= 2 * 256; change++) {
                 size_t rest = at + (change >= 256);
                 text.len = 0;
-                buf_put(&text, sound.data, at);
+                buf_put(&text, valid.data, at);
                 if (change < 2 * 256) buf_u8(&text, (uint8_t)change);
-                buf_put(&text, SOUND[i] + rest, sound.len - rest);
-                judge(buf_bytes(&text));
+                buf_put(&text, VALID[i] + rest, valid.len - rest);
+                compare(buf_bytes(&text));
             }
         }
     }
@@ -59,7 +59,7 @@ Test(value, every_change_of_one_byte_is_judged_as_jansson_judges_it)
 /* The parser finds duplicate keys by comparing pairs in small objects, and by sorting in large
  * ones. For each object size, make the last key a duplicate of each earlier key in turn, and
  * finally a new key. */
-Test(value, a_key_that_comes_twice_is_found_among_few_and_many)
+Test(value, duplicate_keys_are_found_in_small_and_large_objects)
 {
     for (int count = 1; count < 40; count++)
         for (int last = 0; last <= count; last++) {
@@ -71,6 +71,6 @@ Test(value, a_key_that_comes_twice_is_found_among_few_and_many)
                 buf_put(&text, member, strlen(member));
             }
             buf_u8(&text, '}');
-            cr_assert_eq(judge(buf_bytes(&text)), last == count ? BOTH_READ : BOTH_REFUSE);
+            cr_assert_eq(compare(buf_bytes(&text)), last == count ? BOTH_READ : BOTH_REFUSE);
         }
 }

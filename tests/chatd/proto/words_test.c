@@ -38,7 +38,7 @@ Test(words, each_chinese_character_is_a_word)
     expect_words("\u6771\u4eac\u65c5\u884c 2026", "\u6771 \u4eac \u65c5 \u884c 2026");
 }
 
-Test(words, bad_utf_8_parts_words)
+Test(words, invalid_utf_8_separates_words)
 {
     expect_words(
         "a\xff"
@@ -64,16 +64,16 @@ Test(words, there_is_a_limit_to_their_number_and_length)
     words_free(&words);
 }
 
-Test(words, a_word_is_found_by_how_it_begins)
+Test(words, words_match_by_prefix)
 {
     struct words words;
     unsigned first = 0;
     words_of(slice_str("Sunday picnic"), &words);
-    cr_expect(words_begin(&words, slice_str("pic"), &first));
+    cr_expect(words_find_prefix(&words, slice_str("pic"), &first));
     cr_expect_eq(first, 1);
-    cr_expect(words_begin(&words, slice_str(""), &first));
+    cr_expect(words_find_prefix(&words, slice_str(""), &first));
     cr_expect_eq(first, 0);
-    cr_expect_not(words_begin(&words, slice_str("nic"), &first));
+    cr_expect_not(words_find_prefix(&words, slice_str("nic"), &first));
     words_free(&words);
 }
 

@@ -150,7 +150,7 @@ static void send_example(const struct op_row *row, const struct trial *trial, co
                       (struct txn_set){.key = slice_str(USER_TRIES), .flags = TXN_SET_DROP});
     if (row->flags & OP_WEBSOCKET) {
         struct talker tab;
-        cr_assert_eq(come(&b, &tab, own, 1), 0);
+        cr_assert_eq(browser_connect(&b, &tab, own, 1), 0);
         say(&tab, "{\"i\":2,\"%s\":%s}", row->name, body);
         json_t *reply = answer(&tab, 2);
         json_decref(b.body);

@@ -81,7 +81,7 @@ static const char *text(const char *key)
 
 #define SEND(more) "{\"c\":\"d/alice/bob\",\"k\":\"msg\",\"b\":{\"text\":\"hi\"}," more "}"
 
-Test(http, a_script_sends_reads_and_is_told_what_is_wrong)
+Test(http, requests_succeed_or_return_specific_errors)
 {
     cr_expect_eq(ask(1, "POST /v1/send", SEND("\"n\":1")), 200);
     cr_expect_eq(number("s"), 1);
@@ -119,7 +119,7 @@ Test(http, a_script_sends_reads_and_is_told_what_is_wrong)
 }
 
 /* A retry with the same key is stored once, even with another front-end or token. */
-Test(http, a_key_is_one_message)
+Test(http, an_idempotency_key_stores_one_message)
 {
     char *other = NULL;
     cr_assert_eq(cluster_parley(&cluster, &other, "token alice --ttl 500"), 0);
@@ -159,7 +159,7 @@ Test(http, a_refusal_leaves_the_key_free)
 }
 
 /* HTTP requests neither replace a device's WebSocket nor make a user appear online. */
-Test(http, requests_take_nobodys_place)
+Test(http, requests_do_not_affect_websockets_or_presence)
 {
     struct talker alice, bob;
     connect_as(&bob, &cluster, "bob", "d1", 2);
@@ -280,7 +280,7 @@ static void expect_seq(struct talker *p, json_int_t seq)
     json_decref(tree);
 }
 
-Test(http, a_stream_goes_on_where_it_was_at_another_front_end)
+Test(http, a_stream_resumes_on_another_front_end)
 {
     struct talker alice = {.user = "alice"};
     char fields[256];
@@ -306,7 +306,7 @@ Test(http, a_stream_goes_on_where_it_was_at_another_front_end)
     free(id);
 }
 
-Test(http, a_stream_that_may_not_be_has_a_status)
+Test(http, an_invalid_stream_request_gets_an_error_status)
 {
     struct talker who;
     static const struct {
@@ -325,7 +325,7 @@ Test(http, a_stream_that_may_not_be_has_a_status)
     cr_expect_eq(http_answer(&who.ws, NULL), 401);
 }
 
-Test(http, a_stream_hears_that_its_front_end_stops)
+Test(http, a_stream_is_notified_of_shutdown)
 {
     struct talker alice;
     stream_open(&alice, 1, token, "", "");
@@ -375,7 +375,7 @@ static void put_script(struct buf *out)
     memcpy(out->data + at, text, 6);
 }
 
-Test(http, the_lines_of_the_page_do_what_it_says)
+Test(http, the_protocol_guide_examples_work)
 {
     static const char *const EXPECTED[] = {"{\"s\":1,", "{\"c\":\"c/", "Build 7 is green.",
                                            "\"chats\":[{", "Build 7 is green."};

@@ -114,7 +114,7 @@ static void set_up(void)
     char *code = invite(&browser, "");
     cr_assert_eq(join(&browser, code, "Zoe", ""), 200);
     snprintf(account, sizeof(account), "%s", said(&browser, "user"));
-    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    cr_assert_eq(browser_connect(&browser, &zoe, browser.cookie, 1), 0);
     browser_close(&browser);
     free(code);
 }
@@ -195,7 +195,7 @@ static void make_passkey(json_t *args)
 {
     struct browser browser = {.cluster = &cluster};
     struct authenticator phone;
-    struct spoken spoken;
+    struct authenticator_response spoken;
     char origin[64];
     cr_assert_eq(post(&browser, 1, "challenge", ""), 200);
     snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", cluster_front(&cluster, 1));
@@ -205,7 +205,7 @@ static void make_passkey(json_t *args)
                                  .challenge = said(&browser, "challenge"),
                                  .flags = PERSON_VERIFIED};
     authenticator_open(&phone, "phone");
-    authenticator_speak(&phone, &new, &spoken);
+    authenticator_respond(&phone, &new, &spoken);
     json_object_set_new(args, "client", json_string(spoken.client));
     json_object_set_new(args, "data", json_string(spoken.data));
     authenticator_close(&phone);
@@ -846,7 +846,7 @@ static void hear_keys(void)
     json_decref(ask_ok(&zoe, "keys.mine", json_object()));
     ws_close(&zoe.ws);
     cr_assert_eq(login(&browser, 1, "zoe@example.org", "correct horse"), 200);
-    cr_assert_eq(come(&browser, &zoe, browser.cookie, 1), 0);
+    cr_assert_eq(browser_connect(&browser, &zoe, browser.cookie, 1), 0);
     browser_close(&browser);
     json_decref(ask_ok(&zoe, "me.password",
                        json_pack("{s:s, s:s}", "old", "correct horse", "new", "correct horse")));

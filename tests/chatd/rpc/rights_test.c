@@ -10,7 +10,7 @@
 #include "chatd/operations.h"
 #include "tests/chatd/lib/people.h"
 
-enum asker { OUTSIDER, LEFT, REMOVED, BANNED, READER, MEMBER, ADMIN, OWNER, VICTIM, PEOPLE };
+enum actor { OUTSIDER, LEFT, REMOVED, BANNED, READER, MEMBER, ADMIN, OWNER, TARGET, PEOPLE };
 static const char *const USERS[PEOPLE] = {"outsider", "left",  "removed", "banned", "reader",
                                           "member",   "admin", "owner",   "victim"};
 
@@ -198,7 +198,7 @@ struct chat {
     int next[PEOPLE]; /* Each user's next send number. */
 };
 
-static void write_one(struct chat *chat, enum asker who)
+static void write_one(struct chat *chat, enum actor who)
 {
     say(&people[who], "{\"i\":2,\"send\":{\"c\":\"%s\",\"n\":1,\"k\":\"msg\",\"b\":{}}}", chat->id);
     json_t *tree = answer(&people[who], 2);
@@ -208,7 +208,7 @@ static void write_one(struct chat *chat, enum asker who)
     json_decref(tree);
 }
 
-static void change(struct chat *chat, enum asker who, const char *op, const char *fields)
+static void change(struct chat *chat, enum actor who, const char *op, const char *fields)
 {
     say(&people[who], "{\"i\":3,\"%s\":{\"c\":\"%s\"%s}}", op, chat->id, fields);
     expect_ok(&people[who], 3);
@@ -228,7 +228,7 @@ static struct chat make_group(const char *settings)
     cr_assert_not_null(ok);
     snprintf(chat.id, sizeof(chat.id), "%s", json_string_value(json_object_get(ok, "c")));
     json_decref(tree);
-    for (enum asker who = LEFT; who <= OWNER; who++)
+    for (enum actor who = LEFT; who <= OWNER; who++)
         write_one(&chat, who);
     chat.own[OUTSIDER] = chat.own[OWNER];
     chat.next[OUTSIDER] = 1;
@@ -252,7 +252,7 @@ static struct chat make_direct(void)
     return chat;
 }
 
-static void fill(struct buf *out, const char *request, const struct chat *chat, enum asker who)
+static void fill(struct buf *out, const char *request, const struct chat *chat, enum actor who)
 {
     static const char *const NAMES[] = {"<C>", "<N>", "<OWN>"};
     char number[24], own[24];
@@ -275,7 +275,7 @@ static void fill(struct buf *out, const char *request, const struct chat *chat, 
 
 /* Send one request as one user, and check the result. The front-end's cache may lag, so send
  * chat.get first to let it catch up. */
-static void try(const struct line *line, struct chat *chat, enum asker who, char want)
+static void try(const struct line *line, struct chat *chat, enum actor who, char want)
 {
     struct buf args = {0};
     size_t name = strcspn(line->operation, " ");
@@ -297,11 +297,11 @@ static void try(const struct line *line, struct chat *chat, enum asker who, char
 static void try_group(const char *settings, const struct line *line, const char *wants)
 {
     struct chat chat = make_group(settings);
-    for (enum asker who = OUTSIDER; who <= OWNER; who++)
+    for (enum actor who = OUTSIDER; who <= OWNER; who++)
         try(line, &chat, who, wants[who]);
 }
 
-Test(rights, everybody_may_what_the_table_says)
+Test(rights, permissions_match_the_table)
 {
     struct chat direct = make_direct();
     for (size_t i = 0; i < ARRAY_COUNT(LINES); i++) {
@@ -317,7 +317,7 @@ Test(rights, everybody_may_what_the_table_says)
 
 /* An administrator needs no role in any chat. '9' stands for 409 (no such report), and '4' for 404
  * (the chat is not a group). */
-Test(rights, administrators_may_what_is_refused_to_everybody_else)
+Test(rights, administrators_may_use_restricted_operations)
 {
     static const struct {
         const char *operation;

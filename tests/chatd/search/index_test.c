@@ -34,7 +34,7 @@ TestSuite(index, .init = set_up, .fini = tear_down, .timeout = 60);
 
 /* ---- words ---- */
 
-Test(index, text_is_parted_into_words_in_any_script)
+Test(index, text_is_split_into_words_in_any_script)
 {
     static const char *const TEXTS[][2] = {
         {"The Caf\u00e9, Z\u00fcrich", "the cafe zurich "},
@@ -60,7 +60,7 @@ Test(index, text_is_parted_into_words_in_any_script)
     }
 }
 
-Test(index, a_day_is_that_of_who_asks)
+Test(index, dates_use_the_users_time_zone)
 {
     struct query query;
     cr_assert_eq(query_parse(slice_str("on:2024-02-29"), 60, 0, &query), 0);
@@ -98,7 +98,7 @@ Test(index, today_and_yesterday_follow_the_users_time_zone)
 }
 
 /* The excerpt includes the match, wherever it is in a long message. */
-Test(index, an_excerpt_shows_the_place)
+Test(index, an_excerpt_includes_the_match)
 {
     struct query query;
     struct query_matches found;
@@ -180,7 +180,8 @@ static void record(struct buf *out, seq_t seq, uint16_t kind, seq_t ref, const c
     record_encode(&made, out);
 }
 
-static void keep(struct index_store *store, const char *chat, seq_t first, struct buf *records)
+static void write_records(struct index_store *store, const char *chat, seq_t first,
+                          struct buf *records)
 {
     struct index_batch batch = {.chats_count = 0};
     index_batch_chat(&batch, slice_str(chat), first);
@@ -258,14 +259,14 @@ static void check_that_words_leave(void)
     record(&records, 4, EVENT_MSG, 0, "{\"text\":\"walrus four\"}");
     record(&records, 5, EVENT_EDIT, 4, "{\"text\":\"violin four\"}");
     record(&records, 6, EVENT_MSG, 0, "{\"text\":\"stays\"},\"media\":[{\"name\":\"plan.pdf\"}]");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     cr_expect(on_disk("zebra"));
     cr_expect_eq(search_for("c/a", "walrus"), 0);
     cr_expect_eq(search_for("c/a", "violin"), 1);
     record(&records, 7, EVENT_EDIT, 2, "{\"text\":\"unicorn two\"}");
     record(&records, 8, EVENT_DEL, 3, "");
     record(&records, 9, EVENT_EDIT, 6, "{\"text\":\"remains\"}");
-    keep(store, "c/a", 2, &records);
+    write_records(store, "c/a", 2, &records);
     cr_expect_eq(search_for("c/a", "zebra"), 0);
     cr_expect_eq(search_for("c/a", "yakking"), 0);
     cr_expect_eq(search_for("c/a", "unicorn"), 1);
@@ -306,12 +307,12 @@ Test(index, words_leave_the_disk_after_a_reader_got_in_the_way)
     sqlite3 *reader;
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"zebra\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     cr_assert_eq(index_store_path(folder, path), 0);
     cr_assert_eq(sql_open(path, NULL, false, &reader), 0);
     cr_assert_eq(sql_run(reader, "BEGIN; SELECT * FROM message"), 0);
     record(&records, 2, EVENT_DEL, 1, "");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     while (index_store_purge(store)) {
     }
     sql_close(reader);
@@ -358,7 +359,7 @@ static void history_batch(struct history *h, struct index_store *store)
     }
     for (uint64_t i = splitmix_below(&h->dice, 20); i < 20; i++)
         history_step(h, chat, &records);
-    keep(store, name, h->first[chat] + 1, &records);
+    write_records(store, name, h->first[chat] + 1, &records);
 }
 
 static unsigned gone_words_in(const struct history *h, const char *name)
@@ -434,7 +435,7 @@ static void fill(struct index_store *store)
     snprintf(body, sizeof(body), "{\"text\":\"%3000s\"}", "ballast");
     for (seq_t seq = 1; seq <= 600; seq++)
         record(&records, seq, EVENT_MSG, 0, body);
-    keep(store, "c/full", 1, &records);
+    write_records(store, "c/full", 1, &records);
 }
 
 /* Between the steps of each copy, messages are written and deleted, and the WAL is truncated. */
@@ -568,11 +569,11 @@ Test(index, an_edit_replaces_every_line_and_keeps_the_file_names)
            "{\"text\":\"one\\nsecret\"},\"media\":[{\"name\":\"plan\"}]");
     record(&records, 2, EVENT_MSG, 0,
            "{},\"media\":[{\"name\":\"map\",\"mime\":\"image/png\"},{\"name\":\"key\"}]");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     record(&records, 3, EVENT_EDIT, 1, "{\"text\":\"two\\ndraft\"}");
     record(&records, 4, EVENT_EDIT, 1, "{\"text\":\"three\"}");
     record(&records, 5, EVENT_EDIT, 2, "{\"text\":\"caption\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     cr_expect_eq(search_for("c/a", "secret"), 0);
     cr_expect_eq(search_for("c/a", "draft"), 0);
     cr_expect_eq(search_for("c/a", "three plan has:file"), 1);
@@ -587,7 +588,7 @@ Test(index, is_thread_finds_replies)
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"question\"}");
     record(&records, 2, EVENT_MSG, 1, "{\"text\":\"answer\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     cr_expect_eq(search_for("c/a", "is:thread"), 1);
     cr_expect_eq(search_for("c/a", "answer is:thread"), 1);
     cr_expect_eq(search_for("c/a", "question -is:thread"), 1);
@@ -646,7 +647,7 @@ Test(index, an_index_of_version_3_is_upgraded_in_place)
     sqlite3 *db;
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"kept\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     index_store_close(store);
     cr_assert_eq(index_store_path(folder, path), 0);
     cr_assert_eq(sql_open(path, NULL, true, &db), 0);
@@ -671,7 +672,7 @@ Test(index, an_index_of_version_1_is_rebuilt)
     sqlite3 *db;
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"stale\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     index_store_close(store);
     cr_assert_eq(index_store_path(folder, path), 0);
     cr_assert_eq(sql_open(path, NULL, true, &db), 0);
@@ -700,10 +701,10 @@ Test(index, a_word_of_a_deleted_message_is_found_until_it_has_left_the_disk)
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"xylophones xylophonics\"}");
     record(&records, 2, EVENT_MSG, 0, "{\"text\":\"xylophones\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     expect_remains("Xylophonics", 1, 0);
     record(&records, 3, EVENT_DEL, 1, "");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     expect_remains("Xylophonics", 0, 1);
     expect_remains("xylophones xylo", 0, 0);
     while (index_store_purge(store)) {
@@ -725,7 +726,7 @@ Test(index, a_common_word_is_found_in_the_chats_asked_for)
         for (int i = 1; i <= MESSAGES; i++)
             record(&records, (seq_t)i, EVENT_MSG, 0,
                    i == 7 ? "{\"text\":\"common but rarely so\"}" : "{\"text\":\"common\"}");
-        keep(store, name, 1, &records);
+        write_records(store, name, 1, &records);
     }
     cr_expect_eq(search_for("c/1", "common"), SEARCH_HITS_MAX);
     cr_expect_eq(search_for("c/1", "common rare*"), 1);
@@ -747,7 +748,7 @@ Test(index, a_long_chat_is_searched_without_gaps_or_repeats)
                matches ? "{\"text\":\"red wine\"}" : "{\"text\":\"wine red\"}");
         next += matches;
     }
-    keep(store, "c/1", 1, &records);
+    write_records(store, "c/1", 1, &records);
     cr_expect_eq(search_for("c/1", "\"red wine\""), ARRAY_COUNT(MATCHES));
     index_store_close(store);
 }
@@ -762,11 +763,11 @@ Test(index, a_busy_chat_does_not_hide_the_best_match_of_another)
     struct buf records = {0};
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, MESSAGES - 1, EVENT_MSG, 0, "{\"text\":\"common rare common rare\"}");
-    keep(store, "c/1", 1, &records);
+    write_records(store, "c/1", 1, &records);
     for (seq_t seq = 1; seq <= MESSAGES; seq++)
         record(&records, seq, EVENT_MSG, 0,
                seq <= RARE ? "{\"text\":\"common rare\"}" : "{\"text\":\"common\"}");
-    keep(store, "c/2", 1, &records);
+    write_records(store, "c/2", 1, &records);
     for (size_t i = 0; i < ARRAY_COUNT(QUERIES); i++) {
         struct search search = {.limit = 1, .best = true};
         join(&search, "c/1");
@@ -779,13 +780,13 @@ Test(index, a_busy_chat_does_not_hide_the_best_match_of_another)
     index_store_close(store);
 }
 
-Test(index, a_folder_is_one_process_s_and_one_cluster_s)
+Test(index, an_index_belongs_to_one_process_and_one_cluster)
 {
     struct index_store *store, *other;
     struct buf records = {0};
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
     record(&records, 1, EVENT_MSG, 0, "{\"text\":\"here\"}");
-    keep(store, "c/a", 1, &records);
+    write_records(store, "c/a", 1, &records);
     cr_expect_eq(index_store_open(folder, 1, 1, NULL, &other), ERR_LOCKED);
     index_store_close(store);
     cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);

@@ -185,7 +185,7 @@ Test(search, words_are_found_as_people_type_them)
     expect_pages();
 }
 
-Test(search, people_and_their_chats_are_found_by_what_they_are_called)
+Test(search, filters_match_display_names)
 {
     static const char *const QUERIES[][2] = {
         {"stone from:dupont", "2 "},
@@ -222,7 +222,7 @@ Test(search, people_and_their_chats_are_found_by_what_they_are_called)
 }
 
 /* Carol joins the group after the first message, and leaves after the last. */
-Test(search, only_what_one_may_read_is_found_and_as_it_is_now)
+Test(search, results_follow_permissions_edits_and_deletions)
 {
     char group[64], text[160];
     say(&alice,
@@ -255,7 +255,7 @@ Test(search, only_what_one_may_read_is_found_and_as_it_is_now)
     expect_err(&carol, 4, 404, "NOCHAT");
 }
 
-static void come_back(void)
+static void restart_and_reconnect(void)
 {
     char options[256];
     snprintf(options, sizeof(options), "--index '%s/search-1'", cluster.dir.path);
@@ -264,13 +264,13 @@ static void come_back(void)
     connect_as(&alice, &cluster, "alice", "phone", 1);
 }
 
-Test(search, an_index_goes_on_after_a_crash_and_is_made_anew_when_damaged)
+Test(search, an_index_resumes_after_a_crash_and_is_rebuilt_when_damaged)
 {
     char path[256];
     static const char JUNK[8192] = "junk";
     writes(&alice, CHAT, 1, "stone");
     await(&alice, "\"q\":\"stone\"", "1 ");
-    come_back();
+    restart_and_reconnect();
     writes(&alice, CHAT, 2, "stone");
     await(&alice, "\"q\":\"stone\"", "2 1 "); /* No duplicates. */
 
@@ -279,12 +279,13 @@ Test(search, an_index_goes_on_after_a_crash_and_is_made_anew_when_damaged)
     int fd = open(path, O_WRONLY | O_CLOEXEC);
     cr_assert_eq(write(fd, JUNK, sizeof(JUNK)), (ssize_t)sizeof(JUNK));
     close(fd);
-    cluster_restart_chatd(&cluster, 1); /* come_back needs a running front-end to kill. */
-    come_back();
+    cluster_restart_chatd(&cluster,
+                          1); /* restart_and_reconnect needs a running front-end to kill. */
+    restart_and_reconnect();
     await(&alice, "\"q\":\"stone\"", "2 1 ");
 }
 
-Test(search, what_was_imported_is_found_by_the_time_when_it_was_written)
+Test(search, imported_messages_are_found_by_their_original_time)
 {
     writes(&alice, CHAT, 1, "ferry");
     writes(&alice, CHAT, 2, "ferry");

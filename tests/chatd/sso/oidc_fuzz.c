@@ -25,7 +25,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     const char *why;
     bool unknown;
     CHECK(oidc_keys_verify(keys, (struct slice){data, bytes}, &unknown, &why) == NULL);
-    if (oidc_claims_validate(any, &expected, &person, reason) == OIDC_IN) {
+    if (oidc_claims_validate(any, &expected, &person, reason) == OIDC_OK) {
         CHECK(json_is_text(json_object_get(any, "iss"), expected.issuer));
         CHECK(json_is_text(json_object_get(any, "nonce"), expected.nonce));
         CHECK(person.subject[0] != '\0');

@@ -10,10 +10,10 @@
 #include "chatd/sso/oidc_keys.h"
 
 #define NOW_S 1790000000
-#define NOBODY "\"iss\":\"https://idp.example.org\",\"aud\":\"parley\",\"exp\":1790003600"
-#define GOOD NOBODY ",\"sub\":\"zoe\""
+#define NO_SUBJECT "\"iss\":\"https://idp.example.org\",\"aud\":\"parley\",\"exp\":1790003600"
+#define GOOD NO_SUBJECT ",\"sub\":\"zoe\""
 #define NONCE ",\"nonce\":\"n\",\"iat\":1790000000"
-#define LEFT ",\"events\":{\"http://schemas.openid.net/event/backchannel-logout\":{}}"
+#define LOGOUT_EVENT ",\"events\":{\"http://schemas.openid.net/event/backchannel-logout\":{}}"
 
 static cjose_err err;
 static cjose_jwk_t *rsa, *ec, *weak, *secret;
@@ -22,7 +22,7 @@ static struct oidc_person person;
 static char why[OIDC_WHY_BYTES];
 
 /* The key as a JWK, with its private part only if `private` is set. */
-static json_t *told(const cjose_jwk_t *key, bool private)
+static json_t *to_jwk(const cjose_jwk_t *key, bool private)
 {
     char *text = cjose_jwk_to_json(key, private, &err);
     json_t *value = json_loads(text, 0, NULL);
@@ -38,8 +38,9 @@ static void set_up(void)
     secret = cjose_jwk_create_oct_random(256, &err);
     cr_assert(cjose_jwk_set_kid(rsa, "one", 3, &err));
     cr_assert(cjose_jwk_set_kid(ec, "two", 3, &err));
-    json_t *document = json_pack("{s:[o,o,o,o,s]}", "keys", told(weak, false), told(secret, true),
-                                 told(rsa, false), told(ec, false), "no key");
+    json_t *document =
+        json_pack("{s:[o,o,o,o,s]}", "keys", to_jwk(weak, false), to_jwk(secret, true),
+                  to_jwk(rsa, false), to_jwk(ec, false), "no key");
     keys = oidc_keys_read(document);
     json_decref(document);
 }
@@ -54,7 +55,8 @@ static void tear_down(void)
 TestSuite(oidc_token, .init = set_up, .fini = tear_down, .timeout = 60);
 
 /* Sign a token, and return whether it is accepted. `header` and `claims` are JSON text. */
-static bool believed(const cjose_jwk_t *key, const char *header, const char *claims, bool *unknown)
+static bool is_accepted(const cjose_jwk_t *key, const char *header, const char *claims,
+                        bool *unknown)
 {
     const char *token, *reason;
     json_t *tree = json_loads(header, 0, NULL);
@@ -70,25 +72,25 @@ static bool believed(const cjose_jwk_t *key, const char *header, const char *cla
     return good;
 }
 
-Test(oidc_token, a_token_counts_when_a_key_of_the_provider_signed_it)
+Test(oidc_token, a_token_must_be_signed_by_a_provider_key)
 {
     bool unknown;
-    cr_expect(believed(rsa, "{\"alg\":\"RS256\",\"kid\":\"one\"}", "{}", &unknown));
-    cr_expect(believed(rsa, "{\"alg\":\"PS256\"}", "{}", &unknown), "it may name no key");
-    cr_expect(believed(ec, "{\"alg\":\"ES256\",\"kid\":\"two\"}", "{}", &unknown));
+    cr_expect(is_accepted(rsa, "{\"alg\":\"RS256\",\"kid\":\"one\"}", "{}", &unknown));
+    cr_expect(is_accepted(rsa, "{\"alg\":\"PS256\"}", "{}", &unknown), "it may name no key");
+    cr_expect(is_accepted(ec, "{\"alg\":\"ES256\",\"kid\":\"two\"}", "{}", &unknown));
     cr_expect_not(unknown);
-    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\",\"kid\":\"two\"}", "{}", &unknown));
+    cr_expect_not(is_accepted(rsa, "{\"alg\":\"RS256\",\"kid\":\"two\"}", "{}", &unknown));
     cr_expect_not(unknown, "asking for the keys again would not help");
-    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\",\"kid\":\"three\"}", "{}", &unknown));
+    cr_expect_not(is_accepted(rsa, "{\"alg\":\"RS256\",\"kid\":\"three\"}", "{}", &unknown));
     cr_expect(unknown, "there may be a new one");
-    cr_expect_not(believed(weak, "{\"alg\":\"RS256\"}", "{}", &unknown));
-    cr_expect_not(believed(secret, "{\"alg\":\"HS256\"}", "{}", &unknown));
-    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\",\"crit\":[\"b64\"]}", "{}", &unknown));
-    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\"}", "[]", &unknown));
-    cr_expect_not(believed(rsa, "{\"alg\":\"RS256\"}", "{\"sub\":1,\"sub\":2}", &unknown));
+    cr_expect_not(is_accepted(weak, "{\"alg\":\"RS256\"}", "{}", &unknown));
+    cr_expect_not(is_accepted(secret, "{\"alg\":\"HS256\"}", "{}", &unknown));
+    cr_expect_not(is_accepted(rsa, "{\"alg\":\"RS256\",\"crit\":[\"b64\"]}", "{}", &unknown));
+    cr_expect_not(is_accepted(rsa, "{\"alg\":\"RS256\"}", "[]", &unknown));
+    cr_expect_not(is_accepted(rsa, "{\"alg\":\"RS256\"}", "{\"sub\":1,\"sub\":2}", &unknown));
 }
 
-Test(oidc_token, what_is_no_token_is_refused)
+Test(oidc_token, malformed_tokens_are_rejected)
 {
     static const char *const TEXTS[] = {"",
                                         ".",
@@ -107,7 +109,7 @@ Test(oidc_token, what_is_no_token_is_refused)
 
 /* Validate the claims in `claims` followed by those in `more`. A claim in `more` overrides an
  * earlier one with the same name. */
-static enum oidc_result judge(const char *claims, const char *more, const char *nonce)
+static enum oidc_result validate(const char *claims, const char *more, const char *nonce)
 {
     const struct oidc_expected expected = {.issuer = "https://idp.example.org",
                                            .client = "parley",
@@ -120,7 +122,7 @@ static enum oidc_result judge(const char *claims, const char *more, const char *
     why[0] = '\0';
     enum oidc_result end = oidc_claims_validate(tree, &expected, &person, why);
     json_decref(tree);
-    cr_expect_eq(end == OIDC_IN, why[0] == '\0', "%s: %s", text, why);
+    cr_expect_eq(end == OIDC_OK, why[0] == '\0', "%s: %s", text, why);
     return end;
 }
 
@@ -135,52 +137,54 @@ Test(oidc_token, it_must_be_for_us_and_for_this_browser)
                                          ",\"nonce\":null",
                                          ",\"sub\":\"\"",
                                          ",\"sub\":7"};
-    cr_expect_eq(judge(GOOD, NONCE, "n"), OIDC_IN);
+    cr_expect_eq(validate(GOOD, NONCE, "n"), OIDC_OK);
     cr_expect_str_eq(person.subject, "zoe");
-    cr_expect_eq(judge(GOOD, NONCE ",\"aud\":[\"other\",\"parley\"],\"azp\":\"parley\"", "n"),
-                 OIDC_IN);
+    cr_expect_eq(validate(GOOD, NONCE ",\"aud\":[\"other\",\"parley\"],\"azp\":\"parley\"", "n"),
+                 OIDC_OK);
     for (size_t i = 0; i < ARRAY_COUNT(OTHERS); i++) {
         char more[256];
         snprintf(more, sizeof(more), "%s%s", NONCE, OTHERS[i]);
-        cr_expect_eq(judge(GOOD, more, "n"), OIDC_ODD, "%s", OTHERS[i]);
+        cr_expect_eq(validate(GOOD, more, "n"), OIDC_INVALID, "%s", OTHERS[i]);
     }
 }
 
-Test(oidc_token, a_clock_that_is_wrong_by_an_hour_is_told)
+Test(oidc_token, clock_skew_is_reported)
 {
-    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1789996400", "n"), OIDC_CLOCK);
+    cr_expect_eq(validate(GOOD, NONCE ",\"iat\":1789996400", "n"), OIDC_CLOCK);
     cr_expect_not_null(strstr(why, "60 minutes ahead"), "%s", why);
-    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1790003600", "n"), OIDC_CLOCK);
+    cr_expect_eq(validate(GOOD, NONCE ",\"iat\":1790003600", "n"), OIDC_CLOCK);
     cr_expect_not_null(strstr(why, "60 minutes behind"), "%s", why);
-    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":1789999700", "n"), OIDC_IN, "five minutes are fine");
-    cr_expect_eq(judge(GOOD, NONCE ",\"iat\":\"now\"", "n"), OIDC_ODD, "no clock is to blame");
+    cr_expect_eq(validate(GOOD, NONCE ",\"iat\":1789999700", "n"), OIDC_OK,
+                 "five minutes are fine");
+    cr_expect_eq(validate(GOOD, NONCE ",\"iat\":\"now\"", "n"), OIDC_INVALID,
+                 "no clock is to blame");
 }
 
 Test(oidc_token, only_a_logout_token_may_lack_exp_and_then_iat_bounds_its_age)
 {
     const char *claims = "\"iss\":\"https://idp.example.org\",\"aud\":\"parley\",\"sub\":\"zoe\"";
-    cr_expect_eq(judge(claims, LEFT ",\"iat\":1790000000", NULL), OIDC_IN);
-    cr_expect_eq(judge(claims, LEFT ",\"iat\":1789996400", NULL), OIDC_CLOCK);
-    cr_expect_eq(judge(claims, LEFT, NULL), OIDC_ODD);
-    cr_expect_eq(judge(claims, NONCE, "n"), OIDC_ODD);
-    cr_expect_eq(judge(claims, NONCE ",\"exp\":1789990000", "n"), OIDC_ODD);
+    cr_expect_eq(validate(claims, LOGOUT_EVENT ",\"iat\":1790000000", NULL), OIDC_OK);
+    cr_expect_eq(validate(claims, LOGOUT_EVENT ",\"iat\":1789996400", NULL), OIDC_CLOCK);
+    cr_expect_eq(validate(claims, LOGOUT_EVENT, NULL), OIDC_INVALID);
+    cr_expect_eq(validate(claims, NONCE, "n"), OIDC_INVALID);
+    cr_expect_eq(validate(claims, NONCE ",\"exp\":1789990000", "n"), OIDC_INVALID);
 }
 
 Test(oidc_token, a_token_of_one_kind_does_not_pass_for_the_other)
 {
     const char *iat = ",\"iat\":1790000000";
-    char left[256];
-    snprintf(left, sizeof(left), "%s%s,\"sid\":\"s\"", iat, LEFT);
-    cr_expect_eq(judge(GOOD, left, NULL), OIDC_IN);
-    cr_expect(person.session_told);
-    cr_expect_eq(judge(GOOD, left, "n"), OIDC_ODD);
-    cr_expect_eq(judge(NOBODY, left, NULL), OIDC_IN, "the session is enough");
+    char logout_claims[256];
+    snprintf(logout_claims, sizeof(logout_claims), "%s%s,\"sid\":\"s\"", iat, LOGOUT_EVENT);
+    cr_expect_eq(validate(GOOD, logout_claims, NULL), OIDC_OK);
+    cr_expect(person.has_session);
+    cr_expect_eq(validate(GOOD, logout_claims, "n"), OIDC_INVALID);
+    cr_expect_eq(validate(NO_SUBJECT, logout_claims, NULL), OIDC_OK, "the session is enough");
     cr_expect_str_eq(person.subject, "");
-    cr_expect_eq(judge(NOBODY, NONCE ",\"sid\":\"s\"", "n"), OIDC_ODD);
-    left[strlen(left) - strlen(",\"sid\":\"s\"")] = '\0';
-    cr_expect_eq(judge(NOBODY, left, NULL), OIDC_ODD);
-    cr_expect_eq(judge(GOOD, iat, NULL), OIDC_ODD);
-    cr_expect_eq(judge(GOOD, NONCE LEFT, NULL), OIDC_ODD);
+    cr_expect_eq(validate(NO_SUBJECT, NONCE ",\"sid\":\"s\"", "n"), OIDC_INVALID);
+    logout_claims[strlen(logout_claims) - strlen(",\"sid\":\"s\"")] = '\0';
+    cr_expect_eq(validate(NO_SUBJECT, logout_claims, NULL), OIDC_INVALID);
+    cr_expect_eq(validate(GOOD, iat, NULL), OIDC_INVALID);
+    cr_expect_eq(validate(GOOD, NONCE LOGOUT_EVENT, NULL), OIDC_INVALID);
 }
 
 static void profile(const char *claims, const char *admins)
@@ -191,7 +195,7 @@ static void profile(const char *claims, const char *admins)
     json_decref(tree);
 }
 
-Test(oidc_token, a_profile_is_what_there_is_of_it)
+Test(oidc_token, the_profile_is_built_from_available_claims)
 {
     profile("{\"name\":\" \",\"preferred_username\":\" Zoë \",\"email\":\"z@example.org\"}", NULL);
     cr_expect_str_eq(person.name, "Zoë");

@@ -52,7 +52,7 @@ static void expect_note(struct talker *p, const char *kind, size_t bytes)
     }
 }
 
-Test(note, an_offer_of_any_size_rings_on_all_devices_and_keeps_its_place)
+Test(note, offers_of_any_size_reach_all_devices_in_order)
 {
     static const size_t SIZES[] = {0, 1, 4000, 4096, 8200, 16384, 32000};
     char *text = mem_zero(BODY_BYTES_MAX);
@@ -74,7 +74,7 @@ Test(note, an_offer_of_any_size_rings_on_all_devices_and_keeps_its_place)
     free(text);
 }
 
-Test(note, one_device_is_meant_alone)
+Test(note, a_note_can_target_one_device)
 {
     say(&alice, "{\"i\":3,\"note\":{\"c\":\"" DIRECT
                 "\",\"k\":\"busy\",\"to\":{\"u\":\"bob\",\"dev\":\"desk\"}}}\n"
@@ -87,7 +87,7 @@ Test(note, one_device_is_meant_alone)
     json_decref(tree);
 }
 
-Test(note, only_members_are_told_and_only_by_members)
+Test(note, only_members_send_and_receive_notes)
 {
     struct talker eve;
     connect_as(&eve, &cluster, "eve", "phone", 2);
@@ -122,7 +122,7 @@ Test(note, an_offer_names_the_event_of_its_call)
     json_decref(tree);
 }
 
-Test(note, a_blocked_caller_hears_ok_and_nobody_else_anything)
+Test(note, notes_from_a_blocked_user_are_silently_dropped)
 {
     say(&phone, "{\"me.block\":{\"user\":\"alice\"}}");
     json_decref(hear(&phone, "me"));
@@ -140,7 +140,7 @@ Test(note, a_blocked_caller_hears_ok_and_nobody_else_anything)
 }
 
 /* A flood is refused with a retry delay. */
-Test(note, a_flood_is_told_to_wait)
+Test(note, notes_are_rate_limited)
 {
     char *text = mem_zero(BODY_BYTES_MAX);
     bool refused = false;
@@ -176,7 +176,7 @@ static void expect_presence(const char *field, bool there)
     }
 }
 
-Test(note, who_looks_at_no_device_is_away)
+Test(note, a_user_with_no_active_device_is_away)
 {
     say(&phone, "{\"i\":3,\"pres.set\":{\"active\":false}}");
     expect_ok(&phone, 3);

@@ -42,7 +42,7 @@ static void time_out(struct client_query *query, int err)
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(db_watch_start) __real_db_watch_start, __wrap_db_watch_start;
 __typeof__(client_query) __real_client_query, __wrap_client_query;
-__typeof__(deliveries_have_room) __real_deliveries_have_room, __wrap_deliveries_have_room;
+__typeof__(deliveries_have_capacity) __real_deliveries_have_capacity, __wrap_deliveries_have_capacity;
 __typeof__(webpush_encrypt) __real_webpush_encrypt, __wrap_webpush_encrypt;
 
 void __wrap_db_watch_start(struct db_watch *watch)
@@ -66,10 +66,10 @@ void __wrap_client_query(struct client *client, struct client_query *req)
     __real_client_query(client, req);
 }
 
-bool __wrap_deliveries_have_room(const struct deliveries *deliveries, unsigned coming_count,
-                                 bool large)
+bool __wrap_deliveries_have_capacity(const struct deliveries *deliveries, unsigned coming_count,
+                                     bool large)
 {
-    return !queue_full && __real_deliveries_have_room(deliveries, coming_count, large);
+    return !queue_full && __real_deliveries_have_capacity(deliveries, coming_count, large);
 }
 
 void __wrap_webpush_encrypt(const struct webpush_keys *keys, struct slice text, struct buf *out)

@@ -50,7 +50,7 @@ static size_t chats(struct talker *p)
     return count;
 }
 
-Test(block, neither_writes_until_it_is_taken_back)
+Test(block, neither_user_can_write_until_unblocked)
 {
     say_text(&mallory, 1);
     expect_ok(&mallory, 101);
@@ -90,7 +90,7 @@ Test(block, a_blocked_stranger_leaves_no_trace)
 }
 
 /* To a blocked user, the blocker always appears offline. */
-Test(block, who_is_blocked_sees_nobody_online)
+Test(block, the_blocker_appears_offline)
 {
     say_text(&mallory, 1);
     expect_ok(&mallory, 101);
@@ -115,7 +115,7 @@ Test(block, who_is_blocked_sees_nobody_online)
 }
 
 /* Mallory can add only users who have not blocked him. */
-Test(block, a_blocked_user_adds_others_alone)
+Test(block, a_blocked_user_cannot_add_the_blocker)
 {
     char chat[64];
     block("block");

@@ -92,8 +92,9 @@ static void expect_rank(const char *user, const char *rank)
         token);
     for (int i = 1; i <= 2; i++) {
         json_t *tree = answer(&p, i);
-        const char *told = json_string_value(json_object_get(json_object_get(tree, "ok"), "rank"));
-        cr_expect_str_eq(told == NULL ? "" : told, rank, "%s, %d", user, i);
+        const char *actual =
+            json_string_value(json_object_get(json_object_get(tree, "ok"), "rank"));
+        cr_expect_str_eq(actual == NULL ? "" : actual, rank, "%s, %d", user, i);
         json_decref(tree);
     }
     free(token);
@@ -180,14 +181,14 @@ Test(me, people_are_found_by_the_words_of_their_latest_name)
  * space. */
 static void expect_listed(const char *args, const char *expected)
 {
-    char *out = NULL, *save, told[256] = "";
+    char *out = NULL, *save, actual[256] = "";
     cr_assert_eq(cluster_parley(&cluster, &out, "user list %s", args), 0, "%s", out);
     for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
-        size_t len = strlen(told);
+        size_t len = strlen(actual);
         if (strncmp(line, "name ", 5) == 0) continue;
-        snprintf(told + len, sizeof(told) - len, "%.*s ", (int)strcspn(line, " "), line);
+        snprintf(actual + len, sizeof(actual) - len, "%.*s ", (int)strcspn(line, " "), line);
     }
-    cr_expect_str_eq(told, expected, "user list %s", args);
+    cr_expect_str_eq(actual, expected, "user list %s", args);
     free(out);
 }
 

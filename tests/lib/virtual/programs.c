@@ -167,7 +167,7 @@ int __wrap_process_spawn(const char *dir, const char *name, uint64_t number, cha
 {
     char log[PATH_BYTES];
     process_path(dir, log, name, number, ".log");
-    return process_note(dir, name, number, spawn(fopen(log, "ae"), argv));
+    return process_write_pid(dir, name, number, spawn(fopen(log, "ae"), argv));
 }
 
 pid_t __wrap_process_running(const char *dir, const char *name, uint64_t number)

@@ -1,5 +1,5 @@
-/* tests/chatd/live/sight_test.c -- with `shared` visibility, users see only those who share a group
- * with them, on every front-end and through every operation.
+/* tests/chatd/live/visibility_test.c -- with `shared` visibility, users see only those who share a
+ * group with them, on every front-end and through every operation.
  *
  * Method: one node, two front-ends. Alice, Bob and Erin are in a group, Carol and Dave in none, and
  * Root is an administrator. */
@@ -62,7 +62,7 @@ static void tear_down(void)
         ws_close(&people[i].ws);
     cluster_tear_down(&cluster);
 }
-TestSuite(sight, .init = set_up, .fini = tear_down, .timeout = 120);
+TestSuite(visibility, .init = set_up, .fini = tear_down, .timeout = 120);
 
 /* The initials of the users that user.find returns. */
 static const char *found_by(int who)
@@ -97,7 +97,7 @@ static bool has_profile(int who, const char *user)
     return has;
 }
 
-Test(sight, people_find_read_and_write_to_those_of_their_groups)
+Test(visibility, users_see_and_message_only_those_who_share_a_chat)
 {
     static const char SEND[] = "\"c\":\"d/%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}";
     char fields[128];
@@ -123,7 +123,7 @@ Test(sight, people_find_read_and_write_to_those_of_their_groups)
     cr_expect_eq(code_of(CAROL, "send", fields), 0, "the administrator wrote first");
 }
 
-Test(sight, nobody_is_added_by_whom_they_do_not_see)
+Test(visibility, users_cannot_add_users_they_cannot_see)
 {
     char fields[128];
     set_shared();
@@ -144,7 +144,7 @@ Test(sight, nobody_is_added_by_whom_they_do_not_see)
 }
 
 /* A former member's messages remain readable, so their name must be too. */
-Test(sight, who_left_is_known_and_found_no_more)
+Test(visibility, a_former_member_has_a_profile_but_is_not_found)
 {
     char fields[128];
     set_shared();

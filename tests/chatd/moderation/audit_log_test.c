@@ -1,4 +1,5 @@
-/* tests/chatd/moderation/acts_test.c -- `parley audit` shows what administrators and operators did.
+/* tests/chatd/moderation/audit_log_test.c -- `parley audit` shows what administrators and operators
+ * did.
  *
  * Method: one node, two front-ends, and an administrator with a browser. */
 #include <criterion/criterion.h>
@@ -19,7 +20,7 @@ static void tear_down(void)
     browser_close(&b);
     cluster_tear_down(&cluster);
 }
-TestSuite(acts, .init = set_up, .fini = tear_down, .timeout = 120);
+TestSuite(audit_log, .init = set_up, .fini = tear_down, .timeout = 120);
 
 static void parley(const char *args)
 {
@@ -30,37 +31,37 @@ static void parley(const char *args)
 
 /* Check the output of `parley audit OPTIONS`. `expected` has one line per event, with the fields
  * `by`, `what`, `on`, `how` and `end`. A missing field is written as "-". */
-static void expect_acts(const char *options, const char *expected)
+static void expect_audit(const char *options, const char *expected)
 {
-    char *out = NULL, *save, told[2048] = "";
+    char *out = NULL, *save, actual[2048] = "";
     cr_assert_eq(cluster_parley(&cluster, &out, "audit --json %s", options), 0, "%s", out);
     for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
         static const char *const KEYS[] = {"by", "what", "on", "how", "end"};
         json_t *act = json_loads(line, 0, NULL);
         for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++) {
             const char *text = json_string_value(json_object_get(act, KEYS[i]));
-            size_t len = strlen(told);
-            snprintf(told + len, sizeof(told) - len, "%s%c", text == NULL ? "-" : text,
+            size_t len = strlen(actual);
+            snprintf(actual + len, sizeof(actual) - len, "%s%c", text == NULL ? "-" : text,
                      i + 1 < ARRAY_COUNT(KEYS) ? ' ' : '\n');
         }
         json_decref(act);
     }
-    cr_expect_str_eq(told, expected);
+    cr_expect_str_eq(actual, expected);
     free(out);
 }
 
-Test(acts, of_operators_are_told_by_person_and_kind)
+Test(audit_log, operator_actions_can_be_filtered)
 {
     char *out = NULL;
     parley("user role mallory admin");
     parley("user silence mallory --hours 2");
-    expect_acts("--what user",
-                "- user.role mallory admin done\n- user.silence mallory for 2 hours done\n");
-    expect_acts("--who Mallory --what user.silence", "- user.silence mallory for 2 hours done\n");
-    expect_acts("--who zoe", "");
-    expect_acts("--what user.role", "- user.role mallory admin done\n");
-    expect_acts("--what use", "");
-    expect_acts("--since 2099-01-01", "");
+    expect_audit("--what user",
+                 "- user.role mallory admin done\n- user.silence mallory for 2 hours done\n");
+    expect_audit("--who Mallory --what user.silence", "- user.silence mallory for 2 hours done\n");
+    expect_audit("--who zoe", "");
+    expect_audit("--what user.role", "- user.role mallory admin done\n");
+    expect_audit("--what use", "");
+    expect_audit("--since 2099-01-01", "");
     cr_expect_eq(cluster_parley(&cluster, &out, "audit --since yesterday"), 2);
     free(out);
 }
@@ -75,7 +76,7 @@ static int ask(const char *user, const char *operation, const char *fields)
 }
 
 /* Reading other users' messages is audited too. */
-Test(acts, with_data_are_told_too)
+Test(audit_log, data_access_is_recorded)
 {
     char *out = NULL;
     cr_assert_eq(ask("alice", "send", "{\"c\":\"d/alice/bob\",\"n\":1,\"k\":\"msg\",\"b\":{}}"),
@@ -86,14 +87,14 @@ Test(acts, with_data_are_told_too)
     cr_expect_eq(cluster_parley(&cluster, &out, "chat post c/2 hello"), 1);
     free(out);
     parley("chat tail d/alice/bob");
-    expect_acts("--who d/alice/bob",
-                "- keep d/alice/bob 3 days 1000000 bytes done\n- keep d/alice/bob forever done\n"
-                "- chat.tail d/alice/bob - done\n");
-    expect_acts("--what chat.post", "- chat.post c/2 - refused\n");
+    expect_audit("--who d/alice/bob",
+                 "- keep d/alice/bob 3 days 1000000 bytes done\n- keep d/alice/bob forever done\n"
+                 "- chat.tail d/alice/bob - done\n");
+    expect_audit("--what chat.post", "- chat.post c/2 - refused\n");
 }
 
 /* Refused requests of non-administrators are not audited, so they cannot flood the log. */
-Test(acts, of_administrators_are_told_with_their_address)
+Test(audit_log, administrator_actions_include_the_address)
 {
     parley("user role alice admin");
     restart_front(&cluster, 1, "--proxy 127.0.0.1");
@@ -105,20 +106,20 @@ Test(acts, of_administrators_are_told_with_their_address)
     cr_expect_eq(ask("alice", "user.reset", "{\"user\":\"bob\"}"), 403);
     cr_expect_eq(ask("alice", "report.close", "{\"id\":7}"), 409);
     cr_expect_eq(ask("bob", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
-    expect_acts("--who alice --what user",
-                "- user.role alice admin done\nalice user.silence bob no longer done\n"
-                "alice user.silence alice no longer refused\nalice user.reset bob - not found\n");
-    expect_acts("--what report", "alice report.close report 7 - refused\n");
-    expect_acts("--what invite.end", "alice invite.end 5feceb66ffc86f38d952786c6d696c79 - done\n");
+    expect_audit("--who alice --what user",
+                 "- user.role alice admin done\nalice user.silence bob no longer done\n"
+                 "alice user.silence alice no longer refused\nalice user.reset bob - not found\n");
+    expect_audit("--what report", "alice report.close report 7 - refused\n");
+    expect_audit("--what invite.end", "alice invite.end 5feceb66ffc86f38d952786c6d696c79 - done\n");
     cr_expect_eq(ask("alice", "audit", "{\"limit\":2}"), 200);
-    json_t *acts = json_object_get(b.body, "acts"), *last = json_array_get(acts, 0);
-    cr_expect_eq(json_array_size(acts), 2);
+    json_t *audit_log = json_object_get(b.body, "acts"), *last = json_array_get(audit_log, 0);
+    cr_expect_eq(json_array_size(audit_log), 2);
     cr_expect(json_is_true(json_object_get(b.body, "more")));
     cr_expect_str_eq(json_string_value(json_object_get(last, "what")), "report.close");
     cr_expect_str_eq(json_string_value(json_object_get(last, "from")), "192.0.2.9");
 }
 
-Test(acts, log_ins_of_administrators_are_told)
+Test(audit_log, administrator_logins_are_recorded)
 {
     static const char *const NAMES[] = {"zoe", "max"};
     char *codes[] = {invite(&b, "--admin"), invite(&b, "")}, login_name[128], expected[256];
@@ -136,7 +137,7 @@ Test(acts, log_ins_of_administrators_are_told)
     const char *zoe = said(&b, "user");
     snprintf(expected, sizeof(expected),
              "%s login - by an invitation done\n%s login - by a password done\n", zoe, zoe);
-    expect_acts("--what login", expected);
+    expect_audit("--what login", expected);
     char *out = NULL;
     cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what login"), 0);
     cr_expect_not_null(strstr(out, "192.0.2.9"), "%s", out);
@@ -144,7 +145,7 @@ Test(acts, log_ins_of_administrators_are_told)
 }
 
 /* Each line shows the date, the actor and the action. */
-Test(acts, are_told_in_words)
+Test(audit_log, events_are_printed_as_sentences)
 {
     char *out = NULL, *save, *code = invite(&b, "--uses 2");
     static const char *const WORDS[] = {"created an invitation: 2 uses until ",
@@ -173,7 +174,7 @@ Test(acts, are_told_in_words)
 }
 
 /* Users choose their names, so names must not be able to control the terminal. */
-Test(acts, are_told_in_plain_text)
+Test(audit_log, control_characters_are_escaped)
 {
     char *out = NULL, *code = invite(&b, "");
     cr_assert_eq(join(&b, code, "Zo\\u00eb \\u001b[2J\\u202eeve", ""), 200);
