@@ -54,7 +54,8 @@ static void inject(struct server *server, uint32_t ms)
     schedule_free(&schedule);
 }
 
-/* Parse names such as "n1,f2,clients". The clients have the index after the last process. */
+/* Parse a list such as "n1,f2,clients" into a bitmap of processes. "clients" sets the bit after
+ * that of the last process. */
 static bool names_parse(const struct rig *rig, const char *names, procs_t *set)
 {
     *set = 0;

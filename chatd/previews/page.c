@@ -38,7 +38,7 @@ static bool begins(const char *at, const char *end, const char *text)
 }
 
 /* Return the position after the next match of `text`, or `end` if there is no match. `text` must
- * not start with a letter. */
+ * not start with a letter, because its first byte is matched case-sensitively. */
 static const char *skip_past(const char *at, const char *end, const char *text)
 {
     for (; (at = memchr(at, text[0], (size_t)(end - at))) != NULL; at++)

@@ -32,8 +32,8 @@ void base64_encode_bulk(struct slice bytes, struct buf *out)
     out->len--; /* Drop the terminating NUL. */
 }
 
-/* OpenSSL accepts padding anywhere, so libsodium, which is strict, decodes the last 4
- * characters. */
+/* OpenSSL does not validate padding. So decode the last 4 characters, which may be padded, with the
+ * stricter libsodium. */
 bool base64_decode_bulk(struct slice text, struct buf *out)
 {
     if (text.len <= 4 || text.len % 4 != 0) return base64_decode(BASE64, text, out);

@@ -81,7 +81,8 @@ EVP_PKEY *jwt_read_private_pem(struct slice pem)
 
 static EVP_PKEY *jwk_rsa(const json_t *jwk)
 {
-    uint8_t n[NUMBER_BYTES_LIMIT + 1], e[sizeof(n)]; /* Some providers add a leading zero. */
+    /* Allow one extra byte, because some identity providers add a leading zero to the numbers. */
+    uint8_t n[NUMBER_BYTES_LIMIT + 1], e[sizeof(n)];
     return public_key_rsa(
         (struct slice){n, decode(json_member_slice(jwk, "n"), true, n, sizeof(n))},
         (struct slice){e, decode(json_member_slice(jwk, "e"), true, e, sizeof(e))});

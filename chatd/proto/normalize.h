@@ -19,9 +19,11 @@
 #define NORMALIZE_END UINT32_MAX /* Returned instead of a character at the end of a text. */
 
 enum {
-    /* Normalization skips DEL. To hide a byte without changing offsets, overwrite it with DEL. */
+    /* The ASCII DEL character, which normalization skips. Overwrite a byte with it to hide that
+     * byte without changing offsets. */
     NORMALIZE_HIDDEN = 0x7F,
-    /* The most code points in a cluster. One input code point expands to at most 20. */
+    /* The most code points in a `struct normalize_cluster`. One input code point expands to at most
+     * 20. */
     NORMALIZE_CLUSTER_MAX = 48,
 };
 
@@ -49,9 +51,9 @@ void normalize(struct slice text, struct buf *out);
  * byte of `out`: a hash of the accents removed from that character, or 0 if it had none. */
 void normalize_phrase(struct slice text, struct buf *out, struct buf *accents);
 
-/* For parsing a query: remove the first visible character from *text and return it, or
- * NORMALIZE_END. Any kind of space, double quote or digit, and the full-width forms, are returned
- * as ASCII. Case is kept. */
+/* Remove and return the first visible character of *text, or return NORMALIZE_END. For the query
+ * parser's sake, Unicode spaces, double quotes, digits and full-width forms are converted to ASCII.
+ * Case is kept. */
 uint32_t normalize_syntax_take(struct slice *text);
 
 /* The version of libunistring's Unicode tables. Normalized text can differ between versions. */

@@ -27,8 +27,8 @@ void words_of(struct slice text, struct words *out);
  * count as words only if the query contains no other words. */
 void words_normalized(struct slice text, struct words *out);
 /* Compute the words under which a name or title is indexed: its normalized words, its symbols, and
- * any words that no space precedes, such as a Korean given name. Applying words_of to the result
- * would not change it. */
+ * any words inside unspaced text, such as the given name in a Korean full name. Applying words_of
+ * to the result would not change it. */
 void words_indexed(struct slice text, struct words *out);
 void words_free(struct words *words);
 

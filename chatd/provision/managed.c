@@ -11,8 +11,8 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-/* A reason stored in USER_OFF. An administrator deactivated the user, who later left the directory,
- * so the sync has ended their sessions. */
+/* This USER_OFF value means that the user was deactivated by an administrator and later left the
+ * directory, and that the sync has already logged them out. */
 enum { OFF_LOGGED_OUT = OFF_LEFT_DIRECTORY + 1 };
 
 const char *managed_role_name(enum managed_role role)
@@ -64,7 +64,7 @@ int managed_read(struct task *task, struct managed_account accounts[], size_t co
     struct buf *picks = task_buf(task);
     for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++) {
         buf_varint(picks, 1 + strlen(KEYS[i]));
-        buf_u8(picks, 0); /* Select an attribute rather than a cursor. */
+        buf_u8(picks, 0); /* A leading 0 marks the key as an attribute's, not a cursor's. */
         buf_str(picks, KEYS[i]);
     }
     for (size_t i = 0; i < count; i++)
@@ -91,7 +91,7 @@ static int read_user(struct task *task, struct slice user, struct managed_accoun
     return managed_read(task, account, 1);
 }
 
-/* Load the account that owns the login whose stream is `stream`. */
+/* Load the account that owns a login. `stream` is that login's stream. */
 static int read_holder(struct task *task, struct slice stream, struct managed_account *account)
 {
     struct slice user;
@@ -175,8 +175,9 @@ static int end_logins(struct task *task, struct slice user)
     return identity_log_out(task, (struct identity_logout){.user = user, .password = true});
 }
 
-/* Log the user out, unless the account has changed. In that case another task has already logged
- * them out, and they may have logged in again. */
+/* Log the user out, unless the account has changed since it was read. A change means that another
+ * task has already logged the user out, and any session that they have started since must
+ * survive. */
 static int end_logins_if_unchanged(struct db_txn *txn, struct slice user)
 {
     struct slice rows;
@@ -186,9 +187,9 @@ static int end_logins_if_unchanged(struct db_txn *txn, struct slice user)
 }
 
 /* Reserve a login name for `user`, so that operators can find the user and local accounts cannot
- * take the name. A managed user can log in without the reservation, so an active local account that
- * already holds the name keeps it. If another managed account holds the name, take it over, because
- * the directory has reassigned it. */
+ * take the name. If an active local account holds the name, leave it alone: a managed user can log
+ * in without the reservation. Take the name over from a deactivated account, or from another
+ * managed account, whose name the directory has evidently reassigned. */
 static int claim_name(struct task *task, struct slice stream, struct slice user)
 {
     struct managed_account holder;
@@ -285,8 +286,9 @@ static int commit_audited(struct db_txn *txn, unsigned changes, enum managed_rol
     return err;
 }
 
-/* Update the user's entry in Parley's people directory, and then clear USER_MANAGED_PENDING. The
- * update must succeed, because the sync lists the accounts from that directory. */
+/* Update the user's entry in Parley's people directory, and then clear USER_MANAGED_PENDING. A
+ * failed update cannot be ignored, because the sync uses the people directory to find the
+ * accounts. */
 static int finish(const struct db_txn *change)
 {
     struct task *task = change->task;

@@ -110,8 +110,8 @@ MUST_CHECK int read_as_member(struct task *task, struct call *call, struct slice
 MUST_CHECK int call_read_chat(struct task *task, struct call *call, struct store_query *query);
 
 /* If the connection's output is blocked, wait for the client to read it. An OP_LARGE handler calls
- * this before building a large response. If *waited is set, the handler must check permissions
- * again. */
+ * this before building a large response. *waited reports whether it had to wait. If so, the handler
+ * must check permissions again, because they may have changed. */
 MUST_CHECK int rpc_await_reader(struct rpc *rpc, bool *waited);
 /* Release the request's slot in its concurrency pool (op->pool) before the request ends. */
 void rpc_leave_pool(struct rpc *rpc);

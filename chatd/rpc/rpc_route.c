@@ -34,7 +34,8 @@ static void respond(struct rpc_impl *impl, const struct fault *fault)
         rpc->worker->stats.faults[fault->kind]++;
         request_reply(rpc->request, 503, "text/plain", slice_str("rate_limited"));
     } else {
-        bool parsed = impl->op.name != NULL; /* An unparsed request is not a login attempt. */
+        /* Count a refused login only if the request got as far as being parsed. */
+        bool parsed = impl->op.name != NULL;
         if (parsed && (rpc->op->flags & OP_LOGIN)) rpc->worker->stats.logins_refused[fault->kind]++;
         rpc->worker->stats.faults[fault->kind]++;
         request_refuse(rpc->request, fault);

@@ -32,7 +32,7 @@ static bool detached(const struct rpc_impl *impl)
 }
 
 /* Cancel the request and return false if its connection closed during the wait, for example because
- * the user lost access. Detached requests continue. */
+ * the user lost access. A request that may outlive its connection (see OP_DETACHED) continues. */
 static bool still_open(struct rpc_impl *impl)
 {
     const struct session *session = impl->call.session;
@@ -280,8 +280,8 @@ static int read_preview(struct rpc *rpc, struct store_query *query)
     int err = read_chat(rpc->task, rpc->call, rpc_impl(rpc)->has_turn, query);
     query->checks = NULL;
     query->checks_count = 0;
-    /* Guests may not preview chats, and the user may have become one while the read waited for cold
-     * history. */
+    /* Guests may not preview chats. Check that again, because the user may have been made a guest
+     * while the read waited for cold history. */
     const struct session *session = rpc_session(rpc);
     bool guest = session != NULL && session->person->guest.is;
     return err == ERR_REJECTED || guest ? ERR_NO_STREAM : err;

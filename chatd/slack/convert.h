@@ -25,7 +25,7 @@ enum slack_mention_kind {
     SLACK_USERNAME,  /* @alice, without angle brackets; the id is in lowercase. */
     SLACK_CHANNEL,   /* <#C1> */
     SLACK_GROUP,     /* <!subteam^S1> */
-    SLACK_BROADCAST, /* The id is channel, here, everyone or all. */
+    SLACK_BROADCAST, /* @channel, @here, @everyone or @all. The id omits the @. */
 };
 
 struct slack_mention {

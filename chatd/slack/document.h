@@ -83,7 +83,8 @@ static inline void doc_str(struct document *doc, const char *text)
 void doc_newline(struct document *doc);
 /* Like doc_newline, but leave an empty line before the new one. */
 void doc_blank_line(struct document *doc);
-/* Append the separator if the document has grown beyond `from` bytes. */
+/* Append `separator` only if there is text after offset `from`, so that a list that starts there
+ * gets no leading separator. */
 void doc_separator(struct document *doc, size_t from, const char *separator);
 
 /* Append a link. `url` or `label` may be empty. A URL that the renderer would not link is shown as

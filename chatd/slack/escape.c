@@ -13,8 +13,8 @@ static bool is_plain(const struct document *doc, size_t i)
 /* ---- escaping inline markup ---- */
 
 /* Escape a run of delimiter characters in plain text if it could be parsed as markup. `closable`
- * says whether a closing delimiter appears later in the text. The caller scans backward, so the
- * result is the `closable` argument for the previous run. */
+ * says whether a closing delimiter appears later in the text. Returns the updated `closable`, which
+ * the caller passes on as it scans backward. */
 static bool escape_run(struct document *doc, size_t from, size_t to, unsigned style, bool closable)
 {
     struct slice text = buf_bytes(&doc->text);

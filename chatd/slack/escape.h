@@ -9,8 +9,8 @@
 
 #include "chatd/slack/document.h"
 
-/* Flags for markup, code and URLs whose characters can never close a delimiter in the plain text,
- * and so do not affect escaping. */
+/* This combination of flags marks markup, code and URLs that can never close a delimiter in the
+ * plain text. Such bytes do not affect what is escaped. */
 enum { ESCAPE_INERT = DOC_RAW | DOC_CODE };
 
 /* Append `doc` to `out`, escaping its plain text as needed. All markup must already be in `doc`,

@@ -266,8 +266,8 @@ static void put_start(struct buf *out, const struct document *doc, size_t bytes)
     doc_free(&marked);
 }
 
-/* Return the offset, at most `bytes_max`, at which to truncate the text. Back up by as much as a
- * quarter to avoid splitting a line, word or link. If a link's label must be split, it becomes
+/* Return the offset, at most `bytes_max`, at which to truncate the text. To avoid splitting a line,
+ * word or link, cut up to bytes_max / 4 bytes earlier. If a link's label must be split, it becomes
  * plain text. */
 static size_t find_cut(struct document *doc, size_t bytes_max)
 {

@@ -76,8 +76,8 @@ struct txn app_append_txn(struct app_append *append)
     return txn;
 }
 
-/* An idempotency key moves to its next number only after a rejected append, so only the append with
- * its latest number can have succeeded. */
+/* The sequence number of an idempotency key advances only after a rejected append. All numbers
+ * before outcome->last_n were therefore rejected, and the retry can skip them. */
 bool app_append_needs_retry(struct txn *txn, const struct outcome *outcome)
 {
     if (!slice_starts(txn->producer, KEY_PRODUCER) || !outcome->duplicate) return false;

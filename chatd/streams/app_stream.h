@@ -51,9 +51,10 @@ enum { APP_FAILED_REMOVED, APP_FAILED_EXPECT };
 /* Build the append's transaction, for client_txn or `struct db_txn`. The result borrows from
  * `append`. */
 struct txn app_append_txn(struct app_append *append);
-/* Return whether the caller must send `txn` again. A rejected append consumes its producer number,
- * but its idempotency key must stay usable. So if `outcome` only repeats the rejection of an
- * earlier append with the same key, this advances txn->n and returns true. */
+/* Return whether the caller must send `txn` again. An idempotency key is stored as a producer, and
+ * a rejected append uses up its sequence number (txn->n). The key must stay usable after a
+ * rejection. So if `outcome` only repeats an earlier rejection, this advances txn->n and returns
+ * true. */
 bool app_append_needs_retry(struct txn *txn, const struct outcome *outcome);
 
 /* ---- consumers and retention ---- */

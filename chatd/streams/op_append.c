@@ -132,8 +132,8 @@ static void committed(struct client_txn *request, int err, const struct outcome 
                             "append the records twice");
         refuse(append, fault, NULL, 0);
     } else if (app_append_needs_retry(&append->txn, outcome)) {
-        /* The idempotency key was already counted toward the quota when its first append was
-         * rejected. */
+        /* Clear RECORD_COUNTED, so that the idempotency key does not count toward the quota twice.
+         * It was counted when its first append was rejected. */
         append->records[0].flags = 0;
         stream_ready(&append->use, ++append->tries < CATALOG_TRIES ? 0 : ERR_BUSY);
     } else if (outcome->duplicate && !outcome->details) {

@@ -9,7 +9,8 @@ enum {
     /* The timeout for a measurement's requests. It limits how long a partition without a leader can
      * delay measuring the other streams. */
     MEASURE_DEADLINE_MS = 2000,
-    /* How many rounds retry failed measurements after the tenant's last session has closed. */
+    /* After the tenant's last session closes, failed measurements are retried for this many
+     * rounds. */
     MEASURE_TRIES = 10,
     /* The time limit for a sweep, which remeasures streams to find freed space. It is also the
      * minimum pause between sweeps. */
@@ -44,7 +45,8 @@ static void start_once(struct tenant *tenant, bool *runs, void (*run)(struct tas
     struct budget *before = budgets_switch(&tenant->worker->budgets, tenant->budget);
     struct task *task = task_create(&tenant->worker->scheduler);
     (void)budgets_switch(&tenant->worker->budgets, before);
-    /* Request handlers wait for this task, so it must not wait for one of their stacks. */
+    /* Exempt this task from the limit on stacks. The request handlers that wait for it could
+     * otherwise hold every stack, and deadlock. */
     task->nested = true;
     task_defer(task, tenant_release, tenant_retain(tenant));
     task_start(task, run, tenant);

@@ -64,8 +64,8 @@ static int subtract_deleted(struct task *task, struct slice path, seq_t first,
     for (; entry->spans_count > 0 && span->last < first; span_remove(entry, 0))
         span_first = span->last + 1;
     if (entry->spans_count == 0 || span_first == first) return 0;
-    /* To bound rereading, keep counting a large span in full until half of its records are
-     * deleted. */
+    /* The first span is partly deleted, and finding its new size means rereading it. If the span is
+     * large, keep its old size until half of its records are deleted. */
     if (span->bytes > RECOUNT_BYTES_MAX && first - span_first < span->last + 1 - first) {
         entry->first = span_first;
         return 0;
@@ -93,8 +93,8 @@ static int measure(struct task *task, const struct store_query *query, struct us
     seq_t next = catalog_entry_next(entry);
     if (err != 0 || next > info.last) return err;
     if (known.first != next) {
-        /* Stop reading at known.last. The caller's next range of appends may then start right after
-         * the entry's last span, and need no read. */
+        /* Stop reading at the caller's last append (known.last). If its next appends follow
+         * directly, the next measurement can use their known size instead of reading them. */
         seq_t last = known.last >= next && known.last < info.last ? known.last : info.last;
         return count_records(task, query->stream, last, entry);
     }

@@ -27,9 +27,9 @@ struct usage_range {
 /* What one writer has added to a stream since that writer's last measurement. */
 struct usage_added {
     struct usage_range records;
-    /* The number of idempotency keys and producers whose first append was rejected. The store keeps
-     * them but cannot count them, so if this number is lost, no later measurement can recover
-     * it. */
+    /* The number of idempotency keys and producers whose first append was rejected. They take up
+     * space but leave no record to count, so a later measurement cannot recover this number if it
+     * is lost. */
     uint64_t rejected_count;
 };
 

@@ -79,8 +79,9 @@ static bool is_shown_author(const struct rpc *rpc, struct slice author)
            !block_contains(session->person, author);
 }
 
-/* Keep only one item per thread, by removing the page's older item from the thread of `ref`.
- * Returns false if the page has a newer item instead, so `ref` must be skipped. */
+/* Keep only the newest item of each thread. If the page already has an older item in the same
+ * thread as `ref`, remove that item. If it has a newer one, return false so that `ref` is
+ * skipped. */
 static bool replace_in_thread(struct activity *activity, const struct message_ref *ref)
 {
     for (unsigned i = 0; i < activity->count; i++) {

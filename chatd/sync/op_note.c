@@ -91,8 +91,8 @@ static void direct_note_checked(struct client_query *request, int err)
 }
 
 /* Check the sender's role in the cached chat state. A sender who is missing from the cache may have
- * just joined, so leave the membership check to the query. This does not apply if only admins may
- * write, because a new member is never an admin. */
+ * just joined. If ordinary members may write in this chat, let such a sender through, and leave the
+ * membership check to the query. */
 static void direct_note_loaded(struct room_waiter *waiter, int err)
 {
     struct direct_note *direct = CONTAINER_OF(waiter, struct direct_note, reading.waiter);

@@ -116,8 +116,8 @@ static int fire_message(struct firing *firing, struct timer *timer)
     if (!scan_member(reply.body, "t", &error)) return ERR_CANCELED;
     error = slice_range(error, 1, error.len - 1);
     bool limited = slice_is(error, fault_name(FAULT_RATE));
-    /* On a retry, an earlier attempt may have sent the message. Only a rejection by the log store
-     * itself, which sets `used`, rules that out. */
+    /* The message is certainly unsent if this was the first attempt, or if the log store itself
+     * rejected it (`used` in the reply). Otherwise, an earlier attempt may have sent it. */
     bool unsent = untried || (scan_member(reply.body, "used", &used) && slice_is(used, "true"));
     if (reply.status < 500 && !limited) return refuse(firing, timer, unsent ? error : unknown);
     firing->after_ms = reply.after_ms;

@@ -77,7 +77,7 @@ static int64_t time_ms(const struct timers_job *job)
     return clock_is_checked(job) ? checked_time_ms(job) : env_wall_ms(job->worker->env);
 }
 
-/* Measure the offset to the nodes' clock. This commits a dummy write, because its outcome has the
+/* Measure the offset to the nodes' clock by committing a dummy write. The write's timestamp is the
  * median of the replicas' clocks. */
 static int check_clock(struct task *task, const struct shard *shard)
 {

@@ -50,8 +50,9 @@ static int set_source(struct rpc *rpc, struct user_group *group)
     return 0;
 }
 
-/* Set the group's members from the request, leaving out erased users. erased[i] is looked up for
- * the request's i-th user if `first` is true, and reused on retries. */
+/* Set the group's members from the request, leaving out erased users. erased[i] says whether the
+ * request's i-th user is erased. The first attempt (`first`) fills in that array, and retries reuse
+ * it. */
 static int set_members(struct rpc *rpc, struct user_group *group, bool first, bool erased[])
 {
     if (!arg_given(rpc->args, "users")) return 0;
@@ -162,8 +163,8 @@ static int op_list(struct rpc *rpc)
     return 0;
 }
 
-/* Write the users that a mention would miss. Users who are hidden from the caller, or who exceed
- * USER_GROUP_MEMBERS_MAX, are counted but not listed. */
+/* Write the users that a mention would not notify. At most USER_GROUP_MEMBERS_MAX users outside the
+ * chat are listed. The rest, and those hidden from the caller, are only counted. */
 static int write_unreached(struct rpc *rpc, struct group_reach *reach)
 {
     struct slice outside[USER_GROUP_MEMBERS_MAX] = {0};

@@ -7,7 +7,8 @@
 #include "chatd/rpc/rpc.h"
 
 enum {
-    RECORDS_MAX = 1000, /* A user's stream with more records is trimmed to RECORDS_KEPT. */
+    /* When a user's stream exceeds this many records, it is trimmed to RECORDS_KEPT. */
+    RECORDS_MAX = 1000,
     RECORDS_KEPT = 100,
     LIST_ROWS_MAX = 4000,
     ATTEMPTS_MAX = 10, /* An attempt fails only if another worker changes the list. */

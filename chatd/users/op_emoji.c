@@ -107,7 +107,8 @@ static int op_get(struct rpc *rpc)
     for (size_t i = 0; i < count && err == 0; i++)
         if (custom_emoji_name_valid(names[i]))
             err = custom_emoji_read(rpc->task, names[i], &images[i]);
-    /* Wait again, because pushed events may have filled the connection during the reads. */
+    /* Wait for the client again, because pushed events may have filled the connection's output
+     * buffer while the images were read. */
     if (err == 0) err = rpc_await_reader(rpc, &waited);
     if (err != 0) return err;
     out_key(rpc->reply, "emoji");

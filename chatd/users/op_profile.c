@@ -47,8 +47,8 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
     struct store_query query =
         query_attributes(KEY(USER_STREAM, user), slice_str(USER_PROFILE), PROFILE_ROWS_MAX);
     query.limit_bytes = VALUE_BYTES_MAX;
-    /* First read on the condition that the user is active and not a guest, so that the common case
-     * takes one query. */
+    /* Most users are active and are not guests. Make the query conditional on both, so that it
+     * reads the profile and confirms the user's status in one round trip. */
     struct store_query checked = query;
     struct item_view guest = {0};
     checked.checks = usual;

@@ -14,7 +14,8 @@ enum {
     SECONDS_MAX = 2 * 86400,
     PENDING_S_MAX = 60, /* The longest time for which a send counts as pending. */
     OUTAGE_S = 2,       /* If the harness stalls for this long, connections time out. */
-    LOGS_MIN = 8,       /* With fewer logs than this, all of them might be in the same partition. */
+    /* all_unready needs this many active logs, because fewer might all be in the same partition. */
+    LOGS_MIN = 8,
 };
 
 /* Flags for one second of the run. TRIED means that a send was pending, and SERVED that a send was
@@ -163,9 +164,10 @@ static int64_t last_outage_end(const struct history *h, int64_t calm_ns)
     return calm_ns;
 }
 
-/* Check that each health source reports good health at least once after the last fault and a grace
- * period. On a busy machine, the timeout factor (limits.patience) extends the time in which bad
- * samples are ignored, but good samples still count after the normal grace period. */
+/* Check that each health source stops reporting problems after the last fault. A source passes if
+ * it has a good sample at least limits.settle_s after that fault. Otherwise, two bad samples are a
+ * violation. To allow for busy machines, bad samples count only from limits.settle_s *
+ * limits.patience after the last outage. */
 static void false_alarms(struct verdict *v)
 {
     const struct history *h = v->history;

@@ -1,5 +1,5 @@
-/* jepsen/check/check_keys.c -- checks the server's part of end-to-end encryption (guarantee G12):
- * one-time keys, key queues and rosters.
+/* jepsen/check/check_keys.c -- checks the server's part of end-to-end encryption (guarantee G12 in
+ * admin/docs/architecture.md): one-time keys, key queues and rosters.
  *
  * The server does no cryptography, so these checks treat keys and messages as numbers. Where a map
  * refers to an operation, it stores the index in `struct book` plus 1, because 0 means absent. */
@@ -127,9 +127,10 @@ void check_queue(struct verdict *verdict, const struct book *book)
 
 /* ---- Rosters ---- */
 
-/* Check that no message is accepted with an outdated roster version. A version is outdated once a
- * change that began after the version was read has been acknowledged. So sweep_floor() returns a
- * time here: the latest start of any acknowledged change. */
+/* Check that no message is accepted with an outdated roster version. It is a violation if these
+ * happen in order: the version is read, a roster change begins, the change is acknowledged, and a
+ * message is sent with that version and accepted. Here, sweep_floor() returns the latest start time
+ * of any acknowledged change. */
 void check_roster(struct verdict *verdict, const struct book *book)
 {
     /* The first read of each roster version, and the first attempt of each change. */

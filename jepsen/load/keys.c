@@ -47,8 +47,8 @@ struct keys {
     struct actor actors[VISITORS];
 };
 
-/* The public keys of a device. The second signature stands for the one that the device's owner
- * makes with SIGNING_KEY. */
+/* Dummy public keys for a device. The signature "ed25519:k" imitates the device's owner signing
+ * them with SIGNING_KEY. */
 #define DEVICE_KEYS \
     "{\"keys\":{},\"signatures\":{\"@u\":{\"ed25519:a\":\"s\",\"ed25519:k\":\"s\"}}}"
 #define SIGNING_KEY "{\"keys\":{\"ed25519:k\":\"k\"}}"

@@ -132,7 +132,7 @@ void grid_add(struct grid *grid, nodes_t nodes)
     grid_place(grid, RESIZE_ADD, nodes, 0);
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         if ((nodes >> i & 1) == 0) continue;
-        grid_replace(grid, i); /* For a spare node, this only replaces the disk. */
+        grid_replace(grid, i); /* The node is still a spare, so this only replaces its disk. */
         grid->nodes[i].spare = false;
     }
 }

@@ -227,9 +227,9 @@ static void phase_move(struct liveness *l, enum phase phase)
     l->phase_us = now_us(l);
 }
 
-/* Wait for the restarted node and any membership change, and then end the slowness. The change has
- * to finish first only if all disks are equally slow, because a slow node may never catch up with a
- * fast leader under load. */
+/* Wait for the restarted node and any membership change, and then restore normal speed. If all
+ * disks are slow, the change must finish while they still are. That is not required otherwise,
+ * because a slow node may never catch up with a fast leader under load. */
 static void recovery_step(struct liveness *l)
 {
     bool resizing = l->grid->resizing.on;

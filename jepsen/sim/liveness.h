@@ -1,4 +1,5 @@
-/* jepsen/sim/liveness.h -- the gray-failure phase of a simulated run, which checks liveness (G13).
+/* jepsen/sim/liveness.h -- the gray-failure phase of a simulated run, which checks liveness
+ * (guarantee G13 in admin/docs/architecture.md).
  *
  * The phase begins with a healthy cluster under load. Some or all disks become slow, or a CPU does.
  * If the run resizes the cluster, a membership change begins. Then a leader dies, and later

@@ -192,7 +192,8 @@ static void read_back(struct year *year)
     for (size_t i = 0; i < ARRAY_COUNT(ENDS); i++)
         if (!site_wait(site, ENDS[i].over, year, site_failed(site) ? FAILED_S : ENDS[i].seconds))
             site_fail(site, "%s", ENDS[i].late);
-    /* Give read receipts the time to arrive that "limit catch_up_s" allows them. */
+    /* Wait for the last read receipts, for as long as the checker allows ("limit catch_up_s" in
+     * year_execute). */
     site_pause(site, 1000 * year->config->patience);
     for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
         CHOSEN[i]->end(year->works[i]);

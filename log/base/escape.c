@@ -38,7 +38,8 @@ static void escape(struct slice text, bool json, struct buf *out)
         uint32_t point;
         size_t bytes = decode(at + i, text.len - i, &point);
         if (json && at[i] < 0x20) {
-            buf_u8(out, ' '); /* In valid JSON this can only be white space between tokens. */
+            /* In valid JSON, a byte below 0x20 can only be white space between tokens. */
+            buf_u8(out, ' ');
         } else if (bytes == 0 || is_control(point)) {
             snprintf(escaped, sizeof(escaped), "\\u%04x",
                      bytes == 0 ? REPLACEMENT : point & 0xffff);

@@ -138,7 +138,7 @@ static void brief_do(struct env_uv *uv, struct env_work *work)
     env_uv_work_tell(uv);
     if (!uv->brief.stopped) return;
     env_uv_turn_end(uv);
-    uv_run(uv->loop, UV_RUN_NOWAIT); /* Only clears libuv's stop flag. */
+    uv_run(uv->loop, UV_RUN_NOWAIT); /* This call does nothing but clear libuv's stop flag. */
 }
 
 void env_uv_run(struct env_uv *uv)

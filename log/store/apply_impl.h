@@ -24,11 +24,11 @@ struct change {
     uint64_t ordinal_after;
     struct slice producer; /* The producer's previous row, or empty. */
     struct buf kept;       /* A copy of the producer's row, made when applying pauses. */
-    /* If the transaction is a retry, the records of the original that must be read from disk. See
-     * apply_repeated. */
+    /* If this transaction is a retry, these records of the original transaction must be read from
+     * disk. See apply_repeated. */
     struct seqs repeated;
     struct outcome outcome;
-    /* How many dependents of the record being erased have been erased so far. */
+    /* While a record is being erased, this counts its dependents (such as edits) erased so far. */
     size_t erased_count;
     /* Units of work since applying last resumed. Applying pauses when this reaches store->pace. */
     uint64_t work;

@@ -60,7 +60,7 @@ struct backup_rows {
     uint64_t cluster;
     part_t part;
     index_t from;
-    uint64_t run_bytes; /* Length of the run that follows. */
+    uint64_t run_bytes; /* The length of the run (SSTable) that follows this header. */
     /* The store's state once the run is applied. facts.configuration is borrowed. */
     struct store_facts facts;
 };
@@ -132,7 +132,7 @@ void backup_rows_watch(struct backup_reader *reader, void (*each)(void *arg, con
  * the end of the file. */
 MUST_CHECK int backup_rows_next(struct backup_reader *reader, struct slice *out);
 void backup_rows_close(struct backup_reader *reader); /* NULL is fine. */
-/* Return the list entry that describes this file. */
+/* Return the entry that describes this .rows file in a backup's list file. */
 struct backup_link backup_link_of(const struct backup_reader *reader, uint64_t number);
 
 #endif /* LOG_STORE_BACKUP_H_ */

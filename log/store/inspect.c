@@ -140,7 +140,8 @@ static int rows_visit(struct run *const runs[], unsigned count, struct slice onl
     int err = 0;
     if (only.len > 0) {
         row_key_behind(&begins, only);
-        begins.len = 1 + only.len; /* Omit the row class from the prefix. */
+        /* Keep only the stream name and its length byte, so that all of the stream's rows match. */
+        begins.len = 1 + only.len;
     }
     merge_init(&merge, count);
     for (unsigned i = 0; i < count; i++)

@@ -49,7 +49,7 @@ static void ref_emit(struct store_query *ask, const struct ref_view *ref)
     buf_free(&bytes);
 }
 
-/* Record `ref` as the latest dependent of its kind. Returns false if there are too many kinds. */
+/* Remember `ref` as the latest dependent of its kind. Returns false if there are too many kinds. */
 static bool latest_note(struct latest *latest, const struct ref_view *ref)
 {
     unsigned kept = 0;
@@ -312,9 +312,9 @@ static bool list_copy(const struct memtable *active, const struct store_query *a
     return true;
 }
 
-/* Copy the records for a STORE_PICKED query. Copying normally stops at ask->limit_bytes, as the
- * query does. But with ask->skip_listed, the query may read past that point. In that case, copy all
- * records if `all` is set, and otherwise return false at the limit. */
+/* Copy the records for a STORE_PICKED query, up to ask->limit_bytes. A query with ask->skip_listed
+ * may need records beyond that limit. These are copied too if `all` is set; otherwise the function
+ * returns false. */
 static bool picks_copy(const struct memtable *active, const struct store_query *ask,
                        const struct stream_head *head, bool all, struct memtable *copy)
 {

@@ -53,7 +53,7 @@ static int run_end(struct split *split, unsigned i, int64_t time_ms)
         err = run_open(store->env, store->blocks, path, &run->key, run->named.id, run->named.bytes,
                        &store->damage_count, &run->run);
     if (err != 0) return err;
-    /* Mark the file for deletion until split_keep is called. */
+    /* Mark the file for deletion. split_keep clears the mark once a manifest lists the file. */
     run_doom(run->run, &store->folder.remover);
     run_writer_close(run->writer);
     run->writer = NULL;

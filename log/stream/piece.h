@@ -48,8 +48,8 @@ struct cold_piece {
 
     /* The store sets `erased` and `due_ms` itself, and ignores the values in a transaction. */
     uint64_t erased; /* Bitmap of the erased or trimmed records; a superset of `wiped`. */
-    /* When the piece became due for a rewrite, or 0. Such a piece must be recalled or rewritten
-     * with a new key, because its current key may decrypt an erased payload. */
+    /* When the piece became due for a rewrite, or 0. The key of such a piece may still decrypt an
+     * erased payload, so the piece must be rewritten with a new key, or moved back to the nodes. */
     int64_t due_ms;
 };
 

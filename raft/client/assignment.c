@@ -25,7 +25,7 @@ enum {
 struct member {
     uint64_t id;
     uint64_t heard_round;
-    uint64_t changes_count; /* How often this member has seen another join, or has dropped one. */
+    uint64_t changes_count; /* The number of joins and departures that this member has observed. */
     uint32_t skills;
     bool leaving;
 };
@@ -160,8 +160,8 @@ static void on_signal(void *arg, struct slice payload)
     member.leaving = read_u8(&r) != 0;
     if (r.failed || !assignment_is_member_id(member.id)) return;
     if (member.id != assignment->self.id) heard_other(assignment, &member);
-    /* Only our heartbeat for the current round ends it, so a burst of delayed heartbeats counts
-     * once. */
+    /* This is our own heartbeat. Ignore it if it is from an earlier round, so that a burst of
+     * delayed heartbeats ends only one round. */
     else if (round == assignment->round)
         end_round(assignment);
 }

@@ -25,8 +25,8 @@ enum {
     ASSIGNMENT_STANDBY_HOLD_MS = 60000,
 };
 
-/* The owner id of a released lease. All member ids have the same top 24 bits as this value, which
- * distinguishes them from the random lease owner ids of clients that send no heartbeats. */
+/* The owner id of a released lease. Every member id starts with the same 24 bits as this value.
+ * That distinguishes members from other clients, which hold leases under fully random ids. */
 #define ASSIGNMENT_NOBODY UINT64_C(0xa551600000000000)
 
 enum assignment_role {
@@ -82,8 +82,8 @@ unsigned assignment_feeds_held(const struct assignment *assignment);
 
 /* ---- for client_feed.c ---- */
 struct client *assignment_client(const struct assignment *assignment);
-/* Return a counter that increases whenever another member's view of the membership changes. The
- * other member may have dropped this member for a while, and taken over its leases. */
+/* Return a counter that increases whenever another member's view of the membership changes. An
+ * increase may mean that the other member briefly considered us dead, and took over our leases. */
 uint64_t assignment_generation(const struct assignment *assignment);
 void assignment_count_feed(struct assignment *assignment, bool held);
 

@@ -1,9 +1,9 @@
 /* raft/client/client_bulk.c -- see bulk.h. */
 #include "raft/client/client_impl.h"
 
-/* Allow reads one extra round trip before their latency counts as queuing. Each read waits for the
- * leader to confirm its leadership, and may first have to wait for a confirmation already in
- * progress. */
+/* A read may take one extra round trip before flow control treats its latency as congestion. Each
+ * read waits for the leader to confirm its leadership, and may first have to wait for a
+ * confirmation already in progress. */
 enum { READ_SLACK_PERCENT = 100 + WINDOW_SLACK_PERCENT };
 
 static struct window *window_of(const struct call *call)
@@ -15,8 +15,8 @@ bool client_bulk_has_room(struct client *client, struct slice stream,
                           enum client_bulk_direction direction, size_t bytes)
 {
     const struct route *route = route_of(client, stream);
-    /* Report no room while requests wait in the partition's queue, because the windows do not count
-     * them yet. */
+    /* Return false while requests wait in the partition's queue, because the flow control windows
+     * do not count those requests yet. */
     struct client_node *node =
         route == NULL || route->queue.first != NULL ? NULL : route_node(route);
     if (node == NULL) return false;

@@ -78,8 +78,8 @@ static bool has_relay(const struct client *client, uint8_t number)
     return false;
 }
 
-/* Choose a node to relay through. Take turns, because a node that we can reach may itself be unable
- * to reach the target. */
+/* Choose a node to relay through. Try the nodes round-robin, because a node that we can reach may
+ * itself be unable to reach the target. */
 static const struct client_node *next_via(struct client *client)
 {
     for (unsigned i = 0; i < client->nodes.count; i++) {

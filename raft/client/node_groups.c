@@ -32,7 +32,8 @@ struct group_plan {
 
 /* ---- the current layout ---- */
 
-/* Return the zone of node i's machine. If the machine's nodes disagree, the first zone wins. */
+/* Return the zone of node i's machine. If the nodes on that machine have different zones, use the
+ * first zone that is set. */
 static const char *machine_zone(const struct spread *spread, unsigned i)
 {
     for (unsigned k = 0; k < spread->nodes_count; k++)

@@ -5,9 +5,11 @@
 
 #include "raft/client/client_impl.h"
 
-/* Limits on outstanding queries. A queue may always have `own` queries. It may have up to `each` as
- * long as the client's queues of that kind have fewer than `all` in total. `all` amounts to about 2
- * MiB for READ_AHEAD_STREAMS and 8 MiB for READ_AHEAD_FILE. */
+/* Limits on the number of outstanding queries:
+ * - `own` is guaranteed to every queue, even if `all` has been reached.
+ * - `each` is the maximum for one queue.
+ * - `all` is shared by the client's queues of one kind.
+ * `all` amounts to about 2 MiB for READ_AHEAD_STREAMS and 8 MiB for READ_AHEAD_FILE. */
 static const struct {
     unsigned own, each, all;
 } LIMITS[READ_AHEAD_KINDS] = {

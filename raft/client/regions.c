@@ -123,9 +123,9 @@ static void leaders_choose(struct ordering *o, const struct spread *spread,
 
 /* ---- followers ---- */
 
-/* Sort a partition's followers by zone rank. Among followers of equal rank, put first the node that
- * has come first least often, so that a failover spreads the new leaders evenly. `counts` tracks
- * that number for each node. */
+/* Sort a partition's followers by zone rank. `counts` tracks how often each node has been placed
+ * first among followers of equal rank. The node with the lowest count goes first, so that a
+ * failover spreads the new leaders evenly. */
 static void followers_order(const struct ordering *o, struct replicas *row,
                             unsigned counts[IDENTITY_NODE_MAX + 1])
 {

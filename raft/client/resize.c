@@ -81,7 +81,7 @@ static int regions_note(struct identity *map, const struct resize_regions *regio
     return 0;
 }
 
-/* Apply the request to roll->map. Sets *fresh unless this change has already been started. */
+/* Apply the request to polled->map. Sets *fresh unless this change has already been started. */
 static int request_apply(struct status_poll *polled, struct client_resize *req,
                          struct resize_step *step, bool *fresh)
 {

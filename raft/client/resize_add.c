@@ -80,10 +80,12 @@ static int new_node_read(const struct status_poll *polled, struct client_resize 
                              "node %u is still starting; if this persists, check its log",
                              (unsigned)out->number);
     if (known != NULL) out->group = known->group;
-    /* Choose the node's incarnation. It must never be 1, even if the cluster's first map names this
-     * data directory, because a node with incarnation 1 bootstraps instead of joining. Otherwise,
-     * keep the map's incarnation if the directory id (`folder`) is unchanged. A node that restarts
-     * before it gets the map has a new random id, and so gets the next incarnation. */
+    /* Choose the node's incarnation. Keep the one in the map if the data directory's id (`folder`)
+     * is unchanged. A node that restarts before it gets the map has a new random id, and so gets
+     * the next incarnation.
+     *
+     * Never use incarnation 1, even if the map has it for this directory, because the node would
+     * then bootstrap instead of joining. */
     if (known == NULL)
         out->incarnation = (map->retired > 0 ? map->retired : 1) + 1;
     else if (known->incarnation > 1 && known->folder == out->folder)

@@ -8,8 +8,8 @@
 #include "raft/client/client.h"
 
 /* A restore ends by setting the attribute RESTORE_DONE of this stream to the new cluster's id
- * (u64). If the backup contains that attribute from an earlier restore, the id in it does not
- * match. */
+ * (u64). The backup may contain that attribute from an earlier restore, but that value has another
+ * cluster's id, and so is ignored. */
 #define RESTORE_STREAM "sys/restore"
 #define RESTORE_DONE "done"
 

@@ -23,11 +23,13 @@ enum {
     /* The limit on swaps that one search evaluates. The number of possible swaps is quadratic in
      * the number of partitions, and swaps gain little when there are many partitions. */
     SWAPS_MAX = 16 * 1024 * 1024,
-    /* Large enough that two replicas on one machine count as worse than any number in one zone. */
+    /* The penalty for two replicas on one machine. It outweighs any number of replicas in one
+     * zone. */
     MACHINE_WEIGHT = REPLICAS_MOVING_MAX,
 };
 static const double TOLERANCE = 0.1; /* Nodes within 10% of the mean count as balanced. */
-/* Extra copying must reduce the standard deviation, or an overloaded node's share, by this much. */
+/* A plan that copies more data is accepted only if it reduces the nodes' standard deviation, or an
+ * overloaded node's share, by more than this. */
 static const double GAIN_MIN = 0.03;
 static const double STEP_MIN = 1e-9; /* The smallest gain that is not rounding error. */
 
@@ -188,8 +190,8 @@ static void set_fill(struct search *s, unsigned p, unsigned count)
 }
 
 /* Whether partition `p` may move from step->from to step->to, or the other way if `back` is set. A
- * move must not worsen zone spread. Unless `copies` is set, a move that needs extra copying must
- * also improve zone spread. */
+ * move that improves zone spread is allowed, and one that worsens it is not. Any other move is
+ * allowed if it needs no extra copying, or if `copies` is set. */
 static bool may_move(const struct search *s, unsigned p, const struct step *step, bool back,
                      bool copies)
 {

@@ -123,8 +123,8 @@ bool status_poll_votes(const struct status_poll *polled, const struct identity_n
 
 /* ---- node health ---- */
 
-/* Return the number of an active node that the node with status `response` is not connected to, or
- * 0. */
+/* Given one node's status `response`, find an active peer that it is not connected to. Returns the
+ * peer's node number, or 0 if there is none. */
 static unsigned disconnected_peer(const struct status_poll *polled, const json_t *response)
 {
     const json_t *other;

@@ -29,7 +29,7 @@ struct status_poll {
     const json_t *leaders[PARTITIONS_MAX];
 };
 
-/* Set roll->map from the responses of this cluster's members. Returns ERR_NOT_FORMED if none
+/* Set polled->map from the responses of this cluster's members. Returns ERR_NOT_FORMED if none
  * responded, or ERR_VERSION (and sets `why`) if the map's level is unsupported. */
 MUST_CHECK int status_poll_read_map(struct status_poll *polled, uint64_t cluster,
                                     char why[STATUS_POLL_WHY_BYTES]);

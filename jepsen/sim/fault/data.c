@@ -171,8 +171,8 @@ static void past_end(struct active_fault *f)
     struct disk *was = f->was;
     f->was = NULL;
     if (was == NULL) return;
-    /* Do not restore the copy if the node has been replaced since. The copy would be recognized by
-     * its old Raft id, so it could not make the node forget a vote. */
+    /* Do not restore the disk copy if the node has been replaced since the copy was made. The
+     * copy's old Raft id would give it away, so it would not test a node that forgets its vote. */
     struct node_view view = {0};
     if (faults->grid->nodes[node].node != NULL) node_view(faults->grid->nodes[node].node, &view);
     if (!f->known || faults->over || fault_is_lost(faults, node) || !fault_may_lose(faults, node) ||

@@ -85,8 +85,9 @@ static void scarce_begin(struct active_fault *f)
     /* Require the partitions to keep their leaders only if the cluster was otherwise healthy. */
     f->alone = f->faults->on_count == 1 && faults_all_well(f->faults) &&
                grid_tolerated_failures(f->faults->grid) > 0;
-    /* Do not require leaders if the disk that will stall is already known to be slow. Such a disk
-     * counts as stalled only after 5 s, when this fault is already over. */
+    /* Allow partitions to lose their leaders if the disk that is about to stall is already known to
+     * be slow. Nodes take 5 s to treat such a disk as stalled, which is longer than this fault
+     * lasts. */
     if ((f->plan->dice & 1) && known_as_slow(f->faults, f->plan->node, other)) f->alone = false;
     full_begin(f);
     if (f->plan->dice & 1)

@@ -39,8 +39,9 @@ bool faults_owe_group_move(const struct faults *faults)
     return faults->moves_groups && (resizing->added_count == 0 || resizing->removed_count == 0);
 }
 
-/* Start adding or removing a whole node group, if the run still has to do so. These two changes
- * come first, because a run has time for only a few. Returns false if neither is needed. */
+/* Start adding or removing a whole node group, if the run has not done both yet. These take
+ * priority over other membership changes, because a run has time for only a few changes. Returns
+ * false if neither is needed. */
 static bool group_move(struct active_fault *f)
 {
     const struct grid *grid = f->faults->grid;

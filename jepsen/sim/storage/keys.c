@@ -114,7 +114,8 @@ static struct sim_keys *observing;
 __typeof__(cipher_seal) __real_cipher_seal, __wrap_cipher_seal;
 
 /* Check that no nonce is used twice. A nonce consists of `number` and the first 8 bytes after the
- * ciphertext. Those bytes are random for each key, so nonces must be unique even across keys. */
+ * ciphertext. Those bytes differ randomly from key to key, so one set of nonces can serve for all
+ * keys. */
 void __wrap_cipher_seal(struct cipher *cipher, uint64_t number, struct slice plain, uint8_t *out)
 {
     __real_cipher_seal(cipher, number, plain, out);
@@ -350,7 +351,8 @@ void sim_keys_start_wrong(struct sim_keys *keys, unsigned node, uint64_t dice)
     if (choice.count == 0) return;
     m->right = m->node->keys;
     m->disk_hash = disk_hash(sim_node_disk(m->node->sim));
-    /* The key file lacks the chosen key, or has only a different key, or is not configured. */
+    /* Pick a mistake: the key file lacks the chosen key (0), holds only an unrelated key (1), or is
+     * not configured (2). */
     uint64_t kind = splitmix_below(&choice.chance, 3);
     m->node->keys = kind == 0 ? ring_without(&m->right, choice.id) : (struct data_keys){0};
     if (kind == 1) ring_add(keys, &m->node->keys);

@@ -18,8 +18,8 @@ static void piece_load(struct change *c, seq_t seq, struct cold_piece *out)
 }
 
 /* Write the piece's row. Mark the piece as due for a rewrite if its key can still decrypt an erased
- * payload. Also mark a partly recalled piece, because a later erasure of a recalled record would
- * not update this row. */
+ * payload. Also mark it if some of its records have moved back to the nodes, because erasing one of
+ * those later would not update this row. */
 static void piece_store(struct change *c, struct cold_piece *piece)
 {
     struct row_key key;

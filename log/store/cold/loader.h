@@ -48,9 +48,9 @@ struct cold_source {
 };
 void cold_source_open(struct cold_source *source, struct env *env,
                       const struct store_config *config);
-/* Fail the store's waiting queries with ERR_CLOSED, and cancel their requests. This blocks until
- * running requests end only if no other store shares the loader. Pass `abandon` if the env is
- * already gone (see store_abandon). */
+/* Fail the store's waiting queries with ERR_CLOSED, and cancel their requests. If this is the last
+ * store that uses the loader, also block until the running requests end. Pass `abandon` if the env
+ * is already gone (see store_abandon). */
 void cold_source_close(struct cold_source *source, bool abandon);
 
 /* A query that waits for its pieces. The caller must keep this struct alive until `done` runs. */

@@ -86,8 +86,8 @@ static void plan_ahead(struct reading *reading, const struct store_query *ask,
     }
 }
 
-/* The piece `edge` must be loaded. Add the following pieces that the query will also need, up to
- * record `until` or its byte limit, so that they are all loaded together. */
+/* Called when the query needs to load the piece `edge`. Add the following pieces too, up to record
+ * `until` or the query's byte limit, so that they are all loaded together. */
 static int plan_range(struct reading *reading, const struct store_query *ask,
                       struct cold_piece edge, seq_t until)
 {

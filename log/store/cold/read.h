@@ -13,7 +13,7 @@
 #include "log/store/view.h"
 #include "log/stream/piece.h"
 
-/* Get the row of the piece that contains cold record `seq`. */
+/* Get the metadata of the piece that contains cold record `seq`. */
 MUST_CHECK int cold_row(struct reading *reading, struct slice stream, seq_t seq,
                         struct cold_piece *out);
 
