@@ -287,9 +287,10 @@ static int verify_and_append(struct job *job, part_t number, const struct backup
 }
 
 /* Return the Raft index to copy from when a partition's chain has the maximum number of files. The
- * new file replaces all files from that index on, which shortens the chain. Starting at the oldest
- * file that is no larger than all later files combined means that each byte is recopied only a few
- * times. */
+ * new file replaces all files from that index on, which shortens the chain.
+ *
+ * At least the newer half of the chain is replaced. The copy starts at an older file if that file
+ * is no larger than all later files combined. This way, each byte is recopied only a few times. */
 static index_t merge_start(const struct backup_part *part)
 {
     unsigned first = BACKUP_LINKS_MAX / 2;
@@ -408,9 +409,9 @@ static int folder_lock_and_load(struct job *job)
 static int copy_rows(struct job *job)
 {
     int rv = 0;
-    /* Record in the cluster that this backup has started, except after a rollback. In that case the
-     * record must wait until all rows are copied, or else an interruption would let the next backup
-     * reuse the old files. */
+    /* Record in the cluster that this backup has started. If a rollback is suspected, postpone that
+     * until all rows are copied. Otherwise, after an interruption, the next backup would miss the
+     * rollback and reuse the old files. */
     if (job->rolled_back)
         fprintf(stderr,
                 "parley: warning: making a full backup, because the cluster has no record of the "

@@ -192,8 +192,8 @@ int folder_readable(const struct backup_folder *folder, int64_t until_ms, struct
         err = backup_load(folder->env, folder->path, &folder->key, numbers[count], out);
         if (err == 0 && until_ms != 0 && out->time_ms / 1000 > until_ms / 1000) {
             backup_free(out);
-            /* Any damaged manifests seen so far are also newer than `until_ms`, so they do not
-             * matter. */
+            /* This backup is newer than `until_ms`. The damaged manifests seen so far are newer
+             * still, so they do not matter. */
             *damaged = 0;
         } else if (err != 0 && !folder_is_damage(folder, err)) {
             rv = folder_fail(folder, path, err);

@@ -68,9 +68,11 @@ void folder_warn(const char *path, int err, const char *consequence);
  * newest manifest that was skipped as damaged, or to 0. */
 MUST_CHECK int folder_readable(const struct backup_folder *folder, int64_t until_ms,
                                struct backup *out, uint64_t *damaged);
-/* Load the manifest of the backup that --until and --salvage select. It fails if there is none, or
- * if the newest manifest is damaged and neither --until nor --salvage allows an older one. With
- * --salvage, *out may be all zeroes. */
+/* Load the newest manifest made no later than `until_ms` (0 means no limit). A damaged manifest is
+ * skipped with a warning if --until or --salvage was given, and is an error otherwise.
+ *
+ * Fails if no manifest is found, unless --salvage was given without --until. *out is then all
+ * zeroes. */
 MUST_CHECK int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool salvage,
                              struct backup *out);
 /* Print the error `err` for the file at `path`. Returns EXIT_FAILED. */

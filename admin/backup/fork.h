@@ -36,8 +36,8 @@ int64_t fork_applied_ms(struct revocations *later, uint64_t cluster);
  * restored. */
 bool fork_has_applied(struct revocations *later, const struct revocations *earlier);
 
-/* Whether the cluster that wrote `later` has the entry `one` from `earlier`, either because the
- * entry was reapplied or because the restored data included it. */
+/* `one` is an entry in `earlier`. Return whether it reached the cluster that wrote `later`, either
+ * in the restored data or by being reapplied. */
 bool fork_has_seen(struct revocations *later, struct revocations *earlier,
                    const struct revocation *one);
 
@@ -45,9 +45,9 @@ bool fork_has_seen(struct revocations *later, struct revocations *earlier,
  * indirectly. */
 bool fork_descends(struct revocations *revocations, uint64_t cluster);
 
-/* For each partition of `own`, find the last Raft entry that the clusters that wrote `own` and
- * `later` have in common. Returns false if the cluster of `later` descends neither from the cluster
- * of `own` nor from one of that cluster's predecessors. */
+/* Find where the histories of two clusters diverge, given their revocations. For each partition of
+ * `own`, `out` receives the last Raft entry that both have. Returns false unless the `later`
+ * cluster descends from the `own` cluster or from one of its predecessors. */
 bool fork_find(struct revocations *own, struct revocations *later,
                struct revocations_mark out[PARTITIONS_MAX]);
 

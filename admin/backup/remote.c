@@ -45,7 +45,8 @@ struct object {
     uint64_t bytes;
     struct buf range;    /* The most recently read range. */
     uint64_t range_from; /* The offset of `range` in the object. */
-    int lock;            /* The lock's socket, or -1 for an ordinary file. */
+    /* The Unix socket that dir_lock binds to lock a folder, or -1 if this is an open file. */
+    int lock;
 };
 
 static struct remote *remote_of(struct env *env)
@@ -131,7 +132,8 @@ static int dir_make(struct env *env, const char *path)
     return 0;
 }
 
-/* The lock is an abstract socket, which the kernel releases even if the process crashes. */
+/* Lock a folder against other local processes, by binding an abstract Unix socket that is named
+ * after the folder. The kernel releases the name even if the process crashes. */
 static int dir_lock(struct env *env, const char *path, struct env_file **lock)
 {
     struct sockaddr_un name = {.sun_family = AF_UNIX};
@@ -253,8 +255,8 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
 }
 
 /* Store the finished file as an object. Some S3 servers ignore `create_only`, so first check that
- * the object does not exist. The check uses GET rather than a listing, because an incomplete
- * listing may be the reason that a name in use was chosen. */
+ * the object does not exist. Use GET for that, because a listing can be incomplete, and the file's
+ * name may have been chosen from such a listing. */
 static int object_create(struct s3_session *session, const struct writing *writing)
 {
     struct s3_multipart upload = upload_of(writing);

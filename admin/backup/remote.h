@@ -34,8 +34,8 @@ void remote_expect(struct remote *remote, uint64_t bytes);
 /* List subfolders, which env_dir_list omits in a bucket. */
 MUST_CHECK int remote_subfolders(struct remote *remote, const char *path, env_name_cb each,
                                  void *arg);
-/* If the recorded ERR_IO means that S3 refused a request (for example, because of object locking),
- * clear the error and return true. `remote` may be NULL. */
+/* Call this after an ERR_IO. If the cause was that S3 refused the request (for example, because of
+ * object locking), clear the stored error and return true. `remote` may be NULL. */
 bool remote_clear_refusal(struct remote *remote);
 
 struct env *remote_env(struct remote *remote);       /* The result is valid until remote_close. */

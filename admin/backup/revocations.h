@@ -20,7 +20,9 @@
 
 /* These numbers are on disk: never change them. */
 enum revocation_kind {
-    REVOKED_MESSAGES = 1, /* The deleted messages of a chat, or the erased copies in reports. */
+    /* The deleted messages of a chat, or the erased copies of reported messages in
+     * REPORTS_STREAM. */
+    REVOKED_MESSAGES = 1,
     /* The role and ban status of one group member. If `user` is empty, the entry applies to all
      * members who have no entry of their own. */
     REVOKED_MEMBER,
@@ -73,8 +75,8 @@ struct revocations {
     bool has_policies;  /* The file is version 2, which records policies and the lineage. */
     struct buf lineage; /* The counters that detect a rollback; see lineage.h. */
     struct revocation *all;
-    /* During a restore, the revocations of the next cluster that was restored after this one (its
-     * successor). Otherwise NULL. Owned. */
+    /* Used during a restore: the revocations of this cluster's successor, which is the next cluster
+     * that was created from a backup. May be NULL. Owned. */
     struct revocations *next;
 };
 
@@ -169,8 +171,9 @@ MUST_CHECK int policy_gather(struct cli_link *link, struct slice stream, struct 
 
 /* ---- revocations_access.c ---- */
 
-/* Describes what the cluster that wrote a revocation entry did not know. If `stale` or `contested`
- * is set, the entry's values may be older than the restored ones. */
+/* A revocation entry may come from a cluster that was itself restored from a backup. These flags
+ * say which changes that cluster missed. If `stale` or `contested` is set, the entry's values may
+ * be older than the ones being restored now. */
 struct history {
     /* The cluster started from an older backup, so it lacked some of the data being restored
      * now. */

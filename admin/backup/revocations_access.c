@@ -65,8 +65,8 @@ static bool is_link(const struct merge *merge, struct slice key)
            slice_is(key, USER_MANAGED);
 }
 
-/* Whether the link attribute `key` is compatible with the restored account. An account can have any
- * single sign-on link, but can be linked to only one LDAP entry. */
+/* Whether the restored account can take the attribute `key`, which links it to single sign-on or
+ * LDAP. An LDAP link is refused if the account is already linked to a different LDAP entry. */
 static bool link_fits(const struct merge *merge, struct slice key)
 {
     struct txn_set then, now;
@@ -77,8 +77,9 @@ static bool link_fits(const struct merge *merge, struct slice key)
 
 static bool is_foreign(const struct merge *merge)
 {
-    /* The entry does apply if a device republished the same encryption identity in the entry's
-     * cluster, and the user then saved a new recovery key or passkey for it. */
+    /* The entry is not foreign if it has a recovery key or passkey for the restored encryption
+     * identity. That happens if a device republished the identity in the entry's cluster, and the
+     * user then saved a new key. */
     if (identity_has_secrets_in(merge->restored, &merge->one->bytes)) return false;
     struct reader r = reader_of(buf_bytes(merge->restored));
     for (struct txn_set then, now; pair_next(&r, &then);) {
@@ -128,10 +129,13 @@ static enum access_rule rule_for(const struct merge *merge, struct slice key)
     return slice_is(key, USER_PASSWORD) ? ACCESS_SECRET : ACCESS_NO_RULE;
 }
 
-/* Whether to drop a restored attribute that the entry lacks. If the entry's cluster started from an
- * older backup (`diverged`), it may never have had the attribute. Such an entry therefore never
- * lifts a user's restriction or deletes an integration. If that cluster really did remove an
- * integration, the integration's bot is deactivated anyway. */
+/* Whether to drop a restored attribute that the revocation entry lacks. Normally its absence means
+ * that it was removed after the backup.
+ *
+ * But if the entry's cluster started from an older backup (`diverged`), it may never have had the
+ * attribute. So integrations are then kept, and so are a user's restrictions other than
+ * USER_FACTOR. This is safe for an integration that really was removed, because its bot is
+ * deactivated. */
 static bool may_drop(const struct merge *merge, struct slice key, enum access_rule rule)
 {
     if (rule == ACCESS_OWNER || rule == ACCESS_LIST) return false;
@@ -200,10 +204,12 @@ static int attributes_merge(struct merge *merge)
     return err;
 }
 
-/* If a bot got a new owner after the backup, hide from the bot the messages that its new owner
- * cannot read, as bot.adopt did. This must happen before the new owner is written, or a restore
- * that is interrupted and repeated would skip it. In a version 2 revocations file, the bot's
- * REVOKED_MEMBER entries also have this effect, whoever owns the bot now. */
+/* If a bot got a new owner after the backup, repeat what bot.adopt did: restrict the bot to the
+ * history that its new owner can read. Do this before writing the new owner, or a rerun of an
+ * interrupted restore would see no change of owner.
+ *
+ * In a version 2 revocations file, the bot's REVOKED_MEMBER entries restrict its history too,
+ * regardless of its current owner. */
 static int adoption_redo(struct task *task, const struct revocation *one,
                          const struct buf *restored, struct slice bot)
 {
@@ -268,9 +274,9 @@ struct claim {
     bool linked, has_account;
 };
 
-/* Find the newest successor cluster in which `user` had the login, ignoring clusters that never
- * received the backup's revocations. Returns that cluster's position in the list of successors,
- * counting from 1, or 0 if there is none. */
+/* Rank how recently `user` had the login. Returns the position, counting from 1, of the last
+ * successor cluster in which they had it, or 0 if there is none. Clusters that never received the
+ * backup's revocations are ignored. */
 static unsigned claim_recency(const struct claim *claim, struct slice user)
 {
     unsigned position = 1, last = 0;
@@ -307,9 +313,9 @@ static int claim_write(const struct claim *claim)
                            &(struct txn_set){.key = slice_str(LOGIN_USER), .value = claim->user});
 }
 
-/* Both claim->user and `holder` have the same login, so give it to the user who had it most
- * recently. If the backup lacks the winner's account, `holder` is deactivated but keeps the
- * login. */
+/* Resolve a conflict between claim->user and `holder`, who has the same login in the restored
+ * cluster. The user who had the login most recently wins. If claim->user wins but has no account in
+ * the backup, `holder` is deactivated and keeps the login. */
 static int collision_resolve(const struct claim *claim, struct slice holder)
 {
     /* It is unknown which user had the login last, so report a dispute to the operator. */

@@ -180,9 +180,9 @@ static int record_changes(struct cli_link *link, enum revocations_mode mode,
     return revocations_note(link, known);
 }
 
-/* Update `known` from the cluster. Saving new read positions (`marks`) requires lineage_advance,
- * which costs a write to the cluster. So in the frequent updates between backups, the positions
- * advance only if something was revoked. */
+/* Add the cluster's new revocations to `known`. Advancing the scan positions, known->marks, costs a
+ * write to the cluster (lineage_advance). So the frequent updates between backups, which use
+ * REVOCATIONS_TRY, keep the old positions unless something was revoked. */
 static int refresh(const struct backup_folder *folder, enum revocations_mode mode,
                    struct revocations *known, bool *changed)
 {

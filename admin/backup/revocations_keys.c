@@ -60,9 +60,9 @@ struct slice key_lists_merge(struct task *task, struct slice key, struct slice o
 {
     struct buf *both = task_buf(task);
     for (struct key_entry entry; keys_list_next(&older, &entry);) {
-        /* If both lists have an id, keep the older item only if it records a removal and the newer
-         * one an expiry. The removal then takes precedence, because lookups return the first
-         * match. */
+        /* If both lists have an id, the newer item normally wins. But a removal must override a
+         * later expiry, so in that case keep the older item too. It comes first, and lookups return
+         * the first match. */
         struct key_entry other = keys_list_find(newer, entry.id);
         if (other.id.len == 0 || (other.expired && !entry.expired)) list_add(both, entry);
     }
@@ -86,9 +86,9 @@ static struct slice latest_reset(struct revocations *all, const struct user_keys
         list_add(known, (struct key_entry){.id = id});
         if (!pair_has(noted, slice_str(KEYS_EARLIER))) continue;
         latest = id;
-        /* A reset in a successor cluster also replaces the identity in the restored data. A reset
-         * in the original cluster may not, because data recovered from a surviving node can be
-         * newer than that cluster's revocations. */
+        /* If the reset happened in a successor cluster, it also replaces the identity in the
+         * restored data. Do not assume that for the original cluster: data recovered from a
+         * surviving node can be newer than the reset. */
         if (each != all) list_add(known, (struct key_entry){.id = keys->identity.id});
     }
     return latest;

@@ -150,8 +150,9 @@ static int record_policy(struct recorder *recorder)
 
 /* ---- members ---- */
 
-/* Whether to record a join, which is needed if the user was a member before. Joins of bots are
- * recorded too, because an adopted bot rejoins without leaving (chatd/bots/membership.h). */
+/* Whether to record that `user` joined the group. That is needed for a former member who rejoins.
+ * In a version 2 file, it is also needed for any bot, because a bot that gets a new owner rejoins
+ * without leaving first (chatd/bots/membership.h). */
 static bool join_matters(struct recorder *recorder, struct slice user)
 {
     if (id_is_bot(user) && recorder->revocations->has_policies) return true;
@@ -245,7 +246,8 @@ static int record_exceptions(struct recorder *recorder, const char *prefix, enum
     struct buf *after = task_buf(task);
     const struct task_block *mark = task_mark(task);
     int err = 0;
-    /* A leading 0 makes the query start among the stream's attributes, rather than its cursors. */
+    /* STORE_CHANGES lists both attributes and cursors. A start position that begins with a zero
+     * byte selects the attributes. */
     buf_u8(after, 0);
     buf_str(after, prefix);
     for (bool more = true; more && err == 0; task_free_since(task, mark)) {
@@ -283,9 +285,9 @@ static int record_membership(struct recorder *recorder)
     return err != 0 ? err : record_limits(recorder);
 }
 
-/* Remove all seqs from the entry except those below `first`. Those messages have expired, so no
- * cold piece lists them. Their deletion must stay on record, because `parley chat restore` could
- * otherwise bring them back. */
+/* Prepare the entry's list of deleted messages for rebuilding, by keeping only the seqs below
+ * `first`. Those messages have expired, so their deletion cannot be found again in cold history. It
+ * must stay on record, or `parley chat restore` could bring them back. */
 static void keep_expired_deletions(struct revocation *one, seq_t first)
 {
     struct buf kept = {0};
@@ -297,10 +299,10 @@ static void keep_expired_deletions(struct revocation *one, seq_t first)
     one->bytes = kept;
 }
 
-/* Record the erased messages in one piece of cold history. Together, the pieces account for every
- * deletion event in cold history, because a message always precedes its deletion. At the first
- * piece, the entry's list is cleared, because it is rebuilt from the pieces and the events after
- * them. */
+/* Record the erased messages in one piece of cold history. The entry's list of deleted messages is
+ * rebuilt, starting at the first piece. There is no need to read the deletion events in cold
+ * history: a message precedes its deletion, so it is in cold history too, where its piece marks it
+ * as erased. */
 static int record_piece(void *arg, const struct piece_view *view)
 {
     struct recorder *recorder = arg;

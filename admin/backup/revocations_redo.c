@@ -42,7 +42,7 @@ struct replay {
     struct task *task; /* The same as link->task. */
     struct redo_result *redone;
     uint64_t entries_count;
-    /* What the cluster that wrote the current revocation entry did not know. */
+    /* How the history of the current entry's cluster differs from that of the restored data. */
     struct history history;
     /* The time of the fork point (fork.h). If history.diverged is set, the cluster that wrote the
      * current entry never had the restored records that are newer than this. */
@@ -143,8 +143,9 @@ static int page_delete(struct replay *replay, struct slice chat, const seq_t seq
     return err;
 }
 
-/* Cap *seq at the chat's first record after the fork point, because the cluster that wrote the
- * current entry never had that record. */
+/* Lower *seq, if necessary, to the seq of the chat's first record after the fork point (fork.h).
+ * The current entry must not affect the records from there on, because the cluster that wrote the
+ * entry never had them. */
 static int limit_to_fork(struct replay *replay, struct slice chat, seq_t *seq)
 {
     struct record_view record;
@@ -248,7 +249,8 @@ static int group_delete(struct replay *replay, struct slice chat)
     int err = group_state_read(replay->task, chat, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
     if (state.held && replay->history.stale) return 0;
-    /* Ignore the restored legal hold, which must have been lifted before the group was deleted. */
+    /* Delete the group even if the backup has it under a legal hold. The hold must have been lifted
+     * since, or the original deletion would have been refused. */
     state.held = false;
     return group_apply_action(replay->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
 }
@@ -501,8 +503,9 @@ static int step_run(struct replay *replay, const struct step *step, const index_
         if (!later && !erasing) continue;
         bool diverged = forked && forks[part].index < backup_part_end(&backup->parts[part]);
         bool contested = is_contested(replay, one);
-        /* Skip an entry that this cluster inherited unchanged from a backup, if an earlier cluster
-         * has a newer version of it. */
+        /* Skip a contested entry that dates from before the fork point. Its cluster only inherited
+         * it from a backup, so the earlier cluster's version is newer. User erasures always
+         * apply. */
         if (contested && one->index <= forks[part].index && erased_ms(one) == 0) continue;
         replay->history = (struct history){diverged, diverged && stale, contested};
         replay->redone->had_stale |= replay->history.stale || contested;

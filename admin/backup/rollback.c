@@ -23,7 +23,8 @@ int rollback_mark(const struct backup_folder *folder, uint64_t number, bool copi
     struct db_txn *txn = db_txn(folder->link->task, slice_str(BACKUPS_STREAM));
     db_set(txn, key_of(folder, key), (struct slice){value, sizeof(value)});
     int err = sync_commit(txn);
-    /* A full disk is not an error. Without this record, the next backup just copies everything. */
+    /* Continue if the cluster's disks are full. The next backup then finds no record of this
+     * backup, and makes a full copy. */
     if (err == 0 || err == ERR_NO_SPACE) return 0;
     return cli_fail(EXIT_FAILED, "cannot record the backup in the cluster: %s", err_text(err));
 }

@@ -186,15 +186,15 @@ static void warn_of_other_history(const struct backup_folder *folder)
 
 struct adoption {
     struct revocations *own;
-    bool searching; /* All folders seen so far are older than `own`. */
-    /* A rollback was detected. A cluster that was restored later may descend from the history
-     * before or after it, so that cluster's revocations cannot be applied. */
+    bool searching; /* Still skipping the subfolders whose revocations are older than `own`. */
+    /* A rollback was detected. No further clusters are added after that, because it is unknown
+     * whether they were restored from the history before or after the rollback. */
     bool rolled_back;
 };
 
-/* Move *later into the list that starts at adoption->own, and return true. This requires that
- * *later either updates a listed cluster's revocations, or comes from a cluster that was restored
- * from the same history. */
+/* Move *later into the list of revocations that starts at adoption->own. It replaces the older
+ * revocations of the same cluster, or is appended if its cluster was restored from the same
+ * history. Returns false, and leaves *later alone, if it belongs to a different history. */
 static bool adopt(struct adoption *adoption, struct revocations *later)
 {
     struct revocations_mark forks[PARTITIONS_MAX];

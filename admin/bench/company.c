@@ -44,7 +44,8 @@ static const struct {
                            {"look", 30}, {"react", 20},  {"return", 3}};
 
 enum place { PLACE_TEAM, PLACE_DEPARTMENT, PLACE_COMPANY, PLACE_NEXT, PLACE_ACROSS, PLACES };
-enum { REQUEST_ADD = CROWD_HELLO + 1, REQUEST_CREATE /* Plus an `enum place`. */ };
+/* Request ids. The request that creates the chat for `place` has the id REQUEST_CREATE + place. */
+enum { REQUEST_ADD = CROWD_HELLO + 1, REQUEST_CREATE };
 enum phase { PHASE_CREATE, PHASE_LOGIN, PHASE_OPEN, PHASE_WORK };
 
 struct person {
@@ -209,8 +210,9 @@ static void schedule_next(struct person *person, bool first)
     uint64_t time_us = now_us(person->company);
     uint64_t range_us = UINT64_C(2000) * HOUR_MS / actions_hourly();
     uint64_t pause_us = env_random_below(env, range_us), other_us = env_random_below(env, range_us);
-    /* The first pause is the shorter of two samples, which models a pause already in progress. This
-     * keeps the load steady from the start. */
+    /* The benchmark starts in the middle of each user's pause between actions. To model the
+     * remaining part, the first pause is the shorter of two random ones. This keeps the load steady
+     * from the start. */
     person->next_us += first && other_us < pause_us ? other_us : pause_us;
     if (person->next_us >= person->company->bench.until_us) return;
     env_timer_start_us(env, &person->next,

@@ -32,7 +32,8 @@ enum {
     FILE_BYTES = 8 * 1024 * 1024,
     SETTLE_MS = 2 * NODE_CALM_TICK_MS,
     CATCH_UP_MS = 2000, /* Time for the feeds to catch up with the setup. */
-    WAIT_MS = 60000,    /* The timeout, on the lockstep clock. */
+    /* How long to wait for responses or leaders, by the clock of the lockstep scheduler. */
+    WAIT_MS = 60000,
     REQUEST = CROWD_HELLO + 1,
 };
 
@@ -44,7 +45,7 @@ struct writer {
 
 struct user {
     struct crowd_user as;
-    uint64_t n;                      /* The number of the user's last send in the direct chat. */
+    uint64_t n; /* The `n` field of the user's last `send` request in the direct chat. */
     char direct[CHAT_BYTES_MAX + 1]; /* The id of the direct chat between users 2k and 2k + 1. */
 };
 

@@ -134,8 +134,8 @@ static void marks_fired(struct env_timer *timer)
         if (chat->recv_unsent) out_key_uint(&out, "recv", chat->recv);
         if (chat->read_unsent) out_key_uint(&out, "read", chat->read);
         crowd_send(&page->as, &out);
-        /* Undo the increment in page_mark_read, because request_begin has now counted the
-         * request. */
+        /* Both page_mark_read and request_begin have counted this receipt as pending. Count it only
+         * once. */
         if (chat->read_awaited) page->waiting[PAGE_READ]--;
         chat->recv_unsent = chat->read_unsent = chat->read_awaited = false;
     }

@@ -32,9 +32,10 @@ static struct slice source_of(const struct chat_restore *restore)
 }
 
 /* Set restore->copy to the group that was already restored from this backup, or else to the first
- * unused id. If `clean` is set, delete incomplete groups along the way. Users cannot prolong the
- * loop by creating groups with these ids, which are derived from the creator "~restore": no user id
- * starts with ~. */
+ * unused id. If `clean` is set, delete incomplete groups along the way.
+ *
+ * The ids are derived as if the user "~restore" had created the groups. No real user id starts with
+ * ~, so users cannot take these ids to prolong the loop. */
 static int find_copy(struct chat_restore *restore, bool clean, bool *written)
 {
     struct task *task = restore->task;

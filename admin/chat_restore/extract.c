@@ -154,9 +154,10 @@ static int open_bucket(struct chat_restore *restore)
     return rv;
 }
 
-/* Record the deletions in a piece of cold history, and return whether its S3 object must be read.
- * The object is not needed if an older backup file still has the records. Deletions must be taken
- * from the piece's metadata, because neither that file nor the object reflects later ones. */
+/* Record which messages in a piece of cold history are deleted. Only the piece's metadata has that
+ * up to date: its S3 object and older backup files lack later deletions. Returns whether the S3
+ * object must be read, which is unnecessary if an older backup file has supplied the remaining
+ * records. */
 static bool apply_piece(struct chat_restore *restore, const struct piece_view *view)
 {
     const struct task_block *mark = task_mark(restore->task);

@@ -99,8 +99,8 @@ static int read_revocations(struct chat_restore *restore, const struct backup_fo
     if (err == 0) return 0;
     const char *path = task_format(restore->task, "%s/revocations", folder->path).data;
     if (err != ERR_PERM && !folder_is_damage(folder, err)) return folder_fail(folder, path, err);
-    /* The unreadable revocations are not needed if the cluster still has a record of every
-     * deletion. */
+    /* The revocations file cannot be read. That is harmless if the cluster itself still has a
+     * record of every deletion. */
     if (restore->count.unchecked == 0) return 0;
     if (!restore->options->salvage)
         return cli_fail(
@@ -151,9 +151,10 @@ static int read_tombstone(struct chat_restore *restore, seq_t *first)
     return scan->err;
 }
 
-/* Require --salvage if the group's tombstone may be incomplete. A restore of the whole cluster
- * reapplies a group's deletion by trimming its events and deleting it again. The new tombstone then
- * covers none of the backup's events, and lacks the group's last changes. */
+/* Require --salvage if the deleted group's tombstone may lack the last message deletions and
+ * membership changes. That can happen after a restore of the whole cluster, which trims the group's
+ * events and then deletes the group again. The sign of this is a tombstone that starts, at `first`,
+ * after the backup's last event. */
 static int check_tombstone(const struct chat_restore *restore, seq_t first)
 {
     if (!restore->deleted || !restore->diverged || first <= restore->saved.last) return 0;

@@ -241,9 +241,10 @@ static void erase_placeholder(struct replay *replay)
 
 /* ---- writing with retries ---- */
 
-/* Write the events after replay->last. The loop starts at replay->last itself, because an earlier
- * attempt may have written that record without erasing it (if it is a placeholder) or adding its
- * members. Both steps are safe to repeat. */
+/* Write the events after replay->last. The loop also revisits replay->last itself, because an
+ * earlier attempt may have failed right after writing that record. Two steps may then be left, and
+ * both are safe to repeat: erasing the record if it is a placeholder, and adding the members who
+ * join there. */
 static int write_rest(struct replay *replay)
 {
     struct chat_restore *restore = replay->restore;

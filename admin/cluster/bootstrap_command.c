@@ -149,8 +149,9 @@ static unsigned number_of(const struct bootstrap *b, unsigned place)
     return (unsigned)survey_number(status_of(b, place), "node");
 }
 
-/* Return the random "folder" id in `object`, or 0 if it has none. `object` is either a node's
- * status report or the node's entry in a cluster map. */
+/* Return the "folder" field of `object`, or 0 if it has none. The field is a random id that a logd
+ * with an empty data directory chooses at startup. `object` is either a node's status report or the
+ * node's entry in a cluster map. */
 static uint64_t folder_id_of(const json_t *object)
 {
     const char *text = json_string_value(json_object_get(object, "folder"));
@@ -272,9 +273,9 @@ static enum step check_responses(struct bootstrap *b)
 
 /* ---- steps ---- */
 
-/* Send the initial cluster map to the empty nodes for which it was made. Stop if a node rejects it,
- * which happens when a concurrent command was faster. The next poll then shows that command's map.
- * Takes ownership of `map`. */
+/* Send the initial cluster map to each empty node whose random id the map lists. Stop if a node
+ * rejects the map, which happens when a concurrent command was faster. The next poll then shows
+ * that command's map. Takes ownership of `map`. */
 static enum step send_map(struct bootstrap *b, struct cli_link *link, json_t *map)
 {
     const json_t *entry;
@@ -388,8 +389,8 @@ static enum step admit(struct bootstrap *b, unsigned place)
         return restored ? WAIT(b, "a restore is in progress") : resume(b, member, false);
     for (unsigned i = 0; i < map->nodes_count; i++)
         all_answer &= b->survey.answers[map->nodes[i].number];
-    /* Resend the initial map only while the members lack a majority. Once they have one, an empty
-     * node can be rebuilt (see below), and must not be able to join in any other way. */
+    /* Resend the initial map only while at most half of the nodes have joined. Once a majority has
+     * joined, the only safe way to add an empty node is to rebuild it, as below. */
     if (all_answer && !b->existed && !restored && 2 * b->members_count <= map->nodes_count &&
         check_responses(b) == STEP_READY)
         return resume(b, newest, true);

@@ -315,7 +315,8 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     else if (unconnected_peer(said) != 0)
         snprintf(out, HEALTH_TEXT_BYTES, "has no connection to node %llu",
                  (unsigned long long)unconnected_peer(said));
-    /* Ignore a node that has just restarted, because clients keep using relays for a while. */
+    /* Report clients that reach this node only through another node. That is normal for a while
+     * after the node restarts. */
     else if (relayed_from != NULL && is_past_startup(said->tree))
         snprintf(out, HEALTH_TEXT_BYTES,
                  "%s can reach it only through another node: open its client port in the firewall",

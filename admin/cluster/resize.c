@@ -18,7 +18,7 @@
 enum {
     STEP_MS = 2000,
     POLL_MS = 100,
-    POLL_MS_PER_NODE = 15, /* In a large cluster, the poll interval is this times the node count. */
+    POLL_MS_PER_NODE = 15, /* A large cluster is polled every (POLL_MS_PER_NODE * node count) ms. */
     PLAN_MS = 3000,        /* Retry planning this long, in case a leader is changing. */
     QUIET_MS = 1000,       /* Print the reason for a wait only after it has lasted this long. */
     BLOCKED_MS = 60000,    /* How long to wait for a node that is down. */

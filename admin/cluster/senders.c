@@ -162,7 +162,8 @@ static void count_sample(struct job *job, const struct store_query *query)
 {
     struct slice rows = buf_bytes(&query->rows);
     struct sender *tally = NULL;
-    double weight = 0; /* The number of events that each sampled one represents. */
+    /* Scales the sample up: the events in the whole range, divided by the events that were read. */
+    double weight = 0;
     for (struct record_view record; next_record(&rows, &record);) {
         if (weight == 0) weight = (double)(query->to + 1 - record.seq) / query->rows_count;
         tally_add(&tally, &record, weight);

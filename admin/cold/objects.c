@@ -4,8 +4,8 @@
 #include "admin/cluster/cold_nodes.h"
 #include "log/base/bytes.h"
 
-/* Objects up to this size are uploaded in one request. That covers all cold history objects,
- * because the nodes' credentials may not allow multipart uploads. */
+/* Objects up to this size are uploaded in one request. The limit is large enough for any cold
+ * history object, because the nodes' S3 credentials may not allow multipart uploads. */
 enum { SINGLE_PUT_BYTES = 2 * COLD_OBJECT_BYTES };
 
 static int set_bucket(struct objects *objects, struct cold_options options,

@@ -209,8 +209,9 @@ static void object_listed(void *arg, const struct cold_name *name, uint64_t byte
 
 /* ---- the command ---- */
 
-/* Fail if the latest backup is older than --after. The option must exceed the age of the oldest
- * backup, but the cluster records only the latest. */
+/* Fail if the latest verified backup is older than --after, because it may need objects that the
+ * sweep would delete. Older backups have the same risk, but cannot be checked, because the cluster
+ * records only the latest. */
 static int check_backup(const struct sweep *sweep)
 {
     char age[DATE_TEXT_BYTES];

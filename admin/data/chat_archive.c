@@ -6,7 +6,8 @@
 #include "log/base/escape.h"
 #include "log/base/level.h"
 
-enum { ATTEMPTS_MAX = 8 }; /* A conflicting change or a new leader causes a retry. */
+/* How many times to try the change. It is retried after a concurrent write or a leader change. */
+enum { ATTEMPTS_MAX = 8 };
 
 #define GROUP_ARGUMENT_HELP "GROUP is a group's id from `parley chat list`, or its exact title."
 

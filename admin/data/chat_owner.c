@@ -10,7 +10,8 @@
 #include "chatd/db/group_state.h"
 #include "chatd/db/rank.h"
 
-enum { ATTEMPTS_MAX = 8 }; /* A conflicting change or a new leader causes a retry. */
+/* How many times to try the change. It is retried after a concurrent write or a leader change. */
+enum { ATTEMPTS_MAX = 8 };
 
 static void set_role(struct db_txn *txn, const struct item_view *member, enum role role)
 {

@@ -107,7 +107,8 @@ static int release_logins(struct task *task, struct slice own, struct slice user
 {
     struct buf *after = task_buf(task);
     const struct task_block *mark = task_mark(task);
-    /* A leading 0 means that the position is an attribute key, not a cursor name. */
+    /* STORE_CHANGES lists both attributes and cursors. A start position that begins with a zero
+     * byte selects the attributes. */
     buf_u8(after, 0);
     buf_str(after, LOGIN_STREAMS);
     for (;; task_free_since(task, mark)) {

@@ -21,8 +21,7 @@ bool dev_any_running(const struct dev *dev)
     return false;
 }
 
-/* Stop the front-ends first, so that they can notify their clients. There is no other front-end for
- * those clients to move to. */
+/* Stop the front-ends before the nodes, so that they can notify their clients of the shutdown. */
 void dev_stop_all(const struct dev *dev)
 {
     process_stop(dev->dir, "chatd", dev->cluster.fronts_count);

@@ -41,9 +41,10 @@ long process_pid(const char *dir, const char *name, uint64_t number)
     return pid;
 }
 
-/* A process counts as alive until its last thread exits, because only then are its locks and ports
- * released. So a zombie counts as dead, since init may take seconds to reap it. The exception is a
- * zombie that still has other threads, as happens when a killed process is waiting for the disk. */
+/* A process releases its locks and ports when its last thread exits, so it counts as alive until
+ * then. The zombie state shows only that the main thread has exited: other threads may still be
+ * waiting for the disk. A zombie without other threads counts as dead, although init may take
+ * seconds to reap it. */
 bool process_alive(long pid, const char *name)
 {
     char path[64], program[64] = "", state = 'R';

@@ -70,10 +70,12 @@ static struct slice derive_id(struct import *import, sqlite3_stmt *person, struc
     return db_name(import->task, sqlite3_column_int(person, BOT) ? BOT_ID : "", slice_str(id));
 }
 
-/* Derive a second id that does not depend on the email address, which may change between archives.
- * It normally depends on the username, because tools that convert to Slack's format reuse the same
- * user key for different people. For deactivated users, pass false as `with_username`, because
- * Slack may have replaced their usernames. */
+/* Derive a second id for the user, which stays the same if their email address changes between
+ * archives.
+ *
+ * `with_username` adds the username to the seed, because tools that convert to Slack's format reuse
+ * user keys for different people. Pass false for deactivated users, because Slack may have replaced
+ * their usernames. */
 static struct slice derive_alias(struct import *import, sqlite3_stmt *person, bool with_username)
 {
     return derive_id(import, person,
@@ -130,9 +132,9 @@ static int find_earlier(struct task *task, struct slice id, struct match *match)
     return 0;
 }
 
-/* The import never sets the email address of an account that has any of these attributes. USER_CUT
- * means that an administrator may have removed the password, and USER_LOGIN_NOTICE means that one
- * has set the login. */
+/* The import never sets the email address of an account that has any of these attributes. The last
+ * two show that an administrator may have intervened, by removing the password (USER_CUT) or by
+ * setting the login (USER_LOGIN_NOTICE). */
 static const char *const CLAIMED[] = {USER_PASSWORD, USER_PASSKEYS, USER_TOTP,
                                       USER_ERASED,   USER_CUT,      USER_LOGIN_NOTICE};
 
@@ -154,9 +156,9 @@ static int check_unclaimed(struct task *task, struct slice user, bool replace, b
     return err;
 }
 
-/* Reserve an email address for the current user of the archive, and record `*known` with it. If
- * another user reserved the address first, return false, and set `*known` to whether that user was
- * matched to an existing account. */
+/* Reserve an email address for one user of the archive. On input, `*known` says whether this user
+ * was matched to an existing account. If another user has already reserved the address, return
+ * false, and overwrite `*known` with that user's value. */
 static bool reserve(struct stage *stage, struct slice email, bool *known)
 {
     char name[LOGIN_STREAM_BYTES];

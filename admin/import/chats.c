@@ -83,8 +83,8 @@ static void describe_channel(const struct imported_chat *chat, struct db_txn *tx
 }
 
 /* Mark the chat as complete, which makes it usable. The two members of a direct chat are added only
- * now. Their values start with 16 zero bytes as the point at which they joined, which lets them
- * read the whole history. */
+ * now. The 16 zero bytes in MEMBER say that they joined at the very start, so that they can read
+ * the whole history. */
 static int complete_chat(struct imported_chat *chat, struct plan *plan)
 {
     static const char MEMBER[] = "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0member";

@@ -78,8 +78,9 @@ static const char *check_unlabeled(const struct mapping *mapping, const struct c
 {
     sqlite3_stmt *person = find_user(mapping->stage, user);
     if (person == NULL) return NULL;
-    /* If there is a header, require an exact match. The heading may be "name" in another language,
-     * and the display name "Dan" may not belong to the user "dan". */
+    /* A column with an unrecognized heading may hold display names, for example under "name" in
+     * another language. So require an exact match: the person named "Dan" may not be the user
+     * "dan". */
     if (mapping->columns.headed != 0) {
         bool exact = user[0] == '@' || slice_is(sql_text(person, 0), user) ||
                      slice_is(sql_text(person, 3), user);

@@ -261,8 +261,9 @@ static void require_in_order(struct import_attempt *attempt, struct db_txn *txn)
     struct slice writer = slice_str(CHAT_IMPORT_WRITER);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = attempt->last});
     db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), plan->replaced_version);
-    /* A chat that is in use must not have become encrypted (CHAT_ROSTER). An incomplete chat cannot
-     * be encrypted, so just check that it is still incomplete. */
+    /* Never write plaintext into an encrypted chat. If the chat is in use, check that it has no
+     * CHAT_ROSTER. Otherwise check that its import is still incomplete, since it cannot be
+     * encrypted before that import ends. */
     db_if_absent(txn, slice_str(plan->live ? CHAT_ROSTER : CHAT_IMPORT_WHOLE));
     if (attempt->last > plan->scanned)
         db_if_equals(txn, writer,

@@ -34,7 +34,7 @@ struct import {
     bool dry_run;
     bool repeated; /* An earlier import has created one of the archive's groups. */
     struct tally tally[STAGED_TYPES];
-    struct { /* Other totals of this run. */
+    struct { /* Totals of this run that `tally` does not cover. */
         /* Users with new and existing accounts, excluding bots. */
         uint64_t people_new, people_known;
         uint64_t chats_extended; /* Existing chats that this run added to. */

@@ -283,8 +283,8 @@ static int add_batch(struct imported_chat *chat, bool live, int64_t *after)
     return 0;
 }
 
-/* Retries after ERR_REJECTED, which means that someone changed the members, or that another import
- * completed the chat. */
+/* A batch fails with ERR_REJECTED if someone changed the members, or if another import completed
+ * the chat. In that case, read the chat again and retry. */
 int members_add(struct imported_chat *chat, struct plan *plan)
 {
     const struct task_block *mark = task_mark(chat->task);

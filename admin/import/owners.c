@@ -44,9 +44,9 @@ static void assign_owner(struct stage *stage, const char *chat, const char *titl
              stage_text(owner, 0));
 }
 
-/* Make the authors of a direct chat its members. This is safe because nobody is ever removed from a
- * direct chat. Import it as a group, because it may have had another member who never wrote
- * anything. */
+/* Add everyone who wrote in a direct chat as a member. This is safe because nobody is ever removed
+ * from a direct chat. The chat is imported as a group, because it may have had another member who
+ * never wrote anything. */
 static void assign_authors(struct stage *stage, const char *chat)
 {
     stage_do(stage, "UPDATE chats SET kind = ? WHERE key = ?", "is", (int64_t)STAGED_PRIVATE, chat);

@@ -50,8 +50,9 @@ struct plan {
     seq_t acknowledged;        /* The last record that this run is known to have written. */
     int64_t newest_ms;         /* The latest original time of the records up to `scanned`. */
     int64_t expired_ms;        /* Retention has removed records up to this original time. */
-    int64_t settled;           /* All rows of the `plan` table up to this number are done. */
-    int64_t sent;              /* The last row of the `plan` table that was sent. */
+    /* The rows of the `plan` table up to this number have been written or skipped. */
+    int64_t settled;
+    int64_t sent; /* The last row of the `plan` table that was sent. */
 };
 
 /* ---- plan.c ---- */

@@ -15,7 +15,7 @@
 
 enum {
     TITLE_BYTES_MAX = 256, /* The same limit as in chat.new. */
-    FILES_MAX = 10,        /* Per message, as `send` allows. */
+    FILES_MAX = 10,        /* The most files per message, as in the `send` operation. */
     /* The most reactions to import per message. Below cluster level 10, a message can have only
      * 1,000 reactions, edits and pins in total, so leave some room. */
     REACTIONS_MAX = 900,
@@ -176,7 +176,9 @@ static int show_progress(void *arg)
 
 bool stage_row_with_progress(struct stage *stage, sqlite3_stmt *statement, const char *doing)
 {
-    enum { INSTRUCTIONS = 1000000 }; /* SQLite takes a few milliseconds for this many. */
+    /* The number of SQLite instructions between progress callbacks. They take a few
+     * milliseconds. */
+    enum { INSTRUCTIONS = 1000000 };
     if (stage->err != 0) return false;
     struct slow_step step = {stage, doing};
     sqlite3_progress_handler(stage->db, INSTRUCTIONS, show_progress, &step);

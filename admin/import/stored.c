@@ -90,7 +90,9 @@ struct scan_state {
     struct plan *plan;
     struct pieces pieces;
     int64_t ordered_ms; /* The original time of the last record that was imported in time order. */
-    seq_t gap; /* The first deleted message of unknown time after the `ordered_ms` record, or 0. */
+    /* The first deleted message that is waiting for an upper bound on its original time, or 0. The
+     * next record that was imported in time order supplies the bound. */
+    seq_t gap;
 };
 
 /* Find the next tag with this prefix. */
@@ -181,10 +183,11 @@ static void add_deleted(struct scan_state *reading, seq_t seq, int64_t at_ms)
              (int64_t)seq);
 }
 
-/* Whether the record was written for a PLAN_LATE_FILE. Such a record has the same time and author
- * as the message that the file belongs to, so it must not be matched as that message. Outside a
- * thread, it is recognized by its `ref`. In a thread, it has a "to" field, which event_body leaves
- * out, so its body is shorter than its payload. */
+/* Whether the record holds an attachment that was imported after its message (PLAN_LATE_FILE). It
+ * has that message's time and author, so it could be mistaken for the message.
+ *
+ * Outside a thread, such a record has a nonzero `ref`. In a thread, its payload has a "to" field.
+ * event_body strips that field, so comparing the lengths detects it. */
 static bool is_late_file(const struct record_view *record)
 {
     if (record->flags & RECORD_LISTED) return event_body(record).len < record->payload.len;

@@ -38,11 +38,12 @@ static int expire_logged_out(struct task *task, struct slice user, struct user_k
     return 0;
 }
 
-/* Drop the user's devices that are listed in KEYS_REMOVED. If the identity is listed in
- * KEYS_EARLIER, drop it with all its devices. Reapplying the revocations has updated both lists.
+/* Drop the user's devices that are listed in KEYS_REMOVED. If the user's encryption identity is
+ * listed as replaced in KEYS_EARLIER, drop it with all its devices. Both lists are up to date,
+ * because the revocations have been reapplied.
  *
- * A dehydrated device is kept even if KEYS_REMOVED lists it, because the restored data has neither
- * the device that replaced it nor a backup of its keys. */
+ * A dehydrated device, whose private keys are stored encrypted on the server, is kept even if
+ * KEYS_REMOVED lists it. The restored data has neither its replacement nor a backup of its keys. */
 static int drop_revoked(struct task *task, struct slice user)
 {
     struct user_keys *keys;
@@ -55,8 +56,8 @@ static int drop_revoked(struct task *task, struct slice user)
         if (replaced || (!device->dehydrated && keys_list_find(removed, device->id).id.len > 0))
             keys_drop_device(keys, device, false);
     if (replaced) keys_drop_identity(keys);
-    /* Undo what keys_drop_device added to the list of removed devices. One of the dropped devices
-     * may be the one that replaced the identity, and it must not be locked out. */
+    /* keys_drop_device also lists each device as removed, which would lock it out. Undo that,
+     * because the user may have created their new identity on one of these devices. */
     keys->removed = removed;
     err = expire_logged_out(task, user, keys);
     if (err == 0 && keys->txn->txn.sets_count > 0) err = keys_commit(keys);

@@ -117,7 +117,8 @@ struct verify_job {
     int err;
 };
 
-/* Runs on a worker, so that the connections to the new nodes stay alive. */
+/* Runs on a background thread, so that the event loop can keep the connections to the new nodes
+ * alive. */
 static void verify_work(void *arg)
 {
     struct verify_job *v = arg;

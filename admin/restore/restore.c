@@ -103,8 +103,9 @@ static uint64_t plan_id(const struct restore_job *job)
     return id;
 }
 
-/* Record the source of the restore, and check that a resumed restore uses the same source. Resuming
- * with a newer backup would skip revocations that the data already restored still needs. */
+/* Record the source of the restore, and check that a resumed restore uses the same source. If it
+ * resumed with a newer backup, the nodes would still hold the older data, but the revocations made
+ * between the two backups would be skipped. */
 static int source_check_and_save(struct restore_job *job)
 {
     uint8_t origin[24];
@@ -151,10 +152,10 @@ static int nodes_retire(struct restore_job *job)
     return 0;
 }
 
-/* Reapply the revocations. A surviving node may be a deposed leader, whose last entries differ from
- * those that the cluster committed at the same indexes. So if the revocations are newer than the
- * node's data, reapply every revocation since the node's checkpoint, not just since its last
- * entry. */
+/* Reapply the revocations that the restored data may lack. Normally those are the ones after each
+ * partition's last entry. But a surviving node may be a deposed leader, whose last entries were
+ * never committed. So if the revocations are newer than such a node's data, start from the last
+ * index that is known to be committed. */
 static int revocations_apply(struct restore_job *job)
 {
     index_t certain[PARTITIONS_MAX];

@@ -30,8 +30,8 @@ struct restore_job {
     struct restore_options options;
     struct cli_link link;
     struct backup_folder folder; /* The backup folder. folder.env is NULL if no backup is used. */
-    /* The data to restore. For a partition that comes from a surviving node, the chain has a single
-     * placeholder link, with backup number 0. */
+    /* The manifest of the data to restore. A partition that comes from a surviving node has no
+     * backup files, so it lists one placeholder file, with backup number 0. */
     struct backup backup;
     struct restore_source {
         struct offline *node; /* Borrowed. NULL unless the source is a surviving node. */

@@ -166,9 +166,9 @@ static int part_divide(struct restore_job *job, const part_t *parts, unsigned co
     return 0;
 }
 
-/* Send the old partition `source` to the current node, if `places` assigns it any of the new
- * partitions that come from `source`. If the partition count grows, the node then splits the
- * rows. */
+/* Send the old partition `source` to the current node, if that node needs it. It does if `places`
+ * assigns it a new partition that is made from `source`. If the partition count grows, the node
+ * then splits the rows among its new partitions. */
 static int children_send(struct restore_job *job, part_t source, unsigned level,
                          const uint8_t *places)
 {

@@ -42,9 +42,11 @@ static json_t *names_of(json_t *dispute)
     return names;
 }
 
-/* Deactivate and log out the user, add them to `returned`, and remove them from `disputes`. A
- * `recreated` account also loses its password and passkeys: the new account never had them, so
- * there is no record of whether the user would have revoked them. */
+/* Deactivate and log out the user, add them to `returned`, and remove them from `disputes`.
+ *
+ * `recreated` means that the account was lost in an earlier restore and then created again. Its
+ * restored password and passkeys are removed too, because the user had no way to revoke them in the
+ * meantime. */
 static int suspend(struct restore_job *job, struct slice user, bool recreated)
 {
     struct task *task = job->link.task;

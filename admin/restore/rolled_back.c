@@ -22,9 +22,9 @@ static void check_attribute(struct search *search, struct slice key, struct slic
     if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
     json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
     const char *where = json_string_value(json_object_get(report, "where"));
-    /* A backup folder has a different history from the node unless it was written after the
-     * rollback was reported. The folder that the report names always counts as different, in case
-     * the clock was wrong. */
+    /* A backup folder that was last written before the rollback was reported holds a different
+     * history than the node. So does the folder that the report names, whatever its timestamp,
+     * because the clock may have been wrong. */
     bool other = search->written_ms <= health_number(report, "time_ms") ||
                  (where != NULL && strcmp(basename(where), search->folder) == 0);
     search->found = other && (uint64_t)health_number(report, "cluster") == search->cluster;

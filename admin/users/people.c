@@ -66,14 +66,15 @@ static int refuse(const char *typed, const char *why, const struct people_named 
 /* Whether an argument that matches no known id may be taken as the id of a new user. */
 enum new_id_policy {
     NEW_ID_NEVER,
-    NEW_ID_NOT_PREFIX, /* Yes, unless it matches a login, a name or the start of a name. */
-    NEW_ID_NOT_NAME,   /* Yes, but it is an error if it matches a login or name. */
-    NEW_ID_OR_NAME     /* Yes, but a user with that login or name takes precedence. */
+    /* Accept a new id unless it matches a login, a name or the start of a name. */
+    NEW_ID_NOT_PREFIX,
+    NEW_ID_NOT_NAME, /* Accept a new id, but fail if it matches a login or name. */
+    NEW_ID_OR_NAME   /* Accept a new id, but prefer a user with that login or name. */
 };
 
-/* Search names and logins for `typed`, which is not a known id. With NEW_ID_NOT_NAME, if `typed`
- * is also valid as an id, a match is only suggested in an error, because anyone could have chosen
- * that name. */
+/* Search names and logins for `typed`, which is not a known id. With NEW_ID_NOT_NAME, `typed` may
+ * be meant as a new user's id, and anyone could have chosen it as their name. A matching user is
+ * then not selected, but only suggested in an error message. */
 static int find_named(struct cli_link *link, const char *typed, enum new_id_policy policy,
                       struct people_named *page, struct person_view *out)
 {

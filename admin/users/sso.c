@@ -151,8 +151,8 @@ static int replace_links(struct db_txn *txn, struct slice user, struct slice kee
     db_if_absent(txn, slice_str(USER_ERASED));
     account_put_notice(txn, USER_LOGIN_NOTICE, slice_str(""));
     err = db_commit(txn);
-    /* Log out again, because a login that was in progress could still create a session until the
-     * commit. */
+    /* Log the user out again, because a login in progress may have created a session between the
+     * first logout and the commit. */
     return err == 0 && removed ? identity_log_out(task, (struct identity_logout){.user = user})
                                : err;
 }

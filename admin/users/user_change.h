@@ -14,7 +14,8 @@ struct user_change {
     const char *result;   /* Printed after the user's name. */
     const char *json_key; /* With --json, printed next to the user's id. */
     json_t *json_value;   /* user_change takes ownership. */
-    /* Optional text that says when the LDAP sync will undo the change, starting with "if". */
+    /* Optional: completes the warning "the account is linked to LDAP, so the sync will undo this"
+     * with a condition that starts with "if". */
     const char *ldap_undoes;
     /* Optional: runs after a successful change. */
     void (*then)(struct task *task, const char *user);

@@ -66,8 +66,9 @@ static bool revoke_matching(struct db_txn *txn, struct slice rows,
     return count == ACCESS_PRUNE_MAX;
 }
 
-/* After `first` has committed, revoke the matching sessions that it missed: those that did not fit
- * into it (`more` is then set), and those created between its read and its commit.
+/* Revoke the matching sessions that the committed transaction `first` missed. It misses sessions
+ * that were created between its read and its commit. If `more` is set, it was also too full to hold
+ * all the others.
  *
  * Because `first` has already succeeded, an error is returned only if sessions are known to remain.
  * The loop normally runs once, since a transaction can revoke more sessions than a user may

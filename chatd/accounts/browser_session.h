@@ -49,7 +49,8 @@ struct slice browser_known(struct rpc *rpc, struct slice user);
 
 /* Selects the sessions to end. A zeroed filter matches all sessions. */
 struct browser_filter {
-    /* If set, the cookie hash of the only session to end, or of a session to keep. */
+    /* Optional cookie hashes. `only` selects a single session to end, and `except` names a session
+     * to keep. */
     struct slice only, except;
     /* Match only logins from this identity provider session. BROWSER_VIA_ANY matches all logins
      * through the provider. */

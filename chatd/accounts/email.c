@@ -232,8 +232,9 @@ bool email_queue_full(struct worker *worker, struct slice user)
 bool email_may_notify(struct worker *worker, struct slice user, struct slice address)
 {
     if (worker->front->config->mail.server == NULL || address.len == 0) return false;
-    /* Drop the email if the worker has stopped. This can happen because a request may outlive its
-     * connection, and end only when the worker cancels its last write. */
+    /* Drop the email if the queue is full or the worker has stopped. A request that has outlived
+     * its connection can still get here during shutdown, when the worker cancels the request's last
+     * write. */
     if (!worker->scheduler.stopped && !email_queue_full(worker, user)) return true;
     worker->stats.dropped[DROPPED_EMAIL]++;
     return false;

@@ -30,9 +30,9 @@ struct email {
     const char *subject;
     struct slice text, unsubscribe; /* As in struct mail. `unsubscribe` may be empty. */
     uint64_t id;
-    /* Called once, in a later loop iteration, before the worker ends. Retries are then up to the
-     * caller. If `done` is NULL, the queue retries an email that the server refuses temporarily
-     * (4xx). */
+    /* An optional callback for the result. It runs once, in a later loop iteration, before the
+     * worker ends. With a callback, retries are up to the caller. Without one, the queue retries an
+     * email that the server refuses temporarily (4xx). */
     void (*done)(void *arg, enum smtp_outcome outcome);
     void *arg;
 };

@@ -17,7 +17,7 @@
 
 /* The logged-in user, as read at the start of the request. */
 struct caller {
-    struct db_txn *txn; /* From browser_txn. */
+    struct db_txn *txn; /* A transaction on the user's stream, started with browser_txn. */
     struct totp *totp;
     /* The version of USER_TOTP, or 0 if the user has no authenticator app. */
     uint64_t totp_version;
@@ -69,9 +69,11 @@ static bool needs_password(const struct caller *caller)
     return caller->has_password && !(caller->missing && caller->recent);
 }
 
-/* Reauthenticate the user before a second factor is changed. If the session lacks a required
- * factor, and the user has a passkey or single sign-on, they must log in that way first. Single
- * sign-on is ignored for a session from a reset link, so that the link can still restore access. */
+/* Reauthenticate the user before a second factor is changed.
+ *
+ * If the session lacks a required second factor, a user who has a passkey or single sign-on must
+ * first log in with it. After a password reset, only a passkey is demanded, so that a reset link
+ * still helps a user who cannot use single sign-on. */
 static int check_change(struct rpc *rpc)
 {
     struct caller caller;

@@ -175,8 +175,9 @@ static int op_user_role(struct rpc *rpc)
     if (strcmp(role, RANK_GUEST) == 0 && client_level(rpc->task->client) < LEVEL_GUESTS)
         return rpc_bad_field(rpc, "rank", "cannot be guest until the cluster upgrade is finalized");
     bool own = slice_equal(arg_text(rpc->args, "user"), rpc->user);
-    /* Promoting another administrator again is harmless, but administrators may not promote
-     * themselves, because that could undo a concurrent demotion by an operator. */
+    /* Administrators may not give themselves the administrator role, because that could undo a
+     * concurrent demotion by an operator. Giving it to another user who already has it is
+     * harmless. */
     if (own && strcmp(role, RANK_ADMIN) == 0)
         return rpc_bad_field(rpc, "user", "is an administrator already");
     if (own) return resign(rpc, role);

@@ -204,9 +204,10 @@ static bool name_matches(const struct search *search, struct slice name, struct 
            (directory_first_word(name, search->word, word) && words_match(name, query_words));
 }
 
-/* Return whether a directory entry may match the query. In the word index, deactivated users have
- * no name to compare, so `view_matches` checks them later. A list (wanted->list) has just one entry
- * per user, and includes the names of deactivated users. */
+/* Return whether a directory entry may match the query. The word index omits the names of
+ * deactivated users, so their entries pass here, and view_matches checks them later. Entries from
+ * wanted->list can be decided at once, because that list has one entry per user and includes those
+ * names. */
 static bool entry_matches(const struct search *search, const struct page_entry *at)
 {
     struct slice name = at->entry.title;

@@ -26,7 +26,8 @@ struct org_setting {
     const char *expected;       /* The allowed values, as text for error messages. */
     struct org_value values[4]; /* Terminated by an entry without a name. */
     unsigned level;             /* Below this cluster level, only values[0] is allowed. */
-    unsigned initial;           /* The default value's index once the cluster is at `level`. */
+    /* The index of the default in `values`. It applies once the cluster has reached `level`. */
+    unsigned initial;
 };
 extern const struct org_setting ORG_SETTINGS[SETTINGS_COUNT];
 

@@ -199,9 +199,9 @@ static void set_cold_dropped(struct inventory *inventory, bool dropped)
         inventory->entries[i].dropped = dropped;
 }
 
-/* Verify the cold history objects that are about to be copied, by decrypting their pieces. Because
- * this reads all rows, it also finds and drops the unused objects that --quick backups carried over
- * from one inventory to the next. */
+/* Verify the cold history objects that are about to be copied, by decrypting their pieces. This
+ * visits every piece, so it also removes objects that no piece uses from the inventory. Such
+ * objects accumulate because a --quick backup starts from the previous inventory. */
 static int check_cold(struct copier *copier)
 {
     bool any = false;

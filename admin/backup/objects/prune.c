@@ -6,8 +6,8 @@
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/series.h"
 
-/* Delete the files with this suffix that no kept backup uses. If `inherited` is set, a backup
- * without such a file uses the closest earlier file. */
+/* Delete each numbered file with this suffix, unless a kept backup uses it. Backup N uses file N.
+ * If `inherited` is set and file N does not exist, backup N uses the closest earlier file. */
 static int delete_unused(const struct backup_folder *folder, const char *suffix, bool inherited,
                          const struct thinning_backup backups[], size_t count)
 {
@@ -41,7 +41,8 @@ int prune_inventories(const struct backup_folder *folder, const struct thinning_
 
 struct pruning {
     struct pool pool;
-    /* The copies to delete. A copy is removed from here when an inventory lists it. */
+    /* The candidates for deletion. An object is taken off this list when it is found in a backup's
+     * inventory. */
     struct inventory unused;
     bool uncertain; /* Some of `unused` may be needed, so nothing is deleted. */
 };
@@ -81,8 +82,8 @@ static int keep_for_folder(struct pruning *pruning, const char *subfolder, bool 
     int rv = err == 0 || err == ERR_NOT_DIR ? 0 : folder_fail(&folder, folder.path, err);
     for (size_t i = found.count; rv == 0 && pruning->unused.count > 0 && i-- > 0;)
         rv = keep_named(pruning, &folder, found.numbers[i]);
-    /* Look for backups that have a marker file but no inventory. For those, keep_named warns about
-     * the missing file and prevents all deletions. */
+    /* A backup with a marker file but no inventory has lost its inventory, so it could need any
+     * object. Call keep_named for it, which prints a warning and prevents all deletions. */
     for (size_t i = 0, k = 0; rv == 0 && pruning->unused.count > 0 && i < marked.count; i++) {
         while (k < found.count && found.numbers[k] < marked.numbers[i])
             k++;

@@ -141,10 +141,13 @@ static int delete_if_removed(struct refill *refill, const struct inventory_entry
     return err == 0 ? 0 : buckets_fail(&refill->buckets, OBJECT_UPLOAD, err);
 }
 
-/* Restore a lost upload if it is still needed. A file that was never attached to a message normally
- * counts as needed, because it may be in a draft. During a cluster restore it does not, because it
- * may have been sent and deleted since the backup. The restore removes the file's metadata instead,
- * so that a client with the same content uploads it again. */
+/* Restore a lost upload if it is still needed. For a file that was never attached to a message,
+ * that depends on the situation:
+ *
+ * In a running cluster, the file is restored, because it may be in a draft.
+ *
+ * During a cluster restore, the file is left out, because it may have been sent and deleted since
+ * the backup. Its metadata is removed, so that a client with the same content uploads it again. */
 static int refill_upload(struct refill *refill, const struct inventory_entry *entry,
                          const struct file *file, int problem)
 {
