@@ -20,7 +20,7 @@
 #include "log/base/bytes.h"
 
 enum {
-    ATTEMPTS_MAX = 3, /* Each attempt may take 10 s, and tools wait 30 s at most. */
+    ATTEMPTS_MAX = 3, /* Each attempt may take 10 s, and webhook senders wait 30 s at most. */
     RETRY_MS = 250,
     SHORT_WAIT_MS = 5000, /* Shorter waits use the transport's default Retry-After header. */
 };

@@ -170,10 +170,10 @@ static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
 
 /* ---- forms ---- */
 
-/* Decode a URL-encoded value, allowing for `curl -d`, which does no encoding. A % that does not
- * start an escape is literal. A raw space shows that the value was not encoded, so + is then
- * literal too. The exception is a value that starts with % or +: it is encoded, and the space
- * belongs to a later form field, which `value` also includes. */
+/* Decode a form value that may or may not be URL-encoded, because `curl -d` does no encoding. A %
+ * that does not start an escape is kept. A + becomes a space only if the value looks encoded: it
+ * starts with % or +, or it has no raw space. The first test is needed because `value` also
+ * includes the later form fields, which may contain spaces. */
 static void form_decode(struct slice value, struct buf *out)
 {
     bool encoded = is_one_of(byte_at(value, 0), "%+") || memchr(value.data, ' ', value.len) == NULL;

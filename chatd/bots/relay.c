@@ -161,7 +161,8 @@ static void lease_written(struct client_txn *txn, int err, const struct outcome 
         /* `done` is still the value that was stored, because no event is posted during a write. */
         relay->lease.written = relay->lease.done;
     } else if (relay->lease.owner == relay->all->self || relay->lease.owner == ASSIGNMENT_NOBODY) {
-        /* If this write was a release, keep the lease so that relay_step releases it again. */
+        /* The write failed. If it was meant to release the lease, become the owner again, so that
+         * relay_step retries the release. */
         relay->lease.owner = relay->all->self;
         /* Treat the lease as expired. If another front-end took it, the watch will report that. */
         relay->lease.until_ms = 0;

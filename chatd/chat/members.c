@@ -51,8 +51,8 @@ static seq_t member_first_visible(const struct room *room, const struct room_mem
     return room->about.rules.history_all || member->value.joined == 0 ? 1 : member->value.joined;
 }
 
-/* After the chat is reloaded, a former member's join event is unknown, so hide all events from that
- * user. */
+/* Hide all events from a user whose join event is unknown. This includes former members once the
+ * cached chat state has been reloaded. */
 seq_t room_first_visible(struct room *room, struct slice user)
 {
     const struct room_member *member = room_member_find(room, user);
@@ -256,8 +256,9 @@ static void kept_shown(const struct room *room, const struct room_member *member
     struct slice stored = {member->positions, member->positions_bytes};
     kept_decode(hides_reads(member, viewer) ? slice_str("") : thread_reads_kept(stored),
                 member->value.joined, out);
-    /* Omit `from` if no message precedes the join, or if the cluster level is too low for the
-     * member to report seeing an earlier message. */
+    /* `from` is the earliest event that the member may have seen. Clear it if the chat had no
+     * messages before the member joined. Also clear it below LEVEL_KEPT, where members cannot
+     * report that they have read further back. */
     if (member->value.joined_ordinal == 0 || client_level(room->rooms->client) < LEVEL_KEPT)
         out->from = 0;
 }

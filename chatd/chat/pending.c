@@ -14,7 +14,7 @@
 /* Why a message is in the list. */
 enum reason {
     IN_CHANNEL = 1 << 0,
-    IN_THREAD = 1 << 1, /* IN_CHANNEL and IN_THREAD are both mentions. */
+    IN_THREAD = 1 << 1, /* A mention in a thread. IN_CHANNEL is a mention outside threads. */
     KEPT = 1 << 2,
     LATEST_REPLY = 1 << 3,
     EARLIER_REPLY = 1 << 4,
@@ -247,8 +247,8 @@ bool pending_ready(struct pending_list *list, struct room *room, const struct ro
     examine(list, room, calls);
     if (list->load == NULL) find_earlier_replies(list, room, member, calls);
     if (list->load != NULL) return false;
-    /* The threads of the earlier replies are known now, so collect again to drop the replies that
-     * the member has already read. */
+    /* If find_earlier_replies has added replies, their threads are known by now. Run `collect`
+     * again to drop those that the member has already read. */
     if (list->searched != 0) collect(list, room, member, replies);
     return true;
 }

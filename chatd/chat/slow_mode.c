@@ -80,7 +80,8 @@ static void load(struct room *room)
         struct slice ts;
         if (event == NULL || event->kind != EVENT_MSG) continue;
         const struct last_post *last_post = last_post_find(room, event->user);
-        /* Keep an entry from slow_mode_record, which is for a later message. */
+        /* Do not overwrite an entry that slow_mode_record made, because it is for a later
+         * message. */
         if (last_post != NULL && last_post->message_id != 0) continue;
         if (scan_member(buf_bytes(&event->text), "ts", &ts))
             last_post_put(room, event->user, slice_integer(ts), 0, false);

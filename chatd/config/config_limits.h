@@ -22,9 +22,9 @@ struct front_limits {
     uint64_t memory_bytes;
     bool memory_is_set;   /* The operator set `memory_bytes` explicitly. */
     uint64_t work_ms;     /* The work budget per user per second (chatd/limits/budget.h). */
-    uint64_t connections; /* Per user. */
-    uint64_t members;     /* Per group. */
-    uint64_t bots;        /* Per group. Every webhook counts as a bot. */
+    uint64_t connections; /* The most connections per user. */
+    uint64_t members;     /* The most members per group. */
+    uint64_t bots;        /* The most bots per group. Every webhook counts as a bot. */
     uint64_t blocks;      /* The most users that one user can block. */
     uint64_t daily_groups, daily_adds, daily_webhooks, daily_bytes;
 };

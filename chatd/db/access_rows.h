@@ -10,7 +10,7 @@
 #include "chatd/db/user_codec.h"
 
 enum {
-    ACCESS_DEVICES_MAX = 50, /* Per user. */
+    ACCESS_DEVICES_MAX = 50, /* The most devices to remember per user. */
     ACCESS_BROWSERS_MAX = 50,
     ACCESS_REFUSED_MAX = 100,  /* The most signed-out browsers to remember. */
     ACCESS_DROPPED_MAX = 1000, /* The most removed devices to remember; see USER_FLOOR. */

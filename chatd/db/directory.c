@@ -448,8 +448,8 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
 static void update_compare(struct update *update, const struct item_view *item)
 {
     struct entry old = entry_decode(item->value);
-    /* An unlisted entry that should be listed is never current. Older versions wrote such entries
-     * for users without a name. */
+    /* Rewrite an entry that is unlisted but should be listed, even if its version is current. Older
+     * versions of Parley wrote such entries for users without a name. */
     bool current = item->version != 0 && old.version >= update->version &&
                    (old.form != ENTRY_UNLISTED || !update->open);
     bool upgrade = old.version == update->version &&
@@ -536,9 +536,9 @@ static void query_done(struct client_query *query, int err)
     buf_free(&rows);
 }
 
-/* Start the read for `step`. The first read also checks that the user is neither an administrator
- * nor a guest. A failed check reveals the role and the read is repeated, so only those users cost
- * an extra read. */
+/* Start the read for `step`. To learn a user's role without a separate read, the first read is
+ * conditional on the user being neither an administrator nor a guest. If it is rejected, the failed
+ * check shows the role, and the read is repeated without the checks. */
 static void update_read(struct update *update, enum step step)
 {
     const struct txn_check regular[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},

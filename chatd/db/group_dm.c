@@ -139,8 +139,8 @@ static int guess_founders(struct task *task, struct slice chat, unsigned sets_ma
     return err;
 }
 
-/* The first event lists the initial members. If it has expired or cannot be read from cold history,
- * guess them instead. */
+/* Compare the group's id with the hash of its initial members, which its first event lists. If that
+ * event has expired or cannot be read from cold history, guess the initial members. */
 int group_created_as_dm(struct task *task, struct slice chat, bool hot_only, bool *began)
 {
     struct store_query query = query_records(chat, 1, 1);

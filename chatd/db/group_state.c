@@ -21,8 +21,8 @@ const char *group_kind(struct chat_rules rules, bool archived)
     return archived ? KIND_ARCHIVED : rules.admins_write ? KIND_QUIET : KIND_GROUP;
 }
 
-/* Setting CHAT_PREVIEW requires LEVEL_WORKPLACE. Deleting it does not, because the cluster may have
- * been upgraded without this log client knowing yet. */
+/* Set CHAT_PREVIEW only from LEVEL_WORKPLACE on, but drop it at any level. This process may not
+ * have learned of an upgrade yet, so the attribute may already exist. */
 void group_write_settings(struct db_txn *txn, const char *settings, bool archived)
 {
     struct chat_rules rules = chat_rules_of(settings);

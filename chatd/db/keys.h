@@ -89,8 +89,9 @@ struct key_device *keys_find(struct user_keys *keys, struct slice id); /* NULL i
 bool keys_next(struct user_keys *keys, struct key_device **device);
 
 /* Return whether the device is unlocked, meaning that it has the identity's private keys. The
- * server assumes so if the device is cross-signed, or is old enough to have created the identity
- * and may not have signed itself yet. */
+ * server assumes so if the device is cross-signed. It also does if the device is no newer than the
+ * identity, because the device may have created the identity and not signed itself yet. A
+ * dehydrated device is never unlocked. */
 bool keys_is_unlocked(const struct user_keys *keys, const struct key_device *device);
 bool keys_any_unlocked(struct user_keys *keys);
 

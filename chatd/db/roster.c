@@ -51,8 +51,9 @@ int roster_read(struct task *task, struct slice chat, struct roster *roster)
     return err;
 }
 
-/* Return the offset that is added to roster versions for clients. The cluster's epoch is 1 at
- * first, and a random number between 2^51 and 2^52 after a restore. client_epoch returns 0 until
+/* Return the offset to add to the roster versions that clients see, so that a version from before a
+ * restore is not accepted after it. A restore sets the cluster's epoch to a random number between
+ * 2^51 and 2^52, which is the offset. Otherwise the offset is 0: client_epoch is then 1, or 0 until
  * the cluster map is known. */
 static uint64_t epoch_offset(const struct client *client)
 {
@@ -148,8 +149,9 @@ static int has_unlocked_device(struct task *task, struct slice user, struct slic
     return err;
 }
 
-/* Read secret storage after the devices. Users save a recovery key just before they log out, so the
- * opposite order could miss both the key and the device. */
+/* A user needs either an unlocked device or a recovery key in secret storage. Read the devices
+ * first: in the opposite order, a user who saves a recovery key and logs out between the reads
+ * would appear to have neither. */
 int roster_find_missing(struct task *task, const struct slice users[], size_t count, bool missing[])
 {
     const struct task_block *mark = task_mark(task);

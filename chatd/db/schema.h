@@ -109,8 +109,9 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 /* Rewritten when a reaction is erased but its message remains. The new version invalidates cached
  * reaction counts. */
 #define CHAT_REACTIONS_ERASED "erased"
-/* The search indexer reads a chat's settings, title and topic by scanning a few keys from here. Any
- * prefix with many keys per chat must therefore sort before this key. */
+/* The search indexer reads a chat's settings, title and topic with one short scan that starts at
+ * this key. Any prefix with many keys per chat must sort before it, or those keys would fill the
+ * scan. */
 #define CHAT_DESCRIPTION_START "s"
 /* Holds, as a stamp, the seq just before the chat's first thread reply since the upgrade to
  * LEVEL_THREAD_READS. */
@@ -249,7 +250,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_GUEST "a/guest"
 /* Present if the user has a second factor in USER_TOTP (LEVEL_WORKPLACE). */
 #define USER_FACTOR "a/factor"
-#define USER_SILENCE "a/silence" /* Until when the user is barred from writing, or 0. */
+#define USER_SILENCE "a/silence" /* The time until which the user may not write, or 0. */
 
 /* Rewritten with every new device or passkey, so that concurrent writers conflict. */
 #define USER_DEVICES "devices"
@@ -476,8 +477,10 @@ enum { OIDC_SESSION_LOGIN = 1 };
 
 /* The garbage collector's queue. Keys are <time as 16 hex digits>/<file id>. */
 #define DUE_STREAM "file/due"
-#define DUE_FILE "1" /* The value of the entry that each file has until it is removed. */
-#define DUE_ONCE "2" /* The value of an extra entry, made when a message was deleted. */
+/* The value of a file's recurring entry, which exists until the file is removed. */
+#define DUE_FILE "1"
+/* The value of an entry for a one-time check, added when a message with the file is deleted. */
+#define DUE_ONCE "2"
 
 /* Objects to delete from the bucket. The key is a data id, and the value is its FILE_S3. */
 #define FILE_TRASH_STREAM "file/trash"

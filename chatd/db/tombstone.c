@@ -5,8 +5,9 @@
 
 enum {
     PAGE_EVENTS = 1000,
-    /* The scan is limited because a user is waiting for it. Older deletions are covered by the
-     * revocations that backups record. */
+    /* The most pages of events to scan for deleted messages, newest first. The limit keeps deleting
+     * a group fast. A restore learns of older deletions from the backup (log/FORMAT.md,
+     * "Revocations"). */
     PAGES_MAX = 20,
     /* The most bytes that one page can add: a 10-byte varint per event, plus the two varints that
      * start the value. */

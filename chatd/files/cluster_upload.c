@@ -163,8 +163,8 @@ static bool is_full(const struct upload *upload)
                                  CLIENT_BULK_WRITE, FILE_CHUNK_BYTES);
 }
 
-/* Return the saved flag instead of calling is_full, whose result other uploads can change. This
- * guarantees that a caller who sees true later gets the `room` callback. */
+/* Return the saved flag instead of calling is_full, whose result other uploads can change. Whenever
+ * this returns true, the `room` callback is therefore certain to follow. */
 bool upload_full(const struct upload *upload)
 {
     return upload->waits;

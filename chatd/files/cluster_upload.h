@@ -21,7 +21,9 @@ enum {
     /* The most chunks in flight per worker: 2 MiB. This is a quarter of what a client may have in
      * flight to a node, which leaves room for messages. */
     UPLOAD_CHUNKS_MAX = 32,
-    UPLOAD_WINDOW_MAX = 16, /* The most chunks in flight for one upload. */
+    /* One upload's largest share of UPLOAD_CHUNKS_MAX. An upload may exceed its share over a link
+     * that has spare capacity. */
+    UPLOAD_WINDOW_MAX = 16,
     /* The write timeout for a chunk. After a timeout, the upload fails but can be resumed. */
     UPLOAD_LATE_MS = 30000,
 };

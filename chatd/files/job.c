@@ -22,7 +22,7 @@ enum {
 struct due_entry {
     struct slice id;
     int64_t time_ms;
-    bool once; /* The entry's value is DUE_ONCE. */
+    bool once; /* A one-time check (DUE_ONCE), not the file's recurring entry. */
 };
 
 /* Move an entry to `time_ms`, or delete the entry if `time_ms` is 0. Returns ERR_REJECTED if

@@ -8,7 +8,8 @@
 #include "chatd/files/s3_upload.h"
 #include "chatd/rpc/rpc.h"
 
-enum { PUT_COST_KIB = 50 }; /* Each file.put counts as this many requests in the rate limit. */
+/* The rate limit cost of a file.put. rate_copy counts each KiB as one request. */
+enum { PUT_COST_KIB = 50 };
 
 static int precheck_rate(struct rpc *rpc)
 {
@@ -100,7 +101,8 @@ static int op_file_put(struct rpc *rpc)
 
 const struct op_row FILE_PUT_OPS[] = {
     {.name = "file.put",
-     /* may_upload checks for a mute itself, so that a muted user who has left the chat gets 404. */
+     /* may_upload checks whether the user is silenced only after checking access, so that a
+      * silenced user who has left the chat gets 404. */
      .guards = GUARD_OWN_MUTE,
      .run = op_file_put,
      .precheck = precheck_rate,

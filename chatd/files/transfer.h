@@ -42,7 +42,9 @@ struct transfer {
      * bytes that the file still lacks. */
     uint64_t bytes;
     bool receiving; /* The body has not ended. */
-    bool holding;   /* The file's last byte is being held in `last_byte`. */
+    /* The file's last byte is held back in `last_byte` until the body ends, so that a body that is
+     * too long cannot complete the upload. */
+    bool holding;
     uint8_t last_byte;
     bool gone; /* The client has disconnected. */
 

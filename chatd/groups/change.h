@@ -63,7 +63,9 @@ struct change {
     bool near_limit;
     bool adds_charged; /* Private to change_charge_adds. */
     seq_t seq; /* The response's "seq": the chat's last event, unless `check` overrides it. */
-    uint64_t version; /* The response's "ver". Set by the commit, or by `check` if there is none. */
+    /* The response's "ver". Set by the commit, or by the `check` callback if no commit is
+     * needed. */
+    uint64_t version;
 };
 
 /* Describes one kind of change, such as a kick. The `check` and `write` callbacks run again if the

@@ -82,8 +82,8 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
     return CHANGE_COMMIT;
 }
 
-/* If two transfers race, the second fails its condition on the old owner's role. If there was no
- * owner, it fails the condition that the chat has no new event. */
+/* Only one of two concurrent ownership transfers can commit. The transaction requires that the old
+ * owner is still the owner, or, if the group has none, that the chat has no new event. */
 static void write_owner(const struct change *change, struct room *room, struct db_txn *txn)
 {
     struct slice successor = change->targets[0].user;

@@ -36,7 +36,8 @@ int announcer_load(struct task *task, struct announcer *announcer)
     condition_set posted = 0;
     for (unsigned id = 0; id < CONDITIONS_COUNT; id++)
         if (find_item(rows, announced_key(task, id)).version != 0) posted |= (condition_set)1 << id;
-    /* Treat changes that another front-end posted as emailed, because it sent the emails too. */
+    /* If another front-end has announced a change, it has also sent the emails, so update `mailed`
+     * too. */
     condition_set changed = announcer->loaded ? posted ^ announcer->posted : ~(condition_set)0;
     announcer->mailed = (announcer->mailed & ~changed) | (posted & changed);
     announcer->posted = posted;

@@ -9,8 +9,8 @@
 
 enum {
     HOUR_MS = 3600 * 1000,
-    /* Erasure from the bucket is reported as overdue after this time. The deadline is 24 hours, but
-     * the remainder is needed to erase the key that encrypted the deleted data. */
+    /* Report deleted data that is still in the bucket after this time. Erasure must be complete
+     * within 24 hours, and the other 14 are needed to erase the key that encrypted the data. */
     OVERDUE_MS = 10 * HOUR_MS,
     BACKUP_AGE_MS_MAX = 36 * HOUR_MS,
     CLOCK_ERROR_MS_MAX = 60 * 1000,

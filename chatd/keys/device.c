@@ -16,7 +16,7 @@ enum {
     CHANGE_MS_MIN = 10000,
     CHANGE_MS_PER_CHAT = 10,
     CHANGE_ALLOWANCE_MS = 100 * CHANGE_MS_MIN,
-    /* Cap the cost, so that the three changes that a device's setup may need fit in the
+    /* Setting up a device can take three changes. Cap the cost so that all three fit in the
      * allowance. */
     CHANGE_MS_MAX = CHANGE_ALLOWANCE_MS / 4,
     CHATS_PAGE = 1000,

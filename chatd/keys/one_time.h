@@ -10,7 +10,7 @@
 #include "chatd/keys/request.h"
 
 enum {
-    ONE_TIME_KEYS_MAX = 100,      /* The clients' crypto library keeps 50 on the server. */
+    ONE_TIME_KEYS_MAX = 100,      /* The clients' crypto library keeps 50 keys on the server. */
     ONE_TIME_KEY_BYTES_MAX = 768, /* Includes the key's id. About 250 bytes is typical. */
 };
 

@@ -85,11 +85,12 @@ static unsigned find_slot(struct db_txn *txn, struct slice rows, struct slice na
     return found < KEY_SECRETS_MAX ? found : vacant;
 }
 
-/* Return whether changing a secret requires reauthentication. Version 0.3 clients do not sign the
- * change (the "proof" field), and any login can pose as an unlocked device, so an unsigned change
- * requires the same reauthentication as replacing the identity. Adding a new secret is exempt until
- * the upgrade is finalized, because front-ends may still serve the 0.3 web client, which must be
- * able to save its first key. */
+/* Return whether changing a secret requires reauthentication. It does if the change is not signed
+ * (the "proof" field), as with version 0.3 clients. Without a signature, any login could pose as a
+ * device that has the private keys.
+ *
+ * Below LEVEL_SECRET_PROOFS, adding a new secret is exempt. Front-ends may then still serve the 0.3
+ * web client, which must be able to save its first key. */
 static bool needs_reauth(struct rpc *rpc, struct slice stored)
 {
     return !arg_given(rpc->args, "proof") && !slice_equal(stored, arg_text(rpc->args, "secret")) &&
@@ -134,7 +135,7 @@ static int prepare_secret(const struct secret_change *change, struct user_keys *
      * reauthentication. */
     if (rpc->exempt && needs_reauth(rpc, stored)) return ERR_BUSY;
     err = require_unlocked(change, keys);
-    /* The rate limit also keeps the audit log from being flooded. */
+    /* Apply the rate limit for key changes, which also keeps the audit log from being flooded. */
     return err != 0 ? err : device_count_change(rpc, keys);
 }
 

@@ -128,7 +128,7 @@ static int op_keys_mine(struct rpc *rpc)
     struct device_use use;
     key_push_subscribe(rpc_session(rpc));
     int err = device_use_open(rpc, &use);
-    /* Remove devices whose login has expired. No timer does this at the time of expiry. */
+    /* Remove the devices whose login has expired, because no background job does so. */
     if (err == 0) err = key_logins_sweep(rpc->task, rpc->worker, rpc->user);
     return err != 0 ? err : keys_retry(rpc->task, try_mine, &use);
 }

@@ -14,9 +14,10 @@ enum {
     /* The `counter_use` of every upload. keys.send uses a keys_hash value instead, which is always
      * odd, so the two cannot collide. */
     COUNTER_USE_UPLOAD = 2,
-    /* How long a device must be offline before drop_absent_devices removes it. That function runs
-     * when the dehydrated device is replaced, which other users can force early by filling the key
-     * queue. They must not be able to remove a laptop that was merely closed for the weekend. */
+    /* How long a device must be offline before drop_absent_devices removes it. Other users can
+     * trigger that function at any time, because filling the key queue forces the dehydrated device
+     * to be replaced. Without this minimum, they could remove a laptop that was merely closed for
+     * the weekend. */
     AWAY_MS_MIN = 7 * 24 * 3600 * 1000,
 };
 
@@ -91,8 +92,8 @@ static int op_keys_upload(struct rpc *rpc)
         upload.use.counter_use = COUNTER_USE_UPLOAD;
     }
     if (err == 0) err = keys_retry(rpc->task, try_upload, &upload);
-    /* If the user logged out during this request, the logout could not remove the new device yet.
-     * So check now for devices whose login was revoked. */
+    /* A logout during this request would have missed the new device, which was not stored yet. So
+     * remove any devices whose login has been revoked. */
     if (err == 0 && upload.added) err = key_logins_sweep(rpc->task, rpc->worker, rpc->user);
     if (err == 0 && upload.parts.device_keys != NULL) err = roster_fence(rpc->task, rpc->user);
     if (err == 0) out_key_uint(rpc->reply, "one_time_keys", upload.one_time_count);

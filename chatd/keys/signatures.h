@@ -28,9 +28,8 @@ bool signatures_merge(struct slice json, struct slice from, struct buf *out);
 
 /* Verify an Ed25519 signature of `text`. `key` and `signature` are in unpadded base64. */
 bool signature_valid(struct slice key, struct slice text, struct slice signature);
-/* Return false if `json` describes the dehydrated device `id` and is validly signed by `key`, and
- * true otherwise. If `key` does not have the length of an Ed25519 key, nothing is checked and the
- * result is false. */
+/* Return true unless `json` describes the dehydrated device `id` and has a valid signature by
+ * `key`. Returns false without checking if `key` has the wrong length for Ed25519. */
 bool signed_dehydrated_is_forged(struct slice json, struct slice id, struct slice key);
 
 #endif /* CHATD_KEYS_SIGNATURES_H_ */

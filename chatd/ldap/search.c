@@ -391,10 +391,10 @@ static bool mark_guest(struct search_state *state, LDAPMessage *group)
     return true;
 }
 
-/* Detect a guest whom `read_group` missed. That can happen in Active Directory, which treats an
- * unreadable memberOf attribute as empty, and returns only part of a large group's member list.
- * Since a login may create an account, it also asks the server directly whether ldap-guests
- * contains the person. The periodic sync skips this check, which would cost one search per
+/* Ask the server directly whether ldap-guests contains the person, in case `read_group` missed
+ * them. That can happen in Active Directory, which treats an unreadable memberOf attribute as
+ * empty, and returns only part of a large group's member list. Logins make this check because they
+ * may create an account. The periodic sync skips it, because it would cost one search per
  * person. */
 static void check_hidden_guest(struct search_state *state)
 {

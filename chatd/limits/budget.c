@@ -55,7 +55,7 @@ static void charge(struct budget *budget, int64_t work_ns)
     struct worker *worker = budget->worker;
     int64_t ms_per_s = (int64_t)worker->front->config->limits.work_ms;
     worker->budgets.work_ns += (uint64_t)work_ns;
-    /* Export only the peak, so that the metric never decreases after a refund. */
+    /* A refund lowers the running total, but the exported counter must never decrease. */
     if (worker->budgets.work_ns > worker->stats.budget.work_ns)
         worker->stats.budget.work_ns = worker->budgets.work_ns;
     if (ms_per_s > 0 && !budget->exempt)
@@ -149,7 +149,7 @@ static bool has_free_slot(const struct budget *budget, enum pool pool)
         [POOL_MAIL] = 1,
         [POOL_KEYS] = 4,
         [POOL_SCAN] = 4,
-        [POOL_BUCKET] = 32, /* Equal to the limit on concurrent requests per host. */
+        [POOL_BUCKET] = 32, /* Matches the limit on concurrent outgoing requests to one host. */
         [POOL_COLD] = POOL_COLD_MAX,
         [POOL_REQUESTS] = POOL_REQUESTS_MAX};
     const struct worker *worker = budget->worker;

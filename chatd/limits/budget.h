@@ -107,8 +107,9 @@ bool budget_ready(const struct budget *budget);
  * again. */
 void budget_wait(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
                  void (*run)(struct budget_waiter *waiter));
-/* Like budget_wait, for a request that has just waited for budget. If a slot is free and the queue
- * is empty, the request runs regardless of the balance, so later requests cannot overtake it. */
+/* Like budget_wait, for a request that has already waited for the budget to refill. If a slot is
+ * free and the queue is empty, the request runs even if the budget is overdrawn again. A second
+ * wait would let later requests overtake it. */
 void budget_take(struct budget *budget, enum pool pool, struct budget_waiter *waiter,
                  void (*run)(struct budget_waiter *waiter));
 /* Dequeue the waiter, or release its slot. Does nothing if it is neither queued nor running. */

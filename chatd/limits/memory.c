@@ -50,8 +50,9 @@ static size_t clamp(size_t value, size_t low, size_t high)
 struct memory_plan memory_plan(const struct front_config *config)
 {
     size_t total = config->limits.memory_bytes;
-    /* TLS memory counts toward the limit only if `memory` is set explicitly. A default large enough
-     * to include TLS would let a few users exhaust a small machine's memory. */
+    /* TLS memory counts toward the limit only if `memory` is set explicitly. The default limit
+     * would otherwise have to be higher, and a few users could then exhaust a small machine's
+     * memory. */
     bool counts_tls = config->limits.memory_is_set && config->tls_cert != NULL;
     struct memory_plan plan = {
         .files = clamp(total / BYTES_PER_FILE, FILES_MIN, FILES_MAX),

@@ -30,7 +30,8 @@ static void evict_refilled(struct worker *worker, uint64_t now_us)
         struct rate *rate = worker->rates;
         HASH_DEL(worker->rates, rate);
         if (rate->full_us > now_us)
-            HASH_ADD_KEYPTR(hh, worker->rates, rate->key, rate->key_len, rate); /* Requeue it. */
+            /* The bucket has not refilled yet, so keep it, at the end of the scan order. */
+            HASH_ADD_KEYPTR(hh, worker->rates, rate->key, rate->key_len, rate);
         else
             free(rate);
     }
@@ -213,8 +214,8 @@ void rate_refund_login(struct worker *worker, uint64_t address, struct slice nam
     rate->full_us = rate->full_us > now_us + cost_us ? rate->full_us - cost_us : now_us;
 }
 
-/* Refund only this attempt to the address's bucket, so that a valid login does not allow more
- * guesses at other accounts. */
+/* Reset the bucket for this address and login name. The address's overall bucket gets only one
+ * attempt back, so that a valid login does not allow more guesses at other accounts. */
 void rate_succeeded(struct worker *worker, uint64_t address, struct slice name)
 {
     uint64_t now_us = env_now_us(worker->env);

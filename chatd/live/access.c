@@ -128,9 +128,9 @@ static void device_list_loaded(struct client_query *query, int err)
     if (count == 0) admission->entered(admission);
 }
 
-/* Read the device list again in order to prune it. Devices that log in concurrently do not see each
- * other, so together they can overfill the list. The read requires that no device was added after
- * `version`, so only the last of them does the pruning. */
+/* Read the device list again in order to prune it, because concurrent logins can together exceed
+ * its limit. The read is rejected if another device was added after `version`, so only the last of
+ * those logins prunes the list. */
 static void device_list_read(struct admission *admission, uint64_t version)
 {
     const struct txn_check last = {
@@ -200,7 +200,9 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
     struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
     (void)after_ms;
     if (err == 0 && outcome->status == ERR_REJECTED && admission->evicted > 0) {
-        admission->conflicts++; /* Write the device without evicting, and prune afterwards. */
+        /* A device that was to be evicted has changed. Retry without evictions, and prune the list
+         * afterwards. */
+        admission->conflicts++;
         access_record_device(admission);
         return;
     }

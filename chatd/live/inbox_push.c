@@ -167,7 +167,8 @@ static void inbox_timer(struct env_timer *timer)
 {
     struct session *session = CONTAINER_OF(timer, struct session, inbox.timer);
     if (session->person == NULL) return;
-    if (conn_blocked(session->conn)) return; /* inbox_resume will continue. */
+    /* The connection cannot take more output. inbox_resume continues once it can. */
+    if (conn_blocked(session->conn)) return;
     struct inbox_waiter *next;
     for (struct inbox_waiter *waiter = session->inbox.waiting; waiter != NULL; waiter = next) {
         next = waiter->next;

@@ -44,8 +44,8 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
     if (keys->version == 0) return ERR_NOT_FOUND;
     err = access_rows_get(task, db_name(task, USER_STREAM, sweep->user), &stored, NULL);
     if (err != 0 && err != ERR_NO_STREAM) return err;
-    /* Leave out USER_OFF. Deactivation is reversible, so it removes no devices, but permit_validate
-     * could report it instead of a permanent revocation. */
+    /* Leave out USER_OFF, so that permit_validate cannot report the deactivation and thereby hide a
+     * revoked login. Deactivation itself removes no devices, because it is reversible. */
     for (struct item_view item; next_item(&stored, &item);)
         if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
     buf_put(rows, sweep->uncommitted.data, sweep->uncommitted.len);

@@ -95,8 +95,8 @@ static void mentions_done(struct client_query *request, int err)
     struct client *client = lookup->call.worker->client;
     struct seat *seat = query_seat(lookup);
     if (err == 0) mentions_last(lookup, seat);
-    /* Also count mentions of everyone (MENTION_ALL) if the chat has any, or if the cached chat
-     * state is behind and might be missing the first one. */
+    /* Run a second query for MENTION_ALL if the chat may have such mentions: either the cached chat
+     * state shows one, or that state is out of date. */
     bool alls = seat != NULL && err == 0 &&
                 (seat->room->alls || request->query.head.last > seat->room->head.last);
     if (alls && !lookup->everybody) {

@@ -85,7 +85,8 @@ static void note_deliver(struct person *person, struct slice whole)
         bool meant = note.to.len == 0 || slice_equal(note.to, session_device(s));
         bool own =
             slice_equal(note.user, session_user(s)) && slice_equal(note.device, session_device(s));
-        if (meant && !own) (void)session_push(s, message); /* Best effort. */
+        /* Ignore errors: delivery of notes is best effort. */
+        if (meant && !own) (void)session_push(s, message);
     }
     message_unref(message);
 }

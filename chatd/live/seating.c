@@ -103,8 +103,9 @@ static void watcher_item(void *arg, const struct item_view *item)
     if (chat != NULL && chat->at != NULL) wake(chat);
 }
 
-/* Handle a new head of a watched chat. If the watcher knew no version yet, this head only sets the
- * baseline, and only sessions whose client is behind it are resubscribed. */
+/* Handle a new head of a watched chat. If the watcher had no version to compare it with, the head
+ * does not count as a change. A session is then resubscribed only if its client has not seen this
+ * head. */
 static void watcher_head(void *arg, const struct stream_head *head)
 {
     struct idle_watcher *watcher = arg;
@@ -170,7 +171,7 @@ static bool watch_idle_chat(struct person_chat *chat, const struct stream_head *
         watcher->index = known->index;
         tail_open(watcher);
     } else if (known != NULL && watcher->version != known->version) {
-        return false; /* The watcher is about to report a change. */
+        return false; /* The versions differ, so the chat has just changed and is not idle. */
     }
     if (chat->at == NULL) waiter_add(chat);
     chat->unmentioned = unmentioned;
@@ -374,8 +375,8 @@ bool seating_defers(struct session *session, struct person_chat *chat)
 void seating_left(struct session *session, const struct person_chat *chat)
 {
     struct seating *seating = &session->inbox.seating;
-    /* The cursor points to the removed chat, so start over. That is cheap for chats already
-     * done. */
+    /* The next batch would resume after the removed chat, so restart from the top of the list.
+     * Chats that were already handled cost little the second time. */
     if (seating->last == chat) seating->last = NULL;
 }
 

@@ -12,8 +12,8 @@
 enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only if the account changes concurrently. */
 
 /* Create an account for an LDAP user, but refuse if a local account has the same login or email
- * address. Only an operator can tell whether the local account belongs to the same person, who
- * would lose sight of their history if they got a second, empty account. */
+ * address. That account may belong to the same person, and a second account would not have their
+ * chats. An operator must decide whether to link the two. */
 static int create(struct rpc *rpc, const struct managed_entry *entry,
                   struct managed_account *account)
 {

@@ -93,9 +93,10 @@ static void mark_in_use(struct task *task, const struct send *send, struct attac
         if (files->all[i].err == 0) files->all[i].err = errs[k++];
 }
 
-/* Add the files' metadata to the payload. Returns false if the payload becomes too long. A
- * forwarded message can exceed the limit because its text comes from a long edit. In that case, the
- * media fields that the sender supplied are dropped, so a forward always fits. */
+/* Add the files' metadata to the payload. Returns false if the payload becomes too long.
+ *
+ * A forward combines the original's media with the text of its latest edit, which together may be
+ * too long. The client-supplied media fields are then dropped, so that a forward always fits. */
 static bool describe(struct send *send, struct slice media, struct attachments *files)
 {
     struct media_edit edit = {.file_of = file_of, .arg = files};

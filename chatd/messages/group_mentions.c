@@ -196,9 +196,9 @@ int mention_groups(struct task *task, struct send *send, struct fault *fault)
     reach->sender = send_user(send);
     reach->thread = send->thread;
     reach->mentions = send->mentions;
-    /* Any @name in a webhook's text may be a group, and the calling service may never retry. So
-     * that its alert is not lost, post the message even if the groups cannot be read. Other senders
-     * get an error and retry. */
+    /* Post a webhook's message even if the user groups cannot be read, because the calling service
+     * may never retry. This affects every webhook message that contains an @name, since any name
+     * may be a group. Other senders get an error and retry. */
     bool webhook = send->sender.internal && !send->commit.scheduled;
     task->deadline_ms = webhook ? WEBHOOK_DEADLINE_MS : 0;
     int err = group_reach_find(task, reach, ment);

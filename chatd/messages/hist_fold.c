@@ -12,8 +12,8 @@
 #include "log/base/level.h"
 
 enum {
-    /* The maximum number of events to scan in each direction. If the log store can filter out
-     * thread replies, this limits each read instead. */
+    /* The most events to scan in each direction for one page. If the log store can filter out
+     * thread replies, the limit is per query instead. */
     EVENTS_SCANNED_MAX = 4000,
     /* The charge to the user's work budget for each scanned event. Without it, the budget would
      * count only the rows returned. */
@@ -284,8 +284,8 @@ static int list_replies(struct page *page, struct buf *picks)
 }
 
 /* Return how many replies a backward page can include without reading cold history, or 0 if that
- * read is unavoidable. Threads are paged by reply number, and the root has none, so a cold root
- * takes the first reply with it to the next page. */
+ * read is unavoidable. If only the root is cold, leave out the first reply too. Pages are requested
+ * by reply number, so the root can be returned only together with that reply. */
 static unsigned hot_replies(const struct page *page, const struct store_query *query)
 {
     struct slice rows = buf_bytes(&query->rows);

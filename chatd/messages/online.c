@@ -9,9 +9,10 @@
 enum {
     MEMBERS_MAX = 256,
     POLL_MS = 5,
-    /* How long to wait for confirmation that a member is offline. A newly elected partition leader
-     * takes 15 s to confirm that. A short wait is enough, because front-ends register their
-     * connected devices as soon as they find the new leader. */
+    /* How long to wait for a member's sessions to appear before treating the member as offline. A
+     * newly elected partition leader takes 15 s to confirm that its session list is complete.
+     * Waiting that long is unnecessary, because front-ends register their devices as soon as they
+     * find the new leader. */
     GRACE_MS = 500,
     DEADLINE_MS = 2000, /* A member whose partition has not answered in time counts as online. */
 };

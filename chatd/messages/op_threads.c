@@ -104,9 +104,9 @@ static int load_unread(struct rpc *rpc, const struct followed threads[], unsigne
     return task_wait_all(rpc->task, asked);
 }
 
-/* Count the thread's unread replies after `read` whose `mention` flag equals `mentions`. There may
- * be some even if the list of followed threads shows the user's own reply as the latest, because
- * that list can lag behind the chat. */
+/* Count the thread's entries in `replies` after the seq `read`: mentions if `mentions` is set, and
+ * other unread replies otherwise. The count can be nonzero even if the user's thread list shows
+ * their own reply as the latest, because that list can lag behind the chat. */
 static unsigned count_after(const struct replies *replies, seq_t thread, seq_t read, bool mentions)
 {
     unsigned count = 0;

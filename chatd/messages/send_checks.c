@@ -41,7 +41,8 @@ static void target_checks(const struct send *send, struct slice member, struct t
     /* When removing a reaction, check the reaction instead. That covers the message too, because
      * deleting a message erases its reactions. */
     if (send->commit.withdrawn != 0) checks[TARGET_EXISTS].number = send->commit.withdrawn;
-    if (verdict == VERDICT_DENIED) /* This check always fails, because the stream exists. */
+    /* Deny the send with a check that always fails: the stream does exist. */
+    if (verdict == VERDICT_DENIED)
         checks[TARGET_ALLOWED] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
     if (verdict == VERDICT_BY_ROLE)
         checks[TARGET_ALLOWED] = (struct txn_check){

@@ -224,7 +224,8 @@ static void duplicate_read(struct client_query *request, int err)
     } else if (found && is_compared_here(send) && !matches_stored(send, &record)) {
         refuse_reused(send);
     } else if (!found || record.seq != send->commit.outcome.last) {
-        send_fail(send, ERR_UNKNOWN); /* The client will retry. */
+        /* The stored record could not be read. An unknown outcome makes the client retry. */
+        send_fail(send, ERR_UNKNOWN);
     } else {
         send->commit.outcome.ordinal = record.ordinal;
         send->commit.outcome.time_ms = record.time_ms;
@@ -261,7 +262,8 @@ static void encryption_checked(struct client_query *request, int err)
     if (err == 0 || err == ERR_REJECTED)
         refuse_rejected(send);
     else
-        send_fail(send, ERR_UNKNOWN); /* The client will retry. */
+        /* The read failed. An unknown outcome makes the client retry. */
+        send_fail(send, ERR_UNKNOWN);
 }
 
 static void answer(struct send *send)
@@ -293,17 +295,18 @@ static void answer(struct send *send)
                                        .limit_count = 1,
                                        .limit_bytes = PAYLOAD_BYTES_MAX},
                   duplicate_read);
-    } else if (outcome->duplicate && is_compared_here(send)) { /* A `void` used this number. */
+    } else if (outcome->duplicate && is_compared_here(send)) {
+        /* The earlier send with this number stored no record, so it was a `void`. */
         refuse_reused(send);
     } else {
         send_ok(send);
     }
 }
 
-/* Retry a send that has an idempotency key if necessary, and return whether it was retried. Each
- * key acts as a separate producer, whose first attempt has send number 1. A rejected key must
- * remain usable, so if an earlier request was rejected, retry with the next number. The number
- * advances only after a rejection, so at most one message is stored per key. */
+/* Retry a send that has an idempotency key, and return true, or return false if no retry is needed.
+ * Each key acts as a separate producer, whose first attempt has send number 1. If an earlier
+ * request with the key was rejected, retry with the next number, so that the key remains usable.
+ * The number advances only after a rejection, so at most one message is stored per key. */
 static bool retry_key(struct send *send, const struct outcome *outcome)
 {
     bool refused_before = outcome->duplicate && outcome->status == ERR_REJECTED;

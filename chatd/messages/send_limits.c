@@ -13,7 +13,8 @@
 enum {
     EDITS_MAX = 1000,
     PINS_MAX = 1000,
-    REACTIONS_MAX = 10000, /* Limited because a worker reads them all to show the message. */
+    /* Reactions are limited because a worker reads all of them to show the message. */
+    REACTIONS_MAX = 10000,
     UNCHECKED_MAX = 2 * REACTIONS_MAX,
     /* Once a message has this many reaction events, a removal looks up the reaction that it
      * removes. The gap up to UNCHECKED_MAX is a margin for sends in flight. */

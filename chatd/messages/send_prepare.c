@@ -116,7 +116,8 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
         /* Deleting an edit deletes its message, because the edit is that message's text. */
         send->re = record.ref;
     }
-    /* Write the body even if the event is erased: a repeated `del` must have the same content. */
+    /* Build the `del` event's body even if its target is already erased, because a retry must have
+     * the same content as the first attempt. */
     if (deletes_other) {
         send->target.deletable = true;
         send->target.reaction = record.kind == EVENT_REACT;
@@ -202,7 +203,9 @@ static void look_up(struct task *task, struct send *send)
     struct room *room;
     int err =
         send->thread != 0 ? read_root(task, send, &head) : read_target(task, send, false, &head);
-    if (err == ERR_RESET || err == ERR_NO_STREAM) { /* The commit's checks reject the send. */
+    /* The target has expired or the chat does not exist. Commit anyway, so that the transaction's
+     * checks reject the send. */
+    if (err == ERR_RESET || err == ERR_NO_STREAM) {
         send_commit(send);
         return;
     }

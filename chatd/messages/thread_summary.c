@@ -231,7 +231,9 @@ int thread_latest_reply(struct task *task, seq_t first, struct followed *thread)
     struct slice rows = buf_bytes(&replies.rows);
     for (struct record_view reply; next_record(&rows, &reply);) {
         if ((reply.flags & RECORD_ERASED) || reply.seq < first) continue;
-        if (reply.flags & RECORD_COLD) { /* Keep the old entry instead of waiting for S3. */
+        /* This reply is in cold history. Keep showing the deleted reply instead of waiting for
+         * S3. */
+        if (reply.flags & RECORD_COLD) {
             *thread = deleted;
             continue;
         }

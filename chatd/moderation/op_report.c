@@ -78,7 +78,7 @@ static struct slice report_payload(struct rpc *rpc, const struct message_fetch *
 static int commit(struct rpc *rpc, struct db_txn *txn)
 {
     int err = db_commit(txn);
-    /* A rejection counts as success, because it means that the write was already done. */
+    /* A rejection counts as success: it means that the stream or the report already exists. */
     if (err == 0 || txn->outcome.status != 0) return 0;
     struct fault fault = fault_from_err(err);
     if (txn->after_ms > 0) fault.after_ms = txn->after_ms;

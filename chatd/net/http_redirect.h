@@ -18,6 +18,6 @@ struct http_redirect;
  * (copied), or NULL to serve no challenges. */
 MUST_CHECK int http_redirect_create(const struct env_address *address, uint16_t tls_port,
                                     const char *acme, struct http_redirect **out);
-void http_redirect_destroy(struct http_redirect *plain); /* NULL is fine. */
+void http_redirect_destroy(struct http_redirect *plain); /* Accepts NULL. */
 
 #endif /* CHATD_NET_HTTP_REDIRECT_H_ */

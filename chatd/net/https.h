@@ -13,7 +13,7 @@
 struct ssl_st; /* OpenSSL's SSL. */
 struct https;  /* Opaque. */
 
-struct https *https_create(void);        /* No certificate is loaded yet. */
+struct https *https_create(void);        /* Create the TLS state, without a certificate. */
 void https_destroy(struct https *https); /* Accepts NULL. Open connections stay valid. */
 
 /* Load a certificate and its key, which may be in the same file, and set *until_ms to the expiry.

@@ -10,8 +10,9 @@
 
 enum {
     LIFETIME_S_MAX = 3600,
-    LIFETIME_S_DEFAULT = 300, /* RFC 6749 makes expires_in optional. */
-    USED_MS_PER_S = 900,      /* A token is used for nine tenths of its lifetime. */
+    /* The lifetime to assume if the response omits `expires_in`, as RFC 6749 allows. */
+    LIFETIME_S_DEFAULT = 300,
+    USED_MS_PER_S = 900, /* A token is used for nine tenths of its lifetime. */
 };
 
 struct oauth_cache {

@@ -8,7 +8,8 @@
 
 /* Which hosts a page may connect to. */
 enum csp_scope {
-    CSP_UNDECIDED, /* Like CSP_LISTED_HOSTS, but the page is served with `no-store`. */
+    /* The encryption policy is not loaded yet. Like CSP_LISTED_HOSTS, but pages are not cached. */
+    CSP_UNDECIDED,
     CSP_LISTED_HOSTS,
     CSP_ANY_HOST,
 };

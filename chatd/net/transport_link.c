@@ -62,9 +62,9 @@ static ssize_t socket_result(ssize_t bytes)
     return errno == EAGAIN || errno == EINTR ? LINK_LATER : LINK_DEAD;
 }
 
-/* Convert the result of a TLS read or write. Only the SSL error `awaited` means "try later". A read
- * that must write, or the reverse, is fatal: it happens only if a client stalls during a key
- * update, and retrying would spin. */
+/* Convert the result of a TLS read or write. Only the SSL error `awaited` means "try later".
+ * WANT_WRITE from a read, or WANT_READ from a write, is treated as fatal. That happens only if a
+ * client stalls during a key update, and retrying would spin. */
 static ssize_t tls_result(SSL *tls, int bytes, int awaited)
 {
     if (bytes > 0) return bytes;

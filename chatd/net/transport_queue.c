@@ -133,8 +133,8 @@ static void queue_pop(struct conn *conn)
     conn->queue.slots = conn->queue.head = 0;
 }
 
-/* Bodies are passed through verbatim and may have a CR as JSON whitespace. A CR would end the
- * event's line early, so it is replaced with a space. */
+/* A message's body is the sender's raw JSON, which may contain a CR as white space. Replace each CR
+ * with a space, because it would end the server-sent event's `data` line early. */
 void conn_take_event(struct conn *conn, struct buf *out)
 {
     const struct message *m = conn_queued(conn, 0);

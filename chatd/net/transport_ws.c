@@ -346,8 +346,9 @@ void websocket_close(struct conn *conn)
     free(ws);
 }
 
-/* tx_packet_size is 1 MiB, because libwebsockets splits and copies any write that is larger. The
- * one byte of user data is needed for the library to report DROP_PROTOCOL. */
+/* tx_packet_size is 1 MiB, because libwebsockets splits and copies any write that is larger.
+ * "parley.v1" requests one byte of per-session data, because the library otherwise skips
+ * LWS_CALLBACK_WS_SERVER_DROP_PROTOCOL. */
 static const struct lws_protocols protocols[] = {
     {"-", http_callback, 0, 0, 0, NULL, 1 << 20},
     {"parley.v1", ws_callback, 1, RX_BUFFER_BYTES, 0, NULL, 1 << 20},

@@ -66,7 +66,7 @@ ssize_t recv(int fd, void *buf, size_t n, int flags)
     ssize_t got = -1;
     if (io == NULL) return recvfrom(fd, buf, n, flags, NULL, NULL);
     if (!io->conn->opened) {
-        errno = EAGAIN; /* Early frames wait until the library has answered the handshake. */
+        errno = EAGAIN; /* Do not read frames until the library has answered the handshake. */
     } else if (io->tls == NULL) {
         got = recvfrom(fd, buf, n, flags, NULL, NULL);
     } else {

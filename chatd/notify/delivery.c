@@ -27,9 +27,9 @@ enum {
     /* Fan-outs pause at this many deliveries, leaving room for withdrawals and for users with many
      * devices. */
     FANOUT_LIMIT = DELIVERIES_MAX * 9 / 10,
-    /* Fan-outs for large chats pause at this many deliveries. This is below DELIVERIES_MAX / 2,
-     * where deliveries to a service that is down start to be dropped, so a short outage only delays
-     * them. */
+    /* Fan-outs for large chats pause at this many deliveries. Notifications for a service that is
+     * down are dropped only from DELIVERIES_MAX / 2 on, so pausing earlier means that a short
+     * outage loses none. */
     LARGE_FANOUT_LIMIT = DELIVERIES_MAX * 4 / 10,
     /* How long the fan-outs of large chats stay paused at LARGE_FANOUT_LIMIT, waiting for a
      * provider to recover. After that, they continue up to LARGE_OUTAGE_LIMIT. That is above

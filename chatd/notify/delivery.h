@@ -24,7 +24,7 @@
 #include "chatd/notify/unread.h"
 
 enum {
-    DELIVERIES_MAX = 20000, /* 3 KiB each. */
+    DELIVERIES_MAX = 20000, /* Each delivery takes about 3 KiB. */
     DELIVERIES_USER_MAX = DELIVERIES_MAX / 10,
     /* Concurrent requests per recipient. Users choose their push services, and slow ones must not
      * take up all outgoing requests. */
@@ -70,9 +70,9 @@ struct push_target {
     struct slice value; /* The encoded subscription, already validated. */
     uint64_t version;   /* The subscription's version, for dropping it if the device is gone. */
 };
-/* Queue a notification for the device. The delivery holds a reference to news->batch, which keeps
- * the feed from advancing, until the provider first responds. It takes none if the provider is
- * down. */
+/* Queue a notification for the device. Until the provider first responds, the delivery keeps the
+ * feed from advancing by holding a reference to news->batch. If the provider is known to be down,
+ * the feed is not held up. */
 void delivery_send(struct deliveries *deliveries, const struct push_target *to, struct news *news);
 /* End a delivery that another front-end has taken over, unless an attempt is in progress. */
 void delivery_abandon(struct deliveries *deliveries, uint64_t topic);

@@ -228,9 +228,10 @@ static int64_t send_if_due(struct task *task, struct pending_digest *digest)
     return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }
 
-/* If the user's digest is not assigned to this worker, set the user aside until the assignment
- * changes, and return true. A standby counts as assigned, so that it knows the user's last activity
- * if the primary dies. Whichever of the two gets the lease sends the digest. */
+/* If this front-end is neither the primary nor the standby for the user's digest, set the user
+ * aside until the assignment changes, and return true. The standby tracks the user too, so that it
+ * knows their last activity if the primary dies. Whichever of the two gets the lease sends the
+ * digest. */
 static bool park_unassigned(struct digests *all, struct slice user)
 {
     if (assignment_role(all->worker->jobs.assignment, user, SKILL_MAIL) != ASSIGNED_NONE)

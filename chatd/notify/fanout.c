@@ -222,8 +222,8 @@ static bool first_lookup_expired(const struct pass *pass)
 }
 
 /* Abandon user lookups that have waited too long, so that users in a leaderless partition do not
- * use up the capacity that all chats share. For a closed fan-out this does not count as a drop,
- * because the fan-out that takes over repeats the lookups. */
+ * use up the capacity that all chats share. The messages are counted as dropped, unless this
+ * fan-out is closed: its successor then repeats the lookups. */
 static void expire_lookups(struct env_timer *timer)
 {
     struct pass *pass = CONTAINER_OF(timer, struct pass, expiry);
@@ -345,8 +345,8 @@ static void write_notifications(struct task *task, const struct mailing *mailing
     for (struct news *news = mailing->news; news != NULL; news = news->next, i++) {
         struct slice rows = errs[i] == 0 ? buf_bytes(&names[i].rows) : (struct slice){0};
         struct item_view name = find_item(rows, slice_str(USER_NAME));
-        /* The `no_guest` check rejects the query for a guest, so read a guest's name again without
-         * it. This way, all other senders need only one read. */
+        /* The query also tested whether the sender is a guest: its `no_guest` check fails for
+         * guests. Their name needs a second read, but all other senders need only one. */
         bool guest = errs[i] == ERR_REJECTED;
         if (guest) (void)!db_get(task, names[i].stream, slice_str(USER_NAME), &name);
         news->direct = members->ask.direct;

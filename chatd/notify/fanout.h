@@ -18,7 +18,7 @@
 #include "chatd/notify/audience.h"
 #include "chatd/notify/recipient.h"
 
-enum { FANOUTS_MAX = 20000 }; /* 500 bytes each. */
+enum { FANOUTS_MAX = 20000 }; /* Each fan-out takes about 500 bytes. */
 
 /* The fields are private. */
 struct fanouts {

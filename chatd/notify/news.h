@@ -32,8 +32,8 @@ static inline void batch_retain(struct batch *batch)
 }
 void batch_release(struct batch *batch);
 /* Commit one change to `stream` in the background. The write holds a reference to `batch` until it
- * ends, and a failure is only counted there. `batch` and `check` may be NULL. All data is
- * copied. */
+ * ends. A failure only increments *batch->failed_count. `batch` and `check` may be NULL. All data
+ * is copied. */
 void batch_write(struct batch *batch, struct client *client, struct slice stream,
                  const struct txn_check *check, struct txn_set set);
 

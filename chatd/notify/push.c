@@ -82,8 +82,8 @@ static bool part_wanted(void *arg, struct slice stream, const struct stream_head
     if (chat_parse(stream, NULL, NULL) == CHAT_INVALID) return false;
     reads_changed(&push->reads, stream, head->version);
     if (push->subscribers.users.count > 0) return true;
-    /* With no subscribers, the records are skipped. They may change the chat's members, so
-     * invalidate the cached list. */
+    /* Nobody subscribes to notifications, so skip the chat's records. Those records may change its
+     * members, so invalidate the cached member list. */
     audience_changed(&push->audiences, stream);
     return false;
 }

@@ -65,8 +65,8 @@ static int read_changes(struct task *task, struct reads_chat *chat)
             if (item.cursor && *(const char *)item.key.data > CHAT_READ[0]) return 0;
             bool wanted = key_strip(item.key, item.cursor ? CHAT_READ : CHAT_THREAD_READS, &user) &&
                           user.len <= ID_BYTES_MAX;
-            /* Any other key means that the thread positions have ended, so make the next page skip
-             * ahead to the read cursors. */
+            /* An unrelated key means that the scan is past the thread positions, so make the next
+             * page skip ahead to the read cursors. */
             cursors = !wanted || item.cursor;
             if (!wanted) user.len = 0;
             if (!wanted || !subscribers_count_unread(reads->subscribers, user)) continue;

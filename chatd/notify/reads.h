@@ -15,7 +15,7 @@
 #include "chatd/task/task.h"
 
 enum {
-    READS_CHATS_MAX = 20000, /* 250 bytes each. */
+    READS_CHATS_MAX = 20000, /* Each chat takes about 250 bytes. */
     READS_ROUND_MS = 500,
     READS_POLLS_MAX = 16,
 };

@@ -50,7 +50,8 @@ static void resume_all(struct task *task, void *arg)
     for (struct retry retry; retries_next(resumer->retries, task, &retry);) {
         if (!resume(task, resumer, &retry))
             retries_postpone(resumer->retries, &retry);
-        else if (retries_inherited(resumer->retries, &retry)) /* No delivery was started. */
+        else if (retries_inherited(resumer->retries, &retry))
+            /* No delivery has taken over the saved notification, so discard it. */
             retries_finish(resumer->retries, retry.chat, retry.topic, retry.seq);
         task_free_since(task, mark);
     }

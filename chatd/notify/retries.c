@@ -174,8 +174,8 @@ static struct slice stream_of(struct task *task, const struct retry_part *part)
     return task_format(task, "%s%u", PUSH_RETRY_STREAM, (unsigned)part->number);
 }
 
-/* Merge a stored entry into the local state. If both exist, the local entry wins, unless it is a
- * fan-out that started before its saved position was loaded. A stored entry that is ignored here is
+/* Load one stored entry. A local entry with the same topic takes precedence, except that a fan-out
+ * that has never been saved is replaced by the stored one. Stored entries that are skipped here are
  * deleted by the next purge of tombstones (add_fence). */
 static void load_entry(struct retry_part *part, uint64_t topic, const struct item_view *item)
 {

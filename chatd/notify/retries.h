@@ -31,7 +31,8 @@ struct retry {
      * `until`. */
     seq_t from, until;
 };
-void retry_encode(const struct retry *retry, struct buf *out); /* The topic is not encoded. */
+/* Encode `retry`, except for its `topic` field. */
+void retry_encode(const struct retry *retry, struct buf *out);
 /* Decode a retry, or return ERR_CORRUPT. *out points into `value`, and out->topic is 0. */
 MUST_CHECK int retry_decode(struct slice value, struct retry *out);
 

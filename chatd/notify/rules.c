@@ -10,8 +10,8 @@
 enum {
     TASKS_MAX = 16,
     POLL_MS = 5,
-    /* A refresh costs one read per partition, so it is worthwhile only for a chat with at least
-     * this many subscribers per partition. */
+    /* Refreshing the cache (rules_refresh) costs one read per partition, so it is worthwhile only
+     * for a chat with at least this many subscribers per partition. */
     USERS_PER_PARTITION_MIN = 4,
     /* A refresh times out after WAIT_MS_MIN + users_count * WAIT_MS_PER_USER. The second term
      * estimates how long loading the users directly would take. */

@@ -12,7 +12,8 @@
 struct unread_chat {
     struct unread_chat *next;
     struct unread_value first;
-    /* The original value of `first`. Replies before it do not keep the chat unread. */
+    /* The value that `first` had when the chat became unread. Older thread replies do not keep the
+     * chat unread. */
     struct unread_value oldest;
     seq_t last;
     int64_t last_ms;
@@ -188,7 +189,8 @@ static void chat_write(struct unread *unread, struct unread_chat *chat, seq_t fi
     chat->first = (struct unread_value){first, chat->last_ms};
     if (chat->oldest.seq == 0) chat->oldest = chat->first;
     chat->held = false;
-    /* The read position is checked later, when the tail reports this write and clears the flag. */
+    /* Postpone checking the user's read position. `checked` is cleared when the subscription to the
+     * user's stream reports this write. */
     chat->checked = true;
     struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
     request->batch = batch;
@@ -264,19 +266,20 @@ seq_t unread_latest_reply(const struct replies_query *loaded)
     return latest;
 }
 
-/* Whether the last notification is past the read position, even though all messages in the main
- * chat are read. It was then for an event that is not counted as a message, such as a thread
- * reply. */
+/* Whether the last notification was for an event that is not counted as a message, such as a thread
+ * reply. That must be so if all counted messages are read, but the read position is still before
+ * the event. */
 static bool is_uncounted(const struct unread_chat *chat, const struct replies_query *loaded)
 {
     return loaded->probe == chat->last && loaded->reads.channel < chat->last &&
            loaded->read_ordinal >= loaded->head.ordinal;
 }
 
-/* Whether the chat's last notification has been read, which normally means that the channel is read
- * that far. Two exceptions apply if nothing else is unread. For a reply, reading its thread is
- * enough. A mention from mention.send counts as read once the user's list of unread mentions
- * (chatd/chat/kept.h) is empty. */
+/* Whether the chat counts as read. It never does while a thread has a recent unread mention or
+ * reply. Otherwise, the event that the user was last notified of must be read. It is read if the
+ * main chat's read position has reached it, or if nothing else is unread and:
+ * - for a reply, its thread is read that far;
+ * - for a mention from mention.send, no skipped mentions remain (chatd/chat/kept.h). */
 static bool chat_is_read(const struct unread_chat *chat, const struct replies_query *loaded)
 {
     if (unread_thread_mention(loaded) != 0) return false;

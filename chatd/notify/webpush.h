@@ -25,7 +25,7 @@ struct vapid;
 void vapid_make(struct buf *out);
 /* Load a stored key pair. Returns NULL if it is invalid. */
 struct vapid *vapid_open(struct slice bytes);
-void vapid_close(struct vapid *vapid); /* NULL is fine. */
+void vapid_close(struct vapid *vapid); /* Accepts NULL. */
 /* Append the public key, which browsers need in order to subscribe, in base64url. */
 void vapid_public(const struct vapid *vapid, struct buf *out);
 /* Like vapid_public, but from the stored form, which saves the millisecond that vapid_open takes.
