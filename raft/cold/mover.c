@@ -57,8 +57,8 @@ static void partition_update(struct mover *mover, struct partition *partition)
     partition->rules_version = rules.version;
     partition->term = leading_term(mover, partition);
     if (partition->term == 0) partition->due_ms = 0;
-    /* Most clusters do not use cold history, so start no pass for them now. They run only the
-     * hourly erase pass. */
+    /* Start the passes now only if there is a bucket or a KEEP_HOT rule. Most clusters have
+     * neither, and run only the hourly erase pass. */
     bool in_use = monitor_has_bucket(mover->config.monitor) || partition->rules_stream.len > 0;
     for (unsigned kind = 0; kind < PASS_KINDS; kind++) {
         pass_restart(mover, &partition->passes[kind]);

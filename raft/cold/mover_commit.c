@@ -10,7 +10,8 @@
 enum {
     READBACK_BYTES = 4 * 1024 * 1024,
     TIMEOUT_MS = 10 * 1000,
-    BYTES_PER_MS_MIN = 200,       /* A slower transfer times out. */
+    /* The lowest expected transfer rate, from which a bucket request's timeout is computed. */
+    BYTES_PER_MS_MIN = 200,
     HOLD_MS_MAX = 10 * 60 * 1000, /* How long to keep trying to verify an uploaded object. */
     RETRY_MS = 2000,
     ANSWER_POLL_MS = 10,

@@ -28,8 +28,9 @@ struct pass {
     uint64_t not_before_ms;
     int64_t began_wall_ms;
     struct cursor cursor;
-    index_t index;          /* The applied index when the scan began; 0 until then. */
-    int64_t skipped_due_ms; /* The oldest due_ms among skipped pieces, or 0. */
+    index_t index; /* The applied index when the scan began; 0 until then. */
+    /* The earliest time at which a skipped piece became due for rewriting, or 0. */
+    int64_t skipped_due_ms;
 };
 
 struct partition {
@@ -42,7 +43,8 @@ struct partition {
     uint64_t interval_ms;    /* The interval between move passes. */
     /* All pieces affected by an erase or trim up to this Raft index have been rewritten. */
     index_t erased_up_to;
-    int64_t due_ms; /* The oldest due_ms of the pieces that were not rewritten, or 0. */
+    /* The earliest time at which a piece that still awaits rewriting became due, or 0. */
+    int64_t due_ms;
 };
 
 /* ---- mover.c ---- */
@@ -56,7 +58,8 @@ struct round {
     struct cursor cursor; /* The pass continues from here if the round succeeds. */
     bool reached_end;
     bool read_failed; /* A bucket read failed, so the next round is delayed. */
-    int64_t due_ms;   /* The oldest due_ms of the pieces in the object, or 0. */
+    /* The earliest time at which a piece in `object` became due for rewriting, or 0. */
+    int64_t due_ms;
     struct cold_object object;
     /* Each entry is an encoded transaction (slice), the bytes moved (varint) and cold_kind (u8). */
     struct buf txns;
@@ -143,8 +146,8 @@ struct peers {
     } questions[NODES_MAX];
     unsigned questions_count;
     struct job_list lookup;
-    /* A rotating index into the cluster map, which selects the next node outside our group to
-     * ask. */
+    /* A rotating index into the cluster map's nodes. It selects which node outside our node group
+     * is asked next to look for the object. */
     unsigned distant_at;
 };
 

@@ -320,8 +320,9 @@ static uint64_t rule_for(const struct partition *partition, struct slice stream)
 typedef void (*step_fn)(struct mover *mover);
 
 /* Decide from scan.head what the cursor's stream needs, and position the cursor. Returns the next
- * step, or NULL if there is no work. A stream that the previous round left unfinished continues
- * only if that round's transactions took effect, so that a pass always ends. */
+ * step, or NULL if there is no work. If the previous round stopped partway through this stream,
+ * resume only if that round's transactions took effect. Otherwise the pass could repeat the same
+ * work forever. */
 static step_fn stream_plan(struct mover *mover)
 {
     struct round *round = &mover->round;
@@ -336,8 +337,8 @@ static step_fn stream_plan(struct mover *mover)
     if (age_ms == RECALL) {
         round->cursor.next = head->cold;
         if (resumed == 0 || head->cold <= resumed) return has_cold ? recall_read : NULL;
-        /* The previous round's recall did not last, perhaps because the erase pass uploaded a
-         * half-recalled piece again. Leave the stream for the next pass. */
+        /* Records that the previous round recalled are still in the bucket, perhaps because the
+         * erase pass uploaded a half-recalled piece again. Leave the stream for the next pass. */
         round_skip(mover, 0);
         return NULL;
     }

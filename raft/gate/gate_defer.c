@@ -16,7 +16,7 @@
 enum {
     PROMPT_US = 3000,
     PROMPT_COUNT = 8, /* Deferring starts after this many consecutive responses within PROMPT_US. */
-    LAG_MAX = 4,      /* A voter that lacks this many entries still counts as caught up. */
+    LAG_MAX = 4,      /* A voter that is at most this many entries behind counts as caught up. */
     /* The largest entry to defer. Beyond this size, the cost of a wakeup matters little. */
     DEFERRED_BYTES_MAX = 4 * 1024,
 };

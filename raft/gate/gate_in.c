@@ -48,8 +48,8 @@ static bool waits_for_disk(const struct gate *gate, const struct raft_message *m
     switch (m->type) {
         case RAFT_IO_TIMEOUT_NOW:
             return appending || installing;
-        /* Also wait for the durable appends that rule F5 holds back, because libraft would count
-         * them toward the new log. */
+        /* A snapshot waits for all pending appends, including durable ones whose completion rule F5
+         * delays. libraft would count them as part of the log that follows the snapshot. */
         case RAFT_IO_INSTALL_SNAPSHOT:
             return gate->log.count > 0 || installing;
         case RAFT_IO_REQUEST_VOTE:
@@ -61,16 +61,18 @@ static bool waits_for_disk(const struct gate *gate, const struct raft_message *m
     }
 }
 
-/* Return whether to hold the message. A snapshot whose data is not fetched yet does not go to
- * libraft, so it waits only while an earlier, fully fetched snapshot is being installed. */
+/* Return whether to hold the message. A new snapshot message only starts a fetch, and does not
+ * reach libraft yet, so rules F1 and F4 do not apply to it. It waits only for an earlier snapshot
+ * that is already fetched and is being installed. */
 static bool must_wait(const struct gate *gate, const struct gate_arrival *arrival)
 {
     if (gate_install_new(gate, arrival)) return gate_install_busy(gate);
     return waits_for_own_term(gate, &arrival->message) || waits_for_disk(gate, &arrival->message);
 }
 
-/* Return whether a message from `from` is held in the queue before `end`. A held TimeoutNow does
- * not count, or the leader's heartbeats would go unanswered until our disk writes finish. */
+/* Return whether a message from `from` is held in the queue before `end`. A held TimeoutNow is
+ * ignored, because the leader's heartbeats would otherwise wait behind it until our disk writes
+ * finish. */
 static bool sender_waits(const struct gate *gate, uint64_t from, const struct gate_arrival *end)
 {
     for (const struct gate_arrival *a = gate->in.first; a != end; a = a->next) {

@@ -133,8 +133,8 @@ void gate_install_drop(struct gate *gate)
 void gate_install_give(struct gate *gate)
 {
     install_move(gate, GATE_INSTALL_GIVEN);
-    /* Report the uncommitted entries now, because libraft frees its log before it calls us
-     * again. */
+    /* The snapshot will discard our uncommitted entries. Pass them to host.dropped now, because
+     * libraft frees its log before it calls us again. */
     gate_log_dropping(gate, gate_commit(gate) + 1);
 }
 

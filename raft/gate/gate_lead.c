@@ -1,7 +1,7 @@
 /* raft/gate/gate_lead.c -- the leader side: the first entry, commits, proposals, transfers.
  *
- * libraft appends no entry at the start of a term, so we append a barrier (F1). Once that commits,
- * the leader accepts proposals, transfers and membership changes.
+ * libraft appends no entry at the start of a term, so we append a barrier (rule F1 in
+ * gate_rules.h). Once that commits, the leader accepts proposals, transfers and membership changes.
  *
  *     NONE -> OPENING -> READY <-> TRIMMING
  *
@@ -224,7 +224,8 @@ bool gate_answers(const struct gate *gate, uint64_t id)
     const struct raft *r = &gate->raft;
     unsigned at = gate_member_at(gate, id);
     if (r->state != RAFT_LEADER || at == r->configuration.n) return false;
-    /* Also check our own timestamps, because libraft clears recent_recv every election timeout. */
+    /* libraft clears recent_recv every election timeout, so also check when the gate last saw a
+     * response from this peer. */
     uint64_t now_ms = env_now_ms(gate->config.env), recent_ms = r->election_timeout / 2;
     return r->leader_state.progress[at].recent_recv ||
            answered_after(gate, at, now_ms > recent_ms ? now_ms - recent_ms : 0);

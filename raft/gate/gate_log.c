@@ -1,8 +1,9 @@
 /* raft/gate/gate_log.c -- writes the Raft log to the WAL and tracks its memory use.
  *
  * Each appended entry becomes one WAL record. Appends complete in order, once their batch is
- * durable and a quorum has them too (F5). Entries that a manifest covers can be dropped from the
- * WAL and from memory (gate_trim.c). A leader's snapshot (gate_install.c) discards the whole log.
+ * durable and a quorum has them too (rule F5 in gate_rules.h). Entries that a manifest covers can
+ * be dropped from the WAL and from memory (gate_trim.c). A leader's snapshot (gate_install.c)
+ * discards the whole log.
  *
  * Invariants: `bytes` is the size of the entries in memory, and covered_bytes is the part up to
  * `checkpointed`. libraft's next append starts at next_index. */

@@ -2,14 +2,14 @@
  * rollback.
  *
  * libraft uses the last configuration in its log, committed or not. gate_notify.c tracks the last
- * committed configuration. */
+ * committed configuration. The numbered rules are listed in gate_rules.h. */
 #include "raft/gate/gate_impl.h"
 
 /* ---- changes ---- */
 
-/* Rule F14: allow a membership change only after an entry of our own term has committed everything
- * before it. libraft's own check is not enough, because a restart makes it forget that an earlier
- * change is uncommitted. */
+/* Rule F14: allow a membership change only after an entry of our own term is committed, which also
+ * commits any earlier change. libraft's own check is not enough, because a restart makes it forget
+ * that an earlier change is uncommitted. */
 static int may_change(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;

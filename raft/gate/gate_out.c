@@ -11,7 +11,8 @@
  * votes, whose loss could cause or delay an election. */
 enum { LINK_RESERVE_BYTES = 64 * 1024 };
 
-/* A probe with at most this many bytes of entries is cheap enough to repeat with each heartbeat. */
+/* A probe is an append that the leader sends to find where a follower's log matches its own. With
+ * at most this many bytes of entries, it is cheap enough to repeat with each heartbeat. */
 enum { SMALL_PROBE_BYTES = 4 * 1024 };
 
 void gate_out_init(struct gate *gate)
@@ -92,10 +93,10 @@ void gate_out_flush(struct gate *gate)
     }
 }
 
-/* A leader's appends must stay in order, and TimeoutNow must not overtake the entries that its
- * target needs. Responses and votes may overtake earlier messages, which are either unrelated or
- * from an older term. A repeated response only shows that we are alive, so it need not wake the
- * leader. */
+/* Choose a message's priority on the peer link. A leader's appends must stay in order, and
+ * TimeoutNow must not overtake the entries that its target needs. Responses and votes may overtake
+ * earlier messages, which are either unrelated or from an older term. A repeated response only
+ * shows that we are alive, so it need not wake the leader. */
 static enum gate_priority priority_of(struct gate *gate, const struct raft_message *message)
 {
     const struct raft_append_entries *a = &message->append_entries;
@@ -201,7 +202,8 @@ static void send_entries(struct gate *gate, const struct raft_message *message)
         size_t room = gate->config.host.room(gate->config.host.arg, message->server_id);
         if (count > 0 && room < bytes + LINK_RESERVE_BYTES) {
             gate->out.dropped_count++;
-            /* The follower will reject the next append, which tells libraft where to resume. */
+            /* The link is full, so drop the remaining entries. The follower will reject the next
+             * append, which tells libraft where to resume. */
             return;
         }
         if (large_probe && count > 0)

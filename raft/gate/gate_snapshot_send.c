@@ -1,7 +1,7 @@
 /* raft/gate/gate_snapshot_send.c -- sends a snapshot to peers whose next entry has been compacted.
  *
  * libraft requests a snapshot, the host creates it, and libraft sends it. The send request stays
- * open until the peer either has the snapshot or reports having lost it (rule F17).
+ * open until the peer either has the snapshot or reports having lost it (rule F17 in gate_rules.h).
  *
  *     NONE -> ASKED -> NONE
  *               |
@@ -156,10 +156,10 @@ static void detect_lost_snapshot(struct gate *gate, const struct gate_arrival *a
     if (lost) send_finish(gate, at, RAFT_NOCONNECTION);
 }
 
-/* Rule F17: keep libraft from abandoning an install too early. It requests a new snapshot whenever
- * the peer rejects the snapshot's last index, which happens on every heartbeat of an idle leader.
- * Dozens of requests would pile up while the host creates the first snapshot. Only
- * `detect_lost_snapshot` may abandon an install. */
+/* Rule F17: keep libraft from abandoning an install too early. libraft requests a new snapshot
+ * whenever the peer rejects an append at the snapshot's last index, and an idle leader's heartbeats
+ * are all at that index. Dozens of requests would pile up while the host creates the first
+ * snapshot. Only `detect_lost_snapshot` may abandon an install. */
 static void keep_installing(const struct gate *gate, struct raft_message *m)
 {
     if (!gate_on(gate, GATE_F17) || !is_installing(gate, m->server_id)) return;

@@ -2,7 +2,7 @@
  *
  * libraft wants set_term and set_vote durable before they return. They are appended to the WAL
  * instead, and no message that depends on them is sent before they are on disk (rule GATE_VOTE,
- * gate_out.c).
+ * enforced in gate_out.c). All rules are listed in gate_rules.h.
  *
  * An election must succeed however long those syncs take, without a longer timeout that would delay
  * every failover:
@@ -98,8 +98,9 @@ void gate_vote_load(struct gate *gate, const struct gate_boot *boot)
     bool behind = boot->term < last;
     b->term = behind ? last : boot->term;
     b->vote = behind ? 0 : boot->vote;
-    /* Rule F8: start a new term for a sole voter. It would otherwise lead in its old term, although
-     * a standby may still hold an entry of that term that the voter sent and then lost. */
+    /* Rule F8: start a new term if we are the only voter. Before the restart, we may have sent an
+     * entry to a standby and then lost it. Leading in the old term could create a different entry
+     * with the same index and term. */
     if (gate_on(gate, GATE_F8) && boot_sole_voter(boot, gate->config.self)) {
         gate_vote_write(gate, b->term + 1, gate->config.self);
     }
@@ -220,11 +221,11 @@ unsigned gate_vote_turn(const struct gate *gate, uint64_t id)
     return (place + count - 1 - gate->config.part % count) % count;
 }
 
-/* In standard Raft (dissertation, section 3.4), all voters draw from one range, and two that time
- * out within a round trip split the vote. Here each voter has its own slice of the range, in an
- * order that varies by partition. The preferred leader (raft/node/balance.h) comes last, since it
- * is usually the one that died. The timeout is still random within the slice, in case voters
- * disagree on the membership. */
+/* Pick a random election timeout between `min` and `max`. In standard Raft (dissertation, section
+ * 3.4), all voters draw from one range, and two that time out within a round trip split the vote.
+ * Here each voter has its own slice of the range, in an order that varies by partition. The
+ * preferred leader (raft/node/balance.h) comes last, since it is usually the one that died. The
+ * timeout is still random within the slice, in case voters disagree on the membership. */
 int gate_vote_timeout(struct gate *gate, int min, int max)
 {
     CHECK(min >= 0 && max >= min);
@@ -237,7 +238,8 @@ int gate_vote_timeout(struct gate *gate, int min, int max)
 
 /* ---- vote requests and responses ---- */
 
-/* Rule F3: detect a second vote in one term, which libraft would grant to a transfer's target. */
+/* Rule F3: return whether granting this request would be our second vote in the term. During a
+ * leadership transfer, libraft would grant that vote to the transfer's target. */
 bool gate_vote_twice(const struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;
@@ -282,8 +284,9 @@ bool gate_vote_intercept(struct gate *gate, const struct raft_message *message)
     return true;
 }
 
-/* libraft clears its tally at each timeout, and would count our own vote before it is durable. So
- * the gate keeps the tally, and hands it over when it is a majority. */
+/* Pass our tally of votes to libraft once we have a majority. The gate counts the votes itself,
+ * because libraft clears its tally at each timeout, and would count our own vote before it is
+ * durable. */
 bool gate_vote_win(struct gate *gate)
 {
     struct raft *r = &gate->raft;

@@ -6,7 +6,7 @@
 
 #include "log/base/base.h"
 
-/* The prefix of an IPv4 address in IPv6 form. */
+/* The bytes that precede a.b.c.d in an IPv4-mapped IPv6 address (::ffff:a.b.c.d). */
 enum { IPV4_MAPPED_BYTES = 12 };
 extern const uint8_t IPV4_MAPPED[IPV4_MAPPED_BYTES];
 

@@ -309,7 +309,8 @@ static void fetch_continue(struct fetch *fetch)
     struct install *install = fetch->install;
     if (fetch->offset == fetch->bytes) {
         delta_release_remote(fetch, fetch->from, fetch->id, fetch->bytes);
-        fetch->asked_ms = env_now_ms(install->env); /* INSTALL_STAGED_MS counts from here. */
+        /* A repair's INSTALL_STAGED_MS timeout starts now that the download is complete. */
+        fetch->asked_ms = env_now_ms(install->env);
         fetch_move(fetch, FETCH_FINISHING);
         store_install_finish(fetch->staged, fetch_finished, fetch);
         return;
@@ -330,7 +331,8 @@ static int opened_receive(struct fetch *fetch, uint64_t from, struct reader *r)
     facts_decode(r, &facts);
     if (!reader_done(r) || bytes == 0) return ERR_CORRUPT;
     if (fetch->from != from || fetch->phase == FETCH_NONE) {
-        delta_release_remote(fetch, from, id, bytes); /* The fetch was abandoned meanwhile. */
+        /* We abandoned this fetch while the source was building the delta. */
+        delta_release_remote(fetch, from, id, bytes);
         return 0;
     }
     if (fetch->phase != FETCH_OPENING || (base != fetch->base && base != 0)) return 0;

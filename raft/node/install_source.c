@@ -249,7 +249,8 @@ static void read_done(struct env_work *work)
     } else if (!delta_export->over) {
         refuse(install, delta_export->to, delta_export->part, delta_export->id,
                read->err == 0 ? ERR_INVAL : read->err);
-        delta_export->over = true; /* The next request gets a new delta. */
+        /* Discard the delta after a failed read. The next OPEN builds a new one. */
+        delta_export->over = true;
     }
     free(read);
     memmove(delta_export->reads, delta_export->reads + 1,

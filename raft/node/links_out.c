@@ -60,9 +60,9 @@ void link_out_placed(struct link_peer *peer)
 
 /* ---- links coming up and going down ---- */
 
-/* Bring the link up once the peers have accepted this node, and this peer has reported the cluster
- * level that it supports. We need the level first, because it decides whether our WAL position is
- * sent ahead of the items. */
+/* Bring the link up if the cluster has accepted this node (links_met), and the peer has reported
+ * which cluster level it supports. That level decides whether we must send our WAL position before
+ * any items. */
 static void out_open(struct links *links, struct link_out *out)
 {
     if (!links_met(links) || out->state != OUT_GREETED) return;
@@ -194,8 +194,8 @@ static int out_replaced(struct link_conn *c, struct slice body)
     return ERR_CLOSED;
 }
 
-/* Exchange cluster maps with a peer whose map lacks this node. Handle the peer's map last, because
- * adopting it may remove the peer. */
+/* Exchange cluster maps with a peer whose map lacks this node. Send our map first, because adopting
+ * the peer's map may remove that peer from our links. */
 static int out_unknown(struct link_conn *c, struct slice map)
 {
     const struct links_handlers *handlers = &c->links->handlers;

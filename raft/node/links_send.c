@@ -12,7 +12,8 @@
 
 enum {
     FRAME_SPLIT_BYTES = 64 * 1024, /* A frame beyond this size is closed before the next item. */
-    LAZY_BYTES = 16 * 1024,        /* Flush lazy or deferred items beyond this size. */
+    /* Lazy or deferred items stop waiting and are sent once they add up to this many bytes. */
+    LAZY_BYTES = 16 * 1024,
 };
 
 #define NO_FRAME SIZE_MAX

@@ -28,9 +28,9 @@ void node_disk_space(void *arg, bool low)
     node->disk.wal_low = low; /* The next tick handles the change. */
 }
 
-/* Return the partition whose entries pin the oldest WAL file, or NULL. The result is also NULL if
- * that replica was deleted and is no longer open, which can happen after a crash, until its
- * truncation is written. */
+/* Return the partition whose entries pin the oldest WAL file. Returns NULL if there is none, or if
+ * that partition is not open. After a crash, a deleted replica can still pin the file until its
+ * truncation record is written. */
 static struct part *oldest_pin(const struct node *node)
 {
     part_t pin;
@@ -125,9 +125,13 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
 }
 
 /* Advance each compaction by one step, which uses a fraction of a core and of the disk's bandwidth.
- * There are NODE_COMPACTIONS_MAX slots, and running compactions keep theirs. Erasure, which can
- * take hours, gets at most one. A free slot goes to the partition with the most runs, but a second
- * merge starts only if that partition has more than STORE_RUNS_MANY. */
+ * At most NODE_COMPACTIONS_MAX compactions run at once, chosen in this order:
+ * 1. Compactions that are already running.
+ * 2. An erasure that is due, unless another is running, because an erasure can take hours.
+ * 3. Merges, starting with the partition that has the most runs.
+ *
+ * While one merge is running, another starts only in a partition with at least STORE_RUNS_MANY
+ * runs. */
 static void compact_tick(struct node *node)
 {
     struct compactions tick = {.room_bytes = node_disk_room(node)};
@@ -137,8 +141,8 @@ static void compact_tick(struct node *node)
     for (unsigned i = 0; i < count; i++) {
         const struct store *store = part_store(node->local.parts[i]);
         states[i] = store_compaction(store);
-        /* Add 1, because 0 would skip a store whose only runs are bulk runs, which are not
-         * counted. */
+        /* Add 1, because 0 means "skip this store". A store that has only bulk runs reports a count
+         * of 0, but still needs its turn. */
         tick.runs[i] = store_runs_count(store) + 1;
     }
     for (unsigned i = 0; i < count && has_slot(&tick); i++)
@@ -281,8 +285,9 @@ static void stopped_tick(struct node *node)
         part_give_up(part);
 }
 
-/* Whether dirty rows exceed the memory budget by more than one tick's burst. Ignore replicas that
- * cannot checkpoint, since waiting would not reduce their rows. */
+/* Return whether the rows that await a checkpoint exceed the memory budget by more than
+ * NODE_BURST_BYTES. Ignore replicas that cannot checkpoint, because delaying writes would not free
+ * their memory. */
 static bool memtables_full(const struct node *node)
 {
     size_t bytes = 0;
@@ -293,9 +298,11 @@ static bool memtables_full(const struct node *node)
 }
 
 /* Hold back writes while the disk is full, to save the remaining space for terms and votes. Also
- * hold them back while the WAL is too long or memory is full, so that checkpoints can catch up. A
- * long WAL is ignored if the replica that pins it cannot checkpoint, because it has stopped, is
- * installing a snapshot, or cannot commit its last entries. */
+ * hold them back while the WAL is too long or memory is full, so that checkpoints can catch up.
+ *
+ * Waiting shortens the WAL only if the replica that pins it can checkpoint. So the WAL's length is
+ * ignored while that replica is stopped, is installing a snapshot, or cannot commit its last
+ * entries. */
 static void backpressure_tick(struct node *node)
 {
     uint64_t live_max = NODE_WAL_FILES_MAX * node->config.wal_file_bytes;

@@ -69,8 +69,8 @@ static int part_begin(struct node *node, unsigned number, bool blank)
     struct part *part = node->member.parts[number];
     struct wal *wal = node->member.wal;
     if (part == NULL) {
-        /* Write a vote even without a replica. Otherwise a replica that is created later would
-         * appear to have lost its log. */
+        /* This node has no replica of the partition, but a new WAL still needs a vote record for
+         * it. Otherwise a replica that is created later would appear to have lost its log. */
         struct wal_record vote = {.kind = WAL_VOTE, .part = (part_t)number, .term = 1};
         if (blank) node->member.formed_with = wal_append(wal, &vote);
         return 0;

@@ -201,7 +201,8 @@ static void map_fetched(struct store_fetch *fetch, int err)
     step_ended(node, err);
 }
 
-/* Delete the old cluster's map and the time of its last verified backup from partition 0. */
+/* Delete the attributes in partition 0 that describe the old cluster: its map, and the time of its
+ * last verified backup. */
 static void map_drop(struct node *node)
 {
     struct seeding *seeding = &node->seeding;
@@ -269,8 +270,9 @@ static int repartition_begin(struct node *node, const struct seed *seed)
         struct store *store = seeding->store;
         int err = part == seeding->part ? 0 : empty_store_open(node, part, &store);
         if (err != 0) return err;
-        /* The source store is also a target, so it loses the rows that move. Forbid a repeat of
-         * this step, which would leave the other targets empty. */
+        /* If the source store is also a target, the split removes the rows that go to other
+         * partitions. Mark the store as incomplete, because splitting it again would leave the
+         * other targets empty. */
         if (part == seeding->part) seeding->whole = false;
         split->targets[split->targets_count++] = store;
     }

@@ -34,7 +34,7 @@ struct overwritten {
     struct buf pending; /* Frames that are not in the file yet. */
     uint64_t pending_count;
     uint64_t pending_ms; /* When the oldest pending frame was added. */
-    uint64_t check_ms; /* When the next job is due, if nothing is pending or the last one failed. */
+    uint64_t check_ms;   /* When to next check that the file exists, or to retry a failed write. */
     bool failing, overflowed;
     uint8_t warned_of;        /* The node that a peer reported as having lost part of its log. */
     uint64_t warned_until_ms; /* When the peer's warning expires. */

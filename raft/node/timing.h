@@ -84,8 +84,9 @@ bool timing_calm(struct node *node);
 /* Call after each WAL sync. A burst of writes restores the normal tick rate at once, because only
  * ticks start the checkpoints that keep memory within its budget. */
 void timing_written(struct node *node);
-/* Call when a partition has received many entries. If it has fallen behind in applying them, this
- * sets LINK_STATE_BEHIND, so that peers see the flag before the acknowledgment. */
+/* Call when a partition has received many entries. If the partition has fallen behind in applying
+ * entries, this sets LINK_STATE_BEHIND at once, so that peers see the flag before we acknowledge
+ * the new entries. */
 void timing_entries_received(struct node *node, const struct part *part);
 /* Handle a ping or pong from the node with Raft id `from`. `bytes` is borrowed for the call.
  * Returns ERR_CORRUPT if the message is malformed. */

@@ -17,7 +17,8 @@ enum {
     TRUSTED_PAUSE_MS = 24 * 3600 * 1000,
 };
 
-/* With a zeroed struct, nothing expires for TRUSTED_PAUSE_MS. The wall time is then trusted. */
+/* In a zeroed struct, `ms` stays 0 for TRUSTED_PAUSE_MS, so nothing expires. After that pause, `ms`
+ * jumps to the wall time. */
 struct trusted_time {
     int64_t ms;         /* Unix time; never decreases. */
     uint64_t behind_ms; /* How long `ms` has been behind the wall clock, excluding downtime. */

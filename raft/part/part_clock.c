@@ -11,8 +11,9 @@
 enum {
     CATCH_UP_PACE = 60, /* Timestamps initially catch up at this multiple of real time. */
     ERROR_MS = 1000,    /* Tolerated difference between the clocks and elapsed time. */
-    /* The voters' clocks are ignored if they are further than this behind the trusted time. Some
-     * lag is tolerated, because a wrong clock may have advanced the trusted time. */
+    /* If the voters' clocks lag the trusted time (raft/node/trusted_time.h) by more than this, they
+     * are ignored. Some lag is tolerated, because a wrong clock may have advanced the trusted
+     * time. */
     BEHIND_MS_MAX = 3 * 24 * 3600 * 1000,
 };
 
@@ -71,8 +72,9 @@ static int64_t error_max(uint64_t passed_ms)
     return ERROR_MS + (int64_t)passed_ms / 1000; /* Allow 0.1% for clock drift. */
 }
 
-/* Record the time of an applied entry. A node that is catching up applies old entries, so ignore a
- * time that is behind both the expected time and the clocks. */
+/* Use an applied entry's timestamp as the new starting point for expected_time. Skip the entry if
+ * it is older than both the expected time and the voters' clocks, as happens while a node catches
+ * up. */
 void clock_applied(struct part *part, index_t index)
 {
     const struct clock *clock = &part->clock;

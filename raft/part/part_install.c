@@ -228,7 +228,8 @@ bool part_take(struct part *part, struct store_install *install, index_t index)
     bool fits = next != 0 && index >= next && index <= apply_committed(part);
     bool calm = !installing_open(part) && !installing_replaces(part) && !apply_fetches(part) &&
                 !store_checkpointing(part->store) && !part->ended;
-    /* A leader must refuse, because its subscribers would miss the skipped entries. */
+    /* A leader must not adopt a peer's state, because its subscribers would miss the entries that
+     * are skipped. */
     if (!fits || !calm || part_role(part) == PART_LEADER) return false;
     in->taken = install;
     store_install_commit(install, store_manifest(part->store)->wal_from, take_done, part);

@@ -349,8 +349,10 @@ static bool is_stuck(struct part *part)
            part->config.election_ms + gate_durable_ms(leading->timing.peer_sync_ms);
 }
 
-/* Return whether a voter is lagging or has stopped. Always false unless we are the leader. No lag
- * is tolerated while writes are rejected, because a working voter then catches up quickly. */
+/* Return whether a voter is lagging. Always false unless we are the leader. Normally a voter may
+ * lack up to BEHIND_MAX committed entries. While writes are rejected for lack of space, it must
+ * have them all, because a working voter then catches up quickly. If commits are `stuck`, it must
+ * have our whole log. */
 static bool voter_behind(const struct part *part, uint64_t id, bool stuck)
 {
     if (id == part->config.self || gate_state(part->gate) != GATE_LEADER) return false;

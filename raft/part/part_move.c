@@ -113,7 +113,9 @@ void moving_tick(struct part *part)
 {
     const struct moving *moving = &part->moving;
     if (moving->state == MOVING_ENDING && part_stopped(part) != 0)
-        moving_move(part, MOVING_NONE); /* A stopped replica moves only after a restart. */
+        /* Cancel the move if an error has stopped the replica (part_stop.c). Such a replica moves
+         * only after a restart. */
+        moving_move(part, MOVING_NONE);
     if (moving->state == MOVING_ENDING && !apply_fetches(part) && !installing_commits(part))
         replica_close(part);
     if (moving->state == MOVING_CLOSED && may_clear(part) &&

@@ -21,7 +21,9 @@ enum option_kind {
 };
 
 struct command_option {
-    const char *name, *value, *help; /* As in struct option. */
+    /* The option's name, the placeholder for its value (such as "HOST:PORT") and its help text, as
+     * in `struct option` (options.h). */
+    const char *name, *value, *help;
     /* Parses a custom value into the field, or validates a text value. The return value is the same
      * as for the setter in struct option. */
     int (*set)(void *field, const char *value, const char **why);

@@ -24,8 +24,9 @@ struct slice secret_trim(struct slice secret)
     return secret;
 }
 
-/* Convert UTF-16 with a byte order mark to UTF-8 in place, and return the new length. Only Latin-1
- * is converted, so that a key of random bytes is never mistaken for text. */
+/* Convert UTF-16 with a byte order mark to UTF-8 in place, and return the new length. The input is
+ * left unchanged if it has any character above U+00FF, so that a key of random bytes is never
+ * mistaken for text. */
 static size_t narrow(uint8_t *bytes, size_t len)
 {
     if (len < 2 || len % 2 != 0) return len;

@@ -43,7 +43,9 @@ struct bucket_link {
     char md5[BUCKET_MD5_BYTES]; /* If not empty, the request must have this Content-MD5. */
     int64_t from_ms;            /* Start of validity, in Unix time. */
     unsigned life_s;
-    size_t path_len; /* If not 0, the bucket's path is cut to this length. */
+    /* If not 0, use only this many bytes of the bucket's path. List requests set this to leave out
+     * the folder. */
+    size_t path_len;
     /* The request must have If-None-Match: *, so that it fails if the object exists. Stores without
      * conditional writes replace the object anyway. */
     bool create_only;

@@ -20,7 +20,8 @@ struct s3_request {
     /* The byte range to get, unless `to` is 0. The range may extend past the object's end. */
     uint64_t from, to;
     struct buf *into; /* The object's bytes are appended here. */
-    /* Receives the object's bytes instead of `into`, on any thread. Incompatible with retries. */
+    /* If set, this is called with the object's bytes, on any thread, and `into` is not used. The
+     * session must not retry requests, so its `pause` must be NULL. */
     void (*took)(struct s3_request *request, struct slice bytes);
 
     struct s3_http {
@@ -51,8 +52,8 @@ struct s3_session {
     bool reached, unconditional;
 };
 
-/* Sign the link with the current time, send the request, and wait for the response. A PUT gets a
- * checksum unless link.body_bytes is set, which imitates a browser's upload. */
+/* Sign `link` with the current time, send the request, and wait for the response. A PUT normally
+ * gets a checksum. To upload without one, as a browser does, set link.body_bytes. */
 MUST_CHECK int s3_send(struct s3_session *session, struct bucket_link link,
                        struct s3_request *request);
 /* Report that the latest response cannot be used. Returns ERR_IO. */

@@ -269,7 +269,8 @@ static void conn_decrypt(struct tls_conn *conn)
     size_t bytes = 0, some;
     ERR_clear_error();
     int why = SSL_ERROR_WANT_READ;
-    /* Read only while there is input: an empty read costs almost as much as a small record. */
+    /* Call SSL_read_ex only while there is input, because a call that finds nothing costs almost as
+     * much as decrypting a small record. */
     while (conn->in.len > 0 || SSL_has_pending(conn->ssl)) {
         if (SSL_read_ex(conn->ssl, text + bytes, TEXT_BYTES - bytes, &some) != 1) {
             why = SSL_get_error(conn->ssl, 0);

@@ -22,8 +22,8 @@
 
 enum {
     REPLICA_GENERATION_SHIFT = 40, /* The lower bits hold the node and incarnation. */
-    /* The generation of a partition that has no replica on this node. No Raft member ever has
-     * it. */
+    /* A placeholder generation, used when this node has no replica of a partition. No Raft member
+     * ever has this generation. */
     REPLICA_VACANT = (1 << 23) - 1,
     REPLICAS_TEXT_BYTES = REPLICAS_MOVING_MAX * sizeof("-255.8388606"),
     ZONE_BYTES = 33, /* Size of a zone (failure domain) name, including the NUL. */

@@ -35,15 +35,15 @@ static void base_update(struct window *window, const struct window_ticket *ticke
     if (replaces || took_us < window->base_us) window->base_us = took_us;
 }
 
-/* Each response adjusts the window a little, so that one round trip's responses multiply it by
- * target_us / took_us. Until the first late response, the window grows twice as fast, but at most
- * doubles per round trip, as in TCP's slow start. */
+/* Each response adjusts the window a little, so that over one round trip its size is multiplied by
+ * target_us / took_us. Until a response first takes longer than target_us, the window grows twice
+ * as fast, but at most doubles per round trip, as in TCP's slow start. */
 void window_measure(struct window *window, struct env *env, const struct window_ticket *ticket,
                     unsigned slack_percent)
 {
     period_check(window, env);
-    /* After a periodic reset, ignore responses until a new request has been sent, because they were
-     * delayed by the previous period's queue. */
+    /* After a periodic reset, ignore responses until a new request has been sent. The older
+     * requests were delayed by the previous period's queue. */
     if (ticket->bytes == 0 || window->peak_bytes == 0) return;
     uint64_t took_us = env_now_us(env) - ticket->sent_us + 1;
     base_update(window, ticket, took_us);

@@ -30,8 +30,8 @@ static void sample(struct tale *t, const char *source, const char *node, int sec
                                           .good = good});
 }
 
-/* Expect `check` to find an anomaly only if `anomaly` adds one to the history. Other checks are
- * ignored, because these histories lack the final read that they need. */
+/* Run `scenario` with and without its anomaly, and expect `check` to fail only with the anomaly.
+ * The other checks are ignored, because they need a final read that these histories lack. */
 static void expect_found_only_with_anomaly(void (*scenario)(struct tale *t, bool anomaly),
                                            enum check check)
 {
@@ -155,11 +155,11 @@ Test(check_health, availability_counts_each_message_once_from_its_first_attempt)
     struct tale t;
     tale_begin(&t);
     send(&t, 1, 1, 0, 1000, OP_OK);
-    send(&t, 1, 1, 1000, 1000, OP_OK); /* A duplicate. */
+    send(&t, 1, 1, 1000, 1000, OP_OK); /* A repeat of send 1, which is not counted again. */
     send(&t, 2, 0, 2000, 2100, OP_INFO);
     send(&t, 2, 2, 2200, 2300, OP_OK);
     send(&t, 3, 0, 3000, 3900, OP_FAIL);
-    /* This attempt was fast, but it ended over a second after the first attempt began. */
+    /* Send 3 counts as slow, because its retry ends over a second after its first attempt began. */
     send(&t, 3, 3, 3900, 4001, OP_OK);
     send(&t, 4, 0, 5000, 5001, OP_FAIL);
     send(&t, 5, 0, 6000, 6001, OP_FAIL);

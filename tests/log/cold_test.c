@@ -326,7 +326,8 @@ Test(cold, damage_fails_only_the_reads_that_need_the_piece)
     struct store_stats stats;
     make_cold(4);
     struct buf *object = &bucket.versions[0].bytes;
-    /* Corrupt the third piece. Reading the second piece prefetches it, and must still succeed. */
+    /* Corrupt the third piece. A read of the second piece must still succeed, although it
+     * prefetches the third. */
     object->data[object->len * 5 / 8] ^= 1;
     (void)record_at(1);
     (void)record_at(PIECE + 1);

@@ -115,7 +115,8 @@ static void expire(const struct secret *last)
     apply(&(struct txn){.stream = slice_str(STREAMS[last->stream]), .trim = last->seq + 1});
 }
 
-/* Append records without secrets, so that earlier ones can move to the bucket. */
+/* Append `count` empty records. A stream's newest records always stay local, so this lets the
+ * earlier ones move to the bucket. */
 static void pad(unsigned stream, unsigned count)
 {
     static const struct txn_record records[COLD_PIECE_RECORDS + COLD_HOT_RECORDS];
@@ -294,7 +295,8 @@ static unsigned erased_left(struct rig *rig)
 
 /* ---- regression tests ---- */
 
-/* The payload is in a newer run, and the repair of the older run brings a second copy. */
+/* Erase a payload that is stored twice: in the newer run, and in the older run after that run was
+ * repaired with the peer's rows. */
 static void payload_in_two_runs(void)
 {
     append(0);
@@ -305,8 +307,8 @@ static void payload_in_two_runs(void)
     erase(secret);
 }
 
-/* The repair puts a record into an old run, although the record is newer than everything in the
- * next newer run. */
+/* Erase a payload, then let a repair copy it from the peer into the oldest of three runs. The runs
+ * are then out of order, because that record is newer than everything in the middle run. */
 static void payload_ahead_of_its_run(void)
 {
     for (unsigned i = 0; i < 2; i++) {
@@ -450,7 +452,7 @@ static void run_event(enum event event)
         case MERGE:
             merge(below(4) == 0 ? peer : ours);
             break;
-        case ERASURE_BEGINS: /* Leave the erasure unfinished when the next event happens. */
+        case ERASURE_BEGINS: /* Start an erasure, but leave it unfinished for the next event. */
             time_passes(13 * HOUR_MS);
             for (unsigned i = below(12); i < 12; i++, world_run_for(world, 2000))
                 (void)!store_compact(ours->store, UINT64_MAX);

@@ -175,8 +175,8 @@ TestSuite(grid_assignment, .init = set_up, .fini = tear_down, .timeout = 120);
 
 Test(grid_assignment, feeds_move_without_repeats_or_delay_when_members_join_and_leave)
 {
-    /* Use few streams, so that each is written repeatedly. A feed reads such a stream from its
-     * cursor's timestamp, which could cause repeats. */
+    /* Use few streams, so that each gets several records. A feed resumes such a stream from the
+     * timestamp in the feed's cursor, and must not deliver the earlier records again. */
     streams_count = 9;
     start(0);
     write_for(1);

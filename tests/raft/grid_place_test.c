@@ -262,8 +262,9 @@ static bool is_replaced(void *node)
     return grid_replaced(&grid, *(unsigned *)node);
 }
 
-/* The replacement must not be reported as done until the lost voter is removed, because until then
- * the partition cannot survive the loss of another disk. */
+/* A node loses its disk while it is being drained. The node's replacement must not be reported as
+ * done until its old replicas have left their Raft groups, because until then those partitions
+ * cannot survive the loss of another disk. */
 Test(grid_place, a_replacement_is_not_done_while_the_lost_disk_is_a_leaving_voter)
 {
     unsigned node = begin(1, 4);
@@ -320,8 +321,9 @@ Test(grid_place, a_drained_node_takes_the_place_of_one_that_dies)
     end();
 }
 
-/* Partition 0 has a leader, so the map could be changed. The replacement must still wait, because a
- * partition without a majority may need the old disk to recover. */
+/* Two nodes that share a partition are down. Partition 0, which stores the cluster map, still has a
+ * leader and could commit a node's replacement. The replacement must wait anyway, because the
+ * partition that lost its majority may need the old disk to recover. */
 Test(grid_place, a_node_is_not_replaced_while_one_of_its_partitions_has_no_majority)
 {
     unsigned away[2], count = 0;

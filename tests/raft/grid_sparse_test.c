@@ -195,8 +195,8 @@ static void failures_begin(void *arg, const struct grid_node *node, struct slice
     grid.heard = failure_note;
 }
 
-/* On the restarted node, the first two attempts to create a replica's directory are also made to
- * fail. */
+/* The test also covers retries: on the node that restarts, the first two attempts to create a
+ * replica's directory fail. */
 Test(grid_sparse, a_partition_that_was_given_up_comes_back_with_and_without_a_restart)
 {
     set_up(9);
@@ -384,7 +384,8 @@ Test(grid_sparse, a_client_asks_only_the_replicas_for_a_missing_leader)
         uint64_t sent_bytes = costs->sent_bytes, began_us = world_now_us(grid.world);
         links_stats(view_of(bystander).links, &before);
         while (world_now_us(grid.world) - began_us < 2 * SECOND_US) {
-            /* Each successful write resets the backoff of the client's search for leaders. */
+            /* Keep writing, because each successful write resets the backoff with which the client
+             * searches for the missing leaders. */
             write_more(1);
             world_run_for(grid.world, STEP_US);
         }

@@ -313,7 +313,8 @@ Test(layout, a_large_cluster_needs_its_level)
     cr_expect_eq(layout_new_cluster(&map, NULL, 0, why), ERR_LEVEL);
 }
 
-/* Remove a group, then remove the group that its partitions are still moving to. */
+/* Remove a node group, and then also the group that its partitions are still moving to. A
+ * partition's row in the map would then list three groups' replicas, which is too many. */
 Test(layout, a_row_that_would_overflow_is_refused)
 {
     describe("abcdefghijklmnopqrst", 0, 16);

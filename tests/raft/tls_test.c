@@ -147,7 +147,7 @@ Test(tls, both_sides_refuse_another_clusters_certificate)
     cr_expect_eq(server.got, 0);
 }
 
-/* A wrong clock causes the same errors as an expired certificate. */
+/* This also covers a wrong clock, which causes the same errors as an expired certificate. */
 Test(tls, an_expired_certificate_is_reported_on_both_sides)
 {
     const struct tls_settings old = rig_files("a", "URI:parley:node/2", 10 * DAY);

@@ -71,7 +71,8 @@ Test(window, uses_a_slow_link_without_a_long_queue)
 {
     struct result result = run(1, 80, 10, 120);
     EXPECT(result.bytes_per_us, >=, 9);
-    EXPECT(result.queue_ms_max, <=, 60); /* The maximum window would cause a 440 ms queue. */
+    /* For comparison, a window of WINDOW_BYTES_MAX would cause 440 ms of queuing delay. */
+    EXPECT(result.queue_ms_max, <=, 60);
 }
 
 Test(window, late_senders_do_not_drive_the_queue_up)

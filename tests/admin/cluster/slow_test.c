@@ -28,7 +28,8 @@ static void expect_why(unsigned place, const char *words)
     if (words != NULL) cr_expect_not_null(strstr(why, words), "%s", why);
 }
 
-/* Neither the slow commits from before the interval nor writes applied as a follower may count. */
+/* The measurement must ignore slow commits from before the first status response, and writes to
+ * partitions that the node does not lead. */
 Test(slow, only_what_happened_between_the_answers_counts)
 {
     static const char before[] =

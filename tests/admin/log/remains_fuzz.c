@@ -22,7 +22,8 @@ static void index_remove(void)
     CHECK(unlink(path) == 0 && rmdir(folder) == 0);
 }
 
-/* Whether the word "zoe" is found in the leaf. */
+/* Store `leaf` in the index as an FTS5 leaf page, and return whether remains_find() finds the word
+ * "zoe". */
 static bool is_found(struct slice leaf)
 {
     struct remains remains;
@@ -43,10 +44,11 @@ static void index_make(void)
                   "PRAGMA synchronous=OFF; CREATE TABLE message(text TEXT);"
                   "CREATE VIRTUAL TABLE word USING fts5(text)") == 0);
     CHECK(atexit(index_remove) == 0);
+    /* Try a valid leaf page that contains "zoe", to prove that inputs reach the parser. */
     CHECK(
         is_found((struct slice){"\0\0\0\11\4"
                                 "0zoe\4",
-                                10})); /* Check that the extra page is read. */
+                                10}));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)

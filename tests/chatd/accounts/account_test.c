@@ -188,7 +188,8 @@ Test(account, a_session_is_ended_from_another_one)
     free(id);
 }
 
-/* Method: repeating a join with the same key logs another browser in to the same account. */
+/* Method: repeat a sign-up with the same idempotency key. Each repeat creates another session for
+ * the same account. */
 Test(account, the_least_recently_used_of_fifty_sessions_is_evicted)
 {
     static const char KEY[] = ",\"key\":\"0123456789abcdef\"";
@@ -377,7 +378,7 @@ Test(account, a_user_added_by_an_operator_logs_in_with_the_link)
     free(out);
 }
 
-/* The number of users that a search for Max finds. */
+/* Search for "max", and return the number of users found. */
 static size_t found(void)
 {
     cr_expect_eq(ask(zoe, "user.find", "{\"q\":\"max\"}"), 200);

@@ -302,8 +302,9 @@ Test(signin, guessing_is_throttled_without_locking_out_the_owner)
     free(code);
 }
 
-/* A throttled account must respond like an unknown one. Method: use up the account's login attempts
- * for unknown browsers, and date them an hour ahead so that they do not expire during the test. */
+/* A login to a throttled account must get the same response as one to an account that does not
+ * exist. Method: use up the login attempts that the account allows from unrecognized browsers. The
+ * attempts are dated an hour ahead, so that they do not expire during the test. */
 Test(signin, throttling_does_not_reveal_that_an_account_exists)
 {
     char *code = invite(&b, ""), cookie[256], stream[64];

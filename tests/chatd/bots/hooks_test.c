@@ -400,9 +400,9 @@ Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
     receiver_close(&receiver);
 }
 
-/* After a 410 response, the relay pauses to wait for the webhook to be deleted. Here the deletion
- * came first, so the relay is still paused when shutdown frees it. The sanitizer fails the test if
- * the relay's timer is left running. */
+/* After a 410 response, the relay that delivers a webhook's events pauses until the webhook is
+ * deleted. Here the webhook is deleted before the response, so the relay is still paused when
+ * shutdown frees it. The sanitizer fails the test if the relay's timer is left running. */
 Test(hooks, front_ends_stop_cleanly_after_a_webhook_was_deleted_during_its_request)
 {
     struct receiver receiver;

@@ -8,8 +8,8 @@
 
 #include "tests/chatd/lib/people.h"
 
-/* The first CALL_CAPACITY + 1 users are one more than a call can hold. Hal, Ivy and Jon are for the
- * scenario with lost connections. */
+/* Ann through Gus are enough users to overfill a call by one. Hal, Ivy and Jon are for the scenario
+ * with lost connections. */
 enum { CALL_CAPACITY = 6, HAL = CALL_CAPACITY + 1, IVY, JON, PEOPLE };
 static const char *const USERS[PEOPLE] = {"ann", "ben", "cat", "dan", "eve",
                                           "fay", "gus", "hal", "ivy", "jon"};
@@ -204,7 +204,8 @@ static void removed_members_cannot_rejoin(void)
     expect_in("ann/phone ");
 }
 
-/* An offer can refer to the call's start event. A second event records the duration. */
+/* A call adds two events to the chat: one at its start, which WebRTC offers can refer to, and one
+ * that records its duration. */
 static void the_chat_records_the_call(void)
 {
     cr_assert_eq(join(&people[0]), 0);

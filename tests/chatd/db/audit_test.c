@@ -55,7 +55,8 @@ static struct audit *begin(void)
         .by = slice_str("alice"), .what = slice_str("user.silence"), .on = slice_str("bob")};
     struct audit *audit = audit_make(&act);
     audit_begin(audit, NULL, begun, NULL);
-    answer(0, ERR_REJECTED, 0); /* The stream already exists. */
+    /* Reject the first write, as if the audit stream already existed. */
+    answer(0, ERR_REJECTED, 0);
     return audit;
 }
 

@@ -357,9 +357,9 @@ static void edit_to_the_longest(int n, int re)
     alice_sends(&request);
 }
 
-/* Append a `media` field with ten files whose names take six bytes per character in JSON. Each has
- * a custom field full of numbers that would grow if re-encoded. `id` receives the last file's
- * id. */
+/* Append a very large `media` field with ten files. Their names consist of control characters,
+ * which take six bytes each in JSON. Each file also has a custom field full of numbers whose text
+ * would get longer if the server re-encoded them. `id` receives the last file's id. */
 static void put_long_media(struct buf *request, char id[64])
 {
     struct buf name = {0};

@@ -199,7 +199,8 @@ static void set_up(void)
 {
     files_set_up();
     dir_set_up(&store);
-    store_port = (uint16_t)(cluster.port + 9); /* The port of an unused node. */
+    /* MinIO uses a port that is reserved for a node that this cluster does not have. */
+    store_port = (uint16_t)(cluster.port + 9);
     cr_assert(mkdirat(store.fd, "data", 0700) == 0 && mkdirat(store.fd, "data/chat", 0700) == 0);
     dir_put(&store, "login", 0, slice_str("parley:" SECRET "\n"));
     store_start();
@@ -446,7 +447,8 @@ Test(s3, files_in_the_cluster_migrate_to_the_bucket)
     upload(ALICE, bytes.len, "filetype aW1hZ2UvcG5n", id);
     send_file(id, 1);
     char stream[FILE_STREAM_BYTES];
-    const uint8_t long_ago[9] = {FILE_IN_BOTH}; /* A state byte, then a timestamp of zero. */
+    /* A FILE_S3 attribute value: a state byte, then an 8-byte timestamp of zero. */
+    const uint8_t long_ago[9] = {FILE_IN_BOTH};
     snprintf(stream, sizeof(stream), FILE_STREAM "%s", id);
     put_attribute(&cluster, stream,
                   (struct txn_set){.key = slice_str(FILE_USE), .value = {long_ago + 1, 8}});

@@ -259,7 +259,8 @@ Test(groups, an_administrator_replaces_a_deactivated_owner)
     cr_expect_eq(change(&bob, "chat.owner", "\"user\":\"bob\""), seq, "twice is once");
     (void)change(&bob, "chat.kick", "\"users\":[\"alice\"]");
     cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what chat.owner"), 0, "%s", out);
-    json_t *act = json_loads(out, 0, NULL); /* One entry: refused requests are not audited. */
+    /* The output is a single JSON object, because the refused requests were not audited. */
+    json_t *act = json_loads(out, 0, NULL);
     cr_expect_str_eq(json_string_value(json_object_get(act, "by")), "carol");
     cr_expect_str_eq(json_string_value(json_object_get(act, "on")), group);
     cr_expect_str_eq(json_string_value(json_object_get(act, "how")), "to bob");
@@ -445,7 +446,7 @@ Test(groups, chat_preferences_sync_across_devices)
     connect_as(&laptop, &cluster, "bob", "laptop", 1);
     (void)change(&bob, "chat.mine", "\"mute\":true,\"pin\":true");
     expect_row(&laptop, "mute", json_true());
-    json_int_t until = (json_int_t)4102444800000; /* In 2100. */
+    json_int_t until = (json_int_t)4102444800000; /* 1 January 2100. */
     snprintf(text, sizeof(text), "\"mute\":%lld", (long long)until);
     (void)change(&laptop, "chat.mine", text);
     expect_row(&bob, "until", json_integer(until));
@@ -513,7 +514,8 @@ Test(groups, pinned_chats_come_first)
     expect_row(&alice, "pin", json_false());
 }
 
-/* Pause the node, so that no request can complete until all 17 have reached the front-end. */
+/* Send one request more than the limit. The node is paused, so that no request can complete before
+ * the last one reaches the front-end. */
 Test(groups, a_connection_has_at_most_16_open_changes)
 {
     enum { OPEN_MAX = 16, FIRST = 100 };

@@ -321,8 +321,8 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     IS("ok.users.alice.devices.X", "null");
     expect_contents("X", 0, "[2,3,5]");
     expect_contents("Y", 0, "[5]");
-    /* The sender's limit is doubled until the retired dehydrated device is removed and the queue is
-     * trimmed. */
+    /* Y has replaced X as Alice's dehydrated device. Until X is removed and the queue is trimmed, a
+     * sender may queue twice the usual number of records. */
     set_sender_usage(40000, 0);
     OK(&bob, "keys.send", SEND "{'alice':{'none':{}}}", "A", 8, 5);
     IS("ok.full", "['alice']");

@@ -240,7 +240,8 @@ Test(rates, deferred_updates_are_delivered)
         say(&bob, SEND "\n{\"i\":1000,\"mark\":{\"c\":\"d/alice/bob\",\"read\":%d}}", n,
             "d/alice/bob", n - 1, n - 1);
         expect_ok(&bob, 1000);
-        connect_as(&carol, &cluster, "bob", "d2", 2); /* A second connection comes and goes. */
+        /* Open and close a second connection as Bob, reusing the `carol` variable. */
+        connect_as(&carol, &cluster, "bob", "d2", 2);
         ws_close(&carol.ws);
         poll(NULL, 0, 2 * LAG_INBOX_MS); /* Stay paused for longer than the lag threshold. */
         cr_assert_eq(kill(front, SIGCONT), 0);

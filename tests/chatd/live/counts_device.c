@@ -43,7 +43,7 @@ static void note_json(struct device *device, const char *what, const json_t *jso
     free(text);
 }
 
-/* Merge an inbox row into the list, unless the stored row has a larger head. */
+/* Store an inbox row in the chat list, unless the stored row is newer (has a larger `head`). */
 static void merge_row(struct device *device, const json_t *from)
 {
     struct model_row *row = row_of(device, json_string_value(json_object_get(from, "c")));

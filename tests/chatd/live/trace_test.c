@@ -76,7 +76,8 @@ Test(trace, refusals_are_logged_at_a_limited_rate)
     buf_free(&frame);
 }
 
-/* Keep sending until the front-ends have noticed the trace. */
+/* The front-ends take a while to notice that `parley trace` has started, so the test keeps sending
+ * messages until one is traced. */
 Test(trace, follows_one_person)
 {
     char line[512], *output = dir_path(&cluster.dir, "trace");

@@ -61,7 +61,8 @@ static void refused(struct talker *p, int n, const char *fields, int code, bool 
     json_decref(tree);
 }
 
-/* Fetch a chat's last event with `fold`, as JSON text. The caller frees the text. */
+/* Fetch a chat's last event, using the `fold` option of `hist`. Returns JSON text, which the caller
+ * frees. */
 static char *last_event(struct talker *p, const char *chat)
 {
     say(p, "{\"i\":3,\"hist\":{\"c\":\"%s\",\"fold\":true,\"back\":true,\"limit\":1}}", chat);

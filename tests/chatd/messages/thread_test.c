@@ -69,7 +69,7 @@ static json_int_t number(json_t *ok, size_t i, const char *key)
     return json_integer_value(json_object_get(json_array_get(json_object_get(ok, "ev"), i), key));
 }
 
-/* Expect this error, and that the send number was used up. */
+/* Expect the error `name`, and check that the refused send used up its send number (`n`). */
 static void expect_refused(json_t *tree, const char *name)
 {
     json_t *err = json_object_get(tree, "err");
@@ -383,7 +383,7 @@ Test(thread, an_unread_reply_unhides_a_chat)
     cr_expect(hidden(&alice), "what was said before does not count");
     json_int_t reply_seq = send_group(&bob, 2, th);
     cr_expect_not(hidden(&alice));
-    struct talker laptop; /* A device that missed the event. */
+    struct talker laptop; /* A device that connects after the reply must also show the chat. */
     connect_as(&laptop, &cluster, "alice", "laptop", 1);
     cr_expect_not(hidden(&laptop));
     ws_close(&laptop.ws);

@@ -227,9 +227,9 @@ Test(compress, invalid_data_closes_with_1002)
     }
 }
 
-/* The compressed messages are small enough to be read in one event loop iteration, in which case
- * all echoes would be sent in one write. Several writes show that the server spread the work over
- * several iterations. */
+/* The server must spread decompression over several event loop iterations. The compressed messages
+ * all fit in one read, so a server that handled them at once would echo them in a single write. The
+ * test therefore expects several writes. */
 Test(compress, messages_that_expand_a_lot_do_not_hold_up_the_loop)
 {
     enum { COUNT = 16 };

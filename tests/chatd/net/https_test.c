@@ -301,7 +301,7 @@ Test(https, the_plain_port_redirects_and_answers_acme_challenges)
          "http://localhost:{1}/.well-known/acme-challenge/../../../secret");
     want("HTTP/1.1 404", "curl -sSi http://localhost:{1}/.well-known/acme-challenge/%2e%2e%2fa");
     make("later", 0);
-    kill(chatd, SIGHUP); /* As certbot's hook does. */
+    kill(chatd, SIGHUP); /* Reload the certificate, as certbot's hook does. */
     program_await_log(log_path, "certificate loaded");
     want("redirecting to https\n", "curl -sS http://localhost:{1}/");
     want("HTTP/1.1 308 ", "curl -sSi http://localhost:{1}/");

@@ -23,7 +23,8 @@
 #include "log/env/env_uv.h"
 #include "tests/chatd/net/tinyproxy.h"
 
-/* The label is too long for DNS, so its lookup fails without a query. */
+/* This name exceeds the 63-byte limit of a DNS label, so resolving it fails without contacting a
+ * name server. */
 #define NO_SUCH_HOST "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.invalid"
 
 static struct {

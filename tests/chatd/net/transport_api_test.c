@@ -164,7 +164,8 @@ Test(transport_api, the_origins_give_the_scheme_behind_a_proxy_that_is_not_trust
     f.config.origins = ORIGINS;
     f.config.origins_count = ARRAY_COUNT(ORIGINS);
     fixture_start(&f);
-    if (f.config.https != NULL) return; /* With TLS, every request is secure. */
+    /* Skip this test over TLS, where every request counts as HTTPS whatever its headers say. */
+    if (f.config.https != NULL) return;
     ws_connect(&ws, f.port);
     expect_client("A.example:443", FORWARDED, "127.0.0.1 https.");
     expect_client("a.example:8001", FORWARDED, "127.0.0.1 http.");
@@ -315,7 +316,8 @@ Test(transport_api, an_idle_stream_sends_keepalives)
     cr_expect_eq(fixture_stats(&f).silent, 0);
 }
 
-/* All queued data arrives, and then the connection is unblocked. */
+/* The server writes until the connection reports that it is blocked. The client must receive all of
+ * that data, and the server must be notified once that it can write again. */
 Test(transport_api, a_slow_reader_of_a_stream_gets_all_of_it)
 {
     char text[32];

@@ -119,8 +119,8 @@ static json_t *example(const struct op_row *row)
                                 json_string(strcmp(field->type, "chat") == 0 ? "c/1" : "x"));
     }
     json_object_del(fields, "old");
-    /* keys.identity requires reauthentication only if it would replace the user's identity, so pass
-     * the current version. */
+    /* keys.identity requires reauthentication only if it would replace the user's identity. Set
+     * `if_ver` to the current version, so that the request is a replacement. */
     if (strcmp(row->name, "keys.identity") == 0 && strcmp(ask("keys.mine", "{}"), "ok") == 0)
         json_object_set(fields, "if_ver", json_object_get(b.body, "ver"));
     return fields;

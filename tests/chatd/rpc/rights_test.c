@@ -65,7 +65,7 @@ static const struct line LINES[] = {
     {"me.devices", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.device.drop", "{\"dev\":\"lost\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.password", "{\"login\":\"me\",\"new\":\"correct horse\"}", "33333333", "33333333",
-     "33333333", "33"}, /* Always refused, because these users have only tokens. */
+     "33333333", "33"}, /* Always refused, because these users have tokens but no accounts. */
     {"me.passkey.new", "{\"name\":\"x\",\"client\":\"x\",\"data\":\"x\"}", "33333333", "33333333",
      "33333333", "33"},
     {"me.passkeys", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
@@ -334,8 +334,8 @@ Test(rights, administrators_may_use_restricted_operations)
                 try(&LINES[i], &chat, OUTSIDER, MAY[k].want);
 }
 
-/* A front-end from before cluster level 6 stores the rank "guest" from an invitation unchanged.
- * That rank must not grant administrator rights. */
+/* A front-end that predates cluster level 6 copies an invitation's rank (organization role) to the
+ * new user, even if that rank is "guest". Such a user must not get administrator rights. */
 Test(rights, no_other_rank_makes_an_administrator)
 {
     put_attribute(&cluster, "u/outsider",

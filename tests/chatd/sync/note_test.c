@@ -19,7 +19,7 @@ static void set_up(void)
     connect_as(&phone, &cluster, "bob", "phone", 1);
     connect_as(&desk, &cluster, "bob", "desk", 2);
     say(&alice, "{\"i\":2,\"send\":{\"c\":\"" DIRECT "\",\"n\":1,\"k\":\"call\"}}");
-    expect_ok(&alice, 2);                  /* The call is event 1. */
+    expect_ok(&alice, 2); /* The `call` event gets seq 1, which offers refer to in `re`. */
     say(&phone, "{\"i\":2,\"inbox\":{}}"); /* This subscribes the front-end to Bob's updates. */
     expect_ok(&phone, 2);
     say(&desk, "{\"i\":2,\"inbox\":{}}");

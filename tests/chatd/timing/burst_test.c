@@ -7,8 +7,8 @@
 enum {
     BOTS = 20,
     REQUESTS = 100,
-    /* The budget is 10 ms of CPU time per second. This covers the burst allowance of two seconds,
-     * plus the one second that the test waits. */
+    /* The CPU time that the user may spend in this test, at 10 ms per second: two seconds' worth of
+     * burst allowance, plus the one second that the test waits. */
     BUDGET_US = 3 * 10000,
     /* The minimum cost of a request, which makes at least one read per bot. */
     REQUEST_US_MIN = BOTS * 25,

@@ -126,9 +126,9 @@ Test(receipts, a_mark_is_stored_even_if_the_page_closes_at_once)
     cr_expect_eq(occurrences("'read':2"), 1);
 }
 
-/* In an idle chat, a read receipt must push an inbox row only to the user who read it. If the
- * client connects without an inbox cursor, the server loads the chat once. With a cursor, the
- * server knows only the chat's last seq. */
+/* When a user marks an idle chat as read, only that user may get an inbox push. `with_cursor`
+ * selects whether Eve connects with an inbox cursor. With one, the server knows only the chat's
+ * last seq; without one, it loads the chat once. */
 static void expect_quiet_chat_wakes_only_the_reader(bool with_cursor)
 {
     char hello_fields[128] = "";

@@ -88,8 +88,8 @@ int nanosleep(const struct timespec *time, struct timespec *left)
     return 0;
 }
 
-/* A timerfd would run on real time, so fail to create one. env_uv_brief.c then runs small writes on
- * their worker thread instead of on the event loop. */
+/* Make timerfd_create() fail, because a timerfd would run on real time. Without one, env_uv_brief.c
+ * runs small writes on a worker thread instead of on the event loop. */
 int timerfd_create(clockid_t clock, int flags)
 {
     if (!threads_are_on()) return REAL(timerfd_create)(clock, flags);
