@@ -240,9 +240,10 @@ class Compose(Case):
         backup = runtime.start(self.spec("backup"))
         self.wait_for_log(backup, "copied ")
         month, = (self.work / "backups").iterdir()
-        revocations = month / "revocations/latest"
-        first = revocations.read_bytes()
-        until(lambda: revocations.read_bytes() != first, "the revocations are updated")
+        first = (month / "revocations/latest").read_bytes()
+        # If the month ends meanwhile, the update goes to the next month's folder.
+        until(lambda: max(self.work.glob("backups/????-??/revocations/latest")).read_bytes() != first,
+              "the revocations are updated")
         self.assertEqual([running[name].stop() for name in ("backup", "admin", "chatd-1", "chatd-2")], [0] * 4)
 
         for spec in [self.lose_volume(name) for name in nodes]:

@@ -255,7 +255,10 @@ def check_backups(machine):
     machine.run("systemctl start parley-backup-verify", 1)
     expect(machine.run("mv /etc/parley/key /etc/parley/backup.key; ls /var/backups/parley"), "2001-01\n")
     machine.run("systemctl start parley-backup-verify parley-backup-revocations")
-    assert machine.run("cd /var/backups/parley; ls -d 2001*").split() == ["2001-01.kept", "2001-02"]
+    # Two months are kept. If a month has ended since setup, both of them are real ones.
+    real = {path[:7] for path in machine.run("cd /var/backups/parley; ls */*.backup").split() if path[:4] != "2001"}
+    expected = ["2001-01.kept"] if len(real) == 2 else ["2001-01.kept", "2001-02"]
+    assert machine.run("cd /var/backups/parley; ls -d 2001*").split() == expected
 
 
 def resident_pages(machine, unit):
