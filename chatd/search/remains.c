@@ -15,7 +15,7 @@
 static const char LEAVES[] = "SELECT block FROM word_data WHERE id>10 AND (id>>31)&63=0";
 
 /* Read an SQLite varint, which has its most significant seven bits first. */
-static size_t read_varint(struct reader *r)
+static size_t sqlite_varint(struct reader *r)
 {
     size_t number = 0;
     for (uint8_t byte = 0x80; byte & 0x80;) {
@@ -35,9 +35,9 @@ static bool leaf_has(struct slice leaf, struct slice wanted, struct buf *term)
     (void)read_bytes(&list, list_at);
     for (bool first = true; !list.failed && reader_left(&list) > 0; first = false) {
         struct reader r = reader_of(leaf);
-        (void)read_bytes(&r, at += read_varint(&list));
-        size_t shared = first ? 0 : read_varint(&r);
-        struct slice rest = read_bytes(&r, read_varint(&r));
+        (void)read_bytes(&r, at += sqlite_varint(&list));
+        size_t shared = first ? 0 : sqlite_varint(&r);
+        struct slice rest = read_bytes(&r, sqlite_varint(&r));
         if (r.failed || shared > term->len) return false;
         term->len = shared;
         buf_put(term, rest.data, rest.len);
