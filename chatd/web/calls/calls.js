@@ -11,13 +11,9 @@
 
 import { randomId } from '../../js/base/ids.js';
 import { whyNot } from '../ui/errors.js';
-import { attemptOf } from './peer.js';
+import { BEAT_MS, Link, relaysOf, REPEAT_MS } from './link.js';
 import { Signaling } from './signaling.js';
 
-/** @import { Peer } from './peer.js' */
-
-const BEAT_MS = 1000;
-const REPEAT_MS = 4000; // The offer, until it is answered.
 export const RING_MS = 45000; // Before the caller gives up.
 const SILENT_MS = 3 * REPEAT_MS + BEAT_MS; // Who calls says nothing any more: they are gone.
 const JOIN_MS = 20000; // To connect, once it is taken.
@@ -28,23 +24,13 @@ const OVER_MS = 4000; // To read how it ended.
 const ENDED_MAX = 20;
 
 /**
- * @typedef {object} Call
+ * @typedef {Link<'asking' | 'ringing' | 'called' | 'over'> & CallFields} Call
+ * @typedef {object} CallFields
  * @property {string} c
- * @property {string} user - the other one
- * @property {string} dev - their device; '' until it is known
  * @property {number} re - the event that it began with; 0 until it is stored
- * @property {boolean} mine - I called
  * @property {boolean} video - it began with a picture
- * @property {'asking' | 'ringing' | 'called' | 'joining' | 'on' | 'lost' | 'over'} phase
- * @property {number} at - when the phase began
- * @property {number} onAt - when we first heard each other; 0: never
  * @property {string} why - once it is over, see ends in call_view.js
- * @property {number} heardAt - when the offer was last sent, received or answered
- * @property {any} offer
- * @property {number} staleAt - when a restart offer is no longer worth repeating
- * @property {any} answer - the answer to that offer; null until there is one
  * @property {object[]} candidates - the caller's, kept on either side until the call is answered
- * @property {import('./peer.js').Peer | null} peer
  */
 
 export class Calls {
@@ -100,10 +86,10 @@ export class Calls {
             const { s } = await this.client.session.request('send', event);
             call.re = s;
             if (!this.isCurrent(call)) return; // Given up meanwhile: it was missed.
-            call.offer = { ...(await connectionOf(call).offer()), video };
+            await call.createOffer({ video });
             if (!this.isCurrent(call)) return;
-            this.enter(call, 'ringing');
-            this.ring(call);
+            call.enter('ringing');
+            call.sendOffer();
         } catch (error) {
             this.over(call, whyOf(error));
         }
@@ -113,7 +99,7 @@ export class Calls {
     async take(video) {
         const { call } = this;
         if (call?.phase !== 'called') return;
-        this.enter(call, 'joining');
+        call.enter('joining');
         this.tellMine(call);
         // The call counts as unread. Marking it as read must not skip earlier messages.
         const row = this.client.inbox.rows.get(call.c);
@@ -121,9 +107,8 @@ export class Calls {
             this.client.readAll(call.c, { keepMentions: true });
         try {
             if (!(await this.connect(call, video))) return;
-            for (const candidate of call.candidates.splice(0))
-                await connectionOf(call).add(candidate);
-            await this.reply(call);
+            for (const candidate of call.candidates.splice(0)) await call.peer?.add(candidate);
+            await call.reply(call.offer);
         } catch (error) {
             this.tell(call, 'end');
             this.over(call, whyOf(error));
@@ -203,15 +188,11 @@ export class Calls {
      */
     async offeredAgain(call, dev, offer) {
         if (call.mine || dev !== call.dev) return;
-        const known = attemptOf(call.offer) === attemptOf(offer);
-        call.offer = offer;
-        call.heardAt = performance.now();
-        if (call.phase === 'called') return;
-        if (known && call.answer) this.tell(call, 'answer', call.answer);
-        if (known || !call.peer) return;
-        call.answer = null;
-        // After a failure, forget the offer so that its next copy is answered.
-        await this.reply(call).catch(() => (call.offer = {}));
+        call.offerAt = performance.now();
+        if (!call.peer) call.offer = offer;
+        else if (!call.replyAgain(offer))
+            // After a failure, forget the offer so that its next copy is answered.
+            await call.reply(offer).catch(() => call.offer === offer && (call.offer = {}));
     }
 
     /** @param {Call} call @param {string} dev @param {any} answer */
@@ -221,15 +202,12 @@ export class Calls {
             this.tell({ ...call, dev }, 'end', { why: 'elsewhere' }); // Another one was faster.
             return;
         }
-        if (call.answer || !call.offer) return; // Ignore duplicate and outdated answers.
-        if (answer?.to && answer.to !== attemptOf(call.offer)) return; // To an offer before.
-        call.answer = answer;
-        call.heardAt = performance.now();
+        if (call.answer || !call.matches(answer)) return; // Ignore duplicate and outdated answers.
         call.dev = dev;
         for (const candidate of call.candidates.splice(0)) this.tell(call, 'ice', candidate);
-        if (call.phase === 'ringing') this.enter(call, 'joining');
+        if (call.phase === 'ringing') call.enter('joining');
         try {
-            await connectionOf(call).accept(answer);
+            await call.accept(answer);
         } catch (error) {
             this.tell(call, 'end');
             this.over(call, whyOf(error));
@@ -263,10 +241,8 @@ export class Calls {
      * @param {boolean} [video]
      */
     async connect(call, video = call.video) {
-        const { session, feat } = this.client;
         const stream = await this.media.open(video);
-        const relays = feat.has('turn') ? session.request('turn', {}) : { servers: [] };
-        const { servers } = await Promise.resolve(relays).catch(() => ({ servers: [] }));
+        const servers = await relaysOf(this.client);
         if (!this.isCurrent(call)) {
             for (const track of stream.getTracks()) track.stop();
             return false;
@@ -274,19 +250,11 @@ export class Calls {
         call.peer = this.media.peer(servers, stream, {
             candidate: (/** @type {object} */ candidate) =>
                 call.dev ? this.tell(call, 'ice', candidate) : call.candidates.push(candidate),
-            state: (/** @type {string} */ state) => this.changed(call, state),
-            picture: () => this.client.emit('call'),
+            state: (/** @type {string} */ state) => this.isCurrent(call) && call.update(state),
+            picture: call.changed,
             closed: () => setTimeout(() => this.left(call), BYE_MS),
         });
         return true;
-    }
-
-    /** @param {Call} call */
-    async reply(call) {
-        const { offer } = call;
-        const answer = await connectionOf(call).answer(offer);
-        call.answer = { ...answer, to: attemptOf(offer) };
-        this.tell(call, 'answer', call.answer);
     }
 
     /** They closed the page, perhaps without another word. @param {Call} call */
@@ -294,18 +262,6 @@ export class Calls {
         if (!this.isCurrent(call)) return;
         if (call.onAt > 0) this.record(call, { ms: lengthOf(call) });
         this.over(call, 'ended');
-    }
-
-    /** @param {Call} call @param {string} state */
-    changed(call, state) {
-        if (!this.isCurrent(call)) return;
-        if (state === 'connected' && call.phase !== 'on') {
-            call.onAt ||= performance.now();
-            this.enter(call, 'on');
-        } else if (call.phase === 'on' && (state === 'disconnected' || state === 'failed')) {
-            call.staleAt = 0;
-            this.enter(call, 'lost');
-        }
     }
 
     // ---- Time ------------------------------------------------------------------------------
@@ -322,7 +278,6 @@ export class Calls {
         if (!call) return;
         const now = performance.now();
         const lasts = now - call.at;
-        const silent = now - call.heardAt;
         const { session, blocks } = this.client;
         // Declining a call would stop the ringing on the user's other devices.
         const locked = call.phase !== 'called' && this.signaling.isLocked(call.c);
@@ -331,9 +286,7 @@ export class Calls {
         } else if (call.phase === 'ringing' && lasts > RING_MS) {
             this.tell(call, 'end');
             this.over(call, 'unanswered');
-        } else if (call.phase === 'ringing' && silent >= REPEAT_MS) {
-            this.ring(call);
-        } else if (call.phase === 'called' && silent > SILENT_MS) {
+        } else if (call.phase === 'called' && now - call.offerAt > SILENT_MS) {
             this.over(call, 'missed');
         } else if (call.phase === 'joining' && lasts > JOIN_MS) {
             this.tell(call, 'end');
@@ -343,10 +296,8 @@ export class Calls {
             this.tell(call, 'end');
             this.record(call, { ms: lengthOf(call, call.at) });
             this.over(call, 'lost');
-        } else if (call.phase === 'lost' && call.mine && silent >= REPEAT_MS) {
-            // An ICE restart would invalidate an answer that may still be on its way.
-            if (call.answer || now >= call.staleAt) this.again(call);
-            else if (call.offer) this.ring(call);
+        } else if ((call.phase === 'ringing' || call.phase === 'lost') && call.due) {
+            call.retry(() => this.restart(call).catch(() => (call.staleAt = 0)));
         } else if (call.phase === 'over' && lasts > OVER_MS) {
             this.drop(call);
         }
@@ -354,22 +305,9 @@ export class Calls {
     }
 
     /** @param {Call} call */
-    ring(call) {
-        call.heardAt = performance.now();
-        this.tell(call, 'offer', call.offer);
-    }
-
-    /** @param {Call} call */
-    async again(call) {
-        call.offer = call.answer = null;
-        call.heardAt = performance.now();
-        call.staleAt = call.heardAt + ANSWER_MS;
-        try {
-            call.offer = await connectionOf(call).offer(true);
-            if (call.phase === 'lost') this.ring(call);
-        } catch {
-            call.staleAt = 0;
-        }
+    async restart(call) {
+        await call.createOffer({}, true, ANSWER_MS);
+        if (call.phase === 'lost') call.sendOffer();
     }
 
     // ---- Parts -----------------------------------------------------------------------------
@@ -377,20 +315,14 @@ export class Calls {
     /** @param {Partial<Call>} fields @returns {Call} */
     begin(fields) {
         if (this.call) this.drop(this.call); // The last one, over.
-        const now = performance.now();
-        const empty = { dev: '', re: 0, onAt: 0, why: '', offer: null, answer: null, peer: null };
-        this.call = /** @type {Call} */ ({ ...empty, candidates: [], staleAt: 0, ...fields });
-        this.call.at = this.call.heardAt = now;
+        const send = (/** @type {string} */ k, /** @type {object} */ b) => this.tell(call, k, b);
+        const link = new Link(send, () => this.client.emit('call'));
+        const empty = { re: 0, why: '', candidates: [] };
+        const call = /** @type {Call} */ (Object.assign(link, empty, fields));
+        this.call = call;
         this.wait();
         this.client.emit('call');
         return this.call;
-    }
-
-    /** @param {Call} call @param {Call['phase']} phase */
-    enter(call, phase) {
-        call.phase = phase;
-        call.at = performance.now();
-        this.client.emit('call');
     }
 
     /** @param {Call} call @param {string} why */
@@ -403,7 +335,7 @@ export class Calls {
             if (this.ended.size > ENDED_MAX)
                 this.ended.delete(/** @type {string} */ (this.ended.keys().next().value));
         }
-        this.enter(call, 'over');
+        call.enter('over');
     }
 
     /** @param {Call} call */
@@ -458,9 +390,6 @@ export class Calls {
         }
     }
 }
-
-/** Returns the connection of a call for which connect() has succeeded. @param {Call} call */
-const connectionOf = (call) => /** @type {Peer} */ (call.peer);
 
 /** For how long they talked, in whole milliseconds. @param {Call} call */
 const lengthOf = ({ onAt }, end = performance.now()) => Math.round(end - onAt);

@@ -7,37 +7,19 @@
  *
  *   'asking' for the microphone -> 'joining' -> 'on' -> 'over'
  *
- * It is loaded when somebody joins a call, and shares no code with the page: what it needs of that
- * comes as kit. Pure but for that. */
+ * It is loaded when somebody joins a call, and gets the browser's media functions as `kit`. */
 
+import { BEAT_MS, Link, relaysOf } from './link.js';
 import { Signaling } from './signaling.js';
 
 /** @import { Refusal } from '../../js/base/types.js' */
-/** @import { Peer } from './peer.js' */
 
-const BEAT_MS = 1000;
-const REPEAT_MS = 4000; // An offer, until it is answered.
 const ANEW_MS = 20000; // Without a connection for so long: with a new one.
 const GONE_MS = 12000; // Lost for so long: they are not shown until they are back.
 const EARLY_MAX = 16; // Offers of people of whom the server has not told yet.
 const TRIES_MAX = 6;
 
-/**
- * @typedef {object} Link - to one of the others
- * @property {string} user
- * @property {string} dev
- * @property {boolean} mine - I offer
- * @property {'joining' | 'on' | 'lost'} phase
- * @property {number} at - when the phase began, or the last attempt in it
- * @property {number} lostAt - 0: it is there, or never was
- * @property {number} saidAt - when the offer was last sent, or when its answer arrived
- * @property {import('./peer.js').Peer | null} peer
- * @property {string} id - of my end
- * @property {string} theirs - of their end; '' until it is known
- * @property {any} offer - the current one, or null
- * @property {boolean} stale - the network may have changed since the offer was created
- * @property {any} answer - the answer to that offer; null until there is one
- */
+/** @typedef {Link & {id: string, theirs: string}} GroupLink - with the ids of both ends, or '' */
 
 /** @param {string} user @param {string} dev */
 const keyOf = (user, dev) => `${user}/${dev}`;
@@ -70,7 +52,7 @@ export class Meeting {
         this.stream = null;
         /** @type {RTCIceServer[]} */
         this.servers = [];
-        /** @type {Map<string, Link>} In the order in which they came. */
+        /** @type {Map<string, GroupLink>} In the order in which they came. */
         this.links = new Map();
         /** @type {Map<string, any>} */
         this.early = new Map();
@@ -79,11 +61,9 @@ export class Meeting {
 
     /** Come in. @param {boolean} video */
     async join(video) {
-        const { session, feat } = this.client;
         try {
             const stream = await this.kit.openMedia(video);
-            const relays = feat.has('turn') ? session.request('turn', {}) : { servers: [] };
-            const { servers } = await Promise.resolve(relays).catch(() => ({ servers: [] }));
+            const servers = await relaysOf(this.client);
             if (this.over) {
                 for (const track of stream.getTracks()) track.stop();
                 return;
@@ -232,23 +212,9 @@ export class Meeting {
 
     /** @param {string} user @param {string} dev @param {boolean} mine */
     link(user, dev, mine) {
-        const now = performance.now();
-        /** @type {Link} */
-        const link = {
-            user,
-            dev,
-            mine,
-            phase: 'joining',
-            at: now,
-            lostAt: 0,
-            saidAt: now,
-            peer: null,
-            id: '',
-            theirs: '',
-            offer: null,
-            answer: null,
-            stale: false,
-        };
+        const send = this.send.bind(this, { u: user, dev });
+        const fields = { user, dev, mine, id: '', theirs: '' };
+        const link = Object.assign(new Link(send, this.changed), fields);
         const key = keyOf(user, dev);
         this.links.set(key, link);
         const offer = this.early.get(key);
@@ -260,8 +226,8 @@ export class Meeting {
     /** Those who are to be seen. */
     get others() {
         const now = performance.now();
-        /** @param {Link} link */
-        const here = ({ lostAt }) => lostAt === 0 || now - lostAt < GONE_MS;
+        /** @param {GroupLink} link */
+        const here = ({ phase, lostAt }) => phase !== 'lost' || now - lostAt < GONE_MS;
         return [...this.links.values()].filter(here);
     }
 
@@ -269,7 +235,7 @@ export class Meeting {
 
     /**
      * If a step fails, the next offer starts the negotiation again.
-     * @param {Link} link
+     * @param {GroupLink} link
      * @param {() => Promise<void>} act
      */
     attempt(link, act) {
@@ -282,14 +248,14 @@ export class Meeting {
         });
     }
 
-    /** Closes the link's connection, and discards the results of its pending steps. @param {Link} link */
+    /** Closes the link's connection, and discards the results of its pending steps. @param {GroupLink} link */
     disconnect(link) {
         link.peer?.close();
         Object.assign(link, { peer: null, id: '', offer: null, answer: null });
-        this.lost(link);
+        link.update('disconnected');
     }
 
-    /** @param {Link} link */
+    /** @param {GroupLink} link */
     begin(link) {
         this.disconnect(link);
         const id = this.kit.randomId();
@@ -297,78 +263,38 @@ export class Meeting {
         link.theirs = '';
         const mine = () => !this.over && link.id === id;
         link.peer = this.kit.makePeer(this.servers, /** @type {MediaStream} */ (this.stream), {
-            candidate: (/** @type {object} */ candidate) =>
-                mine() && this.say(link, 'ice', candidate),
-            state: (/** @type {string} */ state) => mine() && this.connected(link, state),
+            candidate: (/** @type {object} */ candidate) => mine() && link.send('ice', candidate),
+            state: (/** @type {string} */ state) => mine() && link.update(state),
             picture: () => this.changed(),
-            closed: () => mine() && this.lost(link),
+            closed: () => mine() && link.update('disconnected'),
         });
     }
 
-    /** @param {Link} link @param {string} state */
-    connected(link, state) {
-        if (state === 'connected') {
-            link.phase = 'on';
-            link.lostAt = 0;
-            this.changed();
-        } else if (state === 'disconnected' || state === 'failed') {
-            this.lost(link);
-        }
+    /** @param {GroupLink} link */
+    async offer(link, restart = false) {
+        if (!restart) this.begin(link);
+        if (await link.createOffer({ end: link.id }, restart)) link.sendOffer();
     }
 
-    /** @param {Link} link */
-    lost(link) {
-        if (link.phase !== 'on') return;
-        link.phase = 'lost';
-        link.stale = true;
-        link.at = link.lostAt = performance.now();
-        this.changed();
-    }
-
-    /** @param {Link} link */
-    async offer(link, again = false) {
-        if (!again) this.begin(link);
-        link.offer = link.answer = null;
-        link.stale = false;
-        const { id, peer } = link;
-        const offer = await /** @type {Peer} */ (peer).offer(again);
-        if (link.id !== id) return;
-        link.offer = { ...offer, end: id };
-        link.saidAt = performance.now();
-        this.say(link, 'offer', link.offer);
-    }
-
-    /** @param {Link} link @param {any} offer */
+    /** @param {GroupLink} link @param {any} offer */
     async offered(link, offer) {
-        const { attemptOf } = this.kit;
-        if (link.offer && attemptOf(link.offer) === attemptOf(offer)) {
-            if (link.answer) this.say(link, 'answer', link.answer); // It was lost.
-            return;
-        }
+        if (link.replyAgain(offer)) return;
         if (!link.peer || link.theirs !== offer.end) this.begin(link);
-        link.offer = offer;
-        link.answer = null;
         link.theirs = offer.end;
-        const { id, peer } = link;
-        const answer = await /** @type {Peer} */ (peer).answer(offer);
-        if (link.id !== id || link.offer !== offer) return;
-        link.answer = { ...answer, to: attemptOf(offer), end: id };
-        this.say(link, 'answer', link.answer);
+        await link.reply(offer, { end: link.id });
     }
 
-    /** @param {Link} link @param {any} answer */
+    /** @param {GroupLink} link @param {any} answer */
     async answered(link, answer) {
-        if (!link.offer || (answer.to && answer.to !== this.kit.attemptOf(link.offer))) return;
-        if (link.theirs === answer.end && link.answer) return; // Ignore a duplicate answer.
-        link.saidAt = performance.now();
-        if (link.theirs !== answer.end) link.at = link.saidAt; // A new connection needs time.
-        if (link.theirs !== '' && link.theirs !== answer.end) {
+        const same = link.theirs === answer.end;
+        if (!link.matches(answer) || (same && link.answer)) return; // Outdated, or a duplicate.
+        if (!same) link.at = performance.now(); // A new connection needs time.
+        if (!same && link.theirs !== '') {
             await this.offer(link); // Their page was loaded again.
             return;
         }
         link.theirs = answer.end;
-        link.answer = answer;
-        await /** @type {Peer} */ (link.peer).accept(answer);
+        await link.accept(answer);
     }
 
     /** A note of this call. @param {any} note */
@@ -383,9 +309,8 @@ export class Meeting {
         else if (k === 'ice') link.peer?.add(b);
     }
 
-    /** @param {Link} link @param {string} k @param {object} b */
-    say({ user, dev }, k, b) {
-        const to = { u: user, dev };
+    /** @param {{u: string, dev: string}} to @param {string} k @param {object} b */
+    send(to, k, b) {
         this.signaling.send({ c: this.c, k, re: this.re, to, b }, () => this.leave('unencrypted'));
     }
 
@@ -408,19 +333,16 @@ export class Meeting {
                 link.at = -Infinity; // Unblocking starts a new connection at once.
                 continue;
             }
-            if (link.phase === 'on' || !link.mine || now - link.saidAt < REPEAT_MS) continue;
-            link.saidAt = now;
+            if (!link.due) continue;
+            link.offerAt = now;
             if (now - link.at >= ANEW_MS) {
                 link.at = now;
                 this.attempt(link, () => this.offer(link));
-            } else if (link.phase === 'lost' && (link.answer || link.stale)) {
-                this.attempt(link, () => this.offer(link, true));
-            } else if (link.offer) {
-                // An ICE restart would invalidate an answer that may still be on its way.
-                this.say(link, 'offer', link.offer);
+            } else {
+                link.retry(() => this.attempt(link, () => this.offer(link, true)));
             }
         }
-        if (!session.online) for (const link of this.links.values()) link.stale = true;
+        if (!session.online) for (const link of this.links.values()) link.staleAt = 0;
         else if (this.mustRejoin) this.back();
         this.changed();
     }

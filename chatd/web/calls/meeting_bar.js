@@ -18,7 +18,7 @@ import { listNames, withLabel } from '../users/names.js';
 import { CallScreen } from './call_screen.js';
 import { ends } from './call_view.js';
 import { GroupRing } from './group_ring.js';
-import { attemptOf, canCall, changeMicrophone, changePicture } from './peer.js';
+import { canCall, changeMicrophone, changePicture } from './peer.js';
 import { openMedia, Peer, shownOf } from './peer.js';
 
 /** @import { Meeting } from './meeting.js' */
@@ -28,7 +28,7 @@ const makePeer = (servers, stream, on) => new Peer(servers, stream, on, true);
 
 const KIT = {
     ...{ t, chatIcon, iconAction, ends, CallScreen, randomId, whyNot },
-    ...{ attemptOf, changeMicrophone, changePicture, openMedia, makePeer, shownOf },
+    ...{ changeMicrophone, changePicture, openMedia, makePeer, shownOf },
 };
 /** @typedef {typeof KIT} Kit */
 

@@ -6,7 +6,7 @@
 import { withLabel } from '../users/names.js';
 import { Meeting } from './meeting.js';
 
-/** @import { Link } from './meeting.js' */
+/** @import { Link } from './link.js' */
 
 const SPEAKS_MS = 70; // How often it is looked at who speaks: a syllable is longer.
 const OVER_MS = 4000; // To read why it is over.

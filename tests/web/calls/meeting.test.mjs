@@ -32,8 +32,6 @@ afterEach(() => {
     mock.reset();
 });
 
-const attemptOf = ({ sdp }) => sdp;
-
 /* One end: it is connected once both have the same attempt, and while the other end is there. */
 class Peer {
     static offerers = new Map();
@@ -42,7 +40,7 @@ class Peer {
         this.closed = false;
     }
     async offer() {
-        Peer.offerers.set((this.attempt = `o${++ids}`), this);
+        Peer.offerers.set((this.attempt = `a=ice-ufrag:o${++ids}`), this);
         return { type: 'offer', sdp: this.attempt };
     }
     async answer({ sdp }) {
@@ -90,7 +88,6 @@ async function join(u, d = 'phone') {
     const session = { online: true, request: async (op) => request({ u, d }, op), tell };
     const stream = { getTracks: () => [], getAudioTracks: () => [] };
     const kit = {
-        attemptOf,
         openMedia: async () => stream,
         makePeer: (servers, mine, on) => new Peer(on),
         randomId: () => `p${++ids}`,
