@@ -208,17 +208,19 @@ static void file_find(struct mattermost *from, const char *listed_path, struct b
     buf_free(&text);
 }
 
-static int import_file(struct mattermost *from, const char *listed_path, json_t *files)
+static void import_file(struct mattermost *from, const char *listed_path, json_t *files)
 {
     struct buf found = {0};
     const char *slash = strrchr(listed_path, '/');
-    if (listed_path[0] == '\0') return skip(from, STAGED_FILE, "files without a name", "");
+    if (listed_path[0] == '\0') {
+        stage_skip(from->stage, STAGED_FILE, "files without a name", "");
+        return;
+    }
     file_find(from, listed_path, &found);
     const char *path = (const char *)found.data;
     json_array_append_new(files, json_pack("{s:s, s:s}", "path", path, "name",
                                            slash == NULL ? listed_path : slash + 1));
     buf_free(&found);
-    return 0;
 }
 
 static void import_changes(struct mattermost *from, const json_t *post,
@@ -285,8 +287,8 @@ static void import_departure(struct mattermost *from, const json_t *post, const 
 }
 
 /* Stage a post. Posts have no ids, so `key` is built from the time, author and content hash. */
-static int import_message(struct mattermost *from, json_t *post, const char *chat, const char *root,
-                          char key[KEY_BYTES])
+static void import_message(struct mattermost *from, json_t *post, const char *chat,
+                           const char *root, char key[KEY_BYTES])
 {
     struct buf text = {0};
     const json_t *files = json_object_get(post, "attachments");
@@ -297,7 +299,10 @@ static int import_message(struct mattermost *from, json_t *post, const char *cha
              hash64_pair(slice_str(json_member_text(post, "message")),
                          slice_str(json_member_text(json_array_get(files, 0), "path"))));
     import_departure(from, post, chat);
-    if (reason != NULL) return skip(from, STAGED_MESSAGE, reason, json_member_text(post, "type"));
+    if (reason != NULL) {
+        stage_skip(from->stage, STAGED_MESSAGE, reason, json_member_text(post, "type"));
+        return;
+    }
     struct staged_message staged = {
         .chat = chat,
         .key = key,
@@ -308,29 +313,27 @@ static int import_message(struct mattermost *from, json_t *post, const char *cha
         .as = json_member_text(json_object_get(post, "props"), "override_username"),
         .mentions = json_array(),
         .files = json_array()};
-    int rv = 0;
     markup_mattermost(from->stage, post, &text, staged.mentions);
     if (text.len == 0 && json_array_size(files) == 0 &&
         json_array_size(json_object_get(post, "replies")) > 0)
         buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
-    for (size_t i = 0; i < json_array_size(files) && rv == 0; i++)
-        rv = import_file(from, json_member_text(json_array_get(files, i), "path"), staged.files);
-    if (rv == 0 && stage_message(from->stage, &staged)) import_changes(from, post, &staged);
+    for (size_t i = 0; i < json_array_size(files); i++)
+        import_file(from, json_member_text(json_array_get(files, i), "path"), staged.files);
+    if (stage_message(from->stage, &staged)) import_changes(from, post, &staged);
     json_decref(staged.mentions);
     json_decref(staged.files);
     buf_free(&text);
-    return rv;
 }
 
 static int import_thread(struct mattermost *from, json_t *post, const char *chat)
 {
     char root[KEY_BYTES], key[KEY_BYTES];
     const json_t *replies = json_object_get(post, "replies");
-    int rv = import_message(from, post, chat, NULL, root);
-    for (size_t i = 0; i < json_array_size(replies) && rv == 0; i++)
-        rv = import_message(from, json_array_get(replies, i), chat, root, key);
-    return rv;
+    import_message(from, post, chat, NULL, root);
+    for (size_t i = 0; i < json_array_size(replies); i++)
+        import_message(from, json_array_get(replies, i), chat, root, key);
+    return 0;
 }
 
 static int thread_skip(struct mattermost *from, const json_t *post, const char *reason,
