@@ -216,6 +216,7 @@ static void worker_end(struct worker *worker)
         worker->jobs.list[i]->stop(worker->jobs.states[i]);
     if (worker->jobs.assignment != NULL) assignment_close(worker->jobs.assignment);
     worker->jobs.assignment = NULL;
+    outgoing_destroy(worker->signins.outgoing);
     outgoing_destroy(worker->jobs.outgoing);
     worker->jobs.outgoing = worker->jobs.s3.outgoing = NULL;
     org_close(worker);

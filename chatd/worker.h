@@ -183,6 +183,9 @@ struct worker_signins {
     /* The addresses that wait for the identity provider. sso/oidc_call.c writes them. */
     uint64_t asking[SIGNINS_ASKING_MAX];
     unsigned asking_count;
+    /* A separate request queue for the identity provider, so that slow webhooks cannot delay
+     * logins. It is created on first use. */
+    struct outgoing *outgoing;
     uint64_t quiet_ms; /* Until then the log says no more of them. */
     struct worker_ldap ldap;
     struct tenant *tenants; /* The namespaces that have logged in. streams/tenant.c writes it. */

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "chatd/config/values.h"
-#include "chatd/net/fetch.h"
+#include "chatd/net/oauth.h"
 #include "chatd/net/transport.h"
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
@@ -157,7 +157,7 @@ SETTER(protocol, config_flag, &config->protocol)
 
 SETTER(issuer, config_text, &config->issuer)
 SETTER(audience, config_text, &config->audience)
-SETTER(oidc, config_checked, &config->oidc.issuer, fetch_allowed,
+SETTER(oidc, config_checked, &config->oidc.issuer, oauth_url_valid,
        "expected the provider's issuer URL: https://HOST or https://HOST/PATH")
 SETTER(oidc_client, config_text, &config->oidc.client)
 SETTER(oidc_admins, config_text, &config->oidc.admins)
@@ -186,7 +186,7 @@ SETTER(ldap_interval, config_seconds, &config->ldap.interval_s, 1, LDAP_INTERVAL
 SETTER(mail, config_checked, &config->mail.server, smtp_url_valid,
        "expected the mail server's URL: smtp://HOST:PORT or smtps://HOST:PORT")
 SETTER(mail_from, config_mail_from, &config->mail)
-SETTER(mail_oauth, config_checked, &config->mail.oauth.token_url, fetch_allowed,
+SETTER(mail_oauth, config_checked, &config->mail.oauth.token_url, oauth_url_valid,
        "expected the URL of the provider's token endpoint: https://HOST/PATH")
 SETTER(mail_oauth_client, config_text, &config->mail.oauth.id)
 SETTER(mail_oauth_secret, config_secret, &config->mail.oauth.secret,

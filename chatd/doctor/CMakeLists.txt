@@ -11,4 +11,5 @@ target_sources(parley_chat PRIVATE
   probe.c
   report.c
   route_connection.c
-  stun.c)
+  stun.c
+  tcp_probe.c)

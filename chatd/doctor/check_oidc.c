@@ -23,9 +23,14 @@ static const struct problem DISCOVERY[] = {
     {0},
 };
 
+static struct oidc_context context_of(const struct doctor *doctor, struct oidc *oidc)
+{
+    return (struct oidc_context){oidc, doctor->task, doctor->outgoing};
+}
+
 static void check_keys(struct doctor *doctor, struct oidc_exchange *exchange)
 {
-    const struct fetch_request request = {.url = json_member_text(exchange->discovery, "jwks_uri")};
+    struct outgoing_request request = {.url = json_member_text(exchange->discovery, "jwks_uri")};
     json_t *document;
     if (oidc_fetch(exchange, &request, NULL, &document) != OIDC_OK) {
         report_unreachable(doctor, exchange->why);
@@ -57,8 +62,7 @@ static enum oidc_result redeem_made_up_code(struct doctor *doctor, struct oidc *
                                             const struct oidc_flow *trip, char why[OIDC_WHY_BYTES])
 {
     struct oidc_person person = {0};
-    return oidc_person(oidc, env_wall_ms(doctor->task->env), trip, slice_str("parley-doctor"),
-                       &person, why);
+    return oidc_person(context_of(doctor, oidc), trip, slice_str("parley-doctor"), &person, why);
 }
 
 /* Test whether a wrong client secret gets a different error. Some providers validate the code
@@ -98,8 +102,7 @@ static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struc
 {
     char why[OIDC_WHY_BYTES];
     struct buf *url = task_buf(doctor->task);
-    if (oidc_authorization_url(oidc, env_wall_ms(doctor->task->env), trip, url, why) != OIDC_OK)
-        return;
+    if (oidc_authorization_url(context_of(doctor, oidc), trip, url, why) != OIDC_OK) return;
     buf_put(url, "&prompt=none", sizeof("&prompt=none"));
     struct probe probe = {.url = (const char *)url->data, .proxy = &doctor->config->outbound};
     bool answered = probe_request(doctor->task, &probe);
@@ -146,7 +149,7 @@ void check_oidc(struct doctor *doctor)
     struct oidc *oidc = oidc_create(&doctor->config->oidc);
     struct oidc_exchange exchange;
     report_secret(doctor, slice_str(doctor->config->oidc.secret));
-    if (oidc_begin(&exchange, oidc, env_wall_ms(doctor->task->env), why) == OIDC_OK)
+    if (oidc_begin(&exchange, context_of(doctor, oidc), why) == OIDC_OK)
         check_provider(doctor, &exchange);
     else if (!report_matching(doctor, DISCOVERY, why))
         report_unreachable(doctor, why);

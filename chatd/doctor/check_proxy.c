@@ -60,10 +60,10 @@ static void check_address(struct doctor *doctor, const struct probe *probe, cons
     bool trusted = json_is_true(json_object_get(seen, "trusted_proxy"));
     char local[SOCK_HOST_BYTES];
     struct network own = {0};
-    (void)!network_parse(probe->local_address, &own);
+    (void)!network_parse(probe->trace.local_address, &own);
     sock_host_text(sock_host(own.address), local);
     bool same = strcmp(address, local) == 0;
-    bool direct = same && probe->port == doctor->config->listen.port;
+    bool direct = same && probe->trace.remote_port == doctor->config->listen.port;
 
     if (strcmp(header, "ignored") == 0)
         REPORT(doctor, NULL, "untrusted-proxy",
@@ -88,7 +88,7 @@ static void check_address(struct doctor *doctor, const struct probe *probe, cons
     else if (!same && !is_public(address))
         REPORT(doctor, NULL, "other-address",
                TEXT(doctor, "The request came from %s, but the front-end sees %s.",
-                    probe->local_address, address),
+                    probe->trace.local_address, address),
                "If that is another proxy or a load balancer, add its address to proxy. NAT needs "
                "no change.",
                .warning = true);

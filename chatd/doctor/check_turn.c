@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "chatd/calls/turn.h"
-#include "chatd/doctor/probe.h"
 #include "chatd/doctor/report.h"
 #include "chatd/doctor/stun.h"
+#include "chatd/doctor/tcp_probe.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -36,9 +36,9 @@ struct relay {
     struct doctor *doctor;
     const char *host, *port;
     bool udp, tls;
-    int fd;              /* The UDP socket, or -1. */
-    struct probe stream; /* The TCP or TLS connection, used when `fd` is -1. */
-    const char *address; /* The server's address. */
+    int fd;                  /* The UDP socket, or -1. */
+    struct tcp_probe stream; /* The TCP or TLS connection, used when `fd` is -1. */
+    const char *address;     /* The server's address. */
     struct stun_request request;
     struct stun_response response;
 };
@@ -101,10 +101,10 @@ static const char *connect_udp(struct relay *relay)
 
 static const char *connect_stream(struct relay *relay)
 {
-    struct probe *stream = &relay->stream;
-    stream->url =
+    struct tcp_probe *stream = &relay->stream;
+    const char *url =
         TEXT(relay->doctor, "http%s://%s:%s", relay->tls ? "s" : "", relay->host, relay->port);
-    if (!probe_connect(relay->doctor->task, stream)) return stream->error;
+    if (!tcp_probe_connect(relay->doctor->task, stream, url)) return stream->error;
     relay->address = stream->address;
     return NULL;
 }
@@ -131,13 +131,13 @@ static const char *exchange_udp(struct relay *relay, struct slice request)
 static const char *exchange_stream(struct relay *relay, struct slice request)
 {
     static const char OTHER[] = "the response is not STUN";
-    struct probe *stream = &relay->stream;
+    struct tcp_probe *stream = &relay->stream;
     struct buf *message = task_buf(relay->doctor->task);
-    if (!probe_write(stream, request) || !probe_read(stream, STUN_HEADER_BYTES, message))
+    if (!tcp_probe_write(stream, request) || !tcp_probe_read(stream, STUN_HEADER_BYTES, message))
         return stream->error;
     int bytes = stun_body_bytes(message->data);
     if (bytes < 0) return OTHER;
-    if (!probe_read(stream, (size_t)bytes, message)) return stream->error;
+    if (!tcp_probe_read(stream, (size_t)bytes, message)) return stream->error;
     return stun_read(buf_bytes(message), relay->request.id, &relay->response) ? NULL : OTHER;
 }
 

@@ -1,6 +1,5 @@
 target_sources(parley_chat PRIVATE
   compress.c
-  fetch.c
   http_chunks.c
   http_head.c
   https.c

@@ -1,19 +1,66 @@
-/* chatd/net/oauth.c -- see oauth.h. Calls fetch and jansson. */
+/* chatd/net/oauth.c -- see oauth.h. Calls outgoing and jansson. */
 #include "chatd/net/oauth.h"
 
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/net/fetch.h"
+#include "chatd/net/outgoing.h"
 #include "chatd/proto/json.h"
+#include "raft/http/outbound_proxy.h"
+#include "raft/http/url.h"
 
 enum {
+    CONNECT_MS = 3000,
     LIFETIME_S_MAX = 3600,
     /* The lifetime to assume if the response omits `expires_in`, as RFC 6749 allows. */
     LIFETIME_S_DEFAULT = 300,
     USED_MS_PER_S = 900, /* A token is used for nine tenths of its lifetime. */
 };
+
+bool oauth_url_valid(const char *url)
+{
+    enum url_locality place = url_locality(url, "http");
+    return place == URL_LOCAL || (place == URL_REMOTE && starts_with(url, "https:"));
+}
+
+void oauth_field(struct buf *out, const char *name, struct slice value)
+{
+    buf_printf(out, "%s%s=", out->len > 0 ? "&" : "", name);
+    buf_percent(out, value, "-._~");
+}
+
+static int fail(struct outgoing_request *request, const char *reason)
+{
+    snprintf(request->why, sizeof(request->why), "%s", reason);
+    return -1;
+}
+
+int oauth_send(struct task *task, struct outgoing *outgoing, const struct outbound_proxy *proxy,
+               struct outgoing_request *request)
+{
+    if (request->limit_ms == 0) return fail(request, "the request timed out");
+    if (!oauth_url_valid(request->url))
+        return fail(request, "the URL must use https or point to this machine");
+    bool secure = starts_with(request->url, "https:");
+    struct egress reach = EGRESS_ALL;
+    if (secure) reach.proxy = proxy; /* Plain HTTP stays on this machine. */
+    request->reach = &reach;
+    request->environment_proxy = secure && (proxy == NULL || proxy->url == NULL);
+    request->connect_ms = CONNECT_MS;
+    request->bytes_max = OAUTH_BYTES_MAX;
+    int err = 0;
+    if (task == NULL)
+        outgoing_perform(request);
+    else
+        err = outgoing_fetch(task, outgoing, request);
+    request->reach = NULL;
+    if (err != 0) return fail(request, err_text(err));
+    return request->status >= 0 && request->truncated ? fail(request, "the response is too large")
+                                                      : request->status;
+}
+
+/* ---- access tokens ---- */
 
 struct oauth_cache {
     /* Held during a token request, so that other threads wait for its result instead of sending
@@ -64,12 +111,11 @@ bool oauth_token_read(struct slice response, struct buf *token, uint64_t *usable
 static void write_form(const struct oauth_client *client, struct buf *form)
 {
     bool refresh = client->refresh_token != NULL;
-    fetch_field(form, "grant_type", slice_str(refresh ? "refresh_token" : "client_credentials"));
-    fetch_field(form, "client_id", slice_str(client->id));
-    fetch_field(form, "client_secret", slice_str(client->secret));
-    if (refresh) fetch_field(form, "refresh_token", slice_str(client->refresh_token));
-    if (client->scope != NULL) fetch_field(form, "scope", slice_str(client->scope));
-    buf_u8(form, 0);
+    oauth_field(form, "grant_type", slice_str(refresh ? "refresh_token" : "client_credentials"));
+    oauth_field(form, "client_id", slice_str(client->id));
+    oauth_field(form, "client_secret", slice_str(client->secret));
+    if (refresh) oauth_field(form, "refresh_token", slice_str(client->refresh_token));
+    if (client->scope != NULL) oauth_field(form, "scope", slice_str(client->scope));
 }
 
 /* Describe a failed token request in `why`. Include only the error fields, because the rest of the
@@ -87,20 +133,20 @@ static void explain(int status, struct slice response, char why[OAUTH_WHY_BYTES]
 static bool request_token(struct oauth_cache *cache, const struct oauth_client *client,
                           uint64_t now_ms, char why[OAUTH_WHY_BYTES])
 {
-    struct buf form = {0}, response = {0};
+    struct buf form = {0};
     uint64_t usable_ms = 0;
     write_form(client, &form);
-    const struct fetch_request request = {.url = client->token_url, .form = (char *)form.data};
-    struct fetch *fetch = fetch_open(client->proxy);
-    int status = fetch_ask(fetch, &request, &response, why);
-    fetch_close(fetch);
+    struct outgoing_request request = {
+        .url = client->token_url, .body = buf_bytes(&form), .limit_ms = OAUTH_MS};
+    int status = oauth_send(NULL, NULL, client->proxy, &request);
+    if (status < 0) snprintf(why, OAUTH_WHY_BYTES, "%s", request.why);
     bool granted =
-        status == 200 && oauth_token_read(buf_bytes(&response), &cache->token, &usable_ms);
-    if (!granted && status >= 0) explain(status, buf_bytes(&response), why);
+        status == 200 && oauth_token_read(buf_bytes(&request.answer), &cache->token, &usable_ms);
+    if (!granted && status >= 0) explain(status, buf_bytes(&request.answer), why);
     cache->client = client;
     cache->until_ms = granted ? now_ms + usable_ms : 0;
     buf_free(&form);
-    buf_free(&response);
+    buf_free(&request.answer);
     return granted;
 }
 

@@ -1,22 +1,40 @@
-/* chatd/net/oauth.h -- OAuth 2.0 access tokens for a service that chatd itself logs in to.
+/* chatd/net/oauth.h -- requests to OAuth 2.0 and OpenID Connect providers, and access tokens for
+ * services that chatd itself logs in to.
  *
- * Thread: any that may block, for up to FETCH_MS. Threads may share a cache.
+ * Thread: any. oauth_token blocks for up to OAUTH_MS. Threads may share a cache.
  * Format: RFC 6749, sections 4.4 (client credentials) and 6 (refresh token). */
 #ifndef CHATD_NET_OAUTH_H_
 #define CHATD_NET_OAUTH_H_
 
 #include "log/base/codec.h"
 
-enum { OAUTH_WHY_BYTES = 400 };
+enum {
+    OAUTH_MS = 4000,              /* Slightly shorter than a worker's shutdown timeout. */
+    OAUTH_BYTES_MAX = 512 * 1024, /* A longer response is an error. */
+    OAUTH_WHY_BYTES = 400,
+};
 
 struct outbound_proxy;
+struct outgoing;
+struct outgoing_request;
+struct task;
+
+/* Return whether `url` uses HTTPS or points to this machine, as a provider's URLs must. */
+bool oauth_url_valid(const char *url);
+/* Append a URL-encoded name=value to a form or query, preceded by & unless `out` is empty. */
+void oauth_field(struct buf *out, const char *name, struct slice value);
+/* Send a request to a provider with outgoing_fetch, or with outgoing_perform if `task` is NULL. If
+ * `proxy` is not configured, the variables https_proxy and no_proxy apply. Returns the HTTP status,
+ * or -1 with the reason in request->why. A `limit_ms` of 0 times out immediately. */
+MUST_CHECK int oauth_send(struct task *task, struct outgoing *outgoing,
+                          const struct outbound_proxy *proxy, struct outgoing_request *request);
 
 struct oauth_client {
     char *token_url;
     char *id, *secret;
     char *scope;                        /* May be NULL. */
     char *refresh_token;                /* If NULL, the client credentials grant is used. */
-    const struct outbound_proxy *proxy; /* Passed to fetch_open. */
+    const struct outbound_proxy *proxy; /* Passed to oauth_send. */
 };
 
 /* Holds the token of one client until shortly before it expires. */

@@ -106,6 +106,13 @@ static void work_done(struct env_work *work)
     begin(outgoing);
 }
 
+static void clear_results(struct outgoing_request *request)
+{
+    request->status = -1;
+    request->answer = (struct buf){0};
+    request->why[0] = request->type[0] = '\0';
+}
+
 int outgoing_submit(struct outgoing *outgoing, struct outgoing_request *request)
 {
     char name[URL_HOST_BYTES];
@@ -126,9 +133,7 @@ int outgoing_submit(struct outgoing *outgoing, struct outgoing_request *request)
     struct transfer *transfer = mem_zero(sizeof(*transfer));
     transfer->request = request;
     transfer->host = host;
-    request->status = -1;
-    request->answer = (struct buf){0};
-    request->why[0] = request->type[0] = '\0';
+    clear_results(request);
     outgoing->open_count++;
     host->open_count++;
     DL_APPEND(host->waiting, transfer);
@@ -185,4 +190,20 @@ int outgoing_fetch(struct task *task, struct outgoing *outgoing, struct outgoing
     (void)task_wait(task);
     *task_buf(task) = request->answer;
     return 0;
+}
+
+void outgoing_perform(struct outgoing_request *request)
+{
+    char host[URL_HOST_BYTES];
+    clear_results(request);
+    if (!url_host(request->url, "http", host)) {
+        snprintf(request->why, sizeof(request->why), "the URL is not a valid HTTP or HTTPS URL");
+        return;
+    }
+    struct transfer transfer = {.request = request};
+    struct transfer_pool *pool = transfer_pool_create();
+    transfer_pool_add(pool, &transfer);
+    transfer_pool_run(pool);
+    CHECK(transfer_pool_collect(pool) == &transfer);
+    transfer_pool_destroy(pool);
 }

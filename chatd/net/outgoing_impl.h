@@ -6,30 +6,20 @@
 #ifndef CHATD_NET_OUTGOING_IMPL_H_
 #define CHATD_NET_OUTGOING_IMPL_H_
 
-#include <netinet/in.h>
-
 #include "chatd/net/outgoing.h"
 
-#define OUTGOING_SHUTDOWN "this front-end is shutting down" /* The reason for a canceled request. \
-                                                             */
+/* The error message of a canceled request. */
+#define OUTGOING_SHUTDOWN "this front-end is shutting down"
 
 /* How a request reaches its server. */
 enum route {
     ROUTE_DIRECT,
     ROUTE_LOOKUP, /* The address is being resolved and checked, before the route is chosen. */
     ROUTE_PROXY,
-    ROUTE_ENVIRONMENT, /* Follow https_proxy and no_proxy, with no egress rules. */
 };
 
 /* A queued or running request. */
 struct transfer {
-    /* Only fetch.c sets these options. */
-    const char *user, *password, *bearer; /* Credentials; may be NULL. */
-    long connect_ms;                      /* The connection timeout; 0 for the default. */
-    /* The results that only fetch.c reads. */
-    long took_ms;
-    bool truncated; /* The response was not read to its end. */
-
     struct outgoing_request *request;
     struct host *host;          /* Used by outgoing.c. */
     void *curl;                 /* The transfer thread owns this and the following fields. */
@@ -50,13 +40,10 @@ void transfer_pool_destroy(struct transfer_pool *pool); /* No request may be in 
 void transfer_pool_add(struct transfer_pool *pool, struct transfer *transfer);
 /* Block until a request finishes, none is in flight, or transfer_pool_stop is called. */
 void transfer_pool_run(struct transfer_pool *pool);
-void transfer_pool_stop(
-    struct transfer_pool *pool); /* Make transfer_pool_run return. This is permanent. */
+/* Make transfer_pool_run return. This is permanent. */
+void transfer_pool_stop(struct transfer_pool *pool);
 /* Return the finished requests as a utlist, or all requests after transfer_pool_stop. Call this on
  * the event loop while transfer_pool_run is not running. */
 struct transfer *transfer_pool_collect(struct transfer_pool *pool);
-
-/* Send one request on the calling thread, and wait for it. `pool` must not be in use elsewhere. */
-void transfer_pool_perform(struct transfer_pool *pool, struct transfer *transfer);
 
 #endif /* CHATD_NET_OUTGOING_IMPL_H_ */

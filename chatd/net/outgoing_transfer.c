@@ -134,7 +134,10 @@ static void set_route(struct transfer *transfer)
 {
     const struct outbound_proxy *proxy = transfer->request->reach->proxy;
     CURL *curl = transfer->curl;
-    if (transfer->route == ROUTE_ENVIRONMENT) return;
+    if (transfer->request->environment_proxy) {
+        CHECK(egress_allows_all(transfer->request->reach));
+        return;
+    }
     if (transfer->route == ROUTE_PROXY) {
         outbound_proxy_use(proxy, curl);
         curl_easy_setopt(curl, CURLOPT_CONNECT_TO, transfer->connect_to);
@@ -155,17 +158,30 @@ static void set_route(struct transfer *transfer)
     curl_easy_setopt(curl, CURLOPT_PREREQDATA, transfer);
 }
 
-static void set_credentials(const struct transfer *transfer)
+/* libcurl's header callback for a traced request. Returns 0 to end the transfer. */
+static size_t trace_header(char *line, size_t one, size_t count, void *arg)
 {
-    CURL *curl = transfer->curl;
-    if (transfer->bearer != NULL) {
-        curl_easy_setopt(curl, CURLOPT_HTTPAUTH, (long)CURLAUTH_BEARER);
-        curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, transfer->bearer);
-    } else if (transfer->user != NULL) {
-        curl_easy_setopt(curl, CURLOPT_HTTPAUTH, (long)CURLAUTH_BASIC);
-        curl_easy_setopt(curl, CURLOPT_USERNAME, transfer->user);
-        curl_easy_setopt(curl, CURLOPT_PASSWORD, transfer->password);
-    }
+    const struct transfer *transfer = arg;
+    struct outgoing_trace *trace = transfer->request->trace;
+    const char *local = "";
+    long status = 0, port = 0;
+    (void)one;
+    curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(transfer->curl, CURLINFO_PRIMARY_PORT, &port);
+    curl_easy_getinfo(transfer->curl, CURLINFO_LOCAL_IP, &local);
+    snprintf(trace->local_address, sizeof(trace->local_address), "%s", local);
+    trace->remote_port = (uint16_t)port;
+    buf_put(trace->headers, line, count);
+    return status / 100 == 1 || trace->headers->len > OUTGOING_ANSWER_BYTES_MAX ? 0 : count;
+}
+
+static void set_trace(struct transfer *transfer)
+{
+    curl_easy_setopt(transfer->curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+    curl_easy_setopt(transfer->curl, CURLOPT_USERAGENT, "parley-doctor");
+    curl_easy_setopt(transfer->curl, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+    curl_easy_setopt(transfer->curl, CURLOPT_HEADERFUNCTION, trace_header);
+    curl_easy_setopt(transfer->curl, CURLOPT_HEADERDATA, transfer);
 }
 
 static void handle_open(struct transfer_pool *pool, struct transfer *transfer)
@@ -193,7 +209,7 @@ static void handle_open(struct transfer_pool *pool, struct transfer *transfer)
                      (long)slice_starts_nocase(slice_str(request->url), "https:"));
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, left_ms > 0 ? left_ms : 1L);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS,
-                     transfer->connect_ms > 0 ? transfer->connect_ms : CONNECT_MS);
+                     request->connect_ms > 0 ? (long)request->connect_ms : CONNECT_MS);
     /* Apple asks that connections to APNs stay open. Probes keep them alive through NAT. */
     curl_easy_setopt(curl, CURLOPT_MAXAGE_CONN, (long)IDLE_S);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
@@ -214,7 +230,7 @@ static void handle_open(struct transfer_pool *pool, struct transfer *transfer)
     for (size_t i = 0; request->headers != NULL && request->headers[i] != NULL; i++)
         transfer->headers = curl_slist_append(transfer->headers, request->headers[i]);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, transfer->headers);
-    set_credentials(transfer);
+    if (request->trace != NULL) set_trace(transfer);
     set_route(transfer);
     CHECK(curl_multi_add_handle(pool->multi, curl) == CURLM_OK);
 }
@@ -277,8 +293,8 @@ static void transfer_finish(struct transfer_pool *pool, struct transfer *transfe
     curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(transfer->curl, CURLINFO_RETRY_AFTER, &wait_s);
     curl_easy_getinfo(transfer->curl, CURLINFO_TOTAL_TIME_T, &took_us);
-    transfer->took_ms = (long)(took_us / 1000);
-    transfer->truncated = code == CURLE_WRITE_ERROR;
+    request->elapsed_ms = (uint32_t)(took_us / 1000);
+    request->truncated = code == CURLE_WRITE_ERROR;
     bool answered = code == CURLE_OK || (code == CURLE_WRITE_ERROR && status > 0);
     if (transfer->route == ROUTE_PROXY &&
         outbound_proxy_failed(request->reach->proxy, transfer->curl, (int)code, request->why,
@@ -367,11 +383,4 @@ struct transfer *transfer_pool_collect(struct transfer_pool *pool)
     struct transfer *ended = pool->ended;
     pool->ended = NULL;
     return ended;
-}
-
-void transfer_pool_perform(struct transfer_pool *pool, struct transfer *transfer)
-{
-    transfer_start(pool, transfer);
-    transfer_pool_run(pool);
-    CHECK(transfer_pool_collect(pool) == transfer);
 }

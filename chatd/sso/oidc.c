@@ -2,8 +2,8 @@
 #include "chatd/sso/oidc.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
+#include "chatd/proto/base64.h"
 #include "chatd/proto/json.h"
 #include "chatd/sso/oidc_provider.h"
 #include "log/base/bytes.h"
@@ -49,24 +49,23 @@ static void put_query(const struct oidc_exchange *exchange, const struct oidc_fl
     oidc_state(trip, state);
     derive(trip, "nonce", nonce);
     secret_challenge(slice_str(trip->secret), challenge);
-    fetch_field(query, "response_type", slice_str("code"));
-    fetch_field(query, "client_id", slice_str(exchange->settings->client));
-    fetch_field(query, "redirect_uri", slice_str(trip->back));
-    fetch_field(query, "scope",
+    oauth_field(query, "response_type", slice_str("code"));
+    oauth_field(query, "client_id", slice_str(exchange->settings->client));
+    oauth_field(query, "redirect_uri", slice_str(trip->back));
+    oauth_field(query, "scope",
                 slice_str(groups ? "openid profile email groups" : "openid profile email"));
-    fetch_field(query, "state", slice_str(state));
-    fetch_field(query, "nonce", slice_str(nonce));
-    fetch_field(query, "code_challenge", slice_str(challenge));
-    fetch_field(query, "code_challenge_method", slice_str("S256"));
+    oauth_field(query, "state", slice_str(state));
+    oauth_field(query, "nonce", slice_str(nonce));
+    oauth_field(query, "code_challenge", slice_str(challenge));
+    oauth_field(query, "code_challenge_method", slice_str("S256"));
 }
 
-enum oidc_result oidc_authorization_url(struct oidc *oidc, int64_t now_ms,
-                                        const struct oidc_flow *trip, struct buf *out,
-                                        char why[OIDC_WHY_BYTES])
+enum oidc_result oidc_authorization_url(struct oidc_context context, const struct oidc_flow *trip,
+                                        struct buf *out, char why[OIDC_WHY_BYTES])
 {
     struct oidc_exchange exchange;
     struct buf query = {0};
-    enum oidc_result end = oidc_begin(&exchange, oidc, now_ms, why);
+    enum oidc_result end = oidc_begin(&exchange, context, why);
     if (end == OIDC_OK) {
         const char *address = json_member_text(exchange.discovery, "authorization_endpoint");
         put_query(&exchange, trip, &query);
@@ -93,15 +92,18 @@ static enum oidc_result refused(struct oidc_exchange *exchange, const json_t *an
                      json_member_text(answer, "error_description"));
 }
 
-/* URL-encode a client id or secret for Basic authentication (RFC 6749, section 2.3.1). The caller
- * frees the result. */
-static char *escape(const char *text)
+/* Build the Basic authentication header. The client id and secret are URL-encoded first (RFC 6749,
+ * section 2.3.1). */
+static const char *basic_header(const struct oidc_exchange *exchange)
 {
-    struct buf field = {0};
-    fetch_field(&field, "", slice_str(text));
-    char *escaped = mem_string((struct slice){field.data + 1, field.len - 1});
-    buf_free(&field);
-    return escaped;
+    struct buf *login = task_secret_buf(exchange->task), *header = task_secret_buf(exchange->task);
+    buf_percent(login, slice_str(exchange->settings->client), "-._~");
+    buf_u8(login, ':');
+    buf_percent(login, slice_str(exchange->settings->secret), "-._~");
+    buf_str(header, "Authorization: Basic ");
+    base64_encode(BASE64, buf_bytes(login), header);
+    buf_u8(header, 0);
+    return (const char *)header->data;
 }
 
 /* Exchange the authorization code for tokens. The caller releases *out with json_decref. */
@@ -112,23 +114,21 @@ static enum oidc_result fetch_tokens(struct oidc_exchange *exchange, const struc
     bool basic =
         json_object_get(exchange->discovery, METHODS) == NULL ||
         json_contains(json_object_get(exchange->discovery, METHODS), "client_secret_basic");
-    char *user = escape(exchange->settings->client), *password = escape(exchange->settings->secret);
+    const char *headers[] = {basic ? basic_header(exchange) : NULL, NULL};
     struct buf form = {0};
     int status;
-    fetch_field(&form, "grant_type", slice_str("authorization_code"));
-    fetch_field(&form, "code", code);
-    fetch_field(&form, "redirect_uri", slice_str(trip->back));
-    fetch_field(&form, "code_verifier", slice_str(trip->secret));
+    oauth_field(&form, "grant_type", slice_str("authorization_code"));
+    oauth_field(&form, "code", code);
+    oauth_field(&form, "redirect_uri", slice_str(trip->back));
+    oauth_field(&form, "code_verifier", slice_str(trip->secret));
     if (!basic) {
-        fetch_field(&form, "client_id", slice_str(exchange->settings->client));
-        fetch_field(&form, "client_secret", slice_str(exchange->settings->secret));
+        oauth_field(&form, "client_id", slice_str(exchange->settings->client));
+        oauth_field(&form, "client_secret", slice_str(exchange->settings->secret));
     }
-    buf_u8(&form, 0);
-    const struct fetch_request request = {
+    struct outgoing_request request = {
         .url = json_member_text(exchange->discovery, "token_endpoint"),
-        .form = (const char *)form.data,
-        .user = basic ? user : NULL,
-        .password = password};
+        .headers = headers,
+        .body = buf_bytes(&form)};
     enum oidc_result end = oidc_fetch(exchange, &request, &status, out);
     if (end == OIDC_OK && status != 200) {
         end = refused(exchange, *out);
@@ -136,8 +136,6 @@ static enum oidc_result fetch_tokens(struct oidc_exchange *exchange, const struc
         *out = NULL;
     }
     buf_free(&form);
-    free(user);
-    free(password);
     return end;
 }
 
@@ -153,13 +151,15 @@ static enum oidc_result validate_claims(struct oidc_exchange *exchange, const js
 }
 
 /* Fetch the userinfo response, because some providers put only the subject in the ID token. If the
- * request fails, the login continues, and talk->why has the reason for the log. */
+ * request fails, the login continues, and exchange->why has the reason for the log. */
 static enum oidc_result fetch_userinfo(struct oidc_exchange *exchange, const json_t *tokens,
                                        struct oidc_person *person)
 {
-    const struct fetch_request request = {
-        .url = json_member_text(exchange->discovery, "userinfo_endpoint"),
-        .bearer = json_member_text(tokens, "access_token")};
+    const char *token = json_member_text(tokens, "access_token");
+    const char *headers[] = {task_format(exchange->task, "Authorization: Bearer %s", token).data,
+                             NULL};
+    struct outgoing_request request = {
+        .url = json_member_text(exchange->discovery, "userinfo_endpoint"), .headers = headers};
     json_t *claims;
     if (request.url[0] == '\0') return OIDC_OK;
     enum oidc_result end = oidc_fetch_claims(exchange, &request, &claims);
@@ -214,12 +214,12 @@ static enum oidc_result person_read(struct oidc_exchange *exchange, const struct
                      scope);
 }
 
-enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_flow *trip,
+enum oidc_result oidc_person(struct oidc_context context, const struct oidc_flow *trip,
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES])
 {
     struct oidc_exchange exchange;
     json_t *tokens = NULL;
-    enum oidc_result end = oidc_begin(&exchange, oidc, now_ms, why);
+    enum oidc_result end = oidc_begin(&exchange, context, why);
     if (end == OIDC_OK) end = fetch_tokens(&exchange, trip, code, &tokens);
     if (end == OIDC_OK) end = person_read(&exchange, trip, tokens, out);
     json_decref(tokens);
@@ -227,12 +227,12 @@ enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oid
     return end;
 }
 
-enum oidc_result oidc_logout(struct oidc *oidc, int64_t now_ms, struct slice token,
+enum oidc_result oidc_logout(struct oidc_context context, struct slice token,
                              struct oidc_person *out, char why[OIDC_WHY_BYTES])
 {
     struct oidc_exchange exchange;
     json_t *claims = NULL;
-    enum oidc_result end = oidc_begin(&exchange, oidc, now_ms, why);
+    enum oidc_result end = oidc_begin(&exchange, context, why);
     if (end == OIDC_OK) end = oidc_verify(&exchange, token, &claims);
     if (end == OIDC_OK) end = validate_claims(&exchange, claims, NULL, out);
     json_decref(claims);

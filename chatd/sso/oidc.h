@@ -2,13 +2,13 @@
  *
  * It uses the authorization code flow with PKCE. A user is identified by issuer and subject.
  * Owns: the cached provider data. Borrows: the settings.
- * Thread: oidc_authorization_url, oidc_person and oidc_logout block on the provider, and may run
- * concurrently. Errors: as in oidc_provider.h.
+ * Thread: all workers share one `struct oidc`. Errors: as in oidc_provider.h.
  * Format: OpenID Connect Core, Discovery and Back-Channel Logout 1.0; RFC 7636. */
 #ifndef CHATD_SSO_OIDC_H_
 #define CHATD_SSO_OIDC_H_
 
 #include "chatd/config/config.h"
+#include "chatd/net/outgoing.h"
 #include "chatd/sso/oidc_claims.h"
 
 struct oidc;
@@ -16,6 +16,13 @@ struct oidc;
 /* `settings` must include an issuer. */
 struct oidc *oidc_create(const struct front_oidc *settings);
 void oidc_destroy(struct oidc *oidc); /* Accepts NULL. */
+
+/* A function that takes a context may suspend `task` while `outgoing` sends its requests. */
+struct oidc_context {
+    struct oidc *oidc;
+    struct task *task;
+    struct outgoing *outgoing;
+};
 
 /* The state of a browser's round trip to the provider. */
 struct oidc_flow {
@@ -27,14 +34,13 @@ struct oidc_flow {
 void oidc_state(const struct oidc_flow *trip, char out[SECRET_HASH_BYTES + 1]);
 
 /* Append the authorization URL to `out`. */
-enum oidc_result oidc_authorization_url(struct oidc *oidc, int64_t now_ms,
-                                        const struct oidc_flow *trip, struct buf *out,
-                                        char why[OIDC_WHY_BYTES]);
+enum oidc_result oidc_authorization_url(struct oidc_context context, const struct oidc_flow *trip,
+                                        struct buf *out, char why[OIDC_WHY_BYTES]);
 /* Exchange an authorization code for the user's identity. */
-enum oidc_result oidc_person(struct oidc *oidc, int64_t now_ms, const struct oidc_flow *trip,
+enum oidc_result oidc_person(struct oidc_context context, const struct oidc_flow *trip,
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 /* Validate a logout token, and return its subject and session in *out. */
-enum oidc_result oidc_logout(struct oidc *oidc, int64_t now_ms, struct slice token,
+enum oidc_result oidc_logout(struct oidc_context context, struct slice token,
                              struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 
 /* Strip an issuer's trailing slash for comparison, since operators often omit it. The result points

@@ -6,6 +6,7 @@
 
 /* Limits concurrent calls per client IP address, so that one client cannot take all slots. */
 enum { ADDRESS_CALLS_MAX = 8 };
+enum { WORK_SIGNATURE_NS = 500 * 1000 }; /* The estimated cost of trying a few keys. */
 
 struct oidc_call *oidc_call_create(struct rpc *rpc)
 {
@@ -50,42 +51,32 @@ static void slot_release(struct worker_signins *signins, uint64_t address)
     signins->asking[i] = signins->asking[--signins->asking_count];
 }
 
-struct pending_call {
-    struct oidc_call *call;
-    enum oidc_question question;
-    enum oidc_result end;
-};
-
-/* Make the blocking call to the provider. Runs on a background thread. */
-static void ask(void *arg)
+static enum oidc_result dispatch(struct oidc_call *call, enum oidc_question question)
 {
-    struct pending_call *pending = arg;
-    struct oidc_call *call = pending->call;
+    struct worker *worker = call->rpc->worker;
+    if (worker->signins.outgoing == NULL) worker->signins.outgoing = outgoing_create(worker->env);
+    struct oidc_context context = {call->oidc, call->rpc->task, worker->signins.outgoing};
     struct slice text = buf_bytes(call->text);
-    if (call->rpc->worker->stop.late)
-        pending->end = OIDC_BUSY;
-    else if (pending->question == OIDC_ASK_ADDRESS)
-        pending->end =
-            oidc_authorization_url(call->oidc, call->now_ms, &call->trip, call->text, call->why);
-    else if (pending->question == OIDC_ASK_PERSON)
-        pending->end =
-            oidc_person(call->oidc, call->now_ms, &call->trip, text, &call->person, call->why);
-    else
-        pending->end = oidc_logout(call->oidc, call->now_ms, text, &call->person, call->why);
+    if (question == OIDC_ASK_ADDRESS)
+        return oidc_authorization_url(context, &call->trip, call->text, call->why);
+    if (question == OIDC_ASK_PERSON)
+        return oidc_person(context, &call->trip, text, &call->person, call->why);
+    /* Anyone can send a logout token, and verifying it takes time on the event loop. */
+    budget_charge(budgets_payer(&worker->budgets), WORK_SIGNATURE_NS);
+    return oidc_logout(context, text, &call->person, call->why);
 }
 
 enum oidc_result oidc_call(struct oidc_call *call, enum oidc_question question)
 {
     struct rpc *rpc = call->rpc;
     struct worker *worker = rpc->worker;
-    struct pending_call pending = {.call = call, .question = question};
     if (worker->stop.under_way || !slot_acquire(&worker->signins, rpc->address)) return OIDC_BUSY;
-    task_offload(rpc->task, NULL, ENV_CLASS_REMOTE, ask, &pending);
+    enum oidc_result result = dispatch(call, question);
     slot_release(&worker->signins, rpc->address);
     /* Stop charging this request to the rate limit of the client's IP address, which a whole office
      * may share. The remaining work is done only for users that the provider has verified. */
     (void)budgets_switch(&worker->budgets, NULL);
-    return pending.end;
+    return result;
 }
 
 const char *oidc_field(struct task *task, struct slice query, const char *name)

@@ -1,5 +1,4 @@
-/* chatd/sso/oidc_call.h -- calling the identity provider from a route. The functions of oidc.h
- * block, so they run on another thread.
+/* chatd/sso/oidc_call.h -- calling the identity provider from a route.
  *
  * Thread: the worker's.
  * Bounds: SIGNINS_ASKING_MAX calls per worker and a few per address; then OIDC_BUSY. */

@@ -1,8 +1,8 @@
-/* chatd/sso/oidc_provider.c -- see oidc_provider.h. Calls fetch and oidc_keys. */
+/* chatd/sso/oidc_provider.c -- see oidc_provider.h. Calls oauth and oidc_keys. */
 #include "chatd/sso/oidc_provider.h"
 
-#include <pthread.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,12 +16,15 @@ enum {
     /* The minimum time between key refetches, since anyone can send a token with an unknown key
      * id. */
     KEYS_PAUSE_MS = 10 * 1000,
+    LOCK_POLL_MS = 10,
+    LOCK_WAIT_MS = 2 * OAUTH_MS,
 };
 
 struct oidc {
     const struct front_oidc *settings;
-    /* Guards the fields below. It is held during a fetch, because other threads need the result. */
-    pthread_mutex_t mutex;
+    /* Guards the fields below. A task holds this lock during a fetch, because other tasks need the
+     * result. A mutex would block their event loops. */
+    atomic_bool locked;
     json_t *discovery; /* The discovery document, or NULL. */
     struct oidc_keys *keys;
     /* The times of the last discovery, the last failed discovery and the last key refetch. */
@@ -40,7 +43,6 @@ struct oidc *oidc_create(const struct front_oidc *settings)
 {
     struct oidc *oidc = mem_zero(sizeof(*oidc));
     oidc->settings = settings;
-    CHECK(pthread_mutex_init(&oidc->mutex, NULL) == 0);
     return oidc;
 }
 
@@ -49,7 +51,6 @@ void oidc_destroy(struct oidc *oidc)
     if (oidc == NULL) return;
     json_decref(oidc->discovery);
     oidc_keys_free(oidc->keys);
-    CHECK(pthread_mutex_destroy(&oidc->mutex) == 0);
     free(oidc);
 }
 
@@ -66,34 +67,36 @@ enum oidc_result oidc_fail(struct oidc_exchange *exchange, enum oidc_result end,
 }
 
 /* Fetch a JSON object. If `may_be_signed` is set, the response may also be a signed JWT. */
-static enum oidc_result ask(struct oidc_exchange *exchange, const struct fetch_request *request,
+static enum oidc_result ask(struct oidc_exchange *exchange, struct outgoing_request *request,
                             bool may_be_signed, int *status, json_t **out)
 {
-    char why[FETCH_WHY_BYTES];
-    struct buf body = {0};
-    int got = fetch_ask(exchange->fetch, request, &body, why);
-    *out = got < 0 ? NULL : json_load_lenient(&body, JSON_REJECT_DUPLICATES, &(json_error_t){0});
+    request->limit_ms = exchange->elapsed_ms < OAUTH_MS ? OAUTH_MS - exchange->elapsed_ms : 0;
+    int got = oauth_send(exchange->task, exchange->outgoing, exchange->settings->proxy, request);
+    exchange->elapsed_ms += request->elapsed_ms;
+    *out = got < 0
+               ? NULL
+               : json_load_lenient(&request->answer, JSON_REJECT_DUPLICATES, &(json_error_t){0});
     bool is_signed = may_be_signed && got == 200 && *out == NULL;
     enum oidc_result end =
-        is_signed ? oidc_verify(exchange, text_trim(buf_bytes(&body)), out) : OIDC_OK;
-    buf_free(&body);
+        is_signed ? oidc_verify(exchange, text_trim(buf_bytes(&request->answer)), out) : OIDC_OK;
     if (status != NULL) *status = got;
     if (is_signed || (json_is_object(*out) && (got == 200 || status != NULL))) return end;
     json_decref(*out);
     *out = NULL;
-    if (got < 0) return oidc_fail(exchange, OIDC_UNAVAILABLE, "%.128s: %s", request->url, why);
+    if (got < 0)
+        return oidc_fail(exchange, OIDC_UNAVAILABLE, "%.128s: %s", request->url, request->why);
     return oidc_fail(exchange, got >= 500 ? OIDC_UNAVAILABLE : OIDC_INVALID, "%.128s: status %d%s",
                      request->url, got, got == 200 ? ", but the body is not a JSON object" : "");
 }
 
-enum oidc_result oidc_fetch(struct oidc_exchange *exchange, const struct fetch_request *request,
+enum oidc_result oidc_fetch(struct oidc_exchange *exchange, struct outgoing_request *request,
                             int *status, json_t **out)
 {
     return ask(exchange, request, false, status, out);
 }
 
-enum oidc_result oidc_fetch_claims(struct oidc_exchange *exchange,
-                                   const struct fetch_request *request, json_t **out)
+enum oidc_result oidc_fetch_claims(struct oidc_exchange *exchange, struct outgoing_request *request,
+                                   json_t **out)
 {
     return ask(exchange, request, true, NULL, out);
 }
@@ -114,7 +117,7 @@ static enum oidc_result check_document(struct oidc_exchange *exchange, const jso
             named);
     for (size_t i = 0; i < ARRAY_COUNT(NEEDED); i++) {
         const char *endpoint = json_member_text(discovery, NEEDED[i]);
-        if (!fetch_allowed(endpoint) || strncmp(endpoint, issuer, 5) != 0)
+        if (!oauth_url_valid(endpoint) || strncmp(endpoint, issuer, 5) != 0)
             return oidc_fail(exchange, OIDC_INVALID,
                              "%.128s: a required endpoint is missing, or does not use HTTPS: %s",
                              url, NEEDED[i]);
@@ -122,11 +125,22 @@ static enum oidc_result check_document(struct oidc_exchange *exchange, const jso
     return OIDC_OK;
 }
 
-/* The caller of this and the next two functions must hold the mutex. */
+/* Wait for oidc->locked. On a timeout, set exchange->why and return false. */
+static bool lock_cache(struct oidc_exchange *exchange)
+{
+    for (unsigned ms = 0; ms < LOCK_WAIT_MS; ms += LOCK_POLL_MS) {
+        if (!atomic_exchange(&exchange->oidc->locked, true)) return true;
+        if (task_sleep(exchange->task, LOCK_POLL_MS) != 0) break;
+    }
+    snprintf(exchange->why, OIDC_WHY_BYTES, "timed out waiting for the provider's configuration");
+    return false;
+}
+
+/* The caller of this and the next two functions must hold oidc->locked. */
 static enum oidc_result fetch_keys(struct oidc_exchange *exchange, const json_t *discovery)
 {
     struct oidc *oidc = exchange->oidc;
-    const struct fetch_request request = {.url = json_member_text(discovery, "jwks_uri")};
+    struct outgoing_request request = {.url = json_member_text(discovery, "jwks_uri")};
     json_t *document;
     enum oidc_result end = oidc_fetch(exchange, &request, NULL, &document);
     if (end != OIDC_OK) return end;
@@ -144,7 +158,7 @@ static enum oidc_result fetch_discovery(struct oidc_exchange *exchange)
     json_t *discovery;
     buf_put(&url, issuer, oidc_issuer(issuer).len);
     buf_put(&url, PATH, sizeof(PATH));
-    const struct fetch_request request = {.url = (const char *)url.data};
+    struct outgoing_request request = {.url = (const char *)url.data};
     enum oidc_result end = oidc_fetch(exchange, &request, NULL, &discovery);
     if (end == OIDC_OK) end = check_document(exchange, discovery, request.url);
     if (end == OIDC_OK) end = fetch_keys(exchange, discovery);
@@ -172,26 +186,26 @@ static enum oidc_result refresh_discovery(struct oidc_exchange *exchange)
     return oidc->discovery != NULL ? OIDC_OK : oidc_fail(exchange, oidc->failed, "%s", oidc->why);
 }
 
-enum oidc_result oidc_begin(struct oidc_exchange *exchange, struct oidc *oidc, int64_t now_ms,
-                            char *why)
+enum oidc_result oidc_begin(struct oidc_exchange *exchange, struct oidc_context context, char *why)
 {
+    struct oidc *oidc = context.oidc;
     *exchange = (struct oidc_exchange){.oidc = oidc,
                                        .settings = oidc->settings,
-                                       .now_ms = now_ms,
-                                       .fetch = fetch_open(oidc->settings->proxy),
+                                       .now_ms = env_wall_ms(context.task->env),
+                                       .task = context.task,
+                                       .outgoing = context.outgoing,
                                        .why = why};
     why[0] = '\0';
-    pthread_mutex_lock(&oidc->mutex);
+    if (!lock_cache(exchange)) return OIDC_UNAVAILABLE;
     enum oidc_result end = refresh_discovery(exchange);
     if (end == OIDC_OK) exchange->discovery = json_incref(oidc->discovery);
-    pthread_mutex_unlock(&oidc->mutex);
+    oidc->locked = false;
     return end;
 }
 
 void oidc_end(struct oidc_exchange *exchange)
 {
     json_decref(exchange->discovery);
-    fetch_close(exchange->fetch);
 }
 
 /* ---- token verification ---- */
@@ -202,14 +216,15 @@ enum oidc_result oidc_verify(struct oidc_exchange *exchange, struct slice token,
     enum oidc_result end = OIDC_OK;
     const char *wrong;
     bool unknown;
-    pthread_mutex_lock(&oidc->mutex);
+    *out = NULL;
+    if (!lock_cache(exchange)) return OIDC_UNAVAILABLE;
     *out = oidc_keys_verify(oidc->keys, token, &unknown, &wrong);
     if (unknown && exchange->now_ms - oidc->renewed_ms > KEYS_PAUSE_MS) {
         oidc->renewed_ms = exchange->now_ms;
         end = fetch_keys(exchange, exchange->discovery);
         if (end == OIDC_OK) *out = oidc_keys_verify(oidc->keys, token, &unknown, &wrong);
     }
-    pthread_mutex_unlock(&oidc->mutex);
+    oidc->locked = false;
     if (end != OIDC_OK || *out != NULL) return end;
     return oidc_fail(exchange, OIDC_INVALID, "a token from the provider was rejected: %s", wrong);
 }

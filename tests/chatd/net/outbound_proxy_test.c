@@ -16,8 +16,8 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
-#include "chatd/net/fetch.h"
 #include "chatd/net/https.h"
+#include "chatd/net/oauth.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/net/sock.h"
 #include "log/env/env_uv.h"
@@ -143,11 +143,10 @@ static int get(const char *origin)
 /* Like get(), but with the client that is used for the OIDC provider. */
 static int get_provider(const char *origin)
 {
-    struct buf body = {0};
-    struct fetch *fetch = fetch_open(&proxy);
-    int status = fetch_ask(fetch, &(struct fetch_request){.url = url_of(origin)}, &body, why);
-    fetch_close(fetch);
-    buf_free(&body);
+    struct outgoing_request request = {.url = url_of(origin), .limit_ms = OAUTH_MS};
+    int status = oauth_send(NULL, NULL, &proxy, &request);
+    buf_free(&request.answer);
+    memcpy(why, request.why, sizeof(why));
     return status;
 }
 
@@ -223,7 +222,7 @@ Test(outbound_proxy, a_local_provider_is_never_proxied_and_its_response_is_limit
 {
     use_proxy("");
     setenv("http_proxy", tiny.url, 1);
-    server.body_bytes = FETCH_BYTES_MAX;
+    server.body_bytes = OAUTH_BYTES_MAX;
     cr_expect_eq(get_provider("http://127.0.0.1"), 200, "%s", why);
     outbound_proxy_free(&proxy);
     server.body_bytes++;

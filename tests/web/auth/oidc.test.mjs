@@ -447,6 +447,16 @@ test('a client that may not request the groups scope logs in without it', async 
     provider.renew('third');
 });
 
+test('concurrent first logins share one discovery request', async (t) => {
+    await connect(1);
+    const { mock } = t.mock.method(provider, 'answer');
+    const logIn = () => fetch(`${pages.cluster.url(1)}v1/oidc/login`, { redirect: 'manual' });
+    for (const { headers } of await Promise.all(Array.from({ length: 16 }, logIn)))
+        assert.ok(headers.get('location').startsWith(provider.issuer));
+    const urls = mock.calls.map((call) => call.arguments[0].url);
+    assert.equal(urls.filter((url) => url.startsWith('/.well-known/')).length, 1);
+});
+
 /* Method: a front-end has 64 places for each of its two workers; the provider is slow. */
 test('strangers at one address keep nobody else out', async () => {
     await connect(1, provider.secret, '--proxy', '127.0.0.1');
