@@ -6,6 +6,7 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -62,8 +63,11 @@ bool env_uv_own(int fd)
                  .id.idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
     end_put(&peer, request.body.id.idiag_src, &request.body.id.idiag_sport);
     end_put(&here, request.body.id.idiag_dst, &request.body.id.idiag_dport);
+    /* If no connection matches, as for a remote peer, the kernel returns any socket that listens on
+     * the peer's port number. */
+    if (!ask(&request, &answer) || answer.body.idiag_state == TCP_LISTEN) return false;
     /* Require an inode, because the kernel reports an orphaned socket with uid 0, as if root owned
      * it. */
-    return ask(&request, &answer) && answer.body.idiag_inode != 0 &&
+    return answer.body.idiag_inode != 0 &&
            (answer.body.idiag_uid == geteuid() || answer.body.idiag_uid == 0);
 }

@@ -26,6 +26,8 @@ parley_test(env_uv_conn_test process parley_log
   env_uv_conn_test.c)
 parley_test(env_uv_name_test process parley_log
   env_uv_name_test.c)
+parley_test(env_uv_peer_uid_test process parley_log
+  env_uv_peer_uid_test.c)
 parley_test(env_uv_file_test unit parley_log
   env_uv_file_test.c)
 parley_test(wal_test unit parley_test_lib
