@@ -11,6 +11,7 @@
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
+#include "raft/part/keep.h"
 
 /* The most deletions per transaction. A replica takes a few milliseconds to apply that many. */
 enum { DELETIONS_MAX = 100 };
@@ -77,6 +78,18 @@ static bool needs_deletion(const struct erasure *erasure, const struct record_vi
     return (record->kind != EVENT_EDIT || record->ref < first) && erase_covers(erasure, record);
 }
 
+/* Commit the batch. Unless its events were preserved, require that there is still no legal hold. */
+static int flush_deletions(struct batch *batch, bool preserved)
+{
+    struct slice chat = batch->txn->txn.stream;
+    if (!preserved) db_if_absent(batch->txn, slice_str(KEEP_HOLD));
+    int err = batch_flush(batch);
+    if (preserved || err != ERR_REJECTED) return err;
+    output_note("parley: %.*s has just been put under a legal hold\n", (int)chat.len,
+                (const char *)chat.data);
+    return ERR_CANCELED;
+}
+
 static int delete_events(struct erasure *erasure, struct slice chat)
 {
     bool held;
@@ -103,10 +116,10 @@ static int delete_events(struct erasure *erasure, struct slice chat)
         erasure->messages_count += record.kind == EVENT_MSG;
         erasure->reactions_count += record.kind == EVENT_REACT;
         deletion_add(batch.txn, erasure->user, &record);
-        if (batch.txn->txn.erases_count == DELETIONS_MAX) err = batch_flush(&batch);
+        if (batch.txn->txn.erases_count == DELETIONS_MAX) err = flush_deletions(&batch, held);
     }
     if (err == 0) err = scan->err;
-    return err != 0 ? err : batch_flush(&batch);
+    return err != 0 ? err : flush_deletions(&batch, held);
 }
 
 /* Remove the user from a group first, so that the user cannot add events that the scan would

@@ -96,7 +96,7 @@ bool members_event_is(const struct record_view *record);
 /* ---- replace.c ---- */
 
 /* Close the chat that --replace names, and point `chat` at its replacement. Returns ERR_EXISTS if
- * someone has written in the chat since replace_check. */
+ * someone has written in the chat or put it under a legal hold since replace_check. */
 MUST_CHECK int replace_begin(struct imported_chat *chat);
 /* Copy the replaced group's retention policy to the new group that `txn` creates. */
 MUST_CHECK int replace_inherit(struct imported_chat *chat, struct db_txn *txn);

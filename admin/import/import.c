@@ -112,8 +112,8 @@ static int write_failed(const struct import *import, int err)
     if (import->stage.err != 0) return stage_fail(import);
     if (err == ERR_EXISTS && import->replace_id != NULL)
         return cli_fail(EXIT_FAILED,
-                        "cannot replace %s: somebody has just written in it. The import is "
-                        "incomplete; run it again without --replace",
+                        "cannot replace %s: somebody has just written in it, or put it under a "
+                        "legal hold. The import is incomplete; run it again without --replace",
                         import->replace_id);
     return cli_fail(EXIT_FAILED, "the %s is incomplete; run it again to continue: %s",
                     import->dry_run ? "dry run" : "import",

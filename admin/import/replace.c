@@ -190,6 +190,7 @@ static int retire(struct imported_chat *chat)
     buf_u64(value, last);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = last});
     db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), chat->replaced_version);
+    db_if_absent(txn, slice_str(KEEP_HOLD));
     db_set(txn, slice_str(CHAT_IMPORT_REPLACED), buf_bytes(value));
     if (chat->kind == STAGED_DIRECT) {
         db_drop(txn, slice_str(KEEP_TIMES));
@@ -237,7 +238,7 @@ int replace_inherit(struct imported_chat *chat, struct db_txn *txn)
 /* ---- erasing the old chat ---- */
 
 /* Trim a replaced group's records. The garbage collector then removes their files, as it does when
- * messages expire. */
+ * messages expire. A group under a legal hold is left for a later import to erase. */
 static int erase_group(struct task *task, struct slice id)
 {
     struct item_view replaced;
@@ -245,10 +246,17 @@ static int erase_group(struct task *task, struct slice id)
     if (err == 0) err = db_get(task, id, slice_str(CHAT_IMPORT_REPLACED), &replaced);
     if (err != 0 || replaced.value.len != 8) return err != 0 ? err : ERR_CORRUPT;
     struct db_txn *txn = db_txn(task, id);
+    db_if_absent(txn, slice_str(KEEP_HOLD));
     db_set(txn, slice_str(CHAT_IMPORT_ERASED), slice_str(""));
     db_drop(txn, slice_str(KEEP_TIMES));
     txn->txn.trim = get_u64(replaced.value.data) + 1;
-    return sync_commit(txn);
+    err = sync_commit(txn);
+    if (err != ERR_REJECTED) return err;
+    output_note(
+        "parley: the replaced chat %.*s is under a legal hold, so it was not erased; import again "
+        "after the hold is lifted\n",
+        (int)id.len, (const char *)id.data);
+    return 0;
 }
 
 int replace_finish(struct imported_chat *chat)
