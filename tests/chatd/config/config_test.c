@@ -257,6 +257,24 @@ Test(front_config, the_outbound_proxy_serves_all_hosts_but_its_exceptions)
     cr_expect_neq(read_more("no-proxy = example.org:443\n"), 0);
 }
 
+Test(front_config, overriding_a_proxy_url_drops_its_login_but_not_one_from_a_file)
+{
+    char *argv[] = {"chatd", "--config", path, "--outbound-proxy", "new.example"}, lines[512];
+    cr_assert_eq(read_more("outbound-proxy = alice:secret@old.example\n"), 0, "%s", why);
+    front_config_free(&config);
+    cr_assert_eq(front_config_read(5, argv, &config, why), 0, "%s", why);
+    cr_expect_null(config.outbound.login);
+
+    dir_put(&dir, "login", 0, slice_str("bob:word\n"));
+    snprintf(lines, sizeof(lines),
+             "outbound-proxy = alice:secret@old.example\noutbound-proxy-login = %s/login\n",
+             dir.path);
+    cr_assert_eq(read_more(lines), 0, "%s", why);
+    front_config_free(&config);
+    cr_assert_eq(front_config_read(5, argv, &config, why), 0, "%s", why);
+    cr_expect_str_eq(config.outbound.login, "bob:word");
+}
+
 Test(front_config, an_error_tells_a_missing_secret_file_from_a_wrong_value)
 {
     char line[512];
