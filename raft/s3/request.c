@@ -91,6 +91,15 @@ static bool is_transient(const struct s3_session *session)
            has_code(session, "OperationAborted") || has_code(session, "ConditionalRequestConflict");
 }
 
+/* Whether the store may have rejected If-None-Match. Stores that do not support it respond with
+ * 501, or with 400 and no standard code. ExpiredToken, InvalidToken and the like also have status
+ * 400. */
+static bool may_lack_conditions(const struct s3_session *session)
+{
+    return (session->status == 501 || session->status == 400) && !is_transient(session) &&
+           strstr(session->code, "Token") == NULL;
+}
+
 static int fail(struct s3_session *session)
 {
     if (session->failed != NULL) session->failed(session);
@@ -124,6 +133,7 @@ int s3_send(struct s3_session *session, struct bucket_link link, struct s3_reque
     if (session->bucket->origin == NULL) return s3_reject(session, S3_NO_BUCKET);
     uint64_t end_ms = session->pause != NULL ? env_now_ms(session->env) + RETRY_MS : 0;
     uint64_t pause_ms = PAUSE_MS;
+    bool dropped_condition = false;
     if (strcmp(link.method, "PUT") == 0 && link.body_bytes == 0)
         bucket_link_checksum(&link, request->http.body);
     for (unsigned tries = 1;; tries++) {
@@ -132,11 +142,9 @@ int s3_send(struct s3_session *session, struct bucket_link link, struct s3_reque
         if (err != 0) return err;
         if (link.create_only && (session->status == 412 || has_code(session, "PreconditionFailed")))
             return ERR_EXISTS;
-        if (link.create_only && !is_transient(session) &&
-            (session->status == 501 || session->status == 400)) {
-            /* Retry without If-None-Match. Stores that do not support it respond with either 400 or
-             * 501. */
-            session->unconditional = true;
+        if (link.create_only && may_lack_conditions(session)) {
+            link.create_only = false;
+            dropped_condition = true;
             continue;
         }
         if (session->pause == NULL || !is_transient(session)) break;
@@ -147,5 +155,8 @@ int s3_send(struct s3_session *session, struct bucket_link link, struct s3_reque
         if (pause_ms < PAUSE_MS_MAX) pause_ms *= 2;
         if (request->into != NULL) request->into->len -= request->received_bytes;
     }
-    return outcome(session, request);
+    int err = outcome(session, request);
+    /* Only a success without the header shows that the header was the problem. */
+    if (err == 0 && dropped_condition) session->unconditional = true;
+    return err;
 }

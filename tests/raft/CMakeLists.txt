@@ -171,6 +171,8 @@ parley_test(grid_cold_test simulation parley_sim_grid
   grid_rig.c)
 parley_test(s3_store_test process parley_s3
   s3_store_test.c)
+parley_test(s3_request_test unit parley_s3
+  s3_request_test.c)
 parley_fuzz(s3_response_fuzz parley_s3 3000
   s3_response_fuzz.c)
 parley_test(grid_relay_test simulation parley_sim_grid
