@@ -195,9 +195,9 @@ static int delete_dropped(const struct backup_folder *folder,
     return rv != 0 ? rv : delete_rows(folder, backups, count, backups[count - 1].number);
 }
 
-/* Lock one folder and delete its unwanted backups. `backups` lists all backups in that folder. */
-static int thin_folder(struct backup_folder *folder, const struct thinning_backup backups[],
-                       size_t count)
+/* Lock one folder and delete its unwanted backups. `backups` lists all backups in that folder.
+ * If the folder is in use, mark them all as kept instead. */
+static int thin_folder(struct backup_folder *folder, struct thinning_backup backups[], size_t count)
 {
     struct backup_numbers now = {0};
     struct env_file *lock;
@@ -209,7 +209,10 @@ static int thin_folder(struct backup_folder *folder, const struct thinning_backu
     if (err == 0 && (err = backup_numbers(folder->env, folder->path, &now)) != 0)
         env_file_close(folder->env, lock);
     if (err != 0 && err != ERR_LOCKED) return folder_fail(folder, folder->path, err);
-    if (err == ERR_LOCKED || now.list != backups[count - 1].number)
+    bool in_use = err == ERR_LOCKED || now.list != backups[count - 1].number;
+    for (size_t i = 0; i < count; i++)
+        backups[i].kept |= in_use;
+    if (in_use)
         output_note("parley: skipping %s, because a backup is writing to it\n", folder->path);
     else if (!any_kept)
         rv = empty_folder(folder, backups, count);
@@ -261,6 +264,8 @@ static int forget(struct forget_job *all, const struct forget_options *options)
                              PLURAL(dropped), kept);
     if (rv == 0 && !options->dry_run) rv = thin_all(all);
     if (rv != 0) return rv;
+    dropped = count_dropped(all, false);
+    kept = all->count - dropped;
     if (all->objects_count > 0)
         output_text("deleted the copies of %" PRIu64 " S3 object%s\n", PLURAL(all->objects_count));
     return output_result(json_pack("{s:b, s:o, s:o, s:o}", "dry_run", options->dry_run, "deleted",

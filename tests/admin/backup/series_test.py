@@ -1,5 +1,6 @@
 """The life cycle of backups: monthly folders, thinning, repair, settings, and disks that fill up."""
 import contextlib
+import fcntl
 import json
 import os
 import random
@@ -105,6 +106,14 @@ class Series(MonthlyCase):
         self.assertEqual(self.numbers(), [3, 4, 5])
         self.restore("backups", "--until", time.strftime("%F %T", time.gmtime(times[2] // 1000 + 1)))
         self.assertEqual(self.texts(CHAT), ["0", "1", "2"])
+
+    def test_backups_in_a_folder_that_is_in_use_count_as_kept(self):
+        self.back_up()
+        self.back_up()
+        with Path("backups", *folders(), "LOCK").open() as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            result = self.parley("backup", "forget", "backups", "--keep-last", 1, "--json").ok().json
+        self.assertEqual((result["deleted"], result["kept"], self.numbers()), (0, 2, [1, 2]))
 
     def test_a_backup_from_a_wrong_year_takes_no_other_ones_place(self):
         for offset in "-2d", "-1d", "+400d", "+0d":
