@@ -54,6 +54,15 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old)
 {
     char name[CERT_TEXT_BYTES] = "", alt[ALT_BYTES], drafts[PATH_BYTES];
     char draft[PATH_BYTES + 2 * CERT_TEXT_BYTES];
+    char date[CERT_DATE_BYTES];
+    int64_t limit_ms = cert_until_ms(renewal->authority.x509);
+    bool capped = limit_ms < renewal->now_ms + (int64_t)renewal->options->days * 86400000;
+    cert_date(limit_ms, date);
+    if (capped && limit_ms <= cert_until_ms(old))
+        return cli_fail(EXIT_FAILED,
+                        "cannot extend %s, because the CA expires on %s: create a new CA with "
+                        "`parley ca init --dir DIR`",
+                        path, date);
     unsigned node;
     enum cert_role role = cert_role(old, &node);
     authority_role(role, node, alt);
@@ -69,7 +78,10 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old)
     (void)cli_remove_tree(drafts);
     if (rv != 0) return rv;
     renewal->renewed_count++;
-    printf("renewed %s\n", path);
+    if (capped)
+        printf("renewed %s, but only until the CA expires on %s\n", path, date);
+    else
+        printf("renewed %s\n", path);
     return 0;
 }
 
@@ -83,7 +95,12 @@ static int renew_file(struct renewal *renewal, const char *name)
     snprintf(path, sizeof(path), "%s/%s", renewal->folder, name);
     if (access(path, R_OK) != 0)
         return cli_fail(EXIT_FAILED, "cannot read %s: %s", path, strerror(errno));
-    if (cert_read(path, &chain, why) != 0) return 0;
+    if (cert_read(path, &chain, why) != 0) {
+        /* A file without a certificate is not an error, because it may be an HTTPS key. */
+        if (strstr(why, "contains no certificate") == NULL) return cli_fail(EXIT_FAILED, "%s", why);
+        output_note("parley: skipping %s\n", why);
+        return 0;
+    }
     X509 *old = sk_X509_value(chain, 0);
     int64_t due_ms = renewal->now_ms + (int64_t)renewal->options->within_days * 86400000;
     int rv = 0;

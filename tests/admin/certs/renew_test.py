@@ -1,0 +1,31 @@
+"""`parley cert renew` reports what it could not renew."""
+import os
+import shutil
+
+from kit import TESTED, ClusterCase, cli, main
+
+
+def renew():
+    return cli("cert", "renew", ".", build=TESTED)
+
+
+class Renew(ClusterCase):
+    def setUp(self):
+        super().setUp()
+        cli("ca", "init", "--days", 20).ok()
+        cli("cert", "new", "front", "--days", 10, "--role", "front-end").ok()
+
+    def test_a_certificate_cannot_outlive_the_ca(self):
+        renew().want("ten more days", 0, "only until the CA expires")
+        self.assertNotIn("renewed", renew().want("no more days", 1, "parley ca init").out)
+
+    def test_a_damaged_certificate_fails_and_the_others_are_renewed(self):
+        os.truncate(shutil.copy("front.pem", "cut.pem"), 200)
+        renew().want("half a certificate", 1, "cut.pem", "damaged", "renewed ./front.pem")
+
+    def test_a_file_without_a_certificate_is_only_mentioned(self):
+        shutil.copy("ca.key", "key.pem")
+        renew().want("a key", 0, "skipping ./key.pem")
+
+
+main()
