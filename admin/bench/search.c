@@ -22,6 +22,8 @@ enum {
     PAGES = 200, /* Searches of each kind. */
     FILL_MS = 3600 * 1000,
     JOIN_MS = 30 * 1000,
+    STALL_MS = 30 * 1000,
+    INDEXED_PER_MS_MIN = 2, /* SQLite indexes more than ten times as many messages. */
     /* The pause between searches that check whether indexing has finished. */
     PAUSE_MS = 100,
     /* After each search, sleep for REST_FACTOR * its duration, to stay within the server's limit on
@@ -264,6 +266,26 @@ static int fill(struct bench *bench)
     return bench->crowd.errors == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "a write failed");
 }
 
+/* Wait until all markers are found, or a request fails. Returns false if no new marker appears for
+ * too long. All messages may be indexed before the next marker, so the limit grows with them. */
+static bool wait_for_index(struct search *search, uint64_t messages)
+{
+    struct bench *bench = &search->bench;
+    uint64_t progress_ms = env_now_ms(bench->env);
+    unsigned found = 0;
+    while (bench->crowd.errors == 0 && found < search->joined_count && found < MARKED) {
+        if (env_now_ms(bench->env) - progress_ms > STALL_MS + messages / INDEXED_PER_MS_MIN)
+            return false;
+        (void)find(search, slice_str("qqlast"));
+        if (search->hits > found) {
+            found = search->hits;
+            progress_ms = env_now_ms(bench->env);
+        }
+        cli_sleep(bench->cli->link, PAUSE_MS);
+    }
+    return true;
+}
+
 static int measure(struct bench *bench)
 {
     struct search *search = CONTAINER_OF(bench, struct search, bench);
@@ -273,11 +295,8 @@ static int measure(struct bench *bench)
     bench_start(bench);
     uint64_t messages = write_chats(search, search->user.name);
     double fill_s = (double)(bench_now_us(bench) - bench->begin_us) / 1e6;
-    while (bench->crowd.errors == 0 && search->hits < search->joined_count &&
-           search->hits < MARKED) {
-        (void)find(search, slice_str("qqlast"));
-        cli_sleep(bench->cli->link, PAUSE_MS);
-    }
+    if (!wait_for_index(search, messages))
+        return cli_fail(EXIT_FAILED, "indexing has stalled; check `parley status` and chatd's log");
     double found_s = bench_stop(bench);
     for (unsigned i = 0; i < KINDS * PAGES && bench->crowd.errors == 0; i++)
         page(search, (enum kind)(i % KINDS));
