@@ -80,6 +80,21 @@ static void measure(struct appender *a)
     a->measured_ms = env_now_ms(a->task->env);
 }
 
+/* The store keeps a key or producer even if its first append is rejected, so count it toward the
+ * quota, as chatd does. */
+static int count_rejected(struct appender *a)
+{
+    struct catalog_batch *batch = catalog_batch(a->task, a->target.stream.namespace);
+    batch->names[batch->count++] = a->target.stream.name;
+    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
+        int skipped = 0;
+        int err =
+            usage_measure(a->task, batch, &(struct usage_added){.rejected_count = 1}, &skipped);
+        if (err != 0 || skipped == 0) return err;
+    }
+    return ERR_BUSY;
+}
+
 static int commit_batch(struct appender *a)
 {
     int err = a->batch.n++ == 0 ? app_stream_create(a->task, a->target.stream) : 0;
@@ -89,9 +104,12 @@ static int commit_batch(struct appender *a)
     err = db_commit(txn);
     for (unsigned tries = 1; app_append_needs_retry(&txn->txn, &txn->outcome); tries++) {
         if (tries == CATALOG_TRIES) return ERR_BUSY;
+        a->batch.records[0].flags = 0; /* The key was counted when it was first rejected. */
         err = db_commit(txn);
     }
     if (err == ERR_REJECTED && txn->outcome.failed == APP_FAILED_REMOVED) return ERR_PERM;
+    if (err == ERR_REJECTED && txn->txn.n == 1 && !txn->outcome.duplicate && count_rejected(a) != 0)
+        output_note("parley: warning: cannot update the stream's size\n");
     a->duplicate = txn->outcome.duplicate && a->batch.key.len > 0;
     if (err != 0) return err;
     if (a->count == 0) a->first = txn->outcome.first;

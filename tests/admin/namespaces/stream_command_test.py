@@ -99,6 +99,18 @@ class Streams(unittest.TestCase):
         self.assertIn("already", self.append("c\n", "--key", "c", "--expect", 3))
         self.assertEqual(self.stored(), [b"a", b"b", b"c"])
 
+    def test_a_rejected_key_counts_once_toward_the_quota(self):
+        def used():
+            return json.loads(helper("stream", "list", self.namespace, "--json"))["bytes"]
+
+        self.append("a")
+        before = used()
+        for _ in range(2):
+            self.append("b", "--key", "k", "--expect", 9, code=1)
+            self.assertEqual(used() - before, 128)
+        self.append("b", "--key", "k")
+        self.assertEqual(used() - before, 128 + 65)
+
     def test_ranges_over_many_batches_and_pages(self):
         text = numbers(1, 2500) + ("x" * 32768 + "\n") * 20
         self.append(text)
