@@ -40,7 +40,8 @@ void index_batch_free(struct index_batch *batch)
 
 /* ---- the text of a message ---- */
 
-/* Append the value of a JSON object's member, if it is a string. */
+/* Append the value of a JSON object's member, if it is a string. NUL characters become spaces,
+ * because the SQLite index handles text as C strings. */
 static void string_put(struct slice object, const char *name, struct buf *out)
 {
     struct slice value;
@@ -50,8 +51,10 @@ static void string_put(struct slice object, const char *name, struct buf *out)
         buf_put(out, (const char *)value.data + 1, value.len - 2);
         return;
     }
-    json_t *string = json_loadb(value.data, value.len, JSON_DECODE_ANY, NULL);
+    json_t *string = json_loadb(value.data, value.len, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
     buf_put(out, json_string_value(string), json_string_length(string));
+    for (size_t at = out->len - json_string_length(string); at < out->len; at++)
+        if (out->data[at] == '\0') out->data[at] = ' ';
     json_decref(string);
 }
 

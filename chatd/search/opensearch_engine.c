@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "chatd/opensearch/bulk.h"
 #include "chatd/proto/out.h"
@@ -20,6 +21,7 @@ enum {
     TRIM_CHATS_MAX = 200,
     /* Documents per delete request, so that the request ends within its time limit. */
     TRIM_DOCUMENTS = 10000,
+    LONG_WORDS_BYTES = 64 * 1024, /* A longer list of words is deduplicated. */
     CHAT_HASH_BYTES = 12,
     CHAT_KEY_TEXT_BYTES = 2 * CHAT_HASH_BYTES + 1,
 };
@@ -200,10 +202,39 @@ static int lookup(struct engine *engine, struct task *task, part_t part, const s
 
 /* ---- documents ---- */
 
+static int word_order(const void *a, const void *b)
+{
+    return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
+}
+
+/* Normalization expands some characters into several words, so the words of one message can exceed
+ * 1 MB. A proxy with that limit would reject the document forever, which would stall its partition.
+ * Such a list is mostly duplicates, and the index stores neither counts nor positions. */
+static void deduplicate_words(struct buf *words)
+{
+    struct buf list = {0}, unique = {0};
+    for (struct slice rest = buf_bytes(words); rest.len > 0;) {
+        struct slice word = slice_split(&rest, ' ');
+        buf_put(&list, &word, sizeof(word));
+    }
+    struct slice *all = (void *)list.data;
+    size_t count = list.len / sizeof(*all);
+    qsort(all, count, sizeof(*all), word_order);
+    for (size_t i = 0; i < count; i++) {
+        if (i > 0 && slice_equal(all[i], all[i - 1])) continue;
+        buf_append(&unique, all[i]);
+        buf_u8(&unique, ' ');
+    }
+    buf_free(&list);
+    buf_free(words);
+    *words = unique;
+}
+
 static void put_words(struct buf *out, const char *field, struct slice text)
 {
     struct buf words = {0};
     terms_write(text, &words);
+    if (words.len > LONG_WORDS_BYTES) deduplicate_words(&words);
     out_key_string(out, field, buf_bytes(&words));
     buf_free(&words);
 }

@@ -4,7 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 
 import { notYet, until } from '../lib/until.mjs';
-import { newGroup, send } from '../limits/setup.mjs';
+import { newGroup, send, times } from '../limits/setup.mjs';
 import { Bucket } from '../web/lib/bucket.mjs';
 import { ColdHistory, Member } from '../web/lib/cold.mjs';
 import { completePage, DIRECT, finds, found, NOON_ZONE, textsOf } from './site.mjs';
@@ -96,6 +96,22 @@ export const BOTH_ENGINES = {
                 [q, ...positions.reverse().map((i) => TEXTS[i])],
             );
         }
+    },
+
+    async 'unusual text is indexed, in requests of less than 1 MB'(site, engine) {
+        const { ann, proxy } = site;
+        await site.startFront(1, [engine]);
+        const texts = {
+            controls: `${String.fromCharCode(...times(32, (i) => i))}\uffff\u{10ffff} controls`,
+            // Each of these characters expands to several words, and markup doubles the words.
+            キロメートル: `*a* ${'㌖'.repeat(10900)}`,
+            عليه: `*a* ${times(5400, (i) => `ﷺ${i.toString(36)}`).join('')}`,
+        };
+        for (const text of [...Object.values(texts), 'finished']) await ann.say(DIRECT, text);
+        await finds(ann, 'finished', ['finished']);
+        for (const q of Object.keys(texts)) assert.equal((await found(ann, q)).length, 1, q);
+        const largest = Math.max(...proxy.requests.map(({ body }) => Buffer.byteLength(body)));
+        assert.ok(largest < 1e6, `${largest} bytes`);
     },
 
     async 'users find only what they may read'(site, engine) {
