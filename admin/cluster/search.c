@@ -1,4 +1,5 @@
 /* admin/cluster/search.c -- parley search status, and parley search rebuild. */
+#include "admin/cli/audit.h"
 #include "admin/cli/cli.h"
 #include "chatd/db/search_control.h"
 #include "chatd/health/conditions.h"
@@ -11,13 +12,15 @@ enum {
 
 struct rebuild_flags {
     const char *engine;
-    bool no_wait;
+    bool no_wait, cancel;
 };
 
 static const struct command_option OPTIONS[] = {
     {"engine", "NAME", "Switch to this engine: sqlite or opensearch (default: keep the engine)",
      OPTION_NONEMPTY(rebuild_flags, engine)},
     {"no-wait", NULL, "Start the rebuild, and exit", OPTION_FLAG(rebuild_flags, no_wait)},
+    {"cancel", NULL, "Stop the running rebuild or switch, and keep the old index",
+     OPTION_FLAG(rebuild_flags, cancel)},
     {0},
 };
 
@@ -101,6 +104,9 @@ static int await_rebuild(struct cli_link *link, int request, size_t fronts_count
     for (uint64_t seen_ms = env_now_ms(link->env);; task_free_since(link->task, mark)) {
         cli_sleep(link, POLL_MS);
         const json_t *fronts = db_sessions(link->task, slice_str(SEARCH_STREAM));
+        struct rebuild_request latest;
+        if (rebuild_request_read(link->task, &latest) == 0 && latest.cancel)
+            return cli_fail(EXIT_FAILED, "the rebuild was canceled");
         bool done = show_progress(fronts, request);
         if (json_array_size(fronts) < fronts_count && env_now_ms(link->env) < seen_ms + ABSENT_MS)
             continue;
@@ -131,6 +137,46 @@ static int check_front_ends(const json_t *fronts, const char *engine)
     return 0;
 }
 
+/* Give the request the next number, audit it, and store it. `engine` is the value of --engine. */
+static int submit_request(struct cli *cli, struct rebuild_request *request, const char *engine)
+{
+    struct task *task = cli->link->task;
+    struct audit *audit;
+    const char *details = engine[0] == '\0' ? "" : task_format(task, "engine %s", engine).data;
+    int rv = record_begin(cli, cli->link, request->cancel ? "search.cancel" : "search.rebuild", "",
+                          details, &audit);
+    if (rv != 0) return rv;
+    request->number++;
+    int err = rebuild_request_write(task, request);
+    record_end(cli->link, audit, err);
+    if (err == 0) return 0;
+    return cli_fail(
+        EXIT_FAILED, "cannot %s the rebuild: %s", request->cancel ? "cancel" : "start",
+        err == ERR_REJECTED ? "another command has just started or canceled one" : err_text(err));
+}
+
+/* If any front-end still uses the old engine, canceling a switch takes all of them back to it. */
+static int cancel_rebuild(struct cli *cli, const json_t *fronts, struct rebuild_request request)
+{
+    const char *target = search_engine_name(request.opensearch);
+    bool rebuilding = false, switching = false;
+    for (size_t i = 0; i < json_array_size(fronts); i++) {
+        const json_t *front = json_array_get(fronts, i);
+        rebuilding |= health_number(front, "request") < request.number;
+        switching |=
+            is_set(front, "both") && !json_is_text(json_object_get(front, "engine"), target);
+    }
+    if (request.number == 0 || request.cancel || (!rebuilding && !switching))
+        return output_result(json_pack("{s:b}", "canceled", false),
+                             "there is no rebuild to cancel\n");
+    request.cancel = true;
+    if (switching) request.opensearch = !request.opensearch;
+    int rv = submit_request(cli, &request, "");
+    if (rv != 0) return rv;
+    return output_result(json_pack("{s:b}", "canceled", true),
+                         "canceled the rebuild; the front-ends will delete the unfinished index\n");
+}
+
 static int run_rebuild(struct cli *cli)
 {
     const struct rebuild_flags *flags = cli->options;
@@ -139,17 +185,20 @@ static int run_rebuild(struct cli *cli)
     json_t *fronts = NULL;
     if (flags->engine[0] != '\0' && strcmp(flags->engine, search_engine_name(opensearch)) != 0)
         return cli_fail(EXIT_USAGE, "--engine %s: expected sqlite or opensearch", flags->engine);
+    if (flags->cancel && flags->engine[0] != '\0')
+        return cli_fail(EXIT_USAGE, "--cancel cannot be combined with --engine");
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = list_front_ends(cli->link->task, &fronts);
     if (rv == 0) rv = check_front_ends(fronts, flags->engine);
     if (rv != 0) return rv;
     int err = rebuild_request_read(cli->link->task, &request);
-    request.number++;
-    if (flags->engine[0] != '\0') request.opensearch = opensearch;
-    if (err == 0) err = rebuild_request_write(cli->link->task, &request);
     if (err != 0)
-        return cli_fail(EXIT_FAILED, "cannot start the rebuild: %s",
-                        err == ERR_REJECTED ? "another one has just started" : err_text(err));
+        return cli_fail(EXIT_FAILED, "cannot read the state of the rebuild: %s", err_text(err));
+    if (flags->cancel) return cancel_rebuild(cli, fronts, request);
+    request.cancel = false;
+    if (flags->engine[0] != '\0') request.opensearch = opensearch;
+    rv = submit_request(cli, &request, flags->engine);
+    if (rv != 0) return rv;
     if (flags->no_wait)
         return output_result(json_pack("{s:b}", "started", true),
                              "started the rebuild; `parley search status` shows its progress\n");

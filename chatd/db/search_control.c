@@ -12,6 +12,7 @@ int rebuild_request_read(struct task *task, struct rebuild_request *out)
     *out = (struct rebuild_request){
         .number = (int)json_integer_value(json_object_get(tree, "number")),
         .opensearch = json_is_text(json_object_get(tree, "engine"), search_engine_name(true)),
+        .cancel = json_is_true(json_object_get(tree, "cancel")),
         .version = item.version};
     return 0;
 }
@@ -21,8 +22,9 @@ int rebuild_request_write(struct task *task, const struct rebuild_request *reque
     if (client_level(task->client) < LEVEL_SEARCH_CONTROL) return ERR_LEVEL;
     struct db_txn *txn = db_txn(task, slice_str(SEARCH_STREAM));
     db_if_version(txn, slice_str(SEARCH_REBUILD), request->version);
-    db_set(txn, slice_str(SEARCH_REBUILD),
-           task_format(task, "{\"number\":%d,\"engine\":\"%s\"}", request->number,
-                       search_engine_name(request->opensearch)));
+    db_set(
+        txn, slice_str(SEARCH_REBUILD),
+        task_format(task, "{\"number\":%d,\"engine\":\"%s\",\"cancel\":%s}", request->number,
+                    search_engine_name(request->opensearch), request->cancel ? "true" : "false"));
     return db_commit(txn);
 }

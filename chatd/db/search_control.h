@@ -15,6 +15,7 @@ struct rebuild_request {
     /* Front-ends that are configured for both engines use OpenSearch if this is set, and SQLite
      * otherwise. */
     bool opensearch;
+    bool cancel; /* Abandon any running rebuild, instead of starting one. */
     uint64_t version;
 };
 

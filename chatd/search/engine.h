@@ -48,6 +48,7 @@ struct engine_plan {
         ENGINE_UNUSED,   /* Delete the index. */
     } role;
     int request; /* The number of the latest rebuild request; -1 until it has been read. */
+    bool cancel; /* The latest request cancels the rebuild, and keeps the index in use. */
 };
 
 /* What an engine's job reports. */

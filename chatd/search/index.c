@@ -140,8 +140,9 @@ static void update_plans(struct index *index)
     if (index->request.number < 0 && index->opensearch != NULL) return;
     bool ready = other->role == ENGINE_UNUSED ||
                  (opensearch ? index->opensearch_whole : index->readers.whole);
-    *chosen = (struct engine_plan){ENGINE_CHOSEN, index->request.number};
-    *other = (struct engine_plan){ready ? ENGINE_UNUSED : ENGINE_OUTGOING, index->request.number};
+    *chosen = *other =
+        (struct engine_plan){ENGINE_CHOSEN, index->request.number, index->request.cancel};
+    other->role = ready ? ENGINE_UNUSED : ENGINE_OUTGOING;
     index->uses_opensearch =
         ready || !status_of(index, !opensearch).exists ? opensearch : !opensearch;
 }

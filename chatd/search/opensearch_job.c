@@ -303,10 +303,15 @@ static int coordinate(struct task *task, struct opensearch_job *job, const json_
         next.names[BUILDING][0] = '\0';
         return catalog_write(task, job, &next);
     }
+    bool new_request = plan->request > next.request;
+    if (has_index(job, BUILDING) && new_request && plan->cancel) {
+        next.names[BUILDING][0] = '\0';
+        return catalog_write(task, job, &next);
+    }
     if (lost)
         create_index(task, job, SERVING);
     else if (probes[BUILDING] == ERR_CORRUPT ||
-             (plan->role == ENGINE_CHOSEN && plan->request > next.request))
+             (plan->role == ENGINE_CHOSEN && new_request && !plan->cancel))
         create_index(task, job, BUILDING);
     else
         job->create_error[0] = '\0';

@@ -235,8 +235,9 @@ static void tick(struct task *task, struct sqlite_job *job)
     bool open = keep_open(task, current);
     job->absent = !open && current->open_err == 0;
     if (!open || job->plan.request < 0 || current->request == INDEX_REQUEST_UNSET) return;
-    if (chosen && current->request != job->plan.request) rebuild(task, job);
-    if (!job->next_removed && (!chosen || current->request == job->plan.request)) {
+    bool may_rebuild = chosen && !job->plan.cancel;
+    if (may_rebuild && current->request != job->plan.request) rebuild(task, job);
+    if (!job->next_removed && (!may_rebuild || current->request == job->plan.request)) {
         remove_index(task, &job->next);
         job->next_removed = true;
     }

@@ -91,7 +91,37 @@ export const REBUILDS = {
     },
 };
 
+/* Cancels a rebuild into OpenSearch that cannot finish. The first of `engines` is in use. */
+async function cancelStuckRebuild(site, engines) {
+    const { ann, cluster, proxy } = site;
+    const start = () => cluster.parley('search', 'rebuild', '--engine', 'opensearch');
+    const cancel = () => cluster.parley('search', 'rebuild', '--cancel');
+    await setUp(site, engines);
+    const names = await site.indexNames();
+    proxy.intercept = (request) => proxy.refuseItems(request, 'history');
+    await Promise.all([
+        assert.rejects(start(), { code: 1, stderr: /was canceled/ }),
+        site.reports(/is overloaded/).then(cancel),
+    ]);
+    assert.deepEqual(await hasIndexes(site, names.length), names);
+    for (const { engine, building, error } of await site.searchStatus())
+        assert.deepEqual([engine, building, error], [engines[0], false, null]);
+    await ann.say(DIRECT, 'later');
+    await finds(ann, 'history OR later', [...HISTORY, 'later']);
+    const audit = await cluster.parley('audit');
+    assert.match(audit, /started switching search to opensearch/);
+    assert.match(audit, /canceled the rebuild/);
+
+    proxy.intercept = null;
+    await start();
+    assert.notDeepEqual(await site.indexNames(), names);
+    assert.match(await cancel(), /no rebuild to cancel/);
+}
+
 export const SWITCHES = {
+    'a rebuild can be canceled': (site) => cancelStuckRebuild(site, ['opensearch']),
+    'a switch can be canceled': (site) => cancelStuckRebuild(site, ['sqlite', 'opensearch']),
+
     async 'search keeps working during a switch from SQLite and back'(site) {
         const users = await setUp(site, ['sqlite', 'opensearch']);
         assert.ok(isOnDisk(site, 1, 'history') && !(await site.stores('history')));

@@ -3,6 +3,7 @@
  * The cluster and its bucket are simulated, so an hour passes quickly. The index is a real file. */
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "chatd/db/chat_codec.h"
 #include "chatd/search/sqlite_job.h"
@@ -229,6 +230,21 @@ Test(indexer, the_old_index_stays_in_use_during_a_rebuild)
     cr_expect(readers.whole && is_indexed(1005));
     for (unsigned seq = 1; seq <= MESSAGES; seq++)
         cr_expect_eq(is_indexed(seq), seq != 5, "%u", seq);
+}
+
+/* The lost piece keeps the rebuild from finishing. */
+Test(indexer, a_canceled_rebuild_is_deleted_and_the_old_index_stays)
+{
+    char folder[INDEX_PATH_BYTES];
+    snprintf(folder, sizeof(folder), "%s/rebuild", dir.path);
+    plan.request = 1;
+    world_run_for(grid.world, 2 * SECOND_US);
+    cr_assert_eq(access(folder, F_OK), 0);
+    plan = (struct engine_plan){ENGINE_CHOSEN, .request = 2, .cancel = true};
+    post(EVENT_MSG, 0, "{\"text\":\"w1000x\"}");
+    world_run_for(grid.world, 2 * SECOND_US);
+    cr_expect_neq(access(folder, F_OK), 0);
+    cr_expect(is_indexed(MESSAGES) && is_indexed(1000));
 }
 
 Test(indexer, only_the_lost_piece_is_left_out_after_an_hour)
