@@ -340,9 +340,10 @@ static void search_leftover(const struct health_facts *facts, struct buf *lines)
         if (index[0] != '\0')
             buf_printf(
                 lines,
-                "deletions do not reach the OpenSearch index %s: delete it if it is from before a "
-                "restore or an upgrade, or give each cluster its own opensearch-prefix\n",
-                index);
+                "deletions do not reach the OpenSearch index %s: if it is from before a restore or "
+                "an upgrade, send OpenSearch `DELETE /%s`; otherwise give each cluster its own "
+                "opensearch-prefix\n",
+                index, index);
     }
 }
 

@@ -186,6 +186,7 @@ export const BOTH_ENGINES = {
         await edit(ann, DIRECT, s, 'note changed');
         await finds(ann, 'note', ['note changed', 'note lost']);
 
+        const [old] = site.server ? await site.indexNames() : [];
         await cluster.stopFront(1);
         await cluster.replaceNodes(1);
         await cluster.parley('restore', cluster.path('backup'));
@@ -193,7 +194,10 @@ export const BOTH_ENGINES = {
         assert.equal((await ann.say(DIRECT, 'note new')).s, lost.s);
         assert.deepEqual(await found(ann, 'lost OR changed'), []);
         await finds(ann, 'note', ['note original', 'note new']);
-        if (site.server) await site.reports(new RegExp(site.prefix)); // The old cluster's index.
+        if (!site.server) return;
+        await site.reports(new RegExp(`DELETE /${old}`));
+        await site.server.ask('DELETE', `/${old}`);
+        await site.reports(new RegExp(old), false);
     },
 
     async 'imported messages are found by their original dates'(site, engine) {
