@@ -111,6 +111,22 @@ export const OUTAGES = {
         });
     },
 
+    async 'an outdated index does not decide who may read'(site) {
+        const { ann, ben, cleo } = site;
+        await site.startFront(1, ['opensearch']);
+        const settings = { history: 'all', join: 'open', preview: 'open' };
+        const c = await newGroup(ann, { title: 'Plans', settings });
+        await ann.say(c, 'note');
+        await ann.ask('chat.add', { c, users: ['ben'] });
+        const query = { q: 'note', open: true };
+        for (const user of [ben, cleo]) await finds(user, query, ['note']);
+
+        await site.index('PUT', '/_settings', { 'index.blocks.write': true });
+        await ann.ask('chat.set', { c, settings: {} });
+        for (const user of [ben, cleo])
+            assert.deepEqual(textsOf(await user.ask('find', query)), []);
+    },
+
     'it refuses part of a bulk request'(site) {
         const { proxy } = site;
         return outage(site, {

@@ -81,13 +81,13 @@ export class Site {
     }
 
     /* `engines` has sqlite, opensearch, both or neither. */
-    startFront(j, engines, { url = this.proxy.url, prefix = this.prefix, more = [] } = {}) {
+    startFront(j, engines, { url = this.proxy.url, prefix = this.prefix, more = [], env } = {}) {
         const options = {
             sqlite: ['--index', this.cluster.path(`index-${j}`)],
             opensearch: ['--opensearch', url, '--opensearch-prefix', prefix],
         };
         const chosen = engines.flatMap((engine) => options[engine]);
-        return this.cluster.startFront(j, [...NO_LIMITS, ...chosen, ...more]);
+        return this.cluster.startFront(j, [...NO_LIMITS, ...chosen, ...more], { env });
     }
 
     /* Sends a request for this site's indexes straight to OpenSearch. */
