@@ -65,6 +65,8 @@ static inline struct db_txn *account_txn(struct task *task, struct slice user)
 }
 /* Add two checks to `txn`, in this order: the user has an account, and it is not deactivated. */
 void account_if_active(struct db_txn *txn);
+/* Make `txn` remove all passkeys. This adds one check, which fails if a passkey is added first. */
+MUST_CHECK int account_drop_passkeys(struct db_txn *txn);
 
 /* Add a security notice to `txn`, which shows the user that `by` (an operator if empty) has changed
  * their account. `key` is USER_RESET_NOTICE or USER_LOGIN_NOTICE. Notices cannot be removed, so

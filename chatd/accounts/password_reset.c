@@ -8,7 +8,6 @@
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/ldap_check.h"
-#include "chatd/accounts/passkey.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/second_factor.h"
@@ -135,18 +134,6 @@ static int op_user_reset(struct rpc *rpc)
 
 /* ---- POST /v1/reset ---- */
 
-/* Remove all passkeys, because they may have been added by an impostor who signed up with this
- * user's email address. */
-static int drop_passkeys(struct db_txn *txn)
-{
-    struct slice rows;
-    /* Read more than PASSKEYS_MAX rows, in case the user has exceeded that limit. */
-    int err = db_list(txn->task, txn->txn.stream, slice_str(USER_PASSKEY), 2 * PASSKEYS_MAX, &rows);
-    for (struct item_view item; next_item(&rows, &item);)
-        db_drop(txn, item.key);
-    return err;
-}
-
 /* Set the new password and log the browser in. *login is the account's login. If it is empty, the
  * account has no password either, and this function sets both. */
 static int set_password(struct rpc *rpc, struct db_txn *txn, const struct reset_link *link,
@@ -206,15 +193,19 @@ static int route_reset(struct rpc *rpc)
     struct reset_link link = {0};
     struct slice rows = {0};
     struct item_view login, managed = {0};
-    struct db_txn *txn;
+    struct db_txn *txn = NULL;
     int err = reset_link_redeem(rpc->task, arg_text(rpc->args, "code"), &link, &txn);
-    if (err == 0) err = drop_passkeys(txn);
+    /* An impostor who signed up with this user's email address may have added passkeys. */
+    unsigned no_new_passkey = err == 0 ? txn->txn.checks_count : 0;
+    if (err == 0) err = account_drop_passkeys(txn);
     if (err == 0) err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_NAMES), 1, &rows);
     (void)next_item(&rows, &login);
     if (err == 0) err = db_get(rpc->task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
     if (err == 0 && arg_text(rpc->args, "password").len > 0)
         err = managed.version != 0 ? use_company_password(rpc, txn, &link)
                                    : set_password(rpc, txn, &link, &login.value);
+    if (err == ERR_NOT_FOUND && txn != NULL && txn->outcome.failed == no_new_passkey)
+        return rpc_fail(rpc, FAULT_RATE, "a passkey was added at the same time: try again");
     if (err == ERR_NOT_FOUND) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET});
     if (err == ERR_EXISTS) return rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN});
     if (err != 0) return err;

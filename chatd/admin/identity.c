@@ -5,7 +5,6 @@
 
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
-#include "chatd/accounts/passkey.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/db/keys.h"
@@ -86,16 +85,10 @@ int identity_set_login(struct task *task, struct identity_login *request)
  * passkey. */
 static int drop_credentials(struct db_txn *txn)
 {
-    struct item_view fence, managed;
-    struct slice rows;
-    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_PASSKEYS), &fence);
+    struct item_view managed;
+    int err = account_drop_passkeys(txn);
     if (err == 0) err = db_get(txn->task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
-    if (err == 0)
-        err = db_list(txn->task, txn->txn.stream, slice_str(USER_PASSKEY), 2 * PASSKEYS_MAX, &rows);
     if (err != 0) return err;
-    db_if_version(txn, slice_str(USER_PASSKEYS), fence.version);
-    for (struct item_view item; next_item(&rows, &item);)
-        db_drop(txn, item.key);
     /* An LDAP-managed account keeps its placeholder password, PASSWORD_MANAGED. Otherwise it would
      * appear to have no password, and reauthentication would never ask for one. */
     db_if_version(txn, slice_str(USER_MANAGED), managed.version);
