@@ -48,9 +48,9 @@ int gc_check_file(struct task *task, int64_t now_ms, struct slice id, int64_t *a
         if (keep_ms <= 0) err = find_use(task, id, &keep_ms);
         if (keep_ms > 0) *again_ms = now_ms + keep_ms;
         if (keep_ms > 0 || err != 0) return err;
-        err = file_remove(task, id, file.use_version);
+        err = file_remove_as_read(task, &file);
     } else if (err == ERR_NOT_FOUND) { /* Finish a removal that was interrupted. */
-        err = file_remove(task, id, 0);
+        err = file.gone ? file_remove_as_read(task, &file) : 0;
     }
     if (err != ERR_REJECTED) return err;
     *again_ms = now_ms + GC_GRACE_MS; /* A message is about to attach the file. */

@@ -79,7 +79,7 @@ static void finish(struct task *task, void *arg)
     upload_digest(transfer->upload, sha);
     if (file->hashed && memcmp(sha, file->sha, SHA_BYTES) != 0) {
         struct fault fault = {.kind = FAULT_FIELD, .msg = FILE_WHY_HASH_MISMATCH};
-        int err = file_remove(task, file->id, file->use_version);
+        int err = file_remove_as_read(task, file);
         if (err != 0) fault = fault_from_err(err);
         transfer_refuse(transfer, &fault);
         return;
@@ -270,7 +270,7 @@ static void cancel(struct task *task, void *arg)
         transfer_refuse(transfer, &used);
         return;
     }
-    int err = file_remove(task, transfer->file.id, 0);
+    int err = file_remove_as_read(task, &transfer->file);
     if (err != 0) {
         transfer_fail(transfer, err);
         return;

@@ -77,6 +77,13 @@ static int read_new_file(struct rpc *rpc, struct file *file)
                           .until_ms = env_wall_ms(rpc->task->env) + FILE_LIFE_MS};
     if (file->hashed && !hex_decode(sha, file->sha, SHA_BYTES))
         return rpc_bad_field(rpc, "sha256", "must be 64 hex digits");
+    if (file->size == 0) { /* No upload follows, so verify the hash now. */
+        uint8_t empty[SHA_BYTES];
+        sha_256(&rpc->worker->visits.sha, slice_str(""), empty);
+        if (file->hashed && memcmp(file->sha, empty, SHA_BYTES) != 0)
+            return rpc_bad_field(rpc, "sha256", "is not the hash of an empty file");
+        memcpy(file->sha, empty, SHA_BYTES);
+    }
     if (file->mime.len == 0) file->mime = slice_str("application/octet-stream");
     if (!file_mime_fit(&file->mime))
         return rpc_bad_field(rpc, "mime", "must be a media type such as image/png");
@@ -121,12 +128,9 @@ static int create_file(struct rpc *rpc, const struct file *file)
     int err = db_commit(txn);
     if (err != 0) return refuse_until(rpc, err, txn->after_ms);
 
-    uint8_t sha[SHA_BYTES];
     txn = file_create_txn(task, file);
-    if (file->size == 0) { /* An empty file needs no upload, so mark it complete now. */
-        sha_256(&rpc->worker->visits.sha, slice_str(""), sha);
-        db_set(txn, slice_str(FILE_DONE), (struct slice){sha, sizeof(sha)});
-    }
+    /* An empty file needs no upload, so mark it complete now. */
+    if (file->size == 0) db_set(txn, slice_str(FILE_DONE), (struct slice){file->sha, SHA_BYTES});
     err = db_commit(txn);
     if (err != 0) return err == ERR_REJECTED ? err : refuse_until(rpc, err, txn->after_ms);
 
@@ -160,12 +164,13 @@ static struct slice scoped_id(struct task *task, const struct file *file, enum i
 }
 
 /* Check whether the user may read the existing file with this id. Returns ERR_NOT_FOUND if there is
- * no such file. */
-static int find_copy(struct rpc *rpc, const struct file *file, bool *readable)
+ * no such file. If that file is their own unattached upload, copy its expiry time to *file. */
+static int find_copy(struct rpc *rpc, struct file *file, bool *readable)
 {
     struct file copy;
     int err = file_read(rpc->task, file->id, &copy);
     *readable = err == 0 && file_owned(&copy, rpc->user);
+    if (*readable && copy.use_version == 0) file->until_ms = copy.until_ms;
     if (err != 0 || *readable) return err;
     struct file_get_args wanted = {.user = rpc->user, .id = file->id, .chat = file->chat};
     struct reply reply = file_get_call(rpc->task, rpc->worker, &wanted);

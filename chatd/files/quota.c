@@ -29,7 +29,16 @@ static int change_sum(struct task *task, const struct file *file, bool add, uint
         uint64_t sum, version;
         int err = read_sum(task, file->user, &sum, &version);
         if (err != 0 || (!add && version == 0)) return err;
-        if (add && sum + file->size > bytes_max) return ERR_TOO_BIG;
+        struct item_view item;
+        if (!add) {
+            /* After a concurrent removal, `key` may belong to a new upload with the same id. An
+             * upload that is counted after this read changes `version`. */
+            err = db_get(task, KEY(FILE_STREAM, file->id), slice_str(FILE_ABOUT), &item);
+            if (err != 0 || item.version != file->about_version) return err;
+        } else if (sum + file->size > bytes_max) {
+            err = db_get(task, stream, key, &item); /* An earlier attempt may have counted it. */
+            return err != 0 || item.version != 0 ? err : ERR_TOO_BIG;
+        }
 
         uint8_t value[8];
         put_u64(value, add ? sum + file->size : sum > file->size ? sum - file->size : 0);

@@ -65,14 +65,17 @@ static int trash_object(struct task *task, const struct file *file)
 
 /* ---- deleting the metadata ---- */
 
-/* Drop one page of the attributes under `prefix`. Returns ERR_NOT_FOUND if none are left. */
-static int drop_page(struct task *task, struct slice stream, const char *prefix, bool forget)
+/* Drop one page of the attributes under `prefix`. Returns ERR_NOT_FOUND if none are left, and
+ * ERR_REJECTED if the file has already been removed. */
+static int drop_page(struct task *task, const struct file *file, const char *prefix, bool forget)
 {
+    struct slice stream = db_name(task, FILE_STREAM, file->id);
     struct store_query query = query_attributes(stream, slice_str(prefix), DROPS_MAX);
     query.limit_bytes = TXN_BYTES_MAX / 2;
     int err = db_query(task, &query);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(task, stream);
+    db_if_version(txn, slice_str(FILE_ABOUT), file->about_version);
     struct slice rows = buf_bytes(&query.rows);
     for (struct item_view item; next_item(&rows, &item);)
         db_drop(txn, item.key);
@@ -82,41 +85,50 @@ static int drop_page(struct task *task, struct slice stream, const char *prefix,
 
 /* Delete the file's attributes. Those under FILE_STATE go last, because a retry needs them to
  * finish the removal. */
-static int drop_metadata(struct task *task, struct slice id)
+static int drop_metadata(struct task *task, const struct file *file)
 {
-    struct slice stream = db_name(task, FILE_STREAM, id);
     const struct task_block *mark = task_mark(task);
     int err;
-    while ((err = drop_page(task, stream, FILE_CHAT, false)) == 0)
+    while ((err = drop_page(task, file, FILE_CHAT, false)) == 0)
         task_free_since(task, mark);
-    if (err != ERR_NOT_FOUND) return err;
     /* Use `forget` if the cluster supports it, so that the file's name leaves the disk as promptly
      * as an erased record. A value that is only dropped stays until a compaction happens to reach
      * it. */
-    err = drop_page(task, stream, FILE_STATE, client_level(task->client) >= LEVEL_FORGET);
-    /* ERR_NOT_FOUND means that a concurrent removal finished first. */
-    return err == ERR_NOT_FOUND ? 0 : err;
+    if (err == ERR_NOT_FOUND)
+        err = drop_page(task, file, FILE_STATE, client_level(task->client) >= LEVEL_FORGET);
+    /* Both errors mean that a concurrent removal finished first. */
+    return err == ERR_NOT_FOUND || err == ERR_REJECTED ? 0 : err;
+}
+
+/* Remove the file if it is marked with FILE_GONE. This reads the file again, because an upload to
+ * the bucket may have started just before it was marked. */
+static int finish_removal(struct task *task, struct slice id)
+{
+    struct file file;
+    int err = file_read(task, id, &file);
+    if (!file.gone) return err == ERR_NOT_FOUND ? 0 : err;
+    err = file.stage == FILE_IN_CLUSTER ? 0 : trash_object(task, &file);
+    if (err == 0) err = file_erase_bytes(task, &file);
+    if (err == 0) err = quota_release(task, &file);
+    return err != 0 ? err : drop_metadata(task, &file);
+}
+
+int file_remove_as_read(struct task *task, const struct file *file)
+{
+    struct db_txn *txn = file_txn(task, file);
+    unsigned unused = txn->txn.checks_count;
+    db_if_version(txn, slice_str(FILE_USE), file->use_version);
+    db_set(txn, slice_str(FILE_GONE), slice_str(VALUE_SET));
+    int err = file->gone ? 0 : db_commit(txn);
+    bool removed = err == ERR_REJECTED && txn->outcome.failed < unused;
+    return err == 0 || removed ? finish_removal(task, file->id) : err;
 }
 
 int file_remove(struct task *task, struct slice id, uint64_t use_version)
 {
     struct file file;
-    int err;
-    /* Set FILE_GONE, and then read the file again, because an upload to the bucket may have started
-     * just before the commit. */
-    while ((err = file_read(task, id, &file)) == 0) {
-        struct db_txn *txn = db_txn(task, db_name(task, FILE_STREAM, id));
-        db_if_version(txn, slice_str(FILE_ABOUT), file.about_version);
-        db_if_version(txn, slice_str(FILE_USE), use_version);
-        db_set(txn, slice_str(FILE_GONE), slice_str(VALUE_SET));
-        err = db_commit(txn);
-        if (err != 0) return err;
-    }
-    if (err != ERR_NOT_FOUND) return err;
-    if (!file.gone) return 0;
-
-    err = file.stage == FILE_IN_CLUSTER ? 0 : trash_object(task, &file);
-    if (err == 0) err = file_erase_bytes(task, &file);
-    if (err == 0) err = quota_release(task, &file);
-    return err != 0 ? err : drop_metadata(task, id);
+    int err = file_read(task, id, &file);
+    if (err != 0 && !file.gone) return err == ERR_NOT_FOUND ? 0 : err;
+    file.use_version = use_version;
+    return file_remove_as_read(task, &file);
 }

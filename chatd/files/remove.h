@@ -12,6 +12,9 @@
 /* Remove a file. Succeeds if the file does not exist. Returns ERR_REJECTED if a message has tried
  * to attach the file since the caller read `use_version`. */
 MUST_CHECK int file_remove(struct task *task, struct slice id, uint64_t use_version);
+/* Like file_remove, for a file that the caller has read. If that file has since been removed and
+ * uploaded again under the same id, the new upload is kept. */
+MUST_CHECK int file_remove_as_read(struct task *task, const struct file *file);
 /* Erase the cluster's copy of the contents. The metadata and any S3 object remain. */
 MUST_CHECK int file_erase_bytes(struct task *task, const struct file *file);
 
