@@ -146,25 +146,36 @@ static int op_report_close(struct rpc *rpc)
     return err == ERR_REJECTED ? no_report(rpc) : err;
 }
 
+/* Read the event to delete for a report of `seq`. As with `del`, deleting an edit deletes its
+ * message, unless that has expired. Returns ERR_NOT_FOUND if there is no such event. */
+static int read_reported(struct rpc *rpc, struct slice chat, seq_t seq, struct record_view *event)
+{
+    for (;; seq = event->ref) {
+        struct store_query query = query_records(chat, seq, 1);
+        int err = call_read_chat(rpc->task, rpc->call, &query);
+        if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
+        struct slice rows = buf_bytes(&query.rows);
+        if (!next_record(&rows, event) || event->seq != seq) return ERR_NOT_FOUND;
+        if (event->kind != EVENT_EDIT || event->ref < query.head.first) return 0;
+    }
+}
+
 /* Delete the reported message. Succeeds if it has already been deleted or has expired. */
 static int delete_reported(struct rpc *rpc, const struct record_view *report)
 {
     struct slice chat = plain_member(report->payload, "c"), number;
     if (!scan_member(report->payload, "s", &number)) return ERR_CORRUPT;
-    seq_t seq = (seq_t)slice_integer(number);
-    struct store_query query = query_records(chat, seq, 1);
-    int err = call_read_chat(rpc->task, rpc->call, &query);
-    if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? 0 : err;
-    struct slice rows = buf_bytes(&query.rows);
     struct record_view message;
-    if (!next_record(&rows, &message) || message.seq != seq || (message.flags & RECORD_ERASED) ||
+    int err = read_reported(rpc, chat, (seq_t)slice_integer(number), &message);
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    if ((message.flags & RECORD_ERASED) ||
         !slice_equal(event_user(&message), plain_member(report->payload, "u")))
         return 0;
 
-    err = hold_preserve(rpc->task, chat, seq);
+    err = hold_preserve(rpc->task, chat, message.seq);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(rpc->task, chat);
-    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = seq});
+    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = message.seq});
     deletion_add(txn, rpc->user, &message);
     err = db_commit(txn);
     return err == ERR_REJECTED ? 0 : err;
