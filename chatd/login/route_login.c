@@ -61,12 +61,30 @@ static int try_directory(struct rpc *rpc, const struct login_guess *guess)
 {
     if (rpc->worker->front->config->ldap.urls_count == 0) return ERR_NOT_FOUND;
     int err = ldap_log_in(rpc);
-    /* An LDAP outage (ERR_PERM) does not count as a failed attempt, unless the account has a local
-     * password, which this attempt then got wrong. */
-    bool local = guess->hash.len > 0 && !slice_is(guess->hash, PASSWORD_MANAGED);
-    if (guess->browser.len == 0 && !local && (err == 0 || err == ERR_PERM))
+    /* An LDAP outage (ERR_PERM) does not count as a failed attempt. This must hold for all names,
+     * or the rate limit would reveal which accounts are local. */
+    if (guess->browser.len == 0 && (err == 0 || err == ERR_PERM))
         rate_succeeded(rpc->worker, rpc->address, guess->login);
     return err;
+}
+
+/* The key of the client's hidden rate limits. Inverting an address moves it to a range that no
+ * client uses. 0 means that there is no limit per address. */
+static uint64_t hidden_address(const struct rpc *rpc)
+{
+    return rpc->address == 0 ? 0 : ~rpc->address;
+}
+
+/* Because try_directory refunds attempts, guesses at local accounts also count toward a hidden copy
+ * of the rate limits. Beyond those, this returns ERR_NOT_FOUND, as for an unknown login. */
+static int count_local_guess(struct rpc *rpc, struct slice user)
+{
+    struct item_view managed;
+    struct fault fault = {0};
+    if (rpc->worker->front->config->ldap.urls_count == 0) return 0;
+    int err = db_get(rpc->task, KEY(USER_STREAM, user), slice_str(USER_MANAGED), &managed);
+    if (err != 0 || managed.version != 0) return err;
+    return rate_login(rpc->worker, hidden_address(rpc), user, &fault) ? 0 : ERR_NOT_FOUND;
 }
 
 /* Log in with a password. Returns ERR_NOT_FOUND if the login or the password is wrong. */
@@ -81,6 +99,7 @@ static int log_in(struct rpc *rpc, struct slice login)
     if (new_browser && !rate_login(rpc->worker, rpc->address, login, &fault))
         return rpc_refuse(rpc, fault);
 
+    if (err == 0 && new_browser) err = count_local_guess(rpc, guess.user);
     if (err == 0) err = throttle_count(rpc->task, &guess);
     bool throttled = guess.after_ms > 0;
     /* This browser has logged in to the account before, so it is safe to reveal that the account
@@ -100,8 +119,10 @@ static int log_in(struct rpc *rpc, struct slice login)
         (struct browser_login){.how = "by a password", .otp = arg_text(rpc->args, "otp")});
     /* ERR_PERM means that the password was correct but a later check failed, so refund that attempt
      * too. Wrong one-time codes have their own throttle. */
-    if (new_browser && (err == 0 || err == ERR_PERM))
+    if (new_browser && (err == 0 || err == ERR_PERM)) {
         rate_succeeded(rpc->worker, rpc->address, login);
+        rate_succeeded(rpc->worker, hidden_address(rpc), guess.user);
+    }
     if (err != 0) return err;
     out_key_string(rpc->reply, "user", guess.user);
     return 0;
@@ -116,8 +137,10 @@ static int route_login(struct rpc *rpc)
     int err = login_resolve(rpc->task, arg_text(rpc->args, "login"), name, &login);
     if (err == ERR_NOT_FOUND) return rpc_bad_field(rpc, "login", "must not be blank");
     if (err == 0) err = log_in(rpc, login);
-    if (err != ERR_NOT_FOUND) return err;
+    bool outage = err == ERR_PERM && rpc_fault(rpc, err).kind == FAULT_LDAP;
+    if (err != ERR_NOT_FOUND && !outage) return err;
     err = task_sleep(rpc->task, REFUSE_STEP_MS - (env_now_ms(env) - start_ms) % REFUSE_STEP_MS);
+    if (outage) return ERR_PERM;
     return err != 0 ? err : rpc_fail(rpc, FAULT_AUTH, "incorrect login name or password");
 }
 
