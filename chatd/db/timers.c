@@ -174,12 +174,17 @@ static int try_hold(struct task *task, struct slice user)
     int err = timers_read(task, user, &timers);
     for (unsigned slot = 0; slot < TIMERS_MAX && err == 0; slot++) {
         struct timer *timer = &timers->slots[slot];
-        if (timer->chat.len == 0 || timer->state == TIMER_FAILED) continue;
+        if (timer->chat.len == 0) continue;
         held = true;
-        if (timer->state == TIMER_REFUSED) continue;
-        timer->error = slice_str(timer->state == TIMER_WAITING ? "LOGOUT" : "UNKNOWN");
-        timer->state = TIMER_REFUSED;
-        err = db_commit(timer_txn(task, timers, timer, TIMER_STATE));
+        bool pending = timer->state == TIMER_WAITING || timer->state == TIMER_FIRING;
+        if (pending) {
+            timer->error = slice_str(timer->state == TIMER_WAITING ? "LOGOUT" : "UNKNOWN");
+            timer->state = TIMER_REFUSED;
+        }
+        err = timer_read_content(task, timers, timer);
+        if (err != 0 || (!pending && timer->text.len == 0)) continue;
+        timer->text.len = 0;
+        err = db_commit(timer_txn(task, timers, timer, TIMER_CONTENT));
     }
     return err == 0 && held ? timers_wake(task, user) : err;
 }

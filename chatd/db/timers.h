@@ -79,7 +79,7 @@ struct slice timer_shard_stream(unsigned shard, char out[SCHEMA_NAME_BYTES]);
 /* Make the timer job check the user's timers now. Call this after changing the timers. */
 MUST_CHECK int timers_wake(struct task *task, struct slice user);
 /* Mark all of the user's scheduled messages as refused, so the user decides whether to send
- * them. */
+ * them. Their custom notices are removed, because an intruder may have written them. */
 MUST_CHECK int timers_hold(struct task *task, struct slice user);
 
 /* Whether REMINDER_BOT posted this event for the user, which makes it the user's own data. */

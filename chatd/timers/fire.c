@@ -56,8 +56,7 @@ static int notify_failure(const struct firing *firing, struct timer *timer)
 {
     struct slice key =
         task_format(firing->task, "refused %016" PRIx64 " %" PRIu64, timer->origin, timer->order);
-    /* If a logout canceled the message, use the default notification text, because whoever set the
-     * custom text may have been an intruder. */
+    /* timers_hold removes the custom text, but an older version may have handled the logout. */
     bool custom = timer->text.len > 0 && !slice_is(timer->error, "LOGOUT");
     int err = reminder_post(firing->task, firing->timers->user, key,
                             custom ? timer->text : slice_str(DEFAULT_NOTICE));
