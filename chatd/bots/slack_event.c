@@ -137,8 +137,8 @@ static void write_text(struct slice text, const struct aliases *aliases, struct 
 
 /* ---- events ---- */
 
-/* Read the record at `seq`. If the record has expired, or the bot may not read it, only its seq is
- * set. */
+/* Read the record at `seq`. If the record has expired or is lost, or the bot may not read it, only
+ * its seq is set. An error would block the webhook's later events forever. */
 static int read_record(struct task *task, const struct slack_event *event, seq_t seq,
                        struct record_view *out)
 {
@@ -147,7 +147,7 @@ static int read_record(struct task *task, const struct slack_event *event, seq_t
     int err = seq < event->visible ? 0 : db_query(task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err != 0 || !next_record(&rows, out)) *out = (struct record_view){.seq = seq};
-    return err == ERR_RESET ? 0 : err;
+    return err == ERR_RESET || err == ERR_COLD_LOST ? 0 : err;
 }
 
 static void write_ts(struct task *task, const char *key, const struct record_view *record,
@@ -168,9 +168,7 @@ static int write_message(struct task *task, const struct slack_event *event,
     bool is_reply = (message->flags & RECORD_LISTED) != 0;
     int err = read_aliases(task, message, aliases);
     if (err == 0 && is_reply) err = read_record(task, event, message->ref, &root);
-    /* If the thread's root was lost from cold history, treat it as expired. Returning an error
-     * would block this webhook's later events forever. */
-    if (err != 0 && err != ERR_COLD_LOST) return err;
+    if (err != 0) return err;
     write_text(json_member_slice(parse(task, event_body(version)), "text"), aliases, text);
 
     struct slice user = event_user(message);
