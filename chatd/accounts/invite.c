@@ -31,7 +31,8 @@ static struct slice invite_encode(struct task *task, const struct invite *invite
 int invite_decode(struct slice value, struct invite *out)
 {
     struct reader r = reader_of(value);
-    *out = (struct invite){.made_ms = (int64_t)read_u64(&r), .until_ms = (int64_t)read_u64(&r)};
+    *out = (struct invite){.made_ms = (int64_t)read_u64(&r)};
+    out->until_ms = (int64_t)read_u64(&r);
     out->left = read_bounded(&r, INVITE_USES_MAX);
     out->by_operator = read_u8(&r) != 0;
     out->by = read_slice(&r, ID_BYTES_MAX);

@@ -42,7 +42,8 @@ void passkey_encode(const struct passkey *passkey, struct buf *out)
 int passkey_decode(struct slice value, struct passkey *out)
 {
     struct reader r = reader_of(value);
-    *out = (struct passkey){.made_ms = (int64_t)read_u64(&r), .last_ms = (int64_t)read_u64(&r)};
+    *out = (struct passkey){.made_ms = (int64_t)read_u64(&r)};
+    out->last_ms = (int64_t)read_u64(&r);
     out->algorithm = read_u32(&r);
     out->host = read_slice(&r, HOST_BYTES_MAX);
     out->key = read_slice(&r, COSE_KEY_BYTES_MAX);

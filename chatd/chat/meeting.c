@@ -68,7 +68,8 @@ static void attendee_decode(struct slice bytes, struct attendee *out)
 static void attendance_decode(struct slice value, struct attendance *out)
 {
     struct reader r = reader_of(value);
-    *out = (struct attendance){.seq = read_u64(&r), .ordinal = read_u64(&r)};
+    *out = (struct attendance){.seq = read_u64(&r)};
+    out->ordinal = read_u64(&r);
     out->began_ms = (int64_t)read_varint(&r);
     while (reader_left(&r) > 0 && out->count < MEETING_MAX) {
         struct slice one = read_slice(&r, value.len);

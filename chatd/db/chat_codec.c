@@ -54,7 +54,8 @@ int member_decode(struct slice value, struct member_value *out)
 {
     if (value.len < STAMP_BYTES) return ERR_CORRUPT;
     struct reader r = reader_of(value);
-    struct member_value member = {.joined = read_u64(&r), .joined_ordinal = read_u64(&r)};
+    struct member_value member = {.joined = read_u64(&r)};
+    member.joined_ordinal = read_u64(&r);
     member.role = role_of(read_bytes(&r, reader_left(&r)));
     if (member.role == ROLE_NONE) return ERR_CORRUPT;
     *out = member;
@@ -77,7 +78,8 @@ struct slice listing_encode(struct listing listing, uint8_t out[LISTING_BYTES])
 int listing_decode(struct slice value, struct listing *out)
 {
     struct reader r = reader_of(value);
-    struct listing listing = {.member = read_u8(&r) != 0, .seq = read_u64(&r)};
+    struct listing listing = {.member = read_u8(&r) != 0};
+    listing.seq = read_u64(&r);
     if (!reader_done(&r)) return ERR_CORRUPT;
     *out = listing;
     return 0;

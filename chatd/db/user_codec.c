@@ -17,8 +17,8 @@ void device_encode(const struct device_value *device, struct buf *out)
 int device_decode(struct slice value, struct device_value *out)
 {
     struct reader r = reader_of(value);
-    struct device_value device = {.last_ms = (int64_t)read_u64(&r),
-                                  .first_ms = (int64_t)read_u64(&r)};
+    struct device_value device = {.last_ms = (int64_t)read_u64(&r)};
+    device.first_ms = (int64_t)read_u64(&r);
     device.token = read_slice(&r, value.len);
     device.agent = read_slice(&r, value.len);
     device.by_passkey = reader_left(&r) > 0 && read_u8(&r) == 1;

@@ -75,11 +75,12 @@ static void put_file(struct env *env, struct reader *r, struct buf *out, wal_num
         .number = number,
         .prev_number = number - 1 + ((odd & ODD_PREV) != 0),
         .prev_end = *end + (odd & ODD_END ? read_u8(r) : 0),
-        .prev_last = *last + (odd & ODD_LAST ? read_u8(r) : 0),
+        .prev_last = *last,
         .recovered = (odd & ODD_RECOVERED) != 0,
         .copied = (odd & ODD_COPIED) != 0,
         .parts_count = PARTS,
     };
+    if (odd & ODD_LAST) head.prev_last += read_u8(r);
     struct file_key key;
     file_key_create(env, odd & ODD_ENCRYPTED ? &keys : NULL, NULL, &key);
     wal_head_set_key(&head, &key);
