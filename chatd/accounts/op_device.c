@@ -19,7 +19,7 @@ static int op_me_devices(struct rpc *rpc)
     struct device_value value;
     struct slice rows, id;
     int err = access_rows_get(rpc->task, rpc->user_stream, &rows, NULL);
-    if (err != 0) return err;
+    if (err != 0 && err != ERR_NO_STREAM) return err;
     const struct session *session = rpc_session(rpc);
     if (session == NULL) return ERR_CANCELED;
     out_key(out, "devices");

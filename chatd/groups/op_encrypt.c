@@ -49,7 +49,10 @@ static int check_encrypt(struct rpc *rpc, struct change *change, struct room *ro
     for (const struct room_member *at = room->members.first; at != NULL; at = at->next)
         if (at->member && (enrollment->version == 0 || at->value.joined > enrollment->seq))
             users[count++] = task_copy(rpc->task, (struct slice){at->user, at->user_len});
-    return count == 0 ? CHANGE_COMMIT : encrypted_enroll(rpc, enrollment, room, users, count);
+    if (count == 0) return CHANGE_COMMIT;
+    err = encrypted_enroll(rpc, enrollment, room, users, count);
+    if (err == CHANGE_RECHECK) err = encryption_record_use(rpc->task);
+    return err != 0 ? err : CHANGE_RECHECK;
 }
 
 enum { BLOCK_CONDITION }; /* The index of BLOCK_CHECK in the transaction. */
@@ -113,7 +116,6 @@ static int op_chat_encrypt(struct rpc *rpc)
     struct slice chat = arg_text(rpc->args, "c");
     struct encryption encryption = {0};
     int err = encryption_allowed(rpc->task, &encryption.allowed);
-    if (err == 0 && encryption.allowed) err = encryption_record_use(rpc->task);
     if (err == 0 && rpc_session(rpc) != NULL && chat_parse(chat, NULL, NULL) == CHAT_DIRECT)
         err = create_direct(rpc, chat, encryption.allowed);
     if (err != 0) return err;

@@ -8,26 +8,23 @@
 #include "chatd/proto/args.h"
 #include "chatd/proto/frame.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 /* Set each chat's seq in `pos` from a Last-Event-ID, which lists the seqs in the same order, as in
  * "1187.12.5". Returns false if the id does not match `pos`. */
 static bool resume(json_t *pos, struct slice last)
 {
-    char *text = mem_string(last), *at = text;
     const char *chat;
     json_t *seq;
     size_t left = json_object_size(pos);
     json_object_foreach(pos, chat, seq)
     {
-        char *end, between = --left > 0 ? '.' : '\0';
-        unsigned long long told = strtoull(at, &end, 10);
-        if (end == at || *end != between || told >= (uint64_t)INT_MAX_53) break;
-        (void)json_integer_set(seq, (json_int_t)told);
-        at = end + (between != '\0');
+        uint64_t number;
+        struct slice digits = --left > 0 ? slice_split(&last, '.') : last;
+        if (!slice_number(digits, &number) || number >= (uint64_t)INT_MAX_53) return false;
+        (void)json_integer_set(seq, (json_int_t)number);
     }
-    bool whole = left == 0 && *at == '\0';
-    free(text);
-    return whole;
+    return json_object_size(pos) > 0;
 }
 
 /* Build the arguments of `hello`. Returns NULL and sets *fault if the request is invalid. */

@@ -256,6 +256,17 @@ static void recipient_item(void *watch, const struct item_view *item)
     }
 }
 
+static void clear_settings(struct recipient *recipient)
+{
+    list_free(&recipient->subscriptions);
+    chat_prefs_free(&recipient->prefs_cache);
+    buf_free(&recipient->blocked);
+    buf_free(&recipient->keywords);
+    recipient->prefs = (struct prefs){0};
+    recipient->wants_digests = false;
+    recipient->quiet_ms = 0;
+}
+
 static void recipient_head(void *watch, const struct stream_head *head)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
@@ -310,7 +321,7 @@ static void recipient_ended(void *watch, int err)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
     recipient->loaded = recipient->sessions_known = false;
-    recipient->blocked.len = 0;
+    clear_settings(recipient); /* The new subscription does not report purged attributes. */
     unread_reset(recipient->unread);
     db_watch_retry(&recipient->watch, err);
 }
@@ -326,11 +337,8 @@ static void recipient_free(struct recipient *recipient)
     env_timer_stop(env, &recipient->sessions_timer);
     env_undefer(env, &recipient->settle);
     HASH_DEL(recipient->all->by_user, recipient);
-    list_free(&recipient->subscriptions);
     list_free(&recipient->sessions);
-    chat_prefs_free(&recipient->prefs_cache);
-    buf_free(&recipient->blocked);
-    buf_free(&recipient->keywords);
+    clear_settings(recipient);
     unread_close(recipient->unread);
     free(recipient);
 }
