@@ -230,6 +230,7 @@ chat_test(passkey_test parley_chat
   accounts/passkey_test.c
   lib/people.c)
 target_link_libraries(passkey_test PRIVATE PkgConfig::CRYPTO)
+target_link_options(passkey_test PRIVATE LINKER:--wrap=browser_log_in)
 parley_fuzz(passkey_fuzz parley_chat 12000
   accounts/passkey_fuzz.c)
 parley_test(totp_test unit parley_chat
@@ -298,6 +299,11 @@ chat_test(files_test parley_chat
 target_compile_definitions(files_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
+virtual_test(file_lifecycle_test parley_chat
+  files/file_lifecycle_test.c
+  files/files_rig.c
+  lib/people.c)
+target_link_options(file_lifecycle_test PRIVATE LINKER:--wrap=db_commit,--wrap=db_query)
 if(EXISTS ${MINIO})
   parley_test(s3_test process parley_chat
     files/files_rig.c
@@ -362,8 +368,10 @@ chat_test(rights_test parley_chat
   lib/people.c
   rpc/rights_test.c)
 parley_test(slack_test unit parley_chat
+  bots/slack_event_test.c
   bots/slack_test.c
   slack/convert_test.c)
+target_link_options(slack_test PRIVATE LINKER:--wrap=db_query)
 add_executable(convert_lines
   slack/convert_lines.c)
 target_link_libraries(convert_lines PRIVATE parley_chat)

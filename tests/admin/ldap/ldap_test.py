@@ -232,6 +232,15 @@ class OpenLdap(LdapCase):
         directory.delete("ben")
         until(lambda: not self.show("ben")["active"], "the other front-end takes over")
 
+    def test_an_outage_neither_reveals_local_accounts_nor_allows_more_guesses(self):
+        directory = self.begin("anna", workers=1)  # Each worker has its own count for an address.
+        local_account("Olga", "olga")
+        directory.process.stop()
+        self.assertEqual({attempt("olga", LOCAL) for _ in range(11)}, {"ok"})
+        for login in "nobody", "olga":
+            self.assertEqual({attempt(login, "wrong") for _ in range(11)}, {"LDAP"}, login)
+        self.assertEqual(attempt("olga", LOCAL), "LDAP")
+
     def test_an_incomplete_or_implausible_answer_deactivates_nobody(self):
         logins = [f"user{number}" for number in range(600)]
         directory = self.begin(*logins)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/proto/base64.h"
 #include "tests/chatd/lib/authenticator.h"
@@ -15,6 +16,19 @@ static struct cluster cluster;
 static struct browser b = {.cluster = &cluster};
 static struct authenticator phone;
 static char zoe[256], origins[3][64]; /* Zoe's cookie, and the front-ends' origins. */
+
+static bool logins_paused, login_waits;
+
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(browser_log_in) __real_browser_log_in, __wrap_browser_log_in;
+
+int __wrap_browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login how)
+{
+    while (logins_paused && task_sleep(txn->task, 1) == 0)
+        login_waits = true;
+    return __real_browser_log_in(rpc, txn, how);
+}
+// NOLINTEND(bugprone-reserved-identifier)
 
 static void set_up(void)
 {
@@ -140,26 +154,54 @@ Test(passkey, an_operator_removes_it_along_with_the_password)
     }
 }
 
+/* Create a reset link for Zoe, and write the request that redeems it. */
+static void prepare_reset(char fields[512])
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "user reset %.16s", zoe), 0, "%s", out);
+    char *code = strstr(out, "#reset=");
+    cr_assert_not_null(code, "%s", out);
+    code += strlen("#reset=");
+    snprintf(fields, 512, "{\"code\":\"%.*s\",\"login\":\"zoe\",\"password\":\"correct horse\"}",
+             (int)strcspn(code, " \n"), code);
+    free(out);
+}
+
 /* A password reset removes all passkeys, because someone who signed up with another person's email
  * address may have added one. */
 Test(passkey, a_password_reset_removes_passkeys)
 {
     char *out = NULL, fields[512];
     add_phone();
-    cr_assert_eq(cluster_parley(&cluster, &out, "user reset %.16s", zoe), 0, "%s", out);
-    char *code = strstr(out, "#reset=");
-    cr_assert_not_null(code, "%s", out);
-    code += strlen("#reset=");
-    snprintf(fields, sizeof(fields),
-             "{\"code\":\"%.*s\",\"login\":\"zoe\",\"password\":\"correct horse\"}",
-             (int)strcspn(code, " \n"), code);
+    prepare_reset(fields);
     cr_assert_eq(post(&b, 2, "reset", fields), 200);
     struct ceremony get = ceremony_of("webauthn.get", 1);
     cr_expect_eq(sign_in(zoe, &get, 1), 401);
-    free(out);
     cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0, "%s", out);
     cr_expect_not_null(strstr(out, "removed their passkeys with a reset link"), "%s", out);
     free(out);
+}
+
+Test(passkey, one_that_is_added_during_a_password_reset_does_not_survive_it)
+{
+    char fields[512];
+    struct buf request = {0};
+    struct ws ws;
+    if (!cluster_is_virtual()) return; /* The test cannot pause a task of another process. */
+    prepare_reset(fields);
+    put_post(&request, "reset", "", fields);
+    logins_paused = true;
+    ws_connect(&ws, cluster_front(&cluster, 2));
+    ws_write(&ws, buf_bytes(&request));
+    buf_free(&request);
+    while (!login_waits)
+        cr_assert_not(ws_waits(&ws, 1));
+    add_phone();
+    logins_paused = false;
+    cr_expect_eq(http_answer(&ws, NULL), 429);
+    cr_expect_eq(post(&b, 2, "reset", fields), 200);
+    struct ceremony get = ceremony_of("webauthn.get", 1);
+    cr_expect_eq(sign_in(zoe, &get, 1), 401);
 }
 
 /* Log in until the server refuses. It limits logins because it must remember each used challenge

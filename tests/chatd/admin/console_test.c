@@ -327,3 +327,15 @@ Test(console, integrations_are_created_listed_and_removed)
     OK(&alice, "command.add", "{'c':'%s','name':'deploy','url':'http://127.0.0.1:%u/'}", own,
        server.port);
 }
+
+Test(console, deleting_a_reported_edit_deletes_its_message)
+{
+    OK(&bob, "send", "{'c':'d/alice/bob','key':'1','k':'msg','b':{'text':'spam'}}");
+    OK(&bob, "send", "{'c':'d/alice/bob','key':'2','k':'edit','re':1,'b':{'text':'more spam'}}");
+    OK(&alice, "report", "{'c':'d/alice/bob','s':2}");
+    OK(&alice, "report.delete", "{'id':1}");
+    OK(&bob, "hist", "{'c':'d/alice/bob'}");
+    char *history = json_dumps(reply, JSON_COMPACT);
+    cr_expect_null(strstr(history, "spam"), "%s", history);
+    free(history);
+}

@@ -674,3 +674,24 @@ Test(encryption, a_restore_brings_back_no_roster_and_no_revoked_key)
     PARLEY(0, "users can turn on", "org encrypt");
     dir_tear_down(&backup);
 }
+
+static bool use_is_recorded(void)
+{
+    struct buf rows =
+        read_rows(&cluster, query_attributes(slice_str(ORG_STREAM), slice_str(ORG_ENCRYPTED), 1));
+    bool recorded = rows.len > 0;
+    buf_free(&rows);
+    return recorded;
+}
+
+Test(encryption, a_refused_request_does_not_count_as_use_of_encryption)
+{
+    PARLEY(0, "", "org encrypt allowed");
+    use_chat("d/alice/dave");
+    EXPECT("NOKEYS", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
+    use_chat("d/alice/bob");
+    EXPECT("NOCHAT", &carol, "chat.encrypt", NO_EXTRA_FIELDS);
+    cr_expect_not(use_is_recorded());
+    EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
+    cr_expect(use_is_recorded());
+}

@@ -26,6 +26,8 @@ void put_post(struct buf *out, const char *path, const char *fields, const char 
 void browser_read(struct browser *b, struct buf *answer)
 {
     static const char COOKIE[] = "\r\nset-cookie: parley=";
+    buf_u8(answer, 0); /* Terminate the text for strcspn and strstr. */
+    answer->len--;
     const char *text = memmem(answer->data, answer->len, "\r\n\r\n", 4);
     const char *cookie = memmem(answer->data, answer->len, COOKIE, strlen(COOKIE));
     cr_assert_not_null(text);

@@ -314,6 +314,7 @@ Test(http, an_invalid_stream_request_gets_an_error_status)
         int status;
     } cases[] = {
         {"pos=7", "", 422},
+        {"pos=%7B%22d/alice/bob%22:0,%22d/alice/eve%22:0%7D", "Last-Event-ID: 5.\r\n", 422},
         {"pos=%7B%22d/alice/bob%22:0%7D", "Connection: close\r\nLast-Event-ID: 1.2\r\n", 422},
         {"pos=%7B%22d/alice/bob%22:0%7D", "Parley-Device: -\r\n", 422},
     };
@@ -400,4 +401,9 @@ Test(http, the_protocol_guide_examples_work)
     /* Stop the front-end, which ends the event stream and so the script. */
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0);
     pclose(output);
+}
+
+Test(http, a_user_who_has_never_connected_can_list_their_devices)
+{
+    cr_expect_eq(ask(1, "POST /v1/me.devices", "{}"), 200);
 }

@@ -34,6 +34,18 @@ static void watch_again(struct env_timer *timer)
     db_watch_start(CONTAINER_OF(timer, struct db_watch, retry));
 }
 
+/* End a watch of a user's stream when the attribute "reset" is first seen, as if the watch had
+ * fallen behind a purge. */
+static const struct tail_handlers *user_handlers;
+static bool watch_was_reset;
+static void item_or_reset(void *watch, const struct item_view *item)
+{
+    user_handlers->item(watch, item);
+    if (watch_was_reset || !slice_is(item->key, "reset")) return;
+    watch_was_reset = true;
+    user_handlers->ended(watch, ERR_RESET);
+}
+
 static void time_out(struct client_query *query, int err)
 {
     query_done(query, err == ERR_CANCELED ? err : ERR_TIMEOUT);
@@ -42,7 +54,8 @@ static void time_out(struct client_query *query, int err)
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(db_watch_start) __real_db_watch_start, __wrap_db_watch_start;
 __typeof__(client_query) __real_client_query, __wrap_client_query;
-__typeof__(deliveries_have_capacity) __real_deliveries_have_capacity, __wrap_deliveries_have_capacity;
+__typeof__(deliveries_have_capacity) __real_deliveries_have_capacity,
+    __wrap_deliveries_have_capacity;
 __typeof__(webpush_encrypt) __real_webpush_encrypt, __wrap_webpush_encrypt;
 
 void __wrap_db_watch_start(struct db_watch *watch)
@@ -52,6 +65,13 @@ void __wrap_db_watch_start(struct db_watch *watch)
         env_timer_init(&watch->retry, watch_again);
         env_timer_start(watch->env, &watch->retry, 1000);
     } else {
+        static struct tail_handlers handlers;
+        if (slice_starts(watch->stream, USER_STREAM)) {
+            user_handlers = watch->handlers;
+            handlers = *user_handlers;
+            handlers.item = item_or_reset;
+            watch->handlers = &handlers;
+        }
         __real_db_watch_start(watch);
     }
 }
@@ -200,6 +220,23 @@ Test(push_fanout, changes_apply_to_the_remaining_members)
     sent.len = 0;
     interrupt("farewell", "chat.delete", "'c':'$C'");
     expect_sent("\"ts\"", 0);
+}
+
+Test(push_fanout, purged_settings_do_not_outlive_a_restart_of_the_watch)
+{
+    must("bob#", "push.set", "'rule':'nothing'");
+    announce(1, "before");
+    expect_sent("before", 1);
+    const struct txn_set reset = {.key = slice_str("reset"), .value = slice_str(VALUE_SET)};
+    put_txn(&cluster, (struct txn){.stream = slice_str(USER_STREAM "bob1"),
+                                   .sets = &reset,
+                                   .sets_count = 1,
+                                   .forget = INT64_MAX});
+    subscribe("bob#");
+    cluster_advance(QUIET_MS);
+    cr_assert(watch_was_reset);
+    announce(1, "after");
+    expect_sent("after", 2);
 }
 
 Test(push_fanout, members_who_cannot_be_looked_up_do_not_block_the_others)

@@ -92,8 +92,6 @@ int attempt_finish(struct ws *ws)
 {
     struct buf text = {0};
     int status = http_answer(ws, &text);
-    buf_u8(&text, 0);
-    text.len--;
     browser_read(&response, &text);
     return status;
 }

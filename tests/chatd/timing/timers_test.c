@@ -296,6 +296,29 @@ static void run_until_write(unsigned write)
         cr_assert_lt(in(0), end);
 }
 
+/* The reply has no root, so the first write marks it as firing, and the second as refused. */
+Test(timers, a_logout_discards_the_notice_of_a_message_that_is_firing_or_refused)
+{
+    for (unsigned write = 1; write <= 2; write++) {
+        char chat[64];
+        scene_next();
+        scene_make_admin("ann#");
+        cr_assert_eq(bob("timer.send",
+                         "'id':'r','at':%lld,'c':'$C','th':99,'b':{},'notice':'unsent'", in(500)),
+                     200);
+        writes_count = 0;
+        failing_write = write;
+        failing_write_commits = true;
+        run_until_write(write);
+        must("ann#", "user.logout", "'user':'bob#'");
+        cluster_advance(RECOVERY_MS);
+        snprintf(chat, sizeof(chat), "d/bob%u/" REMINDER_BOT, write + 1);
+        struct buf rows = read_rows(&cluster, query_records(slice_str(chat), 1, 1));
+        cr_expect_not_null(memmem(rows.data, rows.len, "30 days", 7), "write %u", write);
+        buf_free(&rows);
+    }
+}
+
 Test(timers, a_message_that_may_have_been_sent_is_not_reported_as_refused)
 {
     scene_make_admin("ann#");
