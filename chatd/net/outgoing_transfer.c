@@ -214,6 +214,8 @@ static void handle_open(struct transfer_pool *pool, struct transfer *transfer)
     curl_easy_setopt(curl, CURLOPT_MAXAGE_CONN, (long)IDLE_S);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPINTVL, (long)PROBE_S);
+    curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, (long)request->own_connection);
+    curl_easy_setopt(curl, CURLOPT_FORBID_REUSE, (long)request->own_connection);
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "parley");
     curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, request->why);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, received);

@@ -180,7 +180,7 @@ static enum oidc_result refresh_discovery(struct oidc_exchange *exchange)
     if (late && exchange->now_ms - oidc->failed_ms > FAILED_MS) {
         oidc->failed = fetch_discovery(exchange);
         if (oidc->failed == OIDC_OK) oidc->discovered_ms = exchange->now_ms;
-        if (oidc->failed != OIDC_OK) oidc->failed_ms = exchange->now_ms;
+        if (oidc->failed != OIDC_OK) oidc->failed_ms = env_wall_ms(exchange->task->env);
         snprintf(oidc->why, sizeof(oidc->why), "%s", exchange->why);
     }
     return oidc->discovery != NULL ? OIDC_OK : oidc_fail(exchange, oidc->failed, "%s", oidc->why);

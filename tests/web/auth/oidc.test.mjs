@@ -457,6 +457,16 @@ test('concurrent first logins share one discovery request', async (t) => {
     assert.equal(urls.filter((url) => url.startsWith('/.well-known/')).length, 1);
 });
 
+test('no request to the provider reuses a connection, which may have died silently', async (t) => {
+    await connect(1);
+    const { mock } = t.mock.method(provider, 'answer');
+    await fetch(`${pages.cluster.url(1)}v1/oidc/login`, { redirect: 'manual' });
+    const requests = mock.calls.map((call) => call.arguments[0]);
+    const ours = requests.filter(({ headers }) => headers['user-agent'] === 'parley');
+    assert.ok(ours.length >= 2, 'the discovery document and the keys');
+    assert.equal(new Set(ours.map(({ socket }) => socket)).size, ours.length);
+});
+
 /* Method: a front-end has 64 places for each of its two workers; the provider is slow. */
 test('strangers at one address keep nobody else out', async () => {
     await connect(1, provider.secret, '--proxy', '127.0.0.1');
