@@ -25,17 +25,12 @@ static bool put_part(CURLU *parts, CURLUPart which, struct buf *out)
     return found;
 }
 
-/* A login that came with the URL is stored after the URL's NUL, in the same allocation, so that the
- * two are replaced together. */
-static char *url_login(const struct outbound_proxy *proxy)
+/* Replace *field with a NUL-terminated copy of `text`, and empty `text`. */
+static void replace(char **field, struct buf *text)
 {
-    return proxy->url != NULL ? proxy->url + strlen(proxy->url) + 1 : NULL;
-}
-
-static void drop_login(struct outbound_proxy *proxy)
-{
-    if (proxy->login != url_login(proxy)) free(proxy->login);
-    proxy->login = NULL;
+    free(*field);
+    *field = mem_string(buf_bytes(text));
+    text->len = 0;
 }
 
 int outbound_proxy_set_url(struct outbound_proxy *proxy, const char *url)
@@ -54,14 +49,17 @@ int outbound_proxy_set_url(struct outbound_proxy *proxy, const char *url)
         (void)put_part(parts, CURLUPART_HOST, &text);
         buf_u8(&text, ':');
         (void)put_part(parts, CURLUPART_PORT, &text);
-        buf_u8(&text, '\0');
-        bool has_login = put_part(parts, CURLUPART_USER, &text);
+        replace(&proxy->url, &text);
+        if (proxy->login_from_url) {
+            free(proxy->login);
+            proxy->login = NULL;
+        }
+    }
+    if (valid && put_part(parts, CURLUPART_USER, &text)) {
+        proxy->login_from_url = true;
         buf_u8(&text, ':');
         (void)put_part(parts, CURLUPART_PASSWORD, &text);
-        if (has_login || proxy->login == url_login(proxy)) drop_login(proxy);
-        free(proxy->url);
-        proxy->url = mem_string(buf_bytes(&text));
-        if (has_login) proxy->login = url_login(proxy);
+        replace(&proxy->login, &text);
     }
     curl_url_cleanup(parts);
     buf_free(&text);
@@ -82,8 +80,8 @@ int outbound_proxy_read_login(struct outbound_proxy *proxy, const char *path)
     buf_percent(&text, slice_split(&password, ':'), "");
     buf_u8(&text, ':');
     buf_percent(&text, password, "");
-    drop_login(proxy);
-    proxy->login = mem_string(buf_bytes(&text));
+    replace(&proxy->login, &text);
+    proxy->login_from_url = false;
     buf_free(&text);
     return 0;
 }
@@ -106,8 +104,8 @@ bool outbound_exception_valid(const char *text)
 
 void outbound_proxy_free(struct outbound_proxy *proxy)
 {
-    drop_login(proxy);
     free(proxy->url);
+    free(proxy->login);
     for (size_t i = 0; i < proxy->exceptions_count; i++)
         free(proxy->exceptions[i]);
     *proxy = (struct outbound_proxy){.url = NULL};

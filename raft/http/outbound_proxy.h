@@ -14,6 +14,8 @@ enum { OUTBOUND_EXCEPTIONS_MAX = 64 };
 struct outbound_proxy {
     char *url;   /* http://HOST:PORT or https://HOST:PORT, without credentials. */
     char *login; /* USER:PASSWORD, both percent-encoded, or NULL. */
+    /* `login` was part of the URL, so it must not be sent to a proxy that replaces that URL. */
+    bool login_from_url;
     /* Let the proxy resolve user-supplied host names, instead of giving it checked IP addresses. */
     bool resolves;
     /* Domains and networks that bypass the proxy, or "*" for all. */
