@@ -146,18 +146,28 @@ static int op_report_close(struct rpc *rpc)
     return err == ERR_REJECTED ? no_report(rpc) : err;
 }
 
-/* Read the event to delete for a report of `seq`. As with `del`, deleting an edit deletes its
- * message, unless that has expired. Returns ERR_NOT_FOUND if there is no such event. */
+/* Returns ERR_NOT_FOUND if the event does not exist or has expired. */
+static int read_event(struct rpc *rpc, struct slice chat, seq_t seq, struct record_view *event)
+{
+    struct store_query query = query_records(chat, seq, 1);
+    int err = call_read_chat(rpc->task, rpc->call, &query);
+    if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
+    struct slice rows = buf_bytes(&query.rows);
+    return next_record(&rows, event) && event->seq == seq ? 0 : ERR_NOT_FOUND;
+}
+
+/* Read the event to delete for a report of `seq`. Deleting an edit deletes its message. If the
+ * message has expired or is lost from cold history, only the edit is deleted. */
 static int read_reported(struct rpc *rpc, struct slice chat, seq_t seq, struct record_view *event)
 {
-    for (;; seq = event->ref) {
-        struct store_query query = query_records(chat, seq, 1);
-        int err = call_read_chat(rpc->task, rpc->call, &query);
-        if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
-        struct slice rows = buf_bytes(&query.rows);
-        if (!next_record(&rows, event) || event->seq != seq) return ERR_NOT_FOUND;
-        if (event->kind != EVENT_EDIT || event->ref < query.head.first) return 0;
+    int err = read_event(rpc, chat, seq, event);
+    while (err == 0 && event->kind == EVENT_EDIT) {
+        struct record_view target;
+        err = read_event(rpc, chat, event->ref, &target);
+        if (err == ERR_NOT_FOUND || err == ERR_COLD_LOST) return 0;
+        if (err == 0) *event = target;
     }
+    return err;
 }
 
 /* Delete the reported message. Succeeds if it has already been deleted or has expired. */

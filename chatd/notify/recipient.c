@@ -48,6 +48,7 @@ struct recipient {
     struct chat_prefs_cache prefs_cache;
     struct prefs prefs;
     struct buf keywords, blocked;
+    bool resubscribing; /* The subscription has ended, and the next one has not started. */
     bool wants_digests; /* The user wants email digests. */
     int64_t active_ms;  /* When the user was last active. */
     int64_t quiet_ms;   /* Notifications are paused until this time. */
@@ -280,6 +281,10 @@ static void recipient_head(void *watch, const struct stream_head *head)
 static void recipient_started(void *watch, const struct stream_head *head)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
+    /* A new subscription does not report purged attributes, so start over. The old settings are
+     * kept until now for the writes that were in flight when the last subscription ended. */
+    if (recipient->resubscribing) clear_settings(recipient);
+    recipient->resubscribing = false;
     if (!recipient->sessions_known)
         env_timer_start(recipient->watch.env, &recipient->sessions_timer, SESSIONS_MS);
     if (head->version == 0) recipient_head(watch, head);
@@ -321,7 +326,7 @@ static void recipient_ended(void *watch, int err)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
     recipient->loaded = recipient->sessions_known = false;
-    clear_settings(recipient); /* The new subscription does not report purged attributes. */
+    recipient->resubscribing = true;
     unread_reset(recipient->unread);
     db_watch_retry(&recipient->watch, err);
 }
