@@ -255,8 +255,9 @@ static bool node_can_send(const struct job *job, unsigned place)
                                                 !json_is_true(json_object_get(node, "disk_low")));
 }
 
-/* Choose the node for this attempt: first the followers (rotated by partition), then the leader,
- * then nodes that may have received the partition since the status poll. */
+/* Choose the node for this attempt. Try the followers first, in an order that varies by partition.
+ * Then try the leader. Try the other nodes last, in case the partition has moved since the status
+ * poll. */
 static unsigned node_choose(const struct job *job, part_t part, unsigned try)
 {
     unsigned count = job->cli->nodes_count, order[NODES_MAX], found = 0;
@@ -289,8 +290,8 @@ static int verify_and_append(struct job *job, part_t number, const struct backup
 /* Return the Raft index to copy from when a partition's chain has the maximum number of files. The
  * new file replaces all files from that index on, which shortens the chain.
  *
- * At least the newer half of the chain is replaced. The copy starts at an older file if that file
- * is no larger than all later files combined. This way, each byte is recopied only a few times. */
+ * Always replace the newer half of the chain. If an older file is no larger than all later files
+ * combined, start at that file instead. This way, each byte is recopied only a few times. */
 static index_t merge_start(const struct backup_part *part)
 {
     unsigned first = BACKUP_LINKS_MAX / 2;
@@ -409,9 +410,9 @@ static int folder_lock_and_load(struct job *job)
 static int copy_rows(struct job *job)
 {
     int rv = 0;
-    /* Record in the cluster that this backup has started. If a rollback is suspected, postpone that
-     * until all rows are copied. Otherwise, after an interruption, the next backup would miss the
-     * rollback and reuse the old files. */
+    /* Record in the cluster that this backup has started. If a rollback is suspected, wait until
+     * all rows are copied, because the record hides the rollback. If this backup were interrupted,
+     * the next backup would wrongly reuse the old files. */
     if (job->rolled_back)
         fprintf(stderr,
                 "parley: warning: making a full backup, because the cluster has no record of the "
@@ -464,10 +465,9 @@ static int record_success(struct job *job)
     return verified_record(job->link, &job->backup);
 }
 
-/* Make one backup. The revocations are saved first, so that every backup has them and a rollback is
- * detected. They are saved again just before the manifest, because copying may take hours. If the
- * settings or S3 objects cannot be read, the command fails, but only after it has saved the
- * cluster's data. */
+/* Make one backup. Save the revocations first: every backup needs them, and saving them detects a
+ * rollback. Save them again just before the manifest, because copying may take hours. Unreadable
+ * settings or S3 objects fail the command, but the cluster's data is still saved. */
 static int backup_make(struct job *job)
 {
     char path[BACKUP_PATH_BYTES];

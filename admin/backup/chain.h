@@ -37,8 +37,9 @@ void chain_append(struct backup_part *chain, const struct backup_link *link);
  * text `consequence`. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int chain_trim(struct chain_reader *reader, part_t part, struct backup_part *chain,
                           const char *consequence);
-/* Add every intact file that continues the chain and has a backup number from `first` to `last`,
- * even if no manifest lists it. Returns 0, or an exit code after printing an error. */
+/* Extend the chain with intact files from the backups numbered `first` to `last`. A file must
+ * continue the chain, but need not be listed in a manifest. Returns 0, or an exit code after
+ * printing an error. */
 MUST_CHECK int chain_extend(struct chain_reader *reader, part_t part, uint64_t first, uint64_t last,
                             struct backup_part *chain);
 /* Free the cached file list after the last chain_extend. The reader can still be used. */

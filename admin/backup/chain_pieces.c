@@ -23,9 +23,9 @@ static struct chain_stream *stream_find(struct chain_pieces *pieces, struct slic
     HASH_FIND(hh, pieces->streams, name.data, name.len, stream);
     if (stream != NULL || !make) return stream;
     stream = mem_zero(sizeof(*stream));
-    /* Until the stream's head row is read, use a placeholder head that counts every piece as in
-     * use. That is correct for a piece in a newer file than the head row, because the piece was
-     * rewritten after the head last changed. */
+    /* Until the stream's head row is read, use a placeholder head that treats every piece as in
+     * use. Any piece read before then comes from a newer file than the head. It was rewritten after
+     * the head last changed, so it is indeed in use. */
     stream->head = (struct stream_head){.first = 1, .cold = UINT64_MAX};
     buf_keep(&stream->name, name);
     HASH_ADD_KEYPTR(hh, pieces->streams, stream->name.data, name.len, stream);

@@ -1,6 +1,5 @@
-/* admin/backup/chain_pieces.h -- finds the pieces of cold history that a partition would refer to
- * after a restore. The caller passes in the rows of the partition's backup files, newest file
- * first.
+/* admin/backup/chain_pieces.h -- finds the pieces of cold history that a partition's backup needs.
+ * The caller passes in the rows of the partition's backup files, newest file first.
  *
  * Owns: a few hundred bytes for each stream that has ever had cold history. Thread: any. */
 #ifndef ADMIN_BACKUP_CHAIN_PIECES_H_

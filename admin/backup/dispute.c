@@ -44,8 +44,8 @@ static bool is_same_totp(struct slice first, struct slice second)
 }
 
 /* Whether the attribute `ours` is consistent with the other cluster's attributes, `others`. An
- * authenticator app that only one cluster has is not a conflict, because it only restricts access.
- * Passkeys and logins are compared by attribute key only. */
+ * authenticator app only restricts access, so it may be missing from `others`. Passkeys and logins
+ * must be present, but their values are not compared. */
 static bool agrees(const struct txn_set *ours, const struct buf *others)
 {
     struct txn_set theirs;

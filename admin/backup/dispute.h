@@ -1,10 +1,9 @@
-/* admin/backup/dispute.h -- finds the accounts whose credentials differ between two clusters, when
- * neither cluster knew of the other's changes. Such a conflict is called a dispute.
+/* admin/backup/dispute.h -- finds disputes. A dispute arises when an account's credentials differ
+ * between two clusters, and neither cluster knew of the other's changes.
  *
- * A restore must not give back access that either cluster revoked. But if only one cluster has a
- * credential, there is no way to know whether that cluster added it or the other removed it. The
- * restore therefore deactivates the account and lets the operator decide
- * (admin/restore/returned.c).
+ * A restore must not give back access that either cluster revoked. But suppose that cluster A has a
+ * credential and cluster B does not. Nothing shows whether A added it or B removed it. The restore
+ * therefore deactivates the account and lets the operator decide (admin/restore/returned.c).
  *
  * Thread: any. Tests: second_restore_test, ldap_test. */
 #ifndef ADMIN_BACKUP_DISPUTE_H_

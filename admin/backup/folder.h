@@ -54,8 +54,8 @@ MUST_CHECK int folder_newest_file(const struct backup_folder *folder, const char
 MUST_CHECK int folder_delete_files(const struct backup_folder *folder, const char *dir,
                                    const char *suffix);
 
-/* Whether err means that one file is missing or damaged, rather than that the key is wrong or the
- * store is unreachable. */
+/* Whether `err` means that a single file is missing or damaged. Returns false for a wrong key or an
+ * unreachable store. */
 bool folder_is_damage(const struct backup_folder *folder, int err);
 /* Whether `err` means that the key does not match the file at `path`. That includes a missing key,
  * and a key given for an unencrypted file. */

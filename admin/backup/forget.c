@@ -143,8 +143,9 @@ static int mark_needed(const struct backup_folder *folder, uint64_t number,
     return 0;
 }
 
-/* Delete the data files that no kept backup needs. Keep those numbered above `last`: their backup
- * was interrupted, or was made after the manifests were read. */
+/* Delete the data files, except those that the kept backups need. Also keep files with a backup
+ * number above `last`. Such a backup was interrupted, or was made after this command read the
+ * manifests. */
 static int delete_rows(const struct backup_folder *folder, const struct thinning_backup backups[],
                        size_t count, uint64_t last)
 {

@@ -73,9 +73,9 @@ bool fork_has_applied(struct revocations *later, const struct revocations *earli
     return fork_applied_ms(later, earlier->cluster) >= earlier->time_ms;
 }
 
-/* Decode the position of partition `part` from `value`. The predecessor may have had fewer
- * partitions. In that case, use partition `part % count`, whose Raft indexes the new partition
- * continues. */
+/* Decode the fork point of partition `part` from `value`. The predecessor cluster may have had
+ * fewer partitions (`count`). Partition `part` then continues the Raft indexes of the old partition
+ * `part % count`. */
 static struct revocations_mark mark_of(struct slice value, unsigned part)
 {
     size_t count = value.len / MARK_BYTES;
@@ -84,8 +84,8 @@ static struct revocations_mark mark_of(struct slice value, unsigned part)
     return (struct revocations_mark){get_u64(at), (int64_t)get_u64(at + 8)};
 }
 
-/* If both clusters were restored from the same predecessor, they share its history up to the
- * earlier of their two fork points. */
+/* Both clusters may have been restored from the same predecessor. Each then has its own fork point,
+ * and their shared history ends at the earlier point. */
 bool fork_find(struct revocations *own, struct revocations *later,
                struct revocations_mark out[PARTITIONS_MAX])
 {

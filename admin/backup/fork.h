@@ -15,11 +15,11 @@
 
 /* The key prefix of a fork point in RESTORE_STREAM. The predecessor's u64 id follows it. */
 #define RESTORE_FORK "fork/"
-/* A key prefix, followed by the id of a cluster whose revocations were applied. The value is the
- * time of those revocations. */
+/* A key prefix, followed by a cluster id. The key shows that a restore applied that cluster's
+ * revocations. The value is their timestamp. */
 #define RESTORE_APPLIED "applied/"
-/* A key prefix, followed by the id of a cluster whose revocations were applied. The value has the
- * last entry of each partition that those revocations cover. */
+/* A key prefix like RESTORE_APPLIED. For each partition, the value holds the last Raft entry
+ * covered by the applied revocations. */
 #define RESTORE_SEEN "seen/"
 
 /* Store the fork point in the new cluster. `ends` holds the last restored entry of each of the
@@ -28,26 +28,27 @@ MUST_CHECK int fork_save(struct task *task, uint64_t predecessor,
                          const struct revocations_mark ends[], unsigned parts_count,
                          const struct revocations *applied);
 
-/* Return the time up to which the cluster that wrote `later` has applied the revocations of
- * `cluster`, or 0 if it has applied none. */
+/* In the functions below, "the `later` cluster" means the cluster that wrote the revocations
+ * `later`.
+ *
+ * A restore may have applied the revocations of `cluster` to the `later` cluster. Return their
+ * timestamp, or 0 if none were applied. */
 int64_t fork_applied_ms(struct revocations *later, uint64_t cluster);
 
-/* Whether all the revocations in `earlier` were applied when the cluster that wrote `later` was
- * restored. */
+/* Whether a restore applied all the revocations in `earlier` to the `later` cluster. */
 bool fork_has_applied(struct revocations *later, const struct revocations *earlier);
 
-/* `one` is an entry in `earlier`. Return whether it reached the cluster that wrote `later`, either
- * in the restored data or by being reapplied. */
+/* Whether the `later` cluster received the entry `one` of `earlier`. The entry may have been part
+ * of the restored data, or the restore may have reapplied it. */
 bool fork_has_seen(struct revocations *later, struct revocations *earlier,
                    const struct revocation *one);
 
-/* Whether `revocations` was written by a cluster that was restored from `cluster`, directly or
- * indirectly. */
+/* Whether `cluster` is a direct or indirect predecessor of revocations->cluster. */
 bool fork_descends(struct revocations *revocations, uint64_t cluster);
 
-/* Find where the histories of two clusters diverge, given their revocations. For each partition of
- * `own`, `out` receives the last Raft entry that both have. Returns false unless the `later`
- * cluster descends from the `own` cluster or from one of its predecessors. */
+/* Find where the histories of the `own` and `later` clusters diverge. For each partition of `own`,
+ * `out` receives the last shared Raft entry. Returns true only if the `later` cluster descends from
+ * the `own` cluster, or they share a predecessor. */
 bool fork_find(struct revocations *own, struct revocations *later,
                struct revocations_mark out[PARTITIONS_MAX]);
 

@@ -255,8 +255,8 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
 }
 
 /* Store the finished file as an object. Some S3 servers ignore `create_only`, so first check that
- * the object does not exist. Use GET for that, because a listing can be incomplete, and the file's
- * name may have been chosen from such a listing. */
+ * the object does not exist. The check uses GET, because listings can be incomplete. An incomplete
+ * listing may be why the caller chose a name that is taken. */
 static int object_create(struct s3_session *session, const struct writing *writing)
 {
     struct s3_multipart upload = upload_of(writing);
@@ -286,8 +286,8 @@ static bool object_matches(struct s3_session *session, struct writing *writing)
     return hash == wanted;
 }
 
-/* Create the object. If an attempt succeeds but its response is lost, S3 rejects the retry, saying
- * that the object exists, that it is locked, or that the upload is gone. A rejection therefore
+/* Create the object. If an attempt succeeds but its response is lost, S3 rejects the retry. The
+ * error may report an existing object, a locked object or a missing upload. A rejection therefore
  * counts as success if the object has the expected content. */
 static int writing_commit(struct remote *remote)
 {

@@ -98,8 +98,8 @@ enum access_rule {
      * encryption identity. */
     ACCESS_ORIGIN,
 };
-/* If the entry for a user's stream has this key, it records all of the user's logins. Entries
- * written before version 0.4 lack the key, and also lack most ACCESS_LOGIN attributes. */
+/* This key shows that a user's entry records all of the user's logins. Entries written before
+ * version 0.4 lack the key, and also lack most ACCESS_LOGIN attributes. */
 #define ACCESS_HAS_LOGINS LOGIN_STREAMS
 enum access_rule access_rule_of(struct slice stream, struct slice key);
 /* Whether the stream can have attributes that control access. If it belongs to a user, *user is set
@@ -123,13 +123,14 @@ struct revocation *revocations_find(struct revocations *revocations, enum revoca
 const struct buf *access_recorded(struct revocations *revocations, struct slice stream);
 void revocations_free(struct revocations *revocations); /* Zeroes the struct. */
 
-/* Mark each retention policy that only `earlier` has as removed, by adding an empty entry to
- * `later`. A folder's revocations do not otherwise mention policies that were removed before the
- * folder was created. */
+/* If a retention policy is in `earlier` but not in `later`, add an empty entry to `later` to mark
+ * it as removed. This is needed because a backup folder has no record of removals from before its
+ * creation. */
 void revocations_mark_removed_policies(struct revocations *later,
                                        const struct revocations *earlier);
 
-/* Return a hash of the entries that ignores the times and indexes at which they were recorded. */
+/* Return a hash of the entries. The hash does not depend on when, or at which Raft index, they were
+ * recorded. */
 uint64_t revocations_digest(const struct revocations *revocations);
 
 /* revocations_encode appends to `out`. revocations_decode requires a zeroed `out`, and may return
@@ -178,18 +179,19 @@ struct history {
     /* The cluster started from an older backup, so it lacked some of the data being restored
      * now. */
     bool diverged;
-    /* In addition to `diverged`, the cluster never received this backup's revocations. */
+    /* `diverged` is set, and the cluster also never received this backup's revocations. */
     bool stale;
     bool contested; /* The cluster never received an earlier cluster's version of the same entry. */
 };
 /* Apply a REVOKED_ACCESS entry. Sets *changed if this modified a user's stream (USER_STREAM). */
 MUST_CHECK int access_redo(struct cli_link *link, const struct revocation *one,
                            struct history history, bool *changed);
-/* Assign the logins in the entry `one` to its user, unless a newer cluster gave them to another
- * user. Call this only after access_redo has run for every entry. `all` holds the revocations of
- * the backup's cluster and its successors. If two users have the same login, the conflict is added
- * to `disputes` (dispute.h). Pass NULL for `disputes` if the entry's cluster had received all
- * earlier revocations. */
+/* Assign the logins in the entry `one` to the entry's user, unless a newer cluster gave them to
+ * another user. Call this only after access_redo has run for every entry.
+ *
+ * `all` holds the revocations of the backup's cluster and its successors. `disputes` (dispute.h)
+ * collects conflicts between users with the same login. It must be NULL if the entry's cluster
+ * received all earlier revocations. */
 MUST_CHECK int access_claim_logins(struct task *task, struct revocations *all,
                                    const struct backup *backup, const struct revocation *one,
                                    json_t *disputes);
@@ -205,22 +207,24 @@ bool identity_has_secrets_in(const struct buf *pairs, const struct buf *later);
  * oldest items are left out. */
 struct slice key_lists_merge(struct task *task, struct slice key, struct slice older,
                              struct slice newer);
-/* Mark all of the user's encryption identities as replaced, except the one created by their latest
- * identity reset in any cluster. Call this only after access_redo has run for every entry. */
+/* Find the user's latest identity reset in any cluster. Keep the encryption identity from that
+ * reset, and mark all others as replaced. Call this only after access_redo has run for every
+ * entry. */
 MUST_CHECK int identities_reconcile(struct task *task, struct revocations *all, struct slice user);
 
 /* ---- revocations_redo.c ---- */
 
 struct redo_result {
     uint64_t messages_count, members_count, accounts_count, erased_count;
-    /* The largest number of cold history records that any one user erasure could not read. */
+    /* Each user erasure counts the unreadable records in cold history. This is the highest
+     * count. */
     uint64_t lost_count;
     bool had_stale; /* Some entries were `stale` or `contested`, as defined in `struct history`. */
     json_t *disputes; /* The conflicting credentials (see dispute.h). The caller frees this. */
 };
-/* Reapply the revocations made after the backup to the restored cluster. This is safe to repeat
- * until another client writes to the cluster. `certain` holds, per partition, the last index known
- * to be from the same history as the revocations. `out` must be zeroed. */
+/* Update the restored cluster with the revocations made after the backup. This is safe to repeat
+ * until another client writes to the cluster. In partition p, the restored data and the revocations
+ * are known to share their history up to index certain[p]. `out` must be zeroed. */
 MUST_CHECK int revocations_redo(struct cli_link *link, struct revocations *revocations,
                                 const struct backup *backup, const index_t certain[],
                                 struct redo_result *out);

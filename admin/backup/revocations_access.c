@@ -28,9 +28,9 @@ struct merge {
     bool changed;
 };
 
-/* Write one attribute. If it blocks or unblocks a user, also append a record of that
- * (chatd/db/schema.h), and update the two users' direct chat. A front-end's repair job would
- * eventually update the chat, but front-ends accept messages before that job has caught up. */
+/* Write one attribute. If it blocks or unblocks a user, also append a USER_BLOCKED or
+ * USER_UNBLOCKED record, and update the two users' direct chat. Do not leave that update to the
+ * repair job, because front-ends accept messages before the job has caught up. */
 static int attribute_write(struct task *task, struct slice stream, const struct txn_set *set)
 {
     struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};
@@ -77,9 +77,9 @@ static bool link_fits(const struct merge *merge, struct slice key)
 
 static bool is_foreign(const struct merge *merge)
 {
-    /* The entry is not foreign if it has a recovery key or passkey for the restored encryption
-     * identity. That happens if a device republished the identity in the entry's cluster, and the
-     * user then saved a new key. */
+    /* If the entry has a recovery key or passkey for the restored encryption identity, its cluster
+     * did have that identity. A device republished the identity there, and the user then saved a
+     * new key. */
     if (identity_has_secrets_in(merge->restored, &merge->one->bytes)) return false;
     struct reader r = reader_of(buf_bytes(merge->restored));
     for (struct txn_set then, now; pair_next(&r, &then);) {
@@ -100,17 +100,17 @@ static bool applies_unordered(const struct merge *merge, struct slice key, enum 
     return rule == ACCESS_GRANT || (rule == ACCESS_SECRET && merge->user.len == 0);
 }
 
-/* Whether to apply a login attribute from a cluster that had lost the account in an earlier
- * restore. Links to single sign-on or LDAP always apply, because that cluster kept them. Other
- * logins apply only if the account was recreated in that cluster. */
+/* Whether to apply a login attribute, given that the entry's cluster lost the account in an earlier
+ * restore. Links to single sign-on or LDAP survived that restore, so they always apply. Other
+ * logins apply only if the account was recreated. */
 static bool applies_foreign(const struct merge *merge, struct slice key)
 {
     return is_link(merge, key) || pair_has(&merge->one->bytes, slice_str(USER_ACCOUNT));
 }
 
-/* Return the rule to apply to the attribute `key`. Returns ACCESS_NO_RULE if the entry has no
- * reliable information about the attribute, either because an older release did not record it or
- * because the entry's cluster never had it. */
+/* Return the rule for the attribute `key`, or ACCESS_NO_RULE if the entry has no reliable
+ * information about it. For example, an older release may not have recorded the attribute, or the
+ * entry's cluster may never have had it. */
 static enum access_rule rule_for(const struct merge *merge, struct slice key)
 {
     enum access_rule rule = access_rule_of(merge->one->stream, key);
@@ -129,13 +129,12 @@ static enum access_rule rule_for(const struct merge *merge, struct slice key)
     return slice_is(key, USER_PASSWORD) ? ACCESS_SECRET : ACCESS_NO_RULE;
 }
 
-/* Whether to drop a restored attribute that the revocation entry lacks. Normally its absence means
- * that it was removed after the backup.
+/* Whether to drop a restored attribute that is missing from the revocation entry. Normally such an
+ * attribute was removed after the backup.
  *
- * But if the entry's cluster started from an older backup (`diverged`), it may never have had the
- * attribute. So integrations are then kept, and so are a user's restrictions other than
- * USER_FACTOR. This is safe for an integration that really was removed, because its bot is
- * deactivated. */
+ * But if the entry's cluster started from an older backup (`diverged`), that cluster may never have
+ * had the attribute. In that case, keep integrations, and keep all of a user's restrictions except
+ * USER_FACTOR. Keeping a removed integration is harmless, because its bot is deactivated. */
 static bool may_drop(const struct merge *merge, struct slice key, enum access_rule rule)
 {
     if (rule == ACCESS_OWNER || rule == ACCESS_LIST) return false;
@@ -165,8 +164,8 @@ static bool may_add(const struct merge *merge, struct slice key, enum access_rul
     return pair_has(merge->restored, slice_str(USER_ACCOUNT)) || is_link(merge, key);
 }
 
-/* Write an attribute. Release a login before dropping its attribute, so that a restore that is
- * interrupted and repeated still finds the login. */
+/* Write an attribute. Release a login before dropping its attribute. If the restore is interrupted,
+ * the next run needs the attribute to find the login. */
 static int merge_write(struct merge *merge, const struct txn_set *set)
 {
     bool releases = (set->flags & TXN_SET_DROP) && names_login_stream(set->key);
@@ -274,9 +273,9 @@ struct claim {
     bool linked, has_account;
 };
 
-/* Rank how recently `user` had the login. Returns the position, counting from 1, of the last
- * successor cluster in which they had it, or 0 if there is none. Clusters that never received the
- * backup's revocations are ignored. */
+/* Find the last successor cluster in which `user` had the login. Returns that cluster's position,
+ * counting from 1, or 0 if there is none. A cluster counts only if it received the backup's
+ * revocations. */
 static unsigned claim_recency(const struct claim *claim, struct slice user)
 {
     unsigned position = 1, last = 0;

@@ -19,8 +19,8 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-/* Warn if the new revocations cannot be applied to the newest backup. Revocations apply only to
- * backups of their own cluster, or of a cluster that it is known to have been restored from. */
+/* Warn if the new revocations cannot be applied to the newest backup. That backup must come from
+ * this cluster or from a known predecessor (fork.h). */
 static int warn_if_unprotected(const struct backup_folder *folder)
 {
     uint64_t cluster = client_cluster(folder->link->client), damaged;

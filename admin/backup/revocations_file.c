@@ -180,9 +180,9 @@ static int record_changes(struct cli_link *link, enum revocations_mode mode,
     return revocations_note(link, known);
 }
 
-/* Add the cluster's new revocations to `known`. Advancing the scan positions, known->marks, costs a
- * write to the cluster (lineage_advance). So the frequent updates between backups, which use
- * REVOCATIONS_TRY, keep the old positions unless something was revoked. */
+/* Add the cluster's new revocations to `known`. Advancing the scan positions (known->marks) costs a
+ * write to the cluster; see lineage_advance. Updates in the mode REVOCATIONS_TRY run often between
+ * backups, so they advance the positions only if something was revoked. */
 static int refresh(const struct backup_folder *folder, enum revocations_mode mode,
                    struct revocations *known, bool *changed)
 {

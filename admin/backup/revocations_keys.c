@@ -1,9 +1,9 @@
-/* admin/backup/revocations_keys.c -- decides which of a user's encryption identities stay valid
- * when several clusters had different ones; see revocations.h.
+/* admin/backup/revocations_keys.c -- resolves conflicts between clusters about a user's encryption
+ * identities; see revocations.h.
  *
- * When a user resets their identity, the cluster marks only the identity that it knows as replaced.
- * But a restore may have lost an identity that the user's devices still hold. A later reset must
- * count as replacing that lost identity too. */
+ * When a user resets their identity, the cluster marks the previous identity as replaced. But the
+ * user's devices may hold another identity, which the cluster lost in a restore. The reset must
+ * replace that lost identity too. */
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
 #include "chatd/db/keys.h"
@@ -60,9 +60,9 @@ struct slice key_lists_merge(struct task *task, struct slice key, struct slice o
 {
     struct buf *both = task_buf(task);
     for (struct key_entry entry; keys_list_next(&older, &entry);) {
-        /* If both lists have an id, the newer item normally wins. But a removal must override a
-         * later expiry, so in that case keep the older item too. It comes first, and lookups return
-         * the first match. */
+        /* If an id is in both lists, the newer item normally wins. The exception is an older
+         * removal, which overrides a newer expiry. In that case keep both items: lookups find the
+         * older item first. */
         struct key_entry other = keys_list_find(newer, entry.id);
         if (other.id.len == 0 || (other.expired && !entry.expired)) list_add(both, entry);
     }
@@ -86,9 +86,9 @@ static struct slice latest_reset(struct revocations *all, const struct user_keys
         list_add(known, (struct key_entry){.id = id});
         if (!pair_has(noted, slice_str(KEYS_EARLIER))) continue;
         latest = id;
-        /* If the reset happened in a successor cluster, it also replaces the identity in the
-         * restored data. Do not assume that for the original cluster: data recovered from a
-         * surviving node can be newer than the reset. */
+        /* A reset in a successor cluster also replaces the identity in the restored data. A reset
+         * in the original cluster does not. The restored data may come from a surviving node, and
+         * can then be newer than the reset. */
         if (each != all) list_add(known, (struct key_entry){.id = keys->identity.id});
     }
     return latest;

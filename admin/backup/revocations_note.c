@@ -1,12 +1,12 @@
 /* admin/backup/revocations_note.c -- record new revocations; see revocations.h.
  *
  * Each partition reports the streams that changed since the previous scan. For a user's stream, the
- * attributes are read again. For a chat, the events from the timestamp of the previous scan onward
- * are read. Timestamps never decrease, so no event is missed, and reading one twice is harmless.
+ * scan rereads the attributes. For a chat, it reads the events, starting at the previous scan's
+ * timestamp. Timestamps never decrease, so no event is missed. Reading an event twice is harmless.
  *
- * Events in cold history are never read, so that a backup does not depend on the S3 bucket or
- * download from it. Their effect is derived from the metadata of the cold pieces and from the
- * attributes, both of which are on the nodes' disks. */
+ * The scan never reads events in cold history, because a backup must not depend on the S3 bucket or
+ * download from it. Instead, the scan uses the chat's attributes and the metadata of its cold
+ * pieces. Both are on the nodes' disks. */
 
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
@@ -150,9 +150,9 @@ static int record_policy(struct recorder *recorder)
 
 /* ---- members ---- */
 
-/* Whether to record that `user` joined the group. That is needed for a former member who rejoins.
- * In a version 2 file, it is also needed for any bot, because a bot that gets a new owner rejoins
- * without leaving first (chatd/bots/membership.h). */
+/* Whether to record that `user` joined the group. A join matters if the user was a member before. A
+ * version 2 file also records every bot's join: when a bot's owner changes, the bot rejoins without
+ * leaving first (chatd/bots/membership.h). */
 static bool join_matters(struct recorder *recorder, struct slice user)
 {
     if (id_is_bot(user) && recorder->revocations->has_policies) return true;
@@ -237,9 +237,9 @@ static int common_role(struct recorder *recorder, enum role *out)
     return scan->err;
 }
 
-/* Record every user who has or had an attribute with this prefix, except for members whose role is
- * `common`. Attributes do not say who made a change, so each change is recorded as made by the
- * affected user. */
+/* Record the user of every current or deleted attribute with this prefix. Skip members with the
+ * role `common`. Attributes do not say who changed them, so name the affected user as the author of
+ * each change. */
 static int record_exceptions(struct recorder *recorder, const char *prefix, enum role common)
 {
     struct task *task = recorder->link->task;
@@ -285,9 +285,9 @@ static int record_membership(struct recorder *recorder)
     return err != 0 ? err : record_limits(recorder);
 }
 
-/* Prepare the entry's list of deleted messages for rebuilding, by keeping only the seqs below
- * `first`. Those messages have expired, so their deletion cannot be found again in cold history. It
- * must stay on record, or `parley chat restore` could bring them back. */
+/* Clear the entry's list of deleted messages, except for the seqs below `first`. The caller
+ * rebuilds the list from cold history, but messages below `first` have expired and are no longer
+ * there. If the list lost them, `parley chat restore` could bring them back. */
 static void keep_expired_deletions(struct revocation *one, seq_t first)
 {
     struct buf kept = {0};
@@ -299,10 +299,10 @@ static void keep_expired_deletions(struct revocation *one, seq_t first)
     one->bytes = kept;
 }
 
-/* Record the erased messages in one piece of cold history. The entry's list of deleted messages is
- * rebuilt, starting at the first piece. There is no need to read the deletion events in cold
- * history: a message precedes its deletion, so it is in cold history too, where its piece marks it
- * as erased. */
+/* Record the erased messages in one piece of cold history. The first piece starts a rebuild of the
+ * chat's list of deleted messages. Deletion events in cold history need not be read. The deleted
+ * message is older than the event, so it is in cold history too, and its piece marks it as
+ * erased. */
 static int record_piece(void *arg, const struct piece_view *view)
 {
     struct recorder *recorder = arg;
@@ -407,8 +407,8 @@ static int record_group_deletion(struct recorder *recorder, bool *deleted)
     return 0;
 }
 
-/* Record the whole membership if retention may have deleted a ban or removal event before any scan
- * read it. That is always possible on the first scan for a new backup folder. */
+/* Retention can delete a ban or removal event before any scan reads it. If that may have happened,
+ * record the whole membership. The first scan for a new backup folder must always assume so. */
 static int record_expired_events(struct recorder *recorder)
 {
     struct record_view record;

@@ -28,8 +28,8 @@
 enum {
     PAGE_ROWS = 1000,
 
-    /* A user erasure that began up to this long before a backup is repeated, because it may not
-     * have finished when the backup was made. */
+    /* A user erasure may still be running during a backup. So repeat every erasure that began up to
+     * this long before the backup. */
     ERASING_MS = 24 * 3600 * 1000,
 };
 
@@ -42,10 +42,10 @@ struct replay {
     struct task *task; /* The same as link->task. */
     struct redo_result *redone;
     uint64_t entries_count;
-    /* How the history of the current entry's cluster differs from that of the restored data. */
+    /* Compares the restored data with the cluster that wrote the current entry. */
     struct history history;
-    /* The time of the fork point (fork.h). If history.diverged is set, the cluster that wrote the
-     * current entry never had the restored records that are newer than this. */
+    /* The time of the fork point (fork.h). If history.diverged is set, restored records after this
+     * time never existed in the current entry's cluster. */
     int64_t fork_ms;
 };
 
@@ -71,8 +71,9 @@ static int record_erase(struct replay *replay, struct slice stream, seq_t seq)
     return checked_commit(txn);
 }
 
-/* Delete a message again, and append the deletion event. Only events that users posted are deleted,
- * because a seq past the end of the backup may now belong to an event that the restore appended. */
+/* Delete a message again, and append the deletion event. Skip the record unless a user posted it.
+ * The restore appends events of its own, and these can reuse the seq of a message from after the
+ * backup. */
 static int message_delete(struct replay *replay, struct slice chat,
                           const struct record_view *record)
 {
@@ -143,9 +144,8 @@ static int page_delete(struct replay *replay, struct slice chat, const seq_t seq
     return err;
 }
 
-/* Lower *seq, if necessary, to the seq of the chat's first record after the fork point (fork.h).
- * The current entry must not affect the records from there on, because the cluster that wrote the
- * entry never had them. */
+/* Cap *seq at the chat's first record after the fork point (fork.h). The current entry must not
+ * affect records after the fork point, because they never existed in the entry's cluster. */
 static int limit_to_fork(struct replay *replay, struct slice chat, seq_t *seq)
 {
     struct record_view record;
@@ -358,8 +358,8 @@ static int64_t erased_ms(const struct revocation *one)
     return (int64_t)read_u64(&r);
 }
 
-/* Return the revocations of the earliest cluster that erased the user who owns `stream`, or NULL if
- * no cluster did. */
+/* Find the first cluster that erased the owner of `stream`. Returns that cluster's revocations, or
+ * NULL if the user was never erased. */
 static const struct revocations *erased_in(const struct replay *replay, struct slice stream)
 {
     struct slice user;
@@ -372,8 +372,8 @@ static const struct revocations *erased_in(const struct replay *replay, struct s
     return NULL;
 }
 
-/* Whether a previous restore applied both sets of revocations, and so has already handled the
- * conflicts between them. */
+/* Whether a previous restore applied both `earlier` and `later`. If so, their conflicts are already
+ * resolved. */
 static bool is_settled(const struct revocations *earlier, const struct revocations *later)
 {
     for (struct revocations *each = later->next; each != NULL; each = each->next)
@@ -447,9 +447,9 @@ static int policy_redo(struct replay *replay, const struct revocation *one)
     struct db_txn *txn = db_txn(replay->task, one->stream);
     struct stream_head head;
     struct txn_set set, other;
-    /* An index of UINT64_MAX means that the policy's removal was only inferred from a missing
-     * entry. Skip it if the entry's cluster started from an older backup, because that cluster may
-     * never have had the chat. */
+    /* An index of UINT64_MAX means that the policy was missing, and is only assumed to have been
+     * removed. Do not remove it if the entry's cluster started from an older backup. That cluster
+     * may never have had the chat. */
     if (replay->history.diverged && one->index == UINT64_MAX) return 0;
     if (replay->history.stale) return 0;
     int err = db_head(replay->task, one->stream, &head);
@@ -503,9 +503,9 @@ static int step_run(struct replay *replay, const struct step *step, const index_
         if (!later && !erasing) continue;
         bool diverged = forked && forks[part].index < backup_part_end(&backup->parts[part]);
         bool contested = is_contested(replay, one);
-        /* Skip a contested entry that dates from before the fork point. Its cluster only inherited
-         * it from a backup, so the earlier cluster's version is newer. User erasures always
-         * apply. */
+        /* If two clusters have conflicting versions of an entry, skip a version from before the
+         * fork point. The later cluster only inherited that version from a backup, so the earlier
+         * cluster's version is newer. User erasures always apply. */
         if (contested && one->index <= forks[part].index && erased_ms(one) == 0) continue;
         replay->history = (struct history){diverged, diverged && stale, contested};
         replay->redone->had_stale |= replay->history.stale || contested;

@@ -13,12 +13,12 @@
 
 #include "admin/backup/folder.h"
 
-/* Record in the cluster that this backup is about to write its first file or, if `copied` is set,
- * that it has copied all rows. */
+/* Record this backup's progress in the cluster. If `copied` is false, the backup is about to write
+ * its first file. If it is true, the backup has copied all rows. */
 MUST_CHECK int rollback_mark(const struct backup_folder *folder, uint64_t number, bool copied);
-/* Set *suspected if the folder has files from a backup that the cluster has no record of. This
- * happens after a rollback, but also if the folder was moved, or was written by a release that did
- * not record backups in the cluster. */
+/* Set *suspected if the cluster has no record of a backup in the folder. A rollback causes this,
+ * but so does moving the folder. Older releases also did not record their backups in the
+ * cluster. */
 MUST_CHECK int rollback_check(const struct backup_folder *folder, bool *suspected);
 
 #endif /* ADMIN_BACKUP_ROLLBACK_H_ */

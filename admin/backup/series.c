@@ -81,9 +81,9 @@ static bool may_be_misdated(const struct backup_folder *folder, const char *name
     return !trusted;
 }
 
-/* Count the subfolders that are not named after a future month. A subfolder whose name came from
- * the cluster's trusted time always counts, so that a slow local clock cannot hide the newest
- * one. */
+/* Count the subfolders, leaving out those for future months. If a subfolder's name came from the
+ * cluster's trusted time, always count it. Otherwise a slow local clock could hide the newest
+ * subfolder. */
 static size_t count_not_future(const struct backup_folder *folder, const struct series *series)
 {
     char date[DATE_TEXT_BYTES];
@@ -192,9 +192,9 @@ struct adoption {
     bool rolled_back;
 };
 
-/* Move *later into the list of revocations that starts at adoption->own. It replaces the older
- * revocations of the same cluster, or is appended if its cluster was restored from the same
- * history. Returns false, and leaves *later alone, if it belongs to a different history. */
+/* Move *later into the list of revocations at adoption->own. If the list has older revocations of
+ * the same cluster, replace them. If *later comes from another cluster with the same history,
+ * append it. If its history is different, return false and leave *later unchanged. */
 static bool adopt(struct adoption *adoption, struct revocations *later)
 {
     struct revocations_mark forks[PARTITIONS_MAX];

@@ -20,9 +20,9 @@ struct series {
     size_t count;
 };
 
-/* List the monthly subfolders. The list is empty if there are newer backups directly in `folder`.
- * Subfolders that a wrong clock named after a future month are omitted, unless there are no
- * others. */
+/* List the monthly subfolders. The list is empty if `folder` itself holds newer backups than its
+ * subfolders. Subfolders for future months come from a wrong clock, so they are listed only if
+ * there are no others. */
 MUST_CHECK int series_list(const struct backup_folder *folder, struct series *out);
 /* List all monthly subfolders, without the filtering that series_list does. */
 MUST_CHECK int series_list_all(const struct backup_folder *folder, struct series *out);
@@ -42,10 +42,10 @@ MUST_CHECK int series_find(const struct folder_options *options, struct cli_link
 MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh);
 
 struct revocations;
-/* Bring `revocations` up to date from later monthly subfolders. They must have been loaded from
- * `folder`, which is itself a monthly subfolder. They are replaced by the newest revocations that
- * continue the same history. The revocations of clusters that were restored from that history are
- * linked through `next`. */
+/* Update `revocations` from later monthly subfolders. The caller must have loaded `revocations`
+ * from the monthly subfolder `folder`. This function replaces them with the newest revocations of
+ * the same history. If other clusters were restored from that history, it links their revocations
+ * through `next`. */
 MUST_CHECK int series_update_revocations(const struct backup_folder *folder,
                                          struct revocations *revocations);
 /* Like series_update_revocations, but `revocations` may have been loaded from any folder. Searches

@@ -37,7 +37,7 @@ static void keep_periods(struct thinning_backup backups[], size_t count, uint64_
         int64_t period = period_of != NULL ? period_of(backups[i].time_ms) : (int64_t)i;
         if (backups[i].damaged || period == previous) continue;
         backups[i].kept = true;
-        /* This backup is dated later than a newer one, so the clock was wrong. Keep the backup, but
+        /* The backups' timestamps are out of order, so the clock was wrong. Keep this backup, but
          * do not count its period. */
         if (period > previous) continue;
         previous = period;
@@ -55,8 +55,9 @@ static void keep_whole_months(struct thinning_backup backups[], size_t count, ui
     }
 }
 
-/* Keep the last backup before each restore or rollback, if any older backup is kept. Its subfolder
- * has the final revocations of the old history, which are needed to restore those older backups. */
+/* Keep the last backup before each restore or rollback, unless all older backups are being deleted.
+ * Restoring an older backup requires the final revocations of the old history, and those are in the
+ * last backup's subfolder. */
 static void keep_ends_of_histories(struct thinning_backup backups[], size_t count)
 {
     bool any_kept = false;

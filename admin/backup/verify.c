@@ -186,8 +186,8 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     return EXIT_FINE;
 }
 
-/* Record the result in the cluster. Call this only for the newest backup, because the result
- * decides whether the next backup repairs files. */
+/* Record the result in the cluster. Call this only for the newest backup, because a damage report
+ * makes the next backup reread and repair the existing files. */
 static int record_result(struct cli *cli, const struct backup_folder *folder, bool damaged, int rv)
 {
     if (damaged)

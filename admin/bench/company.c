@@ -210,9 +210,9 @@ static void schedule_next(struct person *person, bool first)
     uint64_t time_us = now_us(person->company);
     uint64_t range_us = UINT64_C(2000) * HOUR_MS / actions_hourly();
     uint64_t pause_us = env_random_below(env, range_us), other_us = env_random_below(env, range_us);
-    /* The benchmark starts in the middle of each user's pause between actions. To model the
-     * remaining part, the first pause is the shorter of two random ones. This keeps the load steady
-     * from the start. */
+    /* When the benchmark starts, each user should already be partway through a pause. So for the
+     * first pause, draw two random durations and use the shorter. This keeps the load steady from
+     * the start. */
     person->next_us += first && other_us < pause_us ? other_us : pause_us;
     if (person->next_us >= person->company->bench.until_us) return;
     env_timer_start_us(env, &person->next,

@@ -1,11 +1,11 @@
-/* admin/bench/count.c -- parley bench count: measure the cost of operations in counts that do not
- * depend on machine load.
+/* admin/bench/count.c -- parley bench count: measure the cost of operations, independently of
+ * machine load.
  *
  * This program reruns itself under callgrind, and executes each code path in
  * admin/bench/count_paths.h once. It then reads the numbers of instructions, system calls and
- * allocations from each path's profile. Kernel instructions are not counted. Instructions in
- * libcrypto are listed separately, because callgrind's emulated CPU has no SHA-256 instructions, so
- * hashing would make up half of the total. */
+ * allocations from each path's profile. Kernel instructions are not counted. Callgrind's emulated
+ * CPU has no SHA-256 instructions, so hashing would make up half of the total. Instructions in
+ * libcrypto are therefore listed separately. */
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>

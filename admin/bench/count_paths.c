@@ -21,7 +21,7 @@ enum {
     PAYLOAD_BYTES = 256,
     TEXT_BYTES = 100,
     USERS = 100,
-    /* In the login path, the number of users who log in, and of chats that each one has. */
+    /* In the login path, this many users log in, and each user has this many chats. */
     GROUPS = 20,
     CHAT_ROUNDS = 3,
     TRICKLE_MS = 5, /* The pause between messages, for 200 messages per second. */

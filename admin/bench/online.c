@@ -22,8 +22,8 @@
 enum {
     GROUP_USERS = 20,
     USERS_MAX = 1000000,
-    /* Users per process. This is below the number of ephemeral ports that are available for
-     * connecting to one front-end. */
+    /* The most users per process. Each user's connection needs an ephemeral port, and this limit
+     * leaves enough ports even with a single front-end. */
     PROCESS_USERS_MAX = 20000,
     /* File descriptors that a process needs in addition to its users' sockets. */
     OTHER_FILES = 100,

@@ -23,7 +23,8 @@ enum {
     FILL_MS = 3600 * 1000,
     JOIN_MS = 30 * 1000,
     STALL_MS = 30 * 1000,
-    INDEXED_PER_MS_MIN = 2, /* SQLite indexes more than ten times as many messages. */
+    /* The lowest expected indexing rate, in messages. SQLite is more than ten times as fast. */
+    INDEXED_PER_MS_MIN = 2,
     /* The pause between searches that check whether indexing has finished. */
     PAUSE_MS = 100,
     /* After each search, sleep for REST_FACTOR * its duration, to stay within the server's limit on
@@ -45,8 +46,8 @@ struct search {
     /* `next` numbers the next transaction, as chat * (1 + batches) + part. Part 0 creates the chat,
      * and each other part appends a batch. */
     uint64_t chats_count, next;
-    /* The searching user is in `joined_count` chats, numbered last, last - stride, last - 2 *
-     * stride and so on. */
+    /* The searching user is in `joined_count` chats: the last chat, and every `stride`-th chat
+     * before it. */
     uint64_t joined_count, stride;
     unsigned open_count;
 
@@ -266,8 +267,9 @@ static int fill(struct bench *bench)
     return bench->crowd.errors == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "a write failed");
 }
 
-/* Wait until all markers are found, or a request fails. Returns false if no new marker appears for
- * too long. All messages may be indexed before the next marker, so the limit grows with them. */
+/* Wait until a search finds all marker words, or a request fails. Returns false if the wait for the
+ * next marker times out. The timeout grows with `messages`, because the indexer may process all
+ * other messages first. */
 static bool wait_for_index(struct search *search, uint64_t messages)
 {
     struct bench *bench = &search->bench;

@@ -1,8 +1,8 @@
 /* admin/bench/web_page.c -- see web_page.h.
  *
- * The load generator shares the CPU with the servers, so it parses only the responses that
- * determine what it sends next. Each request id encodes the action and the chat that the request is
- * for, and how to handle the response. */
+ * The load generator shares the CPU with the servers, so it parses a response only if a later
+ * request depends on the content. Each request id encodes three things: the user's action, the
+ * chat, and how to handle the response. */
 #include "admin/bench/web_page.h"
 
 #include "chatd/proto/out.h"
@@ -80,8 +80,8 @@ static bool is_direct(const struct page_chat *chat)
     return chat->id[0] == 'd';
 }
 
-/* Find the chat that an inbox row or an event refers to, and give it a free slot if it is new.
- * Returns NULL if no slot is free. */
+/* Find the chat of an inbox row or an event. A new chat gets a free slot. Returns NULL if no slot
+ * is free. */
 static struct page_chat *chat_of(struct page *page, const struct value *object)
 {
     const char *id = value_string(value_member(object, "c")).data;
@@ -198,7 +198,8 @@ static void hello_take(struct page *page, const struct value *ok)
     page_load(page);
 }
 
-/* Request the details that the sidebar shows for a chat but that its inbox row lacks. */
+/* The sidebar needs more than a chat's inbox row. Request the other user's profile and presence for
+ * a direct chat, or the missing title for a group. */
 static void row_show(struct page *page, unsigned action, struct page_chat *chat,
                      const struct value *row)
 {

@@ -1,11 +1,11 @@
-/* admin/certs/authority.h -- a cluster's certificate authority (CA). Every machine gets its
- * certificate, ca.pem. Its key, ca.key, signs certificates and is not distributed.
+/* admin/certs/authority.h -- a cluster's certificate authority (CA). Every machine gets a copy of
+ * the CA certificate, ca.pem. The CA key, ca.key, signs certificates and is not distributed.
  *
  * In all functions, `now_ms` is the wall clock time, and `dir` is an existing directory ("" means
  * the current one). Existing files are never changed, and partially written ones are removed.
  *
- * Thread: any; blocks on file I/O. Errors: functions return 0, or print an error and return an exit
- * code. Tests: authority_test. */
+ * Thread: any; blocks on file I/O.
+ * Errors: functions return 0, or print an error and return an exit code. Tests: authority_test. */
 #ifndef ADMIN_CERTS_AUTHORITY_H_
 #define ADMIN_CERTS_AUTHORITY_H_
 

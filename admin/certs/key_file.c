@@ -36,9 +36,9 @@ static int failed(const char *verb, const char *path)
     return cli_fail(EXIT_FAILED, "cannot %s %s: %s", verb, path, strerror(errno));
 }
 
-/* Choose the permissions of a new key file. Normally only its owner can read it. If root creates it
- * in a directory of the group `parley`, such as /etc/parley, the daemons in that group get
- * read-only access. */
+/* Choose the permissions of a new key file. Normally only the owner can read the file. But if we
+ * run as root and the directory belongs to the group `parley` (as /etc/parley does), give that
+ * group read access for the daemons. */
 static void choose_owner(struct edit *edit)
 {
     struct stat folder;
@@ -58,8 +58,8 @@ static int edit_begin(struct edit *edit, const char *path)
     snprintf(folder, sizeof(folder), "%s", edit->path);
     edit->folder = open(dirname(folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (edit->folder < 0 || flock(edit->folder, LOCK_EX) != 0) return failed("write", path);
-    /* Use lstat, so that a dangling symlink is an error rather than being replaced by a new file.
-     * Its target may be on a disk that is not mounted. */
+    /* Use lstat to detect a dangling symlink, which is an error. Do not replace the link with a new
+     * file, because its target may be on an unmounted disk. */
     if (lstat(edit->path, &edit->status) != 0) {
         if (errno != ENOENT) return failed("read", path);
         choose_owner(edit);

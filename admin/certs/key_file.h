@@ -10,8 +10,8 @@
 
 /* Insert a new random key before the existing keys. The file is created if it is missing. */
 MUST_CHECK int key_file_add(const char *path, key_id_t *id);
-/* Remove the key with this id. It must not be the active key, so another key or the word `none`
- * must precede it in the file. */
+/* Remove the key with this id. The active key cannot be removed. A key is inactive if it follows
+ * another key or the word `none` in the file. */
 MUST_CHECK int key_file_remove(const char *path, key_id_t id);
 
 #endif /* ADMIN_CERTS_KEY_FILE_H_ */

@@ -17,7 +17,8 @@ struct saved_file {
     struct chat_restore *restore;
     struct file file;
     uint64_t at;
-    /* The last record that was read from the stream that holds the file's current part. */
+    /* The seq of the last record read. Each part of the file has its own stream, so this restarts
+     * with each part. */
     seq_t seq;
 };
 
@@ -69,8 +70,8 @@ static int64_t read_saved(void *arg, uint8_t *out, size_t bytes_max)
     return got;
 }
 
-/* Set *out to the id that the file's S3 object would have. Returns false if the file's data id is
- * not a valid object name. */
+/* Derive an S3 object id from the file's data id. Returns false if the data id is not a valid
+ * object name. */
 static bool object_of(const struct file *file, struct object_id *out)
 {
     *out = (struct object_id){.kind = OBJECT_UPLOAD};

@@ -61,8 +61,8 @@ struct chat_restore {
         /* Members who are left out because they joined after the backup, and may never have had
          * access to its messages. */
         uint64_t newcomers;
-        /* Events after the backup that the cluster has lost. Any of them may have deleted a
-         * message. */
+        /* The cluster has lost this many events from after the backup. Any of them may have deleted
+         * a message. */
         uint64_t unchecked;
         uint64_t lost_events, lost_files;
     } count;
@@ -111,8 +111,8 @@ MUST_CHECK int filter_late_erasures(struct chat_restore *restore);
 
 /* ---- attachments.c ---- */
 
-/* Load from the backup the attached files that the cluster no longer has, and update
- * restore->count. */
+/* Locate the attached files, and update restore->count. If the cluster no longer has a file, load
+ * it from the backup. */
 MUST_CHECK int attachments_find(struct chat_restore *restore);
 /* Attach a file to the new group, uploading it again if necessary. Call this before writing the
  * message that refers to the file. */

@@ -1,8 +1,9 @@
 /* admin/chat_restore/copy.c -- creates the new group (the "copy") that a chat is restored into.
  *
- * The group is created, and gets its events, members and read receipts. One transaction then sets
- * its retention policy and COPY_SOURCE, which marks it complete. Finally it is added to the
- * members' chat lists. Until it is complete, the group is archived, so nobody can write in it.
+ * 1. Create the group. It starts out archived, so nobody can write in it.
+ * 2. Write its events, members and read receipts.
+ * 3. Set its retention policy and COPY_SOURCE in one transaction. The group is now complete.
+ * 4. Add the group to the members' chat lists.
  *
  * The group's id is derived from the original chat's id and a counter, so a later run can find
  * earlier copies. That run deletes an incomplete copy instead of resuming it, because more messages
@@ -81,9 +82,9 @@ static struct slice choose_title(struct chat_restore *restore)
                        (const char *)title.data);
 }
 
-/* If the original chat still exists, the new group is archived, so that the conversation does not
- * split and nobody can use the group to reach a user who blocked them. It is also archived if the
- * original is now encrypted, so that members cannot continue in plaintext. */
+/* Archive the new group if the original chat still exists. Otherwise the conversation could split,
+ * and a blocked user could bypass the block. Also archive the new group if the original is now
+ * encrypted, so that members cannot continue in plaintext. */
 int copy_plan(struct chat_restore *restore)
 {
     struct task *task = restore->task;
@@ -118,8 +119,8 @@ static int copy_bans(struct chat_restore *restore)
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* Return the new group's settings. They come from the backup, but the group is private and only
- * admins can add members, because the original may have been made private after the backup. */
+/* Return the new group's settings, based on the backup. The original may have been made private
+ * since then. So the new group is always private, and only admins can add members. */
 static const char *choose_settings(struct chat_restore *restore)
 {
     static const char *const DROPPED[] = {"join", "preview", "add"};

@@ -55,9 +55,9 @@ void extract_request(struct chat_restore *restore, struct slice stream)
              (int64_t)partition_of(stream, restore->backup.parts_count));
 }
 
-/* Load the requested rows of one partition. A damaged backup file is fatal while loading the chat
- * itself. While loading attachments, --salvage may skip such a file, because attachments are
- * verified by their hashes. */
+/* Load the requested rows of one partition. A damaged backup file is fatal, with one exception:
+ * --salvage skips the file when loading attachments. That is safe because attachments are verified
+ * by their hashes. */
 static int load_partition(struct extraction *extraction, struct chain_reader *reader, part_t part)
 {
     char path[BACKUP_PATH_BYTES];
@@ -154,10 +154,9 @@ static int open_bucket(struct chat_restore *restore)
     return rv;
 }
 
-/* Record which messages in a piece of cold history are deleted. Only the piece's metadata has that
- * up to date: its S3 object and older backup files lack later deletions. Returns whether the S3
- * object must be read, which is unnecessary if an older backup file has supplied the remaining
- * records. */
+/* Record the deleted messages of a piece of cold history. Use the piece's metadata, because its S3
+ * object and older backup files lack later deletions. Returns true if the S3 object must be read,
+ * or false if older backup files have supplied all undeleted records. */
 static bool apply_piece(struct chat_restore *restore, const struct piece_view *view)
 {
     const struct task_block *mark = task_mark(restore->task);

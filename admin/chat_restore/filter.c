@@ -1,10 +1,13 @@
 /* admin/chat_restore/filter.c -- decide which of the backup's events and members to restore.
  *
- * Messages that were deleted after the backup must stay deleted. There are three sources for them:
- * the original chat's later events, its tombstone if it was deleted, and the revocations in the
- * backup's folder and all later folders. Unlike in a full restore, the newest revocations are not
- * enough, because a folder that was created after the chat lost its events has no record of earlier
- * deletions. */
+ * Messages that were deleted after the backup must stay deleted. Three sources record deletions:
+ * - the original chat's later events
+ * - the chat's tombstone, if the chat was deleted
+ * - the revocations in the backup's folder and in all later folders
+ *
+ * A full restore needs only the newest revocations, but this command needs those of every folder.
+ * The chat may have lost its events before the newest folder was created, and that folder then has
+ * no record of earlier deletions. */
 #include <stdlib.h>
 
 #include "admin/backup/lineage.h"
@@ -131,8 +134,9 @@ static int read_all_revocations(struct chat_restore *restore)
     return rv;
 }
 
-/* Load the deleted messages that a deleted group's tombstone lists. Sets *first to the seq of the
- * oldest event that members can read now, or could read when the group was deleted. */
+/* If the group was deleted, load the message deletions from its tombstone. Sets *first to the seq
+ * of the oldest readable event. For a deleted group, *first has the value from just before the
+ * deletion. */
 static int read_tombstone(struct chat_restore *restore, seq_t *first)
 {
     int err = db_head(restore->task, restore->chat, &restore->original);
@@ -152,9 +156,9 @@ static int read_tombstone(struct chat_restore *restore, seq_t *first)
 }
 
 /* Require --salvage if the deleted group's tombstone may lack the last message deletions and
- * membership changes. That can happen after a restore of the whole cluster, which trims the group's
- * events and then deletes the group again. The sign of this is a tombstone that starts, at `first`,
- * after the backup's last event. */
+ * membership changes. A restore of the whole cluster can leave such a tombstone, because it trims
+ * the group's events and then deletes the group again. The tombstone's first seq (`first`) is then
+ * past the backup's last event. */
 static int check_tombstone(const struct chat_restore *restore, seq_t first)
 {
     if (!restore->deleted || !restore->diverged || first <= restore->saved.last) return 0;
@@ -191,8 +195,8 @@ static int add_member(struct chat_restore *restore, struct slice user, struct me
 }
 
 /* Add the members that the original chat lists under `prefix`. `expired` means that some of the
- * backup's events have since expired, so a member who joined after the backup may never have had
- * access to them. */
+ * backup's events have since expired. Members who joined after the backup may never have had access
+ * to those events. */
 static int read_members(struct chat_restore *restore, const char *prefix, bool expired)
 {
     struct db_scan *scan = scan_attributes(restore->task, restore->chat, prefix);

@@ -70,9 +70,9 @@ static void await_answers(struct replay *replay, unsigned count)
     replay->pending_count -= count;
 }
 
-/* Make `txn` succeed only directly after the last record that this restore wrote. Checking the
- * stream's last seq is not enough, because another writer may have appended that record. So each
- * append also stores its seq in CHAT_IMPORT_WRITER, which is checked too. */
+/* Make `txn` fail unless it directly follows this restore's previous record. Checking the stream's
+ * last seq is not enough, because another writer may have taken that seq. So each append stores its
+ * seq in CHAT_IMPORT_WRITER, and `txn` checks that value too. */
 static void require_succession(struct replay *replay, struct db_txn *txn)
 {
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = replay->last});
@@ -210,9 +210,9 @@ static void write_text(struct replay *replay, struct slice user, struct slice te
     append(replay, user, (struct txn_record){EVENT_MSG, RECORD_COUNTED, .payload = buf_bytes(out)});
 }
 
-/* Write the event with the original seq `seq`, a placeholder for it, or the final "This chat was
- * restored" message. Members who may read none of the restored events join at that final
- * message. */
+/* Write the original event `seq`, or a placeholder for it. For CLOSING_SEQ, write the final "This
+ * chat was restored" message. If a member may not read any restored event, their history starts at
+ * that message. */
 static int write_kept(struct replay *replay, int64_t seq, bool placeholder)
 {
     char time[DATE_TEXT_BYTES];
@@ -241,10 +241,9 @@ static void erase_placeholder(struct replay *replay)
 
 /* ---- writing with retries ---- */
 
-/* Write the events after replay->last. The loop also revisits replay->last itself, because an
- * earlier attempt may have failed right after writing that record. Two steps may then be left, and
- * both are safe to repeat: erasing the record if it is a placeholder, and adding the members who
- * join there. */
+/* Write the events after replay->last. Two steps follow each record: erase it if it is a
+ * placeholder, and add the members who join at its seq. An earlier attempt may have failed before
+ * those steps, so repeat them for replay->last. Both are idempotent. */
 static int write_rest(struct replay *replay)
 {
     struct chat_restore *restore = replay->restore;

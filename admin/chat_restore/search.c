@@ -62,9 +62,9 @@ static int read_file(struct backup_search *search, part_t part, const struct bac
     return chat_restore_check(search->restore, 0);
 }
 
-/* Call search->visit for the current backup, unless it is newer than --until or belongs to another
- * cluster. If this cluster was itself restored, any cluster id is accepted, because the restore
- * changed the id. */
+/* Call search->visit for the current backup. Skip a backup that is newer than --until or has
+ * another cluster id. A restore changes the cluster id, so a restored cluster accepts backups with
+ * any id. */
 static int visit_backup(struct backup_search *search)
 {
     const struct chat_restore *restore = search->restore;

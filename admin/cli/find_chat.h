@@ -1,9 +1,9 @@
-/* admin/cli/find_chat.h -- resolves a command's chat argument, which is a chat id or a group's
- * title, to a chat id.
+/* admin/cli/find_chat.h -- resolves a command's chat argument to a chat id. The argument is an id
+ * or a group's title.
  *
- * An argument that starts with c/ or d/ is always treated as an id, so a user cannot hijack a
- * command by giving a group a title that looks like an id. A title must match exactly one group,
- * byte for byte.
+ * An argument that starts with c/ or d/ is always treated as an id. Otherwise a user could hijack a
+ * command by using another chat's id as a title. A title must match exactly one group, byte for
+ * byte.
  * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error. */
 #ifndef ADMIN_CLI_FIND_CHAT_H_
 #define ADMIN_CLI_FIND_CHAT_H_

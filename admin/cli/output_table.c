@@ -31,9 +31,9 @@ static void add_cell(struct output_table *table, uint8_t column, struct slice te
     buf_free(&shown);
 }
 
-/* The arguments may contain tabs, which must not split cells. So the row is formatted twice, the
- * second time with the tabs in `format` replaced by spaces. A cell ends wherever the two results
- * differ. */
+/* Tabs in `format` separate cells, but tabs in the arguments must not. To tell them apart, format
+ * the row a second time, with spaces in place of the tabs in `format`. A cell ends wherever the two
+ * results differ. */
 void output_row(struct output_table *table, json_t *json, const char *format, ...)
 {
     char *row, *spaced, *plain = mem_string(slice_str(format));

@@ -147,9 +147,9 @@ int survey_ask_mapped(struct survey *survey)
     return 0;
 }
 
-/* Detect an unfinished restore. In the early stages, the first node reports `restoring` in its
- * status. Once that node is running normally, the restore is unfinished until the attribute
- * RESTORE_DONE is set, which front-ends also wait for. */
+/* Detect an unfinished restore. Early in a restore, the first node reports `restoring` in its
+ * status. Later on, the only sign is that the attribute RESTORE_DONE is not set yet. Front-ends
+ * wait for the same attribute. */
 static int detect_restore(struct survey *survey)
 {
     struct cli_link link;

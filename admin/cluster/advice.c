@@ -90,8 +90,8 @@ bool advice_majority_lost(const struct survey *survey)
     return lost_count(survey) > 0;
 }
 
-/* Format a list such as "node 3" or "nodes 1, 2". It names the nodes that have data if `with_data`
- * is set, and otherwise the nodes that have none. */
+/* Format a list such as "node 3" or "nodes 1, 2". `with_data` selects either the nodes with data or
+ * the nodes without. */
 static const char *numbers_text(const struct survey *survey, bool with_data,
                                 char out[NUMBERS_BYTES])
 {

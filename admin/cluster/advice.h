@@ -1,6 +1,6 @@
-/* admin/cluster/advice.h -- advice for the operator of a cluster that cannot heal by itself,
- * because it has lost its majority, has an unfinished restore, or shares its addresses with another
- * cluster. The commands `status`, `init` and `replace` all print this advice.
+/* admin/cluster/advice.h -- advice for the operator when a cluster cannot heal by itself. There are
+ * three cases: a lost majority, an unfinished restore, and two clusters that share addresses. The
+ * commands `status`, `init` and `replace` all print this advice.
  *
  * Tests: recover_test follows the printed instructions literally. */
 #ifndef ADMIN_CLUSTER_ADVICE_H_

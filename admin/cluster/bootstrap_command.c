@@ -163,8 +163,8 @@ static const json_t *part_of(const struct bootstrap *b, unsigned place, unsigned
     return json_array_get(json_object_get(status_of(b, place), "partitions"), part);
 }
 
-/* Return a node's entry in another node's cluster map, or NULL if it has none. `status` is the
- * status report of the node to look up, and `holder` is the report that contains the map. */
+/* Look up a node in the cluster map of the status report `holder`. The node is identified by its
+ * own report, `status`. Returns the node's entry, or NULL. */
 static const json_t *entry_in(const json_t *holder, const json_t *status)
 {
     const json_t *entry;
@@ -273,8 +273,8 @@ static enum step check_responses(struct bootstrap *b)
 
 /* ---- steps ---- */
 
-/* Send the initial cluster map to each empty node whose random id the map lists. Stop if a node
- * rejects the map, which happens when a concurrent command was faster. The next poll then shows
+/* Send the initial cluster map to the empty nodes, but only if their random ids match the map. A
+ * node rejects the map if a concurrent command was faster. In that case stop; the next poll shows
  * that command's map. Takes ownership of `map`. */
 static enum step send_map(struct bootstrap *b, struct cli_link *link, json_t *map)
 {
@@ -355,8 +355,8 @@ static enum step rebuild(struct bootstrap *b, unsigned place)
     return rv == 0 ? WAIT(b, "the nodes are joining") : failed(b, rv);
 }
 
-/* Return the status of a member whose initial cluster map lists the empty logd process at index
- * `place`, or NULL if there is no such member. */
+/* Search the members' initial cluster maps for the empty logd process at index `place`. Returns the
+ * status of the first member that lists it, or NULL. */
 static const json_t *member_expecting(const struct bootstrap *b, unsigned place)
 {
     for (unsigned i = 0; i < b->cli->nodes_count && b->survey.map.version == 1; i++)
@@ -414,9 +414,9 @@ static enum step decide(struct bootstrap *b)
         int rv = id_file_write(b);
         if (rv != 0) return failed(b, rv);
     }
-    /* A poll is not atomic, so act only after two polls have found the same empty nodes. The
-     * members' replies to the second poll then reflect every vote that those nodes cast before they
-     * lost their disks. */
+    /* A poll is not atomic: a node could vote and lose its disk after the members have replied. So
+     * act only after two polls have found the same empty nodes. The second poll then reflects all
+     * earlier votes of those nodes. */
     if (!b->steady) return WAIT(b, "the nodes are joining");
     if (b->members_count == 0) {
         step = check_responses(b);

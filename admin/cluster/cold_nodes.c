@@ -79,7 +79,8 @@ void cold_nodes_print(const struct survey *survey)
 
 /* ---- preconditions ---- */
 
-/* Whether the node is down but can be ignored, because it is drained and so is never a leader. */
+/* Whether the node is down and drained. Such a node can be ignored, because a drained node is never
+ * a leader. */
 static bool may_be_down(const struct survey *survey, unsigned place)
 {
     return survey->nodes[place].tree == NULL && survey_drained(survey, survey_node(survey, place));
@@ -110,9 +111,9 @@ int cold_nodes_require(const struct survey *survey)
     return rv;
 }
 
-/* A node reports "sweeping" from the start of an upload until the upload's transactions have
- * committed or failed. So once a node has been seen idle, its earlier uploads are finished, and the
- * nodes need not all be idle at the same time. */
+/* The nodes need not all be idle at the same time. A node reports "sweeping" until its upload's
+ * transactions have committed or failed. So one idle report proves that the node's earlier uploads
+ * are finished. */
 int cold_nodes_settle(struct cli *cli, unsigned *node)
 {
     bool idle[NODES_MAX] = {false};

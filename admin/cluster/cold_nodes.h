@@ -22,8 +22,8 @@ void cold_nodes_print(const struct survey *survey);
 /* Check that all nodes responded and have the same bucket. Returns 0, or an exit code after
  * printing an error. */
 MUST_CHECK int cold_nodes_require(const struct survey *survey);
-/* Wait until the nodes finish moving the records that they are now uploading to the bucket. On
- * ERR_TIMEOUT, `*node` is a node that is still busy or not responding. */
+/* Wait until the nodes' current uploads to the bucket have committed or failed. On ERR_TIMEOUT,
+ * `*node` is a node that is still busy or not responding. */
 MUST_CHECK int cold_nodes_settle(struct cli *cli, unsigned *node);
 
 #endif /* ADMIN_CLUSTER_COLD_NODES_H_ */

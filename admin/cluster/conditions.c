@@ -1,7 +1,7 @@
 /* admin/cluster/conditions.c -- see conditions.h.
  *
- * Errors from storing a health report are ignored. The command's own result matters more, and an
- * unreachable cluster is noticed without a report. */
+ * This code ignores errors from storing a health report, because the command's own result matters
+ * more. If the cluster is unreachable, the operator notices that without a report. */
 #include "admin/cluster/conditions.h"
 
 #include <openssl/x509.h>
@@ -72,8 +72,8 @@ int conditions_report_job(struct cli *cli, const char *kind, int rv)
 {
     if (cli->link == NULL || cli->link->client == NULL || rv == EXIT_NO_NODE) return rv;
     if (rv == 0) conditions_clear(cli->link, kind);
-    /* Do not store a failure that an unhealthy cluster caused, because cluster health is reported
-     * separately. Also skip a failure that the operator has seen at a terminal. */
+    /* Do not store EXIT_UNHEALTHY, because cluster health is reported separately. Store nothing if
+     * stderr is a terminal, because the operator has already seen the error. */
     if (rv == 0 || rv == EXIT_UNHEALTHY || isatty(fileno(stderr))) return rv;
     return conditions_report_failure(cli->link, kind, "", rv);
 }

@@ -119,9 +119,9 @@ static unsigned needed_count(const struct survey *survey)
     return count;
 }
 
-/* Whether so many nodes were restored from older copies that some partition lacks the majority
- * needed to rebuild them. Returns false if only one node was restored, because it may be a stray
- * copy that was polled without the rest of the cluster. */
+/* Whether too many nodes were restored from older copies. Rebuilding them requires a majority of
+ * intact replicas in every partition. Returns false if only one node was restored, because the poll
+ * may have reached a stray copy instead of the cluster. */
 static bool most_are_rolled_back(const struct survey *survey)
 {
     unsigned count = 0;
@@ -192,8 +192,8 @@ static bool is_past_startup(const json_t *tree)
            survey_number(tree, "uptime_ms") > CONNECT_MS;
 }
 
-/* Return the number of a node that responded to the poll, but to which the node `said` has no
- * connection. Returns 0 if there is none. */
+/* Find a peer that responded to the poll but is not connected to the node `said`. Returns the
+ * peer's node number, or 0 if there is none. */
 static uint64_t unconnected_peer(const struct said *said)
 {
     size_t k;

@@ -135,8 +135,8 @@ bool key_report_deletable(const struct key_report *report, const char *id,
     return loaded && report->front_ends != NULL;
 }
 
-/* Return a JSON object whose member names are the ids of the deletable keys. Using an object
- * removes duplicates, since several processes may have the same key. */
+/* Return the ids of the deletable keys, as the member names of a JSON object. Several processes may
+ * have the same key, and an object removes the duplicates. */
 static json_t *deletable_keys(const struct key_report *report)
 {
     char why[KEY_REPORT_WHY_BYTES];

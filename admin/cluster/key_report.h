@@ -22,14 +22,14 @@ struct key_report {
 void key_report_make(const struct survey *survey, struct key_report *out);
 void key_report_free(struct key_report *report);
 
-/* Whether the key `id` can be deleted. That requires that all nodes and front-ends have reported,
- * that at least one has the key loaded, and that none uses it. If the result is false, `why` gives
- * the reason. */
+/* Whether the key `id` can be deleted. All nodes and front-ends must have reported. At least one of
+ * them must have the key loaded, and none may be using it. If the result is false, `why` gives the
+ * reason. */
 bool key_report_deletable(const struct key_report *report, const char *id,
                           char why[KEY_REPORT_WHY_BYTES]);
 
-/* These functions produce the encryption section of `parley status`. The first returns false if a
- * front-end has rejected its key file. */
+/* These functions produce the encryption section of `parley status`. key_report_front_ends_healthy
+ * returns false if a front-end has rejected its key file. */
 bool key_report_front_ends_healthy(const struct key_report *report);
 void key_report_print(const struct key_report *report);
 json_t *key_report_json(const struct key_report *report);

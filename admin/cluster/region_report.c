@@ -86,8 +86,8 @@ void region_report_table(const struct survey *survey)
 
 /* ---- parley status ---- */
 
-/* Whether some partition's replicas are no longer listed in order of zone preference. This happens
- * when a node's zone changes. */
+/* The cluster map lists each partition's replicas in order of zone preference. Return true if any
+ * list is out of order, as happens when a node's zone changes. */
 static bool order_is_outdated(const struct survey *survey)
 {
     const struct identity *map = &survey->map;

@@ -25,7 +25,8 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-/* Read a zone name up to the next comma, and normalize it as logd does its `zone` setting. */
+/* Read a zone name up to the next comma. The name is normalized in the same way as logd's `zone`
+ * setting. */
 static bool zone_parse(const char **text, char zone[ZONE_BYTES])
 {
     size_t len = 0;

@@ -155,7 +155,8 @@ static int submit_request(struct cli *cli, struct rebuild_request *request, cons
         err == ERR_REJECTED ? "another command has just started or canceled one" : err_text(err));
 }
 
-/* If any front-end still uses the old engine, canceling a switch takes all of them back to it. */
+/* Cancel a rebuild or a switch of search engines. If any front-end has not switched yet, all
+ * front-ends return to the old engine. */
 static int cancel_rebuild(struct cli *cli, const json_t *fronts, struct rebuild_request request)
 {
     const char *target = search_engine_name(request.opensearch);

@@ -18,8 +18,8 @@ enum {
 struct sender {
     UT_hash_handle hh;
     char id[ID_BYTES_MAX + 1];
-    /* `count` is the user's number of events in all chats, and `most` is the number in `chat`,
-     * where the user was most active. */
+    /* `count` is the user's number of events in all chats. `chat` is the user's busiest chat, and
+     * `most` is their number of events there. */
     double count, most;
     char chat[CHAT_BYTES_MAX + 1];
 };

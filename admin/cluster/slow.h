@@ -27,8 +27,8 @@ struct slow_node {
 
 /* Compare two status responses of one node. Either is NULL if the node did not respond. */
 struct slow_node slow_measure(const json_t *before, const json_t *after);
-/* Write to `why` what makes nodes[place] slow. Returns false if the node is not slow. A slow disk
- * is reported only for the node that has it, not for the leaders that wait for that node. */
+/* Whether nodes[place] is slow. If so, `why` gives the cause. A slow disk also delays the leaders
+ * on other nodes, but is reported only for its own node. */
 bool slow_why(const struct slow_node nodes[], unsigned count, unsigned place,
               char why[SLOW_WHY_BYTES]);
 

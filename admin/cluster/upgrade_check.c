@@ -1,9 +1,10 @@
-/* admin/cluster/upgrade_check.c -- parley upgrade-check: whether any one node may be stopped now.
+/* admin/cluster/upgrade_check.c -- parley upgrade-check: check that it is safe to stop one node
+ * now.
  *
  * A cluster counts as healthy as soon as a restarted node responds. This check is stricter: the
- * node must be connected, caught up and leading its partitions again. That ensures that when the
- * next node stops, a majority remains and another node can take over as leader. The command checks
- * only once, so run it in a loop to wait. */
+ * node must be connected, caught up and leading its partitions again. Stopping the next node then
+ * leaves a majority, and another node can take over as leader. The command checks only once, so run
+ * it in a loop to wait. */
 
 #include "admin/cluster/change.h"
 #include "admin/cluster/health.h"
@@ -26,9 +27,8 @@ static bool is_unconnected(const struct survey *survey, unsigned place, char why
     return false;
 }
 
-/* Return the number of a node that is lagging according to the replica status `part`, or 0. A voter
- * counts as lagging if the leader reports no "lag" for it, which means that it has not responded
- * yet. */
+/* Look for a lagging node in the replica status `part`. Returns the node's number, or 0. The leader
+ * omits "lag" for a voter that has not responded yet. Such a voter counts as lagging. */
 static uint64_t node_lagging(const json_t *said, const json_t *part)
 {
     const json_t *voter;

@@ -16,9 +16,9 @@ struct piece_view piece_view_of(struct slice stream, const struct stream_head *h
                                .piece = *piece};
 }
 
-/* Call `each` for one page of pieces, and advance query->from past the page. Check against the
- * stream's head that no piece is missing from the list, because `parley cold sweep` deletes the
- * objects that no listed piece uses. */
+/* Call `each` for one page of pieces, and advance query->from past the page. Returns ERR_CORRUPT if
+ * the pieces leave a gap in the stream's cold history. If a piece were missed, `parley cold sweep`
+ * could delete its object as unused. */
 static int visit_page(struct store_query *query, pieces_cb *each, void *arg)
 {
     struct stream_head head = query->head;

@@ -1,8 +1,9 @@
 /* admin/cold/pieces.h -- lists the pieces of cold history in a running cluster. The lists come from
  * the nodes, so the bucket is never contacted.
  *
- * A listing that returns 0 has visited every piece that existed from its start to its end. A
- * callback borrows its arguments until it returns, and can stop the listing by returning an error.
+ * A successful listing visits every piece that exists throughout the listing. A callback's
+ * arguments are valid only during the call. The callback can stop the listing by returning an
+ * error.
  *
  * Thread: the functions block, running the connection's event loop.
  * Errors: they return 0 or an ERR_*. ERR_CORRUPT means that a node's list has a gap. */
@@ -12,8 +13,8 @@
 #include "admin/cli/cli.h"
 #include "log/cold/object.h"
 
-/* A piece of cold history. `first` to `last` are its records that are still in use, meaning neither
- * expired nor recalled to local disks. */
+/* A piece of cold history. The records from `first` to `last` are still in use. The piece's other
+ * records have expired, or were recalled to local disks. */
 struct piece_view {
     struct slice stream;
     seq_t first, last;

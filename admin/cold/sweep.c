@@ -94,9 +94,9 @@ static int mark_used(void *arg, const struct piece_view *view)
 
 /* ---- recording when objects became unused ---- */
 
-/* Load `unused_since_ms` for the objects in the batch. Their names come after sweep->after, up to
- * and including `last` (no limit if it is empty). Delete the stored times of objects that no longer
- * exist or are in use. */
+/* Load `unused_since_ms` for the objects in the batch. The batch covers the names in the range
+ * (sweep->after, last]. An empty `last` means no upper limit. If an object is gone or in use,
+ * delete its stored time. */
 static int read_notes(struct sweep *sweep, const char *last)
 {
     struct db_scan *scan = scan_attributes(sweep->task, slice_str(COLD_STREAM), COLD_UNUSED);
@@ -209,9 +209,9 @@ static void object_listed(void *arg, const struct cold_name *name, uint64_t byte
 
 /* ---- the command ---- */
 
-/* Fail if the latest verified backup is older than --after, because it may need objects that the
- * sweep would delete. Older backups have the same risk, but cannot be checked, because the cluster
- * records only the latest. */
+/* Fail if the latest verified backup is older than --after, because the sweep could delete that
+ * backup's objects. Older backups run the same risk. They are not checked, because the cluster
+ * records only the latest backup's time. */
 static int check_backup(const struct sweep *sweep)
 {
     char age[DATE_TEXT_BYTES];

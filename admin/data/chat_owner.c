@@ -38,8 +38,8 @@ static int transfer(struct task *task, struct slice chat, struct slice user)
         if (owned) set_role(txn, &item, ROLE_ADMIN);
     }
     if (scan->err != 0) return scan->err;
-    /* If the group has no owner, require that no event was appended since we read the head. This
-     * detects an owner who was set concurrently, because that appends an event. */
+    /* If the group has no owner, another writer could set one concurrently. That would append an
+     * event, so require that the last seq is unchanged. */
     if (!owned) db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = head.last});
     set_role(txn, &successor, ROLE_OWNER);
     group_append_event(

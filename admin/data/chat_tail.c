@@ -54,8 +54,8 @@ static void print_record(void *arg, const struct record_view *record)
     buf_free(&line);
 }
 
-/* Read the chat's head into `*head`, and append the last `limit` records as of that head to
- * `rows`. */
+/* Read the chat's head into `*head`. Then append up to `limit` records to `rows`, ending at
+ * head->last. */
 static int read_latest(struct task *task, struct slice chat, uint64_t limit,
                        struct stream_head *head, struct buf *rows)
 {

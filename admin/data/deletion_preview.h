@@ -1,11 +1,10 @@
 /* admin/data/deletion_preview.h -- shows how much `chat delete` and `user erase` would delete.
  *
- * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation
- * at a terminal, and do nothing in a script. `name` must already be escaped for the terminal.
+ * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation.
+ * Without a terminal, they skip the question. `name` must already be escaped for the terminal.
  *
  * Thread: the functions block, running the event loop of `link`.
- * Errors: they return 0, or an exit code after printing an error.
- * Tests: deletion_test. */
+ * Errors: they return 0, or an exit code after printing an error. Tests: deletion_test. */
 #ifndef ADMIN_DATA_DELETION_PREVIEW_H_
 #define ADMIN_DATA_DELETION_PREVIEW_H_
 

@@ -126,8 +126,8 @@ static int release_logins(struct task *task, struct slice own, struct slice user
     }
 }
 
-/* The user's attributes that survive erasure. The first two lock the user out, and publish_profile
- * rewrites the third. */
+/* The user's attributes that survive erasure. USER_OFF and USER_ERASED lock the user out.
+ * publish_profile rewrites USER_PROFILE_VERSION. */
 static const char *const USER_KEPT[] = {USER_OFF, USER_ERASED, USER_PROFILE_VERSION, NULL};
 /* Keep the public master keys, so that others can still verify the messages they received. */
 static const char *const KEYS_KEPT[] = {KEYS_EARLIER, KEYS_VERSION, NULL};
@@ -203,8 +203,8 @@ static bool is_their_key(const struct erasure *erasure, const struct record_view
            slice_equal(read_slice(&r, ID_BYTES_MAX), erasure->user);
 }
 
-/* Erase the keys that the user sent to this queue. The queue's attribute for the sender is dropped
- * last, so that a rerun after an interruption still finds the queue. */
+/* Erase the keys that the user sent to this queue. Drop the user's KEY_QUEUE_SENDER attribute last.
+ * After an interruption, that attribute tells the next run to search the queue again. */
 static int erase_sent_keys(struct erasure *erasure, struct slice queue)
 {
     struct task *task = erasure->link->task;

@@ -69,16 +69,17 @@ bool erase_covers(const struct erasure *erasure, const struct record_view *recor
             erase_field_is_user(erasure, origin, "u"));
 }
 
-/* Whether `record` needs its own `del` event. An edit normally does not, because it is erased with
- * its message. The exception is an edit whose message the scan may have missed, because the message
- * has expired or is lost. The scan has read every record from `first` on. */
+/* Whether `record` needs its own `del` event. Deleting a message also erases its edits, so an edit
+ * needs a `del` event only if the scan missed the message. That can happen before the seq `first`,
+ * where records have expired or are lost. */
 static bool needs_deletion(const struct erasure *erasure, const struct record_view *record,
                            seq_t first)
 {
     return (record->kind != EVENT_EDIT || record->ref < first) && erase_covers(erasure, record);
 }
 
-/* Commit the batch. Unless its events were preserved, require that there is still no legal hold. */
+/* Commit the batch. `preserved` means that the events were saved for a legal hold. If they were
+ * not, the commit fails when the chat has a hold. */
 static int flush_deletions(struct batch *batch, bool preserved)
 {
     struct slice chat = batch->txn->txn.stream;

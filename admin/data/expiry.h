@@ -1,11 +1,10 @@
 /* admin/data/expiry.h -- shows how much history a new retention policy would delete immediately.
  *
  * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation
- * at a terminal if anything would be deleted, and do nothing in a script.
+ * if anything would be deleted. Without a terminal, they skip the question.
  *
  * Thread: the functions block, running the event loop of `link`.
- * Errors: they return 0, or an exit code after printing an error.
- * Tests: deletion_test. */
+ * Errors: they return 0, or an exit code after printing an error. Tests: deletion_test. */
 #ifndef ADMIN_DATA_EXPIRY_H_
 #define ADMIN_DATA_EXPIRY_H_
 

@@ -1,12 +1,12 @@
 /* admin/data/forget.c -- see forget.h.
  *
- * Before the history is purged, every attribute must be newer than the version that the stream had
- * when the purge began. An attribute that is not newer has been unchanged since then, so a scan
- * cannot miss it.
+ * The purge first reads the stream's version. It then rewrites every attribute at or below that
+ * version. A scan cannot miss these attributes, because they have not changed since the purge
+ * began.
  *
- * Such attributes are rewritten in batches, each conditional on its attributes being unchanged. If
- * another writer changes one, that attribute is new enough already. Its batch fails, and the next
- * scan retries the other attributes. */
+ * The attributes are rewritten in batches. A batch fails if another writer has changed one of its
+ * attributes. That attribute is then new enough, and the next scan retries the rest of the
+ * batch. */
 #include "admin/data/forget.h"
 
 #include "admin/cli/sync.h"

@@ -133,8 +133,8 @@ void hot_rules_print(const struct hot_rule rules[HOT_KINDS])
 
 /* ---- setting a rule ---- */
 
-/* Check that every node can use the bucket. A node that cannot would fail to read the history that
- * other nodes move there. */
+/* Check that every node can use the bucket. Each node must be able to read the history that other
+ * nodes move there. */
 static int check_nodes(struct cli *cli)
 {
     struct survey survey;

@@ -1,5 +1,5 @@
-/* admin/data/outdir.h -- create an output folder atomically and durably, by writing it under a
- * temporary name and renaming it. Only its owner can read it.
+/* admin/data/outdir.h -- create an output folder atomically and durably. The folder is written
+ * under a temporary name and then renamed. It is readable only by its owner.
  *
  * Borrows: `path`, until outdir_end. Thread: not thread-safe.
  * Errors: the first write error is stored in outdir->error, and later writes are skipped. */

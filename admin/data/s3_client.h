@@ -19,7 +19,7 @@ struct s3_client {
     struct outgoing *outgoing;
     struct s3_session session;
     char why[512]; /* The first failure, for the operator. */
-    bool refused;  /* The first failure had an HTTP status that a locked object can cause. */
+    bool refused; /* The HTTP status of the first failure suggests that the object may be locked. */
 };
 void s3_client_start(struct s3_client *client, struct cli_link *link);
 /* This is safe to call on a client that was never started. */

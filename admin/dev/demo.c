@@ -1,8 +1,7 @@
 /* admin/dev/demo.c -- see demo.h.
  *
- * ORG_SAMPLE is written first and the default channels last, which makes an interrupted run
- * recognizable. The next run then imports the same archive again, and that adds only what is
- * missing. */
+ * A run writes ORG_SAMPLE first and the default channels last, so the next run can detect an
+ * interruption. It then repeats the import, which adds only the missing data. */
 #include "admin/dev/demo.h"
 
 #include <errno.h>

@@ -26,7 +26,7 @@ struct dev {
     struct cli *cli;
     const struct dev_options *options;
     const char *dir;
-    bool is_new; /* `dir` had no cluster, or --fresh deletes its data. */
+    bool is_new; /* `dir` had no cluster, or --fresh was given. */
     bool trial;  /* `dir` is a scratch folder, and the daemons only check their configuration. */
     uint64_t partitions_count; /* Used only if the cluster is new. */
     struct cli_cluster cluster;

@@ -93,8 +93,8 @@ int dev_spawn_logd(const struct dev *dev, uint64_t i)
     arg(&args, "--ops", "127.0.0.1:%" PRIu64, port + CLI_OPS_OFFSET);
     arg(&args, "--cluster-cert", "%s/certs/node-%" PRIu64 ".pem", dev->dir, i);
     arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
-    /* Let the Unix user who started the cluster connect without a certificate, for programs that
-     * have none. Other local users still need a certificate. */
+    /* Programs may connect without a certificate if they run as the same Unix user as the cluster.
+     * Other local users still need a certificate. */
     arg(&args, "--cluster-tls", "own");
     struct cold_setting cold[COLD_SETTINGS];
     cold_options_list(&dev->options->cold, cold);
@@ -124,9 +124,9 @@ void dev_page_set(struct dev *dev)
              dev->options->https ? "s" : "", dev_host_or(dev, "localhost"), dev_front_port(dev, 1));
 }
 
-/* Add the flags that let the web client switch between front-ends. Each front-end allows the
- * origins of all of them (--origin), and advertises the others (--alt). It advertises them under
- * the same host name as the page, because the browser sends the cookie to no other host. */
+/* Add the flags that let the web client switch between front-ends. --origin lists every front-end,
+ * and --alt lists all except front-end j. The --alt URLs use the web client's host name, because
+ * the browser sends its cookie only to that host. */
 static void arg_fronts(struct args *args, const struct dev *dev, uint64_t j)
 {
     const char *host = dev->options->host, *s = dev->options->https ? "s" : "";

@@ -15,7 +15,8 @@
  * Returns 0, or an exit code after printing an error. The caller frees `config` in either case. */
 MUST_CHECK int doctor_settings_read(const char *path, const char *dir, bool as_service,
                                     struct front_config *config);
-/* Build a configuration that has only this origin, validated and normalized as chatd would. */
+/* Build a configuration with `origin` as its only setting. chatd's option parser validates and
+ * normalizes the value. */
 MUST_CHECK int doctor_settings_origin(const char *origin, struct front_config *config);
 
 #endif /* ADMIN_DOCTOR_SETTINGS_H_ */

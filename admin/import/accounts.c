@@ -1,12 +1,12 @@
 /* admin/import/accounts.c -- match the users of an archive to accounts: see import.h.
  *
  * Each user gets an id that is derived from the archive. If an earlier import created an account
- * with that id, or linked the id to an account, the user keeps that account. Otherwise the user is
- * matched to the account whose login is the user's email address. The remaining users get new
- * accounts without a password, with their address as the login. Bots get only a name.
+ * with that id, or linked the id to an account, the user keeps that account. Otherwise the import
+ * looks up the user's email address as a login. The remaining users get new accounts without a
+ * password, with their address as the login. Bots get only a name.
  *
- * The import adds an address to an existing account only if nobody can log in to that account yet,
- * because anyone who can read the mailbox could set the password. The --emails file can also
+ * Anyone with access to an account's mailbox can set the account's password. So the import adds an
+ * address to an existing account only if nobody can log in to it yet. The --emails file can also
  * correct the address of such an account. */
 #include "admin/cli/sync.h"
 #include "admin/import/emails.h"
@@ -47,7 +47,7 @@ enum {
  * NUL-terminated and owned by the task. */
 struct match {
     struct slice id;
-    struct slice login; /* The email address that this import makes the account's login. */
+    struct slice login; /* The email address to set as the account's login. */
     /* The user's derived id, if this import must link that id to an existing account. */
     struct slice link;
     bool exists;
@@ -138,9 +138,9 @@ static int find_earlier(struct task *task, struct slice id, struct match *match)
 static const char *const CLAIMED[] = {USER_PASSWORD, USER_PASSKEYS, USER_TOTP,
                                       USER_ERASED,   USER_CUT,      USER_LOGIN_NOTICE};
 
-/* Set `*open` if the import may set the account's email address, which requires that nobody can log
- * in to the account and that it was not erased. Unless `replace` is set, the account must also have
- * no address yet. */
+/* Set `*open` if the import may set the account's email address. It may not if someone can log in
+ * to the account, or if the account was erased. It may overwrite an existing address only if
+ * `replace` is set. */
 static int check_unclaimed(struct task *task, struct slice user, bool replace, bool *open)
 {
     struct slice stream = db_name(task, USER_STREAM, user), logins;
@@ -171,8 +171,9 @@ static bool reserve(struct stage *stage, struct slice email, bool *known)
     return !taken;
 }
 
-/* Give the address to a user who has no account yet. Returns ERR_EXISTS if another user has the
- * address, or ERR_PERM if the user was matched to an account that has not confirmed the address. */
+/* Assign the address to a user who has no account from an earlier import. If the address is an
+ * existing account's login, match the user to that account. Returns ERR_PERM if that account has
+ * not confirmed the address, or ERR_EXISTS if another user of the archive has it. */
 static int assign_email_new(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;

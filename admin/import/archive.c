@@ -66,8 +66,8 @@ static bool try_path(struct archive *archive, const char *path, struct buf *out,
                                  "s", (const char *)out->data + from));
 }
 
-/* Try converting the path both to and from each code page. The archive may store the name in a
- * legacy code page, or an unzip tool may have misread a UTF-8 name as being in that code page. */
+/* Try converting the path both to and from each legacy code page. The archiver may have encoded the
+ * name in a code page, or an unzip tool may have wrongly decoded a UTF-8 name with one. */
 void archive_find(struct archive *archive, const char *path, struct buf *out)
 {
     static const char *const CODE_PAGES[] = {"CP437", "CP850", "CP852", "CP866",  "CP932",

@@ -10,8 +10,8 @@
 #include "chatd/db/lists.h"
 
 /* The size of the CHAT_IMPORT attribute, which holds the chat's `origin` followed by eight zero
- * bytes. Version 0.2 expects a hash of the events in place of the zeroes, so its importer does not
- * modify these chats. */
+ * bytes. Version 0.2 expects a hash of the events in those bytes. The zeroes never match, so the
+ * 0.2 importer leaves the chat alone. */
 enum { ORIGIN_BYTES = 16 };
 
 struct imported_chat {
@@ -67,10 +67,10 @@ struct slice members_title(struct imported_chat *chat);
 /* Return the id of the direct chat between the members. It is empty unless there are one or two
  * members. */
 struct slice members_direct_id(struct imported_chat *chat, bool *any_erased);
-/* Find out which of the archive's members are or were members of the stored chat. Sets `*related`
- * if the members suggest that the two are the same chat, which is so in any of these cases:
- * - All of the archive's members are or were members.
- * - Some are or were, and the stored chat has no messages to compare.
+/* Compare the chat's members in the archive with the current and former members of the stored chat.
+ * Sets `*related` if the two seem to be the same chat, which means one of the following:
+ * - All of the archive's members match.
+ * - Some members match, and the stored chat has no messages to compare.
  * - One of the two chats has no members. */
 MUST_CHECK int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related);
 /* Add those of the archive's members who have never been members of the stored chat. */
@@ -82,8 +82,8 @@ void members_advance(struct db_txn *txn, struct slice user, struct txn_advance t
 /* Mark all events as read by all members, in a chat whose first import is not complete yet. Uses
  * only chat->task and chat->id. */
 MUST_CHECK int members_mark_read(struct imported_chat *chat);
-/* In a chat that is in use, mark imported events as read by each member, up to the member's first
- * unread message that was written in Parley. */
+/* Mark imported events as read in a chat that is already in use. Messages written in Parley must
+ * stay unread, so each member's read receipt stops before the next such message. */
 MUST_CHECK int members_mark_late_read(struct imported_chat *chat);
 /* Put the chat in its members' chat lists. Uses only chat->task and chat->id. */
 MUST_CHECK int members_list(struct imported_chat *chat);

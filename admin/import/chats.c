@@ -107,7 +107,8 @@ static int complete_chat(struct imported_chat *chat, struct plan *plan)
 }
 
 /* Update the read receipts and KEEP_TIMES after adding events to a chat that was already complete.
- * KEEP_TIMES is written last, so that the next import repeats this step if it is interrupted. */
+ * Write KEEP_TIMES last: after an interruption, its old value makes the next import repeat this
+ * step. */
 static int complete_late_events(struct imported_chat *chat, struct plan *plan)
 {
     int err = stored_sync(plan);
@@ -159,9 +160,9 @@ static int write_events(struct plan *plan)
     return err != 0 ? err : events_write(plan);
 }
 
-/* Compare the archive's chat with the stored one. Returns ERR_FOREIGN if they have no message in
- * common and the import would add other members. This keeps channels of the same name from two
- * different Mattermost servers from being merged. */
+/* Compare the archive's chat with the stored chat. Two Mattermost servers can have channels with
+ * the same name, and those must not be merged. So return ERR_FOREIGN if the chats share no message
+ * and the import would add members. */
 static int compare_chat(struct imported_chat *chat, struct plan *plan)
 {
     bool related;

@@ -13,7 +13,8 @@
  * cannot be used. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int emails_read(struct stage *stage, const char *path);
 
-/* The reason reported for a row that is ignored because the user already has another address. */
+/* The import report gives this reason for ignoring a row if the user already has another
+ * address. */
 #define EMAILS_UNUSED "rows of the --emails file for users who already have another address"
 
 #endif /* ADMIN_IMPORT_EMAILS_H_ */

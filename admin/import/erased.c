@@ -1,8 +1,9 @@
 /* admin/import/erased.c -- keep erased users out of an import: see import.h.
  *
- * Version 0.2 did not record which existing account it matched a user to. If that account was
- * erased later, the only trace is a login that has no owner. So when an archive is imported again,
- * a user whose email address is such a login is treated as erased, and gets no new account. */
+ * Version 0.2 matched an archive's users to existing accounts, but did not record the matches. If
+ * such an account was erased later, its only trace is a login without an owner. So a repeated
+ * import looks up each user's email address as a login. If that login has no owner, the user counts
+ * as erased and gets no new account. */
 #include "admin/import/chat.h"
 #include "chatd/accounts/login.h"
 

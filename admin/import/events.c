@@ -1,8 +1,9 @@
 /* admin/import/events.c -- write the pending events of a chat as records: see plan.h.
  *
- * Many transactions are in flight at once. The first commits only if the chat is unchanged since
- * stored_sync, and each later one commits only directly after its predecessor. So the seq of every
- * event is known in advance, no event is written twice, and no deleted event is written again.
+ * Many transactions are in flight at once. The first transaction requires that the chat is
+ * unchanged since stored_sync. Each later transaction must directly follow the previous one. So the
+ * seq of every event is known in advance. No event is written twice, even if it has since been
+ * deleted.
  *
  * If anyone else writes to the chat, the remaining transactions are rejected, and a new attempt
  * starts from the chat's new state. Each attempt uses a new device id. */
@@ -28,12 +29,14 @@ struct import_attempt {
     char device[32];
     seq_t last;        /* The chat's last seq once all sent transactions have committed. */
     int64_t newest_ms; /* The latest original timestamp among the records up to `last`. */
-    /* A task that is woken once per response. The import's own task cannot be used, because it also
+    /* Each transaction's response wakes this task. It is separate from the import's own task, which
      * waits for uploads. */
     struct task *window;
     unsigned pending_count; /* The number of responses that have not been waited for yet. */
     int err;                /* The first error. */
-    int64_t refused; /* The row in the `plan` table whose record the log store rejected, or 0. */
+    /* If the log store rejected a record, this is the record's row in the `plan` table. Otherwise
+     * it is 0. */
+    int64_t refused;
 };
 
 struct event_request {
@@ -261,9 +264,8 @@ static void require_in_order(struct import_attempt *attempt, struct db_txn *txn)
     struct slice writer = slice_str(CHAT_IMPORT_WRITER);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = attempt->last});
     db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), plan->replaced_version);
-    /* Never write plaintext into an encrypted chat. If the chat is in use, check that it has no
-     * CHAT_ROSTER. Otherwise check that its import is still incomplete, since it cannot be
-     * encrypted before that import ends. */
+    /* Never write plaintext into an encrypted chat. A chat in use is encrypted if it has a
+     * CHAT_ROSTER. A new chat cannot be encrypted until an import sets CHAT_IMPORT_WHOLE. */
     db_if_absent(txn, slice_str(plan->live ? CHAT_ROSTER : CHAT_IMPORT_WHOLE));
     if (attempt->last > plan->scanned)
         db_if_equals(txn, writer,

@@ -150,8 +150,8 @@ static json_t *pins_of(const json_t *chat)
     return pins;
 }
 
-/* Stage the messages in a chat's daily files. Each file is then removed from the `entries` table,
- * so that the files left at the end can be reported as belonging to no chat. */
+/* Stage the messages in a chat's daily files, and remove those files from the `entries` table. Any
+ * daily files left at the end belong to no chat, and are listed in the report. */
 static int read_days(void *arg, json_t *chat)
 {
     struct slack *slack = arg;

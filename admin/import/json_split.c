@@ -64,8 +64,8 @@ static int take_inside(struct json_split *split, uint8_t c)
 
 /* Whether a { at this position starts the next top-level object, even though the current object is
  * not closed. The { must begin its line, and be indented no further than the current object. If the
- * file is one array, the { must also be a syntax error here, because valid JSON can be indented in
- * any way. */
+ * file is one array, indentation is not enough, because valid JSON can have any layout. The { then
+ * counts only if JSON's syntax does not allow it here. */
 static bool begins_next(const struct json_split *split)
 {
     if (split->past_indent || split->indent > split->text_indent) return false;

@@ -81,8 +81,7 @@ static int find_adopted(struct imported_chat *chat)
     return err;
 }
 
-/* If the two users of a direct chat already have one in Parley, the imported chat becomes a
- * group. */
+/* A direct chat is imported as a group if its two users already have a direct chat in Parley. */
 int chat_locate(struct imported_chat *chat)
 {
     bool foreign = false, any_erased = false;

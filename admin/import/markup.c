@@ -10,8 +10,8 @@ struct resolver {
     json_t *mentions;
 };
 
-/* Append "#title" for a public channel. Returns false for a private channel, so that a message that
- * refers to it does not reveal its name. */
+/* Append "#title" for a public channel. Returns false for a private channel, because messages must
+ * not reveal its name. */
 static bool put_channel(struct stage *stage, const char *key, struct buf *name)
 {
     sqlite3_stmt *row = stage_query(stage, "SELECT title FROM chats WHERE key = ? AND kind = ?",

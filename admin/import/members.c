@@ -133,9 +133,9 @@ static int mark_users(struct imported_chat *chat, struct db_scan *scan, int stat
     return scan->err;
 }
 
-/* Find former members by reading each user's chat list, which keeps an entry for a chat that the
- * user has left. This is needed for chats without events, which have no read cursors to identify
- * former members. */
+/* Find former members by reading each user's chat list. The list keeps its entry after the user
+ * leaves a chat. Read cursors normally identify former members, but a chat without events has no
+ * cursors. */
 static int mark_listed(struct imported_chat *chat)
 {
     struct task *task = chat->task;

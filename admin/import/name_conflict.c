@@ -1,9 +1,9 @@
-/* admin/import/name_conflict.c -- handles a public channel in the archive whose name is already in
- * use: see chat.h.
+/* admin/import/name_conflict.c -- handles name conflicts between the archive's public channels and
+ * existing channels: see chat.h.
  *
- * The import reuses (adopts) the existing channel only if it is an unused default channel, because
- * an administrator chooses those. Otherwise any user could take over an imported channel by first
- * creating an empty one with its name. */
+ * The import reuses (adopts) the existing channel only if it is an unused default channel.
+ * Administrators choose the default channels. If any empty channel qualified, a user could take
+ * over an imported channel by creating one with the same name first. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/import/chat.h"

@@ -11,8 +11,8 @@
 /* Append `piece` to `all`. If the previous entry is in the same hour, replace it instead. Entries
  * within the first `old_bytes` bytes of `all` are never replaced. */
 void original_times_add(struct buf *all, size_t old_bytes, struct keep_time piece);
-/* Encode `all` into `out`, replacing its contents. Entries are merged until the result fits into an
- * attribute. */
+/* Replace the contents of `out` with the encoding of `all`. Entries are merged until the result
+ * fits into an attribute. */
 void original_times_encode(const struct buf *all, struct buf *out);
 
 #endif /* ADMIN_IMPORT_ORIGINAL_TIMES_H_ */

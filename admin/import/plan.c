@@ -152,9 +152,9 @@ static enum plan_state decide_edit(struct plan *plan, sqlite3_stmt *event, seq_t
     return long_text && changed ? PLAN_CONFLICT : PLAN_SENT;
 }
 
-/* Decide whether to import an edit, reaction or pin. If the same reaction or pin was ever added or
- * removed in Parley, it counts as present, so the import does not undo a user's change. An erased
- * reaction no longer has its emoji, so it matches any reaction by that user to the message. */
+/* Decide whether to import an edit, reaction or pin. The import must not undo a user's change. So
+ * it skips a reaction or pin that was ever added or removed in Parley. An erased reaction has lost
+ * its emoji, so it matches all of that user's reactions to the message. */
 static enum plan_state decide_change(struct plan *plan, sqlite3_stmt *event, seq_t message)
 {
     int64_t kind = sqlite3_column_int(event, PLAN_KIND);
@@ -264,8 +264,8 @@ bool plan_files(struct plan *plan)
     return added;
 }
 
-/* Add an event to the totals. Edits, and the pieces of a long message after the first, are not
- * counted as archive records, because they belong to a message that is already counted. */
+/* Add an event to the totals. Each message counts as one archive record, even if it has edits or is
+ * split into several pieces. */
 static void tally_event(struct plan *plan, enum plan_state state, int kind, bool first_piece)
 {
     enum staged_type type = kind == EVENT_MSG        ? STAGED_MESSAGE

@@ -93,8 +93,8 @@ void plan_set_state(struct plan *plan, int64_t row, enum plan_state state);
 /* Whether the stored message with the original timestamp `at_ms` has a file with this name or
  * id. */
 bool plan_has_file(struct plan *plan, int64_t at_ms, const char *name_or_id);
-/* Count and report the files of all messages, and plan an event for each file that an earlier
- * import left out. Call this once no message is pending. Returns whether any event was added. */
+/* Count and report the files of all messages. If an earlier import left out a file, plan an event
+ * for it. Call this only when no message is pending. Returns whether any event was added. */
 bool plan_files(struct plan *plan);
 /* Count and report all events. Returns whether this run wrote any. */
 bool plan_tally(struct plan *plan);

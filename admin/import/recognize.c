@@ -87,8 +87,8 @@ static void find_slack(struct stage *stage)
              "");
 }
 
-/* Look for Mattermost exports, shallowest first. Open only files that are shallower than any Slack
- * export, and no deeper than the first Mattermost export found. */
+/* Look for Mattermost exports, in order of increasing folder depth. Stop before the depth of any
+ * Slack export. After the first match, check only the other files at the same depth. */
 static void find_mattermost(struct archive *archive)
 {
     struct stage *stage = archive->stage;

@@ -20,7 +20,7 @@
 #include "log/base/bytes.h"
 #include "raft/part/keep.h"
 
-/* The most members to remove in one event, which is the most that the repair job handles. */
+/* The most members to remove in one event. The repair job cannot handle more. */
 enum { KICKS_MAX = 500 };
 
 /* ---- finding and checking the chat ---- */
@@ -37,8 +37,8 @@ static int is_unfinished(struct imported_chat *chat, uint64_t generation, bool *
     return err;
 }
 
-/* Whether `typed`, the value of --replace, names this chat. Sets `*replaced` if it is the id of an
- * earlier group that this chat has already replaced. */
+/* Whether the value of --replace (`typed`) names this chat. The id of an already replaced group
+ * also names its replacement; in that case, set `*replaced`. */
 static bool is_named(struct imported_chat *chat, const char *typed, bool *replaced)
 {
     *replaced = false;

@@ -1,7 +1,7 @@
 /* admin/import/report.c -- see report.h.
  *
- * Records are counted once in the staging database, and again by outcome as they are written. The
- * two counts are independent, so if a record gets lost in between, the numbers in the summary do
+ * The import counts records twice. It counts them in the staging database, and later counts the
+ * outcome of each record. If a record is lost between these steps, the numbers in the summary do
  * not add up. */
 #include "admin/import/report.h"
 

@@ -94,7 +94,8 @@ static void read_files(struct archive *archive, const json_t *message, json_t *f
 
 /* ---- authors ---- */
 
-/* Stage the author, because webhooks and external users are described only in their messages. */
+/* Stage a message's author, and return the author's key. Webhooks and external users may be missing
+ * from users.json, so take their details from the message. */
 static const char *read_author(struct stage *stage, const json_t *message)
 {
     const char *user = json_member_text(message, "user");
@@ -211,9 +212,8 @@ static const char *reason_to_skip(const json_t *message)
     return time_of(json_member_text(message, "ts")) == 0 ? SKIP_UNDATED : NULL;
 }
 
-/* If a thread reply was also sent to the channel, stage a second copy for the channel. No copy is
- * needed if the thread's root is not in the archive, because the reply itself then goes to the
- * channel. */
+/* If a thread reply was also sent to the channel, stage a second copy for the channel. Skip the
+ * copy if the archive lacks the thread's root. The reply itself then goes to the channel. */
 static void read_broadcast(struct stage *stage, const json_t *message, struct staged_message copy)
 {
     char key[TS_BYTES_MAX + sizeof("/channel")];

@@ -32,9 +32,9 @@ static const char TABLES[] =
     "CREATE TABLE entries(path TEXT PRIMARY KEY, place INT, disk TEXT, size INT, sha BLOB)"
     "    WITHOUT ROWID;"
     /* The archive's users (see accounts.c). `id` is the Parley user id. `known` is set if the user
-     * already had an account. `supplied` is the address from --emails. `login` is the address that
-     * this import makes the account's login. `link` is an id derived from the archive that must be
-     * linked to the existing account. */
+     * already had an account. `supplied` is the address from --emails. `login` is the address to
+     * set as the account's login. `link` is an id derived from the archive; the import links it to
+     * the existing account. */
     "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, guest INT,"
     "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"
     "    supplied_file INT, supplied_line INT, login TEXT, link TEXT) WITHOUT ROWID;"
@@ -43,8 +43,8 @@ static const char TABLES[] =
     /* Who created or left a chat (owners.c). */
     "CREATE TABLE candidates(chat TEXT, person TEXT, creator INT, left_at INT,"
     "    PRIMARY KEY(chat, person)) WITHOUT ROWID;"
-    /* The Parley ids of the archive's users, and of those who were erased in Parley (see
-     * erased.c). */
+    /* `authors` holds the Parley ids of the archive's users. `erased` holds the ids of the users
+     * who were erased in Parley (see erased.c). */
     "CREATE TABLE authors(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TABLE erased(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     /* The candidate exports that were found in the archive (see recognize.c). */

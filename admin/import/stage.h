@@ -142,8 +142,8 @@ void stage_place_from(struct stage *stage, sqlite3_stmt *row, int column);
 /* Report a record that is not imported. Call this instead of staging the record. The summary groups
  * by `reason`, a plural such as "messages without a timestamp". `detail` identifies this record. */
 void stage_skip(struct stage *stage, enum staged_type type, const char *reason, const char *detail);
-/* Report something that is not imported but is not counted as a skipped record, such as a user's
- * profile photo. */
+/* Report a detail that is not imported, such as a user's profile photo. Unlike stage_skip, this
+ * does not count a skipped record. */
 void stage_left_out(struct stage *stage, const char *reason, const char *detail);
 /* Report something else that the operator should know. The summary prints "how: reason: count". */
 void stage_remark(struct stage *stage, const char *how, const char *reason, const char *detail);

@@ -19,9 +19,9 @@
 #include "log/stream/times.h"
 
 enum {
-    /* Version 0.2 replaced a timestamp in the future with the time of the import, and added no tag.
-     * To recognize such a record, check that its device id has the length that 0.2 used, and that
-     * its timestamp is within CLOCK_SKEW_MS of when the cluster stored it. */
+    /* Version 0.2 replaced a future timestamp with the time of the import, and added no tag. Such a
+     * record has two signs. Its device id is DEVICE_0_2_BYTES long, and its timestamp is within
+     * CLOCK_SKEW_MS of its commit time. */
     DEVICE_0_2_BYTES = sizeof(IMPORTED_DEVICE) - 1 + 12,
     CLOCK_SKEW_MS = 60 * 1000,
 };
@@ -90,8 +90,8 @@ struct scan_state {
     struct plan *plan;
     struct pieces pieces;
     int64_t ordered_ms; /* The original time of the last record that was imported in time order. */
-    /* The first deleted message that is waiting for an upper bound on its original time, or 0. The
-     * next record that was imported in time order supplies the bound. */
+    /* The first deleted message whose original time has no upper bound yet, or 0. The bound will
+     * come from the next record that was imported in time order. */
     seq_t gap;
 };
 
@@ -275,9 +275,9 @@ static const char *const RULES[] = {
     " WHERE hash = ?3 AND NOT erased OR user = '' OR ?2 GLOB '" BOT_ID "*'",
     "SELECT seq, erased FROM stored WHERE unmatched AND clamped AND user = ?2 AND hash = ?3"
     " AND at < ?1",
-    /* The remaining queries match deleted records by their range of possible times. The first of
-     * these queries pairs messages with records one to one, in order. The ranges are consecutive,
-     * so only the first range that ends at or after ?1 can contain it. */
+    /* A deleted record has only a range of possible times, and the remaining queries match by that
+     * range. The next query pairs messages with records one to one, in order. The ranges are
+     * consecutive, so only the first range with latest >= ?1 can contain ?1. */
     "SELECT seq, 1 FROM (SELECT * FROM stored WHERE unmatched AND user = ?2 AND latest >= ?1"
     " ORDER BY latest, seq LIMIT 100) WHERE earliest <= ?1",
     "SELECT -seq, 1 FROM stored WHERE user IN (?2, '') AND latest = ?1",

@@ -56,8 +56,8 @@ static int read_values(struct values *values)
 int values_each(struct archive *archive, const char *path, int (*each)(void *arg, json_t *object),
                 void *arg)
 {
-    /* Verify the file before parsing it. A bad checksum is detected only at the end of the file,
-     * when its records would already be staged. */
+    /* Verify the file before parsing it. The parser would notice a bad checksum only at the end,
+     * after staging the file's records. */
     const char *why = strcmp(path, archive->lines) == 0 ? NULL : archive_verify(archive, path);
     if (why == NULL) return read_values(&(struct values){archive, path, each, arg, .report = true});
     char detail[256];

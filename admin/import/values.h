@@ -7,16 +7,17 @@
 
 #include "admin/import/archive.h"
 
-/* Call `each` with every object in the file, until it returns nonzero. The object is borrowed, and
- * its location is set with stage_place. Invalid JSON is listed in the import report.
+/* Call `each` with every object in the file, and stop if `each` returns nonzero. The object is
+ * borrowed. Before each call, stage_place records the object's location. Invalid JSON is listed in
+ * the import report.
  *
- * A file that fails its checksum is skipped. If that file is Mattermost's main file,
- * archive->lines, the import fails instead. Returns 0, or an exit code after printing an error. */
+ * A file with a bad checksum is skipped, but a bad checksum in Mattermost's main file
+ * (archive->lines) fails the import. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int values_each(struct archive *archive, const char *path,
                            int (*each)(void *arg, json_t *object), void *arg);
-/* Like values_each, but invalid JSON is a fatal error. Use it for files that the rest of the
- * archive depends on. Items that are not objects, such as null, are reported only if `report` is
- * set, so pass false when reading a file for the second time. */
+/* Like values_each, but invalid JSON is a fatal error. Use this for files that the rest of the
+ * archive depends on. If `report` is set, the import report lists non-object items, such as null.
+ * Pass false when rereading a file, to avoid duplicate entries. */
 MUST_CHECK int values_require(struct archive *archive, const char *path,
                               int (*each)(void *arg, json_t *object), void *arg, bool report);
 

@@ -52,8 +52,9 @@ static bool read_record(FILE *file, uint64_t offset, const char *magic, uint8_t 
 /* ---- the central directory ---- */
 
 /* Apply an entry's extra fields. The zip64 field (section 4.5.3) holds the sizes and offset that do
- * not fit into 32 bits. The Unicode path field (section 4.6.9) repeats the name in UTF-8, and is
- * ignored as stale if its checksum does not match the entry's name. */
+ * not fit into 32 bits. The Unicode path field (section 4.6.9) holds the name in UTF-8 and a
+ * checksum of the original name. If the checksum does not match, the field is stale and is
+ * ignored. */
 static void apply_extras(struct slice extras, struct zip_entry *entry, struct slice *name)
 {
     uint64_t *numbers[] = {&entry->size, &entry->compressed, &entry->offset};
@@ -95,9 +96,9 @@ static bool read_entry(FILE *file, uint64_t place, struct zip_entry *entry, char
     return whole;
 }
 
-/* Read the end of central directory record at offset `at` (sections 4.3.14 to 4.3.16), which gives
- * the directory's offset and size. Returns false if there is no valid record there. That includes a
- * signature that belongs to a nested zip file, or that is just text in the archive comment. */
+/* Read the directory's offset and size from the "end of central directory" record at offset `at`
+ * (sections 4.3.14 to 4.3.16). Returns false if there is no valid record there. A signature is not
+ * enough, because one can also appear in a nested zip file or in the archive comment. */
 static bool read_end(FILE *file, uint64_t at, uint64_t *first, uint64_t *bytes)
 {
     uint8_t record[END64_BYTES];

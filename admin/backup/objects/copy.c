@@ -3,11 +3,11 @@
  * The list of cold history objects comes from the backup's own rows, because the cluster may have
  * rewritten a piece since those rows were copied. The list of uploads comes from the running
  * cluster, after the rows were copied. That is safe because a file's object never changes, and is
- * deleted only with the file. Each object is copied only once, so it is verified before the copy is
- * kept.
+ * deleted only with the file. Later backups reuse each copy, so an object must pass verification
+ * before its copy is kept.
  *
- * The inventory also lists the objects that could not be copied, so that `parley backup verify`
- * reports them and the next backup tries again. */
+ * If an object cannot be copied, the backup's inventory still lists it. `parley backup verify` then
+ * reports the object, and the next backup tries again. */
 #include "admin/backup/objects/copy.h"
 
 #include <stdlib.h>
@@ -199,9 +199,9 @@ static void set_cold_dropped(struct inventory *inventory, bool dropped)
         inventory->entries[i].dropped = dropped;
 }
 
-/* Verify the cold history objects that are about to be copied, by decrypting their pieces. This
- * visits every piece, so it also removes objects that no piece uses from the inventory. Such
- * objects accumulate because a --quick backup starts from the previous inventory. */
+/* Before new cold history objects are copied, verify them by decrypting their pieces. Also remove
+ * unused objects from the inventory. They accumulate because a --quick backup starts from the
+ * previous inventory. */
 static int check_cold(struct copier *copier)
 {
     bool any = false;
@@ -321,8 +321,8 @@ static int copy_and_save(struct copier *copier)
     return err != 0 ? pool_fail(&copier->pool, err) : rv;
 }
 
-/* Write an empty marker file to show that this backup was made with --objects. Without it, a backup
- * that lost its inventory would look like one that never had objects. */
+/* Write an empty marker file to show that this backup was made with --objects. If the inventory is
+ * later lost, the marker shows that there should be one. */
 static int save_marker(const struct backup_folder *folder, uint64_t number)
 {
     char path[BACKUP_PATH_BYTES];

@@ -12,8 +12,7 @@
 #include "admin/backup/objects/inventory.h"
 
 #define INVENTORY_SUFFIX ".objects"
-/* The suffix of an empty marker file, which shows that the backup with the same number should have
- * an inventory. */
+/* The suffix of an empty marker file. Marker N shows that backup N should have an inventory. */
 #define INVENTORY_MARKER_SUFFIX ".with-objects"
 
 struct pool {
@@ -22,8 +21,8 @@ struct pool {
     char dir[CLI_PATH_BYTES];
     char path[BACKUP_PATH_BYTES]; /* The path that the last call used, for error messages. */
 };
-/* Locate the pool for `folder`, which may be a folder with monthly subfolders, one of those
- * subfolders, or a plain folder of backups. */
+/* Locate the pool for `folder`. The argument may be a plain backup folder, a monthly subfolder, or
+ * the parent of monthly subfolders. */
 void pool_init(struct pool *pool, const struct backup_folder *folder);
 /* Print the error that the last pool function returned. Returns an exit code. */
 int pool_fail(const struct pool *pool, int err);
@@ -39,9 +38,9 @@ MUST_CHECK int pool_list(struct pool *pool, struct inventory *out);
 MUST_CHECK int pool_has_copies(struct pool *pool, bool *any);
 MUST_CHECK int pool_delete(struct pool *pool, const struct object_id *id);
 
-/* Start writing the copy of an object whose size is roughly `bytes`. After a successful
- * pool_create, write the content with sealed_put, and then call pool_commit or pool_discard, both
- * of which free the writer. pool_commit verifies the copy by reading it back. */
+/* pool_create starts the copy of an object. `bytes` is the approximate size. On success, write the
+ * content with sealed_put, and then call pool_commit or pool_discard. Both free the writer.
+ * pool_commit verifies the copy by reading it back. */
 MUST_CHECK int pool_create(struct pool *pool, const struct object_id *id, uint64_t bytes,
                            struct sealed_writer **out);
 MUST_CHECK int pool_commit(struct pool *pool, const struct object_id *id,

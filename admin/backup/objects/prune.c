@@ -6,8 +6,8 @@
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/series.h"
 
-/* Delete each numbered file with this suffix, unless a kept backup uses it. Backup N uses file N.
- * If `inherited` is set and file N does not exist, backup N uses the closest earlier file. */
+/* Delete the numbered files with this suffix, except those that the kept backups use. Backup N uses
+ * file N. If `inherited` is set, a backup without its own file uses the closest earlier file. */
 static int delete_unused(const struct backup_folder *folder, const char *suffix, bool inherited,
                          const struct thinning_backup backups[], size_t count)
 {

@@ -12,8 +12,8 @@
  * folder's lock. */
 MUST_CHECK int prune_inventories(const struct backup_folder *folder,
                                  const struct thinning_backup backups[], size_t count);
-/* Delete the copies of objects that no inventory lists, either in `folder` or in any monthly
- * subfolder. Adds the number deleted to *deleted_count. */
+/* Delete unused copies of objects. A copy is in use if an inventory in `folder` or in any monthly
+ * subfolder lists it. Adds the number deleted to *deleted_count. */
 MUST_CHECK int prune_pool(const struct backup_folder *folder, uint64_t *deleted_count);
 
 #endif /* ADMIN_BACKUP_OBJECTS_PRUNE_H_ */

@@ -45,9 +45,9 @@ static int next_bytes(void *arg, struct slice *out)
     return source->err;
 }
 
-/* Upload the backup's copy of an object to its bucket. `problem` says whether the original is
- * missing (ERR_NOT_FOUND) or damaged (ERR_CORRUPT), for the warning if the backup has no intact
- * copy either. */
+/* Upload the backup's copy of an object to its bucket. If the backup has no intact copy, print a
+ * warning. `problem` is for that warning: ERR_NOT_FOUND if the original is missing, or ERR_CORRUPT
+ * if it is damaged. */
 static int restore_object(struct refill *refill, const struct object_id *id,
                           const struct file *file, int problem)
 {
@@ -128,8 +128,8 @@ int refill_cold(struct refill *refill)
 
 /* ---- uploads ---- */
 
-/* Delete a newly restored object if its file was removed in the meantime. A front-end may have
- * tried to delete the object before it was restored, which would leave it orphaned. */
+/* Delete a newly restored object if its file was removed in the meantime. The front-end's own
+ * deletion may have come before our upload, and the object would then be orphaned. */
 static int delete_if_removed(struct refill *refill, const struct inventory_entry *entry)
 {
     char key[COLD_NAME_TEXT_BYTES];
@@ -141,13 +141,14 @@ static int delete_if_removed(struct refill *refill, const struct inventory_entry
     return err == 0 ? 0 : buckets_fail(&refill->buckets, OBJECT_UPLOAD, err);
 }
 
-/* Restore a lost upload if it is still needed. For a file that was never attached to a message,
- * that depends on the situation:
+/* Restore a lost upload if it is still needed. A file that was never attached to a message is a
+ * special case:
  *
- * In a running cluster, the file is restored, because it may be in a draft.
+ * In a running cluster, restore the file, because a draft may use it.
  *
- * During a cluster restore, the file is left out, because it may have been sent and deleted since
- * the backup. Its metadata is removed, so that a client with the same content uploads it again. */
+ * During a cluster restore, skip the file, because it may have been sent and deleted since the
+ * backup. Also remove its metadata, so that clients do not assume that the content is already
+ * uploaded. */
 static int refill_upload(struct refill *refill, const struct inventory_entry *entry,
                          const struct file *file, int problem)
 {

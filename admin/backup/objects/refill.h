@@ -1,7 +1,7 @@
 /* admin/backup/objects/refill.h -- restores a cluster's lost S3 objects from a backup.
  *
  * The list of needed objects comes from the cluster rather than the backup, so deleted files do not
- * come back. An object that the backup also lacks is counted and causes a warning.
+ * come back. If the backup lacks an object too, the functions count it as lost and print a warning.
  *
  * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
  * Tests: backup_objects_test. */
