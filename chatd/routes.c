@@ -1,8 +1,8 @@
 /* chatd/routes.c -- routes HTTP requests under /v1/ to operations, and extracts their credentials.
  *
  * POST /v1/<operation> takes the arguments in its body. A few read-only operations also accept GET,
- * with the arguments in the query string. /v1/stream accepts either method and the arguments of
- * hello, and opens a receive-only connection. Tests: http_test. */
+ * with the arguments in the query string. /v1/stream opens a receive-only connection. It accepts
+ * GET or POST, and takes the same arguments as `hello`. Tests: http_test. */
 #include <jansson.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -99,8 +99,9 @@ static const struct op_row *route(const char *path, bool post, struct fault *fau
 
 /* ---- credentials ---- */
 
-/* Return the request's device id. If there is none, derive one from the token. Each device numbers
- * its messages, so tokens that shared a device id would produce conflicting numbers. */
+/* Return the request's device id. If there is none, derive one from the token. A fixed default
+ * would not work: each device numbers its messages, so the numbers of different clients would
+ * collide. */
 static struct slice device_of(struct worker *worker, const struct asked *asked, struct slice token,
                               char out[ID_BYTES_MAX + 1])
 {

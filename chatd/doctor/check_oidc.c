@@ -65,8 +65,8 @@ static enum oidc_result redeem_made_up_code(struct doctor *doctor, struct oidc *
     return oidc_person(context_of(doctor, oidc), trip, slice_str("parley-doctor"), &person, why);
 }
 
-/* Test whether a wrong client secret gets a different error. Some providers validate the code
- * before the secret, so their response says nothing about the secret. */
+/* Send a wrong client secret, and return whether the provider notices. Some providers reject our
+ * fake authorization code before they check the secret, so the real secret cannot be tested. */
 static bool rejects_wrong_secret(struct doctor *doctor, const struct oidc_flow *trip)
 {
     char why[OIDC_WHY_BYTES], secret[] = "parley-doctor";
@@ -110,11 +110,12 @@ static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struc
     const char *error = answered ? TEXT(doctor, "status %d", probe.status) : probe.error;
     bool back = starts_with(location, trip->back);
 
+    /* If the request included the `groups` scope, only warn, because chatd retries without it. */
     if (back && strstr(location, "error=invalid_scope") != NULL)
         REPORT(doctor, location, "scope", "The provider refuses a scope for this client.",
                "Allow the scopes openid, profile and email for the client, and groups if you use "
                "oidc-admins or oidc-guests.",
-               .warning = strstr(probe.url, "groups&") != NULL); /* chatd can omit groups. */
+               .warning = strstr(probe.url, "groups&") != NULL);
     else if (back && (strstr(location, "error=unauthorized_client") != NULL ||
                       strstr(location, "error=unsupported_response_type") != NULL))
         REPORT(doctor, location, "flow", "The client may not use the authorization code flow.",

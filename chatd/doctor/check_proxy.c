@@ -1,5 +1,6 @@
-/* chatd/doctor/check_proxy.c -- request the public origin as a browser does, and compare what the
- * front-end behind it sees (GET /v1/connection) with what was sent. */
+/* chatd/doctor/check_proxy.c -- check the reverse proxy. The check sends GET /v1/connection to the
+ * public origin, as a browser would. The front-end describes the request that it received, which
+ * reveals any changes by the proxy. */
 #include <arpa/inet.h>
 #include <inttypes.h>
 

@@ -113,7 +113,8 @@ static bool fetch(struct doctor *doctor, struct outgoing_request *request)
     return false;
 }
 
-/* Send the push request `written` with fetch(), and free it. The response is left in `request`. */
+/* Send the prepared push request in `written`, and then free it. `request` receives the
+ * response. */
 static bool post(struct doctor *doctor, struct notice_request *written,
                  struct outgoing_request *request)
 {

@@ -17,8 +17,8 @@ enum { SKEW_S_MAX = 5 * 60 };
 
 static const char CONTENT[] = "parley doctor wrote this object. It is safe to delete.\n";
 
-/* The first matching row wins. "permission" must come after "clock", because stores also report a
- * signed URL with the wrong time as AccessDenied. */
+/* The first matching row wins. The "clock" row must come before "permission", because an S3 error
+ * about clock skew can also contain AccessDenied. */
 static const struct problem REFUSALS[] = {
     {"key-id", "The store does not know this access key.",
      "Check the key id in the s3-login file, and that the key belongs to this store.",
@@ -72,8 +72,8 @@ static int send_request(struct s3_session *session, struct s3_request *request)
     }
     request->http.status = probe.status;
     (void)s3_receive(request, false, slice_str(probe.body));
-    /* A delete marker means that the old version is kept, unless the marker's version id is "null",
-     * which means that versioning is suspended. */
+    /* A delete marker shows that the bucket kept the old version. The exception is a marker with
+     * version id "null", which means that versioning is suspended. */
     trial->versioned = strcmp(probe_header(&probe, "x-amz-delete-marker"), "true") == 0 &&
                        strcmp(probe_header(&probe, "x-amz-version-id"), "null") != 0;
     return 0;
@@ -183,7 +183,8 @@ static void check_browsers(struct trial *trial)
                "Users' browsers connect to the bucket directly, and cannot use this address.",
                "Set s3 to an https:// address that both browsers and front-ends can reach.");
 
-    if (origin == NULL) origin = "https://chat.example.org"; /* Any origin should pass. */
+    /* If the real origin is unknown, make one up. The recommended CORS rule allows any origin. */
+    if (origin == NULL) origin = "https://chat.example.org";
     const char *headers[] = {
         TEXT(doctor, "Origin: %s", origin), "Access-Control-Request-Method: PUT",
         bucket_needs_guard(bucket) ? "Access-Control-Request-Headers: " BUCKET_GUARD : NULL, NULL};

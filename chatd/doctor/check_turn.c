@@ -1,5 +1,5 @@
-/* chatd/doctor/check_turn.c -- create an allocation on a TURN server, as a browser does with the
- * credentials that chatd gives it, and delete it again. */
+/* chatd/doctor/check_turn.c -- create and delete an allocation on a TURN server. The check uses
+ * credentials like those that chatd gives to browsers. */
 #include <errno.h>
 #include <netdb.h>
 #include <poll.h>

@@ -45,9 +45,9 @@ struct doctor_job {
 /* Fill `jobs` with at least one job per check, in the order of the report. Returns how many. */
 size_t doctor_jobs(const struct doctor_options *options, struct doctor_job jobs[DOCTOR_JOBS_MAX]);
 
-/* Run a job and return its result, which the caller owns. `task` must be a task that runs its event
- * loop while waiting, or may be NULL if the job is not configured. A check that uses the cluster
- * reports a warning if `task` has no client. */
+/* Run a job and return its result, which the caller owns. `task` must run its event loop whenever
+ * it waits. `task` may be NULL if the job is not configured. If a check needs the cluster but
+ * `task` has no log client, the result is a warning. */
 json_t *doctor_run(const struct doctor_options *options, const struct doctor_job *job,
                    struct task *task);
 /* Return the result for a job that did not finish; the caller owns it. `timed_out` is true if the

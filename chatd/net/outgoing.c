@@ -1,8 +1,10 @@
 /* chatd/net/outgoing.c -- see outgoing.h. Calls outgoing_transfer.c.
  *
- * Each host has a queue. Hosts that have queued requests and are below their concurrency limit are
- * served round-robin from a ring. The job on the transfer thread ends whenever a request finishes,
- * and is resubmitted as long as other requests are in flight.
+ * Each host has a queue. A host is ready if it has queued requests and is below its concurrency
+ * limit. The ready hosts form a ring, and are served round-robin.
+ *
+ * Transfers run in a job on a separate thread. The job ends whenever a request finishes, and the
+ * event loop resubmits it if other requests are in flight.
  * Invariant: a host is in the ring if and only if host_ready is true. */
 #include <stdio.h>
 #include <stdlib.h>

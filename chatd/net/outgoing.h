@@ -59,8 +59,8 @@ struct outgoing_request {
     bool sealed;
     /* Obey the variables https_proxy and no_proxy. `reach` must allow all addresses. */
     bool environment_proxy;
-    /* Use a connection only for this request. An idle connection may have been dropped silently,
-     * which would make the request time out. */
+    /* Give this request its own connection. A reused connection may have been dropped silently
+     * while idle, and the request would then time out. */
     bool own_connection;
     /* Optional. A traced request uses HTTP/1.1, and treats a 1xx response as final. */
     struct outgoing_trace *trace;

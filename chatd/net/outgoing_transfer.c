@@ -1,12 +1,13 @@
 /* chatd/net/outgoing_transfer.c -- see outgoing_impl.h. Calls libcurl.
  *
- * The threads share only the list of new requests. The other state needs no lock, because the loop
- * accesses it only after transfer_pool_run has returned.
+ * The event loop and the transfer thread share only the list of new requests. The other state needs
+ * no lock, because the loop accesses it only after transfer_pool_run has returned.
  *
- * On a direct connection, the egress rules are checked on the socket's address. Through a proxy
- * that address is the proxy's, so a lookup comes first: a transfer that resolves the server's name
- * and opens no socket. The proxy is then given the address that passed the check. If it were given
- * the name, its own lookup could return a different address (DNS rebinding). */
+ * On a direct connection, the egress rules are checked against the socket's address. With a proxy,
+ * the socket has only the proxy's address. A proxied request therefore starts with a lookup, which
+ * is a libcurl transfer that resolves the server's name but opens no socket. The resulting address
+ * is checked and passed to the proxy. Passing the name would be unsafe, because the proxy could
+ * resolve it to a different address (DNS rebinding). */
 #include <arpa/inet.h>
 #include <curl/curl.h>
 #include <pthread.h>
@@ -24,7 +25,8 @@
 enum {
     WAIT_MS = 1000, /* The poll timeout. libcurl wakes earlier on activity. */
     CONNECT_MS = 5000,
-    /* The DNS timeout when the proxy resolves names, since local DNS may then never respond. */
+    /* A short timeout for local DNS, used if the proxy can resolve names itself. In such a network,
+     * local DNS may never respond. */
     OPTIONAL_LOOKUP_MS = 1000,
     IDLE_CONNS_MAX = 32, /* Idle connections kept for reuse. */
     IDLE_S = 3600,       /* How long an idle connection is kept. */
@@ -198,7 +200,8 @@ static void handle_open(struct transfer_pool *pool, struct transfer *transfer)
     } else {
         curl_easy_setopt(curl, CURLOPT_CAINFO, request->ca_file);
         curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
-        curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* The file may be replaced. */
+        /* Do not cache the CA file, because it may be replaced. */
+        curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L);
     }
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     /* A hanging DNS lookup must not block this thread beyond the timeout. */

@@ -4,7 +4,9 @@
 #include "chatd/proto/scan.h"
 
 enum {
-    ACTIONS_MAX = 1000, /* Per request, so that the response fits even if each one has an error. */
+    /* The maximum actions per request. It keeps the response within its size limit, even if every
+     * action fails. */
+    ACTIONS_MAX = 1000,
     RETRY_MS = 100,
 };
 
@@ -39,7 +41,8 @@ int bulk_check(struct slice actions, struct slice response, struct buf *retry,
     return err;
 }
 
-/* The first actions that fit into bytes_max, but at least one. */
+/* Return as many leading actions as fit in bytes_max, up to ACTIONS_MAX. The first action is always
+ * included. */
 static struct slice first_actions(struct slice actions, size_t bytes_max)
 {
     struct slice rest = actions;

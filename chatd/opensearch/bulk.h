@@ -10,8 +10,8 @@
 /* The size of a request: half of nginx's default body limit, which is the lowest in common use. */
 enum { BULK_BYTES = 512 * 1024 };
 
-/* Send the actions, and empty the buffer. `target` is a path with a query string. Actions that
- * OpenSearch rejects as overloaded are retried, as long as each attempt makes progress. */
+/* Send the actions, and empty the buffer. `target` is a path with a query string. If OpenSearch is
+ * overloaded and rejects some actions, retry those as long as each attempt makes progress. */
 MUST_CHECK int bulk_send(const struct opensearch *client, struct task *task, const char *target,
                          struct buf *actions);
 

@@ -13,8 +13,9 @@ static void make_printable(char *text)
         if (*text < ' ' || *text > '~' || *text == '"') *text = ' ';
 }
 
-/* Map a failure to an error code and a description. Write blocks are matched by type before the
- * statuses 403 and 429, which OpenSearch also uses for them. */
+/* Map a failure to an error code and a description. The first matching row wins. OpenSearch also
+ * reports blocked writes as 403 or 429, so the *_block_exception rows must come before those
+ * statuses. */
 static int classify(int status, const char *type, const char **cause)
 {
     static const struct {

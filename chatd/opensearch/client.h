@@ -21,7 +21,7 @@ enum {
 
 /* The OpenSearch nodes and the failover position, shared by all threads. */
 struct opensearch_servers {
-    const struct opensearch_settings *_Atomic settings; /* A reload replaces them. */
+    const struct opensearch_settings *_Atomic settings; /* Replaced by a configuration reload. */
     atomic_uint current; /* The index of the URL to try first, modulo urls_count. */
 };
 
@@ -51,8 +51,9 @@ MUST_CHECK int opensearch_send(const struct opensearch *client, struct task *tas
 MUST_CHECK int opensearch_call(const struct opensearch *client, struct task *task,
                                struct opensearch_request request, json_t **out);
 
-/* Translate the "error" of a response or of one of its items, which may be any value or NULL.
- * Returns an error code, and writes one line of printable ASCII. */
+/* Convert an OpenSearch error to an error code, and describe it in `text` as one line of printable
+ * ASCII. `error` is the "error" member of a response or of a response item. It may be any JSON
+ * value, or NULL. */
 int opensearch_error(int status, const json_t *error, char text[OPENSEARCH_ERROR_BYTES]);
 
 /* Returns the object's member `key` if it is a positive integer, and otherwise 0. */

@@ -10,7 +10,8 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-/* Labels that iconv does not know, or maps to a smaller character set than browsers do. */
+/* Translates the charset labels of web pages to iconv's names. iconv does not know some of these
+ * labels. For others, it would use a smaller character set than browsers do. */
 static const struct {
     const char *charset, *labels;
 } ALIASES[] = {

@@ -15,7 +15,8 @@
 enum {
     TAG_BYTES = 4096,
     TAGS_BYTES = 32 * 1024,
-    /* How much of a page is used if it must be converted to UTF-8 before its tags can be found. */
+    /* Some pages must be converted to UTF-8 before their tags can be found. At most this many bytes
+     * are converted. */
     DECODE_BYTES_MAX = 128 * 1024,
 };
 
@@ -73,8 +74,8 @@ static void tags_extract(struct slice html, struct buf *out)
     }
 }
 
-/* Return the page's character set, or NULL if the tags are already UTF-8. Detection from the
- * content comes first, because labels are often wrong. */
+/* Return the page's character set, or NULL if the tags are already UTF-8. Try to detect it from the
+ * content first, because the declared charset is often wrong. */
 static const char *charset_of(struct slice html, struct slice tags, const char *type,
                               char label[CHARSET_BYTES])
 {

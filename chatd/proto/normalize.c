@@ -140,7 +140,7 @@ static bool continues_cluster(uint32_t c)
     return (c >= 0x1161 && c <= 0x11C2) || uc_is_general_category_withtable(c, UC_CATEGORY_MASK_M);
 }
 
-/* Read code points for as long as they continue the cluster. */
+/* Read the next character and its combining marks into normalizer->cluster. */
 static void cluster_read(struct normalizer *normalizer)
 {
     struct normalize_cluster *cluster = &normalizer->cluster, more;
@@ -224,8 +224,8 @@ void normalize(struct slice text, struct buf *out)
         buf_put(out, bytes, char_encode(c, bytes));
 }
 
-/* Compute a checksum of the accents of `c`. It ignores their order, and is unique for each
- * Vietnamese combination. */
+/* Compute a checksum of the accents of `c`, ignoring their order. Each combination of Vietnamese
+ * accents has a different checksum. */
 static unsigned accents_sum(uint32_t c)
 {
     ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];

@@ -29,7 +29,7 @@ static inline enum char_kind char_kind(uint32_t c)
 enum boundary {
     BOUNDARY_NONE,     /* Inside a word, or inside a multibyte character. */
     BOUNDARY_COMPOUND, /* Inside a word of a script that is written without spaces. */
-    /* Between two words that no space separates, or next to a Korean syllable. */
+    /* A word boundary without a space, as in Chinese or next to a Korean syllable. */
     BOUNDARY_UNMARKED,
     BOUNDARY_CLEAR, /* At least one of the adjacent characters is not a letter. */
 };

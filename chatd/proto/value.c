@@ -14,8 +14,8 @@
 
 enum {
     VALUES_INITIAL = 20, /* The initial capacity, enough for a typical request. */
-    /* The duplicate check compares up to this many keys pairwise, and sorts larger objects'
-     * keys. */
+    /* To find duplicate keys, the parser compares all pairs if an object has at most this many
+     * keys. For a larger object, it sorts the keys. */
     KEYS_PAIRWISE_MAX = 16,
     SURROGATE_HIGH = 0xd800,
     SURROGATE_LOW = 0xdc00,

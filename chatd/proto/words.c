@@ -117,8 +117,8 @@ void words_of(struct slice text, struct words *out)
 {
     struct word word;
     *out = (struct words){.count = 0};
-    /* Reserve all the space now, because out->at points into the buffer, so it must not move. The
-     * output is longer than the input only by the spaces added between words. */
+    /* The buffer must not move, because out->at points into it, so reserve all the space now. The
+     * worst case is the whole input plus a space between each pair of words. */
     buf_reserve(&out->text, 2 * text.len + 1);
     while (out->count < WORDS_MAX && word_next(&text, &word)) {
         if (out->count > 0) buf_u8(&out->text, ' ');
@@ -129,8 +129,9 @@ void words_of(struct slice text, struct words *out)
 
 /* ---- normalized words ---- */
 
-/* Append the normalized text to `letters`, with non-letters replaced by spaces. Append its symbols
- * to `symbols`, mapped to the private use planes so that words_of treats them as letters. */
+/* Normalize `text`, and append it to `letters` with each non-letter replaced by a space. Append
+ * symbols such as emoji to `symbols`. Map each symbol to a private use code point, so that words_of
+ * treats it as a letter. */
 static void split_symbols(struct slice text, struct buf *letters, struct buf *symbols)
 {
     enum { PRIVATE_FIRST = 0xF0000, PRIVATE_COUNT = 0x20000 };

@@ -26,17 +26,17 @@ void words_of(struct slice text, struct words *out);
 /* Split a search query into words, by the rules of normalize.h and segment.h. Symbols such as emoji
  * count as words only if the query contains no other words. */
 void words_normalized(struct slice text, struct words *out);
-/* Compute the words under which a name or title is indexed: its normalized words, its symbols, and
- * any words inside unspaced text, such as the given name in a Korean full name. Applying words_of
- * to the result would not change it. */
+/* Compute the words to index for a name or title. These are its normalized words, its symbols, and
+ * any words inside unspaced text, such as the given name in a Korean full name. The results are
+ * also valid basic words: words_of leaves them unchanged. */
 void words_indexed(struct slice text, struct words *out);
 void words_free(struct words *words);
 
 /* Whether any word starts with `part`. If so, *first is set to the index of the first such word. */
 bool words_find_prefix(const struct words *words, struct slice part, unsigned *first);
 
-/* Whether every word in `wanted` is a prefix of some word of `text`, as split by either words_of or
- * words_indexed. */
+/* Whether every word in `wanted` is a prefix of some word of `text`. This function tries splitting
+ * `text` with both words_of and words_indexed. */
 bool words_match(struct slice text, const struct words *wanted);
 
 #endif /* CHATD_PROTO_WORDS_H_ */

@@ -19,8 +19,9 @@ struct group_sync {
 /* Read the user groups that have a DN, and add them to the LDAP request. */
 MUST_CHECK int group_sync_begin(struct task *task, struct group_sync *sync,
                                 struct ldap_request *request);
-/* Add `user` (copied) to each planned group that their LDAP entry, `person`, belongs to. Call this
- * for each active account once the LDAP response has arrived. */
+/* Add `user` to the planned groups according to their LDAP memberships. `person` is the user's LDAP
+ * entry, and `user` is copied. Call this for each active account once the LDAP response has
+ * arrived. */
 void group_sync_add(struct task *task, struct group_sync *sync, const struct ldap_request *request,
                     const struct ldap_person *person, struct slice user);
 /* Remove the unchanged groups from `planned`, and update `count`. */

@@ -105,7 +105,7 @@ static void plan_step(struct sync_run *run, struct sync_step *step)
     entry.may_promote = run->promote_guests;
     step->role = managed_role_of(&step->account, &entry);
     step->changes = managed_changes(&step->account, &entry);
-    /* Log nobody out if the directory appears empty, even if LEAVERS_MAX is not exceeded. */
+    /* If the directory appears empty, log nobody out, however few accounts are affected. */
     if (run->people_count == 0 && !run->force) step->changes &= ~(unsigned)CHANGE_LOG_OUT;
     run->guests_kept += step->role != by_groups && !step->account.off;
 }
@@ -167,8 +167,8 @@ bool sync_plan(struct task *task, struct sync_run *run)
 
 /* ---- applying the plan ---- */
 
-/* Apply one step. Before deactivating or logging out a user who is missing from the directory, look
- * them up again, because a paged search can miss an entry that moves during the search. */
+/* Apply one step. A paged LDAP search can miss an entry that moves during the search. So look up a
+ * missing user again before deactivating them or logging them out. */
 static int apply_step(struct task *task, struct sync_run *run, struct sync_step *step)
 {
     struct managed_entry entry = sync_entry(run->settings, step->person);

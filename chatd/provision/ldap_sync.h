@@ -22,8 +22,8 @@ struct sync_step {
     bool done;
 };
 
-/* The state of one sync. The caller sets `settings` through `promote_guests`, and zeroes the
- * rest. */
+/* The state of one sync. The caller sets the fields from `settings` to `promote_guests`, and zeroes
+ * the rest. */
 struct sync_run {
     const struct ldap_settings *settings;
     const atomic_bool *stop; /* Optional: give up once this is true. */

@@ -11,8 +11,8 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-/* This USER_OFF value means that the user was deactivated by an administrator and later left the
- * directory, and that the sync has already logged them out. */
+/* A USER_OFF value for a user who left the directory after an administrator had deactivated them.
+ * It records that the sync has logged them out. */
 enum { OFF_LOGGED_OUT = OFF_LEFT_DIRECTORY + 1 };
 
 const char *managed_role_name(enum managed_role role)
@@ -176,8 +176,8 @@ static int end_logins(struct task *task, struct slice user)
 }
 
 /* Log the user out, unless the account has changed since it was read. A change means that another
- * task has already logged the user out, and any session that they have started since must
- * survive. */
+ * task has already logged the user out. The user may have logged in again, and that new session
+ * must survive. */
 static int end_logins_if_unchanged(struct db_txn *txn, struct slice user)
 {
     struct slice rows;
@@ -186,10 +186,11 @@ static int end_logins_if_unchanged(struct db_txn *txn, struct slice user)
     return end_logins(txn->task, user);
 }
 
-/* Reserve a login name for `user`, so that operators can find the user and local accounts cannot
- * take the name. If an active local account holds the name, leave it alone: a managed user can log
- * in without the reservation. Take the name over from a deactivated account, or from another
- * managed account, whose name the directory has evidently reassigned. */
+/* Reserve a login name for `user`. The reservation lets operators find the user, and keeps local
+ * accounts from taking the name. If another account holds the name:
+ * - An active local account keeps it. A managed user can log in without the reservation.
+ * - A deactivated account loses it.
+ * - A managed account loses it, because the directory must have reassigned the name. */
 static int claim_name(struct task *task, struct slice stream, struct slice user)
 {
     struct managed_account holder;

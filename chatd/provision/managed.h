@@ -28,8 +28,8 @@ struct managed_entry {
     /* Whether the directory controls each of these roles. If not, administrators assign it
      * manually. */
     bool assigns_admins, assigns_guests;
-    /* Allow a guest to be promoted. This is opt-in because a rename or an access rule in the
-     * directory can hide a membership, which looks the same as leaving the guest group. */
+    /* Allow a guest to be promoted. This is opt-in because a guest may only appear to have left the
+     * guest group. A rename or an access rule in the directory can hide their membership. */
     bool may_promote;
 };
 
@@ -60,8 +60,7 @@ enum managed_change {
     CHANGE_ACTIVATE = 2,
     CHANGE_ROLE = 4,
     CHANGE_PROFILE = 8,
-    /* The person has left, and only needs logging out because the account is already
-     * deactivated. */
+    /* Log out a person who has left the directory. Their account is already deactivated. */
     CHANGE_LOG_OUT = 16,
     CHANGE_FINISH = 32, /* An earlier change was interrupted. */
     CHANGES_OF_LEAVER = CHANGE_DEACTIVATE | CHANGE_LOG_OUT,
@@ -76,7 +75,8 @@ enum managed_role managed_role_of(const struct managed_account *account,
  * audit log. */
 MUST_CHECK int managed_update(struct task *task, const struct managed_account *account,
                               const struct managed_entry *entry, const char *source);
-/* Create and load the entry's account. Call managed_update afterward to complete the account. */
+/* Create an account for `entry`, and load it into *account. Call managed_update afterward to finish
+ * setting it up. */
 MUST_CHECK int managed_create(struct task *task, const struct managed_entry *entry,
                               const char *source, struct managed_account *account);
 /* Link an existing account to a directory entry. This ends the account's sessions, and removes its

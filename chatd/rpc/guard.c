@@ -81,8 +81,9 @@ bool guard_check_mute(const struct op_row *row, const struct session *session, s
     return !guard_refuses_muted(row) || silence_allows_write(session, fault);
 }
 
-/* Check that the session has not closed, and its user has not been muted, while the request waited.
- * The login and second factor need no check, because a session closes when they become invalid. */
+/* The request may have waited, so check that its session is still open and its user is not muted.
+ * There is no need to recheck the login or second factor: the session closes if either becomes
+ * invalid. */
 static int check_session(struct rpc *rpc)
 {
     const struct session *session = rpc_session(rpc);

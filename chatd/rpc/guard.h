@@ -25,7 +25,8 @@ enum guard_flags {
     /* The operation changes nothing, so muted users may call it and it is not audited. */
     GUARD_READ_ONLY = 1 << 0,
     GUARD_ALLOW_MUTED = 1 << 1,
-    /* The handler does its own mute check, because only some requests reach other people. */
+    /* The handler checks for a muted user itself, because only some of its requests affect other
+     * people. */
     GUARD_OWN_MUTE = 1 << 2,
     GUARD_NO_TOKEN = 1 << 3, /* Requires a person's browser session: no JWT, and no bot. */
     GUARD_AUDIT = 1 << 4,    /* The operation is audited; see rpc_audit. */
@@ -41,8 +42,8 @@ struct reauth {
     const char *text;              /* A description of the rule, for the manual. */
 };
 
-/* Whether an operation is refused to muted users, and whether it is audited, with defaults
- * applied. */
+/* Whether an operation rejects muted users, and whether it is audited. Both functions apply the
+ * defaults described above. */
 bool guard_refuses_muted(const struct op_row *row);
 bool guard_audits(const struct op_row *row);
 

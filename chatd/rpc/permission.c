@@ -47,7 +47,7 @@ unsigned permission_checks(const struct permission *permission, enum role role, 
     if (role >= ROLE_ADMIN)
         out[count++] = (struct txn_check){
             .kind = TXN_IF_DIFFERS, .key = key, .value = slice_str(role_name(ROLE_MEMBER))};
-    else if (announcements) /* Only admins may write here, so add a check that always fails. */
+    else if (announcements) /* The user is not an admin, so add a check that always fails. */
         out[count++] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};
     else
         out[count++] = (struct txn_check){

@@ -40,11 +40,13 @@ struct permission {
 MUST_CHECK bool permission_held(const struct permission *permission, struct room *room,
                                 struct slice user, struct fault *fault);
 
-/* Write the transaction checks that enforce the permission in a group at commit time, and return
- * their count. They must follow a membership check. `role` is the user's cached role, and
- * `announcements` is whether the group is cached as an announcement group. `key` (borrowed) is the
- * user's member key. The checks need cluster level LEVEL_DIFFERS; earlier levels have neither the
- * reader role nor announcement groups. */
+/* Fill `out` with transaction checks, and return their count. They enforce the permission in a
+ * group at commit time, and must follow a membership check. `role` is the user's role, and
+ * `announcements` is true for an announcement group. Both come from the cached chat state. `key` is
+ * the user's member key, and is borrowed.
+ *
+ * The checks need cluster level LEVEL_DIFFERS. Earlier levels have neither the reader role nor
+ * announcement groups. */
 enum { PERMISSION_CHECKS_MAX = 2 };
 unsigned permission_checks(const struct permission *permission, enum role role, bool announcements,
                            struct slice key, struct txn_check out[PERMISSION_CHECKS_MAX]);

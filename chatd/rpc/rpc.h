@@ -14,9 +14,9 @@
  * If the handler returns 0, the client gets `reply`. Otherwise the client gets the error set by
  * rpc_fail, or fault_from_err of the return value. All of the request's memory is then freed.
  *
- * The session is open when a handler starts, except perhaps with OP_DETACHED, or with OP_ORG_ADMIN,
- * which first waits to read the user's role. If the connection closes, a running handler continues
- * and its response is dropped.
+ * The session is open when a handler starts. This is not guaranteed with OP_DETACHED or
+ * OP_ORG_ADMIN. (An OP_ORG_ADMIN request first waits to read the user's role.) If the connection
+ * closes, a running handler continues and its response is dropped.
  * Thread: the worker's.
  * Bounds: each user or unauthenticated address may run POOL_REQUESTS_MAX handlers at a time.
  *         Further requests wait without a stack, and are canceled if their connection closes. */
@@ -40,7 +40,7 @@ struct rpc {
     struct buf *refusal;  /* Extra JSON members for an error response, such as "ver":7. */
     uint64_t address;     /* The client's address, from conn_address. */
     uint64_t received_ms; /* The arrival time, from env_now_ms. */
-    /* `device` is empty on an HTTP route, and `user` is too if the route is public. */
+    /* On an HTTP route, `device` is empty. On a public route, `user` is also empty. */
     struct slice user, device;
     struct slice user_stream;
     /* The hash of the session's cookie, or empty if the session uses a token. */
@@ -83,10 +83,12 @@ MUST_CHECK int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **r
 /* Wait until the chat's state is loaded, and then check that the user has the permission that the
  * operation declares in `allow`. */
 MUST_CHECK int rpc_permit(struct rpc *rpc, struct room **room);
-/* Run a query on a chat's stream, provided that the user is a member at the time of the read. The
- * query must have no checks of its own. Unless `hot_only` is set, the query may wait for cold
- * history (old records in S3), and the connection's other large responses can then overtake it. A
- * backward read may end early, where cold history begins. */
+/* Run a query on a chat's stream. The user must be a member at the time of the read, and the query
+ * must have no checks of its own.
+ *
+ * Unless `hot_only` is set, the query may wait for cold history (old records in S3). During that
+ * wait, the connection's other large responses can overtake this one. A backward read may stop
+ * early when it reaches cold history. */
 MUST_CHECK int rpc_read_chat(struct rpc *rpc, struct store_query *query);
 
 #define PREVIEW_FIELD                                                            \
@@ -100,8 +102,8 @@ bool rpc_previewing(const struct rpc *rpc);
 /* Return the first seq that the user can see. In a preview, all history is visible. */
 seq_t rpc_first_visible(const struct rpc *rpc, struct room *room);
 
-/* Variants of rpc_await_room and rpc_read_chat for a task without a `struct rpc`, which an
- * operation's `start` callback created. `call` must be subscribed to the chat. */
+/* An operation's `start` callback may create a task that has no `struct rpc`. Such a task uses
+ * these variants of rpc_await_room and rpc_read_chat. `call` must be subscribed to the chat. */
 MUST_CHECK int call_await_room(struct task *task, struct call *call, uint64_t version,
                                struct room **room);
 MUST_CHECK int read_as_member(struct task *task, struct call *call, struct slice user,

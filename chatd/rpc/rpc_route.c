@@ -1,9 +1,9 @@
 /* chatd/rpc/rpc_route.c -- HTTP requests that cause work before they are authenticated, such as
  * logins, webhooks and unsubscribe links. See rpc.h.
  *
- * Their work is charged to the budget of the client's address. While that budget is overdrawn,
- * requests wait in a queue. A request is refused if its size times the queue length reaches
- * WAITING_BYTES_MAX, so large requests are refused before small ones. */
+ * Each client IP address has a budget for this work. While that budget is overdrawn, requests wait
+ * in a queue. A request is refused if (request size * queue length) >= WAITING_BYTES_MAX, so large
+ * requests are refused before small ones. */
 #include "chatd/net/http_head.h"
 #include "chatd/rpc/rpc_impl.h"
 #include "log/base/bytes.h"

@@ -9,8 +9,8 @@
 
 enum {
     STACK_USED_BYTES = 12 * 1024, /* The typical stack usage of a waiting handler. */
-    /* The largest request that may keep waiting after its connection closes. It is small because
-     * the connection's limits no longer apply to such a request. */
+    /* Only requests up to this size may keep waiting after their connection closes. The size is
+     * small because the per-connection limits no longer apply to them. */
     DETACHED_BYTES_MAX = 8 * 1024,
 };
 

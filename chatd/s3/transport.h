@@ -26,9 +26,9 @@ enum { S3_BODY_BYTES_MAX = 64 * 1024 * 1024 };
 
 /* Return whether a bucket is configured. If not, also count and log a failed request. */
 bool s3_is_set(struct s3 *s3);
-/* Create an S3 session in the task's memory. It counts failures, and logs at most one per minute.
- * Do not keep it while waiting for anything but its own requests, because a configuration reload
- * replaces the bucket that it points to. */
+/* Create an S3 session in the task's memory. The session counts failures, and logs at most one per
+ * minute. It stays valid during its own requests. After any other wait, create a new session,
+ * because a configuration reload may have replaced the bucket. */
 struct s3_session *s3_session(struct task *task, struct s3 *s3);
 /* Send one request and wait for the response. Callers that set up their own `struct s3_session` use
  * this to implement its `send` callback. */

@@ -51,7 +51,7 @@ void index_batch_free(struct index_batch *batch);
 /* ---- helpers for the search engines ---- */
 
 enum change_kind {
-    CHANGE_MESSAGE, /* A message, with its latest edit in the batch. */
+    CHANGE_MESSAGE, /* A message. Any edits in the same batch are already applied. */
     CHANGE_EDIT,    /* An edit of a message that is not in the batch. */
     CHANGE_DELETE,
     CHANGE_HIDE, /* An encrypted edit. Unlike a deletion, it leaves the old text in the log. */

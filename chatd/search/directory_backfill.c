@@ -7,7 +7,8 @@
 
 enum {
     PAGE_ENTRIES = 1000,
-    LIST_PAGE_ENTRIES = 100, /* Smaller, because each entry needs a read of the user's stream. */
+    /* Smaller than PAGE_ENTRIES, because each entry needs a read of the user's stream. */
+    LIST_PAGE_ENTRIES = 100,
     LEVEL_POLL_MS = 1000, /* Polling is cheap, because the log client caches the cluster level. */
     RETRY_MS = 60 * 1000,
 };
@@ -29,8 +30,8 @@ int directory_backfill(struct task *task, const char *directory)
     return err != 0 ? err : scan->err;
 }
 
-/* For one page of the people directory, update the entries of users who have a role, are guests or
- * are deactivated. The update adds them to the corresponding lists. */
+/* Process one page of the people directory. If a user has a role, is a guest or is deactivated,
+ * update their entry. The update adds the user to the directory's list of such users. */
 static int backfill_page(struct task *task, const struct store_query *page)
 {
     const struct txn_check regular[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},

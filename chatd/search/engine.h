@@ -1,11 +1,12 @@
 /* chatd/search/engine.h -- the interface between the indexer and an index: SQLite or OpenSearch.
  *
- * An index stores its own progress, so indexing resumes correctly from any older copy of it.
- * Searches have the matching interface in search.h.
+ * An index stores its own progress, so indexing resumes correctly even from an older copy of the
+ * index. For the interface that searches use, see search.h.
  *
  * Thread: the indexer's loop. Each partition makes one call at a time.
- * Errors: ERR_CORRUPT: the index must be rebuilt. ERR_RESET: another front-end took the partition,
- *         or the index went back in time. After any error, the indexer calls acquire again. */
+ * Errors: ERR_CORRUPT means that the index must be rebuilt. ERR_RESET means that another front-end
+ * took the partition, or that the index reverted to an older state. After any error, the indexer
+ * calls `acquire` again. */
 #ifndef CHATD_SEARCH_ENGINE_H_
 #define CHATD_SEARCH_ENGINE_H_
 
@@ -48,7 +49,7 @@ struct engine_plan {
         ENGINE_UNUSED,   /* Delete the index. */
     } role;
     int request; /* The number of the latest rebuild request; -1 until it has been read. */
-    bool cancel; /* The latest request cancels the rebuild, and keeps the index in use. */
+    bool cancel; /* The latest request is to cancel the rebuild and keep the current index. */
 };
 
 /* What an engine's job reports. */
@@ -57,7 +58,7 @@ struct engine_status {
     bool building; /* A first build or a rebuild is running. */
     /* The build's progress in events, counting only this front-end's partitions. */
     uint64_t indexed, total;
-    int request;       /* The rebuild request that the index in use was built for. */
+    int request;       /* The number of the rebuild request that produced the current index. */
     const char *error; /* NULL if nothing fails. Valid until the caller returns to the loop. */
 };
 

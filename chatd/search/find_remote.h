@@ -1,10 +1,12 @@
-/* chatd/search/find_remote.h -- a front-end without a search index passes `find` on to another one.
+/* chatd/search/find_remote.h -- forwards `find` to another front-end if this one has no search
+ * index.
  *
- * It posts the user and the request's fields to /v1/index, and the other front-end runs the search
- * as that user. The request and the answer are encrypted with a key that is stored in the cluster.
- * Without that key nobody can search or listen in, even if the front-ends speak plain HTTP.
- * Format: the request is secret_seal of u64 time, slice user and the fields. The answer is
- *         secret_seal of u16 status and the ok or err, bound to the request.
+ * This front-end posts the user's id and the request's fields to /v1/index. The other front-end
+ * runs the search as that user. The request and the response are encrypted with a key that is
+ * stored in the cluster. Without that key nobody can search or eavesdrop, even over plain HTTP.
+ * Format: the request holds the time (u64), the user (slice) and the fields. The response holds the
+ * status (u16) and the `ok` or `err` reply. secret_seal encrypts both. The response uses the
+ * encrypted request as its associated data.
  * Thread: the worker's. Tests: search_test. */
 #ifndef CHATD_SEARCH_FIND_REMOTE_H_
 #define CHATD_SEARCH_FIND_REMOTE_H_

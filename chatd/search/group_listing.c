@@ -57,8 +57,8 @@ static unsigned count_people(const struct store_query *members)
     return count;
 }
 
-/* Write a group's topic, member count and preview flag. Nothing is written for a group that has
- * just become private and is still in the directory. */
+/* Write a group's topic, member count and preview flag. Write nothing for a private group, which
+ * the directory may still list if the group was public until recently. */
 static void write_details(struct rpc *rpc, const struct store_query queries[READS],
                           bool may_preview)
 {

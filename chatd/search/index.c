@@ -17,7 +17,8 @@ enum {
     READY_MS = 60000,
     POLL_MS = 1000, /* How often to check for a rebuild request. */
     REPORT_MS = 500,
-    SEARCH_ERROR_MS = 15000, /* How long a failed search is reported, unless another succeeds. */
+    /* The status report shows a search error for this long, or until a search succeeds. */
+    SEARCH_ERROR_MS = 15000,
     QUIET_MS = 60000,
 };
 

@@ -2,9 +2,9 @@
  *
  *     log store -> scan -> batch -> engine.h -> the index -> candidates -> search.h
  *
- * With SQLite, each front-end has a complete index of its own (sqlite_job.h). With OpenSearch, they
- * share one (opensearch_job.h). Either can be deleted at any time, and is then rebuilt. A front-end
- * with the settings for both uses the one that `parley search rebuild` chose last.
+ * With SQLite, each front-end has a complete index of its own (sqlite_job.h). With OpenSearch, the
+ * front-ends share one index (opensearch_job.h). An index can be deleted at any time, and is then
+ * rebuilt. If both engines are configured, the latest `parley search rebuild` selects the engine.
  *
  * Owns:   a thread, with its own loop and log client, so that chat never waits for indexing.
  * Thread: main's, unless noted. Borrows: the config's pointers.
@@ -33,7 +33,7 @@ struct index_config {
     size_t memory_bytes;               /* For batches and caches. */
     struct tls_keys *keys;             /* NULL to connect to the nodes without TLS. */
     const struct data_keys *data_keys; /* Copied. */
-    uint16_t port; /* With the host name, it identifies this front-end in `parley status`. */
+    uint16_t port; /* `parley status` identifies this front-end by its host name and this port. */
 };
 
 struct index;
@@ -48,9 +48,9 @@ MUST_CHECK int index_create(const struct index_config *config, struct index **ou
 /* Stop the thread. No search may be running. Accepts NULL. */
 void index_destroy(struct index *index);
 
-/* Validate, and then apply, reloaded settings. The index is re-encrypted if the first data key has
- * changed. `index` may be NULL. The check returns ERR_DATA_KEY, with a message in `why`, if `keys`
- * lacks a key that is in use. */
+/* index_check_reload validates reloaded settings. If `keys` lacks a key that is in use, it returns
+ * ERR_DATA_KEY with a message in `why`. index_reload then applies the settings. If the first data
+ * key has changed, the index is re-encrypted. `index` may be NULL in both calls. */
 MUST_CHECK int index_check_reload(struct index *index, const struct data_keys *keys,
                                   char why[OPTIONS_WHY_BYTES]);
 void index_reload(struct index *index, const struct data_keys *keys,

@@ -1,9 +1,11 @@
-/* chatd/search/index_copy.h -- copies a database that is in use to a file with another key.
+/* chatd/search/index_copy.h -- copies a live database to a new file with a different encryption
+ * key.
  *
- * It uses SQLite's online backup, which also copies what the source connection writes meanwhile.
+ * The copy uses SQLite's online backup, so it includes concurrent writes by the source connection.
  *
- * Owns:   the new file, until the caller renames it. Borrows: the source, until the copy is
- *         complete or destroyed. Thread: the source's. Errors: as sql.h. Tests: index_test. */
+ * Owns: the new file, until the caller renames it.
+ * Borrows: the source connection, until the copy is complete or destroyed.
+ * Thread: the source connection's. Errors: see sql.h. Tests: index_test. */
 #ifndef CHATD_SEARCH_INDEX_COPY_H_
 #define CHATD_SEARCH_INDEX_COPY_H_
 

@@ -1,6 +1,7 @@
-/* chatd/search/index_key.h -- the header of an encrypted search index, and the key it stands for.
+/* chatd/search/index_key.h -- the file header and the key of an encrypted search index.
  *
- * Thread: index_key_create runs on a loop. The others block, and may run on any thread.
+ * Thread: index_key_create runs on an event loop. The other functions block, and may run on any
+ * thread.
  * Format: "parlindx", a key header (log/crypt/cipher.h), and zeros up to XTS_HEADER_BYTES. The XTS
  * key is derived with that key header as the context. An index without encryption has no header. */
 #ifndef CHATD_SEARCH_INDEX_KEY_H_

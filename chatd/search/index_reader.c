@@ -3,13 +3,13 @@
  * FTS5 returns candidates: the messages that have all the words, or their indexed prefixes. Each
  * candidate is then checked for phrases, longer prefixes and filters.
  *
- * A rare word is looked up once for all chats. For a common word, that would read every user's
- * messages. So the user's chats are searched one by one, the most recently active first, until none
- * can have a newer hit. Either way, the cost of a page does not depend on the size of the index. A
- * query without words scans the messages in the same order.
+ * A rare word is looked up once for all chats. For a common word, such a lookup would read every
+ * user's messages. The search then goes through the user's chats one by one, the most recently
+ * active first. It stops when no remaining chat can have a newer hit. Either way, the cost of a
+ * page does not depend on the size of the index. A query without words also goes chat by chat.
  *
- * FTS5 is always read forward. To start reading backward, it walks each word's list from the end of
- * the whole index, which takes ten times as long and grows with the index. */
+ * This file always reads FTS5 forward. For a backward read, FTS5 walks each word's row list from
+ * the end of the whole index. That takes ten times as long, and gets slower as the index grows. */
 #include "chatd/search/index_reader.h"
 
 #include <stdlib.h>
@@ -21,7 +21,8 @@
 
 enum {
     CANDIDATES_MAX = 2000, /* The most candidates that a search buffers at a time. */
-    /* The most rows, of all users, that search_all_chats reads before it gives up. */
+    /* search_all_chats gives up after reading this many rows. Rows from other users' chats count
+     * too. */
     LIST_ROWS_MAX = 20000,
     WINDOW = 1024,    /* How many of a chat's latest records are searched first. */
     STEPS = 2000,     /* SQLite instructions between checks of the time limit: under 1 ms. */
@@ -281,8 +282,9 @@ static uint64_t candidates_read(struct run *run, int64_t low, int64_t high,
     return count;
 }
 
-/* Like search_messages, but only for rows that match the FTS5 expression. It moves backward through
- * the chat in windows, which grow until their matches fill the ring buffer. */
+/* Like search_messages, but check only the rows that match the FTS5 expression. Read the chat in
+ * ranges of rows, newest range first. Each range is four times as wide as the previous one, until a
+ * range has more than CANDIDATES_MAX matches. */
 static void search_candidates(struct run *run, const struct chat *chat, int64_t low, int64_t high)
 {
     int64_t ring[CANDIDATES_MAX];

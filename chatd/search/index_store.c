@@ -39,8 +39,9 @@ static const char TABLES[] =
     "INSERT INTO word(word, rank) VALUES('hashsize', 8388608);"
     "PRAGMA user_version=-1;"; /* INDEX_REQUEST_UNSET */
 
-/* The schema changes of format 4, which allow indexing history backward. `hidden` lists messages
- * that got an encrypted edit before the backfill reached them, so that it skips their old text. */
+/* The schema changes of format 4, which allow indexing history backward. The table `hidden` lists
+ * messages with an encrypted edit. When the backfill reaches such a message, it skips the old
+ * text. */
 static const char UPGRADE[] =
     "ALTER TABLE part ADD complete INTEGER DEFAULT 1;"
     "ALTER TABLE chat ADD low INTEGER DEFAULT 0;"
@@ -82,7 +83,8 @@ static const char *const STATEMENT_TEXTS[STATEMENTS] = {
     [MESSAGE_SEEN] =
         "SELECT id FROM message WHERE id=?1 UNION ALL SELECT id FROM hidden WHERE id=?1",
     [MESSAGE_HIDE] = "REPLACE INTO hidden VALUES(?)",
-    /* The rows are sorted by time, so the subquery usually rules them all out at once. */
+    /* The subquery is a shortcut. These rows are sorted by time, so if the first is too new, none
+     * can match. That is the usual case. */
     [MESSAGE_LATE] = ("SELECT id FROM message WHERE id>?1 AND id<=?2 AND ts<?3 AND"
                       " (SELECT ts FROM message WHERE id>?1 ORDER BY id LIMIT 1)<?3"
                       " ORDER BY id DESC LIMIT 1"),
@@ -584,8 +586,8 @@ static int chat_note_times(struct index_store *store, struct chat *chat,
     }
     if (newest_ms > chat->time_ms) chat->time_ms = newest_ms;
     if (!history || last == 0) return 0;
-    /* After an import, messages with higher sequence numbers can have earlier times than this
-     * backfilled batch. Advance `late` to the last such message. */
+    /* An imported message can have a higher seq than this backfilled batch, but an earlier time.
+     * Advance chat->late to the last such message. */
     sqlite3_stmt *late =
         ready(store, MESSAGE_LATE, message_id(chat, last > chat->late ? last : chat->late));
     (void)sqlite3_bind_int64(late, 2, message_id(chat, chat->known.last));

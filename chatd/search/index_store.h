@@ -51,12 +51,13 @@ MUST_CHECK int index_store_chat(struct index_store *store, struct slice chat,
 /* Write a batch, and any batches linked through its `next`, in one transaction. */
 MUST_CHECK int index_store_write(struct index_store *store, const struct index_batch *batch);
 
-/* The number of the rebuild request (chatd/db/search_control.h) that the index was built for. */
+/* Rebuild requests are numbered (chatd/db/search_control.h). Get or set the number of the request
+ * that produced this index. */
 enum { INDEX_REQUEST_UNSET = -1 }; /* The index is new. */
 int index_store_request(const struct index_store *store);
 MUST_CHECK int index_store_set_request(struct index_store *store, int request);
-/* Replace the file of `store` with the file of `other`, which can then only be closed. The
- * preconditions and errors are those of index_store_switch. */
+/* Replace the file of `store` with the file of `other`. Afterward, the only valid call on `other`
+ * is index_store_close. See index_store_switch for the preconditions and errors. */
 MUST_CHECK int index_store_replace(struct index_store *store, struct index_store *other);
 
 /* The words of deleted messages stay in the file until FTS5 merges its segments. This does about 10

@@ -15,8 +15,8 @@ enum {
     /* The first delay after a failed write. Retries are costly, because each repeats a whole
      * batch. */
     BACKOFF_MS_MIN = 1000,
-    /* How long a partition counts as current after a scan. This exceeds the time to hand it over to
-     * another front-end, so that a handover does not mark results as incomplete. */
+    /* How long a partition counts as up to date after a scan. A handover to another front-end takes
+     * less time, so search results are not marked incomplete during a handover. */
     LAG_MS_MAX = 5000,
     /* How often to check that a shared index still has the progress that was last written. */
     VERIFY_MS = 5000,

@@ -1,7 +1,8 @@
-/* chatd/search/markup.h -- a message as it reads when its Markdown is rendered.
+/* chatd/search/markup.h -- hides a message's Markdown markup, so that search sees the rendered
+ * text.
  *
  * Markup can split a word, as in **un**likely, and a link's URL interrupts a phrase. Clients differ
- * in what they render, so a message is searched both as it was typed and without its markup.
+ * in what they render, so a message is searched both with and without its markup.
  * Thread: any. Format: see chatd/search/terms.h. */
 #ifndef CHATD_SEARCH_MARKUP_H_
 #define CHATD_SEARCH_MARKUP_H_

@@ -145,7 +145,8 @@ unsigned query_keys(const struct query *query, struct query_phrase phrase,
 
 /* ---- excerpts ---- */
 
-/* The first character boundary from `at` on, or the next word boundary if that is near. */
+/* Return an offset at or after `at` where the text can be cut. Prefer a nearby word boundary, and
+ * fall back to a character boundary. */
 static size_t cut_at(struct slice text, size_t at)
 {
     const char *bytes = text.data;

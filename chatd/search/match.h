@@ -24,8 +24,9 @@ struct query_matches {
     unsigned times; /* How many matches there are in all. */
 };
 
-/* Whether a message can match, if only the conditions in `known` have been tested. This lets the
- * caller rule out a whole chat, or a message without reading its text. */
+/* Whether a message can still match the query. `known` is the set of conditions tested so far, and
+ * `met` is the set that held. With partial results, the caller can rule out a chat or a message
+ * before reading any text. */
 bool query_allows(const struct query *query, uint64_t known, uint64_t met);
 
 /* Return the conditions of the kinds QUERY_HAS and QUERY_TIME that a message meets. */
@@ -40,8 +41,9 @@ struct query_key {
     struct term term;
     bool prefix;
 };
-enum { QUERY_KEYS_MAX = 16 }; /* More would hardly narrow a search. */
-/* Write the keys that every message with this phrase has, and return their number. */
+enum { QUERY_KEYS_MAX = 16 }; /* More keys would barely narrow a search further. */
+/* Fill `keys` with the index keys for `phrase`, and return their count. A matching message has all
+ * of these keys. */
 unsigned query_keys(const struct query *query, struct query_phrase phrase,
                     struct query_key keys[QUERY_KEYS_MAX]);
 

@@ -1,12 +1,14 @@
-/* chatd/search/op_directory.c -- chat.find searches the titles of open groups, and user.find the
- * names of users.
+/* chatd/search/op_directory.c -- chat.find searches the titles of open groups, and user.find
+ * searches the names of users.
  *
- * The directory (chatd/db/directory.h) lists entries by word, ordered by title. A search scans the
- * entries of the longest query word that is not common, and filters them by the other words. The
- * cost of a page is therefore roughly proportional to its size, and limited by SCAN_COST_MAX.
+ * The directory (chatd/db/directory.h) has a list of entries for each word, sorted by title. A
+ * search picks the longest uncommon word in the query. It scans that word's entries, and filters
+ * them by the other words. The cost of a page is therefore roughly proportional to its size, and
+ * limited by SCAN_COST_MAX.
  *
- * Users whom the caller may not see (chatd/live/visibility.h) are left out. Such a caller gets an
- * encrypted cursor, because a cursor holds the name and id of the last user that was scanned. */
+ * Some callers may not see all users (chatd/live/visibility.h), and the results omit the hidden
+ * users. These callers also get encrypted cursors, because a cursor holds the name and id of the
+ * last user scanned. */
 #include "chatd/accounts/login.h"
 #include "chatd/db/directory.h"
 #include "chatd/live/visibility.h"
@@ -141,8 +143,8 @@ static int read_first_entries(struct search *search, struct store_query *query)
         int err = read_entries(search, query);
         if (err != 0 || !query->more) return err;
     }
-    /* Later pages keep scanning the word that the cursor names. On the first page, all words are
-     * common at this point, so use the longest. */
+    /* If there is a cursor, continue with the cursor's word. Otherwise the loop above found no
+     * uncommon word, so use the longest word. */
     for (unsigned i = 0; i < count; i++) {
         struct slice prefix = directory_prefix(search->prefix, candidates[i]);
         if (search->after_len > prefix.len && memcmp(search->after, prefix.data, prefix.len) == 0)
@@ -230,8 +232,8 @@ static int write_matches(struct search *search)
     return err;
 }
 
-/* Add the user with exactly this username to the reply. Prefixes do not match, so that usernames
- * cannot be enumerated, and neither do email addresses. */
+/* Add the user with exactly this username to the reply. A prefix does not match, so that usernames
+ * cannot be enumerated. An email address does not match either. */
 static int write_by_username(struct search *search, struct slice typed)
 {
     struct task *task = search->rpc->task;

@@ -1,9 +1,9 @@
 /* chatd/search/op_search.c -- find: full-text search in the messages of all the user's chats.
  *
  * The operation resolves the names in the query, reads the user's chat list, and gets hits from the
- * index (chatd/search/index.h). Because the index may lag, the hits are then checked against the
- * log store: the user must still be a member, be allowed to read that part of the history, and the
- * message must still exist. */
+ * index (chatd/search/index.h). The index may lag, so each hit is then checked against the log
+ * store. The message must still exist. The user must still be a member, with access to that part of
+ * the history. */
 #include <stdlib.h>
 
 #include "chatd/db/directory.h"
@@ -172,9 +172,9 @@ static int search_index(struct rpc *rpc, struct search *search)
     return err == 0 && rpc_session(rpc) == NULL ? ERR_CANCELED : err;
 }
 
-/* Search, including the groups that the user previews without being a member. If a hit is in a
- * group that they may not preview, repeat the search without such groups. Just dropping the hit
- * would leak it through `more` and `next`. */
+/* Search the user's chats and the public groups in `previewed`. If a hit is in a forbidden group,
+ * remove all forbidden groups and search again. Dropping only the hit is not enough, because `more`
+ * and `next` in the response would reveal it. */
 static int search_with_previews(struct rpc *rpc, struct search *search, struct previewed *previewed)
 {
     size_t own_bytes = search->chats.len;
@@ -251,7 +251,9 @@ static int read_hits(struct rpc *rpc, struct hit_chats *chats)
                                  .checks = &member,
                                  .checks_count = 1,
                                  .picks = buf_bytes(chat->seqs),
-                                 .hot_only = true, /* Stubs of cold records show deletions too. */
+                                 /* No S3 read is needed: the placeholder of a cold record shows
+                                  * whether the record was deleted. */
+                                 .hot_only = true,
                                  .limit_count = SEARCH_HITS_MAX,
                                  .limit_bytes = SERVER_FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
         if (chat->previewed) preview_require(rpc->task, rpc->user, &queries[i][1]);
@@ -267,7 +269,8 @@ static int read_hits(struct rpc *rpc, struct hit_chats *chats)
     return err;
 }
 
-/* Where a hit predates the user's join, the chat's settings decide whether they may read it. */
+/* If a hit was sent before the user joined, read the chat's history setting to decide whether the
+ * user may see it. */
 static int apply_history_settings(struct task *task, struct hit_chats *chats)
 {
     struct store_query queries[SEARCH_HITS_MAX + 1];

@@ -1,7 +1,7 @@
 /* chatd/search/opensearch_engine.c -- see opensearch_engine.h.
  *
- * All documents of a partition are routed to one shard. A snapshot of that shard therefore never
- * has progress without the messages that it covers. */
+ * A partition's messages and its indexing progress are routed to the same shard. The progress in a
+ * snapshot is therefore never ahead of the messages. */
 #include "chatd/search/opensearch_engine.h"
 
 #include <inttypes.h>
@@ -30,10 +30,11 @@ _Static_assert((int)OPENSEARCH_ERROR_BYTES == (int)ENGINE_ERROR_BYTES, "they sha
 #define WORDS \
     "{\"type\":\"text\",\"analyzer\":\"whitespace\",\"index_options\":\"docs\",\"norms\":false}"
 
-/* The settings and mappings of an index. It is sorted like the results, so a search for common
- * words stops early. The refresh interval is explicit, because by default an idle shard stops
- * refreshing. max_terms_count allows a filter on all of a user's chats. The lease period limits how
- * long an offline replica keeps deleted text on the primary's disk. */
+/* The settings and mappings of an index.
+ * - The index has the same sort order as search results, so a search for common words stops early.
+ * - refresh_interval is explicit, because by default an idle shard stops refreshing.
+ * - max_terms_count is large enough for a filter that lists all of a user's chats.
+ * - While a replica is offline, the primary keeps deleted text for up to retention_lease.period. */
 static const char DEFINITION[] =
     "{\"settings\":{\"index\":{\"refresh_interval\":\"500ms\",\"max_terms_count\":131072,"
     "\"sort.field\":[\"ts\",\"chat\",\"seq\"],\"sort.order\":[\"desc\",\"asc\",\"desc\"],"
@@ -207,9 +208,12 @@ static int word_order(const void *a, const void *b)
     return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
 }
 
-/* Normalization expands some characters into several words, so the words of one message can exceed
- * 1 MB. A proxy with that limit would reject the document forever, which would stall its partition.
- * Such a list is mostly duplicates, and the index stores neither counts nor positions. */
+/* Remove duplicates from a message's word list. Nothing is lost, because the index stores neither
+ * counts nor positions.
+ *
+ * Normalization expands some characters into several words, so the list can exceed 1 MB, mostly in
+ * duplicates. A proxy with a 1 MB limit would always reject the document, and indexing of the
+ * partition would stall. */
 static void deduplicate_words(struct buf *words)
 {
     struct buf list = {0}, unique = {0};
@@ -255,9 +259,9 @@ static void put_content(struct buf *out, struct slice chat, const struct message
     buf_free(&text);
 }
 
-/* Append the bulk action for a change. A deletion, or an edit whose original message is not in the
- * batch, writes a tombstone without text. Such an edit has version 2 * seq instead of 2 * seq + 1,
- * so that the complete edited message can still replace the tombstone. */
+/* Append the bulk action for a change. A deletion writes a tombstone without text. An edit also
+ * writes a tombstone if the original message is not in the batch. That tombstone has version 2 *
+ * seq, so the complete edited message can replace it later with the usual version, 2 * seq + 1. */
 static void put_message(struct buf *out, struct slice chat, const char *key,
                         const struct message_change *change)
 {

@@ -1,11 +1,12 @@
 /* chatd/search/opensearch_engine.h -- implements engine.h for one OpenSearch index.
  *
- * Two mechanisms keep a delayed write from restoring deleted or edited text. First, a partition's
- * writer uses its own alias, which the next writer removes to fence it off. Second, each message
- * has an external version. A deleted message stays as a tombstone without text, so its version is
- * not forgotten after index.gc_deletes.
+ * A delayed write must not restore deleted or edited text. Two mechanisms prevent that. First, a
+ * partition's writer writes through its own index alias. A new writer removes that alias, so the
+ * old writer's requests fail. Second, each message has an external version. OpenSearch forgets a
+ * deleted document's version after index.gc_deletes, so a deleted message stays as a tombstone
+ * without text.
  *
- * Thread: the indexer's loop. Errors: as engine.h. Format: log/FORMAT.md, "Search". */
+ * Thread: the indexer's loop. Errors: see engine.h. Format: log/FORMAT.md, "Search". */
 #ifndef CHATD_SEARCH_OPENSEARCH_ENGINE_H_
 #define CHATD_SEARCH_OPENSEARCH_ENGINE_H_
 

@@ -20,15 +20,15 @@ enum {
     CREATE_RETRY_MS = 5000,
     /* A replaced index is kept this long, so that all front-ends can switch to the new one. */
     HANDOVER_MS = 5000,
-    /* How long an index must be unused before it is deleted. This is longer than a newly elected
-     * leader takes to learn of all front-ends' sessions. */
+    /* An index is deleted after it has been unused for this long. The delay gives a newly elected
+     * leader time to learn of all front-ends' sessions. */
     UNUSED_MS = 10000,
     CLEANUP_MS = 60000,
     /* How often OpenSearch is told to purge deleted text from its files. */
     PURGE_MS = 6 * 3600 * 1000,
     SUFFIX_BYTES = 1 + 16 + 1 + 8, /* An index is named PREFIX-<hash>-<random>. */
-    /* Flags that a front-end advertises: it uses OpenSearch, and it can reach it. Work is assigned
-     * to the front-ends that have both, if there are any. */
+    /* A front-end advertises SKILL_ACTIVE if it uses OpenSearch, and SKILL_REACHES if it can
+     * connect to OpenSearch. Work goes to the front-ends with both flags, if there are any. */
     SKILL_ACTIVE = 1,
     SKILL_REACHES = 2,
 };
@@ -38,7 +38,7 @@ enum { SERVING, BUILDING, SLOTS };
 /* The indexes in use, as stored in the attribute SEARCH_INDEXES. */
 struct catalog {
     char names[SLOTS][OPENSEARCH_NAME_BYTES]; /* Empty if the slot has no index. */
-    int request; /* The rebuild request that the newest index was created for. */
+    int request; /* The number of the rebuild request that produced the newest index. */
     int64_t purged_ms;
     uint64_t version;
 };
@@ -62,7 +62,8 @@ struct opensearch_job {
     char stream[sizeof(SEARCH_JOBS_STREAM) + OPENSEARCH_NAME_BYTES];
     struct assignment *assignment;
     struct catalog catalog;
-    struct shared_index indexes[SLOTS]; /* Matched to the catalog by name, not by slot. */
+    /* Look these up by name, because their order may differ from catalog.names. */
+    struct shared_index indexes[SLOTS];
     /* An index with this prefix but another hash, such as one from before a restore. May be
      * empty. */
     char leftover[OPENSEARCH_NAME_BYTES];
@@ -211,9 +212,11 @@ static int delete_index(struct task *task, struct opensearch_job *job, const cha
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-/* Delete this cluster's indexes that are not in the catalog. The catalog is read after the list of
- * indexes, so that one that has just come into use is not deleted. Another cluster's index is only
- * reported, because it may still be in use, for example if this cluster is a trial restore. */
+/* Delete this cluster's indexes that are not in the catalog. List the indexes before reading the
+ * catalog, to avoid deleting an index that has just come into use.
+ *
+ * An index from another cluster is reported but not deleted. That cluster may still be running, for
+ * example if this one is a trial restore. */
 static int delete_replaced(struct task *task, struct opensearch_job *job)
 {
     const char *prefix = job->config.prefix;

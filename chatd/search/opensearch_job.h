@@ -1,10 +1,11 @@
-/* chatd/search/opensearch_job.h -- a front-end's share in maintaining the OpenSearch index.
+/* chatd/search/opensearch_job.h -- the job that maintains this front-end's part of the OpenSearch
+ * index.
  *
- * The front-ends with the same prefix divide the partitions among themselves. Each one reports
- * which partitions it has up to date, and the index is complete when the reports cover them all.
+ * Front-ends with the same index name prefix divide the partitions among themselves. Each front-end
+ * reports its up-to-date partitions. The index is complete when the reports cover all partitions.
  *
- * One of them is also the coordinator, which creates, replaces and deletes indexes. The names of
- * the index in use and of its successor are stored in the cluster, and change only by conditional
+ * One front-end is also the coordinator, which creates, replaces and deletes indexes. The cluster
+ * stores the names of the current index and its successor. These names change only by conditional
  * writes.
  *
  * Thread: the indexer's loop. Errors: they are logged, reported and retried. */
@@ -31,12 +32,13 @@ struct opensearch_job_config {
 };
 
 struct opensearch_job *opensearch_job_create(const struct opensearch_job_config *config);
-/* The body of a task, which returns once its scheduler has stopped. The cluster map must be known.
- */
+/* Run the job in `task` until the task's scheduler stops. The cluster map must already be
+ * loaded. */
 void opensearch_job_run(struct task *task, void *job);
 /* Call this between scheduler_stop and client_destroy. */
 void opensearch_job_stop(struct opensearch_job *job);
-void opensearch_job_destroy(struct opensearch_job *job); /* After the task has ended. */
+/* Call this after opensearch_job_run has returned. */
+void opensearch_job_destroy(struct opensearch_job *job);
 
 struct engine_status opensearch_job_status(const struct opensearch_job *job);
 /* Add this front-end's up-to-date partitions to its status report, which the other front-ends

@@ -1,10 +1,13 @@
 /* chatd/search/opensearch_query.c -- see opensearch_query.h.
  *
- * OpenSearch returns candidates in the order of the results, page by page. It applies the filters
- * and requires the words, but word order, punctuation and negated words are left to search_offer.
+ * OpenSearch returns pages of candidate messages, already sorted. Each candidate passes the filters
+ * and contains the query's words. search_offer then checks word order, punctuation and negated
+ * words.
  *
- * A user may be in thousands of chats, so a chat's own document is read only if its title may match
- * an `in:` filter, or if the chat has a candidate from before the user joined. */
+ * Each chat also has a document with its title and history setting. A user may be in thousands of
+ * chats, so a search reads that document in only two cases:
+ * - The chat's title may match an `in:` filter.
+ * - A candidate in the chat was sent before the user joined. */
 #include "chatd/search/opensearch_query.h"
 
 #include <inttypes.h>
@@ -18,8 +21,9 @@
 enum {
     REQUEST_MS = OPENSEARCH_SEARCH_MS,
     PAGE_MAX = 512, /* Far below index.max_result_window. */
-    /* The most chats whose hidden history is excluded in the query itself. Each takes 3 of the
-     * 1,024 clauses that OpenSearch allows, and words and filters take up to 600. */
+    /* A chat can hide the messages from before a user joined. The OpenSearch query excludes those
+     * messages for at most this many chats. Each chat takes 3 of the 1,024 allowed clauses, and
+     * words and filters take up to 600. */
     EXCLUSIONS_MAX = 100,
 };
 
@@ -27,7 +31,7 @@ struct chat {
     struct slice name;
     seq_t first;   /* The first message that the user may read. */
     uint64_t met;  /* A bit for each `in:` condition that the chat meets. */
-    bool checked;  /* `first` takes the chat's history setting into account. */
+    bool checked;  /* The chat's history setting has been applied to `first`. */
     bool selected; /* The next put_selected call includes this chat. */
 };
 
@@ -171,9 +175,8 @@ static void put_condition(const struct run *run, struct buf *out, int number)
     }
 }
 
-/* Append a clause to the query. A clause with a negated phrase is left to search_offer, because the
- * index has no word positions, and would also exclude messages that have the words in another
- * order. */
+/* Append a clause to the query. Skip a clause with a negated phrase, and let search_offer check it.
+ * The index has no word positions, so -"red car" would wrongly exclude "car red" too. */
 static void put_clause(const struct run *run, struct buf *out, uint64_t clause)
 {
     const struct query *query = &run->search->query;
@@ -332,8 +335,8 @@ static int match_titles(struct run *run)
     return any ? read_chats(run, buf_bytes(filter)) : 0;
 }
 
-/* Find out whether the candidates from before the user joined are in chats that share their
- * history. */
+/* A candidate from before the user joined is visible only if its chat shares its history. Read that
+ * setting for the chats with such candidates. */
 static int check_history(struct run *run)
 {
     bool any = false;

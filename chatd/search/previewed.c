@@ -5,8 +5,8 @@
 
 enum { CHECKS_PER_ROUND = 4 * DB_PARALLEL_MAX };
 
-/* Whether the chat list *own shows membership in `group`. The list is consumed as it is read, so
- * groups must be passed in sorted order. */
+/* Whether the user is a member of `group`, according to their chat list *own. Each call advances
+ * *own, so the caller must pass groups in sorted order. */
 static bool is_member(struct slice *own, struct slice group)
 {
     struct slice rest = *own, key = KEY(USER_CHAT, group);

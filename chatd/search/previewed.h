@@ -1,8 +1,8 @@
-/* chatd/search/previewed.h -- the public groups that a search covers although the user is not a
- * member.
+/* chatd/search/previewed.h -- extends a search to public groups that the user has not joined.
  *
- * The list comes from the directory, which may lag and does not record bans. Checking access costs
- * one read per group, so only groups with hits are checked. If one of those denies access, all are.
+ * The list of groups comes from the group directory, which may lag and does not record bans. An
+ * access check costs one read per group, so at first only the groups with hits are checked. If any
+ * check fails, the search checks all the groups.
  * Thread: the worker's. Bounds: PREVIEWED_MAX groups. Tests: channels_test. */
 #ifndef CHATD_SEARCH_PREVIEWED_H_
 #define CHATD_SEARCH_PREVIEWED_H_
@@ -30,8 +30,8 @@ bool previewed_has(const struct previewed *previewed, struct slice chat);
 /* Append the groups to a chat list in the format of search->chats. */
 void previewed_append(const struct previewed *previewed, struct buf *chats);
 
-/* Set *denied if any hit, including the first of the next page, is in a group that the user may not
- * preview. */
+/* Set *denied if any hit is in a group that the user may not preview. The check also covers the
+ * first hit of the next page. */
 MUST_CHECK int previewed_check_hits(struct rpc *rpc, const struct previewed *previewed,
                                     const struct search *search, bool *denied);
 /* Remove every group that the user may not preview from the list. */

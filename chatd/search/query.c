@@ -46,7 +46,7 @@ static bool take_keyword(struct slice *text, const char *keyword)
     return true;
 }
 
-/* Text in quotes, or up to the next space. */
+/* A query token: either a quoted string, or a run of text without spaces. */
 struct token {
     struct slice text;
     bool quoted, starred;
@@ -212,7 +212,8 @@ static bool add_date(struct parser *parser, enum filter filter, struct slice val
     return true;
 }
 
-/* Returns false, and takes nothing, if *text does not start with a filter. */
+/* Parse a filter such as `from:anna`, and remove it from the front of *text. If there is no valid
+ * filter, return false and leave *text unchanged. */
 static bool take_filter(struct parser *parser, struct slice *text)
 {
     static const char *const NAMES[FILTERS] = {
@@ -267,8 +268,8 @@ static void merge_clauses(struct query *query, enum query_kind kind)
     query->clauses_count = count;
 }
 
-/* If the clause consists only of date filters, narrow the query's overall time range to cover
- * them. */
+/* If the clause has only date filters, restrict the query's time range to the span of those
+ * dates. */
 static void narrow_times(struct query *query, uint64_t clause)
 {
     struct query_period all = {INT64_MAX, INT64_MIN};

@@ -43,8 +43,8 @@ void reader_pool_resume(struct reader_pool *readers, const struct index_key *key
     uv_mutex_unlock(&readers->mutex);
 }
 
-/* Freeing the blocks of a large file takes seconds, so the old file is held open until searches
- * have resumed. It is opened with O_PATH, because closing a normal descriptor would drop SQLite's
+/* Deleting a large file takes seconds. To defer that work, hold the old index file open until
+ * searches have resumed. Use O_PATH, because closing a normal descriptor would drop SQLite's
  * locks. */
 int reader_pool_switch(struct reader_pool *readers, struct index_store *store,
                        struct index_store *rebuilt)

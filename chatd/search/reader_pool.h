@@ -33,8 +33,8 @@ void reader_pool_pause(struct reader_pool *readers);
 /* Resume searches. `key` is the index file's key, and is copied. Pass NULL if there is no index. */
 void reader_pool_resume(struct reader_pool *readers, const struct index_key *key);
 
-/* Replace the store's file while searches are paused. The new file is that of `rebuilt` or, if
- * `rebuilt` is NULL, the store's re-encrypted copy. Errors: as index_store_switch. */
+/* Pause searches, and replace the file of `store` with the file of `rebuilt`. If `rebuilt` is NULL,
+ * use the store's re-encrypted copy instead. Errors: see index_store_switch. */
 MUST_CHECK int reader_pool_switch(struct reader_pool *readers, struct index_store *store,
                                   struct index_store *rebuilt);
 

@@ -26,8 +26,8 @@ struct rekey {
     char reload_error[OPTIONS_WHY_BYTES];
 };
 
-/* The state of rekey_run. It needs no lock: the worker thread uses it only during a step, and the
- * loop only between steps. */
+/* The state of rekey_run. It needs no lock, because the threads take turns. The worker thread uses
+ * it during a step, and the event loop uses it between steps. */
 struct run {
     struct rekey *rekey;
     struct index_store *const *store;
@@ -112,9 +112,9 @@ static int copy_step(struct run *run, struct index_store *store)
     return err;
 }
 
-/* Copy the next part of the index if it needs a different key. Below LEVEL_DATA_KEYS nothing is
- * rewritten, so that an outdated level from a lagging node cannot cause the index to be
- * decrypted. */
+/* Copy the next part of the index if it needs a different key. Copy nothing while the cluster level
+ * is below LEVEL_DATA_KEYS. A lagging node can report an outdated level, and that must not cause
+ * the index to be decrypted. */
 static void step(void *arg)
 {
     struct run *run = arg;

@@ -1,13 +1,15 @@
 /* chatd/search/rekey.h -- keeps the search index encrypted with the current data key.
  *
- * An index with another key, or none, is copied step by step while searches and indexing go on.
- * Searches wait only while the copy replaces it.
+ * If the index is unencrypted or has another key, this module copies it step by step with the
+ * current key. Searches and indexing continue meanwhile. Searches wait only while the copy replaces
+ * the index.
  *
- * For `parley status`, the front-end claims a session on INDEX_STREAM. Its payload is JSON: "name"
- * (HOST:PORT), "error" (why the copy fails, or null) and "data_keys", as in a node's status.
+ * The front-end publishes a report for `parley status` by calling client_claim on INDEX_STREAM. The
+ * report is JSON with "name" (HOST:PORT), "error" (why the copy failed, or null) and "data_keys"
+ * (as in a node's status).
  *
  * Owns:   a copy of the key ring. Thread: the indexer's loop, unless noted.
- * Errors: a copy that fails is logged and retried. Tests: at_rest_test. */
+ * Errors: a failed copy is logged and retried. Tests: at_rest_test. */
 #ifndef CHATD_SEARCH_REKEY_H_
 #define CHATD_SEARCH_REKEY_H_
 
@@ -18,7 +20,7 @@
 
 struct rekey_config {
     const struct data_keys *keys; /* Copied. The other pointers are borrowed. */
-    key_id_t found;               /* The key of the index that is on disk at the start. */
+    key_id_t found;               /* The key id of the existing index at startup. */
     uint16_t port;
     struct reader_pool *readers;
     struct index_counters *counters;

@@ -1,10 +1,10 @@
 /* chatd/search/remains.c -- see remains.h.
  *
  * No FTS5 query returns the words of deleted rows, so this file parses FTS5's leaf pages directly.
- * A leaf starts with two big-endian u16 values. The second is the position of a list of term
- * offsets, which are delta-encoded varints. The first term is stored as its length and bytes. Each
- * later term is stored as the length of the prefix that it shares with the previous term, followed
- * by the length and bytes of its suffix. Whole words, unlike prefix entries, start with '0'. */
+ * A leaf starts with two big-endian u16 values. The second points to a list of term offsets, which
+ * are delta-encoded varints. The first term is stored as (length, bytes). Each later term shares a
+ * prefix with the previous term, and is stored as (prefix length, suffix length, suffix). A term
+ * starts with '0' if it is a whole word rather than an entry of a prefix index. */
 #include "chatd/search/remains.h"
 
 #include "chatd/search/index_store.h"

@@ -19,10 +19,12 @@
 #include "raft/client/read_ahead.h"
 
 enum {
-    /* The most that one scan reads of a chat's new events, so that other chats need not wait. */
+    /* A scan reads about this many bytes of one chat's new events, and then moves on to the next
+     * chat. */
     TURN_BYTES = 256 * 1024,
-    STEP_MS = 1000,             /* The length of a backfill step, during which new events wait. */
-    COLD_BACKOFF_MS_MIN = 5000, /* Each retry may hold up the other chats for one read's timeout. */
+    STEP_MS = 1000, /* The length of a backfill step, during which new events wait. */
+    /* Retry cold reads rarely, because a read can block the other chats until it times out. */
+    COLD_BACKOFF_MS_MIN = 5000,
     COLD_BACKOFF_MS_MAX = 120000,
     /* How long to wait before giving up on a lost object, so that an operator can restore it or fix
      * a setting. */
@@ -38,7 +40,7 @@ enum {
  * left. */
 static const int64_t ROUND_DAYS[] = {7, 30, 0};
 
-/* A chat that the index does not have completely. */
+/* A chat that is not fully indexed. */
 struct stale_chat {
     struct slice name, description;
     struct index_chat known;
@@ -195,8 +197,8 @@ static bool give_up_on(struct scan *scan, const struct stale_chat *chat, seq_t s
     return true;
 }
 
-/* Read the next page from the bucket. A lost piece that is skipped gives a page without data, whose
- * rows_count is the number of skipped records. */
+/* Read the next page of cold history from S3. If this function skips a lost piece, the page has no
+ * data, and its rows_count is the number of skipped records. */
 static int read_cold_page(struct scan *scan, const struct stale_chat *chat,
                           struct store_query *query)
 {
@@ -264,8 +266,8 @@ static int read_originals(struct scan *scan, const struct stale_chat *chat,
 
 /* ---- one chat ---- */
 
-/* Called when a new edit's original message is in unavailable cold history. Mark the chat as
- * unindexed up to page_last, so that scan_history retries it and later events need not wait. */
+/* Handle an edit whose original message cannot be read from cold history. Mark the chat as
+ * unindexed up to page_last. scan_history will retry that range, so later events need not wait. */
 static int reopen_history(struct scan *scan, struct stale_chat *chat, seq_t page_last)
 {
     chat->low = page_last + 1;
@@ -482,7 +484,8 @@ static int index_changes(struct scan *scan)
     scan->hot_only = waiting;
     int err = list_streams(scan);
     index_t next = scan->page.index;
-    /* Taking turns repeats the stream listing, which is too costly if it has several pages. */
+    /* Limiting each chat to TURN_BYTES takes extra scans, and each scan lists the streams again.
+     * Apply the limit only if the list fits on one page. */
     scan->turns = !scan->page.more;
     while (err == 0 && scan->since != 0) {
         err = index_streams(scan);
@@ -573,8 +576,8 @@ int scan_acquire(struct task *task, struct scanner *scanner)
     if (err == 0) {
         scanner->progress = stored;
         scanner->cold.backoff_ms = 0;
-        /* Force another round, because the index may have changed for chats that this round has
-         * already passed. */
+        /* If a backfill round is in progress, force another. The round has finished some chats, but
+         * their index entries may have changed since. */
         scanner->history.unfinished |= scanner->history.after.len > 0;
     }
     return engine_result(scanner, err);

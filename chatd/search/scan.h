@@ -9,7 +9,8 @@
 #include "chatd/search/engine.h"
 #include "log/env/diag.h"
 
-/* When to read from the bucket again, after a chat was skipped. */
+/* A scan skips a chat if it cannot read the chat's cold history from S3. This struct schedules the
+ * retry. */
 struct cold_retry {
     uint64_t backoff_ms; /* 0 if no chat was skipped. */
     uint64_t retry_ms;
@@ -30,12 +31,13 @@ struct scanner {
     bool engine_failed;
     bool behind;            /* scan_changes has left some events for its next call. */
     struct cold_retry cold; /* The retry state of scan_changes. */
-    index_t cold_entry;     /* The log entry from which to rescan when skipped chats are retried. */
+    index_t cold_entry;     /* A retry of the skipped chats rescans from this log entry. */
     struct {
         unsigned round;
         struct buf after; /* The last stream that this round has finished. */
         bool unfinished;  /* Another round must follow. */
-        /* For this round: `skipped` if a cold read failed, `hot_only` if the bucket is down. */
+        /* `skipped` is set if a cold read failed in this round. `hot_only` is set if this round
+         * found the S3 bucket down. */
         bool skipped, hot_only;
         struct cold_retry cold;
         uint64_t indexed, total; /* Progress in events. The first round computes the total. */

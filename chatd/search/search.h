@@ -15,9 +15,10 @@
 
 enum {
     SEARCH_RANKED = 1000, /* With `best`, this many of the latest hits are ranked. */
-    /* Hits per page. It is small enough for one read to fetch all the hits in a chat. */
+    /* The maximum hits per page. It is small, so that one read per chat can fetch the page's
+     * messages. */
     SEARCH_HITS_MAX = 25,
-    /* The most users that a name in a filter can match by display name. */
+    /* A display name in a filter, as in `from:anna`, matches at most this many users. */
     SEARCH_USERS_PER_NAME_MAX = 50,
     SEARCH_USERS_MAX = QUERY_NAMES_MAX * (1 + SEARCH_USERS_PER_NAME_MAX),
 };
@@ -89,12 +90,13 @@ struct candidate {
 void search_begin(struct search *search);
 void search_end(struct search *search, bool whole);
 
-/* Take the next chat off *list, which starts as search->chats. Unless the chat shares its history,
- * the user may read it only from *joined on. Returns false at the end. */
+/* Remove the next chat from *list, or return false if none is left. The caller initializes *list
+ * from search->chats. The user may read the chat's records from seq *joined onward, or all of them
+ * if the chat shares its history. */
 bool search_next_chat(const struct search *search, struct slice *list, struct slice *name,
                       seq_t *joined);
-/* Returns a bit for each `in:` condition that matches this chat by its id, its title or, for a
- * direct chat, one of its two users. */
+/* Return a bit for each `in:` condition that matches this chat. A condition can name the chat's id,
+ * its title, or either user of a direct chat. */
 uint64_t search_chat_conditions(const struct search *search, struct slice name, struct slice title);
 /* Whether a message with this time is too old to be among the results. */
 bool search_too_old(const struct search *search, int64_t time_ms);

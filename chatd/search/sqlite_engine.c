@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 enum {
-    /* Batches are large, because FTS5 has to merge each one's words into the existing index. */
+    /* Batches are large, because FTS5 has to merge every batch into the existing index. */
     BATCH_BYTES = 4 * 1024 * 1024,
     /* A write below this size waits for others to share its transaction. */
     GATHER_BYTES = 256 * 1024,
@@ -79,8 +79,8 @@ static void commit(void *arg)
     call->err = index_store_write(call->sqlite->store, call->batch);
 }
 
-/* Write a batch. Small batches of different partitions are committed together, because a
- * transaction costs far more than the few messages in each. */
+/* Write a batch. Small batches from different partitions share one transaction, because a commit
+ * costs far more than indexing a few messages. */
 static int write_batch(struct engine *engine, struct task *task, struct index_batch *batch)
 {
     struct sqlite_engine *sqlite = CONTAINER_OF(engine, struct sqlite_engine, engine);

@@ -174,8 +174,8 @@ static void note_open_result(struct task *task, struct local_index *index, int e
     index->reopen_ms = err == 0 ? 0 : env_now_ms(task->env) + REOPEN_MS;
 }
 
-/* Open the index if necessary, and return whether it is open. A newly created index is stamped with
- * the latest rebuild request, which it satisfies. */
+/* Open the index if necessary, and return whether it is open. A new index needs no rebuild, so it
+ * records the latest rebuild request as done. */
 static bool keep_open(struct task *task, struct local_index *index)
 {
     if (index->discard) indexer_destroy(task, &index->indexer);
@@ -201,7 +201,8 @@ static void rebuild(struct task *task, struct sqlite_job *job)
     job->next_removed = false;
     next->discard |= next->open_err == ERR_DATA_KEY;
     if (!keep_open(task, next) || next->request == INDEX_REQUEST_UNSET) return;
-    /* Only the index in use is re-encrypted, so a new key restarts the rebuild. */
+    /* Restart the rebuild if the new index is damaged, or if the rebuild request or the key has
+     * changed. Only the current index can be re-encrypted. */
     next->discard = indexer_damaged(next->indexer) || next->request != job->plan.request ||
                     index_store_key(next->sqlite.store)->id != job->keys.fresh.id;
     for (unsigned i = 0; i < job->partitions_count; i++)
@@ -242,8 +243,8 @@ static void tick(struct task *task, struct sqlite_job *job)
         job->next_removed = true;
     }
     if (job->config.plan->role != ENGINE_UNUSED) return;
-    /* Clear `whole` before deleting, so that the index does not look ready if SQLite is chosen
-     * again in the meantime. */
+    /* Clear `whole` before deleting the index. An operator may switch back to SQLite during the
+     * deletion, and the index must not look ready then. */
     job->absent = true;
     job->config.readers->whole = false;
     remove_index(task, current);

@@ -25,8 +25,8 @@ struct sqlite_job_config {
 };
 
 struct sqlite_job *sqlite_job_create(const struct sqlite_job_config *config);
-/* The body of a task, which returns once its scheduler has stopped. The cluster map must be known.
- */
+/* Run the job in `task` until the task's scheduler stops. The cluster map must already be
+ * loaded. */
 void sqlite_job_run(struct task *task, void *job);
 /* Call this after sqlite_job_run has returned. Accepts NULL. */
 void sqlite_job_destroy(struct sqlite_job *job);

@@ -15,7 +15,7 @@ enum { TERM_BYTES_MAX = 40 }; /* Longer words are truncated at a character bound
 /* Punctuation that changes what a word means. It is not indexed, but a query can require it. */
 enum {
     AFFIX_DOT = 1,    /* .net */
-    AFFIX_DASHES = 2, /* --force, or with the em dash that phones make of two hyphens. */
+    AFFIX_DASHES = 2, /* --force. An em dash counts too, because phones turn "--" into one. */
     AFFIX_PLUS = 4,   /* a+ */
     AFFIX_PLUSES = 8, /* c++ */
     AFFIX_SHARP = 16, /* c# */
@@ -48,13 +48,14 @@ struct term_reader terms_of(struct slice text);
 /* Returns false if no term is left. */
 bool term_next(struct term_reader *reader, struct term *out);
 
-/* A word in a query also matches its variants. Variant 0 is the word itself. An Arabic word has
- * more, because the article is written as part of it. */
+/* A word in a query also matches its variants. Variant 0 is the word itself. Only Arabic words have
+ * further variants, because Arabic attaches the definite article to the word. */
 unsigned term_variants_count(const struct term *term);
 struct term term_variant(const struct term *term, unsigned number);
 
-/* Append the terms of text, each followed by a space. Adjacent single characters are also appended
- * as pairs. If the text has Markdown markup, the terms of markup_hide's result follow. */
+/* Append the terms of `text`, each followed by a space. In scripts such as Chinese, also append
+ * each pair of adjacent characters. If the text has Markdown markup, repeat this with the markup
+ * hidden (markup_hide). */
 void terms_write(struct slice text, struct buf *out);
 
 #endif /* CHATD_SEARCH_TERMS_H_ */

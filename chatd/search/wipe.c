@@ -22,10 +22,12 @@ struct layer {
 /* These are global because SQLite registers VFSs for the whole process. */
 static struct layer plain_layer, encrypted_layer;
 
-/* Whether a page whose first byte is `type` is certainly a B-tree page with rows. Overflow and
- * freelist pages start with a big-endian page number instead. In a file of more than 100 GB, that
- * number's first byte could equal `type`, so such pages are then not wiped. auto_vacuum must stay
- * off, because its pointer map pages can also start with these bytes. */
+/* Whether a page is certainly a B-tree page with rows. `type` is the page's first byte.
+ *
+ * Overflow and freelist pages have no type byte, and start with a big-endian page number. In a file
+ * of more than 100 GB, that number's first byte could look like a type. This function returns false
+ * for such an ambiguous page, so the page is not wiped. auto_vacuum must stay off, because its
+ * pointer map pages are ambiguous too. */
 static bool has_rows(const struct wiping *wiping, sqlite3_file *file, uint8_t type, int page_bytes)
 {
     sqlite3_int64 file_bytes;

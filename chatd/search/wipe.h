@@ -1,8 +1,9 @@
 /* chatd/search/wipe.h -- a SQLite VFS that zeroes the unused middle of every page it writes.
  *
- * `PRAGMA secure_delete` zeroes a row where it is deleted. But when SQLite rebalances pages, it
- * leaves old copies of the rows it moved in their free space, and those would outlive the deletion.
- * Only the database file is wiped; its log is truncated by index_store_purge.
+ * `PRAGMA secure_delete` zeroes only the current copy of a deleted row. But SQLite moves rows when
+ * it rebalances pages, and leaves old copies in the pages' free space. Without this VFS, those
+ * copies would survive the deletion. This VFS wipes only the database file. index_store_purge
+ * truncates the WAL.
  *
  * Thread: any. Tests: index_test. */
 #ifndef CHATD_SEARCH_WIPE_H_

@@ -1,7 +1,8 @@
 /* chatd/search/xts.c -- see xts.h.
  *
- * SQLite reads and writes whole units of the database and the WAL. Only journals and temporary
- * files get partial writes, for which a unit is read, changed and written again. */
+ * Files are encrypted in blocks called units. In the database and the WAL, SQLite always reads and
+ * writes whole units. In journals and temporary files, it may write part of a unit. This VFS then
+ * reads the whole unit, changes it, and writes it back. */
 #include "chatd/search/xts.h"
 
 #include <openssl/evp.h>
@@ -15,7 +16,7 @@ struct xts {
     sqlite3_io_methods methods;
     const sqlite3_io_methods *real;
     enum file_kind kind;
-    sqlite3_int64 start;               /* Where SQLite's offset 0 is in the file. */
+    sqlite3_int64 start;               /* The file offset at which SQLite's data begins. */
     EVP_CIPHER_CTX *encrypt, *decrypt; /* NULL until the key is set. */
     uint8_t key[XTS_KEY_BYTES];
 };

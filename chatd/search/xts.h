@@ -7,10 +7,11 @@
  * it hides the content but does not detect changes to it. The `-shm` file is not encrypted: it
  * holds only page numbers and checksums.
  *
- * Thread: as the connection. Tests: index_test.
- * Format: the database begins after XTS_HEADER_BYTES, which belong to index_key.h. Each file is
- * a sequence of units: 4 KiB, or in the WAL its header, each frame header and each page. The tweak
- * of a unit is its offset and the kind of file, as two little-endian u64. */
+ * Thread: the SQLite connection's. Tests: index_test.
+ * Format: the database file starts with a header of XTS_HEADER_BYTES (see index_key.h). Files are
+ * encrypted in units of 4 KiB. The WAL is an exception: its header, each frame header and each page
+ * are separate units. A unit's XTS tweak is two little-endian u64: its offset and the kind of
+ * file. */
 #ifndef CHATD_SEARCH_XTS_H_
 #define CHATD_SEARCH_XTS_H_
 

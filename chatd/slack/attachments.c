@@ -24,8 +24,8 @@ static bool is_preview(const json_t *attachment)
     return false;
 }
 
-/* Return a colored dot emoji, or "", to replace the colored bar with which Slack shows an alert's
- * severity. */
+/* Slack shows an alert's severity as a colored bar. Return a dot emoji of a similar color, or
+ * "". */
 static const char *dot_of(struct slice color)
 {
     static const char RED[] = "\U0001f534 ", YELLOW[] = "\U0001f7e1 ", GREEN[] = "\U0001f7e2 ";

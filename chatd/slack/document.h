@@ -62,8 +62,8 @@ static inline bool doc_is_full(const struct document *doc)
     return doc->bytes_max > 0 && doc->text.len > 2 * doc->bytes_max;
 }
 
-/* Whether a URL takes over a quarter of the size limit. Truncation drops such URLs first, so that
- * they do not push the following text out of the message. */
+/* Whether a URL is longer than a quarter of the size limit. Truncation drops such URLs first, to
+ * leave room for the text after them. */
 static inline bool doc_url_is_huge(const struct document *doc, size_t bytes)
 {
     return doc->bytes_max > 0 && bytes > doc->bytes_max / 4;
@@ -83,8 +83,8 @@ static inline void doc_str(struct document *doc, const char *text)
 void doc_newline(struct document *doc);
 /* Like doc_newline, but leave an empty line before the new one. */
 void doc_blank_line(struct document *doc);
-/* Append `separator` only if there is text after offset `from`, so that a list that starts there
- * gets no leading separator. */
+/* Append `separator` before a list item, unless the list is still empty. `from` is the offset at
+ * which the list starts. */
 void doc_separator(struct document *doc, size_t from, const char *separator);
 
 /* Append a link. `url` or `label` may be empty. A URL that the renderer would not link is shown as

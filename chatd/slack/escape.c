@@ -93,9 +93,11 @@ struct list {
     char markers[LIST_INDENT_MAX + 1]; /* The item marker at each indent. */
 };
 
-/* Add an item to the list, or return false if rendering the line as a list item would lose
- * information. The renderer uses the same marker for all items of a list, cannot number an item 0,
- * and would turn the + of a diff into a bullet. */
+/* Add an item to the list. Return false instead if the renderer would lose information in one of
+ * these ways:
+ * - It gives all items of a list the same marker.
+ * - It cannot show an item numbered 0.
+ * - It turns the + of a diff into a bullet. */
 static bool list_accepts(struct list *list, char marker, size_t indent)
 {
     if (is_one_of(marker, "+0") || indent > LIST_INDENT_MAX) return false;

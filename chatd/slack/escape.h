@@ -9,8 +9,8 @@
 
 #include "chatd/slack/document.h"
 
-/* This combination of flags marks markup, code and URLs that can never close a delimiter in the
- * plain text. Such bytes do not affect what is escaped. */
+/* Flags for bytes that have no effect on escaping. Use them for markup, code or a URL that can
+ * never close a delimiter in the surrounding plain text. */
 enum { ESCAPE_INERT = DOC_RAW | DOC_CODE };
 
 /* Append `doc` to `out`, escaping its plain text as needed. All markup must already be in `doc`,

@@ -9,7 +9,8 @@
 /* The style delimiters in nesting order, outermost first. Entry k is for the style 1 << k. */
 static const char *const DELIMITERS[] = {"**", "_", "~~"};
 
-/* Return the end of the run that starts at `from` and has the same flags under `mask`. */
+/* Return the next offset after `from` at which any flag in `mask` changes, or the end of the
+ * text. */
 static size_t run_end(const struct document *doc, size_t from, unsigned mask)
 {
     const uint16_t *flags = doc_flags(doc);
@@ -78,8 +79,8 @@ static void put_code(struct document *out, struct slice code)
         run = byte_at(code, i) == '`' ? run + 1 : 0;
         if (run > longest) longest = run;
     }
-    /* The renderer strips one space from each end of a code span that starts and ends with a space,
-     * unless the span is all spaces. */
+    /* If a code span starts and ends with a space, the renderer strips one from each end. Add
+     * padding to preserve them. A span of only spaces needs no padding. */
     bool spaced =
         byte_at(code, 0) == ' ' && byte_at(code, code.len - 1) == ' ' && trimmed(code).len > 0;
     struct slice padding = slice_str(longest > 0 || spaced ? " " : "");

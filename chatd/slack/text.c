@@ -1,8 +1,11 @@
 /* chatd/slack/text.c -- parses one string: mrkdwn, plain text, or Markdown with Slack's additions.
  *
- * At each position, the scan function for that character either consumes a construct, such as a
- * link, or leaves the character as text. Parsing takes linear time, because a search for the end of
- * a construct either consumes what it has read, or stops where the next such search would start. */
+ * The current character selects a scan function. That function either consumes a construct, such as
+ * a link, or leaves the character as text.
+ *
+ * Parsing takes linear time, although scan functions look ahead for the end of a construct. A
+ * successful lookahead consumes the text that it read. A failed lookahead stops where the next one
+ * would start. */
 #include <ctype.h>
 
 #include "chatd/slack/convert_impl.h"
@@ -110,9 +113,9 @@ static size_t scan_username(struct scanner *s, size_t i)
 
 /* ---- links and references ---- */
 
-/* Append a link. Slack autolinks host names and email addresses even inside code, so in code, such
- * links are reduced to their labels. Phone links are always reduced to their labels, because the
- * renderer does not support them. */
+/* Append a link. In two cases, append only its label:
+ * - Slack generated the link from a host name or email address inside code.
+ * - The link is a phone number, which the renderer does not support. */
 static void put_link(struct scanner *s, struct slice target, struct slice label)
 {
     struct buf url = {0}, shown = {0};
@@ -227,8 +230,9 @@ static size_t scan_markdown_link(struct scanner *s, size_t i)
 /* ---- styles, code and quotes ---- */
 
 /* Scan a run of *, _ or ~. An opening delimiter is first appended as text, and is hidden once its
- * closing delimiter is found. Markdown's **bold** and ~~strike~~ are accepted too. No style starts
- * in a path such as logs/_old_/, in count(*), or after a backslash, as in the shrug emoticon. */
+ * closing delimiter is found. Markdown's **bold** and ~~strike~~ are accepted too. A delimiter
+ * cannot open a style after a slash, a backslash or '=', or before ')'. This protects logs/_old_/,
+ * the shrug emoticon and count(*). */
 static size_t scan_delimiter(struct scanner *s, size_t i)
 {
     static const size_t RUN_MAX[] = {3, 1, 2};

@@ -165,8 +165,9 @@ static enum oidc_result fetch_userinfo(struct oidc_exchange *exchange, const jso
     enum oidc_result end = oidc_fetch_claims(exchange, &request, &claims);
     if (end != OIDC_OK) {
         person->incomplete = true;
-        /* Keep the user's current role only if the provider is down. A user could cause other
-         * failures on purpose, by editing the authorization request, to avoid a demotion. */
+        /* Keep the user's current role only if the provider is down. A user can cause the other
+         * failures by editing the authorization request, and must not escape a demotion that
+         * way. */
         person->keep_role = end == OIDC_UNAVAILABLE && !person->has_groups;
         person->guest |= exchange->settings->guests != NULL && !person->has_groups;
         return OIDC_OK;
@@ -180,8 +181,9 @@ static enum oidc_result fetch_userinfo(struct oidc_exchange *exchange, const jso
     return end;
 }
 
-/* Return a scope that could reveal the user's groups but was not granted, or NULL. A guest could
- * remove such a scope from the authorization request, which passes through their browser. */
+/* Check that the provider granted the scopes that reveal a user's groups. Return a missing scope,
+ * or NULL. The authorization request passes through the browser, so a guest could remove a scope to
+ * hide their groups. */
 static const char *scope_withheld(const struct oidc_exchange *exchange, const json_t *tokens)
 {
     const char *granted = json_member_text(tokens, "scope");

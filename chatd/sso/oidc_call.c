@@ -73,8 +73,9 @@ enum oidc_result oidc_call(struct oidc_call *call, enum oidc_question question)
     if (worker->stop.under_way || !slot_acquire(&worker->signins, rpc->address)) return OIDC_BUSY;
     enum oidc_result result = dispatch(call, question);
     slot_release(&worker->signins, rpc->address);
-    /* Stop charging this request to the rate limit of the client's IP address, which a whole office
-     * may share. The remaining work is done only for users that the provider has verified. */
+    /* Stop charging this request to the client's IP address, because a whole office may share that
+     * address's rate limit. This is safe because the remaining work runs only for verified
+     * users. */
     (void)budgets_switch(&worker->budgets, NULL);
     return result;
 }

@@ -1,7 +1,8 @@
-/* chatd/sso/oidc_call.h -- calling the identity provider from a route.
+/* chatd/sso/oidc_call.h -- calls the identity provider from an HTTP route.
  *
  * Thread: the worker's.
- * Bounds: SIGNINS_ASKING_MAX calls per worker and a few per address; then OIDC_BUSY. */
+ * Bounds: SIGNINS_ASKING_MAX concurrent calls per worker, and a few per client IP address. Further
+ * calls return OIDC_BUSY. */
 #ifndef CHATD_SSO_OIDC_CALL_H_
 #define CHATD_SSO_OIDC_CALL_H_
 
@@ -13,7 +14,7 @@ struct oidc_call {
     struct oidc *oidc;
     const struct front_oidc *settings; /* The settings of `oidc`. A reload does not change them. */
     int64_t now_ms;
-    struct oidc_flow trip;     /* For a login, the caller sets its `secret`. */
+    struct oidc_flow trip;     /* For a login, the caller sets trip.secret. */
     struct buf *text;          /* Input: the code or logout token. Output: the authorization URL. */
     struct oidc_person person; /* The result of a login or logout call. */
     char why[OIDC_WHY_BYTES];  /* An error message for the log; may be empty. */

@@ -79,7 +79,8 @@ int subject_find(struct task *task, struct slice stream, struct slice *user)
 {
     struct item_view profile, link;
     int err = login_find(task, stream, user);
-    /* Read the profile before the link, because sign-up writes both atomically. The profile's key
+    /* Sign-up writes the user's profile and their link to this subject atomically. Read the profile
+     * first, so that a concurrent sign-up does not look like a removed link. The profile's key
      * exists even after the user is erased. */
     if (err == 0)
         err = db_get(task, KEY(USER_STREAM, *user), slice_str(USER_PROFILE_VERSION), &profile);

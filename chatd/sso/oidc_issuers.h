@@ -2,9 +2,10 @@
  *
  * A login is stored as a hash of the issuer and the subject, so it cannot be rewritten when the
  * provider gets a new URL. Instead, each issuer has a history of URLs, and a subject is looked up
- * under each of them. The oldest URL is tried first, so that a user gets their original account
- * even if they created a second one before the operator ran `parley sso move`. Without that
- * command, a new issuer has no access to existing accounts.
+ * under each of them. The operator adds to that history with `parley sso move`.
+ *
+ * Until then, a new issuer has no access to existing accounts, and a user may end up with a second
+ * account. Lookups try the oldest URL first, so that this user gets their original account back.
  *
  * Format: log/FORMAT.md, "Single sign-on issuers". Thread: the task's. */
 #ifndef CHATD_SSO_OIDC_ISSUERS_H_
@@ -46,9 +47,9 @@ MUST_CHECK bool issuer_inherit(struct issuer *issuer, const struct issuer *forme
  * one. For a new subject, return the stream name under the current URL. */
 MUST_CHECK int issuer_login(struct task *task, const struct issuer *issuer, const char *subject,
                             struct slice *stream);
-/* Like login_find, but returns ERR_NOT_FOUND if the login is reserved for an existing account that
- * does not link back to it, as happens after an interrupted link or unlink. *user may be an account
- * that has not been created yet. */
+/* Like login_find, but also check that the account links back to the login. An interrupted link or
+ * unlink can leave that link missing, and the result is then ERR_NOT_FOUND. If the account has not
+ * been created yet, the check is skipped and *user is still set. */
 MUST_CHECK int subject_find(struct task *task, struct slice stream, struct slice *user);
 /* The error message for when subject_find finds no user, yet login_claim fails with ERR_EXISTS. */
 #define WHY_SUBJECT_RESERVED "an unfinished link has reserved this subject; try again in 10 minutes"

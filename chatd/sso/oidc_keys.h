@@ -1,7 +1,7 @@
 /* chatd/sso/oidc_keys.h -- an identity provider's public keys, and token signature checks.
  *
- * A token is accepted if the RSA or elliptic curve key that it names verifies it. The algorithm
- * "none" and shared secrets are never accepted.
+ * A token names its signing key, and the signature must be valid for that key. The key must be an
+ * RSA or elliptic curve key. The algorithm "none" and shared secrets are never accepted.
  * Thread: any; keys never change once read. Format: RFC 7517, RFC 7515 (compact).
  * Tests: oidc_token_test, oidc_fuzz. */
 #ifndef CHATD_SSO_OIDC_KEYS_H_

@@ -44,8 +44,8 @@ int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slic
     if (!slice_equal(read_slice(&value, SECRET_HASH_BYTES), account_key(task, "", secret)) ||
         until_ms < env_wall_ms(task->env))
         return ERR_NOT_FOUND;
-    /* Require that the browser session that started linking still exists. Values written by version
-     * 0.3 do not include the session. */
+    /* The user must still be logged in with the browser session that started linking. Version 0.3
+     * did not record that session. */
     if (reader_left(&value) > 0)
         db_if_present(txn, db_name(task, USER_BROWSER, read_slice(&value, AUTH_MARK_BYTES)));
     /* Reserve the login. If a later step fails, the reservation expires by itself (login.h). */
@@ -66,8 +66,9 @@ int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slic
     return err;
 }
 
-/* Ensure that the user can still log in after unlinking. A user without a password must have a
- * passkey when `txn` commits. browser_txn already requires that the password is unchanged. */
+/* Ensure that the user can still log in after unlinking. If the user has no password, make `txn`
+ * require a passkey. A password needs no check here, because browser_txn already guards it against
+ * changes. */
 static int keep_login_method(struct rpc *rpc, struct db_txn *txn)
 {
     struct slice passkeys;

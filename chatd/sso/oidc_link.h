@@ -4,8 +4,8 @@
  *     POST /v1/oidc/link -> to the provider and back (oidc_login.c) -> oidc_link_finish
  *
  * The first step needs a logged-in browser and the password. It gives the browser a cookie with the
- * user's id and a secret, and stores the secret's hash as USER_LINKING. So nobody can link an
- * identity to another user's account.
+ * user's id and a secret, and stores the secret's hash as USER_LINKING. The last step requires that
+ * secret, so nobody can link an identity to another user's account.
  * Thread: the worker's. */
 #ifndef CHATD_SSO_OIDC_LINK_H_
 #define CHATD_SSO_OIDC_LINK_H_

@@ -3,9 +3,12 @@
  * creates the account if there is none.
  *
  * Between the two requests, all state is in a cookie, so any front-end can finish the login. The
- * cookie holds a secret that identifies the browser, the user who is linking an account
- * (oidc_link.h) if any, and the page to return to. That page gets the result in its URL fragment.
- * The reason for a failure is only logged.
+ * cookie holds:
+ * - A secret that identifies the browser.
+ * - The user's id, if they are linking an account (oidc_link.h).
+ * - The page to return to. That page gets the result in its URL fragment.
+ *
+ * The detailed reason for a failure appears only in the server's log.
  * Tests: tests/web/auth/oidc.test.mjs. */
 #include <stdio.h>
 
@@ -31,8 +34,8 @@ struct trip {
     char page[PAGE_BYTES_MAX + 1];
 };
 
-/* Set the page to return to. Ignore `page` unless it is a path on this server whose characters are
- * all safe in a header, a cookie and a URL. */
+/* Set the page to return to. `page` must be a path on this server, and its characters must be safe
+ * in a header, a cookie and a URL. Any other value is ignored. */
 static void set_page(struct trip *trip, struct slice page)
 {
     static const char ALLOWED[] = "/-._~%?=&+";
@@ -136,9 +139,8 @@ static void put_role(struct db_txn *txn, const struct oidc_call *call, bool crea
         db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(txn->task, call->now_ms) : none);
 }
 
-/* An account that was created while the userinfo endpoint was down uses the subject as a
- * placeholder for its login and name. Replace the placeholders once the provider sends real
- * values. */
+/* If the userinfo endpoint is down at sign-up, the account gets the OIDC subject as its login and
+ * name. Replace these placeholders once the provider sends real values. */
 static int replace_placeholders(struct db_txn *txn, const struct account *account,
                                 const char *subject)
 {
@@ -165,7 +167,8 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice email, none = slice_str("");
     int err = created ? 0 : replace_placeholders(txn, account, person->subject);
-    struct item_view managed; /* If present, the LDAP sync controls the role and email. */
+    /* If the user has USER_MANAGED, the LDAP sync controls their role and email address. */
+    struct item_view managed;
     if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
     if (err != 0) return err;
     if (managed.version == 0) put_role(txn, call, created);

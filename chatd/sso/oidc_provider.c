@@ -22,8 +22,8 @@ enum {
 
 struct oidc {
     const struct front_oidc *settings;
-    /* Guards the fields below. A task holds this lock during a fetch, because other tasks need the
-     * result. A mutex would block their event loops. */
+    /* A lock for the fields below. A task holds it during a fetch, so that other tasks wait for the
+     * result. It is not a mutex, because waiting for a mutex would block an event loop. */
     atomic_bool locked;
     json_t *discovery; /* The discovery document, or NULL. */
     struct oidc_keys *keys;
@@ -136,7 +136,8 @@ static bool lock_cache(struct oidc_exchange *exchange)
     return false;
 }
 
-/* The caller of this and the next two functions must hold oidc->locked. */
+/* Fetch and cache the provider's signing keys. This function and the next two require the lock
+ * oidc->locked. */
 static enum oidc_result fetch_keys(struct oidc_exchange *exchange, const json_t *discovery)
 {
     struct oidc *oidc = exchange->oidc;

@@ -51,8 +51,8 @@ static int log_out_user(struct oidc_call *call, struct slice user)
     const struct oidc_person *person = &call->person;
     struct slice via = slice_str(person->has_session ? person->session : BROWSER_VIA_ANY);
     int err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
-    /* Expire the encryption devices of the ended logins even if no session was found, because an
-     * earlier attempt may have failed between the two steps. */
+    /* Expire the encryption devices of the logged-out sessions. Do this even if browser_log_out
+     * found no session, because an earlier attempt may have failed right after logging out. */
     return err != 0 && err != ERR_NOT_FOUND ? err
                                             : key_logins_expire(task, call->rpc->worker, user);
 }

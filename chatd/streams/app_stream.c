@@ -69,9 +69,9 @@ struct txn app_append_txn(struct app_append *append)
         txn.producer = slice_str(append->key_producer);
         txn.n = 1;
     }
-    /* Producers count toward the quota, because the store keeps them forever. Flag each producer's
-     * first record, so that the stream's count of flagged records (its ordinal) counts the
-     * producers. */
+    /* Producers count toward the quota, because the store keeps them forever. To count them, flag
+     * each producer's first record. The store reports the number of flagged records as the stream's
+     * `ordinal`. */
     append->records[0].flags = txn.n == 1 ? RECORD_COUNTED : 0;
     return txn;
 }

@@ -51,10 +51,11 @@ enum { APP_FAILED_REMOVED, APP_FAILED_EXPECT };
 /* Build the append's transaction, for client_txn or `struct db_txn`. The result borrows from
  * `append`. */
 struct txn app_append_txn(struct app_append *append);
-/* Return whether the caller must send `txn` again. An idempotency key is stored as a producer, and
- * a rejected append uses up its sequence number (txn->n). The key must stay usable after a
- * rejection. So if `outcome` only repeats an earlier rejection, this advances txn->n and returns
- * true. */
+/* If `outcome` only repeats an earlier rejection of the same idempotency key, advance txn->n and
+ * return true. The caller must then send `txn` again.
+ *
+ * This keeps a key usable after a rejection. The store treats each key as a producer, and even a
+ * rejected append uses up the producer's sequence number (txn->n). */
 bool app_append_needs_retry(struct txn *txn, const struct outcome *outcome);
 
 /* ---- consumers and retention ---- */

@@ -1,8 +1,9 @@
 /* chatd/streams/op_append.c -- stream.append. It is a hot path, so it uses callbacks, not a task.
  *
  * An append waits until its stream is in the catalog, and then commits one transaction. Only two
- * error paths need a read. A HEAD error reports the stream's last seq, and an append over the quota
- * reads the producer's number to recognize a retry. */
+ * error paths need a read:
+ * - For a HEAD error, the handler reads the stream's last seq and reports it.
+ * - Over the quota, the handler reads the producer's last number to recognize a retry. */
 #include <stdlib.h>
 
 #include "chatd/proto/base64.h"
@@ -41,7 +42,7 @@ static void finish(struct append *append, struct usage_range appended)
     append_free(append);
 }
 
-/* Fail the append. If `key` is not NULL, the error response includes that member with `value`. */
+/* Fail the append. If `key` is not NULL, add `key` and `value` to the JSON error response. */
 static void refuse(struct append *append, struct fault fault, const char *key, uint64_t value)
 {
     struct buf more = {0};
@@ -132,8 +133,8 @@ static void committed(struct client_txn *request, int err, const struct outcome 
                             "append the records twice");
         refuse(append, fault, NULL, 0);
     } else if (app_append_needs_retry(&append->txn, outcome)) {
-        /* Clear RECORD_COUNTED, so that the idempotency key does not count toward the quota twice.
-         * It was counted when its first append was rejected. */
+        /* An earlier, rejected append already charged this idempotency key to the quota. Clear
+         * RECORD_COUNTED to avoid charging it twice. */
         append->records[0].flags = 0;
         stream_ready(&append->use, ++append->tries < CATALOG_TRIES ? 0 : ERR_BUSY);
     } else if (outcome->duplicate && !outcome->details) {

@@ -15,7 +15,8 @@
 #include "chatd/streams/record_json.h"
 
 enum {
-    /* Small enough that a page, as JSON, fits in the output buffer of an unblocked connection. */
+    /* The size limit for a page of records. The page's JSON must fit in the output buffer of a
+     * connection that is not blocked. */
     PAGE_BYTES = 128 * 1024,
     FOLLOWS_MAX = 4096,      /* Concurrent stream.follow requests per namespace and worker. */
     WAIT_MS_DEFAULT = 25000, /* Below the usual timeouts of proxies. */
@@ -28,7 +29,7 @@ struct read {
     struct queued queued;
     struct client_query request;
     struct tenant *follows; /* A reference to the tenant for stream.follow; NULL for stream.read. */
-    /* The subscription to the stream's head. It is open, and `timer` runs, only while the request
+    /* The subscription to the stream's head. `tail` and `timer` are active only while the request
      * waits for a record. */
     struct client_tail *tail;
     struct env_timer timer;
@@ -112,8 +113,8 @@ static void wait_begin(struct read *read)
     read->tail = client_tail_open(read->call.worker->client, query->stream, TAIL_HEADS, from, false,
                                   &HANDLERS, read);
     read->call.orphaned = wait_end;
-    /* Read from an explicit seq afterwards, so that records trimmed during the wait cause an error
-     * instead of being skipped. */
+    /* Give the next read an explicit starting seq. If records are trimmed during the wait, that
+     * read then fails instead of skipping them. */
     read->request.query.from = read->next;
     wait_tick(&read->timer);
 }

@@ -93,8 +93,9 @@ static void leave(struct tenant *tenant)
     tenant_release(tenant);
 }
 
-/* Attach a session to its tenant. `read` is the namespace as of registry version `version`, and is
- * ignored if the tenant has already seen a later version. */
+/* Attach a session to its tenant. `read` is the namespace's entry in the registry, and `version` is
+ * the registry's version. Update the tenant from `read`, unless the tenant has seen a later
+ * version. */
 static void join(struct session *session, const struct namespace *read, uint64_t version)
 {
     static const struct tail_handlers HANDLERS = {.item = registry_changed, .ended = registry_lost};

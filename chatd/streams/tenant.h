@@ -16,8 +16,8 @@
 /* The cached state of a recently written stream. Only tenant_streams.c modifies it. */
 struct tenant_stream {
     UT_hash_handle hh;
-    /* Requests waiting for the catalog lookup. If there are any, the stream is in the tenant's
-     * `opening` list, or its lookup is in progress. */
+    /* Requests that wait for this stream's catalog lookup. The lookup is either in progress, or
+     * queued in the tenant's `opening` list. */
     struct stream_use *waiting;
     struct tenant_stream *opening_prev, *opening_next, *dirty_prev, *dirty_next;
     unsigned uses_count;

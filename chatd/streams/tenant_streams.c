@@ -82,8 +82,8 @@ static void measure_batch(struct task *task, struct tenant *tenant, size_t count
     for (size_t i = 0; i < count; i++) {
         bool again = err != ERR_PERM && (err != 0 || errs[i] != 0);
         if (again) mark_dirty(tenant, streams[i]);
-        /* Carry `rejected_count` over to the retry, unless the write may have succeeded. The count
-         * is charged to the quota forever, so undercounting is better than counting twice. */
+        /* Keep `rejected_count` for the retry, unless this attempt may have stored it. The charge
+         * to the quota is permanent, so undercounting is better than counting twice. */
         if (again && err != ERR_UNKNOWN)
             streams[i]->added.rejected_count += added[i].rejected_count;
         stream_release(tenant, streams[i]);
@@ -142,8 +142,9 @@ static int sweep(struct task *task, struct tenant *tenant)
     do
         err = usage_sweep(task, tenant->name, CATALOG_SHRINKS, cursor, &tenant->used_bytes);
     while (err == 0 && cursor->len > 0 && env_now_ms(task->env) < until_ms);
-    /* If the namespace is still full, also measure a page of the other streams. An operator, a
-     * restore or a C client can set a retention policy without the CATALOG_SHRINKS flag. */
+    /* If the namespace is still full, also measure a page of streams regardless of CATALOG_SHRINKS.
+     * A stream can lack that flag if its retention policy came from an operator, a restore or a C
+     * client. */
     if (err == 0 && tenant_full(tenant))
         err = usage_sweep(task, tenant->name, CATALOG_ENTRY, &tenant->streams.sweep_all_cursor,
                           &tenant->used_bytes);

@@ -12,13 +12,13 @@ enum { TENANT_STREAMS_MAX = 32 * 1024 };
 
 /* One request's use of a stream. It holds a reference to the tenant. */
 struct stream_use {
-    /* Called when the request may proceed. With `err` 0, the stream is normally in the catalog.
-     * However, a new stream is not added while the namespace is over its quota. */
+    /* Called when the request may proceed. If `err` is 0, the stream is in the catalog, with one
+     * exception: a new stream is not added while the namespace is over its quota. */
     void (*ready)(struct stream_use *use, int err);
     struct tenant *tenant;
     struct tenant_stream *stream; /* Valid once `ready` has reported success. */
-    /* Set by the caller if the first append with an idempotency key or producer name was rejected.
-     * The store keeps that key or name anyway, so it counts toward the quota. */
+    /* The caller sets this if a rejected append used a new idempotency key or producer name. The
+     * store keeps that key or name anyway, so it counts toward the quota. */
     bool name_rejected;
     struct stream_use *prev, *next; /* Private. */
 };

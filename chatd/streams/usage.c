@@ -35,7 +35,7 @@ static void span_add(struct catalog_entry *entry, struct catalog_span span)
     spans[entry->spans_count++] = span;
 }
 
-/* Read the records up to `last` that `entry` does not cover yet, and add their sizes to it. */
+/* Read the unmeasured records up to seq `last`, and add their sizes to `entry`. */
 static int count_records(struct task *task, struct slice path, seq_t last,
                          struct catalog_entry *entry)
 {
@@ -93,8 +93,9 @@ static int measure(struct task *task, const struct store_query *query, struct us
     seq_t next = catalog_entry_next(entry);
     if (err != 0 || next > info.last) return err;
     if (known.first != next) {
-        /* Stop reading at the caller's last append (known.last). If its next appends follow
-         * directly, the next measurement can use their known size instead of reading them. */
+        /* Stop reading at the caller's last append (known.last). The records after it may be the
+         * caller's own. The next measurement can then get their size from the caller without
+         * reading them. */
         seq_t last = known.last >= next && known.last < info.last ? known.last : info.last;
         return count_records(task, query->stream, last, entry);
     }

@@ -28,8 +28,8 @@ struct usage_range {
 struct usage_added {
     struct usage_range records;
     /* The number of idempotency keys and producers whose first append was rejected. They take up
-     * space but leave no record to count, so a later measurement cannot recover this number if it
-     * is lost. */
+     * space, but have no record in the stream. If this count is lost, a later measurement cannot
+     * recover it. */
     uint64_t rejected_count;
 };
 

@@ -1,13 +1,14 @@
-/* chatd/sync/op_activity.c -- `activity`, which lists a user's mentions, and the replies in the
- * threads that they follow, across all their chats.
+/* chatd/sync/op_activity.c -- the `activity` operation. It lists a user's mentions and the replies
+ * in their followed threads, across all chats.
  *
  * The list is computed on demand, so it adds no work to sending and always agrees with the inbox's
  * counts. In each chat, the relevant records are tagged with the user's id or with MENTION_ALL.
  * Each chat (a `struct source`) is read backward from its latest tagged record, until the remaining
- * records are too old for the page.
+ * records are too old for the requested page.
  *
- * A tag yields only its latest records, so one busy thread can crowd out the others. With
- * `per_thread`, the latest reply of each thread is therefore added from the user's thread list.
+ * A tag lookup returns only the latest records, so one busy thread can crowd out other threads. If
+ * the request sets `per_thread`, the handler also reads the user's thread list, and adds each
+ * thread's latest reply.
  * Bounds: CHATS_MAX chats, TAG_SEQS_MAX records per tag, one read of the thread list, and
  * READ_BYTES_MAX in total. */
 #include <stdlib.h>
@@ -141,7 +142,7 @@ static struct store_query source_query(struct source *source, enum store_query_k
                                 .limit_bytes = tag ? TAG_SEQS_MAX * 16 : KEY_BYTES_MAX};
 }
 
-/* Ignore the errors that mean that the user has just left the chat. */
+/* A read fails if the user has just left the chat. Convert those errors to 0. */
 static int ignore_not_member(int err)
 {
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
@@ -164,8 +165,8 @@ static void keep_between(struct source *source, seq_t after, seq_t before)
     source->seqs->len = kept * sizeof(*seqs);
 }
 
-/* Drop the records that predate the user's joining, are in cold history, or were on earlier
- * pages. */
+/* Drop a record from its source if it was written before the user joined, is in cold history, or
+ * was on an earlier page. */
 static int narrow_sources(struct task *task, struct source *const sources[], unsigned count)
 {
     struct store_query *queries = task_alloc(task, sizeof(*queries) * 2 * count);

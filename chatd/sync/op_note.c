@@ -1,11 +1,13 @@
 /* chatd/sync/op_note.c -- `note`, which sends typing indicators and call signaling without storing
  * them.
  *
- * A note without `to` goes to the connections that follow the chat. A note with `to` goes to that
- * member's devices, even if they do not follow the chat (chatd/live/note.h), once a query has
- * confirmed that both users are members. A connection's notes in a chat are delivered in order, so
- * that no ICE candidate overtakes its WebRTC offer. An offer must refer to an existing call event,
- * so a phone rings only for calls that are recorded in the chat. */
+ * A note without `to` goes to the connections that follow the chat. For a note with `to`, a query
+ * first confirms that the sender and the recipient are members. The note then goes to the
+ * recipient's devices, even if they do not follow the chat (chatd/live/note.h).
+ *
+ * A connection's notes in a chat are delivered in order, so that no ICE candidate overtakes its
+ * WebRTC offer. An offer must refer to an existing call event, so a phone rings only for calls that
+ * are recorded in the chat. */
 #include <stdlib.h>
 
 #include "chatd/proto/out.h"

@@ -78,8 +78,8 @@ static int find_message(struct rpc *rpc, struct message_ref *ref)
     return 0;
 }
 
-/* Periodically rewrite all entries, so that the store can discard older tombstones. Each removed
- * message leaves a tombstone, which every read of the list would otherwise have to skip. */
+/* Each removed message leaves a tombstone, and tombstones slow down reads of the list. Periodically
+ * rewrite all entries, so that the store can discard the older tombstones. */
 static void sweep(struct db_txn *txn, struct slice rows, struct slice except, uint64_t version)
 {
     if (version % SWEEP_CHANGES != SWEEP_CHANGES - 1) return;

@@ -25,9 +25,9 @@ struct scheduler {
      * task was created. */
     struct client_meter *meter;
     unsigned stacks_max;
-    /* An optional callback, for CLI commands and tests, that runs one event loop iteration. A task
-     * that was created but never started waits by calling it repeatedly, so the main thread can
-     * call waiting functions as if they were blocking. */
+    /* An optional callback that runs one event loop iteration. It lets CLI commands and tests make
+     * blocking calls on the main thread. They create a task, but never start it. Whenever that task
+     * has to wait, it calls `run_loop` repeatedly. */
     void (*run_loop)(void *arg);
     void *run_loop_arg;
     bool stopped; /* Read-only: see scheduler_stop. */

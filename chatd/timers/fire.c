@@ -56,7 +56,8 @@ static int notify_failure(const struct firing *firing, struct timer *timer)
 {
     struct slice key =
         task_format(firing->task, "refused %016" PRIx64 " %" PRIu64, timer->origin, timer->order);
-    /* timers_hold removes the custom text, but an older version may have handled the logout. */
+    /* Ignore the timer's custom notification text after a logout. timers_hold normally removes that
+     * text, but an older version of chatd may have left it. */
     bool custom = timer->text.len > 0 && !slice_is(timer->error, "LOGOUT");
     int err = reminder_post(firing->task, firing->timers->user, key,
                             custom ? timer->text : slice_str(DEFAULT_NOTICE));
@@ -111,7 +112,7 @@ static int fire_message(struct firing *firing, struct timer *timer)
         return store(firing, timer, TIMER_REMOVAL);
     }
     struct slice error, used;
-    /* The reply has no error type only if the worker has stopped. */
+    /* If the reply has no error type (`t`), the worker has stopped. */
     if (!scan_member(reply.body, "t", &error)) return ERR_CANCELED;
     error = slice_range(error, 1, error.len - 1);
     bool limited = slice_is(error, fault_name(FAULT_RATE));

@@ -231,8 +231,8 @@ static void start_passes(struct env_timer *timer)
     struct timers_job *job = CONTAINER_OF(timer, struct timers_job, dispatch);
     while (job->passes_count < PASSES_MAX && !list_empty(&job->ready)) {
         struct entry *entry = CONTAINER_OF(job->ready.next, struct entry, ready);
-        /* Check again that the entry is due, because check_clock may have found since it was queued
-         * that the local clock is ahead. */
+        /* Check again that the entry is due. It may have been queued too early, before check_clock
+         * found that the local clock is ahead. */
         schedule_entry(entry, time_ms(job));
         if (!list_empty(&entry->ready)) start_pass(job, entry);
     }

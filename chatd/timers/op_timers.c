@@ -41,8 +41,8 @@ static int commit(struct rpc *rpc, const struct timers *timers, const struct tim
                   enum timer_change change)
 {
     struct db_txn *txn = timer_txn(rpc->task, timers, timer, change);
-    /* Fail if another request has changed the user's timers, so that two cannot create the same
-     * id. */
+    /* Fail if another request has changed the user's timers. Otherwise, two requests could create
+     * timers with the same id. */
     db_check(txn, (struct txn_check){TXN_IF_LAST, .number = timers->last});
     db_append(txn, (struct txn_record){.kind = TIMERS_CHANGED});
     if (timers->last % RECORDS_KEPT == 0) txn->txn.trim = timers->last;

@@ -11,9 +11,9 @@ static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
 /* ---- changing ---- */
 
-/* Validate a new group's handle, and check the limit on the number of groups. To keep concurrent
- * requests within that limit, the caller must commit only if USERGROUPS_FENCE still has the version
- * returned in *fence. */
+/* Validate a new group's handle, and check the limit on the number of groups. *fence receives the
+ * version of USERGROUPS_FENCE. The caller must make its commit conditional on that version, or
+ * concurrent requests could exceed the limit. */
 static int check_new(struct rpc *rpc, const struct user_group *group, uint64_t *fence)
 {
     struct item_view item;
@@ -163,8 +163,9 @@ static int op_list(struct rpc *rpc)
     return 0;
 }
 
-/* Write the users that a mention would not notify. At most USER_GROUP_MEMBERS_MAX users outside the
- * chat are listed. The rest, and those hidden from the caller, are only counted. */
+/* Report the users that a group mention would not notify. The response lists up to
+ * USER_GROUP_MEMBERS_MAX users who are outside the chat and visible to the caller. It gives only a
+ * count of the others. */
 static int write_unreached(struct rpc *rpc, struct group_reach *reach)
 {
     struct slice outside[USER_GROUP_MEMBERS_MAX] = {0};

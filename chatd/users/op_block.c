@@ -1,8 +1,8 @@
 /* chatd/users/op_block.c -- me.block, me.unblock and me.blocks, which manage a user's block list.
  *
- * A change first updates the list, and appends a record to the user's stream. It then updates the
- * two users' direct chat (chatd/live/block.h), so that the block is enforced when any later message
- * commits. */
+ * The handler first updates the list, and appends a record to the user's stream. It then copies the
+ * change to the two users' direct chat (chatd/live/block.h). Each later message in that chat is
+ * checked against the block at commit time. */
 #include "chatd/live/block.h"
 #include "chatd/rpc/rpc.h"
 
@@ -14,8 +14,8 @@ enum {
     ATTEMPTS_MAX = 10, /* An attempt fails only if another worker changes the list. */
 };
 
-/* Refuse a new block if the list is full. If this has to read the list, it updates *head to the
- * stream's head at that read. */
+/* Refuse a new block if the list is full. If this function reads the list, it also refreshes *head,
+ * the head of the user's stream. */
 static int check_limit(struct rpc *rpc, struct slice key, struct stream_head *head)
 {
     uint64_t max = rpc->worker->front->config->limits.blocks;

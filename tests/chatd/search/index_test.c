@@ -735,7 +735,8 @@ Test(index, a_common_word_is_found_in_the_chats_asked_for)
     index_store_close(store);
 }
 
-/* Every message is a candidate, and the matches lie on both sides of each window's edge. */
+/* search_candidates reads a long chat in ranges of rows. Every message here has both query words,
+ * but only those at the edges of a range match the phrase. */
 Test(index, a_long_chat_is_searched_without_gaps_or_repeats)
 {
     static const seq_t MATCHES[] = {1, 976, 977, 2976, 2977, 4976, 4977, 6976, 6977, 8000};

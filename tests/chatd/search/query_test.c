@@ -1,6 +1,6 @@
-/* tests/chatd/search/query_test.c -- a query finds what a reader would say that it should.
+/* tests/chatd/search/query_test.c -- queries find the messages that a user would expect.
  *
- * Method: examples, and two seeded properties that use a real index on disk. */
+ * Method: examples, and two seeded property tests that use a real index on disk. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <unicase.h>
@@ -313,7 +313,7 @@ static void write_messages(void)
 enum kind { WORD, PHRASE, PREFIX, FROM, IN, FILE_, IMAGE, BEFORE, AFTER, ON, KINDS };
 struct condition {
     enum kind kind;
-    unsigned n; /* Below 24. It selects the word, user, chat or day. */
+    unsigned n; /* A number from 0 to 23 that selects the word, user, chat or day. */
     bool negated;
 };
 
@@ -346,8 +346,9 @@ static bool meets(struct condition c, unsigned chat, unsigned seq)
     return c.kind == BEFORE ? seq < c.n + 1 : c.kind == AFTER ? seq > c.n + 1 : seq == c.n + 1;
 }
 
-/* Append a random clause, and mark the messages that match it in `satisfied`. Returns FROM or IN if
- * the clause has only filters of that kind, none of them negated, and otherwise KINDS. */
+/* Append a random clause, and set a bit in `satisfied` for each matching message. Returns FROM if
+ * all the conditions are non-negated `from:` filters, and IN if all are non-negated `in:` filters.
+ * Otherwise returns KINDS. */
 static enum kind draw_clause(struct buf *input, uint64_t satisfied[CHATS])
 {
     unsigned from = 0, in = 0, count = 1 + draw(3);
