@@ -54,8 +54,8 @@ static void inject(struct server *server, uint32_t ms)
     schedule_free(&schedule);
 }
 
-/* Parse a list such as "n1,f2,clients" into a bitmap of processes. "clients" sets the bit after
- * that of the last process. */
+/* Parse a list such as "n1,f2,clients" into a bitmap of processes. "clients" counts as one extra
+ * process, with bit number rig_procs(rig). */
 static bool names_parse(const struct rig *rig, const char *names, procs_t *set)
 {
     *set = 0;

@@ -1,8 +1,8 @@
 /* jepsen/check/availability.c -- the share of sends that were acknowledged within a second.
  *
- * Each message counts once, however often it was retried. Its latency runs from the first attempt
- * to the first response to any attempt. A message that was permanently rejected within the second
- * is not counted, because a rejection is not a failure of the cluster. */
+ * Each message counts once, however often it was retried. Its latency starts with the first
+ * attempt, and ends when any attempt gets a response. A message that was permanently rejected
+ * within the second is not counted, because a rejection is not a failure of the cluster. */
 #include "jepsen/check/finding.h"
 
 #define SECOND 1000000000

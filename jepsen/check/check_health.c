@@ -1,9 +1,9 @@
 /* jepsen/check/check_health.c -- checks that reported health agrees with what clients see.
  *
- * The run is divided into seconds. For each second, the sends show whether writes were attempted
- * and answered, and the health samples show what `parley status`, /readyz and the alerts reported.
- * The check fails if the sends and the samples disagree for longer than monitoring needs to
- * react. */
+ * The run is divided into seconds. For each second, the check compares two sources. The clients'
+ * sends show whether writes were attempted and answered. The health samples show what `parley
+ * status`, /readyz and the alerts reported. The two may disagree briefly, because monitoring needs
+ * time to react. A longer disagreement fails the check. */
 #include <stdlib.h>
 
 #include "jepsen/check/finding.h"
@@ -89,9 +89,11 @@ static void view_fill(struct view *view)
     }
 }
 
-/* Search view->scratch for a period of `limit_s` seconds in which the TRIED and SERVED flags always
- * equal `seen`, most seconds have the flag `said`, and none has the opposite SAID_* flag. Returns
- * the start of the period in nanoseconds, or -1. */
+/* Search view->scratch for a period of `limit_s` seconds that meets three conditions:
+ * - In every second, the TRIED and SERVED flags equal `seen`.
+ * - Most seconds have the flag `said`.
+ * - No second has the opposite SAID_* flag.
+ * Returns the start of the period in nanoseconds, or -1. */
 static int64_t stretch_find(const struct view *view, uint8_t seen, uint8_t said, uint64_t limit_s)
 {
     const uint8_t *flags = view->scratch;
@@ -166,8 +168,8 @@ static int64_t last_outage_end(const struct history *h, int64_t calm_ns)
 
 /* Check that each health source stops reporting problems after the last fault. A source passes if
  * it has a good sample at least limits.settle_s after that fault. Otherwise, two bad samples are a
- * violation. To allow for busy machines, bad samples count only from limits.settle_s *
- * limits.patience after the last outage. */
+ * violation. A busy machine recovers slowly, so bad samples are ignored for (settle_s * patience)
+ * seconds after the last outage. */
 static void false_alarms(struct verdict *v)
 {
     const struct history *h = v->history;

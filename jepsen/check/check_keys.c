@@ -1,8 +1,8 @@
 /* jepsen/check/check_keys.c -- checks the server's part of end-to-end encryption (guarantee G12 in
  * admin/docs/architecture.md): one-time keys, key queues and rosters.
  *
- * The server does no cryptography, so these checks treat keys and messages as numbers. Where a map
- * refers to an operation, it stores the index in `struct book` plus 1, because 0 means absent. */
+ * The server does no cryptography, so these checks treat keys and messages as numbers. The maps
+ * store an operation as its 1-based index in `struct book`, because 0 means absent. */
 #include "jepsen/check/finding.h"
 #include "jepsen/check/sweep.h"
 
@@ -47,7 +47,8 @@ void check_claims(struct verdict *verdict, const struct book *book)
 struct queue {
     struct verdict *verdict;
     const struct book *book;
-    struct map sent; /* Maps a message to the first attempt to send it that may have succeeded. */
+    /* Maps a message to its first send attempt, ignoring attempts that definitely failed. */
+    struct map sent;
     struct map positions; /* Maps a message to its position in the queue, starting at 1. */
     struct map messages;  /* Maps a position to the message that was read there. */
     uint64_t length;      /* The highest position that any reader saw. */
@@ -127,10 +128,11 @@ void check_queue(struct verdict *verdict, const struct book *book)
 
 /* ---- Rosters ---- */
 
-/* Check that no message is accepted with an outdated roster version. It is a violation if these
- * happen in order: the version is read, a roster change begins, the change is acknowledged, and a
- * message is sent with that version and accepted. Here, sweep_floor() returns the latest start time
- * of any acknowledged change. */
+/* Check that no message is accepted with an outdated roster version. This sequence is a violation:
+ * 1. A client reads the roster version.
+ * 2. A roster change begins, and is acknowledged.
+ * 3. A message is sent with the version from step 1, and is accepted.
+ * Here, sweep_floor() returns the latest start time of any acknowledged change. */
 void check_roster(struct verdict *verdict, const struct book *book)
 {
     /* The first read of each roster version, and the first attempt of each change. */

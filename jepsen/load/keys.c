@@ -47,8 +47,7 @@ struct keys {
     struct actor actors[VISITORS];
 };
 
-/* Dummy public keys for a device. The signature "ed25519:k" imitates the device's owner signing
- * them with SIGNING_KEY. */
+/* Dummy public keys for a device. "ed25519:k" stands for a signature by the owner's SIGNING_KEY. */
 #define DEVICE_KEYS \
     "{\"keys\":{},\"signatures\":{\"@u\":{\"ed25519:a\":\"s\",\"ed25519:k\":\"s\"}}}"
 #define SIGNING_KEY "{\"keys\":{\"ed25519:k\":\"k\"}}"
@@ -84,9 +83,9 @@ static void finished(struct visitor *v, json_t *ok)
     load_op_done(v->load, &v->op, OP_OK, WHY_NONE);
 }
 
-/* Complete a request, but sometimes have it sent again as if the response had been lost, because
- * faults rarely lose one. The first request is always repeated, so that short runs cover this
- * too. */
+/* Complete a request. Faults rarely lose a response, so sometimes pretend that the response was
+ * lost, and have the request sent again. The first request is always repeated, so that short runs
+ * test retries too. */
 static void finished_or_repeated(struct visitor *v, json_t *ok)
 {
     bool first = !actor_of(v)->has_repeated;

@@ -12,8 +12,8 @@
 #include "jepsen/sim/grid.h"
 #include "jepsen/sim/trace.h"
 
-/* How long the port stays blocked. This is longer than a write may take, so the cluster cannot pass
- * by waiting for the port to reopen. */
+/* How long the port stays blocked. This exceeds the time limit for a write, so the check fails if
+ * the cluster just waits for the port to reopen. */
 enum { FIREWALL_US = 8000000 };
 
 /* Begins a membership change that leaves at least three nodes. The cluster must be healthy. */

@@ -17,8 +17,9 @@ struct grid_backup *grid_backup_create(struct grid *grid);
 bool grid_backup_step(struct grid_backup *backup);
 /* Wipe all disks, and restore the backup onto the first `members_count` machines. Call this only
  * between backup rounds. The random value `dice` decides whether and when the first machine loses
- * power, which restarts the restore. Runs the simulation until the new cluster is bootstrapped, but
- * does not wait for it to be healthy. Returns false if a node rejected the backup. */
+ * power. After a power loss, the restore starts over. This function runs the simulation until the
+ * new cluster is bootstrapped, but does not wait for it to be healthy. Returns false if a node
+ * rejected the backup. */
 MUST_CHECK bool grid_backup_restore(struct grid_backup *backup, unsigned members_count,
                                     uint64_t dice);
 void grid_backup_free(struct grid_backup *backup); /* No request may be pending. */

@@ -1,8 +1,8 @@
 /* jepsen/sim/health.h -- samples the health of a simulated cluster for jepsen/check/check_health.c.
  *
- * Once a second, it records the result of `parley status` and, for each client, whether a front-end
- * that used that client would report ready. Very large clusters are polled less often, too rarely
- * to check that `parley status` notices outages.
+ * Once a second, this module records the result of `parley status`. It also treats each client as a
+ * front-end, and records whether that front-end would report ready. Very large clusters are polled
+ * less often, so their samples cannot show whether `parley status` notices outages.
  *
  * Borrows: all arguments. The `struct sim_health` must outlive grid->client. Thread: one. */
 #ifndef JEPSEN_SIM_HEALTH_H_

@@ -228,8 +228,8 @@ static void phase_move(struct liveness *l, enum phase phase)
 }
 
 /* Wait for the restarted node and any membership change, and then restore normal speed. If all
- * disks are slow, the change must finish while they still are. That is not required otherwise,
- * because a slow node may never catch up with a fast leader under load. */
+ * disks are slow, they stay slow until the change finishes. If only some are, the change may finish
+ * later, because a slow node may never catch up with a fast leader under load. */
 static void recovery_step(struct liveness *l)
 {
     bool resizing = l->grid->resizing.on;

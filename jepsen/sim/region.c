@@ -26,8 +26,8 @@ void regions_prefer(struct grid *grid, unsigned round_trip_ms)
         .lead_zones = {"z1", "z2"}, .lead_zones_count = 2, .round_trip_ms = round_trip_ms};
 }
 
-/* Check every node of the region instead of looking for a single leader, because an isolated leader
- * elsewhere may not know yet that it was replaced. */
+/* A partition can appear to have two leaders, because an isolated leader may not know yet that it
+ * was replaced. So ask each node in the region whether it leads, and ignore the other nodes. */
 bool region_leads(struct grid *grid, unsigned region)
 {
     for (part_t p = 0; p < grid->parts_count; p++) {

@@ -4,8 +4,9 @@
  * otherwise on loopback. This process and the shell share another address.
  * Files: machine-N/ has settings, certificates, data/ and the daemons' logs; operator.log has every
  * command and its output. All processes run in the site's directory.
- * Owns: the network, the loop and all child processes, which exit with this one.
- * Thread: one. Functions that wait run the loop, so do not call them from a callback.
+ * Owns: the network, the loop and all child processes, which exit when this process does.
+ * Thread: one. Some functions run the event loop while they wait, so do not call them from a
+ * callback.
  * Errors: the first failure is reported to config.failed. After that nothing is started, stopped or
  * run, so a sequence of calls needs no checks in between. */
 #ifndef JEPSEN_YEAR_SITE_H_

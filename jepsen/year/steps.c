@@ -185,8 +185,8 @@ static void certificates_renew(const struct scene *scene)
     }
 }
 
-/* Assign a zone to machines 1 to 3; machines 4 and 5 later copy the zones of 1 and 2. Only node 3
- * is restarted here, because later steps restart the other two before their zones matter. */
+/* Give machines 1 to 3 a zone each. Machines 4 and 5 later copy the zones of machines 1 and 2.
+ * Restart only node 3 here. Later steps restart nodes 1 and 2 before their zones matter. */
 static void zones_name(const struct scene *scene)
 {
     site_do(scene->site, "for n in 1 2 3; do echo \"zone = rack$n\" >>machine-$n/logd.ini; done");

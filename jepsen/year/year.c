@@ -192,8 +192,8 @@ static void read_back(struct year *year)
     for (size_t i = 0; i < ARRAY_COUNT(ENDS); i++)
         if (!site_wait(site, ENDS[i].over, year, site_failed(site) ? FAILED_S : ENDS[i].seconds))
             site_fail(site, "%s", ENDS[i].late);
-    /* Wait for the last read receipts, for as long as the checker allows ("limit catch_up_s" in
-     * year_execute). */
+    /* Give the last read receipts time to arrive. This pause matches the checker's "limit
+     * catch_up_s", which year_execute sets. */
     site_pause(site, 1000 * year->config->patience);
     for (size_t i = 0; i < ARRAY_COUNT(CHOSEN); i++)
         CHOSEN[i]->end(year->works[i]);
@@ -219,7 +219,7 @@ static void workload_end(struct year *year)
         site_stop(scene->site, machine, LOGD, SIGTERM);
     }
     if (scene->waits != NULL) waits_close(scene->waits);
-    /* If connections are still open, leak scene->load instead of freeing it under them. */
+    /* Leak scene->load if any connections are still open, because they still use it. */
     if (left) load_destroy(scene->load);
 }
 

@@ -1,5 +1,5 @@
 /* jepsen/year/year.h -- `parley-jepsen year`, which runs the manual's procedures on a cluster with
- * the real commands, while users chat and their observations are recorded.
+ * the real commands. Meanwhile, users chat, and the test records what they see.
  *
  * The test installs a cluster, runs the steps in jepsen/year/steps.c, stops writing, lets the
  * clients catch up, and reads everything back. If a step fails, the history records that and the

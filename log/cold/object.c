@@ -20,8 +20,8 @@ enum {
     PIECE_VERSION = 1,
     NONCE_BYTES = 12,
     GCM_TAG_BYTES = 16,
-    /* The most record bytes in one transaction that moves records back from the bucket. It leaves 1
-     * KiB for the stream name and counts. */
+    /* The maximum total size of the records in one recall transaction. The remaining 1 KiB is for
+     * the stream name and counts. */
     RECALL_BYTES_MAX = TXN_BYTES_MAX - 1024,
 };
 _Static_assert(COLD_PIECE_RECORDS *(ROW_VALUE_BYTES_MAX + 1024) < COLD_PIECE_BYTES_MAX,

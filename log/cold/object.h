@@ -41,8 +41,8 @@ void cold_object_init(struct cold_object *object, struct env *env, uint64_t clus
 void cold_object_close(struct cold_object *object);
 
 /* Consume one piece's records from `records`, and append the piece to the object. `records` is the
- * result of a forward STORE_RECORDS query. It must start at the piece's first record, or at the
- * stream's first record if that is later.
+ * result of a forward STORE_RECORDS query. It must start at the piece's first record. If that
+ * record was trimmed, it must start at the stream's first record.
  *
  * Returns ERR_NOT_FOUND if the records end before the piece does, ERR_INVAL if they are malformed
  * or not consecutive, and ERR_TOO_BIG if the object is full. On error, nothing changes. */

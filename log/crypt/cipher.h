@@ -34,15 +34,15 @@ struct key_header {
     uint8_t salt[KEY_SALT_BYTES];
 };
 
-/* Derive the key for a new file from a fresh salt and the data key that data_keys_writing
- * selects. */
+/* Derive a new file's key from a fresh salt and the current data key (see data_keys_writing). */
 void file_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
                      struct file_key *out);
 /* Decode the key header at the start of `bytes`. Returns ERR_NOT_FOUND if there is none (as in a
  * plain file or a backup file), ERR_CORRUPT if it is damaged, and ERR_VERSION if it is too new. */
 MUST_CHECK int key_header_decode(struct slice bytes, struct key_header *out);
-/* Derive the key of an existing file from its key header. Returns the errors of key_header_decode,
- * or ERR_DATA_KEY if `keys` lacks the data key, whose id is then in out->id. */
+/* Derive the key of an existing file from its key header. If `keys` lacks the required data key,
+ * returns ERR_DATA_KEY and sets out->id to that key's id. Other errors are those of
+ * key_header_decode. */
 MUST_CHECK int file_key_open(const struct data_keys *keys, struct slice header,
                              struct file_key *out);
 
@@ -55,9 +55,9 @@ void cipher_destroy(struct cipher *cipher); /* Accepts NULL. */
 /* Encrypt `plain` into `out`, followed by the trailer. `out` may be plain.data. `number` is the
  * position of the message in its file; only its low 32 bits are used. */
 void cipher_seal(struct cipher *cipher, uint64_t number, struct slice plain, uint8_t *out);
-/* Decrypt `sealed`, a message with its trailer, and write sealed.len - CIPHER_TRAILER_BYTES bytes
- * to `out`, which may be sealed.data. Returns false if authentication fails; `out` is overwritten
- * even then. */
+/* Decrypt `sealed`, which holds a message and its trailer. `out` receives sealed.len -
+ * CIPHER_TRAILER_BYTES bytes, and may equal sealed.data. Returns false if authentication fails.
+ * `out` is overwritten even on failure. */
 MUST_CHECK bool cipher_open(struct cipher *cipher, uint64_t number, struct slice sealed,
                             uint8_t *out);
 

@@ -38,9 +38,9 @@ void data_writer_close(struct data_writer *writer); /* Does not delete the file.
 
 /* ---- reading ---- */
 
-/* Read the start of a file and derive its key, which is all zeros for an unencrypted file. Returns
- * ERR_CORRUPT if the key header is damaged, and ERR_DATA_KEY if `keys` lacks the data key, whose id
- * is then in out->id. */
+/* Read the start of a file and derive its key. An unencrypted file's key is all zeros. Returns
+ * ERR_CORRUPT if the key header is damaged. If `keys` lacks the required data key, returns
+ * ERR_DATA_KEY and sets out->id to that key's id. */
 MUST_CHECK int data_file_key(struct env *env, const char *path, const struct data_keys *keys,
                              struct file_key *out);
 /* Return ERR_DATA_KEY, with a message in `why`, if the file needs a key that is not in `keys`.

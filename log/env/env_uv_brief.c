@@ -5,9 +5,10 @@
  * calls, which is as much as the write itself on a fast disk. So env_uv_run does such work itself,
  * between loop iterations (BRIEF_AWAY).
  *
- * A hung disk must not stall the loop. So a standby thread waits on a timer, and if the timer
- * expires during the work, runs the loop until the main thread returns (BRIEF_STOOD_IN). New work
- * resets the timer, so the standby thread never wakes up on a busy node with a healthy disk.
+ * A hung disk must not stall the loop. So a standby thread waits on a timer. If the timer expires
+ * during the work, the standby thread runs the loop until the main thread returns (BRIEF_STOOD_IN).
+ * New work resets the timer, so the standby thread never wakes up on a busy node with a healthy
+ * disk.
  *
  *     BRIEF_HERE <-> BRIEF_AWAY -> BRIEF_STOOD_IN -> BRIEF_HERE
  *

@@ -77,9 +77,9 @@ static inline struct buf *value_begin(struct change *c)
     return &c->store->applier.value;
 }
 
-/* Load a record. Returns false for a record that retention removed, even if its row still exists,
- * because replicas drop such rows at different times but must all get the same result. For the same
- * reason, a cold record always loads as a placeholder with only its flags and ordinal. */
+/* Load a record. Returns false if retention removed the record, even if its row still exists. A
+ * cold record always loads as a placeholder with only its flags and ordinal. Replicas drop the rows
+ * of removed and cold records at different times, so the result must not depend on those rows. */
 static inline bool record_load(struct change *c, seq_t seq, struct record_view *out)
 {
     struct row_key key;

@@ -119,8 +119,8 @@ void backup_rows_drop(struct backup_writer *writer); /* Deletes the file. NULL i
 
 /* A .rows file that is being read. */
 struct backup_reader; /* Made by backup_rows_open, freed by backup_rows_close. */
-/* Open a .rows file, which must match `link` unless that is NULL. *rows receives the file's header,
- * and is valid until the reader is closed. */
+/* Open a .rows file. If `link` is not NULL, the file must match it. *rows receives the file's
+ * header, and is valid until the reader is closed. */
 MUST_CHECK int backup_rows_open(struct env *env, const char *dir, const struct sealed_key *key,
                                 uint64_t number, part_t part, const struct backup_link *link,
                                 struct backup_reader **out, const struct backup_rows **rows);

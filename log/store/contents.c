@@ -56,7 +56,8 @@ static int rows_unpack(struct run *run, const struct contents_visitor *visitor)
     return err;
 }
 
-/* Decode a run. `start` is the beginning of the decrypted content, and `bytes` its full length. */
+/* Decode a run. `start` is the beginning of the decrypted content. `bytes` is the length of the
+ * whole content. */
 static int run_unpack(struct env *env, const char *path, const struct file_key *key,
                       struct slice start, uint64_t bytes, const struct contents_visitor *visitor)
 {

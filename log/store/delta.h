@@ -8,11 +8,11 @@
 
 enum { DELTA_WINDOW_BYTES = 8 * 1024 * 1024 };
 
-/* Like store_delta_make, but writes no file and needs no checkpoint to include the last applied
- * entry. The delta is generated twice: once to find its size, and again while it is read. So only
- * one read may be pending at a time, and a read fails with ERR_INVAL if it starts more than
- * DELTA_WINDOW_BYTES away from the furthest position read so far. The store's current runs and
- * memtables are kept until the delta is released. */
+/* Like store_delta_make, but writes no file. The delta includes the last applied entry even without
+ * a checkpoint. It is generated twice: once to find its size, and again while it is read. Therefore
+ * only one read may be pending at a time. Each read must start within DELTA_WINDOW_BYTES of the
+ * furthest position read so far, or it fails with ERR_INVAL. The store's current runs and memtables
+ * are kept until the delta is released. */
 MUST_CHECK int store_delta_stream(struct store *store, index_t from, const bool *unwanted,
                                   void (*done)(void *arg, int err, struct store_delta *delta),
                                   void *arg);

@@ -37,7 +37,8 @@ static bool is_numbered(const char *name, const char *prefix, const char *end, u
     return true;
 }
 
-/* Delete a file that the manifest does not list, if its name shows that the store created it. */
+/* Delete a file that is not in the manifest. Leave it alone unless it is named like a store
+ * file. */
 static void file_tidy(struct store *store, const char *name)
 {
     struct folder *folder = &store->folder;
@@ -119,8 +120,8 @@ static int manifest_establish(struct env *env, const struct store_config *config
     if (manifest->owner != config->owner || manifest->part != config->part) return ERR_FOREIGN;
     *what = fresh ? "manifest (missing, but run files exist)" : "directory";
     /* The previous process may have died after renaming the manifest but before syncing the
-     * directory. Sync it now, because WAL files and runs that this manifest does not need are about
-     * to be deleted. */
+     * directory. Sync the directory now, because we are about to delete WAL files and runs that the
+     * previous manifest may need. */
     if (!fresh) return env_dir_sync(env, config->dir);
     err = fresh_check(env, config->dir);
     if (err == 0) err = parent_sync(env, config->dir);

@@ -103,8 +103,8 @@ int store_inspect(struct env *env, const char *dir, const struct data_keys *keys
 
 /* ---- rows ---- */
 
-/* Pass a row to the matching callback, unless it is obsolete. A stream's head row sorts first, and
- * is saved in *head to decide which of the following rows are obsolete. */
+/* Pass a row to the matching callback, unless the row is obsolete. A stream's head row comes first,
+ * and is saved in *head. The head determines which of the stream's other rows are obsolete. */
 static int row_visit(const struct row *row, struct stream_head *head, const struct store_rows *rows)
 {
     struct slice stream, rest;

@@ -31,8 +31,8 @@ MUST_CHECK int store_inspect(struct env *env, const char *dir, const struct data
 MUST_CHECK int store_check_keys(struct env *env, const char *dir, const struct data_keys *keys,
                                 char *why, size_t why_bytes);
 
-/* Callbacks for store_inspect_rows. They receive the data that a query would see, which is valid
- * only during the call. A callback returns false to stop the scan. */
+/* Callbacks for store_inspect_rows. They see the same data as a query would. The data is valid only
+ * during the call. A callback returns false to stop the scan. */
 struct store_rows {
     bool (*head)(void *arg, struct slice stream, const struct stream_head *head);
     bool (*item)(void *arg, struct slice stream, const struct item_view *item);

@@ -15,8 +15,8 @@
 
 /* ---- STORE_ABOUT: the dependents of selected records ---- */
 
-/* Build the key at which to resume reading the cross-reference rows of record `ref`. Returns false
- * if earlier pages of the query covered all of these rows. */
+/* Set `key` to the query's starting point in the cross-reference rows of record `ref`. Returns
+ * false if earlier pages of the query covered all of these rows. */
 static bool about_from(const struct store_query *ask, seq_t ref, struct row_key *key)
 {
     const uint8_t *after = ask->after.data;
@@ -123,8 +123,8 @@ int query_about(struct reading *reading, struct store_query *ask)
 
 /* ---- looking up rows in ascending key order ---- */
 
-/* Looks up a series of rows with ascending keys. On the loop, each is a point lookup in memory. On
- * a worker thread, they share a single pass over each run. */
+/* Looks up a series of rows with ascending keys. On the event loop, each row is looked up
+ * separately in memory. On a worker thread, all the lookups share a single pass over each run. */
 struct finder {
     struct reading *reading;
     struct lookup lookup;
@@ -313,8 +313,8 @@ static bool list_copy(const struct memtable *active, const struct store_query *a
 }
 
 /* Copy the records for a STORE_PICKED query, up to ask->limit_bytes. A query with ask->skip_listed
- * may need records beyond that limit. These are copied too if `all` is set; otherwise the function
- * returns false. */
+ * may need records beyond that limit. In that case, copy the extra records if `all` is set, and
+ * return false if it is not. */
 static bool picks_copy(const struct memtable *active, const struct store_query *ask,
                        const struct stream_head *head, bool all, struct memtable *copy)
 {

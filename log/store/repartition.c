@@ -4,8 +4,8 @@
  * in the row's target store. It then writes the targets' manifests, and the loop switches the
  * targets to their new runs.
  *
- * If the source is itself a target, its manifest is written last, because that discards the
- * source's copy of the other targets' rows. */
+ * If the source is itself a target, its manifest is written last. That write discards the source's
+ * old runs, so the other targets must already have their rows. */
 #include "log/store/repartition.h"
 
 #include <stdlib.h>

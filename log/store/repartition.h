@@ -19,9 +19,9 @@ struct repartition {
     void *arg;
 };
 
-/* Replace each target's contents with those streams of the source's last checkpoint that
- * partition_of assigns to the target. Rows keep their commit indexes, and each target gets the
- * source's `struct store_facts`. `plan` is copied.
+/* Distribute the streams in the source's last checkpoint over the targets, according to
+ * partition_of. Each target loses its previous contents. Rows keep their commit indexes, and each
+ * target gets the source's `struct store_facts`. `plan` is copied.
  *
  * The stores must not be used until plan->done is called. No target may be closed before the
  * source, or from inside the callback. If the callback receives an error (ERR_CORRUPT, ERR_NO_SPACE

@@ -15,8 +15,8 @@ static int footer_take(struct run_stream *stream, struct slice frame)
     return err;
 }
 
-/* Pass a frame's rows to stream->each. The frame's checksum has been verified, so if it does not
- * decode as a block of rows, it is another kind of block and is skipped. */
+/* Pass a frame's rows to stream->each. Skip a frame that does not decode as rows. Its checksum has
+ * been verified, so it must hold another kind of block. */
 static int rows_visit(const struct run_stream *stream, struct slice frame)
 {
     struct run_place place = {stream->id, stream->offset, RUN_BLOCK_ROWS};

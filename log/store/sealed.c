@@ -2,7 +2,7 @@
  *
  * Each file has its own key, derived with HMAC-SHA-512 from the operator's key and the file's salt.
  * That makes it safe to use the piece number as the nonce. In an unencrypted file, a checksum takes
- * the place of each piece's GCM tag. It is seeded with the salt and the piece number. */
+ * the place of each piece's GCM tag. The checksum is seeded with the salt and the piece number. */
 #include "log/store/sealed.h"
 
 #include <openssl/evp.h>

@@ -53,8 +53,8 @@ struct cold_piece {
     int64_t due_ms;
 };
 
-/* For record `seq`, these three functions return the last and the first seq of its piece, and its
- * bit in the piece's bitmaps. */
+/* These three functions locate record `seq` in its piece. They return the piece's last seq, the
+ * piece's first seq, and the record's bit in the piece's bitmaps. */
 static inline seq_t cold_piece_last(seq_t seq)
 {
     return (seq + COLD_PIECE_RECORDS - 1) / COLD_PIECE_RECORDS * COLD_PIECE_RECORDS;
@@ -70,8 +70,8 @@ static inline uint64_t cold_bit(seq_t seq)
 
 /* Return the flags that the piece's bitmaps store for record `seq`, plus RECORD_COLD. */
 uint8_t cold_flags(const struct cold_piece *piece, seq_t seq);
-/* Return the number of RECORD_COUNTED records in the stream, up to and including record `seq`. That
- * record must not have been trimmed before the piece moved to the bucket. */
+/* Return the number of RECORD_COUNTED records in the stream, up to and including record `seq`.
+ * `seq` must not be one of the trimmed records that the piece omits (see piece->omitted). */
 uint64_t cold_ordinal(const struct cold_piece *piece, seq_t seq);
 
 /* Whether record `seq` of the stream is stored in the bucket. */

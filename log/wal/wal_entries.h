@@ -8,7 +8,7 @@
 #include "log/base/codec.h"
 #include "log/crypt/data_keys.h"
 
-/* Call `each` with the data of every entry, which is valid only during the call. Returns
+/* Call `each` with the data of every entry. The data is valid only during the call. Returns
  * ERR_NOT_FOUND if `file` is not a WAL file, and ERR_DATA_KEY if its key is not in `keys`. `keys`
  * may be NULL. */
 MUST_CHECK int wal_entries(struct slice file, const struct data_keys *keys,

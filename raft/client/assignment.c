@@ -118,8 +118,8 @@ static void announce(struct assignment *assignment)
 
 static void end_round(struct assignment *assignment)
 {
-    /* Notify the watches at round SILENT_ROUNDS, because assignment_gone starts to report missing
-     * members then. */
+    /* assignment_gone starts to report missing members in round SILENT_ROUNDS, so always notify the
+     * watches in that round. */
     bool changed = ++assignment->round == SILENT_ROUNDS;
     for (unsigned i = assignment->others_count; i-- > 0;) {
         if (assignment->round - assignment->others[i].heard_round < SILENT_ROUNDS) continue;
@@ -189,8 +189,8 @@ static void open_tail(struct assignment *assignment)
                                         (struct tail_position){0, 0}, false, &TAIL, assignment);
 }
 
-/* Send a heartbeat. A surplus member (see is_surplus) sends none and so gets none back, which is
- * why the timer ends its rounds instead. */
+/* Send a heartbeat. Normally, the round ends when that heartbeat comes back. A surplus member (see
+ * is_surplus) sends no heartbeats, so this timer ends its rounds. */
 static void timer_fired(struct env_timer *timer)
 {
     struct assignment *assignment = CONTAINER_OF(timer, struct assignment, timer);

@@ -21,7 +21,8 @@
 
 enum {
     ASSIGNMENT_MEMBERS_MAX = 64,
-    /* A standby that took over from a stuck primary offers the work back after this long. */
+    /* After taking over from a stuck primary, a standby waits this long before it offers the work
+     * back. */
     ASSIGNMENT_STANDBY_HOLD_MS = 60000,
 };
 
@@ -70,14 +71,14 @@ struct assignment_watch {
 };
 void assignment_watch(struct assignment *assignment, struct assignment_watch *watch);
 
-/* Like client_feed_open, but the feed runs only while it is assigned to this member. It makes no
- * requests if this member is neither its primary nor its standby. When the assignment changes, the
- * feed's lease is handed over without repeating a batch. If the holder dies, the lease is taken
- * over without waiting for it to expire. For `wanted`, see assignment_role. */
+/* Like client_feed_open, but the feed runs only while it is assigned to this member. Only the
+ * feed's primary and standby make requests. When the assignment changes, the feed's lease is handed
+ * over without repeating a batch. If the lease holder dies, another member takes over without
+ * waiting for the lease to expire. For `wanted`, see assignment_role. */
 struct client_feed *assignment_feed_open(struct assignment *assignment, struct slice name,
                                          part_t part, uint32_t wanted,
                                          const struct feed_handlers *handlers, void *arg);
-/* Return how many feeds from assignment_feed_open this member holds the lease for. */
+/* Return how many feed leases this member holds. Only feeds from assignment_feed_open count. */
 unsigned assignment_feeds_held(const struct assignment *assignment);
 
 /* ---- for client_feed.c ---- */

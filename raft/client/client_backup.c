@@ -25,8 +25,8 @@ static void point_done(struct client_changed *changed, int err)
     req->done(req, err);
 }
 
-/* Get the index from the response to a client_changed request. Asking for the changes after
- * INT64_MAX ensures that the node scans no streams. */
+/* Send a client_changed request, because its response includes the partition's current index. With
+ * `since` set to INT64_MAX, the node scans no streams. */
 void client_point(struct client *client, struct client_point *req)
 {
     struct point_request *point_request = mem_zero(sizeof(*point_request));

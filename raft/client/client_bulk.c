@@ -1,9 +1,9 @@
 /* raft/client/client_bulk.c -- see bulk.h. */
 #include "raft/client/client_impl.h"
 
-/* A read may take one extra round trip before flow control treats its latency as congestion. Each
- * read waits for the leader to confirm its leadership, and may first have to wait for a
- * confirmation already in progress. */
+/* Flow control allows a read one extra round trip before it assumes congestion. The leader must
+ * confirm its leadership for each read. If another confirmation is already in progress, the read
+ * waits for both. */
 enum { READ_SLACK_PERCENT = 100 + WINDOW_SLACK_PERCENT };
 
 static struct window *window_of(const struct call *call)

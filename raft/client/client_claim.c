@@ -3,9 +3,10 @@
  * A signal is a best-effort message to a stream's subscribers. It is dropped if the stream has no
  * known leader.
  *
- * A claim is a key and payload that the stream's leader keeps in memory for as long as this client
- * renews it (see client_claim). It is sent immediately. It is then resent, in batches, every
- * CLAIM_MS, after a leader change, and after a reconnect. */
+ * A claim consists of a key and a payload. The stream's leader keeps it in memory for as long as
+ * this client renews it (see client_claim). The client sends a new claim immediately, and resends
+ * its claims in batches every CLAIM_MS. It also resends them after a leader change or a
+ * reconnect. */
 #include <stdlib.h>
 
 #include "log/base/mutant.h"

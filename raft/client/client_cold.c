@@ -2,8 +2,8 @@
  *
  * Every query is first sent with `no_wait`, so that the node responds quickly instead of waiting
  * for the bucket. If the query needs the bucket, it is sent again without that flag. Together,
- * these slow queries may use only half of CLIENT_INFLIGHT_BYTES_MAX, and the excess is queued here.
- * So a hung bucket delays no other requests. */
+ * these slow queries may use only half of CLIENT_INFLIGHT_BYTES_MAX. Further slow queries wait in a
+ * queue here, so a hung bucket does not delay other requests. */
 #include "raft/client/client_impl.h"
 
 enum { COLD_INFLIGHT_BYTES_MAX = CLIENT_INFLIGHT_BYTES_MAX / 2 };

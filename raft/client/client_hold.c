@@ -2,15 +2,15 @@
  * restored.h.
  *
  * During the hold, route_node returns NULL, so all requests and subscriptions wait as if there were
- * no leader. The client sends only one query, every POLL_MS, to check for the RESTORE_DONE
- * attribute. */
+ * no leader. The only exception is a query for the RESTORE_DONE attribute, which the client sends
+ * every POLL_MS. */
 #include "raft/client/client_impl.h"
 #include "raft/client/restored.h"
 
 enum { POLL_MS = 250 };
 
-/* End the hold. Forgetting all leaders restarts leader discovery, which sends each partition's
- * waiting requests once its leader is found. */
+/* End the hold, and forget all leaders to restart leader discovery. The client sends each
+ * partition's waiting requests when it finds that partition's leader. */
 static void hold_end(struct client *client)
 {
     client->hold.on = client->hold.pending = false;

@@ -4,7 +4,8 @@
  * leader, because Raft sees nothing wrong. Transferring leadership away would let one client with a
  * bad network disturb all other clients, so the client uses a relay instead:
  *
- * 1. When a possible leader stops responding, connect to another node and send WIRE_RELAY.
+ * 1. When a possible leader (the target) stops responding, connect to another node and send
+ *    WIRE_RELAY.
  * 2. If the target completes the handshake through the relay, drop the direct connection and use
  *    the relay. A target that is down or just slow never gets this far.
  * 3. Once the direct connection has worked again for RETURN_TICKS, stop sending on the relay, and

@@ -3,8 +3,8 @@
  *
  * Each call polls the status of all nodes in parallel. resize.c then decides whether to update the
  * cluster map, send the map to a new node, or wait. An update is conditional on the map's version.
- * If the map has changed meanwhile, a message is lost or a process dies, the next call simply
- * resumes from the current state. */
+ * Each call starts from the cluster's current state, so it recovers from a version conflict, a lost
+ * message or a crash. */
 #include <stdio.h>
 #include <stdlib.h>
 

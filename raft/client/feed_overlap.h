@@ -28,7 +28,7 @@ struct overlap_end {
 struct overlap_end overlap_find(const struct buf *list, struct slice stream);
 /* Update the stream's entry, or add one if the list is not full. */
 void overlap_note(struct buf *list, struct slice stream, struct overlap_end end);
-/* Remove the entries older than `from_ms`, whose records a scan from that time will not reread. */
+/* Remove the entries older than `from_ms`. A scan that starts at that time does not need them. */
 void overlap_prune(struct buf *list, int64_t from_ms);
 /* Append up to OVERLAP_SAVED_MAX entries to `out`, to be stored with the lease. */
 void overlap_save(const struct buf *list, struct buf *out);

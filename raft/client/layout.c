@@ -172,9 +172,8 @@ static int level_check(const struct identity *map, bool needs_rows, char why[STA
                   level, map->level);
 }
 
-/* Node `holder` starts with all the data. Where the plan gives it no replica of a partition, add
- * one that is marked as leaving, so that the node keeps its copy until the planned replicas have
- * the data. */
+/* Node `holder` starts with all the data, and must keep it until the planned replicas have copied
+ * it. So add this node to every partition that does not list it, as a replica marked as leaving. */
 static void holder_add(struct identity *map, uint8_t holder)
 {
     for (unsigned p = 0; p < map->parts_count; p++) {

@@ -1,12 +1,12 @@
 /* raft/client/node_groups.c -- see node_groups.h.
  *
- * 1. Choose just enough nodes to fill whole groups. Take no more nodes from one machine or zone
- *    than can be spread over the groups.
+ * 1. Choose just enough nodes to fill whole groups. Limit the nodes per machine and per zone, so
+ *    that they can be spread over the groups.
  * 2. Assign the chosen nodes to groups, keeping their old groups where possible.
  * 3. Swap pairs of nodes between groups for as long as that lowers the total cost.
  *
- * Step 3 always separates two nodes that share a machine and a group. Step 1 chose no more nodes
- * from that machine than there are groups, so some other group has none of them. That group always
+ * If a group has two nodes from one machine, step 3 always separates them. With N groups, step 1
+ * chose at most N nodes from that machine, so some other group has none of them. That group always
  * has a node that can be swapped without creating a new conflict. */
 #include "raft/client/node_groups.h"
 
@@ -97,8 +97,8 @@ static void order_find(struct group_plan *f, const struct placement *from)
 
 /* ---- choosing the nodes that will be in groups ---- */
 
-/* Choose nodes for `groups_count` groups, such that no group needs more than `per_zone` nodes from
- * one zone. Returns false if there are not enough suitable nodes. */
+/* Choose nodes for `groups_count` groups. Each group may have up to `per_zone` nodes from one zone.
+ * Returns false if there are not enough suitable nodes. */
 static bool members_choose(struct group_plan *f, unsigned groups_count, unsigned per_zone)
 {
     unsigned on_machine[NODES_MAX] = {0}, in_zone[NODES_MAX] = {0};
@@ -116,7 +116,8 @@ static bool members_choose(struct group_plan *f, unsigned groups_count, unsigned
 }
 
 /* Choose the nodes that will be in groups, and return the number of groups. Spreading each group
- * over zones takes priority over using more nodes, as it does when placing individual replicas. */
+ * over zones matters more than using every node. The placement of individual replicas follows the
+ * same rule. */
 static unsigned members_find(struct group_plan *f)
 {
     unsigned per_zone = 1, count = f->usable_count / f->size;

@@ -1,9 +1,9 @@
 /* raft/client/node_groups.h -- divides the nodes of a large cluster into node groups.
  *
  * A node group is a set of replicas_count nodes that hold the same partitions. A node therefore has
- * the same few peers however large the cluster is, and two failures stop a partition only if they
- * hit the same group. The nodes of a group are always on different machines, and are in as many
- * zones as possible. Nodes that are left over are spares, which hold no partitions.
+ * the same few peers in a cluster of any size. Two failures stop a partition only if they hit the
+ * same group. The nodes of a group are always on different machines, and are in as many zones as
+ * possible. Nodes that are left over are spares, which hold no partitions.
  *
  * Thread: any. Tests: layout_test. */
 #ifndef RAFT_CLIENT_NODE_GROUPS_H_

@@ -53,7 +53,7 @@ static void row_sort(const struct ordering *o, struct replicas *row, unsigned fi
     }
 }
 
-/* Return the index after the last replica that has the same zone rank as the replica at `first`. */
+/* Starting at index `first`, skip the replicas of equal zone rank, and return the next index. */
 static unsigned peers_end(const struct ordering *o, const struct replicas *row, unsigned first)
 {
     unsigned end = first + 1;
@@ -123,9 +123,9 @@ static void leaders_choose(struct ordering *o, const struct spread *spread,
 
 /* ---- followers ---- */
 
-/* Sort a partition's followers by zone rank. `counts` tracks how often each node has been placed
- * first among followers of equal rank. The node with the lowest count goes first, so that a
- * failover spreads the new leaders evenly. */
+/* Sort a partition's followers by zone rank. Followers of equal rank take turns going first, so
+ * that a failover spreads the new leaders evenly. `counts` tracks how often each node has gone
+ * first, and the lowest count wins. */
 static void followers_order(const struct ordering *o, struct replicas *row,
                             unsigned counts[IDENTITY_NODE_MAX + 1])
 {

@@ -1,5 +1,5 @@
-/* raft/client/regions.h -- orders the replicas of each partition by the zones that the cluster map
- * prefers for leaders.
+/* raft/client/regions.h -- sorts each partition's replicas according to the cluster map's preferred
+ * leader zones.
  *
  * Nodes choose leaders only by this order: a partition's first healthy replica leads
  * (raft/node/balance.h). So the replicas in the first preferred zone come first, then those in the

@@ -161,9 +161,8 @@ static int others_healthy(const struct status_poll *polled, const struct client_
     return 0;
 }
 
-/* Return ERR_BUSY if a replica from an earlier change is not yet a voter, so that only one change
- * runs at a time. A removal is exempt, so that a node that is lost during a change can be
- * removed. */
+/* Allow only one change at a time: return ERR_BUSY if a replica from an earlier change is not yet a
+ * voter. Removals are exempt, because a node may fail during a change and have to be removed. */
 static int others_vote(const struct status_poll *polled, const struct client_resize *req,
                        struct resize_step *step)
 {
@@ -188,9 +187,9 @@ static const json_t *status_of(const struct status_poll *polled, const struct cl
         ->response[(const uint8_t *)memchr(req->numbers, node->number, req->count) - req->numbers];
 }
 
-/* Estimate a partition's size and request rate. Use the highest rate of any replica, because the
- * rate is averaged over a node's whole uptime, and so is too low on a node that got its replica
- * recently. */
+/* Estimate a partition's size and request rate. Each replica's rate is averaged over its node's
+ * whole uptime, so the rate of a recently added replica is too low. Therefore use the highest
+ * rate. */
 static struct spread_part part_weigh(const struct status_poll *polled, unsigned p)
 {
     const json_t *store = json_object_get(status_poll_leader(polled, p), "store");
@@ -244,9 +243,9 @@ static int free_space_check(const struct status_poll *polled, const struct clien
     return 0;
 }
 
-/* Check that the encoded map is within the size limit, and can be parsed again. Parsing can fail if
- * the plan comes from an earlier call, and names a node that no longer responds at its address. If
- * `grows` is set, MAP_SPARE_BYTES must also remain free. */
+/* Check that the encoded map is within the size limit. If `grows` is set, MAP_SPARE_BYTES must
+ * remain free. Also check that the map parses. A plan from an earlier call can make it invalid, by
+ * naming a node that no longer responds at its address. */
 static int map_check(const struct identity *map, bool grows, struct resize_step *step)
 {
     struct identity next = *map;
@@ -262,8 +261,8 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
                          map->level < LEVEL_SCALE ? "upgrade" : "replicas 3");
 }
 
-/* Return whether this request undrains a node while another node is down. That is allowed, so that
- * the undrained node can stand in for the failed node, but it moves no replicas yet. They move when
+/* Return whether this request undrains a node while another node is down. Such a request is
+ * allowed, so that the undrained node can stand in for the failed node. But no replicas move until
  * the failed node is drained or removed. */
 static bool undrains_only(const struct status_poll *polled, const struct client_resize *req)
 {

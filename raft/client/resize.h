@@ -9,8 +9,8 @@
  *
  * Each call to client_resize performs one step, so repeat it until req->over is set. All progress
  * is stored in the cluster, so any client can resume a change. A change starts only if all other
- * nodes with replicas are up and connected. Unless it is a removal, they must also be voters in all
- * their partitions.
+ * nodes with replicas are up and connected. For any change except a removal, those nodes must also
+ * be voters in all their partitions.
  *
  * Thread: the client's. Tests: grid_resize_test, grid_place_test. */
 #ifndef RAFT_CLIENT_RESIZE_H_
@@ -66,11 +66,11 @@ struct client_resize {
     unsigned done_count;  /* The number of partitions whose replicas match the map exactly. */
     unsigned partitions_count;
     bool over;
-    /* Called after each step. `why` describes the error or, if `err` is 0, what the change is
-     * waiting for, if anything. It is valid only during the call. These errors need an operator:
-     * ERR_INVAL (too few or too many nodes), ERR_NOT_FOUND (no such node), ERR_EXISTS (node number
-     * or data directory in use), ERR_LEVEL (cluster level too low) and ERR_VERSION (a program does
-     * not support the cluster level). Other errors may be transient. */
+    /* Called after each step. On failure, `why` describes the error. On success, it may say what
+     * the change is waiting for. `why` is valid only during the call. These errors need an
+     * operator: ERR_INVAL (too few or too many nodes), ERR_NOT_FOUND (no such node), ERR_EXISTS
+     * (node number or data directory in use), ERR_LEVEL (cluster level too low) and ERR_VERSION (a
+     * program does not support the cluster level). Other errors may be transient. */
     void (*done)(struct client_resize *req, int err, const char *why);
 };
 /* Perform the next step of the change. The client must already have the cluster map. */

@@ -95,8 +95,9 @@ static int new_node_read(const struct status_poll *polled, struct client_resize 
     return 0;
 }
 
-/* Check a node number that the map already assigns to another data directory. Allow reusing the
- * number only if the earlier node was added at the same address and never became a voter. */
+/* Check whether `node` may reuse the number of `known`, a node in the map with a different data
+ * directory. That is allowed only if `known` has the same address, is not a voter in any partition,
+ * and is not drained. */
 static int number_check(const struct status_poll *polled, const struct identity_node *known,
                         const struct identity_node *node, struct resize_step *step)
 {

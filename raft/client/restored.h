@@ -7,9 +7,9 @@
 
 #include "raft/client/client.h"
 
-/* A restore ends by setting the attribute RESTORE_DONE of this stream to the new cluster's id
- * (u64). The backup may contain that attribute from an earlier restore, but that value has another
- * cluster's id, and so is ignored. */
+/* The last step of a restore writes the new cluster's id (u64) to this stream's attribute
+ * RESTORE_DONE. The backup may already contain that attribute from an earlier restore. Clients
+ * ignore the old value, because it is a different cluster's id. */
 #define RESTORE_STREAM "sys/restore"
 #define RESTORE_DONE "done"
 

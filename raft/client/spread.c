@@ -1,8 +1,8 @@
 /* raft/client/spread.c -- see spread.h.
  *
- * The planner is a local search. Each partition has two weights, for its size and its load. Both
- * are scaled so that the partitions of an average node sum to 1. The search minimizes the total of
- * (sum - 1)^2 over all nodes and both weights.
+ * The planner is a local search. Each partition has two weights, for its size and its load. Each
+ * node has two sums, one for each weight of its partitions. The weights are scaled so that the
+ * average sum is 1. The search minimizes the total of (sum - 1)^2 over all these sums.
  *
  * A step moves one replica or, if no single move helps, swaps two. The search first takes the steps
  * that improve zone spread or need no extra copying. It then tries steps that do need copying, and
@@ -28,8 +28,8 @@ enum {
     MACHINE_WEIGHT = REPLICAS_MOVING_MAX,
 };
 static const double TOLERANCE = 0.1; /* Nodes within 10% of the mean count as balanced. */
-/* A plan that copies more data is accepted only if it reduces the nodes' standard deviation, or an
- * overloaded node's share, by more than this. */
+/* The minimum gain that justifies copying more data. Either the standard deviation of the nodes'
+ * shares or an overloaded node's share must drop by more than this. */
 static const double GAIN_MIN = 0.03;
 static const double STEP_MIN = 1e-9; /* The smallest gain that is not rounding error. */
 
@@ -162,8 +162,8 @@ static bool is_better(const struct step *a, const struct step *b)
     return a->crowding != b->crowding ? a->crowding < b->crowding : a->cost < b->cost - STEP_MIN;
 }
 
-/* Count the other nodes of `set` that are in the same zone as the node with index `place`. Each
- * that is also on the same machine adds MACHINE_WEIGHT. */
+/* Return the crowding penalty for a replica on the node with index `place`. Each other node in
+ * `set` adds 1 if it is in the same zone, plus MACHINE_WEIGHT if it is on the same machine. */
 static int neighbors(const struct search *s, uint64_t set, unsigned place)
 {
     set &= ~(1ull << place);

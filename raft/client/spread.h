@@ -18,8 +18,8 @@
 #include "raft/wire/placement.h"
 
 enum {
-    /* A node above this percentage of the mean size or load is overloaded. The planner moves
-     * replicas to relieve it even if the overall balance barely improves. */
+    /* A node is overloaded if its size or load exceeds this percentage of the mean. The planner
+     * moves replicas off such a node, even if the overall balance barely improves. */
     SPREAD_PEAK_PERCENT = 130,
 };
 

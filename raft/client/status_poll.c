@@ -40,8 +40,8 @@ static const json_t *member_find(const struct status_poll *polled, uint64_t raft
     return NULL;
 }
 
-/* Record the partitions that this node reports leading. An isolated node may not know yet that it
- * was replaced, so the report with the highest term wins. */
+/* Record which partitions this node claims to lead. An isolated leader may not know yet that it was
+ * replaced, so the claim with the highest term wins. */
 static void leaders_note(struct status_poll *polled, const json_t *response)
 {
     for (unsigned p = 0; p < polled->map.parts_count; p++) {
@@ -123,8 +123,8 @@ bool status_poll_votes(const struct status_poll *polled, const struct identity_n
 
 /* ---- node health ---- */
 
-/* Given one node's status `response`, find an active peer that it is not connected to. Returns the
- * peer's node number, or 0 if there is none. */
+/* `response` is one node's status. If that node has no connection to some active peer, return the
+ * peer's node number. Otherwise return 0. */
 static unsigned disconnected_peer(const struct status_poll *polled, const json_t *response)
 {
     const json_t *other;

@@ -49,7 +49,8 @@ const json_t *status_poll_leader(const struct status_poll *polled, unsigned part
 /* Return the Raft id of node `number` in a replica's "voters" or "learners" list, or 0 if
  * absent. */
 uint64_t status_poll_listed(const json_t *replica, const char *list, uint8_t number);
-/* Whether the replica that the map assigns to this node is a voter in a committed configuration. */
+/* Whether `node` is a voter in a committed configuration of partition `part`. Only the replica
+ * listed in the cluster map counts. */
 bool status_poll_votes(const struct status_poll *polled, const struct identity_node *node,
                        unsigned part);
 

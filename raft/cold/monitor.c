@@ -1,8 +1,8 @@
 /* raft/cold/monitor.c -- see monitor.h.
  *
- * The bucket counts as failing if the most recently completed read failed. A probe reads from the
- * object that failed, or else requests an object that does not exist, since a "not found" response
- * also shows that the bucket works. */
+ * The bucket counts as failing if the most recently completed read failed. A probe reads the object
+ * from the failed request again. If there is no such object, the probe requests a nonexistent one,
+ * since a "not found" response also shows that the bucket works. */
 #include "raft/cold/monitor.h"
 
 #include <pthread.h>
@@ -21,8 +21,7 @@ enum {
     /* How long a failed request stays in the health report if no bucket is configured. */
     NO_BUCKET_MS = 3 * 60 * 1000,
     LOST_MAX = 64,
-    /* Forget a lost piece that has not been reported again for this long, since it may have been
-     * trimmed. */
+    /* Forget a lost piece this long after it was last reported, since it may have been trimmed. */
     LOST_MS = 24 * 3600 * 1000,
 };
 

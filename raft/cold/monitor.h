@@ -29,9 +29,9 @@ void monitor_tick(struct cold_monitor *monitor);
 struct cold_bucket *monitor_bucket(struct cold_monitor *monitor);
 bool monitor_has_bucket(const struct cold_monitor *monitor);
 
-/* monitor_check reads a piece in the background, and reports it if it is lost. It copies `stream`
- * and `piece`. Call it only if monitor_can_check returns true: checks run one at a time, and not
- * while the bucket is failing. */
+/* monitor_check reads a piece in the background, to detect and report its loss. `stream` and
+ * `piece` are copied. Call it only if monitor_can_check returns true, which means that no check is
+ * running and the bucket is not failing. */
 bool monitor_can_check(const struct cold_monitor *monitor);
 void monitor_check(struct cold_monitor *monitor, struct slice stream,
                    const struct cold_piece *piece);

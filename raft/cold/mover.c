@@ -66,8 +66,9 @@ static void partition_update(struct mover *mover, struct partition *partition)
     }
 }
 
-/* Start the passes that are due. Like the erasure deadline, the schedule uses wall-clock time. If
- * the clock jumps back to before a pass began, the unsigned comparison makes that pass due. */
+/* Start the passes that are due. Like the erasure deadline, the schedule uses wall-clock time. A
+ * pass is also due if the clock jumps back before its start time, because the comparison is
+ * unsigned. */
 static void partition_schedule(struct mover *mover, struct partition *partition)
 {
     int64_t now_ms = env_wall_ms(mover->config.env);

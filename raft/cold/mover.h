@@ -4,9 +4,9 @@
  * The erase pass rewrites pieces that still have an erased or trimmed payload, whatever the rules
  * say. Both start when the node becomes leader and when a rule changes, and then periodically.
  *
- * A pass works in rounds. A round fills one object, uploads it, reads it back, waits until
- * enough other nodes have found it in their own bucket, and only then commits its pieces. A node
- * runs one round at a time, which bounds its memory, and the passes take turns.
+ * A pass works in rounds. A round fills one object, uploads it and reads it back. The round commits
+ * the object's pieces only after enough other nodes have found the object in their own bucket. To
+ * bound its memory, a node runs one round at a time, so the passes take turns.
  *
  * Failures: the mover has no durable state, and the state machine validates every transaction. A
  *           round that is interrupted leaves at most one object that nothing refers to.

@@ -1,8 +1,8 @@
 /* raft/cold/mover_commit.c -- uploads a round's object and commits it; see mover_impl.h.
  *
- * An object is uploaded only once: a repeated upload could race with the first, and replace what
- * has been verified. Reading it back and asking the peers are retried for a while instead, because
- * giving up leaves an unused object in the bucket. */
+ * An upload is never retried, because two attempts could race and overwrite a verified object. The
+ * two verification steps, reading the object back and asking the peers, are retried for a while.
+ * Giving up on them leaves an unused object in the bucket. */
 #include "log/base/mutant.h"
 #include "log/stream/row.h"
 #include "raft/cold/mover_impl.h"
@@ -23,8 +23,8 @@ enum {
 
 static void batch_propose(struct mover *mover);
 
-/* Handle a batch's results, then pause for as long as the batch took (up to BATCH_PAUSE_MS_MAX), so
- * that other writes get half of the time. */
+/* Handle a batch's results, and then pause to give other writes a turn. The pause lasts as long as
+ * the batch took, up to BATCH_PAUSE_MS_MAX. */
 static void batch_done(struct mover *mover)
 {
     struct commit *commit = &mover->commit;

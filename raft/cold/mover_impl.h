@@ -29,7 +29,7 @@ struct pass {
     int64_t began_wall_ms;
     struct cursor cursor;
     index_t index; /* The applied index when the scan began; 0 until then. */
-    /* The earliest time at which a skipped piece became due for rewriting, or 0. */
+    /* The earliest rewrite due time among the skipped pieces, or 0. */
     int64_t skipped_due_ms;
 };
 
@@ -43,7 +43,7 @@ struct partition {
     uint64_t interval_ms;    /* The interval between move passes. */
     /* All pieces affected by an erase or trim up to this Raft index have been rewritten. */
     index_t erased_up_to;
-    /* The earliest time at which a piece that still awaits rewriting became due, or 0. */
+    /* The earliest due time among the pieces that await rewriting, or 0. */
     int64_t due_ms;
 };
 
@@ -58,7 +58,7 @@ struct round {
     struct cursor cursor; /* The pass continues from here if the round succeeds. */
     bool reached_end;
     bool read_failed; /* A bucket read failed, so the next round is delayed. */
-    /* The earliest time at which a piece in `object` became due for rewriting, or 0. */
+    /* The earliest rewrite due time among the pieces in `object`, or 0. */
     int64_t due_ms;
     struct cold_object object;
     /* Each entry is an encoded transaction (slice), the bytes moved (varint) and cold_kind (u8). */
@@ -146,14 +146,14 @@ struct peers {
     } questions[NODES_MAX];
     unsigned questions_count;
     struct job_list lookup;
-    /* A rotating index into the cluster map's nodes. It selects which node outside our node group
-     * is asked next to look for the object. */
+    /* Nodes outside our node group take turns looking for the object. This index into the cluster
+     * map's nodes selects the next one to ask. */
     unsigned distant_at;
 };
 
 void peers_ask(struct mover *mover); /* Ask peers that have not found the round's object yet. */
-/* Return whether enough nodes found the object. If not, `why` receives the responses of the nodes
- * that did not. */
+/* Return whether enough nodes found the round's object. If too few did, `why` receives the other
+ * nodes' responses. */
 bool peers_agree(const struct mover *mover, struct buf *why);
 void peers_tick(struct mover *mover);
 

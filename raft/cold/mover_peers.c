@@ -1,13 +1,14 @@
 /* raft/cold/mover_peers.c -- checks that other nodes can read an object; see mover_impl.h.
  *
- * A node with the wrong bucket would read its own objects back without error, and then delete the
- * only copies that the other nodes can reach. Comparing URLs is not enough, because one bucket can
- * have several URLs, and one URL can lead to several buckets.
+ * A node with the wrong bucket would read its own objects back without error. It would then have
+ * the records deleted from the nodes' disks, and the other nodes could no longer read them.
+ * Comparing URLs is not enough, because one bucket can have several URLs, and one URL can lead to
+ * several buckets.
  *
- * Among this node and the nodes that share a partition with it, a majority must find the object. In
- * a large cluster, one node outside the group (a distant node) must find it too, because a whole
- * group may have been given the same wrong bucket. Distant nodes that are drained or leaving do not
- * count, because they may be switched off.
+ * A majority of this node's group must find the object. The group consists of this node and all
+ * nodes that share a partition with it. In a large cluster, one node outside the group (a distant
+ * node) must find it too, because a whole group may have been given the same wrong bucket. Distant
+ * nodes that are drained or leaving do not count, because they may be switched off.
  *
  * Format: a u8 (PEER_SILENT in a request, or the result in a response), the u64 cluster id, and the
  * 16 random bytes of the object's name. */

@@ -62,8 +62,8 @@ static void stream_skip(struct mover *mover, int err)
     stream_finish(mover);
 }
 
-/* Begin a query callback, and return the mover. Returns NULL if the round was interrupted, or if
- * the query failed, in which case the stream is skipped. */
+/* Call this at the start of a query callback to get the mover. Returns NULL if the round was
+ * interrupted. If the query failed, skips the stream and returns NULL. */
 static struct mover *query_finished(struct store_query *query, int err)
 {
     struct mover *mover = CONTAINER_OF(query, struct mover, scan.query);
@@ -319,10 +319,10 @@ static uint64_t rule_for(const struct partition *partition, struct slice stream)
 
 typedef void (*step_fn)(struct mover *mover);
 
-/* Decide from scan.head what the cursor's stream needs, and position the cursor. Returns the next
- * step, or NULL if there is no work. If the previous round stopped partway through this stream,
- * resume only if that round's transactions took effect. Otherwise the pass could repeat the same
- * work forever. */
+/* Choose the next step for the cursor's stream, based on scan.head, and position the cursor.
+ * Returns NULL if there is no work. The previous round may have stopped partway through this
+ * stream. Resume there only if that round's transactions took effect, or the pass could repeat the
+ * same work forever. */
 static step_fn stream_plan(struct mover *mover)
 {
     struct round *round = &mover->round;
@@ -337,8 +337,9 @@ static step_fn stream_plan(struct mover *mover)
     if (age_ms == RECALL) {
         round->cursor.next = head->cold;
         if (resumed == 0 || head->cold <= resumed) return has_cold ? recall_read : NULL;
-        /* Records that the previous round recalled are still in the bucket, perhaps because the
-         * erase pass uploaded a half-recalled piece again. Leave the stream for the next pass. */
+        /* The previous round recalled some records, but they are still cold. The erase pass may
+         * have uploaded their piece again in the middle of the recall. Leave the stream for the
+         * next pass. */
         round_skip(mover, 0);
         return NULL;
     }

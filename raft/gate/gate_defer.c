@@ -1,9 +1,10 @@
 /* raft/gate/gate_defer.c -- delays small entries for the followers that a commit does not need.
  *
  * At a low write rate, every entry costs every follower a wakeup and a disk sync. To save that
- * work, the leader sends an entry immediately to just enough followers for a majority, called the
- * preferred followers. The other voters get it with the next entry that any partition sends to
- * their node, or at the next tick, and sync both together. To Raft, this looks like a slow link.
+ * work, the leader sends an entry immediately to just enough followers for a majority. These are
+ * the preferred followers. For any other voter, the entry waits until some partition sends that
+ * node another entry, or until the next tick. One sync can then cover several entries. To Raft,
+ * this looks like a slow link.
  *
  * The preferred followers are those that would campaign first. The first candidate after a failure
  * therefore has the longest log, and can win.
@@ -21,8 +22,8 @@ enum {
     DEFERRED_BYTES_MAX = 4 * 1024,
 };
 
-/* Return whether the member at index `at` is not needed for a commit, because the leader and the
- * voters that campaign before that member already form a majority. */
+/* Return whether entries can commit without the member at index `at`. The majority must come from
+ * the leader and the voters that would campaign before this member. */
 static bool is_spare(const struct gate *gate, unsigned at)
 {
     const struct raft_configuration *c = &gate->raft.configuration;
@@ -90,8 +91,8 @@ void gate_defer_init(struct gate *gate)
 void gate_defer_propose(struct gate *gate, size_t bytes)
 {
     struct gate_defer *defer = &gate->defer;
-    /* Do not defer if preferred zones are configured (timing.turn != 0), because the gate then does
-     * not know the order in which the voters would campaign. */
+    /* Do not defer if preferred zones are configured (timing.turn != 0). In that case, the gate
+     * does not know which voters would campaign first. */
     defer->proposing = defer->prompt_count == PROMPT_COUNT && bytes <= DEFERRED_BYTES_MAX &&
                        gate->timing.turn == 0 && !gate->change.busy && !gate->out.needs;
 }

@@ -17,9 +17,9 @@ static void bound_commit(const struct gate *gate, struct raft_append_entries *a)
     if (gate_on(gate, GATE_F18) && a->leader_commit > end) a->leader_commit = end;
 }
 
-/* Rule F9: libraft rejects an append that follows an entry we have compacted, because it has no
- * term to compare. Convert the append to a heartbeat at our snapshot's index, where our log matches
- * every leader's. */
+/* Rule F9: if we have compacted the entry at prev_log_index, libraft cannot compare its term, and
+ * rejects the append. Convert such an append to a heartbeat at our snapshot's index. At that index,
+ * our log matches every leader's log. */
 static void rebase_on_snapshot(struct gate *gate, struct raft_message *m)
 {
     const struct raft *r = &gate->raft;
@@ -52,8 +52,9 @@ static void verify(struct gate *gate, term_t term, index_t index)
     if (index > f->verified) f->verified = index;
 }
 
-/* Return the index up to which this message proves that our log matches the leader's, or 0 if it is
- * not from the leader of `term`. */
+/* Return the last log index that this message covers. Accepting the message proves that our log
+ * matches the leader's up to that index. Returns 0 if the message is not from the leader of
+ * `term`. */
 static index_t matched_index(const struct raft_message *message, term_t term)
 {
     if (message == NULL) return 0;
@@ -92,7 +93,8 @@ void gate_follow_installed(struct gate *gate, index_t index)
  * them as replicated.
  *
  * Rule F9: committed entries are in every later leader's log, so always acknowledge them. Otherwise
- * a leader that underestimates our log, and has compacted the gap, would send snapshots forever. */
+ * the leader might think that we lack them. If it had compacted them, it would send snapshots
+ * forever. */
 static void correct_acknowledgement(struct gate *gate, struct raft_append_entries_result *result)
 {
     index_t commit = gate->raft.commit_index;
@@ -106,9 +108,9 @@ static void correct_acknowledgement(struct gate *gate, struct raft_append_entrie
     }
 }
 
-/* Rule F6: a rejection's last_log_index tells the leader where to retry. Skip all our entries with
- * a term above prev_log_term, since they cannot be in the leader's log before the rejected
- * index. */
+/* Rule F6: a rejection's last_log_index tells the leader where to retry. Up to the rejected index,
+ * the leader's log has no term above prev_log_term. So skip back over all our entries with a higher
+ * term. */
 static void correct_rejection(const struct gate *gate, struct raft_append_entries_result *result)
 {
     const struct raft_message *m = gate->follow.current;

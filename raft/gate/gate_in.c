@@ -27,8 +27,9 @@ void gate_in_close(struct gate *gate)
 /* ---- messages that must wait ---- */
 
 /* Rule F1: hold acknowledgments until the leader has stored an entry of its own term. libraft
- * commits entries of any term by counting replicas (Figure 8 of the Raft paper). The barrier that
- * starts a term helps only if nothing is counted before the barrier is stored. */
+ * commits entries of older terms by counting replicas, which is unsafe (Figure 8 of the Raft
+ * paper). Each term starts with a barrier entry to prevent that. The barrier works only if it is
+ * stored before libraft sees any acknowledgment. */
 static bool waits_for_own_term(const struct gate *gate, const struct raft_message *m)
 {
     const struct raft *r = &gate->raft;
@@ -48,8 +49,8 @@ static bool waits_for_disk(const struct gate *gate, const struct raft_message *m
     switch (m->type) {
         case RAFT_IO_TIMEOUT_NOW:
             return appending || installing;
-        /* A snapshot waits for all pending appends, including durable ones whose completion rule F5
-         * delays. libraft would count them as part of the log that follows the snapshot. */
+        /* A snapshot waits for all pending appends, because libraft would count them as part of the
+         * log after the snapshot. Under rule F5, even a durable append may still be pending. */
         case RAFT_IO_INSTALL_SNAPSHOT:
             return gate->log.count > 0 || installing;
         case RAFT_IO_REQUEST_VOTE:
@@ -62,17 +63,16 @@ static bool waits_for_disk(const struct gate *gate, const struct raft_message *m
 }
 
 /* Return whether to hold the message. A new snapshot message only starts a fetch, and does not
- * reach libraft yet, so rules F1 and F4 do not apply to it. It waits only for an earlier snapshot
- * that is already fetched and is being installed. */
+ * reach libraft yet, so rules F1 and F4 do not apply to it. Such a message waits only if an earlier
+ * snapshot has been fetched and is being installed. */
 static bool must_wait(const struct gate *gate, const struct gate_arrival *arrival)
 {
     if (gate_install_new(gate, arrival)) return gate_install_busy(gate);
     return waits_for_own_term(gate, &arrival->message) || waits_for_disk(gate, &arrival->message);
 }
 
-/* Return whether a message from `from` is held in the queue before `end`. A held TimeoutNow is
- * ignored, because the leader's heartbeats would otherwise wait behind it until our disk writes
- * finish. */
+/* Return whether sender `from` has a message in the queue ahead of `end`. A TimeoutNow does not
+ * count. It waits for our disk writes, and the leader's heartbeats must not be stuck behind it. */
 static bool sender_waits(const struct gate *gate, uint64_t from, const struct gate_arrival *end)
 {
     for (const struct gate_arrival *a = gate->in.first; a != end; a = a->next) {
@@ -100,9 +100,10 @@ static bool entries_contradict(const struct gate *gate, const struct raft_append
     return conflict != 0 && conflict <= r->commit_index;
 }
 
-/* Rule F15: libraft disables itself permanently (UNAVAILABLE) if entries conflict with committed
- * ones, rolls its state back for a conflicting snapshot, and partly accepts a second leader in its
- * own term. No correct peer sends such messages, so reject them. */
+/* Rule F15: reject three kinds of message that no correct peer sends. libraft mishandles them:
+ * - Entries that conflict with committed entries disable it permanently (UNAVAILABLE).
+ * - A conflicting snapshot rolls its state back.
+ * - A message from a second leader in the same term is partly accepted. */
 bool gate_in_contradicts(const struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;

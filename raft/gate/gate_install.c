@@ -88,9 +88,10 @@ void gate_install_ask(struct gate *gate)
     buf_free(&configuration);
 }
 
-/* Update the message to describe `later`, the newer state that the host actually fetched. Otherwise
- * this node would still need the entries between the two indexes. If all nodes with those entries
- * were lost, no new leader could bring this node up to date, or commit without it. */
+/* The host may fetch a newer snapshot than the message announced. Update the message to describe
+ * that snapshot, `later`. Otherwise this node would still need the entries between the two
+ * snapshots. If all copies of those entries were lost, this node could never catch up, and a new
+ * leader could not commit. */
 static void update_snapshot(struct raft_message *message, const struct gate_snapshot *later)
 {
     struct raft_install_snapshot *m = &message->install_snapshot;
@@ -186,8 +187,9 @@ bool gate_install_replaces(const struct gate *gate)
     return gate->install.state >= GATE_INSTALL_TAKEN;
 }
 
-/* Return whether to tell peer `to` that an install is in progress. A fetch from a different node
- * does not count, because that node may be dead, and `to` must be free to send its own snapshot. */
+/* Return whether to tell peer `to` that an install is in progress. Returns false while we are
+ * fetching from a different node. That node may be dead, so `to` must be free to send its own
+ * snapshot. */
 bool gate_install_from(const struct gate *gate, uint64_t to)
 {
     return gate_installing(gate) && !(is_fetching(gate) && gate->install.message.server_id != to);

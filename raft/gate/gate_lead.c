@@ -81,8 +81,8 @@ void gate_lead_tick(struct gate *gate)
     uint64_t now_ms = env_now_ms(gate->config.env);
     unsigned own_ms = gate_durable_ms(gate->timing.own_sync_ms);
     unsigned peer_ms = gate_durable_ms(gate->timing.peer_sync_ms);
-    /* Do not step down while our first entry is being synced, because rule F1 is holding back the
-     * responses that prove we have a quorum. */
+    /* Do not step down while our term's first entry is being synced. Rule F1 holds back the
+     * followers' responses during that time, so libraft cannot see that we have a quorum. */
     bool opening = gate_term_of(gate, r->last_stored) != r->current_term;
     if (opening && now_ms - gate->lead.elected_ms < own_ms) r->election_timer_start = now_ms;
     /* Extend a leadership transfer, because the target campaigns only once its log is durable (rule
@@ -98,9 +98,9 @@ void gate_lead_tick(struct gate *gate)
 /* ---- responses from followers ---- */
 
 /* Rule F5: libraft checks for a quorum only at its last stored index, so it never commits while
- * appends are constantly in flight. We therefore report an append as stored only once a quorum has
- * its last entry. The rule applies only after an entry of our own term is stored, because until
- * then rule F1 holds back all acknowledgments. */
+ * appends are constantly in flight. So we wait until a quorum has an append's last entry, and only
+ * then report the append as stored. This rule starts to apply once an entry of our own term is
+ * stored. Before that, rule F1 holds back all acknowledgments. */
 bool gate_lead_quorum(const struct gate *gate, index_t end)
 {
     const struct raft *r = &gate->raft;

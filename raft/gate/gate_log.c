@@ -200,9 +200,9 @@ size_t gate_uncommitted_bytes(const struct gate *gate)
     return gate_entries_bytes(gate, gate->raft.commit_index + 1, gate_last_index(gate));
 }
 
-/* Report pending appends as successful, because canceling two of them on a leader makes libraft
- * truncate below the start of its log. This is safe: libraft is in state UNAVAILABLE by now, and
- * does not act on them. */
+/* Report pending appends as successful. If a leader canceled two appends, libraft would truncate
+ * below the start of its log. Reporting success is safe, because libraft is in state UNAVAILABLE by
+ * now and ignores the result. */
 void gate_log_close(struct gate *gate)
 {
     while (gate->log.count > 0)

@@ -90,8 +90,9 @@ static index_t last_change_in(const struct gate *gate, index_t first, index_t la
     return 0;
 }
 
-/* Return the configuration in effect after truncating the log at `index`. That is the last earlier
- * configuration in the log, or else the last committed one. *at receives its entry's index. */
+/* Return the configuration that would apply if the log were truncated at `index`. Use the last
+ * configuration entry before `index`, or the committed configuration if there is no such entry. *at
+ * receives the configuration's log index. */
 static struct slice configuration_before(const struct gate *gate, index_t index, index_t *at)
 {
     *at = last_change_in(gate, gate->told.committed + 1, index - 1);
@@ -104,9 +105,9 @@ static struct slice configuration_before(const struct gate *gate, index_t index,
  * so that libraft has nothing to roll back.
  *
  * libraft's own rollback rereads the committed configuration from its log, and gets an unexpected
- * NULL if that entry was compacted. After a restart, it wrongly keeps the uncommitted
- * configuration. It also forgets that configuration's index once an older one commits, which is why
- * we search the log. */
+ * NULL if that entry was compacted. After a restart, libraft wrongly keeps the uncommitted
+ * configuration. It also forgets that configuration's index when an older configuration commits, so
+ * we search the log for it. */
 void gate_members_roll_back(struct gate *gate, const struct raft_append_entries *a)
 {
     struct raft *r = &gate->raft;
@@ -124,8 +125,9 @@ void gate_members_roll_back(struct gate *gate, const struct raft_append_entries 
     r->configuration_index = at > r->commit_index ? gate->told.configuration_index : at;
 }
 
-/* Rule F10: clear the uncommitted change after an install. libraft keeps the index of a change that
- * the snapshot superseded, and as a leader would wait forever for it to be committed. */
+/* Rule F10: clear the uncommitted membership change after installing a snapshot. The snapshot
+ * supersedes the change, but libraft keeps its index. If we became leader, libraft would wait
+ * forever for the change to commit. */
 void gate_members_installed(struct gate *gate)
 {
     if (gate_on(gate, GATE_F10)) gate->raft.configuration_uncommitted_index = 0;

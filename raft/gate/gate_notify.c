@@ -47,7 +47,8 @@ void gate_notify_applied(struct gate *gate, index_t index)
     }
 }
 
-/* Report a committed command. libraft does not pass its index, which is last_applied + 1. */
+/* Report a committed command. libraft does not pass the command's index, but it is always
+ * last_applied + 1. */
 void gate_notify_command(struct gate *gate, const struct raft_buffer *data)
 {
     index_t index = gate->raft.last_applied + 1;

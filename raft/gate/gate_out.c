@@ -11,8 +11,8 @@
  * votes, whose loss could cause or delay an election. */
 enum { LINK_RESERVE_BYTES = 64 * 1024 };
 
-/* A probe is an append that the leader sends to find where a follower's log matches its own. With
- * at most this many bytes of entries, it is cheap enough to repeat with each heartbeat. */
+/* A probe with at most this many bytes of entries is cheap enough to repeat with each heartbeat. A
+ * probe is an append that tests where a follower's log matches the leader's. */
 enum { SMALL_PROBE_BYTES = 4 * 1024 };
 
 void gate_out_init(struct gate *gate)
@@ -95,8 +95,8 @@ void gate_out_flush(struct gate *gate)
 
 /* Choose a message's priority on the peer link. A leader's appends must stay in order, and
  * TimeoutNow must not overtake the entries that its target needs. Responses and votes may overtake
- * earlier messages, which are either unrelated or from an older term. A repeated response only
- * shows that we are alive, so it need not wake the leader. */
+ * earlier messages, because those messages are either unrelated or from an older term. A repeated
+ * response only shows that we are alive, so it need not wake the leader. */
 static enum gate_priority priority_of(struct gate *gate, const struct raft_message *message)
 {
     const struct raft_append_entries *a = &message->append_entries;
@@ -165,10 +165,10 @@ static unsigned piece_of(const struct raft_append_entries *all, unsigned from, s
     return count;
 }
 
-/* Return whether the same large probe was sent recently, and its response is not yet overdue. A
- * follower acknowledges a probe only once its entries are durable, and libraft repeats the probe
- * with every heartbeat until then. With a slow disk, the duplicates would fill the link that all
- * partitions share. */
+/* Return whether we are still waiting for the response to an identical large probe. A follower
+ * responds only after syncing the probe's entries. Meanwhile, libraft repeats the probe with every
+ * heartbeat. With a slow disk, the duplicates would fill the peer link, which all partitions
+ * share. */
 static bool probe_is_pending(const struct gate *gate, unsigned at, const struct raft_message *m)
 {
     const struct gate_probe *last = &gate->out.probes[at];
@@ -181,9 +181,9 @@ static bool probe_is_pending(const struct gate *gate, unsigned at, const struct 
 /* Rule F18: split a large append into pieces. libraft puts everything from next_index on into one
  * message, and repeats it with every heartbeat while probing.
  *
- * Each piece has its own prev_log_index, and a commit index capped at its last entry, or else a
- * follower would commit entries that it has not compared. While probing we send only the first
- * piece, since libraft does not assume that the rest was sent. */
+ * Each piece has its own prev_log_index. A piece's commit index is capped at its last entry, so
+ * that the follower does not commit unverified entries. While probing we send only the first piece,
+ * since libraft does not assume that the rest was sent. */
 static void send_entries(struct gate *gate, const struct raft_message *message)
 {
     const struct raft_append_entries *all = &message->append_entries;

@@ -157,9 +157,9 @@ static void detect_lost_snapshot(struct gate *gate, const struct gate_arrival *a
 }
 
 /* Rule F17: keep libraft from abandoning an install too early. libraft requests a new snapshot
- * whenever the peer rejects an append at the snapshot's last index, and an idle leader's heartbeats
- * are all at that index. Dozens of requests would pile up while the host creates the first
- * snapshot. Only `detect_lost_snapshot` may abandon an install. */
+ * whenever the peer rejects an append at the snapshot's last index. All of an idle leader's
+ * heartbeats refer to that index, so dozens of requests would pile up while the host creates the
+ * first snapshot. Only `detect_lost_snapshot` may abandon an install. */
 static void keep_installing(const struct gate *gate, struct raft_message *m)
 {
     if (!gate_on(gate, GATE_F17) || !is_installing(gate, m->server_id)) return;

@@ -1,9 +1,10 @@
 /* raft/gate/gate_trim.c -- trims libraft's in-memory log when it exceeds its budget.
  *
- * libraft drops entries only after taking a snapshot, and considers a snapshot only when it applies
- * an entry. Our real snapshot is the manifest, so libraft's snapshot serves only to trim the log.
- * gate_trim_aim triggers that snapshot, gate_trim_begin sets how much to drop, gate_trim_put takes
- * the request, and gate_trim_end completes it at the end of the loop iteration. */
+ * libraft drops entries only after taking a snapshot. It checks whether a snapshot is due only when
+ * it applies an entry. Our real snapshot is the manifest, so libraft's snapshot serves only to trim
+ * the log. gate_trim_aim triggers that snapshot, gate_trim_begin sets how much to drop,
+ * gate_trim_put takes the request, and gate_trim_end completes it at the end of the loop
+ * iteration. */
 #include <limits.h>
 
 #include "raft/gate/gate_impl.h"
@@ -22,8 +23,8 @@ void gate_trim_aim(struct gate *gate)
 }
 
 /* Return the index to trim to. Aim for half the budget, but keep all entries after the last
- * checkpoint, where a restart begins. While the log is under twice the budget, also keep the
- * entries that a responsive peer still needs. */
+ * checkpoint, because a restart resumes from there. While the log is under twice the budget, also
+ * keep the entries that a responsive peer still needs. */
 static index_t trim_target(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;

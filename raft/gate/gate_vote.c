@@ -1,24 +1,24 @@
 /* raft/gate/gate_vote.c -- elections: campaigning, voting, and persisting the term and vote.
  *
- * libraft wants set_term and set_vote durable before they return. They are appended to the WAL
- * instead, and no message that depends on them is sent before they are on disk (rule GATE_VOTE,
- * enforced in gate_out.c). All rules are listed in gate_rules.h.
+ * libraft expects set_term and set_vote to sync before they return. Instead, the gate appends the
+ * term and vote to the WAL, and holds back dependent messages until the sync completes (rule
+ * GATE_VOTE, enforced in gate_out.c). All rules are listed in gate_rules.h.
  *
- * An election must succeed however long those syncs take, without a longer timeout that would delay
- * every failover:
+ * An election must succeed however long those syncs take. A longer timeout would delay every
+ * failover, so the gate does the following instead:
  * - A candidate requests votes while its own vote is being synced, so all syncs overlap.
  * - Votes count for as long as their term lasts. After a timeout the candidate only asks for
- *   pre-votes, and a voter answers those after it has answered the request for its vote. So a new
- *   term begins only when a majority has answered and the election is lost.
- * - A replica that waits for its own disk, or for that of the candidate it voted for, neither
- *   campaigns nor answers pre-votes.
+ *   pre-votes. Each voter answers the original vote request first. So a new term begins only when a
+ *   majority has answered and the election is lost.
+ * - A replica neither campaigns nor answers pre-votes while it waits for its own disk, or for its
+ *   chosen candidate's disk.
  *
  * Invariants: the term on disk never decreases and has at most one vote; both match libraft's. */
 #include "log/base/mutant.h"
 #include "raft/gate/gate_impl.h"
 
-/* Return the bit for a voter's position among the voters, which is also its index in libraft's
- * tally. Returns 0 if id is not a voter. */
+/* Return 1 << N, where N is the position of `id` among the voters. libraft indexes its vote tally
+ * the same way. Returns 0 if `id` is not a voter. */
 static uint32_t voter_bit(const struct gate *gate, uint64_t id)
 {
     const struct raft_configuration *c = &gate->raft.configuration;
@@ -122,10 +122,11 @@ static void bump_sole_voter_term(struct gate *gate)
 }
 
 /* Rule F21: repeat the pre-vote after each election timeout. libraft runs it only before a
- * candidate's first election. A candidate that wins the pre-vote but loses the election, because a
- * voter died, would then raise the term on every timeout, and keep disrupting a candidate with a
- * longer log. Also clear disrupt_leader, so that a leadership transfer applies to only one
- * election. */
+ * candidate's first election. But a candidate can win the pre-vote and then lose the election, if a
+ * voter dies. It would then raise the term on every timeout, and keep disrupting a candidate with a
+ * longer log.
+ *
+ * Also clear disrupt_leader, so that a leadership transfer applies to only one election. */
 static void repeat_pre_vote(struct gate *gate)
 {
     struct raft *r = &gate->raft;
@@ -136,9 +137,9 @@ static void repeat_pre_vote(struct gate *gate)
     r->candidate_state.disrupt_leader = false;
 }
 
-/* Return whether this term's election may still be waiting for a disk sync, either here or on the
- * candidate that we voted for. We allow the candidate only as much time as our own disk needs,
- * because a candidate with a much slower disk should be replaced. */
+/* Return whether this term's election may still be waiting for our disk, or for our chosen
+ * candidate's disk. Our own sync time limits the wait for the candidate, because a candidate with a
+ * much slower disk should be replaced. */
 static bool election_pending(const struct gate *gate)
 {
     const struct raft *r = &gate->raft;
@@ -222,9 +223,9 @@ unsigned gate_vote_turn(const struct gate *gate, uint64_t id)
 }
 
 /* Pick a random election timeout between `min` and `max`. In standard Raft (dissertation, section
- * 3.4), all voters draw from one range, and two that time out within a round trip split the vote.
- * Here each voter has its own slice of the range, in an order that varies by partition. The
- * preferred leader (raft/node/balance.h) comes last, since it is usually the one that died. The
+ * 3.4), all voters draw from one range. If two of them time out within one round trip, they split
+ * the vote. Here each voter has its own slice of the range, in an order that varies by partition.
+ * The preferred leader (raft/node/balance.h) comes last, since it is usually the one that died. The
  * timeout is still random within the slice, in case voters disagree on the membership. */
 int gate_vote_timeout(struct gate *gate, int min, int max)
 {
@@ -250,10 +251,10 @@ bool gate_vote_twice(const struct gate *gate, const struct raft_message *message
 }
 
 /* Return whether to yield to a rival candidate. If two candidates with equal logs request pre-votes
- * at the same time, each grants the other's request, and they split the vote. With slow disks that
- * wastes seconds, and with a slow peer it can recur. So the candidate with the higher id gives up
- * its round. It finds out in time, because the rival's request arrives before the rival's
- * response. */
+ * at the same time, each grants the other's request, and they split the vote. A split vote wastes
+ * seconds on slow disks, and can recur if a peer is slow. So the candidate with the higher id gives
+ * up its round of pre-votes. It learns of the rival in time, because the rival's request arrives
+ * before the rival's response. */
 static bool yields_to(const struct gate *gate, const struct raft_message *message)
 {
     const struct raft *r = &gate->raft;
@@ -309,10 +310,10 @@ bool gate_vote_win(struct gate *gate)
     return true;
 }
 
-/* Rule F11: pose as a voter while libraft handles a vote request. libraft refuses to vote unless
- * its latest configuration, committed or not, makes it a voter, though the candidate may need the
- * vote. An extra vote is harmless, because candidates count only the voters in their own
- * configuration.
+/* Rule F11: pose as a voter while libraft handles a vote request. libraft votes only if we are a
+ * voter in our latest configuration, committed or not. But the candidate may have a different
+ * configuration, and need our vote. An extra vote is harmless, because candidates count only the
+ * voters in their own configuration.
  *
  * Rule F13: forget a leader that has timed out. A follower that cannot campaign would otherwise
  * believe in a dead leader forever. */
@@ -336,8 +337,8 @@ void gate_vote_receive(struct gate *gate, struct raft_message *message)
     r->configuration = real;
 }
 
-/* Rule F12: put our current term in a pre-vote refusal. libraft echoes the candidate's term, so a
- * lagging candidate would never learn of the higher term that keeps it from winning. */
+/* Rule F12: put our current term in a pre-vote refusal. libraft only echoes the candidate's term. A
+ * candidate with an outdated term would then keep losing, and never learn the current term. */
 void gate_vote_correct(struct gate *gate, struct raft_request_vote_result *result)
 {
     if (!gate_on(gate, GATE_F12)) return;

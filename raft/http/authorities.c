@@ -1,7 +1,8 @@
 /* raft/http/authorities.c -- see authorities.h. Calls libcurl and OpenSSL.
  *
- * We cache the certificates ourselves, because libcurl's cache is per multi handle, and is disabled
- * when a certificate directory is configured, as it is in Debian's build. */
+ * We cache the certificates ourselves, because libcurl does not share its cache between multi
+ * handles. libcurl also disables that cache if a certificate directory is configured, and Debian's
+ * build configures one. */
 #include "raft/http/authorities.h"
 
 #include <curl/curl.h>

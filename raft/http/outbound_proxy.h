@@ -14,9 +14,10 @@ enum { OUTBOUND_EXCEPTIONS_MAX = 64 };
 struct outbound_proxy {
     char *url;   /* http://HOST:PORT or https://HOST:PORT, without credentials. */
     char *login; /* USER:PASSWORD, both percent-encoded, or NULL. */
-    /* `login` was part of the URL, so it must not be sent to a proxy that replaces that URL. */
+    /* `login` came from the URL. If the URL changes, the new proxy must not receive this login. */
     bool login_from_url;
-    /* Let the proxy resolve user-supplied host names, instead of giving it checked IP addresses. */
+    /* Let the proxy resolve user-supplied host names. If false, we resolve and check each name, and
+     * give the proxy an IP address. */
     bool resolves;
     /* Domains and networks that bypass the proxy, or "*" for all. */
     char *exceptions[OUTBOUND_EXCEPTIONS_MAX];

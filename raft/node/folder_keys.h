@@ -12,10 +12,10 @@
 MUST_CHECK int folder_list_parts(struct env *env, const char *dir, struct part_set *out, char *why,
                                  size_t why_bytes);
 
-/* Check that `keys`, which may be NULL, can decrypt the write-ahead log, the runs of all partitions
- * and the file "overwritten". Returns ERR_DATA_KEY if not, and `why` names a file and the key that
- * it needs. Transient errors (err_passes) are returned too. Missing and damaged files are left to
- * the code that opens them. */
+/* Check that `keys` can decrypt the write-ahead log, the runs of all partitions and the file
+ * "overwritten". `keys` may be NULL. If a key is missing, returns ERR_DATA_KEY and names the file
+ * and the key in `why`. Transient errors (err_passes) are returned too. Missing and damaged files
+ * are ignored until they are opened. */
 MUST_CHECK int folder_keys_check(struct env *env, const char *dir, const struct data_keys *keys,
                                  char *why, size_t why_bytes);
 

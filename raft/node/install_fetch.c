@@ -247,9 +247,9 @@ static void fetch_repaired(void *arg, int err)
     fetch_reset(fetch);
 }
 
-/* Replace the damaged run once our manifest has reached the delta's index, which may take a
- * checkpoint. A replica that is blocked on the damaged rows can never reach that index, so it
- * installs the delta as a snapshot instead. */
+/* Replace the damaged run once our manifest has reached the delta's index. Start a checkpoint if
+ * the manifest needs one to get there. If the damaged rows block the replica, it can never reach
+ * that index, so install the delta as a snapshot instead. */
 static void repair_tick(struct fetch *fetch)
 {
     const struct install_host *host = &fetch->install->host;
@@ -288,9 +288,9 @@ static void fetch_finished(void *arg, int err)
 
 /* ---- responses ---- */
 
-/* Return whether another READ may be sent. Before LEVEL_SCALE, only one may be pending, because a
- * source may drop a READ that comes while it answers another. After a timeout, only the first chunk
- * is requested until the source answers again. */
+/* Return whether another READ may be sent. Below LEVEL_SCALE, only one READ may be pending, because
+ * an older source may drop concurrent READs. The same limit applies after a timeout, until the
+ * source responds again. */
 static bool read_allowed(const struct fetch *fetch)
 {
     struct install *install = fetch->install;

@@ -1,7 +1,7 @@
 /* raft/node/install_impl.h -- private declarations for install*.c.
  *
- * Each source file owns one struct within struct install, which other files change only through the
- * owner's functions. install.c owns the remaining fields. */
+ * Each source file owns one struct within struct install. Other files change that struct only
+ * through the owner's functions. install.c owns the remaining fields. */
 #ifndef RAFT_NODE_INSTALL_IMPL_H_
 #define RAFT_NODE_INSTALL_IMPL_H_
 

@@ -3,9 +3,9 @@
  * OPEN builds the delta and is answered with OPENED. Each READ is answered with DATA, in order. A
  * READ at the end offset releases the delta, and an unused delta expires.
  *
- * The response is REFUSED if disk space is short, there are too many deltas, or the rows are
- * damaged or not yet in a run (which starts a checkpoint). Backups work even on a full disk,
- * because their delta can be streamed without a temporary file. */
+ * The node responds with REFUSED if it is short of disk space, has too many deltas, or has damaged
+ * rows. It also refuses if the rows are not in a run yet, and then starts a checkpoint. Backups
+ * work even on a full disk, because their delta can be streamed without a temporary file. */
 #include <assert.h>
 #include <stdlib.h>
 
@@ -116,7 +116,8 @@ static struct delta_export *export_find(struct install *install, uint64_t to, pa
     return NULL;
 }
 
-/* Return the disk space available for another delta, after reserving for those being made. */
+/* Return the disk space available for another delta. Space reserved for unfinished deltas does not
+ * count. */
 static uint64_t export_free_space(const struct install *install)
 {
     uint64_t room = install->host.room(install->host.arg);
@@ -133,7 +134,8 @@ static unsigned exports_count(const struct install *install)
     return count;
 }
 
-/* Whether a backup's delta, and the checkpoint before it, might not fit on the disk. */
+/* Whether to stream a backup's delta because disk space is short. Without streaming, the disk must
+ * hold both a new checkpoint and the delta's file. */
 static bool must_stream(const struct install *install, uint64_t to, part_t part, index_t base)
 {
     const struct install_host *host = &install->host;
@@ -186,8 +188,8 @@ static bool export_satisfies(const struct delta_export *delta_export, index_t ba
             store_delta_facts(delta_export->delta)->index >= at_least);
 }
 
-/* Return 0 if a delta would include entry `index`, or ERR_BUSY if a checkpoint must finish
- * first. */
+/* Check that a new delta would include entry `index`. Returns ERR_NOT_FOUND if the entry has not
+ * been applied, or ERR_BUSY if a checkpoint must finish first. */
 static int require_index(struct install *install, part_t part, index_t index, bool streamed)
 {
     struct store *store = install->host.store(install->host.arg, part);

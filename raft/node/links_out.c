@@ -1,8 +1,8 @@
 /* raft/node/links_out.c -- the connections that this node makes to its peers; see links.h.
  *
- * We connect and send HELLO. The peer identifies itself with WELCOME, and reports the cluster level
- * that it supports with ALIVE. Items may then be sent, once the peers have accepted this node after
- * its startup (links_met).
+ * We connect and send HELLO. The peer identifies itself with WELCOME. It then sends ALIVE, which
+ * gives its supported cluster level. After a startup, we also wait for the peers to accept this
+ * node (links_met) before we send items.
  *
  *     DOWN -> DIALING -> GREETING -> GREETED -> UP
  *
@@ -13,7 +13,7 @@
  * - The peer refuses the connection (REFUSED), which both nodes log.
  * - The peer says that this node was replaced (REPLACED), or is not in its cluster map (MAP).
  * - The peer is silent for LINK_SILENT_MS, or DNS is slow.
- * - A connect that began while the peer's machine was off hangs, so we restart it. */
+ * - A connection attempt hangs because it began while the peer's machine was off. We restart it. */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 #include "raft/wire/identity.h"
@@ -332,8 +332,9 @@ static void out_dns_tick(const struct link_conn *c, uint64_t now_ms)
                   (unsigned)node_of(who->id), who->address.host);
 }
 
-/* Return whether to abandon a connection attempt that is still pending although the peer has since
- * connected to us. The attempt probably began while the peer was down, and would only time out. */
+/* Return whether to abandon a pending connection attempt. If the peer has connected to us in the
+ * meantime, our attempt probably began while the peer was down. Such an attempt would only time
+ * out. */
 static bool out_connect_is_stale(const struct link_out *out, uint64_t now_ms)
 {
     return out->peer->target.there_ms >= out->dial_ms && now_ms - out->dial_ms > LINK_GREET_MS;

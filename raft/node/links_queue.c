@@ -93,7 +93,7 @@ struct slice link_queue_front(struct link_queue *queue)
 static void lane_compact(struct link_lane *lane)
 {
     size_t left = lane->items.len - lane->at;
-    /* Compact only once half of the buffer is sent, so that on average a byte is moved at most
+    /* Wait until half of the buffer has been sent. On average, each byte is then moved at most
      * once. */
     if (lane->at < left) return;
     if (left > 0) memmove(lane->items.data, lane->items.data + lane->at, left);

@@ -16,9 +16,11 @@ struct link_queue {
     /* Private. */
     struct buf lanes;  /* An array of struct link_lane, by number. */
     struct buf active; /* The uint16_t numbers of the lanes that have items, oldest first. */
-    size_t front;      /* The index in `active` that link_queue_front chose, plus 1; 0 if none. */
-    uint64_t now;      /* Virtual time in bytes: the start time of the last chosen item. */
-    uint64_t latest;   /* The highest virtual start time of any lane. */
+    /* The lane chosen by link_queue_front, as a 1-based index into `active`. 0 if none is
+     * chosen. */
+    size_t front;
+    uint64_t now;    /* Virtual time in bytes: the start time of the last chosen item. */
+    uint64_t latest; /* The highest virtual start time of any lane. */
 };
 
 void link_queue_free(struct link_queue *queue);

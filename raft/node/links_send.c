@@ -1,12 +1,12 @@
 /* raft/node/links_send.c -- sends urgent and queued items to peers; see links.h.
  *
  * Items are appended to one open frame at the end of the connection's buffer. Non-urgent items
- * first wait in a queue (links_queue.h), and are added while the connection has at most
+ * first wait in a queue (links_queue.h). They move into the frame while the connection has at most
  * LINK_PROMPT_BYTES left to send.
  *
- * Invariants: every frame is closed by the end of the event loop iteration. If items are still
- * queued then, and are not deferred, the connection has unsent data, so drained() will be
- * called. */
+ * Invariants: every frame is closed by the end of the event loop iteration. After that, a
+ * non-deferred item remains queued only if the connection has unsent data. This guarantees a later
+ * call to drained(). */
 #include "log/base/level.h"
 #include "raft/node/links_impl.h"
 

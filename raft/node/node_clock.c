@@ -1,12 +1,13 @@
 /* raft/node/node_clock.c -- maintains the trusted time, by which records expire (trusted_time.h).
  *
  * The time is saved in the file `peers`, so it survives a restart. Nodes also send it to each
- * other, so a node that was down learns that the jump in its clock is real.
+ * other. After downtime, this lets a node confirm that time really passed, and that its clock did
+ * not just jump.
  *
- * A node without a saved time trusts its own clock until it hears from a peer. In two cases it
- * pauses expiry instead. In a restored cluster, the backup's retention policies may be out of date.
- * And a node that joins an existing cluster could save a wrong time, and spread it to the
- * others. */
+ * A node without a saved time trusts its own clock until it hears from a peer. However, it pauses
+ * expiry in a restored cluster, because the backup's retention policies may be out of date. It also
+ * pauses expiry when it joins an existing cluster, because it could save a wrong time and spread it
+ * to the other nodes. */
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
@@ -48,8 +49,9 @@ static void share(struct node *node)
         node_clock_tell(node, links_peer_id(node->member.links, node->local.partners[i]));
 }
 
-/* For a node without a saved time, return whether it joined an existing cluster. Returns false if
- * the cluster is new, or may have just been upgraded from a version without trusted time. */
+/* Return whether this node joined an existing cluster. Call this only if the node has no saved
+ * time. Returns false for a new cluster. Also returns false if the cluster may have just been
+ * upgraded from a version without trusted time. */
 static bool has_joined(const struct identity *identity)
 {
     if (identity->incarnation > 1) return true;

@@ -124,10 +124,10 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
         tick->merging++;
 }
 
-/* Advance each compaction by one step, which uses a fraction of a core and of the disk's bandwidth.
- * At most NODE_COMPACTIONS_MAX compactions run at once, chosen in this order:
+/* Advance each compaction by one step. A compaction uses only a fraction of a core and of the
+ * disk's bandwidth. At most NODE_COMPACTIONS_MAX compactions run at once, chosen in this order:
  * 1. Compactions that are already running.
- * 2. An erasure that is due, unless another is running, because an erasure can take hours.
+ * 2. An erasure that is due. Erasures can take hours, so only one runs at a time.
  * 3. Merges, starting with the partition that has the most runs.
  *
  * While one merge is running, another starts only in a partition with at least STORE_RUNS_MANY
@@ -274,9 +274,9 @@ static struct part *stopped_pin(const struct node *node)
     return stats.stopped != 0 ? pin : NULL;
 }
 
-/* Discard a stopped replica's log entries if they make the WAL long enough to hinder other
- * partitions. The replica writes no checkpoints, so it would pin them forever. Until then they are
- * kept, because a restart may revive the replica. */
+/* A stopped replica writes no checkpoints, so its log entries would stay in the WAL forever.
+ * Discard them once the WAL is long enough to hinder other partitions. Keep them until then,
+ * because a restart may revive the replica. */
 static void stopped_tick(struct node *node)
 {
     struct part *part = stopped_pin(node);
@@ -285,9 +285,8 @@ static void stopped_tick(struct node *node)
         part_give_up(part);
 }
 
-/* Return whether the rows that await a checkpoint exceed the memory budget by more than
- * NODE_BURST_BYTES. Ignore replicas that cannot checkpoint, because delaying writes would not free
- * their memory. */
+/* Return whether the memtables exceed the memory budget by more than NODE_BURST_BYTES. Ignore
+ * replicas that cannot checkpoint, because delaying writes would not free their memory. */
 static bool memtables_full(const struct node *node)
 {
     size_t bytes = 0;

@@ -48,8 +48,8 @@ int node_check_data_keys(const struct node *node, const struct data_keys *keys, 
                          size_t why_bytes)
 {
     int err = usage_check(node, keys, why, why_bytes);
-    /* Also check the files on disk if the node has not joined a cluster yet, because some may not
-     * be open, such as those of a restored backup. */
+    /* Before the node joins a cluster, it may have unopened files, such as a restored backup. So
+     * check the files on disk too. */
     if (err == 0 && node->member.parts == NULL)
         err = folder_keys_check(node->env, node->dir, keys, why, why_bytes);
     return err;

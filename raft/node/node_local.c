@@ -1,9 +1,9 @@
 /* raft/node/node_local.c -- the partitions and peers that a node works with.
  *
  * In a cluster of up to seven nodes without node groups, a node works with all partitions and all
- * peers. Any other cluster is sparse: a node opens only the partitions that it has a replica of,
- * and its partners are the nodes that share a partition with it. This keeps its work and memory
- * from growing with the cluster.
+ * peers. Any other cluster is called sparse. There, a node opens a partition only if it holds a
+ * replica. This keeps the node's work and memory from growing with the cluster. Nodes that share a
+ * partition are called partners.
  *
  * When the cluster map gives this node a replica, a worker thread creates the directory, and the
  * partition opens with the term and vote from the WAL. When the map takes the replica away, its
@@ -167,7 +167,8 @@ static void opening_run(struct job *job) /* Runs on a worker thread. */
     opening->err = store_prepare(opening->node->env, &opening->store, &opening->manifest);
 }
 
-/* Start a newly created replica, in the same way as a restart with the current map would. */
+/* Start a newly created replica. The result is the same as if the node had restarted with the
+ * current cluster map. */
 static void part_join(struct node *node, struct part *part)
 {
     struct wal_record vote = wal_last_vote(node->member.wal, part_number(part));

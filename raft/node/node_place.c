@@ -1,5 +1,5 @@
-/* raft/node/node_place.c -- makes this node's replicas, and the Raft groups that it leads, follow
- * the cluster map (raft/wire/placement.h).
+/* raft/node/node_place.c -- applies the cluster map's replica placement (raft/wire/placement.h) to
+ * this node's replicas, and to the Raft groups that this node leads.
  *
  * When the map marks a replica as leaving:
  * 1. The partition's leader removes the replica from the Raft group.
@@ -7,8 +7,9 @@
  * 3. The leader of partition 0 writes a map without the replica.
  * 4. The replica's node deletes the data.
  *
- * This is automatic, because a replica outside its group would miss erasures and pin the WAL. The
- * leader repeats its report, in case it was lost or the map's version has changed. */
+ * These steps run automatically, because a replica left outside its group would miss erasures and
+ * pin the WAL. The partition's leader repeats step 2, in case the report was lost or the map's
+ * version has changed. */
 #include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/wire/map_txn.h"

@@ -3,8 +3,8 @@
  * For each partition: open a store for the new cluster, install the full copy and then the
  * increments (log/store/install.c), and append an entry that makes this node the group's only
  * member. The cluster is then bootstrapped as usual, and joining nodes get snapshots.
- * If `parley restore` is interrupted, the partial data is deleted when it starts again, or when the
- * node joins another cluster. */
+ * If `parley restore` is interrupted, the partial data is deleted when the command is run again, or
+ * when the node joins another cluster. */
 #include <stdio.h>
 
 #include "log/stream/entry.h"

@@ -163,13 +163,13 @@ int offline_entries(struct offline *offline, unsigned part,
     const struct offline_log *log = &offline->logs[part];
     struct gate_boot boot = {.snapshot.index = log->manifest.index};
     int err = log->err != 0 ? log->err : boot_result(log->boot, &boot);
-    /* Treat an inconsistent salvaged log as empty. It may begin with stale entries whose
-     * replacements were written after the damaged record. */
+    /* Treat a salvaged log as empty if it is inconsistent. Its first entries may be stale, because
+     * salvaging stops at the damaged record and misses any later overwrites. */
     if (err == ERR_CORRUPT && log->err == 0 && offline->salvaged) return 0;
     for (size_t i = 0; i < boot.entries_count && err == 0; i++) {
         const struct gate_boot_entry *entry = &boot.entries[i];
-        /* In a salvaged log, stop at an entry with an older term than the manifest's. It is stale,
-         * and the record that replaced it was lost in the damaged part of the WAL. */
+        /* In a salvaged log, stop at an entry whose term is older than the manifest's term. Such an
+         * entry is stale. Its replacement was lost in the damaged part of the WAL. */
         if (offline->salvaged && entry->term < log->manifest.term) break;
         err = each(arg, log->manifest.index + 1 + i, entry->term,
                    entry->type == GATE_NORMAL ? entry->data : (struct slice){NULL, 0});

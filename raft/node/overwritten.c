@@ -25,8 +25,8 @@ struct overwritten {
     const struct data_keys *keys;
     const unsigned *level;
     key_id_t key_id; /* The file's key. */
-    /* The keys of other versions of the file, which may be on disk until a replacement is
-     * durable. */
+    /* The keys of the file's other versions. Those versions may remain on disk until the file has
+     * been replaced durably. */
     struct key_usage replacing;
     bool reporting;
     /* The size and entry count of the file's intact part. file_bytes is 0 if there is no file. */
@@ -36,7 +36,8 @@ struct overwritten {
     uint64_t pending_ms; /* When the oldest pending frame was added. */
     uint64_t check_ms;   /* When to next check that the file exists, or to retry a failed write. */
     bool failing, overflowed;
-    uint8_t warned_of;        /* The node that a peer reported as having lost part of its log. */
+    /* A peer has warned us that the node with this number lost part of its log. */
+    uint8_t warned_of;
     uint64_t warned_until_ms; /* When the peer's warning expires. */
     struct job_list jobs;
 };

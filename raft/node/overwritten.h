@@ -1,10 +1,10 @@
 /* raft/node/overwritten.h -- saves overwritten log entries that may have been acknowledged.
  *
- * Raft overwrites only entries that were never committed, unless a node lost entries that it had
- * acknowledged, and then voted (raft/node/seen.h). A node that learns of such a vote saves every
- * entry that it has to drop in the file `overwritten`. It reports possible data loss until the
- * operator removes the file. The news may arrive after the entries were dropped, so dropped entries
- * always stay in memory for a while.
+ * Normally, Raft overwrites only uncommitted entries. That guarantee fails if a node loses
+ * acknowledged entries and then votes (raft/node/seen.h). When this node learns of such a vote, it
+ * saves its dropped entries to the file `overwritten`. It reports possible data loss until the
+ * operator removes the file. The node may learn of the vote only after dropping the entries, so
+ * dropped entries always stay in memory for a while.
  *
  * Owns:   the file. Borrows: `env`, `diag`.
  * Thread: the event loop's, with writes on a worker. overwritten_open and overwritten_read block.
@@ -22,8 +22,8 @@
 
 enum {
     OVERWRITTEN_BYTES_MAX = 64 * 1024 * 1024, /* Limit for the file plus pending entries. */
-    /* The limits on the size and age of dropped entries that are kept in memory while no loss is
-     * suspected. */
+    /* Dropped entries stay in memory even while no loss is suspected. These constants limit their
+     * total size and their age. */
     OVERWRITTEN_SPARE_BYTES_MAX = 8 * 1024 * 1024,
     OVERWRITTEN_SPARE_MS = 10 * 60 * 1000,
     OVERWRITTEN_CHECK_MS = 2000, /* How often to check that the file exists. */
@@ -61,9 +61,9 @@ void overwritten_warn(struct overwritten *overwritten, uint8_t node);
 bool overwritten_reports(const struct overwritten *overwritten, uint64_t *entries_count);
 
 /* Call `each` for every entry in the file at `path`. The entry is valid only during the call. A
- * nonzero result ends the walk and is returned. Returns ERR_CORRUPT if the file has the wrong type
- * or is damaged after the visited entries, and ERR_DATA_KEY if the file's key is not in `keys`
- * (which may be NULL). */
+ * nonzero result from `each` ends the walk and is returned. Returns ERR_CORRUPT if the file has the
+ * wrong type or is damaged. The entries before the damage are still visited. Returns ERR_DATA_KEY
+ * if the file's key is not in `keys`, which may be NULL. */
 MUST_CHECK int overwritten_read(struct env *env, const char *path, const struct data_keys *keys,
                                 int (*each)(void *arg, const struct overwritten_entry *entry),
                                 void *arg);

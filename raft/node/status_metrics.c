@@ -160,8 +160,8 @@ static const struct part_metric part_metrics[] = {
     {"parley_logd_part_stopped", "gauge", "1 if this replica has stopped serving.", value_stopped},
 };
 
-/* For a partition without a local replica, report only that this node does not lead it. Its other
- * metrics would show no leader and trigger alerts. */
+/* If this node has no replica of a partition, report only that it is not the leader. The other
+ * metrics would make the partition look leaderless, and trigger alerts. */
 static void parts_metrics(const struct node_view *view, struct buf *out)
 {
     for (size_t m = 0; m < ARRAY_COUNT(part_metrics); m++) {
@@ -257,8 +257,8 @@ static void cold_metrics(const struct cold_status *cold, struct buf *out)
            cold->health->failures_count);
 }
 
-/* Append the multi-region metrics. A partition that is led by its preferred leader does not count
- * as failed over, even if that node is outside the preferred zone. */
+/* Append the multi-region metrics. A partition does not count as failed over if this node is its
+ * preferred leader. That holds even if this node is outside the preferred zone. */
 static void regions_metrics(const struct node_view *view, struct buf *out)
 {
     const struct identity *map = view->identity;

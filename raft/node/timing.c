@@ -8,8 +8,8 @@
 enum {
     PING_MS = 250,
     LOG_MS = 10 * 1000, /* Minimum interval between election timeout log lines. */
-    /* A node slows its tick (timing_calm) only while the bytes written per tick, the lateness of
-     * its ticks and the round trip to its peers are all below these limits. */
+    /* Limits on the bytes written per tick, the lateness of ticks, and the round-trip time to
+     * peers. A node slows its tick (timing_calm) only while it is below all three. */
     CALM_BYTES = 128 * 1024,
     CALM_LAG_MS = 20,
     CALM_TRIP_MS = 10,

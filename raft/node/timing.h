@@ -11,10 +11,10 @@
  * The cluster map may give a lower bound for the round trip. That bound also applies just after a
  * start or a reconnect, when nothing has been measured yet.
  *
- * Ticks use most of a quiet node's CPU time, so a node ticks half as often while it is "calm". That
- * means that it and its peers respond promptly, little is written, no partition has background
- * work, and no election timeout can expire before the next tick. The last condition ensures that
- * failover is not delayed.
+ * Ticks use most of a quiet node's CPU time, so a node ticks half as often while it is "calm". A
+ * node is calm if it and its peers respond promptly, the write rate is low, no partition has
+ * background work, and no election timeout can expire before the next tick. The last condition
+ * ensures that failover is not delayed.
  *
  * Peers that support LEVEL_PING are pinged, and their replies include their sync times.
  *
@@ -84,9 +84,9 @@ bool timing_calm(struct node *node);
 /* Call after each WAL sync. A burst of writes restores the normal tick rate at once, because only
  * ticks start the checkpoints that keep memory within its budget. */
 void timing_written(struct node *node);
-/* Call when a partition has received many entries. If the partition has fallen behind in applying
- * entries, this sets LINK_STATE_BEHIND at once, so that peers see the flag before we acknowledge
- * the new entries. */
+/* Call this when a partition has received many entries. It sets LINK_STATE_BEHIND immediately if
+ * the partition is behind in applying its log. Peers then see the flag before we acknowledge the
+ * new entries. */
 void timing_entries_received(struct node *node, const struct part *part);
 /* Handle a ping or pong from the node with Raft id `from`. `bytes` is borrowed for the call.
  * Returns ERR_CORRUPT if the message is malformed. */

@@ -1,9 +1,9 @@
 /* raft/node/trusted_time.h -- a time that follows the wall clock, but never jumps ahead with it.
  *
  * All age-based deletion uses this time. At startup, a clock that is set too far ahead looks just
- * like a long downtime, so the trusted time catches up slowly in both cases. It runs at twice the
- * speed of real time for TRUSTED_SLOW_PHASE_MS, so that an operator can notice the warning about
- * the gap, and after that at one day per hour.
+ * like a long downtime, so the trusted time catches up slowly in both cases. For the first
+ * TRUSTED_SLOW_PHASE_MS, it runs at twice the speed of real time. This gives an operator time to
+ * notice the warning about the gap. After that, it advances one day per hour.
  *
  * Thread: any; the caller owns the state. Tests: trusted_time_test, grid_keep_test. */
 #ifndef RAFT_NODE_TRUSTED_TIME_H_

@@ -2,8 +2,8 @@
  *
  * An entry's time is the median of the voters' clocks, and never decreases. If all clocks jumped
  * far ahead, even briefly, later entries would be stuck at that future time. To limit the damage,
- * elapsed time is measured independently (env_passed_ms). If the clocks are further ahead than
- * drift explains, timestamps catch up with them gradually. */
+ * elapsed time is measured independently (env_passed_ms). If the clocks run ahead of elapsed time
+ * by more than normal drift, timestamps follow them only gradually. */
 #include <stdlib.h>
 
 #include "raft/part/part_impl.h"
@@ -11,9 +11,9 @@
 enum {
     CATCH_UP_PACE = 60, /* Timestamps initially catch up at this multiple of real time. */
     ERROR_MS = 1000,    /* Tolerated difference between the clocks and elapsed time. */
-    /* If the voters' clocks lag the trusted time (raft/node/trusted_time.h) by more than this, they
-     * are ignored. Some lag is tolerated, because a wrong clock may have advanced the trusted
-     * time. */
+    /* Ignore the voters' clocks if they are more than this far behind the trusted time
+     * (raft/node/trusted_time.h). A smaller lag is tolerated, because a wrong clock may have
+     * advanced the trusted time. */
     BEHIND_MS_MAX = 3 * 24 * 3600 * 1000,
 };
 
@@ -87,9 +87,9 @@ void clock_applied(struct part *part, index_t index)
     if (fresh) clock_note(part, time_ms);
 }
 
-/* Return the latest timestamp that a new entry may have. While the clocks are ahead, this limit
- * advances at a rate that starts at CATCH_UP_PACE and doubles every second. The first second gains
- * a minute; a gap of one night takes 9 seconds to close, and a year takes 19. */
+/* Return the upper limit for a new entry's timestamp. If the voters' clocks jump ahead, the limit
+ * follows gradually. It advances at CATCH_UP_PACE times real time, and the rate doubles every
+ * second. So it covers a minute in 1 second, 8 hours in 9 seconds, and a year in 19. */
 static int64_t time_max(struct part *part, int64_t clocks_ms)
 {
     struct clock *clock = &part->clock;

@@ -13,9 +13,9 @@
  * effect (back to NONE). From VOID on, libraft has discarded its log, so the install must complete
  * unless the replica is closed.
  *
- * Repair: if the next entry needs damaged rows, the node fetches a peer's state in which that entry
- * is applied, and part_take adopts it. To the gate this looks like a checkpoint, because the
- * skipped entries are already committed here.
+ * Repair: damaged rows may keep the next entry from being applied. The node then fetches the state
+ * of a peer that has applied the entry, and part_take adopts that state. To the gate this looks
+ * like a checkpoint, because the skipped entries are already committed here.
  *
  * Failure modes: if the rows are unavailable or do not fit, we call gate_install_ready(false) and
  * the leader resends. From VOID on, a failed commit is retried until it succeeds.
@@ -183,8 +183,9 @@ void installing_run(struct part *part)
     if (store_checkpointing(part->store)) return;
     if (in->state == INSTALL_WANTED) fetch_begin(part);
     if (in->state == INSTALL_STAGED && !apply_fetches(part)) report_ready(part);
-    /* Wait until all batches before wal_from are durable. A restart numbers batches from the last
-     * one on disk, so new entries could otherwise fall below wal_from and be discarded. */
+    /* Wait until all batches before wal_from are durable. If a crash lost such a batch, the
+     * restarted node would reuse its number. New entries would then fall below wal_from and be
+     * discarded. */
     if (in->state == INSTALL_VOID && wal_durable(part->wal) + 1 >= in->wal_from &&
         !disk_failed_lately(part)) {
         installing_move(part, INSTALL_COMMITTING);
@@ -258,9 +259,9 @@ void installing_durable(struct part *part)
     if (part->installing.state == INSTALL_VOID) part_defer(part);
 }
 
-/* Whether a new leader was elected during the fetch, which must then be canceled. The old sender
- * may be dead, and the new leader will send its own snapshot or entries. Those entries would fill
- * the log, because no checkpoint is written during a fetch. */
+/* Whether a new leader was elected during the fetch. If so, the fetch must be canceled. The old
+ * sender may be dead, and the new leader will send its own snapshot or entries. Those entries would
+ * fill the log, because no checkpoint is written during a fetch. */
 static bool is_superseded(const struct part *part)
 {
     const struct installing *in = &part->installing;
@@ -277,8 +278,8 @@ void installing_tick(struct part *part)
         install_refuse(part);
     }
     enum install_state state = part->installing.state;
-    /* Run a waiting install on every tick. It may be waiting for a compaction to write the
-     * manifest, and nothing wakes it when that is done. */
+    /* Poll a waiting install on every tick. A compaction may be writing the manifest, and does not
+     * wake the install when it finishes. */
     if (state != INSTALL_NONE && state != INSTALL_COMMITTING && !part->ended) part_defer(part);
     if (state == INSTALL_NONE || state >= INSTALL_VOID || gate_installing(part->gate)) return;
     part->host.fetch(part->host.arg, part->number, 0, 0);

@@ -123,8 +123,8 @@ void lead_settle(struct part *part)
         leading->logged_state = GATE_FOLLOWER;
     }
     CHECK(term == 0 || term >= leading->term);
-    /* Fail the requests of a term that we no longer lead, even if that leadership began and ended
-     * within this event loop iteration. */
+    /* Fail the requests from a term in which we no longer lead. This applies even if we won and
+     * lost leadership within this event loop iteration. */
     if (term == 0 || (leading->term != 0 && leading->term != term)) lead_lost(part);
     if ((part_stopped(part) != 0 || part->gate == NULL) && leading->term == 0) inflight_fail(part);
     if (term == 0 || leading->term == term) return;
@@ -248,8 +248,8 @@ static bool hand_over(struct part *part, uint8_t refused, const char *reason)
 }
 
 /* Hand leadership to `successor`, unless this node was only just elected. Clients have already
- * waited for one election, so allow time to commit the term's first entry and their writes, even on
- * slow disks, before starting another. */
+ * waited for one election, so their writes should commit before the next one. The delay is long
+ * enough for those writes and the term's first entry, even on slow disks. */
 bool lead_hand_to(struct part *part, uint64_t successor)
 {
     const struct leading *leading = &part->leading;
@@ -334,7 +334,8 @@ static bool holds_up_majority(const struct part *part)
 
 /* ---- disks that are full or stalled ---- */
 
-/* Whether we lead, and commits have stalled for the peers' sync time plus an election timeout. */
+/* Whether we are the leader and commits have stalled. The threshold is the peers' sync time plus an
+ * election timeout. */
 static bool is_stuck(struct part *part)
 {
     struct leading *leading = &part->leading;
@@ -350,9 +351,9 @@ static bool is_stuck(struct part *part)
 }
 
 /* Return whether a voter is lagging. Always false unless we are the leader. Normally a voter may
- * lack up to BEHIND_MAX committed entries. While writes are rejected for lack of space, it must
- * have them all, because a working voter then catches up quickly. If commits are `stuck`, it must
- * have our whole log. */
+ * lack up to BEHIND_MAX committed entries. While we reject writes for lack of space, a healthy
+ * voter catches up quickly, so it must have every committed entry. If `stuck` is set, the voter
+ * must have our whole log. */
 static bool voter_behind(const struct part *part, uint64_t id, bool stuck)
 {
     if (id == part->config.self || gate_state(part->gate) != GATE_LEADER) return false;
@@ -395,9 +396,10 @@ static struct disks disks_count(struct part *part)
  * problem.
  *
  * For example, if one of three voters is down or lagging and another is full, nothing can commit.
- * The leader then rejects new writes, and asks the full node to use its reserved space, because
- * reads would fail too unless the existing entries and the next leader's first entry commit. If no
- * majority is even connected, the leader soon steps down, and clients see that error instead. */
+ * The leader then rejects new writes, and asks the full node to use its reserved space. That lets
+ * the existing entries and the next leader's first entry commit. Without them, reads would fail
+ * too. If fewer than a majority are connected, the leader soon steps down, and clients see that
+ * error instead. */
 void lead_tick(struct part *part)
 {
     struct leading *leading = &part->leading;
@@ -410,9 +412,9 @@ void lead_tick(struct part *part)
     leading->no_space =
         disks.full_count > 0 && disks.connected_count >= majority && healthy_count < majority;
     gate_need(part->gate, leading->no_space);
-    /* If our disk is full or stalled and a majority can commit without us, hand leadership over. A
-     * voter that is waiting for a snapshot counts toward that majority, because the next leader can
-     * send the snapshot that we cannot. */
+    /* Hand over leadership if our disk is full or stalled, and a majority can commit without us.
+     * That majority may include a voter that is waiting for a snapshot. We cannot send the
+     * snapshot, but the next leader can. */
     if ((disks.own & LINK_STATES_UNWRITABLE) != 0 &&
         (gate_seeding(part->gate) ? writable_count : healthy_count) >= majority)
         (void)hand_over(part, 0, leading->low ? "the disk is full" : "the disk is stalled");

@@ -11,8 +11,8 @@
  * never go backward in the write-ahead log.
  *
  * Failure modes: a failed manifest write is retried. After a crash, the node starts with the Raft
- * id from its cluster map, and with either the old replica's data or none. Both are safe, because
- * the new id has not voted or acknowledged anything yet.
+ * id from its cluster map. The old replica's data may or may not still exist. Both cases are safe,
+ * because the new id has not voted or acknowledged anything yet.
  * Invariant: nothing is deleted while a gate is open, and an id whose data was deleted is never
  * opened again (identity_follows). */
 #include "raft/part/part_impl.h"
@@ -101,8 +101,8 @@ static void clear_done(void *arg, int err)
 }
 
 /* Return whether the old replica's data may be deleted now. All WAL batches before wal_from must be
- * durable first. A restart numbers batches from the last one on disk, so new entries could
- * otherwise fall below wal_from and be discarded. */
+ * durable first. If a crash lost such a batch, the restarted node would reuse its number. New
+ * entries would then fall below wal_from and be discarded. */
 static bool may_clear(const struct part *part)
 {
     return wal_durable(part->wal) + 1 >= part->moving.wal_from && reads_idle(part) &&

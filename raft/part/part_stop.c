@@ -86,10 +86,10 @@ bool stop_ends_gate(struct part *part)
     return true;
 }
 
-/* Discard a stopped replica's log, but only after a majority has applied everything in it, so that
- * no acknowledged write depends on it. If other replicas stopped too (at the same entry, or because
- * no majority agrees), the log is kept, since a restart or another version of logd may revive
- * them. */
+/* Discard a stopped replica's log once a majority has applied all its entries. By then, no
+ * acknowledged write depends on this log. That may never happen if other replicas stopped too,
+ * either at the same entry or because no majority agrees. The log is then kept, since a restart or
+ * another version of logd may revive the replicas. */
 void part_give_up(struct part *part)
 {
     struct stopping *stopping = &part->stopping;

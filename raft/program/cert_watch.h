@@ -10,9 +10,9 @@
 
 enum { CERT_WARN_DAYS = 30 };
 
-/* Return the time at which expiry warnings start. A short-lived certificate is reported only in the
- * last quarter of its lifetime, because ACME clients renew it when a third is left. from_ms is 0 if
- * the start of validity is unknown. */
+/* Return when to start warning about expiry. ACME clients renew a certificate when a third of its
+ * lifetime is left, so warnings never start before the last quarter. from_ms is 0 if the start of
+ * validity is unknown. */
 static inline int64_t cert_warn_from_ms(int64_t from_ms, int64_t until_ms)
 {
     int64_t month_ms = (int64_t)CERT_WARN_DAYS * 86400000, quarter_ms = (until_ms - from_ms) / 4;

@@ -31,7 +31,8 @@ const struct command_option *command_options_find(const struct command_option *t
     return NULL;
 }
 
-/* Update *best and *distance for each option that is closer to `typed` than *distance. */
+/* Find the option name that is closest to `typed`. *best and *distance hold the best match so far,
+ * and change only for a closer match. */
 static void find_closest(const struct command_option *table, struct slice typed, const char **best,
                          unsigned *distance)
 {

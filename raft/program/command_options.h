@@ -35,8 +35,8 @@ struct command_option {
     const char *alias; /* Another name that is accepted; may be NULL. */
 };
 
-/* These macros complete a row after its name, value and help. The option is stored in member
- * `field` of struct `tag`, and the compiler checks the member's type. */
+/* In a table row, put one of these macros after the option's name, value and help. The option is
+ * stored in member `field` of struct `tag`, and the compiler checks the member's type. */
 #define OPTION_AT(tag, field, type) \
     .offset = _Generic(((struct tag *)0)->field, type : offsetof(struct tag, field))
 #define OPTION_FLAG(tag, field) .kind = OPTION_IS_FLAG, OPTION_AT(tag, field, bool)
@@ -46,8 +46,9 @@ struct command_option {
     .unit = units, .fallback = initial
 /* A text option. The value points into argv, or is "" when the option is absent. */
 #define OPTION_TEXT(tag, field) .kind = OPTION_IS_TEXT, OPTION_AT(tag, field, const char *)
-/* A text option that must not be empty. An empty value usually comes from an unset shell variable,
- * and ignoring the option could make an unencrypted backup or list everybody's chats. */
+/* A text option that must not be empty. An empty value usually comes from an unset shell variable.
+ * Treating the option as absent would be dangerous: a command might write an unencrypted backup, or
+ * list every user's chats. */
 #define OPTION_NONEMPTY(tag, field) .kind = OPTION_IS_NONEMPTY, OPTION_AT(tag, field, const char *)
 #define OPTION_CUSTOM(tag, field, parse) .set = parse, .offset = offsetof(struct tag, field)
 /* Expands to a complete row that includes another table. That table fills the struct `field`. */

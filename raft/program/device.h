@@ -5,10 +5,11 @@
 #ifndef RAFT_PROGRAM_DEVICE_H_
 #define RAFT_PROGRAM_DEVICE_H_
 
-/* Check whether `dir` is encrypted. Returns a static string: "yes" if every path to a disk goes
- * through dm-crypt, even under LVM or md; "no" if some path does not; "unknown" if sysfs cannot
- * tell, as with btrfs, ZFS, network file systems and loop devices. `devices` is /sys/dev/block.
- * `dir` must be absolute; if it does not exist yet, its parent is used. */
+/* Check whether `dir` is encrypted. Returns a static string: "yes", "no" or "unknown". "yes" means
+ * that all underlying disks are accessed through dm-crypt, possibly under LVM or md. "unknown"
+ * means that sysfs cannot tell, as with btrfs, ZFS, network file systems and loop devices.
+ * `devices` is /sys/dev/block. `dir` must be absolute; if it does not exist yet, its parent is
+ * used. */
 const char *device_encrypted(const char *devices, const char *dir);
 
 /* Get an id for the file system of `dir`, which must exist. Two directories have the same id if

@@ -12,11 +12,12 @@ MUST_CHECK bool small_file_read(const char *path, void *memory, size_t size, str
 /* Call small_file_read, and then secret_clean on the result. */
 MUST_CHECK bool small_file_secret(const char *path, void *memory, size_t size, struct slice *out);
 
-/* Undo, in place, what editors do to a secret: strip trailing line breaks and a byte order mark,
- * and convert PowerShell's UTF-16 to UTF-8. The result starts at `memory`. */
+/* Normalize a secret that a text editor or a shell saved. Strip trailing line breaks and a byte
+ * order mark, and convert PowerShell's UTF-16 to UTF-8. This works in place, and the result starts
+ * at `memory`. */
 struct slice secret_clean(void *memory, size_t len);
-/* Strip only the trailing line breaks, as Parley 0.2 did. Backups and tokens made with a key that
- * was read that way must keep working. */
+/* Strip only the trailing line breaks. Parley 0.2 read keys this way, and its backups and tokens
+ * must keep working. */
 struct slice secret_trim(struct slice secret);
 /* Warn on stderr if a text secret starts or ends with a space, which is usually a mistake. The
  * space is not removed, because passwords and existing keys may depend on it. */

@@ -6,8 +6,8 @@
 
 #include "log/base/codec.h"
 
-/* The distance of unrelated words. It is large enough that callers can add up the distances of
- * several similar words without reaching it. */
+/* The distance between unrelated words. Callers add up the distances of several similar words, so
+ * this value is larger than any such sum. */
 enum { TYPO_UNRELATED = 100 };
 
 /* Return 0 if the words are equal, a small number if `typed` looks like a misspelling or an

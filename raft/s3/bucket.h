@@ -15,7 +15,7 @@ struct outbound_proxy;
 struct bucket {
     char *origin; /* https://HOST, plus any non-default port. NULL if no bucket is set. */
     char *path;   /* Object path prefix: "/", "/bucket/" or "/bucket/folder/". */
-    char *region; /* NULL means us-east-1, which stores without regions accept. */
+    char *region; /* NULL means us-east-1. That also works for services that have no regions. */
     struct credentials *login;          /* NULL if there are no credentials. */
     const struct outbound_proxy *proxy; /* The proxy for the server's own requests, or NULL. */
 };

@@ -34,7 +34,8 @@ static struct slice trim(struct slice text)
     return strip(text, " \t\r\n");
 }
 
-/* Copy a value without stray spaces from pasting. Returns NULL if it has a control character. */
+/* Copy a value and remove all spaces, since pasting can add them by accident. Returns NULL if the
+ * value contains a control character. */
 static char *value_copy(struct slice text)
 {
     const uint8_t *bytes = text.data;

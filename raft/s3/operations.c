@@ -77,9 +77,9 @@ static int page_get(struct s3_session *session, struct listing *list, struct sli
     return s3_send(session, link, &list->page);
 }
 
-/* Request the first page, and find the bucket's root, where list requests must go. The URL may be
- * https://HOST/BUCKET or https://BUCKET.HOST/FOLDER. Assume the first form, and try the second if
- * the store responds as it would for a missing or empty object. */
+/* Request the first page. List requests must go to the bucket's root, but the URL is ambiguous: it
+ * may be https://HOST/BUCKET or https://BUCKET.HOST/FOLDER. Assume the first form. If the response
+ * is "not found" or empty, try the second. */
 static int page_get_first(struct s3_session *session, struct listing *list, struct slice prefix)
 {
     const char *path = session->bucket->path;

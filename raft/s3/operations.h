@@ -40,8 +40,9 @@ MUST_CHECK int s3_multipart_begin(struct s3_session *session, struct slice key, 
 /* Upload a part. Part numbers start at 1. */
 MUST_CHECK int s3_multipart_put(struct s3_session *session, struct s3_multipart upload,
                                 unsigned number, struct slice body);
-/* Assemble the object from its parts. If any parts are absent or have the wrong size, call
- * `missing` for each of them instead and return 0, or return an error if `missing` is NULL. */
+/* Assemble the object from its parts. If any parts are absent or have the wrong size, nothing is
+ * assembled. The function then calls `missing` for each such part and returns 0. If `missing` is
+ * NULL, it returns an error instead. */
 MUST_CHECK int s3_multipart_complete(struct s3_session *session, struct s3_multipart upload,
                                      void (*missing)(void *arg, unsigned number), void *arg);
 /* Abort a multipart upload and discard its parts. A missing upload is not an error. */

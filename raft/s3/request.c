@@ -91,9 +91,9 @@ static bool is_transient(const struct s3_session *session)
            has_code(session, "OperationAborted") || has_code(session, "ConditionalRequestConflict");
 }
 
-/* Whether the store may have rejected If-None-Match. Stores that do not support it respond with
- * 501, or with 400 and no standard code. ExpiredToken, InvalidToken and the like also have status
- * 400. */
+/* Whether the error may mean that the store does not support If-None-Match. Such stores respond
+ * with status 501 or 400, and there is no standard error code. Token errors such as ExpiredToken
+ * and InvalidToken also have status 400, so exclude them. */
 static bool may_lack_conditions(const struct s3_session *session)
 {
     return (session->status == 501 || session->status == 400) && !is_transient(session) &&
@@ -156,7 +156,8 @@ int s3_send(struct s3_session *session, struct bucket_link link, struct s3_reque
         if (request->into != NULL) request->into->len -= request->received_bytes;
     }
     int err = outcome(session, request);
-    /* Only a success without the header shows that the header was the problem. */
+    /* If the retry without If-None-Match succeeded, that header was the problem. Omit it from now
+     * on. */
     if (err == 0 && dropped_condition) session->unconditional = true;
     return err;
 }

@@ -135,9 +135,9 @@ static bool knows(const struct grid_node *node, const struct seen_place *place)
     return false;
 }
 
-/* Record whether all other nodes know that this node's WAL has advanced since its disk was copied.
- * This runs PERSIST_US before the copy is restored, so that they have time to persist what they
- * know and cannot forget it in a crash. */
+/* Set f->known if every peer has seen this node's WAL advance beyond the disk copy. The copy is
+ * restored PERSIST_US later. That gives the peers time to persist the node's WAL position, so they
+ * cannot forget it in a crash. */
 static void past_known(void *arg)
 {
     struct active_fault *f = arg;
@@ -171,8 +171,8 @@ static void past_end(struct active_fault *f)
     struct disk *was = f->was;
     f->was = NULL;
     if (was == NULL) return;
-    /* Do not restore the disk copy if the node has been replaced since the copy was made. The
-     * copy's old Raft id would give it away, so it would not test a node that forgets its vote. */
+    /* Do not restore the disk copy if the node has been replaced in the meantime. This fault tests
+     * a node that forgets its vote, but peers would simply reject the copy's outdated Raft id. */
     struct node_view view = {0};
     if (faults->grid->nodes[node].node != NULL) node_view(faults->grid->nodes[node].node, &view);
     if (!f->known || faults->over || fault_is_lost(faults, node) || !fault_may_lose(faults, node) ||

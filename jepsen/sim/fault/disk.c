@@ -48,8 +48,8 @@ static void full_end(struct active_fault *f)
     fault_set_capacity(f->faults, f->plan->node);
 }
 
-/* Stop the node's replicas by reporting wrong history hashes from their peers, so that they
- * conclude that they have diverged. */
+/* Send each of the node's replicas wrong history hashes on behalf of its peers. The replica
+ * concludes that it has diverged, and stops. */
 static void replicas_stop(struct faults *faults, unsigned node)
 {
     struct node_view view;
@@ -85,9 +85,8 @@ static void scarce_begin(struct active_fault *f)
     /* Require the partitions to keep their leaders only if the cluster was otherwise healthy. */
     f->alone = f->faults->on_count == 1 && faults_all_well(f->faults) &&
                grid_tolerated_failures(f->faults->grid) > 0;
-    /* Allow partitions to lose their leaders if the disk that is about to stall is already known to
-     * be slow. Nodes take 5 s to treat such a disk as stalled, which is longer than this fault
-     * lasts. */
+    /* Nodes take 5 s to detect a stall on a disk that is already known to be slow. This fault ends
+     * sooner, so in that case the partitions may lose their leaders. */
     if ((f->plan->dice & 1) && known_as_slow(f->faults, f->plan->node, other)) f->alone = false;
     full_begin(f);
     if (f->plan->dice & 1)

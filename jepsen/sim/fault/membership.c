@@ -19,9 +19,9 @@ static void nodes_add(struct faults *faults, uint64_t dice)
     grid_add(faults->grid, nodes);
 }
 
-/* Start removing nodes, but only if the smaller cluster can tolerate all the disks that are
- * currently lost. Disks of departing nodes count too, because such a node may be one of the last
- * two voters when its damaged disk is wiped. */
+/* Start removing nodes, unless too many disks are lost for the smaller cluster to tolerate. A lost
+ * disk counts even if its node is being removed. That node might be one of the last two voters when
+ * the disk is wiped. */
 static void nodes_remove(struct faults *faults, uint64_t dice)
 {
     nodes_t nodes = grid_pick(faults->grid, RESIZE_REMOVE, dice);
@@ -39,9 +39,8 @@ bool faults_owe_group_move(const struct faults *faults)
     return faults->moves_groups && (resizing->added_count == 0 || resizing->removed_count == 0);
 }
 
-/* Start adding or removing a whole node group, if the run has not done both yet. These take
- * priority over other membership changes, because a run has time for only a few changes. Returns
- * false if neither is needed. */
+/* Start adding or removing a whole node group. The run should do each once. It has time for only a
+ * few membership changes, so these two come first. Returns false if neither is needed. */
 static bool group_move(struct active_fault *f)
 {
     const struct grid *grid = f->faults->grid;

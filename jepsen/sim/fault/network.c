@@ -47,9 +47,9 @@ static void isolate_set(struct active_fault *f, int by)
     if (f->plan->dice & 1) both_ways(f, f->plan->node, ALL_CLIENTS, by);
 }
 
-/* Isolate a leader and slow its clock, so that it still acts as leader after being replaced. The
- * last client, which only reads, can reach only this node. It gets stale data if the node serves a
- * read without confirming its leadership. */
+/* Isolate a leader and slow its clock, so that it still acts as leader after being replaced.
+ * LAST_CLIENT, a read-only client, can reach no other node. If the old leader serves a read without
+ * confirming its leadership, that client gets stale data. */
 static void deaf_set(struct active_fault *f, int by)
 {
     for (unsigned i = 0; i < f->faults->grid->nodes_count; i++) {

@@ -1,7 +1,8 @@
 /* jepsen/sim/storage/bucket.h -- a simulated, versioned object store for cold history.
  *
- * A request takes effect when it is made, and the worker that made it then waits in virtual time.
- * Every version of every object is kept, including deleted ones, so that checks can search them.
+ * A request takes effect immediately. The calling worker then waits in virtual time for the
+ * response. The bucket keeps all versions of all objects, even after a delete, so that checks can
+ * search them.
  *
  * Owns:   the objects. Borrows: the world.
  * Thread: one.

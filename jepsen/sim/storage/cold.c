@@ -24,7 +24,7 @@ enum {
     VALUE_BYTES = 16,
 };
 
-/* Writes the cold history rule, which says when records move to the bucket, to one partition. The
+/* Writes the cold history rule to one partition. The rule says when records move to the bucket. The
  * writes have sequence numbers, so a delayed write cannot overwrite a newer one. */
 struct rule {
     struct sim_cold *cold;
@@ -51,8 +51,8 @@ struct piece_list {
 };
 
 struct built_piece {
-    /* The last 8 bytes of the piece. They are used to find the object that contains the piece,
-     * because the object's final name is not known while it is being built. */
+    /* The last 8 bytes of the piece. The object has no final name yet when the piece is built, so
+     * the checks find the object by these bytes. */
     uint64_t tail;
     char stream[24];
     struct cold_piece piece;

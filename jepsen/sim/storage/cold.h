@@ -32,8 +32,8 @@ void sim_cold_finish(struct sim_cold *cold);
 bool sim_cold_finished(const struct sim_cold *cold, bool clocks_right, char *why, size_t bytes);
 /* Whether some stream had cold records when it was last listed. */
 bool sim_cold_any(const struct sim_cold *cold);
-/* Report a violation if a disk still has the key of any piece that contains one of the erased
- * payloads in `needles`. */
+/* `needles` holds erased payloads. Find the pieces that contain them, and report a violation if any
+ * disk still has the key to such a piece. */
 void sim_cold_check_erased(struct sim_cold *cold, const struct map *needles);
 void sim_cold_free(struct sim_cold *cold); /* Destroy the cluster first. Accepts NULL. */
 

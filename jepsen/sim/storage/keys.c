@@ -302,8 +302,8 @@ struct choice {
     key_id_t id;
 };
 
-/* Return whether the node needs this file to start. It needs its WAL and the runs that its
- * manifests list, and may delete other files without reading them. */
+/* Return whether the node needs this file to start. A node needs only its WAL and the runs listed
+ * in its manifests. It may delete other files without reading them. */
 static bool is_needed(struct env *env, const char *path)
 {
     struct manifest manifest;

@@ -4,7 +4,7 @@
  * Some nodes start with a key. While other faults are active, the operator turns encryption on and
  * off, rotates keys, and deletes each old key as soon as the node reports that it is unused. None
  * of this counts as a fault, so the cluster must keep working. It is a violation if:
- * - a node that reported being fully encrypted stores a payload or a stream name as plaintext;
+ * - a node stores a payload or a stream name as plaintext after reporting full encryption;
  * - a file needs a key that its node reports as unused;
  * - two files have the same salt, or two messages have the same nonce;
  * - a node that lacks a required key starts anyway, or modifies its disk before it exits.

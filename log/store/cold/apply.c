@@ -1,8 +1,9 @@
 /* log/store/cold/apply.c -- applies the transactions that move records to the bucket, recall them
  * from it, or erase cold records.
  *
- * All replicas must get the same result. So this code never reads the bucket. Nor does it read the
- * leftover rows of cold records or of obsolete pieces, which replicas drop at different times. */
+ * All replicas must get the same result, so this code never reads the bucket. It also ignores the
+ * leftover rows of cold records and obsolete pieces, because replicas drop those rows at different
+ * times. */
 #include "log/base/mutant.h"
 #include "log/store/apply_impl.h"
 
@@ -17,9 +18,9 @@ static void piece_load(struct change *c, seq_t seq, struct cold_piece *out)
     CHECK(get(c, &key, &row) && cold_piece_get(row.value, out));
 }
 
-/* Write the piece's row. Mark the piece as due for a rewrite if its key can still decrypt an erased
- * payload. Also mark it if some of its records have moved back to the nodes, because erasing one of
- * those later would not update this row. */
+/* Write the piece's row. The piece becomes due for a rewrite if its key can still decrypt an erased
+ * payload. It also becomes due if any of its records were recalled from the bucket, because erasing
+ * a recalled record does not update this row. */
 static void piece_store(struct change *c, struct cold_piece *piece)
 {
     struct row_key key;
@@ -51,9 +52,9 @@ void cold_erase(struct change *c, seq_t seq, uint64_t bits)
 
 /* ---- moving records to the bucket and back ---- */
 
-/* Return whether an uploaded piece is consistent with the stream's current state. In particular, it
- * may omit only payloads that are erased. Also update piece->erased, because more records may have
- * been erased during the upload. */
+/* Return whether an uploaded piece is consistent with the stream's current state. In particular,
+ * the piece must contain every payload that has not been erased. This function also updates
+ * piece->erased, because more records may have been erased during the upload. */
 static bool piece_fits(struct change *c, struct cold_piece *piece)
 {
     struct record_view record = {0};
@@ -90,8 +91,9 @@ static bool piece_set(struct change *c)
     return true;
 }
 
-/* Return whether a recall is valid. Its records must count down from the stream's newest cold
- * record, and may lack a payload only if the piece's row says that it was erased. */
+/* Return whether a recall transaction is valid. It must list consecutive records in descending
+ * order, starting with the stream's newest cold record. A record may lack its payload only if the
+ * piece's row marks the record as erased. */
 static bool recall_fits(struct change *c, struct cold_piece *piece)
 {
     struct reader r = reader_of(c->txn->cold);

@@ -49,8 +49,8 @@ struct cold_loader {
 
 /* ---- sets of pieces ---- */
 
-/* Look up a piece in the block cache. The start of its encryption key serves as the cache key,
- * because it is random and unique to this version of the piece. */
+/* Look up a piece in the block cache. The cache key is the first 16 bytes of the piece's encryption
+ * key. Those bytes are random, and unique to this version of the piece. */
 static struct block *block_find(struct cache *cache, const struct cold_piece *piece)
 {
     return cache_find(cache, get_u64(piece->key), get_u64(piece->key + 8));

@@ -3,7 +3,7 @@
  *
  * All stores with the same `struct store_budget` share one request queue. Pieces that are close
  * together in an object are read with a single request. A query that times out cancels its requests
- * without waiting for them, which is safe because they use only their own memory.
+ * without waiting for them. This is safe, because a request never uses the query's memory.
  *
  * Thread: the loop's. A query's worker thread may also call cold_set_* and cold_near. */
 #ifndef LOG_STORE_COLD_LOADER_H_
@@ -67,8 +67,8 @@ struct cold_wait {
     unsigned loads_count;
 };
 /* Load the missing pieces of wait->set, and call wait->done in a later loop iteration. Returns
- * ERR_COLD without calling it if there is no bucket, the deadline has passed, or too many queries
- * are waiting. */
+ * ERR_COLD if there is no bucket, the deadline has passed, or too many queries are waiting. In that
+ * case, wait->done is not called. */
 MUST_CHECK int cold_load(struct cold_source *source, struct cold_wait *wait);
 /* Make waiting and future loads fail with ERR_COLD. See store_stop_cold_reads. */
 void cold_source_stop(struct cold_source *source);

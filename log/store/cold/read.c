@@ -1,8 +1,8 @@
 /* log/store/cold/read.c -- see read.h.
  *
- * If the N pieces just before a range query's start are already cached, the query reads N more
- * pieces ahead. So a query for a single page loads only what it needs, while each request of a long
- * sequential read is twice as large as the previous one. */
+ * A range query counts the cached pieces just before its start, and reads the same number of pieces
+ * ahead. So a query for a single page loads only what it needs. In a long sequential read, the
+ * bucket requests keep doubling in size. */
 #include "log/store/cold/read.h"
 
 #include "log/store/cold/loader.h"
@@ -183,8 +183,8 @@ int cold_is_at_or_after(struct reading *reading, const struct store_query *ask, 
     int err = cold_row(reading, ask->stream, seq, &piece);
     if (err != 0) return err;
     if (piece.last_ms < time_ms) return 0;
-    /* A `hot_only` query fails if its search ends at any cold record, so there is no need to load
-     * the piece for an exact answer. */
+    /* Do not load the piece for a `hot_only` query. Such a query fails if it finds any cold record,
+     * so the exact record does not matter. */
     if (piece.first_ms >= time_ms || ask->hot_only) return 1;
     err = cold_cursor_open(&cursor, reading, ask, seq, 0);
     if (err == 0) err = cold_cursor_get(&cursor, seq, &record);
@@ -193,8 +193,8 @@ int cold_is_at_or_after(struct reading *reading, const struct store_query *ask, 
 
 /* ---- listing and copying piece rows ---- */
 
-/* Whether `row` is a piece row of the same stream as `from`, and the piece starts at or before
- * record `hi`. */
+/* Whether `row` describes a piece that starts at or before record `hi`. The piece must belong to
+ * the same stream as the key `from`. */
 static bool piece_within(const struct row *row, const struct row_key *from, seq_t hi)
 {
     return slice_begins(row->key, (struct slice){from->bytes, from->len - sizeof(seq_t)}) &&
@@ -242,8 +242,8 @@ static bool range_copy(const struct memtable *active, struct slice stream, seq_t
     return true;
 }
 
-/* Set [*lo, *hi] to the records whose pieces a STORE_RECORDS query may use, including read-ahead.
- * Returns false if the query reads no cold records. */
+/* Compute the range of records that a STORE_RECORDS query may touch, including read-ahead. The
+ * range is [*lo, *hi]. Returns false if the query reads no cold records. */
 static bool records_reach(const struct store_query *ask, const struct stream_head *head, seq_t *lo,
                           seq_t *hi)
 {
