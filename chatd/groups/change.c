@@ -256,9 +256,9 @@ static int load_and_check(struct rpc *rpc, struct change *change, uint64_t versi
     return err != 0 ? err : change->kind->check(rpc, change, *room);
 }
 
-/* If the chat is encrypted, rewrite its roster (chatd/db/roster.h); this needs no condition,
- * because encryption cannot be turned off. Otherwise, require that the chat is still unencrypted at
- * the commit. */
+/* If the chat is encrypted, rewrite its roster (chatd/db/roster.h). That needs no condition,
+ * because encryption cannot be turned off. If the chat is unencrypted, require that it is still
+ * unencrypted at the commit. */
 static void write_roster(const struct room *room, struct db_txn *txn)
 {
     if (room->about.roster.since != 0)

@@ -1,8 +1,9 @@
 /* chatd/groups/change.h -- the driver for operations that change a group or its members: chat.set,
  * chat.add, call.join and the like.
  *
- * An operation supplies a check against the chat's current state, and one transaction whose
- * conditions hold at the commit point. The driver does the rest:
+ * An operation supplies two callbacks. One checks the request against the chat's current state. The
+ * other builds a transaction, with conditions that must still hold when it commits. The driver does
+ * the rest:
  *
  *     load the chat -> check -> commit -> update chat lists and the directory -> answer
  *           ^-- rejected: the chat changed --'
@@ -15,8 +16,8 @@
 
 #include "chatd/rpc/rpc.h"
 
-/* The error text for a value that is refused because some nodes may still run a version that would
- * not enforce it. */
+/* The error text for a value that needs a finished upgrade, because older nodes would not enforce
+ * it. */
 #define WHY_UPGRADE_PENDING "cannot have this value until the cluster upgrade is finalized"
 
 /* Request and response fields that most group operations share. */
@@ -55,8 +56,8 @@ struct change {
     size_t targets_count;
     /* A user who was dropped from the targets because their account is erased. */
     struct slice erased;
-    /* Set by the operation if the group is or may have been open, so that its entry in the
-     * directory of open groups is updated. */
+    /* Update the group's entry in the directory of open groups. The operation sets this flag if the
+     * group is open, or may have been open before. */
     bool update_directory;
     /* Set by change_check_size if concurrent joins could exceed a size limit. See
      * group_if_no_new_bans. */

@@ -1,8 +1,8 @@
 /* chatd/groups/op_archive.c -- chat.archive, chat.unarchive and chat.delete.
  *
- * Besides the group's owner and admins, administrators of the organization may use these
- * operations, but only if the group is open or they are members. The transactions themselves are in
- * chatd/db/group_state.h. */
+ * These operations are for the group's owner and admins. An administrator of the organization may
+ * also use them, on open groups and on groups that they belong to. The transactions themselves are
+ * in chatd/db/group_state.h. */
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/rank.h"
@@ -51,8 +51,8 @@ static int run_action(struct rpc *rpc, enum group_action action)
         struct group_state state = {0};
         enum role role;
         int err = authorize(rpc, &state, &role);
-        /* Do not audit a no-op by the group's owner or admins, who could otherwise repeat it to
-         * push all other entries out of the audit log. */
+        /* Do not audit a no-op by the group's owner or admins. They could otherwise flood the audit
+         * log with no-ops, and push out all other entries. */
         bool changes =
             action == GROUP_DELETE ? !state.held : state.archived != (action == GROUP_ARCHIVE);
         if (!changes) rpc_audit_waive(rpc);

@@ -1,8 +1,8 @@
 /* chatd/groups/op_encrypt.c -- chat.encrypt: turning on end-to-end encryption in a chat.
  *
- * The chat is first added to every member's list of encrypted chats (encrypted_enroll). To make
- * sure that nobody has joined since then, the transaction requires that the chat has no new
- * event. */
+ * The chat is first added to every member's list of encrypted chats (encrypted_enroll). The
+ * transaction then requires that the chat has no new event. This proves that nobody has joined in
+ * the meantime. */
 #include "chatd/db/roster.h"
 #include "chatd/groups/encrypted.h"
 #include "chatd/groups/group_txn.h"

@@ -74,10 +74,9 @@ static int check_encrypted_add(struct rpc *rpc, struct change *change, struct ro
     return err != 0 ? err : CHANGE_RECHECK;
 }
 
-/* Return whether the group's `add` setting lets this regular member add the targets. Guests cannot
- * use the setting. Neither can internal requests, such as one for an invitation that the member
- * created while still an admin. The targets must not be bots, which can pass messages on to outside
- * services. */
+/* Return whether the group's `add` setting lets this regular member add the targets. The setting
+ * does not apply to guests or to internal requests, such as redeeming a former admin's invitation.
+ * The targets must not be bots, because bots can pass messages on to outside services. */
 static bool member_may_add(struct rpc *rpc, const struct change *change, struct room *room)
 {
     const struct session *session = rpc_session(rpc);

@@ -83,7 +83,8 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
 }
 
 /* Only one of two concurrent ownership transfers can commit. The transaction requires that the old
- * owner is still the owner, or, if the group has none, that the chat has no new event. */
+ * owner is still the owner. If the group has no owner, the transaction requires that the chat has
+ * no new event. */
 static void write_owner(const struct change *change, struct room *room, struct db_txn *txn)
 {
     struct slice successor = change->targets[0].user;

@@ -158,8 +158,8 @@ static int find_bot(struct task *task, struct slice *id)
     return db_commit(txn);
 }
 
-/* Send `text` to each administrator as a direct message. The idempotency key stays the same until
- * the announcement is recorded in HEALTH_STREAM, so a retry creates no duplicates. */
+/* Send `text` to each administrator as a direct message. The idempotency key consists of `current`
+ * and the version of HEALTH_STREAM. While both are unchanged, a retry creates no duplicates. */
 static int post_to_admins(struct task *task, const struct announcer *announcer, struct slice text,
                           condition_set current)
 {

@@ -1,9 +1,9 @@
 /* chatd/health/announce.h -- notifies the administrators when a health condition starts or ends.
  *
- * They get a direct message from a bot, and an email if the `mail` setting is configured. Announced
- * conditions are recorded in the log store, so they are not announced again after a restart. Email
- * must also work while the log store is down, so the recipients and the emailed conditions are kept
- * in memory.
+ * Each administrator gets a direct message from a bot. If the `mail` setting is configured, they
+ * also get an email. Announced conditions are recorded in the log store, so they are not announced
+ * again after a restart. Email must also work while the log store is down, so the recipients and
+ * the emailed conditions are kept in memory.
  *
  * Thread: the worker's. Tests: health_test. */
 #ifndef CHATD_HEALTH_ANNOUNCE_H_

@@ -9,8 +9,8 @@
 
 enum {
     HOUR_MS = 3600 * 1000,
-    /* Report deleted data that is still in the bucket after this time. Erasure must be complete
-     * within 24 hours, and the other 14 are needed to erase the key that encrypted the data. */
+    /* Report a problem if deleted data stays in the bucket this long. Erasure must finish within 24
+     * hours, and erasing the data's encryption key needs 14 of those hours. */
     OVERDUE_MS = 10 * HOUR_MS,
     BACKUP_AGE_MS_MAX = 36 * HOUR_MS,
     CLOCK_ERROR_MS_MAX = 60 * 1000,

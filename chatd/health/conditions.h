@@ -49,8 +49,8 @@ struct condition {
     const char *alert; /* The matching rule in admin/package/alerts.yml. */
     const char *title;
     unsigned flags;
-    /* A condition has one of these callbacks, which appends what is wrong and what to do, or
-     * nothing if all is well. `of_node` is called for each node, and its text is shown after a
+    /* Each condition sets one of these two callbacks. If there is a problem, the callback appends a
+     * description and a remedy. `of_node` is called for each node, and its text is shown after a
      * prefix such as "node 1 ". `of_cluster` appends whole lines. */
     void (*of_node)(const struct health_facts *facts, const struct health_node *node,
                     struct buf *text);

@@ -42,8 +42,8 @@ int health_report_read(struct task *task, const char *kind, json_t **report)
 {
     struct item_view item = {0};
     int err = db_get(task, slice_str(HEALTH_STREAM), report_key(task, kind), &item);
-    /* A report of backup damage does not expire here, because the next backup must see it and
-     * repair the damage, even after a long downtime or with a wrong clock. */
+    /* A report of backup damage does not expire here. The next backup must see the report in order
+     * to repair the damage, even after a long downtime or with a wrong clock. */
     *report = parse_report(task, item.value, strcmp(kind, REPORT_BACKUP_DAMAGED) != 0);
     return err;
 }

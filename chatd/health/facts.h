@@ -1,8 +1,8 @@
 /* chatd/health/facts.h -- the inputs from which the health conditions (conditions.h) are computed.
  *
- * There are three sources: the status of each node, the status that each front-end publishes in
- * HEALTH_STREAM with client_claim, and the reports that commands such as `parley backup` store in
- * the same stream.
+ * The facts have three sources. Each node reports its status. Each front-end publishes its status
+ * in HEALTH_STREAM, with client_claim. Commands such as `parley backup` store reports in the same
+ * stream.
  *
  * Borrows: all JSON, usually from a task. Thread: the task's. Errors: those of chatd/db/db.h.
  * Format: log/FORMAT.md, "Health". */
@@ -52,8 +52,8 @@ json_t *health_certificates(const struct health_facts *facts);
 #define REPORT_ROLLBACK "rollback"
 #define REPORT_COLD_LOST "cold"
 #define REPORT_LDAP_SYNC "ldap"
-/* Unlike the other kinds, this reports no failure. It has the expiry of the operator certificate
- * that backups use. */
+/* This kind of report is not a failure. Backups use it to record when their operator certificate
+ * expires. */
 #define REPORT_OPERATOR "operator"
 
 /* A report expires after this time unless it is stored again, because the backup folder that it

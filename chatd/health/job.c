@@ -30,7 +30,7 @@ struct health_job {
     char *published; /* The status JSON that was last published. Owned. */
     bool announces;  /* This front-end makes the announcements. */
     condition_set settled;
-    /* For each condition, when its state began to differ from `settled`, or 0 if they agree. */
+    /* When each condition began to differ from its bit in `settled`, or 0 if it does not differ. */
     uint64_t differs_ms[CONDITIONS_COUNT];
     struct announcer announcer;
 };

@@ -10,9 +10,9 @@ enum {
     /* How long a device must be idle before it can be evicted, so that active devices do not keep
      * evicting each other. */
     EVICT_MS = 24 * 3600 * 1000,
-    /* Key changes are rate limited by a token bucket whose unit is milliseconds (keys_spend). The
-     * cost of a change grows with the user's number of encrypted chats, because the repair job
-     * rewrites each chat's roster, and that work is not charged to any user's budget. */
+    /* Key changes are rate limited by a token bucket whose unit is milliseconds (keys_spend). A
+     * change costs more if the user has many encrypted chats. The repair job has to rewrite each
+     * chat's roster, and no user's budget pays for that work. */
     CHANGE_MS_MIN = 10000,
     CHANGE_MS_PER_CHAT = 10,
     CHANGE_ALLOWANCE_MS = 100 * CHANGE_MS_MIN,

@@ -12,8 +12,8 @@ struct device_use {
     struct rpc *rpc;
     struct slice id;
     struct key_login login;
-    /* The device's request counter, and a hash of the request that uses it. `counter_use` is 0 if
-     * the request has no counter. */
+    /* `counter` is the device's request counter. `counter_use` identifies the request that uses
+     * this counter value. It is 0 if the request has no counter. */
     uint64_t counter, counter_use;
     /* Set by device_use. `device` is NULL if the user's key directory has no such device. */
     struct user_keys *keys;
@@ -28,8 +28,8 @@ MUST_CHECK int device_use_open(struct rpc *rpc, struct device_use *use);
 MUST_CHECK int device_touch(const struct device_use *use, struct key_device *device, bool *changed);
 /* Read the user's key directory. If it has the device, call device_touch and store any update. */
 MUST_CHECK int device_use(struct device_use *use);
-/* Return the seq of the first record in the key queue that may be addressed to the device, but at
- * least `first`. */
+/* Return the seq at which the device should start reading the key queue. Earlier records cannot be
+ * addressed to the device. The result is at least `first`. */
 seq_t device_queue_start(const struct task *task, const struct key_device *device, seq_t first);
 MUST_CHECK int device_refuse_unknown(struct rpc *rpc, struct slice id);
 

@@ -79,8 +79,8 @@ int fan_out_run(struct rpc *rpc, const struct fan_out *fan_out,
 int fan_out_reply(struct rpc *rpc, const struct fan_out *fan_out, const char *field)
 {
     struct buf *out = rpc->reply, *rest = task_buf(rpc->task);
-    /* `waited` is ignored. Access need not be checked again, because it is enough that the results
-     * were valid at some point during the request. */
+    /* Ignore `waited`, and do not repeat the access checks. The results only need to have been
+     * valid at some point during the request. */
     bool waited;
     int err = rpc_await_reader(rpc, &waited);
     if (err != 0) return err;

@@ -89,8 +89,9 @@ static unsigned find_slot(struct db_txn *txn, struct slice rows, struct slice na
  * (the "proof" field), as with version 0.3 clients. Without a signature, any login could pose as a
  * device that has the private keys.
  *
- * Below LEVEL_SECRET_PROOFS, adding a new secret is exempt. Front-ends may then still serve the 0.3
- * web client, which must be able to save its first key. */
+ * If the cluster version is below LEVEL_SECRET_PROOFS, adding a new secret needs no
+ * reauthentication. Such a cluster may still serve the 0.3 web client, which must be able to save
+ * its first key. */
 static bool needs_reauth(struct rpc *rpc, struct slice stored)
 {
     return !arg_given(rpc->args, "proof") && !slice_equal(stored, arg_text(rpc->args, "secret")) &&
@@ -131,8 +132,8 @@ static int prepare_secret(const struct secret_change *change, struct user_keys *
         db_drop(keys->txn, keys_slot_name(rpc->task, KEYS_SECRET, slot));
     else
         put_secret(keys->txn, slot, change->name, change->secret);
-    /* Check again, because the secret may have changed since the request was exempted from
-     * reauthentication. */
+    /* The request may have skipped reauthentication based on the secret's old value. Check again
+     * with the current value. */
     if (rpc->exempt && needs_reauth(rpc, stored)) return ERR_BUSY;
     err = require_unlocked(change, keys);
     /* Apply the rate limit for key changes, which also keeps the audit log from being flooded. */
@@ -172,8 +173,9 @@ struct new_identity {
     struct slice dehydrated_id;
     struct device_upload dehydrated;
     const struct value *secrets;
-    uint64_t approved; /* The key directory's version when replacing the identity was approved. */
-    uint64_t version;  /* The key directory's version, for the response. */
+    /* The replacement of the identity was approved at this version of the key directory. */
+    uint64_t approved;
+    uint64_t version; /* The key directory's version, for the response. */
 };
 
 static int read_identity(struct rpc *rpc, struct key_identity *out)

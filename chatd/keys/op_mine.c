@@ -59,10 +59,10 @@ static void put_dehydrated(struct rpc *rpc, struct user_keys *keys, struct slice
     out_array_end(out);
 }
 
-/* If the user has a retired dehydrated device, complete roster_fence before reporting it. The
- * client will read that device's queue one last time and remove the device. Until the fence
- * completes, chats still accept messages whose room keys were sent only to that device, and the
- * client could miss those keys. */
+/* Run roster_fence before telling the client about a retired dehydrated device. The client will
+ * read that device's queue one last time, and then remove the device. Until the fence completes, a
+ * sender can still use a room key that it sent only to the retired device. The client could miss
+ * such a key. */
 static int await_retirement(struct rpc *rpc, struct user_keys *keys)
 {
     for (struct key_device *device = NULL; keys_next(keys, &device);)

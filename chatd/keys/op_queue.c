@@ -1,10 +1,11 @@
 /* chatd/keys/op_queue.c -- keys.send and keys.receive: to-device messages, in one queue per user.
  *
- * A queue has one KEY_QUEUE_SENDER attribute per sender, which is rewritten in the same transaction
- * as each append. The attribute deduplicates requests by idempotency key, and tracks the sender's
- * quota (share) in the queue, so that no sender can crowd out another. If the quota is used up, the
- * recipient is skipped and listed in the response, so that a member who never comes back online
- * cannot block a chat. Tests: keys_test. */
+ * A queue has one KEY_QUEUE_SENDER attribute per sender. Each append updates that attribute in the
+ * same transaction. The attribute holds hashes of recent idempotency keys, to detect retries. It
+ * also tracks the sender's quota (`struct share`), so that no sender can crowd out another.
+ *
+ * If the quota is used up, keys.send skips the recipient and says so in the response. A member who
+ * never comes back online therefore cannot block a chat. Tests: keys_test. */
 #include "chatd/keys/device.h"
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/one_time.h"
@@ -160,9 +161,8 @@ static int try_append(struct task *task, void *arg)
     return db_commit(txn);
 }
 
-/* Queue the messages for one user. If the sender is not allowed to send to the user, fail the
- * request instead of silently skipping the user, or the sender would assume that the room key was
- * delivered. */
+/* Queue the messages for one user. Fail the request if the sender may not send to that user. If the
+ * user were silently skipped, the sender would assume that the room key was delivered. */
 static int send_to_user(struct task *task, void *arg)
 {
     const struct target *target = arg;

@@ -1,8 +1,8 @@
 /* chatd/keys/op_upload.c -- keys.upload and keys.remove: the user's encryption devices.
  *
- * Both update the rosters of the user's chats (roster_fence) even if they changed nothing, because
- * an earlier attempt may have committed on a front-end that died before that step. Tests:
- * keys_test. */
+ * Both operations update the rosters of the user's chats (roster_fence), even if no device changed.
+ * An earlier attempt may have committed its change and then died before updating the rosters.
+ * Tests: keys_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
@@ -14,10 +14,10 @@ enum {
     /* The `counter_use` of every upload. keys.send uses a keys_hash value instead, which is always
      * odd, so the two cannot collide. */
     COUNTER_USE_UPLOAD = 2,
-    /* How long a device must be offline before drop_absent_devices removes it. Other users can
-     * trigger that function at any time, because filling the key queue forces the dehydrated device
-     * to be replaced. Without this minimum, they could remove a laptop that was merely closed for
-     * the weekend. */
+    /* How long a device must be offline before drop_absent_devices removes it. Another user can
+     * trigger that function at any time by filling the key queue, which forces a new dehydrated
+     * device. Without this minimum, that user could remove a laptop that was merely closed for the
+     * weekend. */
     AWAY_MS_MIN = 7 * 24 * 3600 * 1000,
 };
 

@@ -82,8 +82,8 @@ void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max)
 uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_t burst_ms)
 {
     int64_t now_ms = env_wall_ms(task->env);
-    /* Reset the bucket if it has refilled, or if *full_ms is implausibly far ahead, which means
-     * that it was written by a front-end with a wrong clock. */
+    /* Reset the bucket if it has refilled. Also reset it if *full_ms is implausibly far ahead. Only
+     * a front-end with a wrong clock writes such a value. */
     if (*full_ms < now_ms || *full_ms > now_ms + burst_ms + CLOCK_SKEW_MS) *full_ms = now_ms;
     int64_t over_ms = *full_ms + cost_ms - (now_ms + burst_ms);
     if (over_ms > 0) return (uint32_t)over_ms;

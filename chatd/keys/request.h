@@ -26,8 +26,8 @@ MUST_CHECK int keys_id_field(struct rpc *rpc, const char *field, struct slice *i
 MUST_CHECK int keys_require_master(struct rpc *rpc, const struct user_keys *keys);
 
 /* Return the opaque version ("ver") of a user's keys, which clients use for caching. It is a hash
- * of the stored version, the epoch (since a restored cluster reuses versions), and `view`. Pass in
- * `view` any other state whose change must invalidate the client's copy. */
+ * of the stored version, the epoch and `view`. The epoch is needed because a restored cluster
+ * reuses versions. Use `view` for any other state that the client's copy depends on. */
 uint64_t keys_version(const struct task *task, const struct user_keys *keys, uint64_t view);
 
 /* Hash a request or a key, for the lists that detect duplicates. The hash is never 0, and a client

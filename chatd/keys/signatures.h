@@ -3,8 +3,8 @@
  *     {"keys": {<key id>: <key>}, "signatures": {<user>: {<key id>: <signature>}}, ...}
  *
  * Any other shape reads as "no keys" and "no signatures". Clients verify all signatures. The server
- * verifies only enough to keep a device without the user's private keys from destroying their
- * encrypted history.
+ * verifies only a few, to protect the user's encrypted history. A device must not be able to
+ * destroy that history unless it has the user's private keys.
  * Thread: any; no state. Tests: chat_keys_fuzz. */
 #ifndef CHATD_KEYS_SIGNATURES_H_
 #define CHATD_KEYS_SIGNATURES_H_
@@ -28,8 +28,8 @@ bool signatures_merge(struct slice json, struct slice from, struct buf *out);
 
 /* Verify an Ed25519 signature of `text`. `key` and `signature` are in unpadded base64. */
 bool signature_valid(struct slice key, struct slice text, struct slice signature);
-/* Return true unless `json` describes the dehydrated device `id` and has a valid signature by
- * `key`. Returns false without checking if `key` has the wrong length for Ed25519. */
+/* Whether `json` is forged. A genuine object describes the dehydrated device `id`, and has a valid
+ * signature by `key`. Returns false without checking if `key` has the wrong length for Ed25519. */
 bool signed_dehydrated_is_forged(struct slice json, struct slice id, struct slice key);
 
 #endif /* CHATD_KEYS_SIGNATURES_H_ */

@@ -1,7 +1,7 @@
 /* chatd/ldap/search.c -- see search.h.
  *
- * Logins and the periodic LDAP sync run the same searches, except for one term of the filter, so
- * they cannot disagree about who has access. A login makes one more check, in
+ * Logins and the periodic LDAP sync run the same searches, so they cannot disagree about who has
+ * access. Only one term of the filter differs. A login makes one more check, in
  * check_hidden_guest. */
 #include "chatd/ldap/search.h"
 
@@ -343,9 +343,9 @@ static void match_members(struct search_state *state, char **members, size_t cou
     }
 }
 
-/* Read a group's members. A renamed or hidden group is an error: if it counted as empty, all guests
- * would become full members. Standard LDAP groups must have a member, so a group that appears empty
- * is treated as hidden. */
+/* Read a group's members. Fail if the group is missing or hidden, because treating ldap-guests as
+ * empty would turn all guests into full members. A standard LDAP group always has a member, so a
+ * group that looks empty must be hidden. */
 static bool read_group(struct search_state *state, const char *dn, bool is_guest_group)
 {
     static const char *const WANTED[] = {"member", "uniqueMember", "groupType", NULL};
@@ -392,9 +392,9 @@ static bool mark_guest(struct search_state *state, LDAPMessage *group)
 }
 
 /* Ask the server directly whether ldap-guests contains the person, in case `read_group` missed
- * them. That can happen in Active Directory, which treats an unreadable memberOf attribute as
- * empty, and returns only part of a large group's member list. Logins make this check because they
- * may create an account. The periodic sync skips it, because it would cost one search per
+ * them. Active Directory can hide a member in two ways. It treats an unreadable memberOf attribute
+ * as empty, and it returns only part of a large group's member list. Logins make this check because
+ * they may create an account. The periodic sync skips it, because it would cost one search per
  * person. */
 static void check_hidden_guest(struct search_state *state)
 {

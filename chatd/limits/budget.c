@@ -14,8 +14,8 @@ enum {
     /* A budget's capacity, expressed as the time that it takes to refill from empty. It is enough
      * to log in with 2,000 chats. */
     BURST_US = 2000000,
-    /* An extra delay before an overdrawn budget resumes. The waiting requests then run in batches,
-     * which is cheaper, and leaves the cluster idle for other users in between. */
+    /* An extra delay before an overdrawn budget resumes. The waiting requests then run in batches.
+     * Batches are cheaper, and other users get an idle cluster between them. */
     BATCH_MS = 20,
     /* The CPU cost of log store operations with three replicas, rounded from
      * admin/docs/benchmarks.md. */

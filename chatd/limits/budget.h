@@ -1,10 +1,10 @@
 /* chatd/limits/budget.h -- a user's budget for the work that their requests cause, and per-user
  * concurrency limits on scarce resources (pools).
  *
- * Work is measured in estimated microseconds of CPU time, of the front-end and the cluster
- * together. It is charged when it happens: the log client reports every request that is made on a
- * user's behalf (raft/client/meter.h), so operations need not declare their cost. A user who has
- * overdrawn their budget is not refused. Their next request waits until the budget has refilled.
+ * Work is measured in estimated microseconds of CPU time, summed over the front-end and the
+ * cluster. Work is charged as it happens. The log client reports every request that it makes for a
+ * user (raft/client/meter.h), so operations need not declare their cost. A user who has overdrawn
+ * their budget is not refused. Their next request waits until the budget has refilled.
  *
  * Owns:   the budgets of one worker, while they are referenced. Balances are kept in ledger.h.
  * Thread: the worker's. Every function accepts a NULL budget, which means no limits.
@@ -41,7 +41,7 @@ enum pool {
     POOL_BLOCKS,   /* Block list changes, serialized so that the size limit is checked correctly. */
     POOL_MAIL,
     POOL_KEYS,     /* Multi-user `keys.*` requests, which each use many coroutine stacks. */
-    POOL_SCAN,     /* List requests that make many reads, which are not charged up front. */
+    POOL_SCAN,     /* Listing operations. They make many reads, and are not charged up front. */
     POOL_COLD,     /* Cold history reads. They never queue for a slot (live/call.h). */
     POOL_REQUESTS, /* Coroutine stacks for request handlers (chatd/rpc/rpc.h). */
     POOLS
@@ -89,8 +89,8 @@ void budget_exempt(struct budget *budget, bool exempt);
 bool budget_is_exempt(const struct budget *budget);
 
 void budget_charge(struct budget *budget, uint64_t work_ns);
-/* An up-front charge for a request that does its work in later steps, refunded when the request
- * ends. Without it, hundreds of such requests would start before the first was charged. */
+/* An up-front charge for a request that does its work later. The deposit is refunded when the
+ * request ends. Without deposits, hundreds of such requests could start before any was charged. */
 struct budget_deposit {
     struct budget *budget;
     uint64_t work_ns;
@@ -129,7 +129,8 @@ unsigned budget_waiters(const struct budget *budget, enum pool pool);
  * reached `limit-connections`. If `fault` is NULL, the limit is not enforced. */
 bool budget_connect(struct budget *budget, struct fault *fault);
 void budget_disconnect(struct budget *budget);
-/* Increment or decrement the count of the user's connections on this worker that get pushes. */
+/* Record that one of the user's connections on this worker has started or stopped getting
+ * pushes. */
 void budget_listen(struct budget *budget, bool listening);
 
 #endif /* CHATD_LIMITS_BUDGET_H_ */

@@ -1,8 +1,8 @@
 /* chatd/limits/load.h -- detects an overloaded worker, and defers its less important work.
  *
  * A timer measures event loop lag every LOAD_SAMPLE_MS. The higher the lag, the more kinds of
- * updates are delayed. Events and responses never are. Typing indicators are dropped instead, since
- * they would be stale. Thread: the worker's. */
+ * updates are delayed. Events and responses are never delayed. Typing indicators are dropped rather
+ * than delayed, since they would arrive stale. Thread: the worker's. */
 #ifndef CHATD_LIMITS_LOAD_H_
 #define CHATD_LIMITS_LOAD_H_
 

@@ -1,8 +1,8 @@
 /* chatd/limits/memory.c -- see memory.h. Calls the transport to close connections.
  *
- * A timer frequently checks a cheap upper bound on memory use. Only when that bound exceeds the
- * limit are the sessions measured individually. Shared memory (messages, and cached chat and user
- * state) is then divided among the sessions that use it. */
+ * A timer frequently checks a cheap upper bound on memory use. If that bound exceeds the limit, the
+ * worker measures each session. Shared memory (messages, and cached chat and user state) is then
+ * divided among the sessions that use it. */
 #include "chatd/limits/memory.h"
 
 #include <stdlib.h>
@@ -22,9 +22,9 @@ enum {
     USER_TRANSFERS_MAX = 100,
     SESSION_BYTES = 4096,  /* Includes libwebsockets' state for the connection. */
     TLS_BYTES = 15 * 1024, /* OpenSSL's state for an idle connection. */
-    /* Allow one file descriptor per this many bytes of the `memory` setting: a connection takes at
-     * least 8 KiB, and connections get half of the memory. Descriptors need a limit because
-     * libwebsockets scans all possible descriptors on each close, and containers may allow a
+    /* Allow one file descriptor per this many bytes of the `memory` setting. A connection takes at
+     * least 8 KiB, and connections get half of the memory. The descriptor limit matters because
+     * libwebsockets scans all possible descriptors on each close. A container may allow a
      * billion. */
     BYTES_PER_FILE = 16 * 1024,
     FILES_MIN = 20000,
@@ -50,8 +50,8 @@ static size_t clamp(size_t value, size_t low, size_t high)
 struct memory_plan memory_plan(const struct front_config *config)
 {
     size_t total = config->limits.memory_bytes;
-    /* TLS memory counts toward the limit only if `memory` is set explicitly. The default limit
-     * would otherwise have to be higher, and a few users could then exhaust a small machine's
+    /* TLS memory counts toward the limit only if `memory` is set explicitly. Always counting it
+     * would require a higher default limit. A few users could then exhaust a small machine's
      * memory. */
     bool counts_tls = config->limits.memory_is_set && config->tls_cert != NULL;
     struct memory_plan plan = {

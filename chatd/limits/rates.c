@@ -14,7 +14,8 @@
 
 enum {
     SECOND_US = 1000000,
-    EVICT_SCAN_COUNT = 2, /* Buckets checked for eviction per insertion, so the table can shrink. */
+    /* Each insertion tries to evict this many buckets, so that the table can shrink. */
+    EVICT_SCAN_COUNT = 2,
 };
 
 struct rate {
@@ -30,7 +31,7 @@ static void evict_refilled(struct worker *worker, uint64_t now_us)
         struct rate *rate = worker->rates;
         HASH_DEL(worker->rates, rate);
         if (rate->full_us > now_us)
-            /* The bucket has not refilled yet, so keep it, at the end of the scan order. */
+            /* The bucket has not refilled yet, so put it back at the end of the table. */
             HASH_ADD_KEYPTR(hh, worker->rates, rate->key, rate->key_len, rate);
         else
             free(rate);

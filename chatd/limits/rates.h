@@ -1,9 +1,9 @@
 /* chatd/limits/rates.h -- rate limits per user, chat and IP address.
  *
  * Each user, chat and address has a token bucket that holds RATE_BURST_S seconds' worth of
- * requests. Workers count independently, so a client that uses several gets the full rate from
- * each. When a limit is exceeded, the functions below return false, and set *fault to an error with
- * the retry delay.
+ * requests. Workers count independently, so a client that connects to several workers gets the full
+ * rate from each one. When a limit is exceeded, the functions below return false, and set *fault to
+ * an error with the retry delay.
  * Thread: the worker's. Bounds: buckets are evicted soon after they have refilled. */
 #ifndef CHATD_LIMITS_RATES_H_
 #define CHATD_LIMITS_RATES_H_
@@ -20,9 +20,9 @@ enum {
     RATE_REPORTS_PER_MIN = 5, /* Per user. Each per-minute limit is also its burst size. */
     RATE_CALLS_PER_MIN = 30,  /* Group call joins per user. */
     RATE_LINKS_PER_MIN = 30,  /* Link previews per user. */
-    RATE_TRIES = 10,          /* The burst of failed logins per name and address. */
+    RATE_TRIES = 10,          /* Failed logins allowed in a burst, per login name and address. */
     RATE_TRY_S = 600,         /* Seconds between attempts once RATE_TRIES is used up. */
-    /* The burst of failed logins per address, which a whole office may share. */
+    /* Failed logins allowed in a burst, per address. A whole office may share one address. */
     RATE_ADDRESS_TRIES = 50,
     RATE_ADDRESS_TRY_S = 10, /* Seconds between attempts once RATE_ADDRESS_TRIES is used up. */
     RATE_MAILS_PER_MIN = 10, /* Emails requested per IP address. */

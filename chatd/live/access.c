@@ -85,8 +85,9 @@ void access_end(struct admission *admission)
 static void device_list_read(struct admission *admission, uint64_t version);
 
 /* Fill `drops` and `checks` to evict the least recently seen devices, and return their number. Each
- * drop is conditional on its row's version. A disconnect updates a device's last-seen time, so
- * concurrent evictions could otherwise pick different rows and remove too many. */
+ * drop is conditional on its row's version. Without that condition, concurrent evictions could
+ * remove too many devices. They can pick different rows, because a disconnect changes a device's
+ * last-seen time. */
 static unsigned evict(struct slice rows, unsigned more, struct txn_set drops[ACCESS_PRUNE_MAX],
                       struct txn_check checks[ACCESS_PRUNE_MAX])
 {
@@ -128,9 +129,9 @@ static void device_list_loaded(struct client_query *query, int err)
     if (count == 0) admission->entered(admission);
 }
 
-/* Read the device list again in order to prune it, because concurrent logins can together exceed
- * its limit. The read is rejected if another device was added after `version`, so only the last of
- * those logins prunes the list. */
+/* Read the device list again in order to prune it. Concurrent logins can push the list over its
+ * limit. Only the last of those logins prunes the list, because this read fails if another device
+ * was added after `version`. */
 static void device_list_read(struct admission *admission, uint64_t version)
 {
     const struct txn_check last = {
@@ -200,8 +201,8 @@ static void write_done(struct client_txn *txn, int err, const struct outcome *ou
     struct admission *admission = CONTAINER_OF(txn, struct admission, txn);
     (void)after_ms;
     if (err == 0 && outcome->status == ERR_REJECTED && admission->evicted > 0) {
-        /* A device that was to be evicted has changed. Retry without evictions, and prune the list
-         * afterwards. */
+        /* One of the rows to evict has changed. Retry without evictions, and prune the device list
+         * afterward. */
         admission->conflicts++;
         access_record_device(admission);
         return;

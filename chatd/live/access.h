@@ -82,8 +82,8 @@ void access_end(struct admission *admission); /* Frees the admission's resources
  * the user's access has changed since the check, close the connection so that the client logs in
  * again. */
 void access_join(struct session *session, const struct admission *admission);
-/* Update the user's cached guest and mute status from the rows that `permit` read. They may be
- * newer than what the subscription to the user's stream has delivered. */
+/* Update the user's cached guest and mute status from the rows that `permit` read. The subscription
+ * to the user's stream may not have delivered those rows yet. */
 void access_update_user(struct person *person, const struct permit *permit);
 void access_close(struct session *session); /* Call when the session ends. */
 /* Close the session if it lacks a second factor that the organization now requires. */
@@ -91,8 +91,8 @@ void access_require_factor(struct session *session);
 /* Apply a changed attribute of the user's stream, and close the sessions that it revokes. */
 void access_item(struct person *person, const struct item_view *item);
 
-/* On disconnect, build the *set and *check that update the device's last-seen time. They borrow
- * from `key` and `value`. Returns false if the device is not in the list. */
+/* Prepare the write that updates the device's last-seen time on disconnect. The outputs *set and
+ * *check borrow from `key` and `value`. Returns false if the device is not in the list. */
 bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], struct buf *value,
                   struct txn_set *set, struct txn_check *check);
 

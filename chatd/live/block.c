@@ -78,8 +78,7 @@ struct sides {
 };
 
 /* Write CHAT_BLOCKS if it is still at `version`. If the chat does not exist, create it. The new
- * chat appears in neither user's chat list until they are allowed to write in it
- * (chatd/live/direct.c). */
+ * chat stays out of both users' chat lists until they may write in it (chatd/live/direct.c). */
 static int sides_commit(struct task *task, struct slice chat, bool exists, uint64_t version,
                         const struct sides *sides)
 {

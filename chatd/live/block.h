@@ -6,9 +6,10 @@
  * whether each user is blocked, with the seq of the block list record that decided it. CHAT_BLOCKED
  * exists while either user is blocked.
  *
- * An update never replaces one with a higher seq, so updates may be late, repeated or reordered.
- * The request that changes the list updates the chat immediately, and chatd/groups/repair.c does so
- * after a crash. Thread: the worker's. */
+ * An update of CHAT_BLOCKS is ignored if the stored seq is higher. Updates may therefore be late,
+ * repeated or reordered. A request that changes a block list also updates the chat. If the
+ * front-end crashes in between, chatd/groups/repair.c updates the chat later.
+ * Thread: the worker's. */
 #ifndef CHATD_LIVE_BLOCK_H_
 #define CHATD_LIVE_BLOCK_H_
 
@@ -23,7 +24,8 @@ struct blocked {
     UT_hash_handle hh; /* In person->blocked, by user. */
     char user[ID_BYTES_MAX];
     uint8_t user_len;
-    bool stale; /* Not seen again since the subscription to the user's stream restarted. */
+    /* The subscription to the user's stream has restarted, and has not reported this entry yet. */
+    bool stale;
 };
 
 /* Add `user` to the cached block list of `person`, or remove them if `present` is false. Call this
@@ -32,8 +34,8 @@ bool block_item(struct person *person, struct slice user, bool present);
 /* Whether the person has blocked `user`. */
 bool block_contains(const struct person *person, struct slice user);
 void blocks_free(struct person *person);
-/* blocks_stale marks all entries stale when the subscription to the user's stream restarts. Once it
- * has caught up, blocks_drop_stale drops the entries that are still stale. */
+/* blocks_stale marks all entries stale when the subscription to the user's stream restarts. Once
+ * the subscription has caught up, blocks_drop_stale drops the entries that are still stale. */
 void blocks_stale(struct person *person);
 void blocks_drop_stale(struct person *person);
 

@@ -320,8 +320,8 @@ void http_session_run_internal(struct worker *worker, struct internal_request *i
     run_operation(worker, NULL, internal, visitor, name, fields);
 }
 
-/* An internal request that is waiting for the access check of its user. If it then also has to wait
- * for budget, access is checked again afterwards. */
+/* An internal request that is waiting for its user's access check, or for budget. The access check
+ * runs again after a wait for budget. */
 struct pending_internal {
     struct permit permit;
     struct budget_waiter turn;

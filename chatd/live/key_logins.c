@@ -30,10 +30,10 @@ static enum refusal validate_login(struct worker *worker, const struct key_login
     return permit_validate(worker, &credential, rows);
 }
 
-/* Make one attempt to remove the encryption devices whose login has ended. The devices are read
- * before the access rows, so that a new device's login cannot be missing from the rows. Removal is
- * not conditional on the device's state, because whoever has the device could keep changing that
- * state to avoid removal. Returns ERR_NOT_FOUND if the user has no keys. */
+/* Make one attempt to remove the encryption devices whose login has ended. Read the devices before
+ * the access rows, so that the rows include the login of even the newest device. The removal does
+ * not require the device's state to be unchanged. Otherwise a device could avoid removal by
+ * changing its state repeatedly. Returns ERR_NOT_FOUND if the user has no keys. */
 static int try_sweep(struct task *task, const struct sweep *sweep)
 {
     struct user_keys *keys;
@@ -44,8 +44,9 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
     if (keys->version == 0) return ERR_NOT_FOUND;
     err = access_rows_get(task, db_name(task, USER_STREAM, sweep->user), &stored, NULL);
     if (err != 0 && err != ERR_NO_STREAM) return err;
-    /* Leave out USER_OFF, so that permit_validate cannot report the deactivation and thereby hide a
-     * revoked login. Deactivation itself removes no devices, because it is reversible. */
+    /* Leave out the USER_OFF row, which marks a deactivated user. With that row, permit_validate
+     * could report the deactivation instead of a revoked login. Deactivation itself removes no
+     * devices, because it is reversible. */
     for (struct item_view item; next_item(&stored, &item);)
         if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
     buf_put(rows, sweep->uncommitted.data, sweep->uncommitted.len);

@@ -14,8 +14,8 @@ enum {
 struct key_tail {
     struct key_push *push;
     struct client_tail *tail;
-    /* The stream's last known seq. Only a new record causes a push, so device counter updates and
-     * most keys.claim requests, which append no record, do not. */
+    /* The stream's last known seq. Only a new record causes a push. Device counter updates and most
+     * keys.claim requests append no record, so they cause no push. */
     seq_t last;
 };
 

@@ -10,8 +10,8 @@
 struct person;
 struct session;
 
-/* Subscribe the connection to `keys` pushes until it closes. If the client reads its keys after
- * this call, every change that the read misses causes a push. */
+/* Subscribe the connection to `keys` pushes until it closes. The client should read its keys after
+ * this call. Any change after that read then causes a push. */
 void key_push_subscribe(struct session *session);
 void key_push_close(struct person *person);
 

@@ -95,8 +95,8 @@ static void mentions_done(struct client_query *request, int err)
     struct client *client = lookup->call.worker->client;
     struct seat *seat = query_seat(lookup);
     if (err == 0) mentions_last(lookup, seat);
-    /* Run a second query for MENTION_ALL if the chat may have such mentions: either the cached chat
-     * state shows one, or that state is out of date. */
+    /* Run a second query for mentions of everybody (MENTION_ALL). Skip it if the cached chat state
+     * is current and shows no such mention. */
     bool alls = seat != NULL && err == 0 &&
                 (seat->room->alls || request->query.head.last > seat->room->head.last);
     if (alls && !lookup->everybody) {

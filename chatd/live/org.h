@@ -1,8 +1,8 @@
 /* chatd/live/org.h -- a worker's cache of the organization's settings.
  *
- * The settings are attributes of the stream sys/org, which `parley org` writes and every worker
- * tails. If "people" is PEOPLE_SHARED, users see only those with whom they share a group
- * (chatd/live/visibility.h). Otherwise everybody sees everybody.
+ * The settings are attributes of the stream sys/org. `parley org` writes that stream, and every
+ * worker subscribes to it. If the setting "people" is PEOPLE_SHARED, users see each other only if
+ * they share a group (chatd/live/visibility.h). Otherwise everybody sees everybody.
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_ORG_H_
 #define CHATD_LIVE_ORG_H_

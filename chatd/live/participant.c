@@ -54,7 +54,8 @@ static void participant_release(struct participant *participant)
 }
 
 /* Remove the device from the call if it has not reconnected in time, or has stopped sending data.
- * The latter takes two checks in a row, in case this process stalled and still has unread input. */
+ * The device must be silent at two checks in a row, because this process may have stalled and left
+ * input unread. */
 static void check_liveness(struct env_timer *timer)
 {
     struct participant *participant = CONTAINER_OF(timer, struct participant, timer);
@@ -112,7 +113,7 @@ void participant_lost(struct session *session)
 }
 
 /* Free the participants without removing them from their calls, because the devices will reconnect
- * to other front-ends. Their registrations expire otherwise. */
+ * to other front-ends. If a device does not reconnect, its registration expires. */
 void participant_stop(struct rooms *rooms)
 {
     struct participant *participant, *next;

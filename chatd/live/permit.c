@@ -375,8 +375,9 @@ static void rows_loaded(struct client_query *query, int err);
 
 /* The checks sent with the read of the access rows, in order. Unneeded checks are omitted. */
 enum condition { IF_RANK, IF_NO_ACCOUNT, IF_CALLERS, CONDITIONS };
-/* The user's role is determined by making the read conditional on a guess, and retrying with the
- * next guess if the condition fails. state.step holds the current guess. */
+/* The read of the access rows also determines the user's role. The read has a condition that tests
+ * a guess at the role. If the guess is wrong, the read is retried with the next one. state.step
+ * holds the current guess. */
 enum guess { GUESS_NO_RANK, GUESS_ADMIN, GUESS_NOTHING };
 
 static unsigned conditions(const struct permit *permit, enum condition out[CONDITIONS])

@@ -1,10 +1,10 @@
 /* chatd/live/permit.h -- the central access check: may the server serve or act for this user now?
  *
- * The following are checked at the moment they take effect: `hello` and `auth`, requests that the
- * server makes for a user, each attempt to deliver a notification or a digest, webhooks and slash
- * commands. The check uses linearizable reads of the user's stream (chatd/db/schema.h), so all
- * front-ends agree. A failed read grants nothing. Permissions within a chat are in
- * chatd/rpc/permission.h.
+ * The check runs at the moment an action takes effect. It covers `hello`, `auth`, webhooks, slash
+ * commands, and requests that the server makes for a user. It also covers each attempt to deliver a
+ * notification or a digest. The check uses linearizable reads of the user's stream
+ * (chatd/db/schema.h), so all front-ends agree. A failed read grants nothing. Permissions within a
+ * chat are in chatd/rpc/permission.h.
  *
  * The check first reads the user's access rows (chatd/db/access_rows.h). For a bot, it then checks
  * the bot's owner by the same rules. Finally, if a chat is given, it checks the user's membership.
@@ -68,8 +68,8 @@ bool refusal_final(enum refusal refusal);
 struct factor_state {
     /* The session belongs to a person who logged in without a passkey or single sign-on. */
     bool by_password;
-    /* The user has an authenticator app. Setting one up ends all other sessions, so each session
-     * that is left has presented a code. */
+    /* The user has an authenticator app. Every session of such a user has presented a code, because
+     * setting up the app ends all other sessions. */
     bool totp;
     bool admin;
 };

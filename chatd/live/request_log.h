@@ -1,8 +1,8 @@
 /* chatd/live/request_log.h -- logs failed requests, and traces requests for `parley trace`.
  *
  * A failed request is counted, and logged with its user and operation. While `parley trace` follows
- * a user, a summary of each of their requests is sent to it as a signal on TRACE_STREAM. Neither
- * logs nor traces include message content.
+ * a user, the worker publishes a summary of each of that user's requests as a signal on
+ * TRACE_STREAM. Neither logs nor traces include message content.
  * Thread: the worker's. Bounds: at most REQUEST_LOG_LINES_MAX failures are logged per second, and
  * the next line reports how many were skipped. Tests: trace_test. */
 #ifndef CHATD_LIVE_REQUEST_LOG_H_

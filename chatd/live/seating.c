@@ -103,9 +103,9 @@ static void watcher_item(void *arg, const struct item_view *item)
     if (chat != NULL && chat->at != NULL) wake(chat);
 }
 
-/* Handle a new head of a watched chat. If the watcher had no version to compare it with, the head
- * does not count as a change. A session is then resubscribed only if its client has not seen this
- * head. */
+/* Handle a new head of a watched chat. If the watcher has no earlier version, it cannot tell
+ * whether the chat has changed. It then resubscribes only the sessions whose clients have not seen
+ * this head. */
 static void watcher_head(void *arg, const struct stream_head *head)
 {
     struct idle_watcher *watcher = arg;
@@ -154,10 +154,10 @@ static void tail_open(struct idle_watcher *watcher)
         (struct tail_position){watcher->last, watcher->version}, false, &WATCHER_TAIL, watcher);
 }
 
-/* Start watching an idle chat for one user, so that all their sessions are subscribed when the chat
- * changes. `known` is the head that the sessions last saw. If `known` is NULL, the current head is
- * read, and sessions that have missed a change are then subscribed. Returns false if the chat is no
- * longer idle. */
+/* Start watching an idle chat for one user. When the chat changes, the watcher subscribes all of
+ * the user's sessions. `known` is the head that the sessions last saw. If `known` is NULL, the
+ * watcher reads the current head, and subscribes any session that has missed a change. Returns
+ * false if the chat is no longer idle. */
 static bool watch_idle_chat(struct person_chat *chat, const struct stream_head *known,
                             bool unmentioned)
 {

@@ -7,10 +7,11 @@
  * subscribe again. A read receipt resubscribes only the user who sent it. The watcher also stores
  * the chat's name, so it exists as long as any user on this worker has the chat in their list.
  *
- * Of 20,000 listed chats, 2,000 get subscriptions and the rest get watchers, and each costs a
- * request to the chat's partition leader. So if a client is waiting for its first inbox page, that
- * page is sent first. No change is lost meanwhile: a new subscription reports the chat's current
- * state, and a new watcher checks whether the chat has changed since the page was built.
+ * If a user has 20,000 chats, 2,000 get subscriptions and the rest get watchers. Either kind costs
+ * a request to the chat's partition leader. So if a client is waiting for its first inbox page,
+ * these requests start after that page is sent. No change is lost meanwhile: a new subscription
+ * reports the chat's current state, and a new watcher checks whether the chat has changed since the
+ * page was built.
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_SEATING_H_
 #define CHATD_LIVE_SEATING_H_

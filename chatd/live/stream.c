@@ -10,8 +10,9 @@
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 
-/* Set each chat's seq in `pos` from a Last-Event-ID, which lists the seqs in the same order, as in
- * "1187.12.5". Returns false if the id does not match `pos`. */
+/* Set each chat's seq in `pos` from `last`, the Last-Event-ID header. The header has one seq per
+ * chat, in the order of `pos`, as in "1187.12.5". Returns false if the header does not fit
+ * `pos`. */
 static bool resume(json_t *pos, struct slice last)
 {
     const char *chat;
@@ -70,8 +71,8 @@ void event_stream_start(struct worker *worker, struct request *request,
     json_decref(hello);
 }
 
-/* Positions are also saved in session->stream, so that a chat keeps its last position in the event
- * id after its subscription has ended. */
+/* Also save each position in session->stream. The event id still needs a chat's last position after
+ * the subscription to that chat has ended. */
 void stream_position(void *user, struct buf *out)
 {
     struct session *session = user;

@@ -1,8 +1,8 @@
 /* chatd/live/thread_counts.c -- see thread_counts.h. Calls inbox.c, call.c, seat.c and replies.c.
  *
- * The state loaded from the log store can lag, because a reply is written shortly before the
- * updates to the user's thread list and read position. The chat's cached recent events are
- * therefore applied on top of the loaded state. */
+ * The state loaded from the log store can lag. A reply is written first, and the user's thread list
+ * and read position are updated shortly afterward. The chat's cached recent events are therefore
+ * applied on top of the loaded state. */
 #include "chatd/live/thread_counts.h"
 
 #include <stdlib.h>

@@ -1,5 +1,7 @@
-/* chatd/live/thread_counts.h -- the unread replies counted in a chat's inbox entry: loaded once,
- * then kept current from the chat's events and the user's read positions.
+/* chatd/live/thread_counts.h -- counts the unread thread replies for a chat's inbox entry.
+ *
+ * The replies are loaded once. After that, the chat's events and the user's read positions keep the
+ * count current.
  *
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_THREAD_COUNTS_H_
@@ -20,7 +22,7 @@ struct thread_counts {
 
 /* Return whether the set of unread replies is current. If not, start loading it, and call
  * inbox_dirty when done. The chat must be loaded, and the user must be a member. Set `old_replies`
- * if unread replies may predate the cluster upgrade that introduced per-thread read positions. */
+ * if some unread replies may date from before the cluster had per-thread read positions. */
 bool thread_counts_ready(struct seat *seat, bool old_replies);
 /* Handle a new event in the chat, or a reload of its cached state (see struct room_calls). */
 void thread_counts_event(struct seat *seat, const struct room_event *event);

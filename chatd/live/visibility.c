@@ -1,8 +1,8 @@
 /* chatd/live/visibility.c -- see visibility.h.
  *
- * The groups of the requesting user (the viewer) are in memory. Each other user's groups are read
- * until a shared one is found. Only if a user shares none is the viewer's role read, because
- * administrators see everybody. */
+ * The viewer is the user who makes the request, and their groups are in memory. For each other
+ * user, the check reads that user's groups until it finds one of the viewer's. If it finds none, it
+ * reads the viewer's role, because administrators see everybody. */
 #include "chatd/live/visibility.h"
 
 #include "chatd/db/rank.h"
@@ -35,7 +35,7 @@ static const struct person *find_viewer(struct worker *worker, struct slice by)
 }
 
 /* Wait until the organization's visibility setting has loaded. Sets *all if the user `by` sees
- * everybody, and otherwise also waits for that user's chat list. */
+ * everybody. Otherwise, also waits until that user's chat list has loaded. */
 static int wait_for_viewer(struct task *task, struct worker *worker, struct slice by, bool *all)
 {
     const struct person *viewer = find_viewer(worker, by);

@@ -1,5 +1,5 @@
-/* chatd/live/visibility.h -- user visibility. It is restricted for guests, and for all users if the
- * organization limits it to shared groups (chatd/live/org.h).
+/* chatd/live/visibility.h -- decides which users can see each other. Guests are always restricted.
+ * An organization can choose to restrict its members too (chatd/live/org.h).
  *
  * A restricted user sees themselves, their direct chat partners and the members of their groups.
  * Administrators see everybody. The check uses the users' chat lists, which may lag briefly.

@@ -1,10 +1,9 @@
-/* chatd/login/route_login.c -- POST /v1/ways, /v1/login and /v1/logout: listing the login
- * methods, logging in with a password, and logging out. PROTOCOL.md describes them under "Logging
- * in".
+/* chatd/login/route_login.c -- POST /v1/ways, /v1/login and /v1/logout: listing the login methods,
+ * logging in with a password, and logging out. PROTOCOL.md describes them under "Logging in".
  *
- * A refusal must not reveal whether an account exists. So an unknown login, an account without a
- * password, a deactivated account and a throttled account are all treated like a wrong password:
- * they cost one hash, and are refused after the same delay.
+ * A refusal must not reveal whether an account exists. Several cases are therefore treated like a
+ * wrong password: an unknown login, an account without a password, a deactivated account and a
+ * throttled account. Each costs one hash, and is refused after the same delay.
  * Tests: signin_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/login_throttle.h"
@@ -68,15 +67,17 @@ static int try_directory(struct rpc *rpc, const struct login_guess *guess)
     return err;
 }
 
-/* The key of the client's hidden rate limits. Inverting an address moves it to a range that no
- * client uses. 0 means that there is no limit per address. */
+/* Return the client's key for the hidden rate limits (see count_local_guess). The key is the
+ * client's address with all bits inverted, which no real client has. Address 0 stays 0, because it
+ * is exempt from the per-address limit. */
 static uint64_t hidden_address(const struct rpc *rpc)
 {
     return rpc->address == 0 ? 0 : ~rpc->address;
 }
 
-/* Because try_directory refunds attempts, guesses at local accounts also count toward a hidden copy
- * of the rate limits. Beyond those, this returns ERR_NOT_FOUND, as for an unknown login. */
+/* Count a password guess for a local account against a second, hidden set of rate limits. The
+ * ordinary limits are not enough, because try_directory refunds attempts. If a hidden limit is
+ * exceeded, return ERR_NOT_FOUND, as for an unknown login. */
 static int count_local_guess(struct rpc *rpc, struct slice user)
 {
     struct item_view managed;

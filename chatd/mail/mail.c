@@ -21,8 +21,8 @@ enum {
 
 /* ---- addresses ---- */
 
-/* Count the leading bytes that are alphanumeric, non-ASCII or listed in `punctuation`. This is
- * enough for the address syntax of RFC 5321, section 4.1.2, except quoted strings, which are too
+/* Count the leading bytes that are alphanumeric, non-ASCII or listed in `punctuation`. This covers
+ * the address syntax of RFC 5321, section 4.1.2, except for quoted strings. Quoted strings are too
  * rare to support. */
 static size_t count_allowed(const char *at, const char *end, const char *punctuation)
 {

@@ -33,9 +33,9 @@ static const struct {
 #undef X
 };
 
-/* Authentication mechanisms, in order of preference. Each set is used only if the server offers
- * nothing from the earlier ones. libcurl's own order is the reverse: it picks GSSAPI for any login
- * with an @, and then fails without a Kerberos ticket. */
+/* Sets of authentication mechanisms, in order of preference. The first set that the server supports
+ * is used. Left to itself, libcurl would prefer them in reverse order. It would pick GSSAPI for any
+ * login with an @, and then fail for lack of a Kerberos ticket. */
 static const char *const PASSWORD_MECHANISMS[] = {
     "AUTH=PLAIN;AUTH=LOGIN", "AUTH=DIGEST-MD5;AUTH=CRAM-MD5;AUTH=NTLM", "AUTH=*", NULL};
 static const char *const TOKEN_MECHANISMS[] = {"AUTH=XOAUTH2", NULL};
@@ -95,7 +95,8 @@ static void enter(struct session *session, enum smtp_stage stage)
     session->reply[0] = '\0';
 }
 
-/* Update the stage from a sent line. Credential lines are not commands, and leave it unchanged. */
+/* Update the stage after libcurl has sent `line`. A line of credentials does not change the
+ * stage. */
 static void command_sent(struct session *session, struct slice line)
 {
     static const struct {

@@ -1,7 +1,7 @@
 /* chatd/mail/smtp.h -- submitting an email to an SMTP server.
  *
- * The connection uses TLS, with a certificate that this machine trusts, or that an authority in the
- * environment's SSL_CERT_FILE signed. The only exception is an smtp:// server on this machine.
+ * The connection uses TLS, except to an smtp:// server on this machine. The server's certificate
+ * must come from an authority that this machine trusts, or from one in the file $SSL_CERT_FILE.
  * Thread: any that may block. Bounds: a timeout for each stage (RFC 5321, section 4.5.3.2).
  * Tests:  smtp_test. */
 #ifndef CHATD_MAIL_SMTP_H_

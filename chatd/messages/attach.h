@@ -1,10 +1,10 @@
 /* chatd/messages/attach.h -- validates a message's attachments, which are the items in its `media`
  * that have a file id (chatd/files/file.h).
  *
- * Each file must be completely uploaded. The sender must have uploaded it to this chat, or be able
- * to read a message in this chat that it is attached to. The file is then marked as in use, so that
- * garbage collection does not remove it before the message is committed. The server's metadata for
- * the file replaces whatever the sender supplied.
+ * Each file must be completely uploaded. The sender must have uploaded it to this chat, or must
+ * have access to it through another message in this chat. The file is then marked as in use, so
+ * that garbage collection does not remove it before the message is committed. The server's metadata
+ * for the file replaces whatever the sender supplied.
  * Thread: the worker's. */
 #ifndef CHATD_MESSAGES_ATTACH_H_
 #define CHATD_MESSAGES_ATTACH_H_

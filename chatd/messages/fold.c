@@ -153,9 +153,9 @@ int fold_reactions(struct fold *fold, const struct reaction_reader *reader)
 
 /* ---- writing ---- */
 
-/* Whether the message is deleted. Check its edit too: the edit was read later, so it shows a
- * deletion that happened between the two reads. Reactions and pins cannot show that, because they
- * can be deleted separately. */
+/* Whether the message is deleted. The message may have been deleted after it was read. Its edit was
+ * read later, so an erased edit also proves a deletion. An erased reaction or pin proves nothing,
+ * because those can be deleted separately. */
 static bool event_deleted(const struct fold *fold, const struct fold_event *event)
 {
     const struct record_view *record = record_find(fold, event->edit);

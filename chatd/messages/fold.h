@@ -50,8 +50,8 @@ struct fold {
 void fold_add(struct fold *fold, const struct record_view *record);
 void fold_free(struct fold *fold);
 
-/* Sort the events, and return the seqs of the messages that are still on the page, for a
- * STORE_ABOUT query. The result is valid until the next call to fold_seqs or fold_picks. */
+/* Sort the events, and return the seqs of the page's remaining messages. The caller passes them to
+ * a STORE_ABOUT query. The result is valid until the next call to fold_seqs or fold_picks. */
 struct slice fold_seqs(struct fold *fold);
 /* Return the event with this seq, or NULL. Call fold_seqs first. */
 struct fold_event *fold_find(const struct fold *fold, seq_t seq);

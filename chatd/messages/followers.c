@@ -5,7 +5,7 @@
 
 enum {
     ROWS_MAX = 500, /* Rows read per thread, including those of users who unfollowed it. */
-    /* If the first ROWS_MAX rows contain too few followers, keep reading up to this many. */
+    /* The most rows to scan. A scan passes ROWS_MAX only if it has found too few followers. */
     SCANNED_MAX = 10000,
     ROWS_BYTES = 64 * 1024,
     /* The retry limit of followers_join. Each rejected attempt removes one user from its list, so

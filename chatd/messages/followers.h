@@ -10,8 +10,8 @@
 #include "chatd/db/db.h"
 
 enum {
-    /* The maximum number of followers that a reply's own record is tagged with. Any others are
-     * notified through separate `told` events. */
+    /* A reply's record holds tags for at most this many followers. Separate `told` events notify
+     * the other followers. */
     FOLLOWERS_MAX = 50,
     /* The maximum number of followers who are notified of a reply. Each costs a write. */
     FOLLOWERS_NOTIFIED_MAX = 1000,

@@ -7,7 +7,8 @@
 #include "chatd/proto/scan.h"
 
 /* Write the `fwd` field, which gives the original's author and time. If the original is itself a
- * forward, copy its `fwd` field, unless it has been edited, which makes the editor the author. */
+ * forward, copy its `fwd` field. An edited forward is an exception: the user who edited it counts
+ * as its author. */
 static void write_origin(struct send *send, const struct message_fetch *original)
 {
     const struct record_view *message = &original->message;

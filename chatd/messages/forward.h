@@ -4,8 +4,8 @@
  *
  * By the time a client retries a forward, the original may have been edited or deleted, or the
  * sender may have left its chat. A retry is therefore recognized only by its send number, not by
- * its content. forward_matches then checks the stored record, in case a different message used the
- * number.
+ * its content. A different message may have used that number, so forward_matches checks the stored
+ * record too.
  * Thread: the worker's. Tests: forward_test. */
 #ifndef CHATD_MESSAGES_FORWARD_H_
 #define CHATD_MESSAGES_FORWARD_H_
@@ -18,8 +18,8 @@
  * the connection is still open on return. */
 MUST_CHECK int forward_copy(struct task *task, struct send *send, struct fault *fault);
 
-/* Whether `record`, which was stored under the same send number as `send`, may be a forward of the
- * same message. */
+/* Whether `record` and `send` may be forwards of the same message. Both have the same send
+ * number. */
 bool forward_matches(const struct send *send, const struct record_view *record);
 
 #endif /* CHATD_MESSAGES_FORWARD_H_ */

@@ -10,8 +10,8 @@
 
 enum {
     NAMED_MAX = RECORD_TAGS_MAX - MEDIA_MAX,
-    /* The timeout for checking whether users are deactivated. After it, they are assumed to be
-     * active, so that one unavailable partition does not block the message for everyone. */
+    /* The timeout for checking whether users are deactivated. On a timeout, the users are assumed
+     * to be active, so that one unavailable partition does not block the message for everyone. */
     ACTIVE_DEADLINE_MS = 5000,
     /* The timeout for reading the groups that a webhook mentions. See mention_groups. */
     WEBHOOK_DEADLINE_MS = 5000,

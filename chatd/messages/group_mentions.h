@@ -39,13 +39,13 @@ struct group_reach {
 /* Resolve the groups in `ment` to their members. `ment` is a JSON list that mentions_read has
  * accepted. The results are in the task's memory. */
 MUST_CHECK int group_reach_find(struct task *task, struct group_reach *reach, struct slice ment);
-/* Change the result of deactivated users to REACH_INACTIVE. Starting at index `from`, this checks
- * up to USER_GROUP_MEMBERS_MAX users whose result equals `result`. Returns the index at which to
- * continue. */
+/* Mark deactivated users as REACH_INACTIVE. Only users whose current result is `result` are
+ * checked. One call starts at index `from`, and checks up to USER_GROUP_MEMBERS_MAX users. Returns
+ * the index for the next call. */
 unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
                                    enum reach_result result, unsigned from);
-/* Append an array named `key` to a JSON object. It lists the groups' handles, or the users whose
- * result equals `result`. */
+/* Append an array named `key` to a JSON object. The first function lists the groups' handles. The
+ * second lists the users whose result equals `result`. */
 void group_reach_write_handles(const struct group_reach *reach, const char *key, struct buf *out);
 void group_reach_write_users(const struct group_reach *reach, enum reach_result result,
                              const char *key, struct buf *out);

@@ -57,8 +57,8 @@ static int read_chat(void *arg, struct store_query *query)
     return err == 0 && rpc_room(page->rpc) == NULL ? ERR_CANCELED : err;
 }
 
-/* Set page->first. What the user may see depends on the cached chat state, so first wait until that
- * has caught up with `head`. */
+/* Set page->first to the first event that the user may see. This depends on the cached chat state,
+ * so wait for the cache to catch up with `head`. */
 static int find_first_visible(struct page *page, const struct stream_head *head)
 {
     struct room *room;
@@ -197,8 +197,9 @@ static int scan_events(struct page *page, bool down, unsigned goal)
         if (err == ERR_RESET && !down) page->high = query.head.first; /* Skip expired events. */
         if (err == 0 || err == ERR_RESET) err = find_first_visible(page, &query.head);
         if (err != 0) return err;
-        /* A reply must be listed if the user cannot see its root. If the user's history starts
-         * later than the query assumed, the filter may have dropped such replies, so read again. */
+        /* Read again if the user's visible history starts later than the query assumed. The page
+         * must list a reply when its root is hidden from the user, and the query may have filtered
+         * out such replies. */
         if (query.skip_listed != 0 && page->first > query.skip_listed &&
             page->first > query.head.first) {
             if (page->reads == reads_max && page->fold.head == 0) return ERR_BUSY;
@@ -283,9 +284,9 @@ static int list_replies(struct page *page, struct buf *picks)
     return 0;
 }
 
-/* Return how many replies a backward page can include without reading cold history, or 0 if that
- * read is unavoidable. If only the root is cold, leave out the first reply too. Pages are requested
- * by reply number, so the root can be returned only together with that reply. */
+/* Return how many replies a backward page can include without reading cold history, or 0 if it
+ * cannot avoid cold history. If only the root is cold, leave the first reply for the next page too.
+ * The root has no reply number, so a client can request it only together with the first reply. */
 static unsigned hot_replies(const struct page *page, const struct store_query *query)
 {
     struct slice rows = buf_bytes(&query->rows);

@@ -1,5 +1,5 @@
-/* chatd/messages/hist_fold.h -- handles `hist` requests with `fold`, which returns messages with
- * their edits, reactions and pins applied, or with `th`, which returns one thread.
+/* chatd/messages/hist_fold.h -- handles `hist` requests that set `fold` or `th`. `fold` returns
+ * messages with their edits, reactions and pins applied. `th` returns one thread.
  *
  * Thread: the worker's. Tests: fold_test, thread_test. */
 #ifndef CHATD_MESSAGES_HIST_FOLD_H_

@@ -1,5 +1,5 @@
-/* chatd/messages/late_mention.h -- the `told` event that mention.send appends to notify users who
- * are mentioned after a message was sent.
+/* chatd/messages/late_mention.h -- late mentions, which are added after a message was sent.
+ * mention.send appends a `told` event to notify the mentioned users.
  *
  * The event refers to the message, and has a tag for each user to notify. Unread counts ignore
  * these tags, because mention.send also stores the mention in the user's list of mentions that stay

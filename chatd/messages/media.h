@@ -13,8 +13,9 @@ struct media_edit {
      * not store the file. The metadata replaces the item's name, mime, sha256 and size. */
     const struct file *(*file_of)(void *arg, struct slice id);
     void *arg;
-    /* Drop everything except the id, name, mime, sha256 and size of files that Parley stores, so
-     * that the list fits in a record with the largest possible body. */
+    /* Shorten the list, so that it fits in a record with the largest possible body. A file that
+     * Parley stores keeps only its id, name, mime, sha256 and size. Other items lose all their
+     * fields. */
     bool brief;
 };
 

@@ -24,7 +24,8 @@ struct mentions {
     /* The first `named_count` tags are explicit mentions. The rest are thread followers. */
     unsigned named_count;
     bool all; /* The message mentions everybody. */
-    /* `all` was set only by @online, so it can be narrowed to the connected members. */
+    /* `all` is set only because of @online. The mention can be narrowed to the connected
+     * members. */
     bool online;
     unsigned groups_count; /* The number of user groups in `ment` (group_mentions.h). */
 };

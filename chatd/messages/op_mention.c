@@ -75,9 +75,9 @@ static bool is_kept(struct room *room, struct slice user, seq_t seq)
     return kept_has(&kept, seq);
 }
 
-/* Append the `told` event that notifies the users in `tags`. Write it even if `tags` is empty,
- * because its absence would reveal that the users have read the message or blocked its author. A
- * failure loses only the notifications; the mentions stay unread. */
+/* Append the `told` event that notifies the users in `tags`. Write it even if `tags` is empty. A
+ * missing event would reveal that the users have read the message or blocked its author. A failure
+ * loses only the notifications; the mentions stay unread. */
 static void request_notifications(struct rpc *rpc, const struct slice tags[], unsigned count)
 {
     struct slice chat = arg_text(rpc->args, "c");

@@ -1,8 +1,8 @@
 /* chatd/messages/op_pins.c -- the `pins` operation, which lists a chat's pinned messages.
  *
  * Every pin and unpin event has the tag PIN_TAG, and the log store indexes the last TAG_SEQS_MAX of
- * them. A message is pinned if the latest such event for it is a pin, and it has not been
- * deleted. */
+ * them. The latest of these events for a message decides whether it is pinned. A deleted message is
+ * never pinned. */
 #include "chatd/chat/reactions.h"
 #include "chatd/rpc/rpc.h"
 
@@ -76,7 +76,7 @@ const struct op_row PINS_OPS[] = {
     {.name = "pins",
      .guards = GUARD_READ_ONLY,
      .run = op_pins,
-     .flags = OP_LARGE, /* The pin events that this reads may have long bodies. */
+     .flags = OP_LARGE, /* Pin events may have long bodies. */
      .allow = ALLOW_MEMBERS,
      .does = "Lists the pinned messages of a chat, the most recently pinned first. The list is "
              "built from the chat's last 99 pin and unpin events.",

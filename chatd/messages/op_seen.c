@@ -1,9 +1,9 @@
 /* chatd/messages/op_seen.c -- the `seen` operation, which lists the members who have received or
  * read a message.
  *
- * A page of members is read from the log store. Their receipts come from the cached chat state,
- * once it has caught up with that read. The cost of a page therefore does not depend on the size of
- * the group. */
+ * The operation reads a page of members from the log store. It waits for the cached chat state to
+ * catch up with that read, and then takes the members' receipts from the cache. The cost of a page
+ * therefore does not depend on the size of the group. */
 #include "chatd/rpc/rpc.h"
 
 enum { SEEN_PAGE_MAX = 500, SEEN_PAGE_DEFAULT = 100 };

@@ -10,8 +10,8 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
 
-/* Read the thread's root. If the root is in cold history and has replies, set *has_replies and skip
- * the slow read, because only a valid root can have replies. */
+/* Read the thread's root. If the root is in cold history, look for replies first, and set
+ * *has_replies. A reply proves that the root is valid, so the slow read is then skipped. */
 static int read_root(struct rpc *rpc, struct store_query *query, bool *has_replies)
 {
     struct store_query list = {

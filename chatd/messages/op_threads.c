@@ -104,9 +104,9 @@ static int load_unread(struct rpc *rpc, const struct followed threads[], unsigne
     return task_wait_all(rpc->task, asked);
 }
 
-/* Count the thread's entries in `replies` after the seq `read`: mentions if `mentions` is set, and
- * other unread replies otherwise. The count can be nonzero even if the user's thread list shows
- * their own reply as the latest, because that list can lag behind the chat. */
+/* Count the thread's unread replies after the seq `read`. If `mentions` is set, count only
+ * mentions, and otherwise count only the other replies. The user's thread list can lag behind the
+ * chat. The count may therefore be nonzero even if that list says that the user replied last. */
 static unsigned count_after(const struct replies *replies, seq_t thread, seq_t read, bool mentions)
 {
     unsigned count = 0;

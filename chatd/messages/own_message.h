@@ -1,6 +1,7 @@
-/* chatd/messages/own_message.h -- updates the author's read position after a message that was sent
- * from outside the main chat view: a scheduled message, or a thread reply that also goes to the
- * channel.
+/* chatd/messages/own_message.h -- marks a message as read by its author.
+ *
+ * This is needed for messages sent from outside the main chat view: scheduled messages, and thread
+ * replies that also go to the channel.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_MESSAGES_OWN_MESSAGE_H_

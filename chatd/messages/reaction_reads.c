@@ -2,8 +2,8 @@
  *
  * Reactions are read in rounds of two queries. The first lists the events that refer to a set of
  * messages, and the second reads those that are reactions. One round is enough for an ordinary
- * page. A query can resume partway through the references of only one message, so a message with
- * many reactions is read in separate rounds. */
+ * page. A message with many reactions gets rounds of its own, because only a query for a single
+ * message can resume where it stopped. */
 #include "chatd/messages/reaction_reads.h"
 
 #include "chatd/messages/seqs.h"
@@ -116,8 +116,8 @@ int reactions_read(const struct reaction_reader *reader, struct message_reaction
             few[few_count++] = one;
     }
     int err = few_count > 1 ? read_round(reader, few, few_count, &progress) : 0;
-    /* Reset the count, so that long reactions to other messages cannot keep the first message from
-     * making progress. */
+    /* Reset the byte count, so that the first message always makes progress. Long reactions to
+     * other messages may have used up the limit. */
     progress.long_bytes = 0;
     for (unsigned i = 0; i < count; i++)
         while (err == 0 && !reactions_complete(messages[i]) && !progress.stalled &&

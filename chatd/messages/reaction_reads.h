@@ -22,8 +22,8 @@ struct reaction_reader {
 };
 
 /* Fill in each message's reaction list, in array order. The work is bounded, so later lists may
- * stay incomplete. The first `required_count` lists are complete unless reactions have long bodies,
- * and even then each call makes progress. Errors: those of reader->read. */
+ * stay incomplete. The first `required_count` lists are normally completed. Reactions with long
+ * bodies can prevent that, but each call still makes progress. Errors: those of reader->read. */
 MUST_CHECK int reactions_read(const struct reaction_reader *reader,
                               struct message_reactions *const messages[], unsigned count,
                               unsigned required_count);

@@ -7,9 +7,9 @@
 #include "chatd/rpc/rpc.h"
 
 /* Record in the chat whether the user has turned read receipts off. Call this before changing the
- * user's thread read positions or unread mentions (chatd/chat/kept.h), because other members see
- * both as receipts. rpc_enter_chat must have been called. Returns ERR_NO_STREAM if the user is not
- * a member. */
+ * user's thread read positions or unread mentions (chatd/chat/kept.h), because other members would
+ * see either change as a read receipt. rpc_enter_chat must have been called. Returns ERR_NO_STREAM
+ * if the user is not a member. */
 MUST_CHECK int read_privacy_sync(struct rpc *rpc);
 
 #endif /* CHATD_MESSAGES_READ_PRIVACY_H_ */

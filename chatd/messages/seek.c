@@ -23,8 +23,9 @@ void seek_begin(struct seek *seek, int64_t at_ms, struct store_query *query)
     query->limit_bytes = PROBE_BYTES;
 }
 
-/* Set the initial search range from KEEP_TIMES, which divides the imported events into ranges.
- * Choose the first range that ends at or after `at_ms`, or else the events after the last range. */
+/* Set the initial search range. The KEEP_TIMES attribute divides the imported events into ranges.
+ * Choose the first range that ends at or after `at_ms`. If there is none, search the events after
+ * the last range. */
 static void take_pieces(struct seek *seek, const struct store_query *query)
 {
     struct item_view times = find_item(buf_bytes(&query->rows), slice_str(KEEP_TIMES));

@@ -1,8 +1,8 @@
 /* chatd/messages/seek.h -- find the first event at or after a time in a chat that was imported.
  *
- * The log store searches by the time when records were stored, which is wrong for imported events.
- * The attribute KEEP_TIMES narrows the search to one range of seqs, and a binary search by original
- * time does the rest.
+ * The log store can search only by the time at which it stored a record. For an imported event,
+ * that is the time of the import. The attribute KEEP_TIMES narrows the search to one range of seqs,
+ * and a binary search by original time does the rest.
  *
  * The caller runs the queries, so that both tasks and callbacks can use this:
  *
@@ -17,8 +17,9 @@
 
 struct seek {
     int64_t at_ms;
-    /* The range that contains the result. When the search has ended, `low` is the seq of the event,
-     * or the chat's last seq + 1 if there is no such event, or 0 if the chat was not imported. */
+    /* The range that contains the result. When the search has ended, `low` is the seq of the event.
+     * If no event is that recent, `low` is the chat's last seq + 1. If the chat was not imported,
+     * `low` is 0. */
     seq_t low, high;
 };
 

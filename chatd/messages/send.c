@@ -73,8 +73,8 @@ static void step_admitted(struct budget_waiter *place)
     task_start(step->task, step_main, step);
 }
 
-/* `run` must never wait for an earlier send. That could deadlock, because task stacks are limited
- * and the earlier send may be waiting for one. */
+/* `run` must never wait for an earlier send. The number of tasks is limited, and the earlier send
+ * may still need a task, so the two could deadlock. */
 void send_run(struct send *send, void (*run)(struct task *task, struct send *send))
 {
     struct worker *worker = send->call.worker;

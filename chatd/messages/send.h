@@ -20,10 +20,11 @@
 #include "chatd/messages/permissions.h"
 #include "chatd/rpc/rpc.h"
 
-/* Reasons to reject a send that are known before the commit. The transaction is proposed anyway,
- * with a check that fails at the index given by the enum value. This way, a retry of a send number
- * that is already used gets its original outcome, and a new number is rejected permanently. The
- * values are higher than the index of any ordinary check. They are stored, so never change them. */
+/* Reasons for the front-end to reject a send before the commit. The front-end still proposes the
+ * transaction, but adds a failing check. The enum value is the index of that check. If the send
+ * number is already used, the retry thus gets its original outcome. If the number is new, it is
+ * rejected permanently. The values are higher than the index of any ordinary check. They are
+ * stored, so never change them. */
 enum send_refused {
     SEND_SILENCED = 15,
     SEND_NO_ORIGINAL,

@@ -104,9 +104,8 @@ static unsigned add_roster_check(struct send *send, struct txn_check checks[], u
     return count;
 }
 
-/* Add a check that the group is not archived. An ordinary member's message does not need it,
- * because the role checks already require the chat's kind to be KIND_GROUP, which rules out
- * KIND_ARCHIVED. */
+/* Add a check that the group is not archived. Skip the check for an ordinary member's message. Its
+ * role checks already require KIND_GROUP, and an archived group has KIND_ARCHIVED. */
 static unsigned add_archive_check(struct send *send, struct txn_check checks[], unsigned count)
 {
     unsigned role_checks_end = send->commit.role_checks_at + send->commit.role_checks_count;

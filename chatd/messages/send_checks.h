@@ -2,8 +2,9 @@
  * check to an error response.
  *
  * The author of a message never changes, so it is looked up beforehand. Anything that can change is
- * checked atomically with the commit. Even a send that is already known to be forbidden is rejected
- * by a failing check, so that every retry of its send number gets the same outcome.
+ * checked atomically with the commit. The front-end may already know that a send is forbidden. It
+ * still submits the transaction, with a check that fails, so that every retry gets the same
+ * outcome.
  * Thread: the worker's. */
 #ifndef CHATD_MESSAGES_SEND_CHECKS_H_
 #define CHATD_MESSAGES_SEND_CHECKS_H_
@@ -16,8 +17,8 @@ unsigned send_checks(struct send *send, struct slice member,
                      struct txn_check checks[SEND_REFUSED_END]);
 /* Return the error for the check at index `failed`, which may have failed in an earlier attempt. */
 struct fault send_check_fault(const struct send *send, unsigned failed);
-/* Whether an earlier attempt's failure at index `failed` has two possible causes. The `if_head`
- * check and the check that the chat is not encrypted use the same index. */
+/* An earlier attempt failed the check at index `failed`. Return whether that index is ambiguous.
+ * The `if_head` check and the encryption check share an index. */
 bool send_check_is_ambiguous(const struct send *send, unsigned failed);
 /* Return the error for a direct chat in which one user has blocked the other. */
 struct fault send_block_fault(const struct send *send);

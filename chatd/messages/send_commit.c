@@ -4,9 +4,9 @@
  * receipts. The log store remembers the outcome of each send number, so a retry gets the same
  * response as the first attempt.
  *
- * Plain text that is sent to an encrypted chat must not reach the disk, and even a rejected
- * transaction is stored in the write-ahead log. The transaction that consumes the send number
- * therefore omits the text. */
+ * If a client sends plain text to an encrypted chat, the text must not reach the disk. The send
+ * still needs a transaction, to consume its send number. That transaction omits the text, because
+ * the write-ahead log stores even rejected transactions. */
 #include "chatd/messages/send_commit.h"
 
 #include "chatd/db/roster.h"
@@ -43,10 +43,12 @@ static void read_encryption(struct send *send, void (*done)(struct client_query 
 /* ---- the transaction ---- */
 
 /* Collect the record's tags, in order of priority: files, a reply's mention tags
- * (reply_mention_tag), the ids of mentioned users, and the ids of the thread's other followers.
- * Users who do not fit get a `told` event (send_reply.c). Below LEVEL_KEPT, the mentioned users'
- * ids come before the mention tags, because older front-ends send no notification for a mention
- * tag. `memory` is the storage for the mention tags. */
+ * (reply_mention_tag), the ids of mentioned users, and the ids of the thread's other followers. If
+ * the record has no space for a user's tag, the user gets a `told` event (send_reply.c).
+ *
+ * If the cluster version is below LEVEL_KEPT, the mentioned users' ids come before the mention
+ * tags. Older front-ends send no notification for a mention tag. `memory` is the storage for the
+ * mention tags. */
 static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
                             char memory[RECORD_TAGS_MAX][CHAT_KEY_BYTES])
 {
@@ -157,8 +159,8 @@ static void propose_after_read(struct client_query *request, int err)
     propose_in_order(send, seat);
 }
 
-/* Whether to ask the log store if the chat is encrypted. The cached chat state may be stale, and a
- * newly connected client may also have missed that encryption was turned on. Asking for every
+/* Whether to read the chat's encryption state from the log store. Encryption may have been turned
+ * on so recently that neither the cache nor a newly connected client knows it. A read for every
  * message would be slow, so only a connection's first messages in a chat are checked. */
 static bool may_have_missed_encryption(const struct send *send, const struct seat *seat)
 {
@@ -190,9 +192,10 @@ static void refuse_reused(struct send *send)
     send_refuse(send, &fault, true);
 }
 
-/* Whether the front-end, instead of the log store, must check that a retry has the same content as
- * the first attempt. The log store cannot do so for a forward, for plain text that was left out of
- * the transaction, or for a mention of a user group, whose members may have changed. */
+/* A retry must have the same content as the first attempt, and normally the log store checks that.
+ * Return true if the front-end must check instead. This applies to forwards, and to plain text that
+ * the transaction omitted. It also applies to mentions of user groups, because a group's members
+ * may have changed. */
 static bool is_compared_here(const struct send *send)
 {
     return send->original.seq != 0 || send->commit.withheld ||

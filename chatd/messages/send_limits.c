@@ -1,10 +1,10 @@
 /* chatd/messages/send_limits.c -- see send_limits.h.
  *
  * Removing a reaction is an event too, and counts toward the message's limit. Normally nothing
- * checks that the reaction exists, so one user could use up the limit with bogus removals, and keep
- * others from removing their reactions. The last REACTIONS_MAX events are therefore reserved for
- * checked removals. A checked removal also erases its reaction, so it can happen only once per
- * reaction. */
+ * checks that the reaction exists. One user could thus use up the limit with bogus removals, and
+ * nobody else could remove a reaction. The last REACTIONS_MAX events are therefore reserved for
+ * checked removals, which verify that the reaction exists. A checked removal also erases its
+ * reaction, so it can happen only once per reaction. */
 #include "chatd/messages/send_limits.h"
 
 #include "chatd/messages/reaction_reads.h"
@@ -16,8 +16,8 @@ enum {
     /* Reactions are limited because a worker reads all of them to show the message. */
     REACTIONS_MAX = 10000,
     UNCHECKED_MAX = 2 * REACTIONS_MAX,
-    /* Once a message has this many reaction events, a removal looks up the reaction that it
-     * removes. The gap up to UNCHECKED_MAX is a margin for sends in flight. */
+    /* Once a message has this many reaction events, each removal looks up its reaction first. This
+     * threshold is below UNCHECKED_MAX to allow for sends in flight. */
     CHECKED_FROM = UNCHECKED_MAX - REACTIONS_MAX / 2,
     CHECKED_MAX = UNCHECKED_MAX + REACTIONS_MAX,
 };

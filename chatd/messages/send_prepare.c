@@ -3,9 +3,9 @@
  *     send_prepare -> [add_content] -> check_chat -> room_loaded -> [look_up] -> send_commit
  *
  * The steps in brackets are tasks, which a plain message skips. The cached chat state usually has
- * the sender's role and the event that the send refers to, but it may be stale. So before rejecting
- * a send, or allowing one that needs a role, this code reads from the log store and waits for the
- * cache to catch up. */
+ * the sender's role and the send's target event. The cache may be stale, which matters in two
+ * cases: rejecting a send, and allowing a send that needs a role. In those cases, this code first
+ * reads from the log store and waits for the cache to catch up. */
 #include "chatd/messages/send_prepare.h"
 
 #include "chatd/chat/old_dm.h"
@@ -72,9 +72,9 @@ static int find_old_dm(struct task *task, struct send *send)
     return err;
 }
 
-/* Do the writes that must come first, and then commit the send. Before an event is erased, preserve
- * a copy if a legal hold requires it. Before a reply, add the thread's new followers, unless the
- * user may not reply. */
+/* Do the writes that must come first, and then commit the send. If the send erases an event under
+ * legal hold, preserve a copy of the event. If the send is a permitted reply, add the thread's new
+ * followers. */
 static void write_prerequisites(struct task *task, struct send *send)
 {
     bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE;
@@ -138,8 +138,8 @@ static void note_replies(struct send *send)
     if (send->target.kind == 0) note_target(send, EVENT_MSG, false, slice_str(""));
 }
 
-/* Find out whether the thread has replies. Retention removes the reply list along with the root, so
- * for an expired root, check whether the thread has followers instead. */
+/* Find out whether the thread has replies. If the root has expired, its list of replies is gone
+ * too. In that case, check whether the thread has followers. */
 static int look_for_replies(struct task *task, struct send *send, bool expired)
 {
     struct store_query list = query_page(STORE_LISTED, send_chat(send), 1);

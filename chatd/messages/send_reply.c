@@ -1,8 +1,8 @@
 /* chatd/messages/send_reply.c -- see send_reply.h.
  *
- * Two users who reply for the first time at the same moment may each read the followers before the
- * other has been added. The followers are therefore read again after the commit, and any who are
- * not tagged in the reply are notified with `told` events.
+ * Two users may send their first replies at the same moment. Each send may then miss the other user
+ * when it reads the followers. A send therefore reads the followers again after its commit. It
+ * appends `told` events for the followers who have no tag in the reply.
  *
  * The thread then moves to the top of each follower's list of threads (chatd/db/followed.h). The
  * response does not wait for these writes: if this front-end dies, the next reply repairs the
@@ -53,7 +53,7 @@ bool reply_names_members(const struct send *send, struct room *room)
 }
 
 /* Store the chat's current seq in CHAT_REPLIES, unless it is already set. Replies after that seq
- * are marked as read per thread, and no longer by reading the channel. */
+ * use per-thread read positions. Reading the channel does not mark them as read. */
 static int stamp_first_reply(struct task *task, struct slice chat)
 {
     struct db_txn *txn = db_txn(task, chat);
@@ -144,7 +144,7 @@ static bool find_later_reply(struct task *task, struct followed *thread)
 /* Update the remaining followers' thread lists in batches, so that a large thread does not fill the
  * queue to the log store. If a newer reply appears, stop, because that reply's task updates all the
  * lists. Before stopping, rewrite the last batch with the newer reply, in case this task overwrote
- * its entries. */
+ * the newer entries. */
 static void update_other_lists(struct task *task, struct followed thread,
                                const struct slice users[], unsigned count)
 {

@@ -11,8 +11,8 @@
 bool reply_names_members(const struct send *send, struct room *room);
 /* Make the sender, the root's author and the mentioned members follow the thread. In a direct
  * message, all members follow it. Then add the thread's other followers to send->mentions. The
- * followers are stored before the reply, so a user whose reply was acknowledged is notified of all
- * later replies. `room` is used only before the task first waits. */
+ * followers are stored before the reply commits. Once the reply is acknowledged, its sender is
+ * therefore notified of all later replies. `room` is used only before the task first waits. */
 MUST_CHECK int reply_prepare(struct task *task, struct send *send, struct room *room);
 
 /* After the commit, notify the remaining followers, update the followers' thread lists, and call

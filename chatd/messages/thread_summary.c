@@ -1,7 +1,8 @@
 /* chatd/messages/thread_summary.c -- see thread_summary.h.
  *
- * Reading a page already finds the deleted replies within its range. So further reads are needed
- * only for threads that continue past the end of the page. */
+ * A thread's summary leaves out deleted replies. Reading a page of history already finds the
+ * deleted replies in that page's range. Only threads that continue past the page need further
+ * reads. */
 #include "chatd/messages/thread_summary.h"
 
 #include "chatd/messages/seqs.h"

@@ -13,17 +13,17 @@
 
 /* The deleted replies that were found while reading a page. */
 struct noted_replies {
-    /* (root, reply) pairs of seqs for the replies that may have to be omitted. The caller frees the
-     * buffer. */
+    /* The replies that a summary may have to omit. Each entry holds two seqs: the root's and the
+     * reply's. The caller frees the buffer. */
     struct buf omitted;
     seq_t through; /* `omitted` includes all deleted replies up to this seq. */
 };
 
 /* Add `record` to `noted` if it is a deleted reply. Call this for each record read for the page. */
 void thread_summary_note(struct noted_replies *noted, const struct record_view *record);
-/* Correct each thread's reply count and latest reply in `fold`. Call this after fold_refs. At most
- * 2,000 more replies are checked, the latest first; any others count as not deleted. Errors: those
- * of rpc_read_chat. */
+/* Correct each thread's reply count and latest reply in `fold`. Call this after fold_refs. It
+ * checks at most 2,000 replies beyond the page, newest first. It assumes that unchecked replies are
+ * not deleted. Errors: those of rpc_read_chat. */
 MUST_CHECK int thread_summary_correct(struct rpc *rpc, struct slice chat, struct fold *fold,
                                       struct noted_replies *noted);
 

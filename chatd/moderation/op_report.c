@@ -111,8 +111,8 @@ static int op_report(struct rpc *rpc)
     err = commit(rpc, create);
     if (err != 0) return err;
 
-    /* Name the producer after the user and the message, and always use transaction number 1, so
-     * that the log store drops a repeated report as a duplicate. */
+    /* Make the log store drop a repeated report as a duplicate. To do so, derive the producer name
+     * from the user and the message, and always use transaction number 1. */
     char producer[PRODUCER_BYTES_MAX];
     struct slice name =
         task_format(rpc->task, "%.*s %llu", (int)fetched.chat.len, (const char *)fetched.chat.data,

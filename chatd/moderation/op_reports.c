@@ -2,8 +2,8 @@
  * `audit`, with which administrators review reported messages and the audit log.
  *
  * In both REPORTS_STREAM and AUDIT_STREAM, an entry is updated by appending a new record and
- * erasing the old one. A report is replaced by a record of who closed it, and an audited action by
- * a record of its result. */
+ * erasing the old one. For a report, the new record says who closed it. For an audited action, the
+ * new record gives its result. */
 #include "chatd/db/audit.h"
 #include "chatd/db/deletion.h"
 #include "chatd/db/hold.h"
@@ -156,8 +156,9 @@ static int read_event(struct rpc *rpc, struct slice chat, seq_t seq, struct reco
     return next_record(&rows, event) && event->seq == seq ? 0 : ERR_NOT_FOUND;
 }
 
-/* Read the event to delete for a report of `seq`. Deleting an edit deletes its message. If the
- * message has expired or is lost from cold history, only the edit is deleted. */
+/* Read the event that report.delete should delete. Normally that is the reported event, `seq`. If
+ * an edit was reported, read its message instead. Fall back to the edit if the message has expired
+ * or is lost from cold history. */
 static int read_reported(struct rpc *rpc, struct slice chat, seq_t seq, struct record_view *event)
 {
     int err = read_event(rpc, chat, seq, event);

@@ -1,8 +1,8 @@
 /* chatd/moderation/op_silence.c -- user.silence, which stops a user from writing for a while.
  *
- * An administrator cannot silence another administrator, because two who disagree would just
- * silence each other. That is left to an operator. The transaction itself checks the target's
- * role. */
+ * An administrator cannot silence another administrator. Otherwise, two administrators in a dispute
+ * would just silence each other. Only an operator can silence an administrator. The transaction
+ * itself checks the target's role. */
 #include "chatd/rpc/rpc.h"
 #include "raft/program/cert.h"
 

@@ -64,8 +64,8 @@ static void put_stored(z_stream *z, struct slice text, struct buf *out)
 }
 
 /* `text` starts with the value of a body or title. Return the number of bytes up to the closing
- * brace of the enclosing object, which includes later fields such as the names of attached files.
- * Returns 0 if there is no closing brace. */
+ * brace of the enclosing object. This count includes any later fields, such as the names of
+ * attached files. Returns 0 if there is no closing brace. */
 static size_t body_bytes(struct slice text)
 {
     const char *chars = text.data;
@@ -89,9 +89,9 @@ static size_t body_offset(struct slice json)
     return 0;
 }
 
-/* Append *json up to the end of its last body, compressing everything except the bodies, and
- * advance *json to the remainder. Returns false if the text is not JSON, or if a body is too large
- * for a stored block. */
+/* Append *json to `out`, up to the end of its last message body. The bodies are left uncompressed,
+ * and the text around them is compressed. Advance *json past the appended text. Returns false if
+ * the text is not JSON, or if a body is too large for a stored block. */
 static bool put_bodies(z_stream *z, struct slice *json, struct buf *out)
 {
     if (memchr(json->data, 0, json->len) != NULL) return false;

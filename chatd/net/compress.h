@@ -1,7 +1,7 @@
 /* chatd/net/compress.h -- DEFLATE for WebSocket messages (RFC 7692) and HTTP responses (gzip).
  *
  * Every message is compressed and decompressed on its own. Connections therefore need no
- * compression state, a frame is compressed once for all its recipients, and its size reveals
+ * compression state, and all recipients share one compressed frame. A frame's size also reveals
  * nothing about other messages.
  *
  * Within a message, the compressed size does reveal whether one part repeats another. An attacker

@@ -44,7 +44,8 @@ int oauth_send(struct task *task, struct outgoing *outgoing, const struct outbou
         return fail(request, "the URL must use https or point to this machine");
     bool secure = starts_with(request->url, "https:");
     struct egress reach = EGRESS_ALL;
-    if (secure) reach.proxy = proxy; /* Plain HTTP stays on this machine. */
+    /* Only HTTPS uses the proxy, because a plain HTTP request must stay on this machine. */
+    if (secure) reach.proxy = proxy;
     request->reach = &reach;
     request->environment_proxy = secure && (proxy == NULL || proxy->url == NULL);
     request->own_connection = true;

@@ -4,9 +4,11 @@
  * A browser sends cookies no matter which page made the request, so the login cookie is accepted
  * only from allowed pages. transport_http.c has already validated any Origin header. A request
  * without one must be a GET or HEAD that no other site initiated.
- * Over TLS the name has the __Host- prefix, which plain HTTP pages cannot set (RFC 6265bis, section
- * 4.1.3). If only the configured origins show that TLS is used, the cookie is marked Secure but
- * keeps the plain name, for compatibility with version 0.2. */
+ *
+ * Over TLS, the cookie's name has the __Host- prefix. Plain HTTP pages cannot set such a cookie
+ * (RFC 6265bis, section 4.1.3). Sometimes a configured https origin is the only sign that the
+ * client uses TLS. The cookie is then marked Secure but has no prefix, for compatibility with
+ * version 0.2. */
 #include "chatd/net/http_impl.h"
 #include "log/base/bytes.h"
 

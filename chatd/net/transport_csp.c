@@ -10,8 +10,8 @@
 #include "chatd/net/http_impl.h"
 #include "log/base/bytes.h"
 
-/* The permissive policy from version 0.2. It is used for CSP_ANY_HOST, and if the web folder lacks
- * the encryption library, which means that it holds an older or a custom client. */
+/* The permissive policy from version 0.2. It is used for CSP_ANY_HOST. It also applies to older or
+ * custom web clients, which lack the encryption library. */
 static const char ANY_HOST[] =
     "default-src 'self'; connect-src 'self' ws: wss: http: https:; "
     "img-src 'self' http: https: data: blob:; media-src 'self' http: https: blob:";

@@ -77,7 +77,8 @@ static void refuse_malformed(struct conn *conn)
     request->calls->gone(request->arg);
 }
 
-/* Pass the next piece of the body to the handler, whose reply may destroy the connection. */
+/* Pass the next piece of the body to the handler. If the handler replies, `conn` may be
+ * destroyed. */
 static void receive(struct conn *conn)
 {
     uint8_t piece[PIECE_BYTES];

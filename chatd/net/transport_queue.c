@@ -62,9 +62,9 @@ void message_allow_compression(struct message *m, enum compression how)
     if (m->len >= COMPRESS_BYTES_MIN) m->compression = (uint8_t)how;
 }
 
-/* The compressed copy is owned only by send queues, so it counts toward their limits, and not
- * toward the limit of a cache that holds `m`. Queues are flushed at the end of a loop iteration, so
- * all recipients in one iteration share the copy. */
+/* Only send queues own the compressed copy, so it counts only toward their limits. A cache that
+ * holds `m` is not charged for the copy. Queues are flushed at the end of a loop iteration, so all
+ * recipients in one iteration share the copy. */
 struct message *message_compressed(struct transport *t, struct message *m)
 {
     struct slice text = message_body(m);

@@ -169,11 +169,11 @@ static void read_more(struct conn *conn, unsigned reads)
     if (!ws_io_pending(&ws->io)) list_remove(&ws->io.unread);
 }
 
-/* libwebsockets reads only RX_BUFFER_BYTES per socket in each loop iteration, which would prevent
- * batching of pipelined requests and of their events. This function therefore gives extra reads to
- * the first READERS_MAX sockets that have unread input. The others wait for the next poll, unless
- * OpenSSL has already buffered their input. Only a successful read queues a socket again, so this
- * cannot spin. */
+/* libwebsockets reads only RX_BUFFER_BYTES per socket in each loop iteration. That is too little to
+ * batch pipelined requests, or the events that they cause. This function therefore gives extra
+ * reads to the first READERS_MAX sockets that have unread input. The others wait for the next poll,
+ * unless OpenSSL has already buffered their input. Only a successful read queues a socket again, so
+ * this cannot spin. */
 void websockets_read_on(struct transport *t)
 {
     struct list unread;
@@ -299,9 +299,9 @@ static const struct lws_extension extensions[] = {
 /* ---- opening and closing ---- */
 
 /* Hand the socket to libwebsockets with a handshake that we generate. The library parses it and
- * triggers conn_opened before this returns. The client's real request is never passed on, because
- * the library mistakes unknown headers for prefixes of known ones, and silently closes the socket
- * in many cases. */
+ * triggers conn_opened before this returns. The library never sees the client's real request,
+ * because its parser is unreliable. It mistakes unknown headers for prefixes of known ones, and
+ * often closes the socket silently. */
 void websocket_open(struct conn *conn, struct slice key)
 {
     struct transport *t = conn->t;
@@ -359,8 +359,8 @@ static const struct lws_protocols protocols[] = {
  * library would write a line for every bad request.
  *
  * Each transport needs its own log context. Version 4.3 counts sockets in the log context without a
- * lock, and by default all threads share one. Updates would then get lost until an assertion
- * aborted the process. */
+ * lock. If all threads shared the default context, the count would go wrong, and an assertion would
+ * abort the process. */
 static void context_create(struct transport *t, struct lws_context_creation_info *info)
 {
 #if LWS_LIBRARY_VERSION_NUMBER >= 4003000

@@ -3,9 +3,10 @@
  *
  * A client's TLS session begins before we know that it wants a WebSocket. The library can neither
  * adopt a TLS session nor take I/O callbacks, and relaying through a socket pair would cost two
- * more descriptors per client. So the library gets the client's socket as if it were unencrypted,
- * and this file defines the recv() and send() that it calls. They override libc's functions in the
- * whole process, but behave differently only for the calling thread's WebSockets.
+ * more descriptors per client. So the library gets the client's socket as if it were unencrypted.
+ * The library calls recv() and send(), and this file defines both. These definitions override
+ * libc's functions in the whole process, but behave differently only for the calling thread's
+ * WebSockets.
  *
  * Invariant: the library never writes plaintext to a TLS client. A socket is removed from the
  * `sockets` table only when the library is done with it, or after ws_io_shutdown. */

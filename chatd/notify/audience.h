@@ -1,8 +1,8 @@
 /* chatd/notify/audience.h -- a cache of which members of a group subscribe to notifications.
  *
- * A group's members are read when a message is sent there, and cached until they change or the
- * group is evicted. A message therefore costs the same in a group of thousands as in a small one,
- * except for the notifications themselves.
+ * The cache reads a group's members when the group gets a message. It keeps the list until the
+ * members change or the group is evicted. A message therefore costs the same in a group of
+ * thousands as in a small one, except for the notifications themselves.
  * Borrows: `subscribers` and `client`. Thread: the worker's.
  * Bounds: AUDIENCES_BYTES_MAX in total, which may be exceeded by the size of one group. */
 #ifndef CHATD_NOTIFY_AUDIENCE_H_

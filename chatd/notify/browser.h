@@ -8,9 +8,9 @@
 #include "chatd/config/config.h"
 #include "chatd/notify/notice.h"
 
-/* Choose the contact (`sub`) for a VAPID token. In order of preference, it is the first configured
- * https origin, `site` (the origin that the page reported), or any configured origin. The result
- * borrows from the arguments, and may be empty. */
+/* Choose the contact (`sub`) for a VAPID token. Use the first configured https origin. If there is
+ * none, use `site`, the origin that the page reported. If `site` is empty, use any configured
+ * origin. The result borrows from the arguments, and may be empty. */
 struct slice browser_contact(const struct front_config *config, struct slice site);
 /* Build the request in `out`, which must be empty. */
 void browser_write(struct vapid *vapid, const struct front_config *config,

@@ -27,14 +27,14 @@ enum {
     /* Fan-outs pause at this many deliveries, leaving room for withdrawals and for users with many
      * devices. */
     FANOUT_LIMIT = DELIVERIES_MAX * 9 / 10,
-    /* Fan-outs for large chats pause at this many deliveries. Notifications for a service that is
-     * down are dropped only from DELIVERIES_MAX / 2 on, so pausing earlier means that a short
-     * outage loses none. */
+    /* Fan-outs for large chats pause at this many deliveries. At DELIVERIES_MAX / 2, the worker
+     * starts to drop notifications for services that are down. This limit is lower, so that a short
+     * outage loses no notifications. */
     LARGE_FANOUT_LIMIT = DELIVERIES_MAX * 4 / 10,
-    /* How long the fan-outs of large chats stay paused at LARGE_FANOUT_LIMIT, waiting for a
-     * provider to recover. After that, they continue up to LARGE_OUTAGE_LIMIT. That is above
-     * DELIVERIES_MAX / 2, so new notifications for the failed provider are dropped, and no longer
-     * hold up the other providers. */
+    /* How long the fan-outs of large chats wait at LARGE_FANOUT_LIMIT for a provider to recover.
+     * They then continue up to LARGE_OUTAGE_LIMIT, which is above DELIVERIES_MAX / 2. The worker
+     * therefore drops new notifications for the failed provider, and the other providers can
+     * proceed. */
     OUTAGE_MS = 30000,
     LARGE_OUTAGE_LIMIT = DELIVERIES_MAX * 7 / 10,
     LOG_PAUSE_MS = 60000,
@@ -169,7 +169,7 @@ static void delivery_free(struct delivery *delivery)
 /* ---- after an attempt ---- */
 
 /* Delete the device's subscription, unless it has been renewed meanwhile. If the write fails, the
- * next notification to the device triggers it again. */
+ * next notification to the device retries the deletion. */
 static void forget_device(const struct delivery *delivery)
 {
     const struct txn_check check = {
@@ -402,9 +402,9 @@ static void permit_decided(struct permit *permit, int err)
         back_off(delivery, 0);
 }
 
-/* Start the access check for an attempt. A subscription that a browser session created is valid
- * until that session ends. Any other is checked like a token that was issued when the subscription
- * was created. */
+/* Start the access check for an attempt. If a browser session created the subscription, it is valid
+ * until that session ends. Otherwise, check the subscription as if it were a token, with its
+ * creation time as the issue time. */
 static void check_permit(struct delivery *delivery)
 {
     const struct news *news = delivery->backlog[0].news;

@@ -26,8 +26,8 @@
 enum {
     DELIVERIES_MAX = 20000, /* Each delivery takes about 3 KiB. */
     DELIVERIES_USER_MAX = DELIVERIES_MAX / 10,
-    /* Concurrent requests per recipient. Users choose their push services, and slow ones must not
-     * take up all outgoing requests. */
+    /* The most concurrent requests for one recipient. A user can choose a slow push service, which
+     * must not tie up all outgoing requests. */
     DELIVERIES_USER_IN_FLIGHT_MAX = 2 * SERVICE_IN_FLIGHT_MAX,
 };
 
@@ -70,9 +70,9 @@ struct push_target {
     struct slice value; /* The encoded subscription, already validated. */
     uint64_t version;   /* The subscription's version, for dropping it if the device is gone. */
 };
-/* Queue a notification for the device. Until the provider first responds, the delivery keeps the
- * feed from advancing by holding a reference to news->batch. If the provider is known to be down,
- * the feed is not held up. */
+/* Queue a notification for the device. The delivery holds a reference to news->batch until the
+ * provider's first response. That reference keeps the feed from advancing. A provider that is known
+ * to be down does not hold up the feed. */
 void delivery_send(struct deliveries *deliveries, const struct push_target *to, struct news *news);
 /* End a delivery that another front-end has taken over, unless an attempt is in progress. */
 void delivery_abandon(struct deliveries *deliveries, uint64_t topic);

@@ -1,7 +1,8 @@
 /* chatd/notify/digest.c -- see digest.h.
  *
- * Invariant: every user in the queue has a timer running, is parked (set aside because other
- * front-ends are responsible), or has a running task, which restarts the timer when it ends. */
+ * Invariant: every user in the queue has a running timer, has a running task, or is parked. A task
+ * restarts the user's timer when it ends. A user is parked if other front-ends are responsible for
+ * their digest. */
 #include "chatd/notify/digest.h"
 
 #include "chatd/accounts/email.h"
@@ -140,8 +141,8 @@ static void email_done(void *arg, enum smtp_outcome outcome)
     task_wake(digest->task, 0);
 }
 
-/* Wait until the email is sent. Keep renewing the lease meanwhile, so that a slow mail server does
- * not let it expire and another front-end send a duplicate. */
+/* Wait until the email is sent, and keep renewing the lease. Otherwise the lease could expire
+ * during a slow send, and another front-end would send a duplicate. */
 static enum smtp_outcome await_email(struct task *task, struct pending_digest *digest)
 {
     for (const struct task_block *mark = task_mark(task); !digest->email_ended;
@@ -228,10 +229,10 @@ static int64_t send_if_due(struct task *task, struct pending_digest *digest)
     return send_digest(task, digest) ? 0 : state->progress.claimed_ms;
 }
 
-/* If this front-end is neither the primary nor the standby for the user's digest, set the user
- * aside until the assignment changes, and return true. The standby tracks the user too, so that it
- * knows their last activity if the primary dies. Whichever of the two gets the lease sends the
- * digest. */
+/* Each user's digest is assigned to two front-ends, a primary and a standby. If this front-end is
+ * neither, set the user aside until the assignment changes, and return true. The standby tracks the
+ * user too, so that it knows their last activity if the primary dies. Whichever of the two gets the
+ * lease sends the digest. */
 static bool park_unassigned(struct digests *all, struct slice user)
 {
     if (assignment_role(all->worker->jobs.assignment, user, SKILL_MAIL) != ASSIGNED_NONE)

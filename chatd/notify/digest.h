@@ -2,8 +2,8 @@
  * gets one email that summarizes their unread messages.
  *
  * Each user in the queue (digest_queue.h) has a timer on two front-ends, a primary and a standby
- * (raft/client/assignment.h). Whichever first stores a lease (a "claim" in the code) sends the
- * email, and renews the lease until the mail server has replied. If that front-end dies, or the
+ * (raft/client/assignment.h). Both try to store a lease (a "claim" in the code). The winner sends
+ * the email, and renews the lease until the mail server has replied. If that front-end dies, or the
  * mail server rejects the email, the lease expires and the digest is retried. An email that was
  * accepted just before a crash is sent twice, with the same Message-ID.
  * Borrows: the worker and the recipients. Thread: the worker's. Bounds: two tasks at a time. */

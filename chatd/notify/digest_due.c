@@ -76,9 +76,9 @@ static int64_t later(int64_t a_ms, int64_t b_ms)
 
 int64_t digest_due_ms(const struct digest_state *state, int64_t after_ms, int64_t now_ms)
 {
-    /* Send no further digest until the user has come back: they have either been online since the
-     * last digest, or read all its chats. The second test is for HTTP-only clients, which never
-     * appear online. */
+    /* Send no further digest until the user has come back. A user is back if they have been online
+     * since the last digest. Reading all of that digest's chats also counts, because HTTP-only
+     * clients never appear online. */
     bool back = state->seen_ms >= state->progress.sent_ms || !state->earlier_unread;
     if (state->off || state->address.len == 0 || state->secret.len == 0) return DIGEST_NEVER;
     if (state->chats_count == 0 || !back) return DIGEST_NEVER;

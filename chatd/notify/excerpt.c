@@ -124,7 +124,8 @@ static int search_page(struct task *task, struct excerpt *excerpt,
     return err;
 }
 
-/* Find the message to show: the one at `from`, or a later one if it was deleted or read. */
+/* Find the message to show. An unread mention in a thread comes first if it precedes the other
+ * unread messages. Otherwise look for an unread message from excerpt->from onward. */
 static int find_message(struct task *task, struct excerpt *excerpt)
 {
     struct positions *positions = task_alloc_with(task, sizeof(*positions), positions_free);

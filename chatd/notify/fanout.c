@@ -1,9 +1,9 @@
 /* chatd/notify/fanout.c -- see fanout.h.
  *
- * A fan-out has at most one task at a time, which runs one pass: it sends one page of messages to
- * all subscribers. The task does not wait for the last user lookups and delivery attempts, so a
- * slow recipient does not delay the chat's next message. The `struct pass` lives until those have
- * ended.
+ * A fan-out runs at most one task at a time. Each task makes one pass, which sends one page of
+ * messages to all subscribers. The task may end while user lookups and delivery attempts are still
+ * pending, so a slow recipient does not delay the chat's next message. The `struct pass` lives
+ * until that pending work has ended.
  *
  * Invariant: a position is saved only after every earlier notification has been sent or saved. */
 #include "chatd/notify/fanout.h"
@@ -69,8 +69,8 @@ struct fanout {
     struct env_timer tick;
     bool running;
     bool changed; /* A message was edited or deleted, so even recent ones are checked for edits. */
-    /* Another front-end now reads the partition's feed. The fan-out is no longer saved, and has a
-     * random `topic` so that new messages are not added to it. */
+    /* Another front-end now reads the partition's feed. This fan-out no longer saves its position.
+     * Its `topic` is now random, so that new messages cannot join it. */
     bool detached;
     /* The fan-out was removed from fanouts->by_topic. It is freed once its task and all its passes
      * have ended. */
@@ -221,9 +221,9 @@ static bool first_lookup_expired(const struct pass *pass)
     return crowded && env_now_ms(env) - mailing_waiting_since_ms(&pass->mailing) >= LOOKUP_MS;
 }
 
-/* Abandon user lookups that have waited too long, so that users in a leaderless partition do not
- * use up the capacity that all chats share. The messages are counted as dropped, unless this
- * fan-out is closed: its successor then repeats the lookups. */
+/* Abandon user lookups that have waited too long. Otherwise a partition without a leader could use
+ * up the capacity that all chats share. Count the messages as dropped, unless the fan-out is
+ * closed. A closed fan-out has a successor that repeats the lookups. */
 static void expire_lookups(struct env_timer *timer)
 {
     struct pass *pass = CONTAINER_OF(timer, struct pass, expiry);
@@ -261,7 +261,8 @@ static struct pass *pass_create(struct fanout *fanout)
 }
 
 /* Read the first page of the pass's records, and lower pass->until to the end of that page. If the
- * range starts with expired or cold records, the pass covers only those, and so skips them. */
+ * range starts with expired or cold records, shorten the pass to just those records. The pass then
+ * sends nothing. */
 static int read_page(struct task *task, struct pass *pass, struct store_query *page)
 {
     seq_t count = pass->until - pass->from + 1, end;
@@ -282,8 +283,8 @@ static int read_page(struct task *task, struct pass *pass, struct store_query *p
     return err;
 }
 
-/* Read the thread's followers if the reply has at least FOLLOWERS_MAX tags, because then some
- * followers may not have been tagged. */
+/* Read the thread's followers if the reply's tags may not list them all. This can happen once a
+ * reply has FOLLOWERS_MAX tags. */
 static int read_followers(struct task *task, struct news *news)
 {
     struct reader tags = reader_of(buf_bytes(&news->tags));
@@ -345,8 +346,8 @@ static void write_notifications(struct task *task, const struct mailing *mailing
     for (struct news *news = mailing->news; news != NULL; news = news->next, i++) {
         struct slice rows = errs[i] == 0 ? buf_bytes(&names[i].rows) : (struct slice){0};
         struct item_view name = find_item(rows, slice_str(USER_NAME));
-        /* The query also tested whether the sender is a guest: its `no_guest` check fails for
-         * guests. Their name needs a second read, but all other senders need only one. */
+        /* The query's `no_guest` check fails if the sender is a guest. In that case, read the name
+         * again without the check. Other senders need only one read. */
         bool guest = errs[i] == ERR_REJECTED;
         if (guest) (void)!db_get(task, names[i].stream, slice_str(USER_NAME), &name);
         news->direct = members->ask.direct;
@@ -377,8 +378,8 @@ static void skip_stuck(struct pass *pass)
     if (!client_is_serving(client)) pass->stuck_count -= pass->mailing.waiting_count;
 }
 
-/* Whether the pass must stop. A pass whose messages have changed may still run for TICK_MS in
- * total, so that constant edits cannot starve a fan-out. */
+/* Whether the pass must stop. An edit or deletion stops a pass only after it has run for TICK_MS.
+ * Otherwise constant edits could starve a fan-out. */
 static bool must_end(const struct pass *pass)
 {
     uint64_t now_ms = env_now_ms(pass->fanout->all->worker->env);

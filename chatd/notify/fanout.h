@@ -1,11 +1,12 @@
 /* chatd/notify/fanout.h -- notifies each subscriber in a chat of the chat's new messages.
  *
  * A chat's fan-out stores only a range of seqs, which it works through in passes. Each pass reads a
- * page of messages, and notifies the subscribers in id order. A pass has only a small window of
- * user lookups and deliveries in flight, so it runs at the providers' speed, and other chats never
- * queue behind the whole fan-out. If the feed has to advance before a fan-out is done, the fan-out
- * saves its position (retries.h), so that a front-end that takes over the feed can continue from
- * there.
+ * page of messages, and notifies the subscribers in id order. A pass limits the number of user
+ * lookups and deliveries in flight. It therefore runs at the providers' speed, and other chats
+ * never queue behind the whole fan-out.
+ *
+ * If the feed has to advance before a fan-out is done, the fan-out saves its position (retries.h).
+ * After a failover, another front-end continues from that position.
  *
  * Borrows: `audiences`, `recipients` and `retries`. Thread: the worker's.
  * Tests: push_fanout_test, web_push_large_test.
@@ -40,8 +41,8 @@ void fanouts_stop(struct fanouts *all);
 /* Notify the chat's members of the message at `seq`. If this starts a new fan-out, the fan-out
  * holds a reference to `batch` until it finishes or is saved. `chat` is copied. */
 void fanout_add(struct fanouts *all, struct slice chat, seq_t seq, struct batch *batch);
-/* Report that the message at `seq` was edited or deleted, so that it is read again for the members
- * who have not been notified yet. */
+/* Report that the message at `seq` was edited or deleted. The fan-out reads the message again for
+ * the remaining members. */
 void fanout_message_changed(struct fanouts *all, struct slice chat, seq_t seq);
 /* Save the fan-outs that `batch` is still waiting for, so that the feed can advance. */
 void fanouts_save(struct fanouts *all, const struct batch *batch);

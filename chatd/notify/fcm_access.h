@@ -1,5 +1,5 @@
-/* chatd/notify/fcm_access.h -- the OAuth access token for FCM. It is fetched with the key of a
- * service account when it is first needed, and kept until shortly before it expires.
+/* chatd/notify/fcm_access.h -- the OAuth access token for FCM. This module fetches the token on
+ * first use, with a service account's key. It keeps the token until shortly before it expires.
  *
  * Owns:   the token, and one request. Borrows: the worker. Thread: the worker's.
  * Format: RFC 7523, as in Google's "Using OAuth 2.0 for server to server applications". */
@@ -32,7 +32,8 @@ void fcm_access_close(struct fcm_access *access);
  * outlive `access`. */
 MUST_CHECK int fcm_access_get(struct fcm_access *access, const struct front_fcm *config,
                               struct slice *token);
-/* Discard the cached token if it matches the Authorization `header` that FCM rejected. */
+/* Report that FCM rejected the Authorization header `header`. If that header holds the cached
+ * token, discard the token. */
 void fcm_access_refused(struct fcm_access *access, const char *header);
 
 /* Build a token request, without its callback. The request borrows the arguments, and its body is

@@ -162,9 +162,9 @@ bool news_mentions(const struct news *news, struct slice user)
     if (news_is_late_mention(news)) return has_tag(news, late_mention_tag(key, user));
     if (has_tag(news, slice_str(MENTION_ALL))) return true;
     if (news->thread != 0 && has_tag(news, reply_mention_tag(key, user))) return true;
-    /* A thread's followers are normally notified as if they were mentioned. Skip that in a direct
-     * chat, where everybody follows every thread, or replies would notify users who have muted the
-     * chat. */
+    /* A thread's followers are normally notified as if they were mentioned. Direct chats are an
+     * exception. Everybody there follows every thread, so replies would notify users who have muted
+     * the chat. */
     if (news->direct && news->thread != 0 && !news->legacy_tags) return false;
     return has_tag(news, user) || has_follower(news, user);
 }

@@ -17,9 +17,9 @@ enum {
     NEWS_NAME_BYTES_MAX = 256,  /* The limit for a sender's name or a group's title. */
 };
 
-/* A reference count of the unfinished work for a set of messages, which is either a batch from the
- * feed or one pass of a fan-out. The `over` callback runs when the count reaches 0, that is, once
- * the first delivery attempt has been made for every recipient. */
+/* A reference count of the unfinished work for a set of messages. The set is a batch from the feed,
+ * or one pass of a fan-out. The count reaches 0 once every recipient has had a first delivery
+ * attempt. The `over` callback then runs. */
 struct batch {
     unsigned uses;
     void (*over)(void *arg);
@@ -41,8 +41,8 @@ struct news {
     unsigned uses;
     struct batch *batch;
     struct news *prev, *next; /* Links in the list of a `struct mailing` (recipient.h). */
-    /* Instead of announcing a message, this tells devices to remove the chat's notifications,
-     * because the user has read up to `seq`. `batch` is then NULL. */
+    /* This is not a new message. It tells devices to remove the chat's notifications, because the
+     * user has read up to `seq`. A withdrawal has no `batch`. */
     bool withdrawal;
     bool encrypted; /* Only the recipient's device can read the text. */
     bool direct;    /* The chat is a direct chat or a group direct message (audience.h). */

@@ -170,8 +170,8 @@ static int parse_app(struct rpc *rpc, struct subscription *out)
                          "must be the app's token from the provider (in hex for APNs)");
 }
 
-/* Drop the user's oldest subscriptions as needed, so that there are at most SUBSCRIPTIONS_MAX once
- * the one at `key` is stored. */
+/* Make space for the subscription at `key`. If the user would exceed SUBSCRIPTIONS_MAX, drop their
+ * oldest subscriptions. */
 static void drop_oldest(struct db_txn *txn, struct slice rows, struct slice key)
 {
     struct {

@@ -43,8 +43,8 @@ static bool can_delimit(char delimiter, char inside, char outside)
     return delimiter == '`' || (inside != ' ' && inside != '\\' && !in_word);
 }
 
-/* Return the offset of the delimiters that close the `len` opening delimiters at `at`, or 0 if
- * there are none. */
+/* A run of `len` delimiters, such as **, starts at offset `at`. Return the offset of the matching
+ * closing run, or 0 if there is none. */
 static size_t find_closer(struct slice line, size_t at, size_t len)
 {
     char c = char_at(line, at), before = at > 0 ? char_at(line, at - 1) : ' ';

@@ -1,9 +1,9 @@
 /* chatd/notify/preferences.h -- a user's notification preferences and push subscriptions: how they
  * are stored, and how they are applied.
  *
- * USER_PUSH holds the preferences for all devices, and USER_PUSH_DEVICE the subscription of one
- * browser or native app. Users with a subscription are also listed in PUSH_STREAM, so that a
- * message to a group of thousands looks only at those users (chatd/db/schema.h).
+ * USER_PUSH holds the preferences for all devices. Each USER_PUSH_DEVICE attribute holds the
+ * subscription of one browser or native app. PUSH_STREAM lists the users who have a subscription
+ * (chatd/db/schema.h), so that a fan-out can skip all other members of a large group.
  * Thread: any; no state.
  * Format: see the structs. Readers ignore bytes after the last field. */
 #ifndef CHATD_NOTIFY_PREFERENCES_H_

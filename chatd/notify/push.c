@@ -1,8 +1,8 @@
 /* chatd/notify/push.c -- see push.h.
  *
- * The feed delivers messages in batches. A batch ends when the providers have responded to all its
- * notifications, not counting providers that are down, or else after HOLD_MS. Unfinished work is
- * saved (retries.h) before the feed advances, and continues alongside the next batch. */
+ * The feed delivers messages in batches. A batch ends when all its notifications have a response,
+ * or after HOLD_MS. It does not wait for a provider that is down. Unfinished work is saved
+ * (retries.h) before the feed advances, and continues alongside the next batch. */
 #include "chatd/notify/push.h"
 
 #include <stdlib.h>
@@ -162,8 +162,8 @@ static void batch_begin(void *arg)
     batch_release(batch);
 }
 
-/* Start the batch only once the partition's saved notifications are loaded. Otherwise an old
- * notification could be sent after the newer one that replaces it. */
+/* Load the partition's saved notifications before starting the batch. Otherwise a device could get
+ * an old notification after its replacement. */
 static void part_batch(void *arg)
 {
     struct push_part *part = arg;

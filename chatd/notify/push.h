@@ -1,10 +1,10 @@
 /* chatd/notify/push.h -- the background job that notifies users who have no active device.
  *
- * A feed gives each message to one worker in the cluster. That worker goes through the members who
- * have a subscription (fanout.h, audience.h), checks whether they want to be notified now
- * (recipient.h), and sends to their providers (delivery.h). Native apps show the number of unread
- * chats (unread.h), and remove notifications for messages that were read on another device
- * (reads.h). Messages that stay unread may be emailed (digest.h).
+ * A feed gives each message to one worker in the cluster. That worker finds the members who have a
+ * subscription (fanout.h, audience.h). It checks whether each member wants a notification now
+ * (recipient.h), and then sends one to the member's push providers (delivery.h). Native apps show
+ * the number of unread chats (unread.h), and remove notifications for messages that were read on
+ * another device (reads.h). Messages that stay unread may be emailed (digest.h).
  *
  * The partitions are divided among the front-ends (raft/client/assignment.h). If a front-end dies,
  * others take over its unfinished notifications (retries.h), and may send some of them twice.

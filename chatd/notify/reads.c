@@ -16,8 +16,8 @@ struct reads_chat {
     UT_hash_handle hh;
     struct reads *reads;
     struct reads_chat *prev, *next;
-    /* `version` is the stream's latest version according to the feed, and `known` is the version up
-     * to which the chat has been polled. */
+    /* `version` is the latest stream version that the feed has reported. Polling has covered all
+     * changes up to version `known`. */
     uint64_t version, known;
     bool idle;
     uint8_t len;

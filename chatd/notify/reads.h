@@ -2,8 +2,8 @@
  * can be withdrawn.
  *
  * The feed delivers only records, and read receipts are not records. So when a chat changes, this
- * module polls it for the read cursors and thread positions that have moved, at most once per
- * READS_ROUND_MS.
+ * module polls the chat to see which read cursors and thread positions have moved. It polls each
+ * chat at most once per READS_ROUND_MS.
  * Borrows: `subscribers` and `recipients`. Thread: the worker's.
  * Bounds: READS_POLLS_MAX tasks. The last polled version is remembered for READS_CHATS_MAX chats.
  * For any other chat, a poll reads all cursors. */

@@ -11,10 +11,10 @@
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
 
-/* How long to wait for the list of a user's sessions, which shows whether they are active. A newly
- * elected partition leader takes 15 s to confirm that the list is complete, but front-ends register
- * their sessions as soon as they find the leader. If one is slower than this, the only harm is an
- * unnecessary notification. */
+/* How long to wait for the list of a user's sessions, which shows whether they are active. A new
+ * partition leader takes 15 s to confirm that the list is complete. A shorter wait is enough,
+ * because front-ends register their sessions as soon as they find the leader. At worst, a slow
+ * front-end causes an unnecessary notification. */
 enum { SESSIONS_MS = 1000 };
 enum { EVICTION_TRIES = 64 };
 
@@ -194,9 +194,9 @@ static void notify(struct recipient *recipient, const struct mailing *mailing, s
         written |= counted && unread_add(recipient->unread, news);
         if (!quiet && (next == NULL || !mailing->large)) send_all(recipient, news);
     }
-    /* Marking a chat as unread queues a digest. If the chat was already marked, queue one here,
-     * because the user may still be missing from the queue: the worker that marked the chat may
-     * have died, or the user may have been removed for not having been online since their last
+    /* Marking a chat as unread adds the user to the digest queue. If the chat was already marked,
+     * the user may still be missing from the queue, so add them here. The worker that marked the
+     * chat may have died. The queue also drops users who have not been online since their last
      * digest. */
     if (!written && !digest_queue_has(recipient->all->digests, recipient->user))
         queue_digest(recipient, mailing->batch);
@@ -281,8 +281,9 @@ static void recipient_head(void *watch, const struct stream_head *head)
 static void recipient_started(void *watch, const struct stream_head *head)
 {
     struct recipient *recipient = CONTAINER_OF(watch, struct recipient, watch);
-    /* A new subscription does not report purged attributes, so start over. The old settings are
-     * kept until now for the writes that were in flight when the last subscription ended. */
+    /* Clear the old settings, because a new subscription does not report purged attributes. They
+     * could not be cleared when the last subscription ended, because writes in flight still needed
+     * them. */
     if (recipient->resubscribing) clear_settings(recipient);
     recipient->resubscribing = false;
     if (!recipient->sessions_known)
@@ -498,7 +499,8 @@ uint64_t mailing_waiting_since_ms(const struct mailing *mailing)
     return first_waiting(mailing)->since_ms;
 }
 
-/* This also frees a recipient that has not loaded, which would otherwise never be evicted. */
+/* If the recipient is still loading and nothing else waits for it, free it too. Eviction would
+ * never free it. */
 void mailing_drop_first(struct mailing *mailing)
 {
     struct waiting *waiting = first_waiting(mailing);

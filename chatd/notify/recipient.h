@@ -1,9 +1,9 @@
 /* chatd/notify/recipient.h -- a cache of the users who subscribe to notifications: their devices,
  * their preferences, and whether they are active now.
  *
- * The state is kept current by a tail on the user's stream, which is open from the user's first
- * notification until they are evicted. Messages wait until the state is loaded. A user with
- * unfinished work is never evicted.
+ * The cache keeps each user current by subscribing to their stream. The subscription lasts from the
+ * user's first notification until their eviction. Messages wait until the state is loaded. A user
+ * with unfinished work is never evicted.
  * Borrows: `deliveries`, its worker, and the digest queue. Thread: the worker's.
  * Bounds: RECIPIENTS_MAX users. When none can be evicted, callers have to try again. */
 #ifndef CHATD_NOTIFY_RECIPIENT_H_
@@ -18,7 +18,8 @@
 enum {
     /* The most users to cache. Each takes a few KB, and one stream subscription. */
     RECIPIENTS_MAX = 10000,
-    /* The most users to load concurrently. Loading a user for a new message ignores this limit. */
+    /* The most users to load concurrently. The limit does not apply to the recipients of a new
+     * message. */
     RECIPIENTS_LOADING_MAX = 2000,
 };
 
@@ -40,8 +41,7 @@ struct mailing {
     struct news *news;
     unsigned news_count;
     bool large; /* The chat is large, so each user gets only their latest notification. */
-    /* The cached settings of evicted users can be trusted, because rules_refresh has succeeded
-     * since the messages were sent. */
+    /* rules_refresh succeeded after the messages were sent, so the rules cache is current. */
     bool rules_current;
     struct list waiting; /* The users who are still being loaded, oldest first. */
     unsigned waiting_count;

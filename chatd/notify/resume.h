@@ -20,7 +20,7 @@ struct resumer {
     unsigned tasks_count;
 };
 
-/* Start a task that sends the saved notifications that are due (retries_next). */
+/* Start a task to send any saved notifications that are due (see retries_next). */
 void resume_due(struct resumer *resumer);
 
 #endif /* CHATD_NOTIFY_RESUME_H_ */

@@ -174,9 +174,9 @@ static struct slice stream_of(struct task *task, const struct retry_part *part)
     return task_format(task, "%s%u", PUSH_RETRY_STREAM, (unsigned)part->number);
 }
 
-/* Load one stored entry. A local entry with the same topic takes precedence, except that a fan-out
- * that has never been saved is replaced by the stored one. Stored entries that are skipped here are
- * deleted by the next purge of tombstones (add_fence). */
+/* Load one stored entry. A local entry with the same topic normally takes precedence. But if the
+ * local entry is a fan-out that was never saved, the stored entry replaces it. The next purge of
+ * tombstones (add_fence) deletes the stored entries that this function skips. */
 static void load_entry(struct retry_part *part, uint64_t topic, const struct item_view *item)
 {
     struct retry retry;
@@ -398,9 +398,9 @@ static void mark_dirty(struct retry_entry *entry)
     sync_soon(entry->part);
 }
 
-/* Move a fan-out's entry to the end of the write queue, so that its position is written after the
- * deliveries that it covers. `awaited_count` may have included the entry at its old place, so raise
- * it to cover the whole queue. */
+/* Move a fan-out's entry to the end of the write queue. Its position must be written after the
+ * deliveries that precede that position. The feed may be waiting for this entry, so raise
+ * `awaited_count` to cover the whole queue. */
 static void move_last(struct retry_entry *entry)
 {
     struct retry_part *part = entry->part;

@@ -1,10 +1,10 @@
 /* chatd/notify/retries.h -- unfinished notifications, saved in the cluster so that they outlive the
  * front-end that sends them.
  *
- * The worker that reads a partition's feed saves the latest notification of each delivery that is
- * waiting for a retry, or is still in progress when the feed advances. A worker that takes over the
- * feed loads ("inherits") these notifications. A delivery that succeeds in time is never written.
- * Nothing is saved while the cluster level is below LEVEL_SCALE.
+ * One worker reads each partition's feed. It saves a delivery if the delivery has to wait for a
+ * retry, or is still in progress when the feed advances. Only the delivery's latest notification is
+ * saved. A worker that takes over the feed loads ("inherits") these notifications. A delivery that
+ * succeeds in time is never written. Nothing is saved while the cluster level is below LEVEL_SCALE.
  *
  * Borrows: the scheduler. Thread: the worker's. Tests: web_push_failover_test.
  * Bounds: one entry for each delivery and fan-out, and RETRIES_INHERITED_MAX inherited entries per
@@ -27,8 +27,8 @@ struct retry {
     unsigned tries; /* Failed attempts so far. */
     int64_t due_ms; /* The wall-clock time of the next attempt. */
     /* These are set only for a fan-out, whose `device` is empty. The messages in [from, seq] remain
-     * to be sent, but users whose ids sort before `user` have already been sent those up to
-     * `until`. */
+     * to be sent. The messages in [from, until] are partly done: they have gone to all users whose
+     * ids sort before `user`. */
     seq_t from, until;
 };
 /* Encode `retry`, except for its `topic` field. */
@@ -70,7 +70,8 @@ void retries_close(struct retries *retries); /* Call after client_destroy. */
 /* Report that this worker has gained or lost the partition's feed. */
 void retries_hold(struct retries *retries, part_t part, bool held);
 /* Call done(arg) once the saved notifications are loaded, or the log store has failed. `done` may
- * run synchronously. A partition can have only one pending call of this or retries_when_saved. */
+ * run synchronously. Each partition has one callback slot, which retries_when_saved shares, so only
+ * one call may be pending. */
 void retries_when_loaded(struct retries *retries, part_t part, void (*done)(void *), void *arg);
 /* Like retries_when_loaded, but wait until all changes so far are written. */
 void retries_when_saved(struct retries *retries, part_t part, void (*done)(void *), void *arg);

@@ -1,8 +1,8 @@
 /* chatd/notify/rules.h -- decides whether a user's preferences call for a notification of a
  * message. It also caches the preferences of users who were evicted from `struct recipients`.
  *
- * The cache lets a message to a large group skip the members who want no notification, without a
- * read for each. It does not subscribe to the users' streams. Instead, rules_refresh asks each
+ * In a large group, many members may want no notification. The cache identifies them without a read
+ * per member. The cache does not subscribe to the users' streams. Instead, rules_refresh asks each
  * partition which users have changed.
  * Borrows: the subscribers. Thread: the worker's.
  * Bounds: 64 bytes for each subscriber, and RULES_BYTES_MAX for keywords and per-chat preferences.
@@ -38,7 +38,7 @@ struct rules_cache {
     const struct subscribers *subscribers;
     struct table users;
     size_t bytes;
-    /* For each partition, the Raft index up to which changed users have been invalidated. */
+    /* One Raft index per partition. The cache has accounted for all changes up to that index. */
     index_t checked[PARTITIONS_MAX];
     /* `round` is the last refresh that began, and `good_round` is the last that succeeded. */
     uint64_t round, good_round;
@@ -50,8 +50,8 @@ struct rules_cache {
 void rules_remember(struct rules_cache *cache, const struct rules *rules,
                     const struct chat_prefs_cache *prefs_cache, uint64_t version);
 /* Invalidate the entries of all users whose streams changed before this call. Returns false if the
- * cache must not be used, because it is empty, the refresh failed, or it is cheaper to load
- * `users_count` users directly. */
+ * cache is empty, if the refresh failed, or if loading `users_count` users directly is cheaper. The
+ * caller must not use the cache then. */
 bool rules_refresh(struct task *task, struct rules_cache *cache, size_t users_count);
 /* Get the user's cached rules for a chat, or return false. *out is valid until the cache
  * changes. */

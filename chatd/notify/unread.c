@@ -1,8 +1,8 @@
 /* chatd/notify/unread.c -- see unread.h.
  *
- * A write updates the local list immediately, and is later reported back by the tail on the user's
- * stream. Each unread chat that the tail reports is checked once against the user's read cursor,
- * because the user may have read it before the attribute was written, or while no worker was
+ * A write updates the local list immediately. The subscription to the user's stream reports the
+ * same write later. Whenever the subscription reports an unread chat, this code checks the user's
+ * read position once. The user may have read the chat before the write, or while no worker was
  * watching. */
 #include "chatd/notify/unread.h"
 
@@ -213,9 +213,9 @@ bool unread_add(struct unread *unread, struct news *news)
     return write;
 }
 
-/* Once the USER_UNREAD attribute is dropped, withdraw the chat's notifications from the user's
- * devices, unless the chat has become unread again. If the drop failed, the attribute is seen and
- * checked again when the tail restarts. */
+/* Handle the result of dropping the USER_UNREAD attribute. Withdraw the chat's notifications from
+ * the user's devices, unless the chat has become unread again. If the drop failed, the chat is
+ * checked again when the subscription to the user's stream restarts. */
 static void dropped(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
@@ -266,20 +266,21 @@ seq_t unread_latest_reply(const struct replies_query *loaded)
     return latest;
 }
 
-/* Whether the last notification was for an event that is not counted as a message, such as a thread
- * reply. That must be so if all counted messages are read, but the read position is still before
- * the event. */
+/* Whether the last notification was for an uncounted event, such as a thread reply. This is
+ * inferred from two facts: the user has read all counted messages, and their read position is still
+ * before the event. */
 static bool is_uncounted(const struct unread_chat *chat, const struct replies_query *loaded)
 {
     return loaded->probe == chat->last && loaded->reads.channel < chat->last &&
            loaded->read_ordinal >= loaded->head.ordinal;
 }
 
-/* Whether the chat counts as read. It never does while a thread has a recent unread mention or
- * reply. Otherwise, the event that the user was last notified of must be read. It is read if the
- * main chat's read position has reached it, or if nothing else is unread and:
- * - for a reply, its thread is read that far;
- * - for a mention from mention.send, no skipped mentions remain (chatd/chat/kept.h). */
+/* Whether the chat counts as read. A recent unread mention or reply in a thread keeps the chat
+ * unread. Otherwise, the answer depends on the event of the last notification. The chat is read if
+ * the main read position has reached that event. If nothing else is unread, the chat is also read
+ * in these cases:
+ * - The event is a reply, and the user has read its thread that far.
+ * - The event came from mention.send, and no skipped mentions remain (chatd/chat/kept.h). */
 static bool chat_is_read(const struct unread_chat *chat, const struct replies_query *loaded)
 {
     if (unread_thread_mention(loaded) != 0) return false;

@@ -1,12 +1,14 @@
 /* chatd/notify/unread.h -- tracks the chats in which a user has an unread notification. Native apps
  * show the number of these chats as a badge, and an email digest lists them.
  *
- * Each such chat has a USER_UNREAD attribute in the user's stream. It is written for the first
- * notification, and dropped when the user has read the last one or has left the chat. Later
- * notifications are tracked only in memory, so other workers assume that the stored one is also the
- * last. The attribute is rewritten when its message has been read but a later one has not. An
- * unread mention in a thread keeps the chat unread. So does an unread reply in a followed thread,
- * unless the reply is older than the first notification.
+ * Each such chat has a USER_UNREAD attribute in the user's stream. The chat's first notification
+ * creates the attribute. Later notifications are tracked only in this worker's memory, so other
+ * workers know only the stored notification. If the user reads the stored message but not a later
+ * one, the attribute is rewritten. It is dropped once the user has read the last notification's
+ * message, or has left the chat.
+ *
+ * An unread mention in a thread keeps the chat unread. An unread reply in a followed thread also
+ * keeps it unread, unless the reply is older than the first notification.
  * Owns:   its pending requests. `struct unread` is reference-counted. Thread: the worker's.
  * Bounds: UNREAD_CHATS_MAX; further chats are not counted.
  * Format: the first message's seq and time, as varints. Readers ignore any bytes after them. */
