@@ -21,8 +21,8 @@ static const struct command_option OPTIONS[] = {
 };
 
 struct match {
-    /* This must be the first field, because compare_users reads a pointer to this struct as a
-     * pointer to the string `account.user`. */
+    /* This must be the first field, because compare_users expects the struct to start with the
+     * string `account.user`. */
     struct managed_account account;
     const struct ldap_person *person;
     const char *skip_reason; /* Why the account cannot be linked to `person`, or NULL. */

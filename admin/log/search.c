@@ -133,7 +133,8 @@ static void search_content(void *arg, struct slice stream, struct slice bytes)
             snprintf(text->where, WHERE_BYTES, "%.*s", (int)stream.len, (const char *)stream.data);
 }
 
-/* Search cold records. A match is reported for each local file that holds their decryption key. */
+/* Search records from cold history. A match is attributed to each local file that holds the
+ * records' decryption key. */
 static void search_cold_records(void *arg, const struct piece_view *view, struct slice records)
 {
     ((struct search *)arg)->pieces_searched++;

@@ -80,8 +80,8 @@ static void measure(struct appender *a)
     a->measured_ms = env_now_ms(a->task->env);
 }
 
-/* The store keeps a key or producer even if its first append is rejected, so count it toward the
- * quota, as chatd does. */
+/* Count a rejected append toward the quota, as chatd does. Even a rejected append uses space,
+ * because the store remembers its key or producer. */
 static int count_rejected(struct appender *a)
 {
     struct catalog_batch *batch = catalog_batch(a->task, a->target.stream.namespace);

@@ -24,9 +24,9 @@ static int drop_prefix(struct task *task, struct slice stream, const char *prefi
     return err != 0 ? err : batch_flush(&batch);
 }
 
-/* Expire the user's encryption devices whose login sessions have ended. A session may have been
- * ended in a cluster that never had the device, in which case no removal of the device was
- * recorded. An expired device keeps its secrets. */
+/* Expire each of the user's encryption devices if its login session has ended. KEYS_REMOVED may not
+ * list such a device, because the session may have ended in a cluster that never had the device. An
+ * expired device keeps its secrets. */
 static int expire_logged_out(struct task *task, struct slice user, struct user_keys *keys)
 {
     struct slice rows = {0};
@@ -42,8 +42,9 @@ static int expire_logged_out(struct task *task, struct slice user, struct user_k
  * listed as replaced in KEYS_EARLIER, drop it with all its devices. Both lists are up to date,
  * because the revocations have been reapplied.
  *
- * A dehydrated device, whose private keys are stored encrypted on the server, is kept even if
- * KEYS_REMOVED lists it. The restored data has neither its replacement nor a backup of its keys. */
+ * Keep a dehydrated device even if KEYS_REMOVED lists it. The restored data has neither a
+ * replacement for the device nor a backup of its keys. (A dehydrated device stores its private
+ * keys, encrypted, on the server.) */
 static int drop_revoked(struct task *task, struct slice user)
 {
     struct user_keys *keys;

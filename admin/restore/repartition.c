@@ -30,8 +30,8 @@ static int attributes_copy(struct task *task, struct slice from, struct slice to
     return sync_commit(txn);
 }
 
-/* Copy the retention and cold history rules to the new partition `part` from the old partition that
- * it was split from. There is nothing to copy if both use the same stream for their rules. */
+/* The new partition `part` was split from an old partition. Copy the old partition's retention and
+ * cold history rules to it, unless both partitions use the same rule stream. */
 static int rules_inherit(struct cli_link *link, unsigned old_count, part_t part)
 {
     char from_name[SYNC_STREAM_BYTES], to_name[SYNC_STREAM_BYTES];

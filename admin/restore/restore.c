@@ -70,7 +70,7 @@ static int marker_write(struct cli_link *link, const char *key, struct slice val
     return err == 0 ? 0 : cluster_fail(err);
 }
 
-/* Set *unfinished if the first node belongs to a cluster that an interrupted restore created. */
+/* Set *unfinished if the first node is already part of an interrupted restore. */
 static int unfinished_find(struct restore_job *job, bool *unfinished)
 {
     struct survey survey;
@@ -103,9 +103,9 @@ static uint64_t plan_id(const struct restore_job *job)
     return id;
 }
 
-/* Record the source of the restore, and check that a resumed restore uses the same source. If it
- * resumed with a newer backup, the nodes would still hold the older data, but the revocations made
- * between the two backups would be skipped. */
+/* Record the source of the restore, and check that a resumed restore uses the same source. Resuming
+ * with a newer backup would be unsafe. The nodes would keep the older data, and miss all
+ * revocations between the two backups. */
 static int source_check_and_save(struct restore_job *job)
 {
     uint8_t origin[24];
@@ -152,10 +152,9 @@ static int nodes_retire(struct restore_job *job)
     return 0;
 }
 
-/* Reapply the revocations that the restored data may lack. Normally those are the ones after each
- * partition's last entry. But a surviving node may be a deposed leader, whose last entries were
- * never committed. So if the revocations are newer than such a node's data, start from the last
- * index that is known to be committed. */
+/* Reapply the revocations that the restored data may lack. Normally, start after each partition's
+ * last entry. But a surviving node may be a deposed leader with uncommitted entries. So if the
+ * revocations are newer than a surviving node's data, start from the node's commit index. */
 static int revocations_apply(struct restore_job *job)
 {
     index_t certain[PARTITIONS_MAX];
@@ -169,8 +168,7 @@ static int revocations_apply(struct restore_job *job)
 }
 
 /* Save the point where the new cluster's history diverges from the old one's (admin/backup/fork.h).
- * Skip this if a source node was rolled back, because it is then unknown where its history diverged
- * from the backups. */
+ * Skip this if a source node was rolled back, because the point is then unknown. */
 static int save_fork_point(struct restore_job *job)
 {
     const struct backup *backup = &job->backup;
@@ -396,8 +394,8 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
 
 /* ---- the whole restore ---- */
 
-/* Reject the --revocations folder if the cluster was rolled back between it and the backup. The
- * same seqs would then refer to different messages in the two folders. */
+/* Check that the --revocations folder and the backup share one history. If a rollback separates
+ * them, the same seq refers to different messages in the two folders. */
 static int history_check(struct restore_job *job, const char *other)
 {
     struct revocations own = {0};

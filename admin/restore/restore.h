@@ -91,8 +91,8 @@ void restore_print_returned(const struct restore_job *job);
 
 /* ---- rolled_back.c ---- */
 
-/* Fail if a backup job has reported that a surviving node was rolled back, so that its history
- * differs from the one in `folder`. */
+/* Fail if a backup job has reported a rollback of a surviving node. Such a node's history differs
+ * from the history in `folder`. */
 MUST_CHECK int restore_check_rollback(struct restore_job *job, const struct backup_folder *folder);
 
 /* Whether a backup job has found that a surviving node was rolled back. */
@@ -107,7 +107,8 @@ MUST_CHECK int restore_choose_nodes(void *arg, const struct survey *survey, uint
 
 /* ---- replication.c ---- */
 
-/* Wait until all replicas have their data, or a majority if the others are down or out of space. */
+/* Wait until all replicas have their data. A majority is enough if the remaining nodes are down or
+ * out of space. */
 MUST_CHECK int restore_await_replicas(struct restore_job *job);
 
 /* ---- restore_seed.c ---- */

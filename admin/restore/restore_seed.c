@@ -65,9 +65,8 @@ static int node_fail(const struct restore_job *job, part_t part, int err)
                     ADDRESS_TEXT(node), err_text(err));
 }
 
-/* Report an error in reading the local file (`read_err`) or, if that is 0, in sending it to the
- * node
- * (`send_err`). */
+/* Report a failed transfer. `read_err` comes from reading the local file, and takes precedence.
+ * `send_err` comes from sending the file to the node. */
 static int fail(const struct restore_job *job, const char *path, int read_err, int send_err)
 {
     const struct env_address *node = &job->cli->nodes[job->place];
@@ -166,9 +165,9 @@ static int part_divide(struct restore_job *job, const part_t *parts, unsigned co
     return 0;
 }
 
-/* Send the old partition `source` to the current node, if that node needs it. It does if `places`
- * assigns it a new partition that is made from `source`. If the partition count grows, the node
- * then splits the rows among its new partitions. */
+/* Send the old partition `source` to the current node. Each old partition becomes one or more new
+ * partitions. Skip the node if `places` assigns none of those to it. If the partition count grows,
+ * the node then splits the rows among its new partitions. */
 static int children_send(struct restore_job *job, part_t source, unsigned level,
                          const uint8_t *places)
 {

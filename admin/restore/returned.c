@@ -1,9 +1,9 @@
 /* admin/restore/returned.c -- deactivates and lists the accounts that the operator must review
  * after a restore; see restore.h.
  *
- * There are two kinds. An account that an earlier restore lost and this restore brings back is
- * unsafe, because nobody could revoke its access while it was missing. The other kind is an account
- * with conflicting credentials (admin/backup/dispute.h). */
+ * An account needs review in two cases. In the first case, an earlier restore lost the account, and
+ * this restore brings it back. That is unsafe, because nobody could revoke its access while it was
+ * missing. In the second case, the account has conflicting credentials (admin/backup/dispute.h). */
 #include "admin/backup/dispute.h"
 #include "admin/restore/restore.h"
 #include "chatd/admin/identity.h"
@@ -11,7 +11,7 @@
 #include "chatd/admin/user_state.h"
 #include "log/base/bytes.h"
 
-/* Whether an account or bot that exists in `then` is missing from `now` without having been erased.
+/* Whether an account or bot was lost: it exists in `then` but not in `now`, and nobody erased it.
  * Single sign-on and LDAP recreate a lost account under the same id, so an account with a different
  * creation time also counts as lost. */
 static bool was_lost(const struct buf *then, const struct buf *now)

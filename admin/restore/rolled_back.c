@@ -1,5 +1,7 @@
-/* admin/restore/rolled_back.c -- finds the report that a backup job leaves in a cluster that was
- * rolled back to a snapshot; see restore.h. */
+/* admin/restore/rolled_back.c -- finds rollback reports; see restore.h.
+ *
+ * A backup job can detect that a cluster was rolled back to a snapshot. The job then stores a
+ * report in that cluster. */
 #include "admin/cluster/conditions.h"
 #include "admin/restore/restore.h"
 #include "chatd/db/schema.h"
@@ -22,9 +24,9 @@ static void check_attribute(struct search *search, struct slice key, struct slic
     if (!slice_equal(key, slice_str(HEALTH_REPORT REPORT_ROLLBACK))) return;
     json_t *report = value.len == 0 ? NULL : json_loadb(value.data, value.len, 0, NULL);
     const char *where = json_string_value(json_object_get(report, "where"));
-    /* A backup folder that was last written before the rollback was reported holds a different
-     * history than the node. So does the folder that the report names, whatever its timestamp,
-     * because the clock may have been wrong. */
+    /* The backup folder's history differs from the node's in two cases: the folder is older than
+     * the rollback report, or the report names the folder. The second test works even if a clock
+     * was wrong. */
     bool other = search->written_ms <= health_number(report, "time_ms") ||
                  (where != NULL && strcmp(basename(where), search->folder) == 0);
     search->found = other && (uint64_t)health_number(report, "cluster") == search->cluster;

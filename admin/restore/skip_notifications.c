@@ -60,9 +60,9 @@ static int skip_pending_email(struct task *task, struct slice stream,
     return for_attributes(task, KEY(USER_STREAM, waiter->key), USER_UNREAD, unread_drop);
 }
 
-/* Cancel the digest of a user who may be missing from WAITERS_STREAM. A user is added there only
- * after their USER_UNREAD entry is written, and the backup may have run between the two writes.
- * Users without digests keep their entries, which provide the unread count on the app icon. */
+/* Cancel the digest of a user who may be missing from WAITERS_STREAM. A front-end writes
+ * USER_UNREAD first and WAITERS_STREAM second, and the backup may have run in between. If the user
+ * has digests turned off, keep USER_UNREAD, which provides the unread count on the app icon. */
 static int skip_unlisted_email(struct task *task, struct slice stream, const struct item_view *item)
 {
     struct item_view waiter = {0}, digests;

@@ -1,8 +1,8 @@
 /* admin/restore/survivor.c -- see survivor.h.
  *
- * Every log entry is applied, whether or not it was committed, because a single node cannot know
- * which of its last entries the lost majority acknowledged. This is safe, because no client was
- * told that those writes failed. */
+ * Every log entry is applied, even if it may be uncommitted. A single survivor cannot know whether
+ * the lost nodes committed its last entries. Applying them is safe, because no client was told that
+ * those writes failed. */
 #include "admin/restore/survivor.h"
 
 #include <errno.h>

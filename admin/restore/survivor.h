@@ -1,5 +1,5 @@
-/* admin/restore/survivor.h -- copies one partition of a stopped node, with its write-ahead log
- * applied, into a single LSM run that another node can install.
+/* admin/restore/survivor.h -- copies one partition of a stopped node into a single LSM run, which
+ * another node can install. The copy includes the changes in the write-ahead log.
  *
  * The work is done in a scratch store, DIR/recover.tmp, which has symbolic links to the node's
  * files. So the node's own data is never changed, and the copy stays on the same (possibly

@@ -1,7 +1,7 @@
 /* admin/restore/timers.h -- makes the front-ends recheck all timers of a restored cluster.
  *
- * The index of due times is stored in other partitions than the timers, so after a restore the two
- * may disagree. The recheck also informs authors that their scheduled messages are on hold
+ * The timers and their index of due times are in different partitions, so they may disagree after a
+ * restore. The recheck also informs authors that their scheduled messages are on hold
  * (chatd/db/timers.h).
  *
  * Thread: calls block while they run the CLI's event loop. */

@@ -145,8 +145,8 @@ static int print_page(struct audit_log *log, struct store_query *query)
     int err = db_query(log->link->task, query);
     struct slice rows = buf_bytes(&query->rows);
     for (struct record_view record; next_record(&rows, &record);) {
-        /* Skip erased records, which are empty. An action's first record is erased when a second
-         * one with the outcome replaces it. */
+        /* Skip erased records, which are empty. When an action ends, its begin record is erased and
+         * replaced by an end record. */
         json_t *entry = json_loadb(record.payload.data, record.payload.len, 0, NULL);
         bool wanted = entry != NULL && is_wanted(log, entry);
         log->printed_count += wanted;

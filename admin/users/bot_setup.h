@@ -55,7 +55,8 @@ struct bot_setup {
 /* The functions below return 0, or an exit code after printing an error. cli->options must be a
  * struct bot_options. */
 
-/* Check that the options name exactly one group and, if `needs_server` is set, a server. */
+/* Check that the options name exactly one group. If `needs_server` is set, they must also name a
+ * server. */
 MUST_CHECK int bot_check_options(const struct cli *cli, bool needs_server);
 /* Check the name, connect, and find the groups. */
 MUST_CHECK int bot_setup_begin(struct cli *cli, struct bot_setup *setup);

@@ -63,18 +63,19 @@ static int refuse(const char *typed, const char *why, const struct people_named 
     return rv;
 }
 
-/* Whether an argument that matches no known id may be taken as the id of a new user. */
+/* How to treat an argument that is not a known user id. With every policy but NEW_ID_NEVER, an
+ * argument that matches nobody is accepted as a new user's id. */
 enum new_id_policy {
     NEW_ID_NEVER,
-    /* Accept a new id unless it matches a login, a name or the start of a name. */
+    /* An exact login or name selects that user. A mere prefix of a name is an error. */
     NEW_ID_NOT_PREFIX,
-    NEW_ID_NOT_NAME, /* Accept a new id, but fail if it matches a login or name. */
-    NEW_ID_OR_NAME   /* Accept a new id, but prefer a user with that login or name. */
+    NEW_ID_NOT_NAME, /* An exact login or name is an error if it is also a valid id. */
+    NEW_ID_OR_NAME   /* An exact login or name selects that user. */
 };
 
-/* Search names and logins for `typed`, which is not a known id. With NEW_ID_NOT_NAME, `typed` may
- * be meant as a new user's id, and anyone could have chosen it as their name. A matching user is
- * then not selected, but only suggested in an error message. */
+/* Search names and logins for `typed`, which is not a known id. With NEW_ID_NOT_NAME, if `typed` is
+ * a valid id, only suggest a matching user in an error message. The operator may mean a new user's
+ * id, and an impostor could have chosen that id as their name. */
 static int find_named(struct cli_link *link, const char *typed, enum new_id_policy policy,
                       struct people_named *page, struct person_view *out)
 {
@@ -100,8 +101,8 @@ static int find_named(struct cli_link *link, const char *typed, enum new_id_poli
     return 0;
 }
 
-/* Reject an id that is also another user's login or name. Such an id cannot be trusted, because
- * anyone can create a user with any id by sending that id a message. */
+/* Reject an id that is also another user's login or name. The id may not belong to a real person,
+ * because a message to an unknown id creates a user with that id. */
 static int check_unambiguous(struct cli_link *link, struct people_named *page,
                              const struct person_view *known)
 {

@@ -131,8 +131,8 @@ static int find_account(struct cli *cli, struct person_view **user)
 }
 
 /* Commit `txn`, and remove all of the user's single sign-on links except `keep`. If any link is
- * removed, the user is logged out. The links are dropped from the user's own stream last, so that a
- * rerun after an interruption can still find them. */
+ * removed, the user is logged out. The user's stream lists the links, and is updated last. An
+ * interrupted command can therefore find them again. */
 static int replace_links(struct db_txn *txn, struct slice user, struct slice keep)
 {
     struct task *task = txn->task;

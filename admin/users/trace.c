@@ -1,8 +1,8 @@
 /* admin/users/trace.c -- parley trace.
  *
- * The command stores the user's id in the organization's settings, with a lease of LEASE_MS that it
- * keeps renewing. So tracing stops by itself if the command is killed. Front-ends report each
- * request as a signal, a message that is not stored, on TRACE_STREAM (chatd/live/request_log.h). */
+ * The command stores the user's id in the organization's settings. The entry expires after LEASE_MS
+ * unless the command renews it, so tracing stops if the command is killed. Front-ends publish each
+ * request as a signal on TRACE_STREAM (chatd/live/request_log.h). Signals are not stored. */
 #include <time.h>
 
 #include "admin/cli/audit.h"

@@ -14,8 +14,8 @@ struct user_change {
     const char *result;   /* Printed after the user's name. */
     const char *json_key; /* With --json, printed next to the user's id. */
     json_t *json_value;   /* user_change takes ownership. */
-    /* Optional: completes the warning "the account is linked to LDAP, so the sync will undo this"
-     * with a condition that starts with "if". */
+    /* An optional clause that starts with "if". It is appended to the warning "the account is
+     * linked to LDAP, so the sync will undo this". */
     const char *ldap_undoes;
     /* Optional: runs after a successful change. */
     void (*then)(struct task *task, const char *user);

@@ -43,9 +43,9 @@ struct account {
 /* Create the account in one transaction, so that no account is ever incomplete. If the account
  * already exists, the transaction is rejected, and this returns ERR_NOT_FOUND. */
 MUST_CHECK int account_create(struct task *task, const struct account *account);
-/* Like account_create, for a user who signs up. Only one of several concurrent calls succeeds, and
- * it writes an audit entry if it can. The entry has no IP address, because the audit log is kept
- * after a user is erased. `how` describes the sign-up, for example "by an invitation". */
+/* Like account_create, for a user who signs up. If calls run concurrently, only one succeeds. The
+ * successful call tries to write an audit entry. The entry has no IP address, because the audit log
+ * is kept after a user is erased. `how` describes the sign-up, for example "by an invitation". */
 MUST_CHECK int account_sign_up(struct task *task, const struct account *account, const char *how);
 
 /* ---- helpers ---- */
@@ -65,12 +65,13 @@ static inline struct db_txn *account_txn(struct task *task, struct slice user)
 }
 /* Add two checks to `txn`, in this order: the user has an account, and it is not deactivated. */
 void account_if_active(struct db_txn *txn);
-/* Make `txn` remove all passkeys. This adds one check, which fails if a passkey is added first. */
+/* Make `txn` remove all passkeys. This adds one check, which fails if another request adds a
+ * passkey before the commit. */
 MUST_CHECK int account_drop_passkeys(struct db_txn *txn);
 
-/* Add a security notice to `txn`, which shows the user that `by` (an operator if empty) has changed
- * their account. `key` is USER_RESET_NOTICE or USER_LOGIN_NOTICE. Notices cannot be removed, so
- * that an intruder cannot hide a takeover of the account. */
+/* Add a security notice to `txn`. The notice tells the user that `by` changed their account. An
+ * empty `by` means an operator. `key` is USER_RESET_NOTICE or USER_LOGIN_NOTICE. Notices cannot be
+ * removed, so that an intruder cannot hide a takeover of the account. */
 void account_put_notice(struct db_txn *txn, const char *key, struct slice by);
 
 /* Read one page of attributes from the stream of `txn`, evaluating the transaction's checks as part

@@ -66,9 +66,9 @@ static bool revoke_matching(struct db_txn *txn, struct slice rows,
     return count == ACCESS_PRUNE_MAX;
 }
 
-/* Revoke the matching sessions that the committed transaction `first` missed. It misses sessions
- * that were created between its read and its commit. If `more` is set, it was also too full to hold
- * all the others.
+/* Revoke the matching sessions that the committed transaction `first` missed. A session is missed
+ * if it was created between the read and the commit. `more` means that `first` was full, so it may
+ * have missed older sessions too.
  *
  * Because `first` has already succeeded, an error is returned only if sessions are known to remain.
  * The loop normally runs once, since a transaction can revoke more sessions than a user may
@@ -100,8 +100,8 @@ void sessions_revoke_all(struct db_txn *txn, struct slice rows)
 {
     enum {
         SECOND_MS = 1000,
-        /* The most rows that the transaction deletes. Any sessions that remain are still
-         * invalidated by the cutoff time in USER_CUT. */
+        /* The most rows that the transaction deletes. The cutoff time in USER_CUT invalidates any
+         * remaining sessions. */
         DROPS_MAX = ACCESS_DEVICES_MAX + ACCESS_BROWSERS_MAX + 2 * ACCESS_PRUNE_MAX + 2,
     };
     struct item_view item, before = find_item(rows, slice_str(USER_CUT));

@@ -20,15 +20,15 @@ struct browser_login {
     struct slice via; /* The hash of the identity provider's session, for single sign-on. */
     bool exclusive;   /* Log out all other browsers. */
     bool by_ldap; /* The LDAP server has just accepted the password, so skip ldap_check_login. */
-    /* A user who has a second factor must provide `otp`, unless the login came through the identity
-     * provider, or `by_passkey` or `reset_factor` is set. */
+    /* A user who has a second factor must provide `otp`. There are three exceptions: single
+     * sign-on, `by_passkey` and `reset_factor`. */
     struct slice otp;  /* The request's OTP_FIELD, if it has one. */
     bool by_passkey;   /* The user has presented a passkey. */
     bool reset_factor; /* Remove the authenticator app instead of asking for its code. */
 };
 /* Commit `txn` with a new session, set the browser's cookie, and reset the login throttle. Call
- * this only from an HTTP route. An audit entry is written first if the user is an administrator, or
- * if `txn` changes their administrator role or removes a second factor.
+ * this only from an HTTP route. An administrator's login is first written to the audit log. The log
+ * also records if `txn` changes the user's administrator role or removes a second factor.
  *
  * Returns ERR_NOT_FOUND if the account does not exist or is deactivated, or if a check of `txn`
  * failed. Returns ERR_PERM if the second factor check (second_factor.h) or the LDAP check

@@ -54,9 +54,8 @@ struct slice email_address(struct slice rows)
     if (!login_unconfirmed(rows, &name, &confirm) && name.key.len > 0 &&
         mail_address_valid(name.value))
         return name.value;
-    /* Fall back to the address that the identity provider or LDAP verified, but only while the
-     * account is still linked, because Parley 0.2 leaves the address behind when it unlinks an
-     * account. */
+    /* Fall back to the verified address from single sign-on or LDAP. Check that the account is
+     * still linked, because Parley 0.2 does not remove the address when it unlinks an account. */
     struct slice verified = find_item(rows, slice_str(LOGIN_EMAIL)).value;
     for (struct item_view item; next_item(&rows, &item);)
         if ((slice_starts(item.key, LOGIN_OIDC) || slice_starts(item.key, LOGIN_MANAGED)) &&
@@ -232,9 +231,9 @@ bool email_queue_full(struct worker *worker, struct slice user)
 bool email_may_notify(struct worker *worker, struct slice user, struct slice address)
 {
     if (worker->front->config->mail.server == NULL || address.len == 0) return false;
-    /* Drop the email if the queue is full or the worker has stopped. A request that has outlived
-     * its connection can still get here during shutdown, when the worker cancels the request's last
-     * write. */
+    /* Drop the email if the queue is full or the worker has stopped. This code can run during
+     * shutdown, because a request can outlive its connection. The request resumes when the worker
+     * cancels its last write. */
     if (!worker->scheduler.stopped && !email_queue_full(worker, user)) return true;
     worker->stats.dropped[DROPPED_EMAIL]++;
     return false;

@@ -19,9 +19,9 @@ enum {
     EMAILS_USER_MAX = 8, /* The most queued emails for one logged-in user. */
 };
 
-/* Return the user's confirmed login email address, or else the address that their identity provider
- * verified, or else an empty slice. `rows` must include the user's attributes under LOGIN_STREAMS.
- * The result points into `rows`. */
+/* Return the user's email address, or an empty slice. A confirmed login address takes precedence
+ * over a verified address from single sign-on or LDAP. `rows` must include the user's attributes
+ * under LOGIN_STREAMS. The result points into `rows`. */
 struct slice email_address(struct slice rows);
 
 struct email {

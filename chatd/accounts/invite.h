@@ -23,8 +23,8 @@ struct invite {
     int64_t made_ms, until_ms;
     uint64_t left;    /* Remaining uses. */
     bool by_operator; /* Created by `parley invite`. */
-    /* The user who created the invitation. If `by_operator` is set, this is instead the user on
-     * whose behalf new users are added to `chat`. */
+    /* The user who created the invitation. For an operator's invitation, this names the user who
+     * adds the new members to `chat`. */
     struct slice by;
     struct slice chat; /* The group that new users join; may be empty. */
     struct slice rank; /* The role of new users: RANK_ADMIN, RANK_GUEST, or empty. */

@@ -73,8 +73,8 @@ int ldap_check_password(struct rpc *rpc, const struct ldap_person *person, struc
                                 .browser = browser};
     struct ldap_request request = {.question = ASK_PASSWORD, .dn = person->dn, .value = password};
     struct fault fault = {0};
-    /* Make the IP address part of the rate limit key. Passing it as rate_login's address argument
-     * would count this login against the per-address limit a second time. */
+    /* Put the IP address into the rate limit key, and pass 0 as the address to rate_login. This
+     * login has already been counted against the per-address limit. */
     struct buf *key = task_buf(rpc->task);
     buf_u64(key, rpc->address);
     buf_append(key, guess.entry);

@@ -1,5 +1,5 @@
-/* chatd/accounts/ldap_check.h -- login checks against the LDAP server, for the accounts that it
- * manages (chatd/provision/managed.h).
+/* chatd/accounts/ldap_check.h -- asks the LDAP server to check the logins of LDAP-managed accounts
+ * (chatd/provision/managed.h).
  *
  * Errors: if no server responds, a function refuses the request with 503 and returns ERR_PERM.
  * Thread: the worker's.

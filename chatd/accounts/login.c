@@ -71,8 +71,8 @@ int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_B
         if (err != ERR_NOT_FOUND) return err;
     }
     /* The login is new. Use the stream of the Unicode spelling, so that two users cannot
-     * concurrently reserve different spellings of one address. But while Parley 0.2 may still be
-     * running, use the typed spelling, which is the only one that 0.2 looks up. */
+     * concurrently reserve different spellings of one address. Below LEVEL_NORMALIZED, use the
+     * typed spelling instead. Parley 0.2 may still be running, and looks up only that spelling. */
     CHECK(login_typed(all[client_level(task->client) >= LEVEL_NORMALIZED], out, stream));
     return 0;
 }
@@ -130,8 +130,8 @@ int login_check_display_names(struct task *task, struct slice typed, struct slic
     return err;
 }
 
-/* Return 0 if `holder` has abandoned the login: the reservation is older than LOGIN_CLAIM_MS, and
- * the holder's account does not have the login. Otherwise return ERR_EXISTS. */
+/* Return 0 if `holder` has abandoned the login, and ERR_EXISTS otherwise. A login is abandoned if
+ * it is still missing from the holder's account LOGIN_CLAIM_MS after the reservation. */
 static int check_expired(struct task *task, struct slice stream, struct slice holder,
                          struct slice claimed_at)
 {

@@ -1,8 +1,8 @@
 /* chatd/accounts/login.h -- logins: the names, email addresses and single sign-on subjects that
  * identify an account.
  *
- * Each login has its own stream, which holds the user's id. In the other direction, the user's
- * stream has an attribute whose key is the name of the login's stream, and whose value is the login
+ * Each login has its own stream, which holds the user's id. An attribute of the user's stream
+ * points back to the login. Its key is the name of the login's stream, and its value is the login
  * as typed (chatd/db/schema.h). A login is reserved ("claimed") before the account is written. If
  * the front-end dies between the two writes, the reservation expires after LOGIN_CLAIM_MS.
  *
@@ -46,8 +46,8 @@ const char *login_validate(struct slice typed);
  * points into `key`. */
 struct txn_set login_confirm(struct slice name, struct slice typed, char key[LOGIN_STREAM_BYTES]);
 /* Return whether the user's login is an unconfirmed email address. `rows` holds the user's
- * attributes under LOGIN_STREAMS. *name receives the login attribute, and *confirm the attribute
- * that marks it as unconfirmed. Each is zeroed if there is no such attribute. */
+ * attributes under LOGIN_STREAMS. *name receives the login attribute, and *confirm receives the
+ * "unconfirmed" flag attribute. Each is zeroed if there is no such attribute. */
 bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_view *confirm);
 
 /* Return ERR_EXISTS if `typed` is the display name of anyone but `user`. `user` may be empty. */
@@ -82,8 +82,8 @@ struct login_change {
  * must stay valid until the commit. */
 MUST_CHECK int login_change_read(struct db_txn *txn, struct slice typed, struct login_change *out);
 /* Add the change to `txn`, and invalidate the user's reset links. Of two concurrent changes, only
- * one commits. A new email address, or a new spelling of one, is unconfirmed unless `confirmed` is
- * set. */
+ * one commits. Unless `confirmed` is set, a new email address is marked as unconfirmed, even if
+ * only its spelling changed. */
 void login_change_put(struct db_txn *txn, const struct login_change *change, bool confirmed);
 /* Release the old login, so that others can use it. Errors are ignored, because an unused
  * reservation expires by itself. */

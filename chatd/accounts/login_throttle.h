@@ -27,8 +27,8 @@ enum {
 
 struct login_guess {
     struct slice user;
-    /* If set, count the attempt in this stream, which belongs to an LDAP entry, instead of in the
-     * user's stream. */
+    /* The stream of an LDAP entry. If set, the attempt is counted there instead of in the user's
+     * stream. */
     struct slice entry;
     struct slice login; /* The stream of the login that was typed; empty if already logged in. */
     /* The cookie hash of a browser that is or was logged in as the user. Empty for other

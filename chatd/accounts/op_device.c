@@ -1,8 +1,8 @@
 /* chatd/accounts/op_device.c -- me.devices and me.device.drop: list and log out a user's devices.
  *
- * Dropping a device permanently revokes its id and its latest token or cookie, in one transaction
- * that commits only if that token is still the latest. Front-ends watch the user's stream, and
- * close the device's connections when they see the change (chatd/live/access.h).
+ * Dropping a device permanently revokes its id and its latest token or cookie. One transaction does
+ * both, and fails if the device has used a newer token in the meantime. Front-ends watch the user's
+ * stream, and close the device's connections when they see the change (chatd/live/access.h).
  *
  * Tests: device_test. */
 #include "chatd/accounts/browser_session.h"
@@ -40,9 +40,9 @@ static int op_me_devices(struct rpc *rpc)
     return 0;
 }
 
-/* If the revocations under `prefix` have reached ACCESS_DROPPED_MAX, delete the oldest, and raise
- * *floor_ms to their time. Tokens issued before that time (USER_FLOOR) are refused, so the revoked
- * ones stay invalid. */
+/* Delete the oldest revocations under `prefix` once there are ACCESS_DROPPED_MAX of them. Raise
+ * *floor_ms (USER_FLOOR) to the time of the deleted revocations. The revoked tokens stay invalid,
+ * because the server refuses all tokens issued before that time. */
 static void prune_oldest(struct db_txn *txn, struct slice rows, const char *prefix,
                          int64_t *floor_ms)
 {

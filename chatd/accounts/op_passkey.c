@@ -18,7 +18,7 @@ static int read_passkeys(struct rpc *rpc, struct slice user, struct slice *rows)
 }
 
 /* Refuse the request if the user already has PASSKEYS_MAX passkeys. *version receives the version
- * of USER_PASSKEYS, which is read before counting so that the commit detects concurrent
+ * of USER_PASSKEYS. Read that version before counting, so that the commit detects concurrent
  * additions. */
 static int check_limit(struct rpc *rpc, struct slice user, uint64_t *version)
 {
@@ -42,8 +42,8 @@ struct new_passkey {
     struct slice key, value;
 };
 
-/* Parse the new passkey in the request. This never yields, so `origin` may point into a connection
- * that could close during a wait. */
+/* Parse the new passkey in the request. `origin` may point into the connection's memory. That is
+ * safe because this function never yields, so the connection cannot close meanwhile. */
 static int parse_passkey(struct rpc *rpc, struct slice origin, struct new_passkey *added)
 {
     struct task *task = rpc->task;

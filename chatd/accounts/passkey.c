@@ -1,7 +1,7 @@
 /* chatd/accounts/passkey.c -- see passkey.h.
  *
- * Attestation is not requested: browsers rarely provide it, and we trust all vendors equally. A new
- * passkey is therefore unsigned, and is trusted as much as the user who adds it. */
+ * Attestation is not requested: browsers rarely provide it, and we trust all vendors equally. No
+ * vendor signature vouches for a new passkey, so the server relies on the user who adds it. */
 #include "chatd/accounts/passkey.h"
 
 #include <jansson.h>

@@ -145,7 +145,7 @@ static int run_job(struct rpc *rpc, struct slice payer, uint64_t address, struct
     worker->signins.hashing--;
     budget_leave(&payer_slot.waiter);
     budget_leave(&address_slot.waiter);
-    /* Charge the rest of the request to the payer too. */
+    /* Charge the rest of the request to the budget of `payer` too. */
     (void)budgets_switch(&worker->budgets, budget);
     return job->computed ? 0 : ERR_BUSY;
 }

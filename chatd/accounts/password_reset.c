@@ -3,8 +3,9 @@
  * The user gets a link (reset_link.h) by email from POST /v1/forgot, from an administrator
  * (user.reset), or from an operator (`parley user reset`). POST /v1/reset redeems it. One
  * transaction then sets the password, deletes all links and passkeys, logs out all other browsers
- * and logs in this one. A user who has a second factor must provide it, unless an administrator or
- * an operator created the link to remove the factor. Tests: signin_test, account_test. */
+ * and logs in this one. A user who has a second factor must provide it. The exception is a link
+ * that removes the factor, which only an administrator or an operator can create. Tests:
+ * signin_test, account_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/ldap_check.h"
@@ -134,8 +135,8 @@ static int op_user_reset(struct rpc *rpc)
 
 /* ---- POST /v1/reset ---- */
 
-/* Set the new password and log the browser in. *login is the account's login. If it is empty, the
- * account has no password either, and this function sets both. */
+/* Set the new password and log the browser in. *login is the account's login. An empty *login means
+ * that the account has none yet, so this function also sets the login from the request. */
 static int set_password(struct rpc *rpc, struct db_txn *txn, const struct reset_link *link,
                         struct slice *login)
 {
@@ -195,7 +196,8 @@ static int route_reset(struct rpc *rpc)
     struct item_view login, managed = {0};
     struct db_txn *txn = NULL;
     int err = reset_link_redeem(rpc->task, arg_text(rpc->args, "code"), &link, &txn);
-    /* An impostor who signed up with this user's email address may have added passkeys. */
+    /* Remove all passkeys. An impostor may have signed up with this user's email address and added
+     * some. */
     unsigned no_new_passkey = err == 0 ? txn->txn.checks_count : 0;
     if (err == 0) err = account_drop_passkeys(txn);
     if (err == 0) err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_NAMES), 1, &rows);

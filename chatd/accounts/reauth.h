@@ -26,9 +26,11 @@ extern const struct reauth REAUTH_PASSWORD_UNLESS_RECENT;
  * only through the identity provider, because the new method would still work after they leave the
  * company. */
 extern const struct reauth REAUTH_NEW_METHOD;
-/* A browser needs a recent login or the password, so a user who has no password must log in again.
- * A client with a token is checked as for REAUTH_NEW_METHOD, so the token is enough for a user who
- * has neither a password nor single sign-on. Bots are exempt. */
+/* Requires a recent login or the password from a browser. A user without a password must therefore
+ * log in again.
+ *
+ * For a client with a token, REAUTH_NEW_METHOD applies instead. The token is then enough if the
+ * user has neither a password nor single sign-on. Bots are exempt. */
 extern const struct reauth REAUTH_RECENT;
 
 #endif /* CHATD_ACCOUNTS_REAUTH_H_ */

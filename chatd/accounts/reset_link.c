@@ -8,8 +8,8 @@
 enum {
     HOUR_MS = 3600 * 1000,
     DAY_MS = 24 * HOUR_MS,
-    /* The read limit: one row for USER_RESET_CUT, and twice the allowed links, because concurrent
-     * requests can exceed RESETS_MAX. */
+    /* The most rows to read. One row is USER_RESET_CUT, and the others are links. RESETS_MAX is
+     * doubled because concurrent requests can create extra links. */
     ROWS_MAX = 1 + 2 * RESETS_MAX,
 };
 

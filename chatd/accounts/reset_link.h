@@ -1,14 +1,14 @@
 /* chatd/accounts/reset_link.h -- stores and validates the links that password_reset.c uses.
  *
- * A link is an attribute of the user's stream, whose key is USER_RESET followed by the hash of the
+ * A link is an attribute of the user's stream. Its key is USER_RESET followed by the hash of the
  * link's secret. The link's code has the form <user>.<secret>, like a cookie, and follows #reset=
  * in the URL. A link created by an administrator works only while its creator remains an
  * administrator, and never for an administrator's account.
  *
  * Thread: the task's.
- * Bounds: RESETS_MAX links per account. At the limit, a new link replaces the oldest. But a request
- * for a link by email is refused instead, because anyone can make one, and could otherwise
- * invalidate a link that was already sent. */
+ * Bounds: RESETS_MAX links per account. At the limit, a new link replaces the oldest. An emailed
+ * link is the exception, and is refused at the limit. Anyone can request such links, so they must
+ * not displace existing ones. */
 #ifndef CHATD_ACCOUNTS_RESET_LINK_H_
 #define CHATD_ACCOUNTS_RESET_LINK_H_
 

@@ -1,9 +1,10 @@
-/* chatd/accounts/route_confirm.c -- POST /v1/confirm: confirming a user's login email address. A
- * request without a code emails a link. A request with the latest link's code confirms the address.
+/* chatd/accounts/route_confirm.c -- POST /v1/confirm: confirming a user's login email address. If
+ * the request has no code, the server emails a link that contains one. A second request with the
+ * latest code confirms the address.
  *
  * Anyone with access to the mailbox can reset the password (password_reset.c), so the mailbox must
  * belong to the account's owner. The link therefore works only in a browser that is logged in to
- * the account. A stranger who receives it because the address was mistyped cannot use it.
+ * the account. If the address was mistyped, a stranger receives the link but cannot use it.
  *
  * While the address is unconfirmed, the user has a LOGIN_CONFIRM attribute (login.h). Once a link
  * has been emailed, the attribute holds the link's expiry time and the hash of its code. */

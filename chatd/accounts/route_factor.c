@@ -62,8 +62,8 @@ static int read_caller(struct rpc *rpc, struct caller *caller)
     return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN) : err;
 }
 
-/* Whether the user must reenter their password. A user who is sent straight from the login form to
- * a mandatory setup is not asked, because they have just entered it. */
+/* Whether the user must reenter their password. Do not ask during a mandatory second factor setup
+ * right after login, because the user has just entered the password. */
 static bool needs_password(const struct caller *caller)
 {
     return caller->has_password && !(caller->missing && caller->recent);
@@ -71,9 +71,9 @@ static bool needs_password(const struct caller *caller)
 
 /* Reauthenticate the user before a second factor is changed.
  *
- * If the session lacks a required second factor, a user who has a passkey or single sign-on must
- * first log in with it. After a password reset, only a passkey is demanded, so that a reset link
- * still helps a user who cannot use single sign-on. */
+ * The session may lack a required second factor. The user must then log in with a passkey or single
+ * sign-on first, if they have either. After a password reset, this rule applies only to passkeys. A
+ * reset link therefore still helps a user who cannot use single sign-on. */
 static int check_change(struct rpc *rpc)
 {
     struct caller caller;

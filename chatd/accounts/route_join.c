@@ -7,7 +7,8 @@
  * that permission, only the account is created.
  *
  * After a lost response or a double click, the client repeats the request with the same idempotency
- * key, and gets the account that the first request created or is still creating. */
+ * key. The repeated request returns the same account, even if the first request is still
+ * running. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/accounts/password.h"
@@ -19,8 +20,8 @@
 #include "log/base/bytes.h"
 
 enum {
-    /* The minimum length of the idempotency key. The key must be hard to guess, because together
-     * with the invitation code it gives access to the account for REPEAT_MS. */
+    /* The minimum length of the idempotency key. The key must be hard to guess. For REPEAT_MS,
+     * anyone with the key and the invitation code can log in to the account. */
     KEY_MIN = 16,
     KEY_MAX = 64,
     REPEAT_MS = 10 * 60 * 1000,

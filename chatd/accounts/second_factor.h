@@ -2,9 +2,9 @@
  * nor single sign-on.
  *
  * A user who has a second factor must present it to get a session. browser_log_in enforces that
- * with the functions here. A user who is required to have a second factor but has none does get a
- * session. However, chatd/live/permit.h refuses its requests until the user sets up a factor
- * (route_factor.c).
+ * with the functions here. A user without a second factor gets a session even if the organization
+ * requires a factor. In that case, chatd/live/permit.h refuses the session's requests until the
+ * user sets up a factor (route_factor.c).
  *
  * Thread: the task's. Tests: second_factor_test. */
 #ifndef CHATD_ACCOUNTS_SECOND_FACTOR_H_
@@ -32,9 +32,10 @@ void second_factor_put(struct db_txn *txn, const struct totp *totp);
 void second_factor_drop(struct db_txn *txn);
 
 /* Check whether a password is enough for a user who has no authenticator app. The request is
- * refused if a second factor is required and the user has a stronger login method: a passkey or, if
- * `sso` is set, single sign-on. Such a user is never prompted to set up an authenticator app, so
- * without this check, a stolen password would be enough to log in and set one up. */
+ * refused if a second factor is required and the user has a stronger login method. A passkey counts
+ * as stronger. Single sign-on also counts if `sso` is set. Such a user is never prompted to set up
+ * an authenticator app. Without this check, an attacker with a stolen password could log in and set
+ * one up. */
 MUST_CHECK int second_factor_refuse_password(struct rpc *rpc, struct slice user, bool sso);
 
 /* Prevent the user from removing their last second factor while one is required. `removed` is the
@@ -44,10 +45,10 @@ MUST_CHECK int second_factor_refuse_password(struct rpc *rpc, struct slice user,
 MUST_CHECK int second_factor_check_removal(struct rpc *rpc, struct db_txn *txn,
                                            struct slice removed, const char *advice);
 
-/* If the user has an authenticator app, verify and consume `otp`, and refuse the request if it is
- * missing or wrong. This adds one check to `txn`, the login's transaction, which fails if an
- * authenticator app is set up, replaced or removed before the commit. *how receives static text for
- * the audit log, which is empty if no code was needed. */
+/* If the user has an authenticator app, verify and consume `otp`. A missing or wrong code refuses
+ * the request. `txn` is the login's transaction, and gets one more check: the authenticator app
+ * must not be set up, replaced or removed before the commit. *how receives static text for the
+ * audit log, or "" if no code was needed. */
 MUST_CHECK int second_factor_verify(struct rpc *rpc, struct db_txn *txn, struct slice otp,
                                     const char **how);
 

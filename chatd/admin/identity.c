@@ -108,9 +108,9 @@ static int try_log_out(struct task *task, const struct identity_logout *request)
     return db_commit(txn);
 }
 
-/* Remove the user's encryption devices, and mark them as expired so that they keep their secrets
- * for the next login. Otherwise an administrator could destroy the only keys to a user's history.
- * Returns ERR_NOT_FOUND if the user has no keys. */
+/* Remove the user's encryption devices. Mark them as expired, because an expired device keeps its
+ * secrets for the next login. Otherwise an administrator could destroy the only keys to a user's
+ * history. Returns ERR_NOT_FOUND if the user has no keys. */
 static int try_expire_devices(struct task *task, struct slice user)
 {
     struct user_keys *keys;

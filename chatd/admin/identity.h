@@ -49,7 +49,7 @@ MUST_CHECK int identity_logout_details(struct task *task, struct identity_logout
 MUST_CHECK int identity_log_out(struct task *task, struct identity_logout request);
 
 struct key_login;
-/* Whether the session or token that an encryption device logged in with has been revoked. `rows`
+/* Whether `login` has been revoked. It is the session or token of an encryption device. `rows`
  * holds the user's rows from access_rows_get. A deactivation does not count, because it can be
  * undone. */
 bool identity_login_has_ended(const struct key_login *login, struct slice rows);

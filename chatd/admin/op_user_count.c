@@ -6,7 +6,8 @@
 
 enum {
     PAGE_ENTRIES = 1000,
-    /* The most directory entries, and reads of individual users, in one request. */
+    /* One request scans at most ENTRIES_MAX directory entries, and looks up at most LOOKUPS_MAX
+     * individual users. */
     ENTRIES_MAX = 5000,
     LOOKUPS_MAX = 100,
 };

@@ -1,7 +1,8 @@
 /* chatd/admin/op_users.c -- admin.users, user.role, user.deactivate and user.activate.
  *
- * One administrator cannot change another, or they could demote the other, reset their password,
- * and log in as them. The transaction that makes the change enforces this. */
+ * An administrator cannot change another administrator. Otherwise they could demote a colleague,
+ * reset the colleague's password, and take over the account. A check in each transaction enforces
+ * this rule. */
 #include "chatd/admin/people.h"
 #include "chatd/admin/user_state.h"
 #include "chatd/db/lock.h"

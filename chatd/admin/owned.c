@@ -11,8 +11,8 @@ static int add_if_channel(struct task *task, struct slice chat, struct owned *ou
 {
     struct group_state state;
     int err = group_state_read(task, chat, &state);
-    /* Skip an imported group that has no settings, which is how Parley 0.3 stored imported group
-     * direct messages. */
+    /* Skip an imported group that has no settings. It is a group direct message from the importer
+     * of Parley 0.3. */
     struct item_view imported = {0};
     if (err == 0 && state.settings.len == 0)
         err = db_get(task, chat, slice_str(CHAT_IMPORT), &imported);

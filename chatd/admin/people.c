@@ -205,9 +205,9 @@ static bool name_matches(const struct search *search, struct slice name, struct 
 }
 
 /* Return whether a directory entry may match the query. The word index omits the names of
- * deactivated users, so their entries pass here, and view_matches checks them later. Entries from
- * wanted->list can be decided at once, because that list has one entry per user and includes those
- * names. */
+ * deactivated users, so their entries pass here, and view_matches checks them later. For an entry
+ * from wanted->list, the result is exact. That list has one entry per user, and includes the names
+ * of deactivated users. */
 static bool entry_matches(const struct search *search, const struct page_entry *at)
 {
     struct slice name = at->entry.title;

@@ -24,8 +24,9 @@ static inline struct slice keep_value(struct task *task, uint64_t limit)
 enum retention_kind { RETENTION_GROUPS, RETENTION_DIRECT, RETENTION_KINDS };
 const char *retention_kind_name(enum retention_kind kind); /* Returns a static string. */
 
-/* Read the default retention period. *ms is 0 if there is no limit. *partial is set if the
- * partitions differ, because a change was interrupted; *ms is then the shortest limit. */
+/* Read the default retention period. *ms is 0 if there is no limit. An interrupted change can leave
+ * the partitions with different limits. In that case, *partial is set and *ms is the shortest
+ * limit. */
 MUST_CHECK int retention_default(struct task *task, enum retention_kind kind, uint64_t *ms,
                                  bool *partial);
 /* Read the default retention period for `chat`. *ms is 0 if there is no limit, or if the stream is

@@ -1,7 +1,8 @@
 /* chatd/bots/bot.h -- bots: users that are programs, and log in with a token that can be revoked.
  *
- * A bot's id is BOT_ID and a random part, so every event, member list and profile shows that it is
- * a bot. It has no account, and so no password or passkey: revoking its token locks it out.
+ * A bot's id is the prefix BOT_ID plus a random part, so bots are recognizable in events, member
+ * lists and profiles. A bot has no account, password or passkey, so revoking its token locks it
+ * out.
  *
  * A bot is owned by the user who created it, until an administrator adopts it (takes it over). A
  * bot is suspended while its owner lacks the permission to create it (chatd/live/permit.h).
@@ -35,9 +36,8 @@ MUST_CHECK int bot_create(struct task *task, struct bot *bot);
 /* Issue a new token for bot->id. This revokes the old token and closes the connections that use
  * it. */
 MUST_CHECK int bot_renew(struct task *task, struct bot *bot);
-/* Make bot->owner the new owner of bot->id. The previous owner knows the token, so this also
- * replaces it, like bot_renew. For a webhook, bot->chat must be set, or the result is
- * ERR_NOT_FOUND. */
+/* Make bot->owner the new owner of bot->id. Like bot_renew, this replaces the token, because the
+ * previous owner knows it. For a webhook, bot->chat must be set, or the result is ERR_NOT_FOUND. */
 MUST_CHECK int bot_adopt(struct task *task, struct bot *bot);
 /* Permanently revoke the bot's token and URL. The bot remains a member of its groups. */
 MUST_CHECK int bot_deactivate(struct task *task, struct slice id);

@@ -1,7 +1,8 @@
 /* chatd/bots/command.h -- how slash commands are stored, under HOOKS_COMMAND. op_command.c runs
  * them.
  *
- * A command belongs to one group and to a bot there. It stops working when the bot is removed.
+ * Each command belongs to one group, and has a bot in that group. Removing the bot disables the
+ * command.
  * Thread: any, or the task's. Tests: hooks_test. */
 #ifndef CHATD_BOTS_COMMAND_H_
 #define CHATD_BOTS_COMMAND_H_
@@ -34,9 +35,8 @@ bool command_name_valid(struct slice name);
  * of all the group's commands. */
 struct slice command_key(struct task *task, struct slice chat, struct slice name);
 
-/* Make sure that another command can be added to the group. If the group is at the limit, this
- * deletes a command whose bot has left the group, or returns ERR_TOO_BIG if there is no such
- * command. */
+/* Make room for another command in the group. At the limit, this deletes a command whose bot has
+ * left the group. Returns ERR_TOO_BIG if no command can be deleted. */
 MUST_CHECK int command_make_room(struct task *task, struct slice chat);
 
 #endif /* CHATD_BOTS_COMMAND_H_ */

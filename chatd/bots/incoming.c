@@ -2,11 +2,11 @@
  *
  *     parse the request -> look up the webhook -> send as its bot, with retries -> respond
  *
- * Only the first step runs in the route's handler, and the rest on callbacks. Those steps can wait
- * a long time for a partition or for the bot's budget, and a handler that waited would hold one of
- * the stacks that logins and other webhooks from the same address need. The handler also converts
- * the body, charging that address for the work, so a request that waits holds a short message
- * instead of 1 MiB. */
+ * Only the first step runs in the route's handler. The other steps use callbacks, because they can
+ * wait a long time for a partition or for the bot's budget. A waiting handler would tie up a task
+ * stack, and so delay logins and other webhooks from the same IP address. The handler also converts
+ * the body, and charges the work to that address. A waiting request therefore holds a short message
+ * instead of a 1 MiB body. */
 #include "chatd/bots/incoming.h"
 
 #include <stdio.h>
@@ -97,8 +97,8 @@ static void send_attempt(struct env_timer *timer)
                          buf_bytes(&hook->fields));
 }
 
-/* A send whose outcome is unknown is retried with the same key, so the tool gets a reliable answer
- * and the message is not posted twice. */
+/* If the outcome of the send is unknown, retry it, so that the client gets a definite answer. The
+ * retry uses the same idempotency key, so the message is not posted twice. */
 static void send_done(struct internal_request *internal, const struct reply *reply)
 {
     struct hook_request *hook = CONTAINER_OF(internal, struct hook_request, send);

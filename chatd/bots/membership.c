@@ -136,12 +136,14 @@ static int read_member(struct task *task, struct slice chat, struct slice user,
     return err != 0 || item.version == 0 ? err : member_decode(item.value, out);
 }
 
-/* Hide the chat history that `adopter` could otherwise read through the bot.
+/* Hide the chat history that `adopter` could otherwise read through the bot. The bot either leaves
+ * the chat or rejoins it. Rejoining hides all earlier messages.
+ * - In a direct chat, the bot rejoins, because it cannot leave.
+ * - If the adopter cannot access a group, the bot leaves.
+ * - If the adopter sees less of a group's history than the bot, the bot rejoins.
  *
- * Rejoining a chat hides its earlier messages. The bot therefore rejoins a direct chat, which it
- * cannot leave, and a group in which the adopter can read less history than the bot. The bot leaves
- * a group that the adopter cannot access. It also leaves an encrypted group instead of rejoining,
- * because joining one requires a proof from a member. */
+ * In an encrypted group, the bot leaves instead of rejoining, because a join requires a proof from
+ * a member. */
 static int hide_chat_history(struct task *task, struct slice chat, struct slice id,
                              struct slice adopter)
 {

@@ -21,9 +21,9 @@ MUST_CHECK int bot_leave_groups(struct task *task, struct slice id, struct slice
  * if the bot is in more than 1,000 groups. */
 MUST_CHECK int bot_find_group(struct task *task, struct slice id, struct slice title,
                               struct slice *chat);
-/* Prepare the bot for its new owner, `adopter`. This removes the bot from the private groups that
- * the adopter is not in, and revokes its access to all other messages that the adopter cannot read.
- * It is safe to call this again. */
+/* Prepare the bot for its new owner, `adopter`. The new owner must not gain access to any messages
+ * through the bot. So the bot leaves each private group unless `adopter` is a member. Elsewhere, it
+ * loses access to the messages that `adopter` cannot read. It is safe to call this again. */
 MUST_CHECK int bot_hide_history(struct task *task, struct slice id, struct slice adopter);
 
 #endif /* CHATD_BOTS_MEMBERSHIP_H_ */

@@ -45,8 +45,8 @@ static int op_bot_remove(struct rpc *rpc)
     return rpc_fail(rpc, FAULT_FIELD, "user must be a bot");
 }
 
-/* A webhook may be adopted by the owner and admins of its group, and any other bot by the
- * administrators of the organization. */
+/* Only a group's owner and admins may adopt its webhooks. Only administrators of the organization
+ * may adopt other bots. */
 static int check_adopter(struct rpc *rpc, struct slice chat)
 {
     struct fault fault = {0};

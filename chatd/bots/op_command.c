@@ -69,7 +69,7 @@ static int find_command(struct rpc *rpc, struct slice chat, struct slash_command
         return command_fail(rpc, FAULT_FIELD, NO_COMMAND, "");
     if (!rate_hook(rpc->worker, command->bot, &fault)) return rpc_refuse(rpc, fault);
     err = permit_await(rpc->task, &permit, rpc->worker, command->bot);
-    /* If access is refused, the command's bot was removed or deactivated. */
+    /* A refusal means that the command's bot has been removed or deactivated. */
     return permit.refusal != REFUSAL_NONE ? command_fail(rpc, FAULT_FIELD, NO_COMMAND, "") : err;
 }
 

@@ -37,8 +37,9 @@ void payload_text(struct slice text, struct buf *out)
     for (; valid < text.len; valid = utf8_valid_bytes(text)) {
         size_t end = valid + 1;
         buf_put(out, text.data, valid);
-        /* If continuation bytes follow one of these lead bytes, assume an emoji or symbol that
-         * `head -c` truncated. Otherwise the byte is a Latin-1 letter. */
+        /* These bytes start UTF-8 emoji and symbols. If continuation bytes follow, assume that a
+         * tool such as `head -c` truncated the character. Otherwise the byte is a Latin-1
+         * letter. */
         if (is_one_of(byte_at(text, valid), "\xf0\xe2\xed"))
             while (end < valid + 3 && is_continuation(byte_at(text, end)))
                 end++;
@@ -113,7 +114,8 @@ static size_t repair_string(struct slice text, size_t i, struct buf *out)
 static size_t repair(struct slice text, struct buf *out, bool *incomplete)
 {
     size_t i = 0, depth = 0, values = 0;
-    /* The depth of the container that is being truncated, and the offset in `out` to cut it at. */
+    /* While an array or object is being truncated, these hold its depth and its new end offset in
+     * `out`. */
     size_t dropped_depth = 0, dropped_at = 0;
     do {
         char c = byte_at(text, i);
@@ -170,10 +172,12 @@ static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
 
 /* ---- forms ---- */
 
-/* Decode a form value that may or may not be URL-encoded, because `curl -d` does no encoding. A %
- * that does not start an escape is kept. A + becomes a space only if the value looks encoded: it
- * starts with % or +, or it has no raw space. The first test is needed because `value` also
- * includes the later form fields, which may contain spaces. */
+/* Decode a form value. The value may not be URL-encoded at all, because `curl -d` does no encoding.
+ * So keep any % that does not start an escape, and turn + into a space only if the value looks
+ * encoded.
+ *
+ * A value without raw spaces looks encoded. But `value` also includes the later form fields, which
+ * may contain spaces, so a leading % or + counts too. */
 static void form_decode(struct slice value, struct buf *out)
 {
     bool encoded = is_one_of(byte_at(value, 0), "%+") || memchr(value.data, ' ', value.len) == NULL;

@@ -1,7 +1,7 @@
-/* chatd/bots/payload.h -- finds the JSON object in the body that a tool posts to a webhook.
+/* chatd/bots/payload.h -- extracts the JSON object from the body of a webhook request.
  *
- * Shell scripts build that JSON by pasting text into a template, and an alert must get through
- * anyway. So this repairs unambiguous syntax errors.
+ * Shell scripts often produce invalid JSON, because they paste text into a template. Their alerts
+ * must still get through, so the parser repairs unambiguous syntax errors.
  * Format: JSON, or a URL-encoded or multipart form with JSON in its field `payload`. The JSON may
  *         be UTF-16 or Windows-1252, and may have single quotes, trailing commas, and raw line
  *         breaks, stray backslashes or half an emoji in its strings.

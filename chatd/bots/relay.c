@@ -64,7 +64,7 @@ struct relay {
     struct lease lease;
     struct client_txn lease_txn;
     enum assignment_role role;
-    /* When this front-end, as the standby, first saw undelivered events, or 0. */
+    /* On a standby front-end, the time when it first saw undelivered events, or 0. */
     int64_t noticed_ms;
     int64_t keep_ms; /* A standby front-end that took over keeps the lease until this time. */
     unsigned failures_count;
@@ -593,8 +593,8 @@ static void relay_timer(struct env_timer *timer)
 
 /* ---- the list of webhooks ---- */
 
-/* Find the relay for `id`, or create one. Returns NULL instead of creating a relay at RELAYS_MAX,
- * or if `dropped` is set, because a deleted webhook must not use a slot. */
+/* Find the relay for `id`, or create one. If the relay is missing, return NULL in two cases: there
+ * are already RELAYS_MAX relays, or the webhook was deleted (`dropped`). */
 static struct relay *find_or_add(struct relays *relays, struct slice id, bool dropped)
 {
     struct relay *relay;

@@ -31,8 +31,8 @@ struct relay_target {
      * (signature.h). */
     struct slice secret;
     seq_t from; /* Only events after this seq are posted. */
-    /* The webhook's bot. It is stored only for Slack's format, where one bot can have a webhook in
-     * each of its groups. Otherwise the webhook's id is the bot's id. */
+    /* The webhook's bot. It is stored only for Slack's format, because a Slack app's bot can have
+     * one webhook per group. In our format, the bot has the same id as the webhook. */
     struct slice bot;
 };
 void relay_encode(const struct relay_target *to, struct buf *out);

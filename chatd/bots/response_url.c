@@ -2,9 +2,8 @@
  *
  *     read the invocation -> check the command and the user -> count the use -> deliver
  *
- * Expired invocations are removed all at once. RESPONSES_SWEPT is rewritten at most once per
- * SWEEP_MS, and the same transaction deletes every attribute that has not changed since the
- * previous sweep. */
+ * A sweep removes expired invocations, at most once per SWEEP_MS. In one transaction, it deletes
+ * every attribute older than the previous sweep, and rewrites RESPONSES_SWEPT. */
 #include "chatd/bots/response_url.h"
 
 #include "chatd/bots/app_reply.h"
@@ -134,8 +133,8 @@ static int take_use(struct task *task, struct response_url *url)
     return ERR_TOO_BIG;
 }
 
-/* Deliver the response. A response that is only for `user` is sent as a `note`, which is not
- * stored, so only the devices that are currently connected receive it. */
+/* Deliver the response. A private response goes to `user` as a `note`. Notes are not stored, so
+ * only connected devices receive them. */
 static int deliver(struct rpc *rpc, struct slice user, const struct app_reply *reply)
 {
     if (reply->message->all) {

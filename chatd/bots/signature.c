@@ -28,7 +28,7 @@ void slack_key_make(char out[SLACK_KEY_BYTES + 1])
 {
     char random[SECRET_BYTES + 1];
     secret_make(random);
-    /* The HMAC turns the random secret into hex digits, which is how Slack's keys look. */
+    /* Slack's keys consist of hex digits. The HMAC only converts the secret to that format. */
     secret_hmac(slice_str(random), slice_str(""), out);
 }
 

@@ -1,9 +1,9 @@
 /* chatd/bots/signature.h -- builds the headers of a signed request, in either the Standard Webhooks
  * format or Slack's format.
  *
- * The signature lets the receiver verify who sent the request and when. The length of a webhook's
- * or command's key determines which format it uses. A key for Slack's format is longer than Parley
- * 0.2 accepts, so 0.2 skips such a webhook or command instead of calling it in the wrong format.
+ * The signature lets the receiver verify who sent the request and when. The length of the signing
+ * key selects the format. Keys for Slack's format are too long for Parley 0.2. That version
+ * therefore skips such a webhook or command instead of calling it in the wrong format.
  * Thread: any; no state. */
 #ifndef CHATD_BOTS_SIGNATURE_H_
 #define CHATD_BOTS_SIGNATURE_H_

@@ -28,9 +28,9 @@ static void add_mention(struct resolver *resolver, const char *id)
         json_array_append_new(resolver->mentions, json_string(id));
 }
 
-/* Add a possible user group mention. Any plain @name may be a group's handle, and `send` ignores
- * the names that are not. Explicit group mentions go to the front of the list, so that plain names
- * are dropped first at the limit. */
+/* Add a possible user group mention. Any plain @name might be a group's handle. Adding it is
+ * harmless, because `send` ignores unknown handles. Explicit group mentions go to the front of the
+ * list, so that plain names are dropped first at the limit. */
 static void add_group(struct resolver *resolver, const struct slack_mention *mention)
 {
     char entry[sizeof(MENTION_GROUP) + USER_GROUP_HANDLE_BYTES_MAX];

@@ -35,8 +35,8 @@ typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
 MUST_CHECK int slack_read_with(struct slice body, slack_name_fn name_of, void *arg,
                                struct slack_message *out);
 
-/* Convert a plain text body, which is our Markdown if `markdown` is set, and Slack's mrkdwn
- * otherwise. The resulting message may be empty. */
+/* Convert a body that is plain text. It is parsed as Parley's Markdown if `markdown` is set, and as
+ * Slack's mrkdwn otherwise. The resulting message may be empty. */
 void slack_plain(struct slice text, bool markdown, struct slack_message *out);
 
 /* Remove user group mentions if the cluster level, `level`, is too low to support them. */

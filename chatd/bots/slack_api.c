@@ -1,9 +1,8 @@
 /* chatd/bots/slack_api.c -- the two methods of Slack's Web API that an app needs to start and to
  * reply: POST /hooks/api/auth.test and /hooks/api/chat.postMessage.
  *
- * The caller authenticates with a bot's token. As in Slack, errors use HTTP status 200 unless the
- * request should be retried, because Slack's libraries retry on any other status. Tests:
- * web_bolt_test. */
+ * The caller authenticates with a bot's token. As in Slack, permanent errors use HTTP status 200,
+ * because Slack's libraries retry on any other status. Tests: web_bolt_test. */
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
@@ -61,8 +60,8 @@ static struct slice form_to_json(struct task *task, struct slice form)
     return form.len == 0 ? buf_bytes(json) : slice_str("");
 }
 
-/* Extract the arguments from args->json. The caller is not authenticated yet, so limit the memory
- * that it can tie up: the parsed tree has a bounded size, and is freed before the task waits. */
+/* Extract the arguments from args->json. The client is not authenticated yet, so it must not tie up
+ * much memory. The JSON tree therefore has a size limit, and is freed before the task waits. */
 static bool read_args(struct task *task, struct api_args *args)
 {
     bool incomplete;

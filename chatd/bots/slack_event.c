@@ -125,7 +125,7 @@ static void write_text(struct slice text, const struct aliases *aliases, struct 
             buf_u8(out, '@');
             at += strlen(MARKDOWN_ESCAPE);
         } else if (slice_starts(slice_from(text, at), MARKDOWN_ESCAPE)) {
-            /* Drop the escape, which would keep an app's patterns from matching. */
+            /* Drop the escape character, because it would break the app's pattern matching. */
             at += strlen(MARKDOWN_ESCAPE) - 1;
         } else if (c == '&' || c == '<' || c == '>') {
             buf_str(out, c == '&' ? "&amp;" : c == '<' ? "&lt;" : "&gt;");
@@ -137,8 +137,8 @@ static void write_text(struct slice text, const struct aliases *aliases, struct 
 
 /* ---- events ---- */
 
-/* Read the record at `seq`. If the record has expired or is lost, or the bot may not read it, only
- * its seq is set. An error would block the webhook's later events forever. */
+/* Read the record at `seq`. If the record is expired, lost or hidden from the bot, succeed with
+ * only out->seq set. Returning an error would block the webhook's later events forever. */
 static int read_record(struct task *task, const struct slack_event *event, seq_t seq,
                        struct record_view *out)
 {

@@ -56,8 +56,8 @@ struct chat_prefs_cache {
     unsigned pins_count;
 };
 
-/* Update the cache when the subscription to the user's stream reports that the preferences for
- * `chat` have changed. */
+/* Update the cached preferences for `chat`. `item` is a change from the subscription to the user's
+ * stream. */
 void chat_prefs_item(struct chat_prefs_cache *prefs_cache, struct slice chat,
                      const struct item_view *item);
 void chat_prefs_free(struct chat_prefs_cache *prefs_cache);

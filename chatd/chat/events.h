@@ -62,8 +62,9 @@ void events_expire(struct events *events, seq_t through);
  * body of the latest event. */
 void events_shrink(struct events *events, size_t memory_bytes);
 
-/* Return the {"ev":...} frame, which the event owns, or NULL if the event's kind is unknown. Set
- * `own` for the author's own connections, whose frame also names the sending device. */
+/* Return the {"ev":...} frame, or NULL if the event's kind is unknown. The event owns the frame.
+ * Set `own` to get the variant for the author's connections, which also names the sending
+ * device. */
 struct message *event_frame(struct room_event *event, bool own);
 /* Build an uncached frame of the event without its body. The caller unrefs the result. */
 struct message *event_frame_without_body(const struct room_event *event);

@@ -1,5 +1,5 @@
-/* chatd/chat/kept.h -- tracks messages that a member has skipped: they are before the member's read
- * position, but the member has not seen them.
+/* chatd/chat/kept.h -- tracks skipped messages, which are unseen messages before a member's read
+ * position.
  *
  * Unread counts start at the read position. Joining, sending and jumping ahead all move that
  * position past messages that were never on screen. struct kept records which skipped mentions stay

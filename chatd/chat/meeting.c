@@ -1,9 +1,9 @@
 /* chatd/chat/meeting.c -- see meeting.h. Calls the log client.
  *
- * A session claim is a front-end's periodic report to the log store that a device is still
- * connected. A newly elected leader takes time to collect these claims. A participant without a
- * claim is therefore evicted only after the leader has collected them, and after a lost claim would
- * have been sent again. */
+ * A front-end periodically tells the log store that a device is still connected. This report is
+ * called a session claim. A participant without a claim is evicted, but not at once. A newly
+ * elected leader first needs time to collect the claims, and a front-end needs time to resend a
+ * lost claim. */
 #include "chatd/chat/meeting.h"
 
 #include <stdlib.h>
@@ -20,7 +20,7 @@ enum {
      * reports (session claims) are sent every 5 s, and the first may be lost. */
     CLAIM_MS = 6000,
     /* The delay before an eviction, and its jitter. Several front-ends notice a lost participant at
-     * once, and with the jitter, usually only one of them writes the eviction. */
+     * once. The jitter usually keeps them from all writing the eviction. */
     SWEEP_MS = 300,
     SWEEP_SPREAD_MS = 1000,
 };
@@ -228,8 +228,8 @@ static void sweep_later(struct meeting *meeting)
                     soonest_ms + SWEEP_MS + env_random(env) % SWEEP_SPREAD_MS);
 }
 
-/* Just free the request. The struct room may have been freed by now, and otherwise it learns the
- * result through its subscription. */
+/* Just free the request, because the struct room may no longer exist. The chat's subscription
+ * delivers the result. */
 static void sweep_done(struct client_txn *request, int err, const struct outcome *outcome,
                        uint32_t after_ms)
 {
@@ -340,8 +340,8 @@ void meeting_session(struct room *room, struct slice key, bool present)
     if (!present) sweep_later(meeting);
 }
 
-/* Clearing the connected devices does not evict anyone, because the subscription reports the
- * current devices in this same loop iteration, before the eviction timer can fire. */
+/* Clear the list of connected devices. This evicts nobody, because the subscription refills the
+ * list in the same loop iteration, before the eviction timer can fire. */
 void meeting_session_reset(struct room *room)
 {
     room->settled = true;

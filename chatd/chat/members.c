@@ -18,8 +18,8 @@ struct room_member *room_member_find(struct room *room, struct slice user)
     return NULL;
 }
 
-/* It is safe to cache the pointer in `seat`. Entries stay in the table even after a member leaves,
- * until members_free frees them and clears the cached pointers. */
+/* It is safe to cache the member pointer in `seat`, because the entry stays in the table even after
+ * the member leaves. Only members_free frees entries, and it also clears the cached pointers. */
 struct room_member *room_seat_member(struct room *room, struct room_seat *seat, struct slice user)
 {
     if (seat->own == NULL) seat->own = room_member_find(room, user);
@@ -51,8 +51,8 @@ static seq_t member_first_visible(const struct room *room, const struct room_mem
     return room->about.rules.history_all || member->value.joined == 0 ? 1 : member->value.joined;
 }
 
-/* Hide all events from a user whose join event is unknown. This includes former members once the
- * cached chat state has been reloaded. */
+/* Hide all events from a user whose join event is unknown. A former member's join event becomes
+ * unknown when the cached chat state is reloaded. */
 seq_t room_first_visible(struct room *room, struct slice user)
 {
     const struct room_member *member = room_member_find(room, user);
@@ -236,9 +236,9 @@ seq_t room_read_shown(const struct room_member *member, struct slice viewer)
     return hides_reads(member, viewer) ? member->read_shown : member->read;
 }
 
-/* Return the member's read position in a thread, as shown to `viewer`. Some replies count as read
- * only because they precede the member's join, or because positions were dropped at
- * THREAD_READS_MAX. Do not report those as read, because the member may never have seen them. */
+/* Return the member's read position in a thread, as shown to `viewer`. Do not report replies that
+ * the member may never have seen. Such replies count as read internally in two cases: they precede
+ * the member's join, or the thread's position was dropped at THREAD_READS_MAX. */
 static seq_t thread_read_shown(const struct room *room, const struct room_member *member,
                                struct slice viewer, seq_t thread)
 {
@@ -257,8 +257,8 @@ static void kept_shown(const struct room *room, const struct room_member *member
     kept_decode(hides_reads(member, viewer) ? slice_str("") : thread_reads_kept(stored),
                 member->value.joined, out);
     /* `from` is the earliest event that the member may have seen. Clear it if the chat had no
-     * messages before the member joined. Also clear it below LEVEL_KEPT, where members cannot
-     * report that they have read further back. */
+     * messages before the member joined. Also clear it below LEVEL_KEPT, because members cannot yet
+     * report reading older history. */
     if (member->value.joined_ordinal == 0 || client_level(room->rooms->client) < LEVEL_KEPT)
         out->from = 0;
 }

@@ -4,9 +4,9 @@
 #include "chatd/db/group_dm.h"
 #include "chatd/proto/out.h"
 
-/* Check whether the group's original members match its id, as they do in an old group direct
- * message. The result can be OLD_DM_MAYBE, because the cached state does not show when a former
- * member joined, or whether a current member has rejoined. */
+/* Check whether the group's id is the hash of its initial members, which marks an old group direct
+ * message. Returns OLD_DM_MAYBE if the initial members are uncertain. The cache does not show when
+ * former members joined, or whether current members have rejoined. */
 static enum old_dm examine_members(const struct room *room)
 {
     struct founders founders = {0};

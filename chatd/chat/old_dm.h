@@ -1,6 +1,5 @@
-/* chatd/chat/old_dm.h -- detects group direct messages that version 0.3 created and that have not
- * been converted yet (chatd/db/group_dm.h). It uses only the cached chat state, and never reads
- * from the log store.
+/* chatd/chat/old_dm.h -- detects unconverted group direct messages from version 0.3
+ * (chatd/db/group_dm.h). It uses only the cached chat state, and never reads from the log store.
  *
  * Thread: the worker's. */
 #ifndef CHATD_CHAT_OLD_DM_H_

@@ -1,9 +1,9 @@
 /* chatd/chat/pending.c -- see pending.h.
  *
- * A message counts as unread until it is known to be deleted or ignored, so a failed read or cold
- * history never hides a message. Only the latest unread reply of each thread is known up front. If
- * that reply is ignored, the records tagged with the member's id are queried to find earlier unread
- * replies. */
+ * A message counts as unread until it is known to be deleted or ignored. So a message stays in the
+ * list if reading it fails, or if it is in cold history. Only the latest unread reply of each
+ * thread is known up front. If that reply is ignored, a query looks for earlier unread replies.
+ * They are tagged with the member's id. */
 #include "chatd/chat/pending.h"
 
 #include <stdlib.h>
@@ -247,8 +247,8 @@ bool pending_ready(struct pending_list *list, struct room *room, const struct ro
     examine(list, room, calls);
     if (list->load == NULL) find_earlier_replies(list, room, member, calls);
     if (list->load != NULL) return false;
-    /* If find_earlier_replies has added replies, their threads are known by now. Run `collect`
-     * again to drop those that the member has already read. */
+    /* Run `collect` again, because find_earlier_replies may have added replies that the member has
+     * already read. They can be dropped only now that their threads are known. */
     if (list->searched != 0) collect(list, room, member, replies);
     return true;
 }

@@ -15,8 +15,8 @@ enum {
     REACTIONS_EMOJIS_MAX = 20,         /* The most emojis reported per message. */
 };
 
-/* Given the body of a reaction or pin event, return true if the event adds the reaction or pin, and
- * false if it removes it. */
+/* Return true if an event adds a reaction or pin, and false if it removes one. `body` is the
+ * event's body. */
 bool reaction_on(struct slice body);
 
 struct reactions; /* One message's reactions; reference counted. */
@@ -29,8 +29,8 @@ struct reactions_cache {
 void reactions_cache_clear(struct reactions_cache *cache); /* Empty the cache. */
 
 /* Return the message's cached list or a new, empty list. The caller releases the result. `erased`
- * is the version of the chat's CHAT_REACTIONS_ERASED attribute, and a list that was cached under
- * another version is discarded. The caller must read that version before reading any reactions. */
+ * is the version of the chat's CHAT_REACTIONS_ERASED attribute. The caller must read it before
+ * reading any reactions. If the version has changed, the cached list is discarded. */
 struct reactions *reactions_get(struct reactions_cache *cache, struct slice chat, seq_t message,
                                 uint64_t erased);
 void reactions_release(struct reactions *reactions); /* Accepts NULL. */

@@ -7,8 +7,7 @@
 
 enum {
     BATCH_MAX = 500,
-    /* The budget cost of a receipt. It equals that of a whole write, because the receipt may be the
-     * only one in its batch. */
+    /* A receipt is charged to the budget as a whole write, because it may be alone in its batch. */
     WORK_RECEIPT_NS = 80000,
 };
 _Static_assert(BATCH_MAX *RECEIPT_ADVANCES_MAX <= TXN_PARTS_MAX, "a batch is one transaction");

@@ -9,8 +9,8 @@
 
 #include "chatd/chat/room.h"
 
-/* The batching interval. Even with the inbox's and the client's delays added, a receipt reaches the
- * author within a second. */
+/* The batching interval. It is short enough that a receipt reaches the author within a second,
+ * including the delays in the inbox and the client. */
 enum { RECEIPTS_BATCH_MS = 400 };
 
 /* A receipt to be written. The caller owns it, and must keep it valid until `done` runs. */

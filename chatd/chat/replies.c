@@ -99,8 +99,8 @@ static void query_done(struct replies_query *query, int err)
 }
 
 /* Return the record's thread, or 0. A record in cold history is returned without its thread, so
- * look the thread up in `listed`. That set has only each thread's latest reply, so a mention in an
- * earlier cold reply is missed, although its thread stays unread. */
+ * look the thread up in `listed`. That set has only each thread's latest reply. A mention in an
+ * earlier cold reply is therefore missed, but the thread still counts as unread. */
 static seq_t thread_of(const struct replies *listed, const struct record_view *record)
 {
     if (record->flags & RECORD_LISTED) return record->ref;
@@ -129,8 +129,9 @@ static void records_picked(struct picks *picks, int err)
     query_done(CONTAINER_OF(picks, struct replies_query, picks), err);
 }
 
-/* Queue the replies that mention the user, and the event query->probe, to be read in ascending
- * order. The tag index returns only seqs, so the records must be read to find their threads. */
+/* Build the ascending list of seqs to read. It holds query->probe and the replies that mention the
+ * user. These records must be read to find their threads, because the tag index returns only
+ * seqs. */
 static void tag_parse(struct replies_query *query, struct slice rows)
 {
     struct buf *seqs = &query->picks.seqs;

@@ -1,8 +1,7 @@
 /* chatd/chat/replies.h -- loads and tracks one member's unread thread replies in one chat.
  *
- * This set is not stored. It is derived from the threads that the member follows (followed.h), the
- * tag that a reply carries for each user it mentions, and the member's read positions
- * (thread_reads.h).
+ * This set is not stored. It is derived from three sources: the member's followed threads
+ * (followed.h), the mention tags of replies, and the member's read positions (thread_reads.h).
  * Thread: the worker's.
  * Bounds: the latest reply of each of FOLLOWED_MAX threads, and the latest TAG_SEQS_MAX
  * mentions. */
@@ -14,8 +13,8 @@
 
 struct unread_reply {
     seq_t seq, thread;
-    /* True for an entry that records a mention of the member, and false for an entry that records a
-     * thread's latest unread reply. */
+    /* If true, this entry is a mention of the member. Otherwise it is a thread's latest unread
+     * reply. */
     bool mention;
     bool deleted; /* `deleted` and `time_ms` are set only for mentions loaded by
                      replies_query_start. */

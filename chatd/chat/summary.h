@@ -1,10 +1,10 @@
 /* chatd/chat/summary.h -- loads only the parts of a group that are needed to show it in inboxes.
  *
- * Those parts are the group's description (its title, settings and other metadata), and the
- * attributes and cursors of the users who subscribe to it on this worker. They are queried by key,
- * while the subscription to the group's stream delivers later changes. A query's result is applied
- * once the subscription has caught up with the result's version. If the subscription changed an
- * attribute in the meantime, the result may be stale, so that part is read again.
+ * A summary holds the group's title, settings and other metadata. It also holds the attributes and
+ * cursors of the group's subscribers on this worker. Queries read these parts by key, and a
+ * subscription to the group's stream delivers later changes. A query's result is applied once the
+ * subscription has caught up with the result's version. If the subscription changed an attribute in
+ * the meantime, the result may be stale, so that part is read again.
  *
  * Only room.c calls these functions. Thread: the worker's. Bounds: one query at a time per chat. */
 #ifndef CHATD_CHAT_SUMMARY_H_
@@ -21,8 +21,8 @@ void summary_want(struct summary *summary, struct slice user);
 /* Start a query for the parts that are still missing. The subscription to the group's stream must
  * already be open. */
 void summary_read(struct summary *summary);
-/* Report an item that the subscription delivered, so that a running query's stale copy of it is not
- * applied. */
+/* Report an item that the subscription delivered. A running query may return an older copy of the
+ * item, which must not be applied. */
 void summary_changed(struct summary *summary, const struct item_view *item);
 /* Call `apply` for each item of the completed query. Does nothing until the subscription has caught
  * up with the query's version. */

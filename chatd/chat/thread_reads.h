@@ -1,9 +1,9 @@
 /* chatd/chat/thread_reads.h -- how far a member has read each thread of a chat.
  *
  * A member's positions are stored in one attribute of the chat, p/<user>. Changes therefore reach
- * all of the member's devices in the same way as read receipts. Replies from before the cluster was
- * upgraded to LEVEL_THREAD_READS also count as read once the member's read position in the main
- * chat passes them. This keeps the upgrade from marking old threads as unread.
+ * all of the member's devices in the same way as read receipts. Replies that predate
+ * LEVEL_THREAD_READS have an extra rule: the member's read position in the main chat also covers
+ * them. This keeps the upgrade from marking old threads as unread.
  *
  * Thread: the worker's. Bounds: THREAD_READS_MAX positions. Beyond that, the lowest position is
  * dropped, and all threads count as read up to that position. Format: log/FORMAT.md, "Thread read
@@ -33,8 +33,8 @@ seq_t thread_reads_of(const struct thread_reads *reads, seq_t thread);
 /* Return the part of a p/<user> value that holds the skipped messages, for kept_decode. */
 struct slice thread_reads_kept(struct slice stored);
 
-/* A worker's read position writes in progress, at most one per member and chat. Initialize it to
- * zero. */
+/* The read positions that a worker is currently writing. There is at most one write per member and
+ * chat. Initialize the struct to zero. */
 struct thread_writers {
     struct thread_writer *by_key; /* Private. */
 };

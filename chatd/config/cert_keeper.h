@@ -23,8 +23,9 @@ struct cert_keeper {
     bool found; /* A certificate has been loaded. */
 };
 
-/* Load the certificate, if one is configured. Errors are those of https_load. With ACME they are
- * only logged, because the server may have to answer a challenge to get its first certificate. */
+/* Load the certificate, if one is configured. Returns the errors of https_load. With ACME, errors
+ * are only logged: the server must keep running to answer the challenge for its first
+ * certificate. */
 MUST_CHECK int cert_keeper_open(struct cert_keeper *keeper, struct env *env, struct diag *diag,
                                 const struct front_config *config, char why[CERT_WHY_BYTES]);
 /* Switch to the new settings in `config`, and reload the certificate. */

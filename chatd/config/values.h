@@ -1,8 +1,8 @@
 /* chatd/config/values.h -- parsers for the values of settings.
  *
  * Each parser stores the parsed `value` in its first argument and returns 0. On failure it returns
- * -1 and sets *why to a static message, which is the `allowed` argument if there is one. A
- * previously stored string is freed. Thread: any; no state. */
+ * -1 and sets *why to a static message. A parser with an `allowed` argument uses that as the
+ * message. A previously stored string is freed. Thread: any; no state. */
 #ifndef CHATD_CONFIG_VALUES_H_
 #define CHATD_CONFIG_VALUES_H_
 
@@ -14,7 +14,7 @@ enum { KEY_FILE_BYTES_MAX = 16 * 1024 };
 
 /* Set *flag to true, for an option that takes no value. */
 MUST_CHECK int config_flag(bool *flag, const char *value, const char **why);
-/* Accept the word in `yes` or in `no`, ignoring case. *flag is true for `yes`. */
+/* Set *flag to true if `value` equals `yes`, and to false if it equals `no`. Case is ignored. */
 MUST_CHECK int config_choice(bool *flag, const char *value, const char **why, const char *yes,
                              const char *no, const char *allowed);
 /* Parse on/off, true/false, yes/no or 1/0. *off is true if the option is turned off. */
@@ -28,8 +28,8 @@ MUST_CHECK int config_seconds(uint64_t *number, const char *value, const char **
                               uint64_t max, const char *allowed);
 MUST_CHECK int config_address(struct env_address *address, const char *value, const char **why);
 
-/* Store a copy of a nonempty string. config_checked also requires that `is_valid` accepts it, and
- * config_path that it is an absolute path. */
+/* Store a copy of a nonempty string. config_checked also validates it with `is_valid`. config_path
+ * accepts only an absolute path. */
 MUST_CHECK int config_text(char **text, const char *value, const char **why);
 MUST_CHECK int config_checked(char **text, const char *value, const char **why,
                               bool (*is_valid)(const char *value), const char *allowed);
@@ -48,7 +48,8 @@ MUST_CHECK int config_origins(char *list[CONFIG_LIST_MAX], const char *value, co
                               size_t *count, const char *(*check)(const char *item));
 MUST_CHECK int config_server(char **text, const char *value, const char **why,
                              bool (*is_valid)(const char *value), const char *allowed);
-/* Remove the first list item from *value and return a copy for the caller to free, or NULL. */
+/* Remove the first list item from *value, and return a copy that the caller frees. Returns NULL if
+ * no item is left. */
 char *config_next_item(const char **value);
 void config_list_free(char *list[CONFIG_LIST_MAX], size_t *count);
 

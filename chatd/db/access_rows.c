@@ -5,8 +5,9 @@
 
 enum {
     PAGE_ROWS = 2048,
-    /* The page size. Keep it small: a node limits the response bytes in flight to a front-end, and
-     * when thousands of clients reconnect at once, each read waits until a page fits that limit. */
+    /* The page size. A node limits the response bytes in flight to a front-end, and each read waits
+     * until there is room for a whole page. Small pages shorten that wait when thousands of clients
+     * reconnect at once. */
     PAGE_BYTES = 96 * 1024,
 };
 

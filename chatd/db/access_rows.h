@@ -14,7 +14,7 @@ enum {
     ACCESS_BROWSERS_MAX = 50,
     ACCESS_REFUSED_MAX = 100,  /* The most signed-out browsers to remember. */
     ACCESS_DROPPED_MAX = 1000, /* The most removed devices to remember; see USER_FLOOR. */
-    /* The most rows that one transaction prunes, or browsers that it signs out. */
+    /* The per-transaction limit on pruned rows, and on signed-out browsers. */
     ACCESS_PRUNE_MAX = 80,
 };
 

@@ -2,11 +2,11 @@
  *
  *     audit_make -> audit_begin records it -> the action runs -> audit_end records the outcome
  *
- * An action that cannot be recorded is not performed. The end record repeats and replaces the begin
- * record, so each record is self-contained. If a record has no outcome, the action is still running
- * or its result is unknown. Records are the `act` objects of REFERENCE.md as JSON, without `id`
- * (their seq) and `ts`. They share a partition with the cluster map, so the audit log is available
- * whenever the map can be changed.
+ * An action that cannot be recorded is not performed. Each action writes a begin record and an end
+ * record. The end record repeats all the fields, and replaces the begin record. If a record has no
+ * outcome, the action is still running or its result is unknown. Records are the `act` objects of
+ * REFERENCE.md as JSON, without `id` (their seq) and `ts`. They share a partition with the cluster
+ * map, so the audit log is available whenever the map can be changed.
  * Thread: the client's loop. Bounds: AUDIT_KEEP_MS and AUDIT_KEEP_BYTES, unless an operator changes
  * them (`parley keep`). Tests: audit_test. */
 #ifndef CHATD_DB_AUDIT_H_
@@ -39,9 +39,9 @@ struct audit *audit_make(const struct audit_event *act); /* Copies the contents 
  * iteration. It should perform the action if `err` is 0, and otherwise report the error. */
 void audit_begin(struct audit *audit, struct client *client, void (*begun)(void *arg, int err),
                  void *arg);
-/* Record the outcome (0 or an ERR_*) if the begin record was written, and free `audit`, which may
- * be NULL. The optional callback `ended` runs once, now or later, when the write succeeds or
- * fails. */
+/* Record the outcome (0 or an ERR_*) and free `audit`, which may be NULL. Nothing is recorded
+ * unless the begin record was written. The optional callback `ended` runs once, when the write
+ * succeeds or fails. It may run before this function returns. */
 void audit_end(struct audit *audit, int err, void (*ended)(void *arg), void *arg);
 
 #endif /* CHATD_DB_AUDIT_H_ */

@@ -5,8 +5,8 @@
 #include "chatd/db/db.h"
 #include "log/base/level.h"
 
-/* Build the query whose result latest_change reads. Below LEVEL_FILTERS, the query returns all
- * changes to the message instead of only the latest, but they still fit into one response. */
+/* Build the query for latest_change. Below LEVEL_FILTERS, the query returns all changes to the
+ * message instead of only the latest. The result still fits into one response. */
 static inline struct store_query query_latest_changes(struct task *task, struct slice chat,
                                                       seq_t message)
 {

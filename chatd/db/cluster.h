@@ -25,10 +25,11 @@ json_t *db_sessions(struct task *task, struct slice stream);
  * time (raft/node/trusted_time.h). Returns 0 if nothing may be deleted now. */
 int64_t db_expiry_ms(struct task *task);
 
-/* Call `each` (optional) for the streams of walk->part that changed after walk->since and sort
- * after walk->after. On return, the list is complete as of walk->index and walk->time_ms. Memory
- * that `each` allocates from the task is freed when it returns, and an error from `each` ends the
- * walk. */
+/* List the streams of partition walk->part that changed after walk->since. The list starts after
+ * the name walk->after. On return, it is complete as of walk->index and walk->time_ms.
+ *
+ * The optional callback `each` runs for every stream, and can end the walk by returning an error.
+ * Its task allocations are freed after each call. */
 MUST_CHECK int db_changed(struct task *task, struct client_changed *walk,
                           int (*each)(void *arg, struct slice stream,
                                       const struct stream_head *head),

@@ -129,8 +129,9 @@ int custom_emoji_remove(struct task *task, struct slice name)
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 }
 
-/* Store the hash of the emoji list in the organization's profile. Read the profile's version before
- * the list, so that the version check keeps an older list from replacing a newer one. */
+/* Store the hash of the emoji list in the organization's profile. Read the profile's version first,
+ * and the list second. The version check then fails if another writer has published a newer
+ * list. */
 static int try_publish(struct task *task)
 {
     struct item_view profile;

@@ -38,8 +38,8 @@ MUST_CHECK int db_get(struct task *task, struct slice stream, struct slice key,
 MUST_CHECK int db_list(struct task *task, struct slice stream, struct slice prefix, uint32_t limit,
                        struct slice *rows);
 
-/* A query for attributes, cursors or records that is continued page by page, with one page in
- * memory. Pages may be read at different times, and a missing stream is empty.
+/* A paged scan of attributes, cursors or records. Only one page is in memory at a time. Pages may
+ * be read at different times. A missing stream counts as empty.
  *
  *     struct db_scan *scan = db_scan(task, query_attributes(stream, prefix, 1000));
  *     for (struct item_view item; db_next_item(scan, &item);) ...
@@ -58,8 +58,8 @@ bool db_next_record(struct db_scan *scan, struct record_view *record);
 
 /* ---- writing ---- */
 
-/* A transaction on one stream (log/stream/txn.h) that is being built. It borrows all slices until
- * it is committed. */
+/* A builder for a transaction on one stream (log/stream/txn.h). It borrows all slices until the
+ * commit. */
 struct db_txn {
     /* The caller may set its `producer`, `n`, `flags`, `trim` and `forget` fields. */
     struct txn txn;

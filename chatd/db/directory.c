@@ -1,10 +1,10 @@
 /* chatd/db/directory.c -- see directory.h. Calls the log client.
  *
- * An update reads the version that covers the title and settings, then the settings and the title,
- * and then the directory entry. It replaces the entry with a compare-and-set. A user's only setting
- * is whether they are deactivated. A concurrent change may make the values newer than that version,
- * but the update for that change then overwrites the entry. A user known only from a token has no
- * profile: version 0, and no name. */
+ * An update makes four reads: the version of the group or user, its settings, its title, and its
+ * directory entry. It then replaces the entry with a compare-and-set. The settings or title may
+ * change after the version is read. That is harmless, because the change triggers another update,
+ * which overwrites the entry. A user's only setting is whether they are deactivated. A user who is
+ * known only from a token has no profile, and so has version 0 and no name. */
 #include "chatd/db/directory.h"
 
 #include <stdio.h>
@@ -24,8 +24,9 @@ enum {
     LISTS_SHIFT = 4,
 };
 
-/* Which index keys an entry has: none, those for the title's basic words, or also those for its
- * normalized words. The values are stored on disk, so never change them. */
+/* Which index keys an entry has. ENTRY_UNLISTED has none. ENTRY_BASIC has keys for the title's
+ * basic words, and ENTRY_NORMALIZED adds keys for its normalized words. The values are stored on
+ * disk, so never change them. */
 enum entry_form { ENTRY_UNLISTED, ENTRY_BASIC, ENTRY_NORMALIZED };
 
 /* The directory entry of a group or user, decoded from the attribute "c/<subject>". The slices are
@@ -125,8 +126,8 @@ void directory_words(const struct client *client, struct slice typed, struct wor
         words_of(typed, out);
 }
 
-/* Try the basic words before the normalized words, because an entry that an older version wrote has
- * keys only for the basic words. */
+/* Try the basic words before the normalized words, because older versions indexed only the basic
+ * words. */
 bool directory_first_word(struct slice title, struct slice part, struct slice word)
 {
     struct words words;
@@ -536,9 +537,9 @@ static void query_done(struct client_query *query, int err)
     buf_free(&rows);
 }
 
-/* Start the read for `step`. To learn a user's role without a separate read, the first read is
- * conditional on the user being neither an administrator nor a guest. If it is rejected, the failed
- * check shows the role, and the read is repeated without the checks. */
+/* Start the read for `step`. The first read also finds a user's role, which saves a separate read.
+ * It carries two checks: the user is not an administrator, and not a guest. A failed check reveals
+ * the role, and the read is then repeated without checks. */
 static void update_read(struct update *update, enum step step)
 {
     const struct txn_check regular[] = {{.kind = TXN_IF_ABSENT, .key = slice_str(USER_RANK)},

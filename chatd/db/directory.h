@@ -2,10 +2,10 @@
  *
  * Each index is a separate stream, derived from the group's chat or the user's profile. Code that
  * changes the source updates the directory immediately. If the process crashes in between, the
- * entry is repaired by chatd/groups/repair.c for a group, and by chatd/live/access.c when a user
- * connects from a new device or on another day. An entry records the version of its source and
- * never replaces a newer one, so updates may be late, repeated or reordered, and come from any
- * process.
+ * entry is repaired later. chatd/groups/repair.c repairs a group's entry. chatd/live/access.c
+ * repairs a user's entry when the user connects from a new device or on another day. An entry
+ * records the version of its source and never replaces a newer one, so updates may be late,
+ * repeated or reordered, and come from any process.
  *
  * Format: a subject is the stream name of a group (c/<hash>) or a user (u/<user>). A user's title
  * is their name. A subject can have these attributes:
@@ -23,11 +23,11 @@
  *
  * The indexed words are the basic words (chatd/proto/words.h). From LEVEL_NORMALIZED on, a title
  * also has a key for each normalized word (words_indexed) that differs. This needs a cluster level
- * because version 0.2 would leave such keys behind when a title changes or a user is erased. The
- * form of such an entry is 2, and it stores the normalized words as a slice before the title, so
- * that their keys can be removed even if the normalization rules have changed. If normalizing a
- * title changes its basic words, one more word holds a hash of the normalized title, so that all
- * its spellings can be looked up.
+ * because version 0.2 would leave such keys behind when a title changes or a user is erased. Such
+ * an entry has form 2, and stores the normalized words as a slice before the title. Their keys can
+ * therefore be removed even after the normalization rules change. If normalization changes a
+ * title's basic words, a hash of the normalized title is indexed as an extra word. Looking up that
+ * hash finds all spellings of the title.
  *
  * The l/ keys exist from LEVEL_WORKPLACE on. <list> is an enum directory_list, and the upper four
  * bits of the entry's first byte record which lists the user is in. The attribute
@@ -54,8 +54,8 @@ enum {
 };
 _Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of an attribute");
 
-/* Return whether the entry `value` of this subject lacks the current normalized words of its title.
- * If so, directory_update adds them. */
+/* Return whether a subject's entry, `value`, is missing its title's current normalized words.
+ * directory_update adds them. */
 bool directory_outdated(struct slice subject, struct slice value);
 
 /* Split what a user typed into the words to look up. The caller frees *out with words_free. */
@@ -82,8 +82,8 @@ void directory_name_prefixes(struct slice name, bool whole, struct directory_pre
  * `out`. */
 struct slice directory_title_prefix(char out[DIRECTORY_KEY_BYTES], struct slice title);
 
-/* Return the key prefix of groups whose title is spelled differently from `normalized`, but equals
- * it after normalize_phrase. The result points into `out`. */
+/* Return the key prefix of groups that use another spelling of the title `normalized`. Two
+ * spellings match if normalize_phrase makes them equal. The result points into `out`. */
 struct slice directory_variant_prefix(char out[DIRECTORY_KEY_BYTES], struct slice normalized);
 
 /* The special lists of users. The values are stored on disk, so never change them. */

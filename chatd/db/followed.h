@@ -1,9 +1,9 @@
 /* chatd/db/followed.h -- the threads that a user follows, with their latest activity.
  *
  * A thread's followers are stored with the chat (chatd/messages/followers.h), and determine who is
- * notified. This list is derived from them and updated with each reply, so that one read returns a
- * user's threads across all chats. It has its own stream, ut/<user>, which is not read at login.
- * The keys are <chat>/<message>.
+ * notified. Each user also has a list of followed threads, so that one read covers all chats. The
+ * list is derived from the followers, and updated with each reply. It has its own stream,
+ * ut/<user>, which is not read at login. The keys are <chat>/<message>.
  * Thread: the worker's. Bounds: each user's FOLLOWED_MAX most recently active threads. A pruned
  * thread is listed again when it gets a new reply.
  * Format: varint time, varint seq, slice user. Later versions may append fields. */

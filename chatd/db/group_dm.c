@@ -8,8 +8,8 @@
 #include "log/base/bytes.h"
 
 enum {
-    /* The largest group direct message from version 0.3 to convert. Version 0.3 had no member
-     * limit, and a larger group remains a channel. */
+    /* Group direct messages had no member limit in version 0.3. Those with more members than this
+     * are not converted, and remain channels. */
     OLD_MEMBERS_MAX = 256,
     ATTEMPTS_MAX = 8,  /* An attempt fails only if the group changes at the same moment. */
     SETS_AT_ONCE = 32, /* How many candidate sets of initial members to hash before yielding. */
@@ -31,7 +31,8 @@ static int user_order(const void *a, const void *b)
     return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
 }
 
-/* The id is derived with an empty creator id, so it cannot collide with that of any other group. */
+/* Pass an empty creator to chat_group, so that the id cannot collide with an ordinary group's
+ * id. */
 struct slice founders_id(struct founders *founders, unsigned nth, char out[GROUP_BYTES])
 {
     struct buf name = {0};
@@ -139,8 +140,9 @@ static int guess_founders(struct task *task, struct slice chat, unsigned sets_ma
     return err;
 }
 
-/* Compare the group's id with the hash of its initial members, which its first event lists. If that
- * event has expired or cannot be read from cold history, guess the initial members. */
+/* A group direct message's id is a hash of its initial members, so recompute the hash and compare.
+ * The first event lists those members. Guess them if that event has expired or cannot be read from
+ * cold history. */
 int group_created_as_dm(struct task *task, struct slice chat, bool hot_only, bool *began)
 {
     struct store_query query = query_records(chat, 1, 1);
@@ -165,9 +167,9 @@ int group_created_as_dm(struct task *task, struct slice chat, bool hot_only, boo
     return err == ERR_NO_STREAM ? 0 : err;
 }
 
-/* Check whether the group is a direct message from version 0.3. An imported group without settings
- * is a direct message, because the importer gives every channel settings. Its title is irrelevant,
- * because the importer also names direct messages after their members. */
+/* Check whether the group is a direct message from version 0.3. The importer writes settings for
+ * every channel, so an imported group without settings is a direct message. Such a group may still
+ * have a title, made from its members' names. */
 static int is_old_dm(struct task *task, const struct group_state *state, bool *old)
 {
     struct item_view origin = {0};

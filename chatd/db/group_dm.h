@@ -3,9 +3,9 @@
  * Such a group has SETTING_GROUP_DM in its settings, and no owner or admins. Its settings therefore
  * cannot change, and members can read only what was written since they joined.
  *
- * Version 0.3 stored these chats as ordinary groups with an owner. Such a chat is recognized by its
- * id, which is a hash of its initial members, or by being an imported group without settings. It is
- * converted before anybody can use an owner's or admin's rights in it. Every version can read the
+ * Version 0.3 stored these chats as ordinary groups with an owner. There are two ways to recognize
+ * such a chat: its id is a hash of its initial members, or it was imported and has no settings. The
+ * chat is converted before anybody can act as its owner or admin. Every version can read the
  * result, so the conversion does not depend on the cluster level.
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: group_dm_test, old_group_dm_test. */
 #ifndef CHATD_DB_GROUP_DM_H_
@@ -36,10 +36,10 @@ bool founders_match(struct founders *founders, struct slice chat);
  * which is JSON or NULL. */
 const char *group_dm_settings(struct task *task, const char *given);
 /* Set *began to whether chat.new created the group as a direct message, regardless of later
- * changes. This needs the initial members, which the first event lists. If that event has expired,
- * or is in cold history and `hot_only` is set, the members are guessed. The guess can fail if the
- * group has had over 256 members. It can also fail if an initial member has ever left, and more
- * than 10 users (5 with `hot_only`) have left or been added. */
+ * changes. This needs the initial members, which the first event lists. The members are guessed if
+ * that event has expired. With `hot_only`, they are also guessed if it is in cold history. The
+ * guess can fail if the group has had over 256 members. It can also fail if an initial member has
+ * ever left, and more than 10 users (5 with `hot_only`) have left or been added. */
 MUST_CHECK int group_created_as_dm(struct task *task, struct slice chat, bool hot_only,
                                    bool *began);
 /* Check whether the chat is a group direct message, converting it first if version 0.3 created

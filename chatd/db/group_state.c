@@ -21,8 +21,8 @@ const char *group_kind(struct chat_rules rules, bool archived)
     return archived ? KIND_ARCHIVED : rules.admins_write ? KIND_QUIET : KIND_GROUP;
 }
 
-/* Set CHAT_PREVIEW only from LEVEL_WORKPLACE on, but drop it at any level. This process may not
- * have learned of an upgrade yet, so the attribute may already exist. */
+/* Setting CHAT_PREVIEW requires LEVEL_WORKPLACE, but dropping it does not. This process may have an
+ * outdated cluster level, so another front-end may already have set the attribute. */
 void group_write_settings(struct db_txn *txn, const char *settings, bool archived)
 {
     struct chat_rules rules = chat_rules_of(settings);
@@ -95,8 +95,8 @@ int group_find_same_title(struct task *task, struct slice chat, struct slice tit
     enum { SIMILAR_MAX = 1000 };
     char keys[3][DIRECTORY_KEY_BYTES];
     struct slice rows, wanted = group_title_normalized(task, title);
-    /* The third prefix finds entries that an older version wrote, and that the backfill has not
-     * rewritten yet. */
+    /* The third prefix finds entries in the old format. They exist until the backfill rewrites
+     * them. */
     const struct slice prefixes[] = {directory_title_prefix(keys[0], wanted),
                                      directory_variant_prefix(keys[1], wanted),
                                      directory_title_prefix(keys[2], title)};
@@ -132,8 +132,8 @@ static int trim_events(struct task *task, struct slice chat)
 }
 
 /* Remove up to KICKS_MAX members. Returns ERR_NOT_FOUND if none are left, and ERR_REJECTED if one
- * of them was removed concurrently. `after` holds the key of the last removed member, and is
- * updated. Resuming there avoids scanning the tombstones of all the members removed so far. */
+ * of them was removed concurrently. The scan resumes from the key in `after`, to skip the
+ * tombstones of removed members. On return, `after` holds the key of the last removed member. */
 static int kick_members(struct task *task, struct slice chat, struct slice by, bool write_lists,
                         struct buf *after)
 {

@@ -4,10 +4,10 @@
  *        \         /
  *          deleted: description dropped -> events trimmed -> members removed -> directory updated
  *
- * A deleted group is stored as an archived one with CHAT_DELETED, so nobody can write in it or join
- * it from the first step on. That step appends an event, which makes the repair job finish the rest
- * if the caller dies (chatd/groups/repair.h). The garbage collector removes the files, as it does
- * when messages expire. All of this needs LEVEL_WORKPLACE.
+ * The first step of a deletion archives the group and sets CHAT_DELETED. From then on, nobody can
+ * write in the group or join it. That step also appends an event. If the caller dies, the repair
+ * job sees the event and finishes the deletion (chatd/groups/repair.h). The garbage collector
+ * removes the files, as it does when messages expire. All of this needs LEVEL_WORKPLACE.
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: channels_test. */
 #ifndef CHATD_DB_GROUP_STATE_H_
 #define CHATD_DB_GROUP_STATE_H_

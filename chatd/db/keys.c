@@ -156,8 +156,8 @@ bool keys_last_expired(struct slice removed)
 
 /* ---- writing ---- */
 
-/* Return a copy of `list` with `added` appended, or inserted before the last entry if `at_end` is
- * false. If the list already has `max` entries, the oldest is dropped. */
+/* Return a copy of `list` that includes `added`. The new entry goes last if `at_end` is set, and
+ * second to last otherwise. If the list already has `max` entries, the oldest is dropped. */
 static struct slice list_add(struct task *task, struct slice list, struct key_entry added,
                              unsigned max, bool at_end)
 {
@@ -227,8 +227,8 @@ void keys_put_device(struct user_keys *keys, const struct key_device *device)
     if (device->version != 0)
         keys_put_state(txn, device);
     else
-        /* Skip the version check for a new device, because it may reuse the slot of a device that
-         * this same transaction drops. */
+        /* Skip the version check for a new device. Its slot may still hold an old device, which
+         * this transaction drops. */
         set_state(txn, device);
     db_set(txn, keys_slot_name(txn->task, KEYS_DEVICE, device->slot), device->json);
     keys->fence |= device->cross_signed || device->dehydrated;

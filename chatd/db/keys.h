@@ -44,8 +44,9 @@ struct key_device {
     bool cross_signed;
     int64_t created_ms, seen_ms;
     uint64_t counter, counter_use; /* `counter_use` identifies the request that used `counter`. */
-    /* Key queue records before this point are not for this device. The seq is valid only in
-     * `epoch`, because a backup copies the directory and the queue at different moments. */
+    /* The device ignores key queue records before this point. The seq is valid only while the
+     * cluster's epoch equals `epoch`, because a backup copies the key directory and the queue at
+     * different moments. */
     seq_t queue_start;
     uint64_t epoch;
     struct key_login login;
@@ -88,15 +89,16 @@ struct key_device *keys_find(struct user_keys *keys, struct slice id); /* NULL i
 /* Iterate: for (struct key_device *device = NULL; keys_next(keys, &device);) */
 bool keys_next(struct user_keys *keys, struct key_device **device);
 
-/* Return whether the device is unlocked, meaning that it has the identity's private keys. The
- * server assumes so if the device is cross-signed. It also does if the device is no newer than the
- * identity, because the device may have created the identity and not signed itself yet. A
- * dehydrated device is never unlocked. */
+/* Return whether the device is unlocked, meaning that it has the identity's private keys. A
+ * cross-signed device counts as unlocked. A device that is no newer than the identity also counts,
+ * because it may have created the identity and not signed itself yet. A dehydrated device is never
+ * unlocked. */
 bool keys_is_unlocked(const struct user_keys *keys, const struct key_device *device);
 bool keys_any_unlocked(struct user_keys *keys);
 
-/* An entry of KEYS_EARLIER or KEYS_REMOVED. The lists are sorted oldest first, except that the most
- * recently removed unlocked device stays last in KEYS_REMOVED, for keys_last_expired. */
+/* An entry of KEYS_EARLIER or KEYS_REMOVED. Both lists are sorted oldest first, with one exception:
+ * KEYS_REMOVED always keeps its newest entry for an unlocked device at the end. keys_last_expired
+ * relies on that. */
 struct key_entry {
     struct slice id;
     /* The device expired instead of being removed on request, so it may come back as a new
@@ -106,8 +108,8 @@ struct key_entry {
 bool keys_list_next(struct slice *list, struct key_entry *entry); /* Pops the first entry. */
 /* Returns a zeroed entry if `id` is not in the list. */
 struct key_entry keys_list_find(struct slice list, struct slice id);
-/* Return whether the last unlocked device in the list `removed` was dropped because it expired.
- * Such a device still has the identity's private keys. */
+/* Find the last unlocked device in the list `removed`, and return whether it expired. An expired
+ * device still has the identity's private keys. */
 bool keys_last_expired(struct slice removed);
 
 /* Begin a change: set keys->txn and read keys->removed. The next functions add to that transaction

@@ -10,8 +10,8 @@
 
 enum { PARTITION_STREAM_BYTES = 48 };
 
-/* Return `prefix` (at most 32 bytes) followed by the smallest number for which the name maps to
- * partition `part`. The result points into `out`. */
+/* Return a stream name that maps to partition `part`. The name is `prefix` (at most 32 bytes)
+ * followed by the smallest number that works. The result points into `out`. */
 static inline struct slice partition_stream(unsigned parts_count, part_t part, const char *prefix,
                                             char out[PARTITION_STREAM_BYTES])
 {

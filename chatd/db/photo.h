@@ -1,8 +1,8 @@
 /* chatd/db/photo.h -- profile photos and the organization's logo (LEVEL_WORKPLACE).
  *
- * An `owner` is the name of a user's stream, or ORG_STREAM. Each owner has at most one photo.
- * Front-ends subscribe to the owners' streams, so to keep those small, the image is stored in a
- * separate stream and the profile has only its URL path. An <img> element cannot send a token, so
+ * An `owner` is the name of a user's stream, or ORG_STREAM. Each owner has at most one photo. The
+ * image has its own stream, and the profile holds only its URL path. This keeps the owner's stream
+ * small, which matters because front-ends subscribe to it. An <img> element cannot send a token, so
  * the path contains a secret, which changes with each upload.
  * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_DB_PHOTO_H_

@@ -2,9 +2,9 @@
  *
  * A group allows previews while it has the attribute CHAT_PREVIEW, which is written together with
  * its settings (chatd/db/group_state.h). The settings must make the group open and its whole
- * history visible, so a preview shows only what the user could read by joining. A separate
- * attribute is needed because clients have always been able to store arbitrary keys in the
- * settings, so an old "preview" key there may mean something else.
+ * history visible, so a preview shows only what the user could read by joining. The "preview" key
+ * in the settings is not enough by itself. Clients have always been able to store arbitrary keys
+ * there, so an old key with that name may mean something else.
  * Thread: the task's. Errors: those of db_query. Tests: channels_test. */
 #ifndef CHATD_DB_PREVIEW_H_
 #define CHATD_DB_PREVIEW_H_

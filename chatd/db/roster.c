@@ -1,9 +1,10 @@
 /* chatd/db/roster.c -- see roster.h.
  *
- * Each entry in a user's list of encrypted chats is written just before the transaction that adds
- * the user to the chat. The entry holds the version of the chat's stream at that time, and never
- * decreases. Once the roster's version is higher, that transaction can no longer commit. If the
- * user is not a member by then, the entry can be deleted. */
+ * Adding a user to an encrypted chat takes two transactions. The first writes an entry to the
+ * user's list of encrypted chats, and the second makes the user a member. The entry records the
+ * current version of the chat's stream, and this value never decreases. Once the roster has a
+ * higher version, the second transaction can no longer commit. If the user is not a member by then,
+ * the entry can be deleted. */
 #include "chatd/db/roster.h"
 
 #include "chatd/db/keys.h"
@@ -51,10 +52,10 @@ int roster_read(struct task *task, struct slice chat, struct roster *roster)
     return err;
 }
 
-/* Return the offset to add to the roster versions that clients see, so that a version from before a
- * restore is not accepted after it. A restore sets the cluster's epoch to a random number between
- * 2^51 and 2^52, which is the offset. Otherwise the offset is 0: client_epoch is then 1, or 0 until
- * the cluster map is known. */
+/* Return the offset that is added to roster versions for clients. It changes with each restore,
+ * which invalidates the clients' old versions. In a restored cluster, the offset is the epoch, a
+ * random number between 2^51 and 2^52. Other clusters have epoch 1 and offset 0. The offset is also
+ * 0 until the cluster map is known. */
 static uint64_t epoch_offset(const struct client *client)
 {
     uint64_t epoch = client_epoch(client);
@@ -129,9 +130,9 @@ static int query_identities(struct task *task, struct store_query query, const s
     return 0;
 }
 
-/* Check whether the user has a device with the identity's private keys. `states` has the rows under
- * KEYS_STATE, which usually suffice. The whole key directory is large, so read it only if they do
- * not. */
+/* Check whether the user has a device with the identity's private keys. `states` holds the rows
+ * under KEYS_STATE, which are usually enough to decide. The whole key directory is large, so read
+ * it only as a fallback. */
 static int has_unlocked_device(struct task *task, struct slice user, struct slice states, bool *has)
 {
     const struct task_block *mark = task_mark(task);
@@ -150,8 +151,8 @@ static int has_unlocked_device(struct task *task, struct slice user, struct slic
 }
 
 /* A user needs either an unlocked device or a recovery key in secret storage. Read the devices
- * first: in the opposite order, a user who saves a recovery key and logs out between the reads
- * would appear to have neither. */
+ * first, because the user may save a recovery key and log out between the two reads. The opposite
+ * order would miss both the key and the device. */
 int roster_find_missing(struct task *task, const struct slice users[], size_t count, bool missing[])
 {
     const struct task_block *mark = task_mark(task);

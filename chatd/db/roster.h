@@ -39,8 +39,8 @@ MUST_CHECK int encryption_record_use(struct task *task);
 MUST_CHECK int roster_read(struct task *task, struct slice chat, struct roster *roster);
 
 /* Convert a roster's version to the number that clients see, and back. A restored cluster reuses
- * versions, so the number includes the epoch. roster_version never returns 0, and maps a number
- * from another epoch to a version that no roster has. */
+ * versions, so the number includes the epoch. roster_version never returns 0. For a number from
+ * another epoch, it returns a version that matches no roster. */
 uint64_t roster_number(const struct client *client, uint64_t version);
 uint64_t roster_version(const struct client *client, uint64_t number);
 
@@ -53,15 +53,15 @@ MUST_CHECK int roster_commit_removal(struct db_txn *txn, struct slice user);
 
 /* ---- a user's identity and list of encrypted chats ---- */
 
-/* Set missing[i] if users[i] has no usable encryption identity. An identity is unusable if its
- * private keys are neither on a device nor in secret storage, because nobody could read the
- * messages sent to it. */
+/* Set missing[i] if users[i] has no usable encryption identity. To be usable, the identity's
+ * private keys must be on a device or in secret storage. Otherwise nobody could decrypt the user's
+ * messages. */
 MUST_CHECK int roster_find_missing(struct task *task, const struct slice users[], size_t count,
                                    bool missing[]);
 /* Like roster_find_missing, but if no identity is missing, also add the chat to each user's list of
  * encrypted chats. `as_of` is the version of the chat's stream that the caller has seen. The
- * caller's next transaction must check that the roster (or the members, if there is no roster yet)
- * has not changed since that version. */
+ * caller's next transaction must check that the roster has not changed since `as_of`. If the chat
+ * has no roster yet, it must check the members instead. */
 MUST_CHECK int roster_list(struct task *task, struct slice chat, uint64_t as_of,
                            const struct slice users[], size_t count, bool missing[]);
 /* Remove the chat from the user's list of encrypted chats, unless the user is a member or may be

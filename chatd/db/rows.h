@@ -9,8 +9,9 @@
 
 enum { DB_PAGE_BYTES = 256 * 1024 };
 
-/* Build a query for one page of at most `limit` rows. A query reserves its byte limit from the
- * user's budget until the response arrives, so a query for a few attributes gets a small limit. */
+/* Build a query for one page of at most `limit` rows. A query for a few attributes gets a small
+ * byte limit, because the whole limit counts against the user's budget until the response
+ * arrives. */
 static inline struct store_query query_page(enum store_query_kind kind, struct slice stream,
                                             uint32_t limit)
 {

@@ -55,7 +55,7 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
     return true;
 }
 
-/* A placeholder value, for attributes of which only the presence or the version matters. */
+/* A placeholder value. Use it when only an attribute's presence or version matters. */
 #define VALUE_SET "1"
 
 /* ---- Chats ----
@@ -101,8 +101,8 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 /* Present if the chat is encrypted. It is rewritten whenever the members or their devices change
  * (chatd/db/roster.h). */
 #define CHAT_ROSTER "roster"
-/* e/<user> holds who added the user to an encrypted group, and the proof that the adder
- * supplied. */
+/* In an encrypted group, e/<user> names the member who added the user, and holds that member's
+ * proof. */
 #define CHAT_PROOF "e/"
 /* This key is never written. Requiring it to be present forces a transaction to fail. */
 #define CHAT_REFUSED "refused"
@@ -110,11 +110,11 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
  * reaction counts. */
 #define CHAT_REACTIONS_ERASED "erased"
 /* The search indexer reads a chat's settings, title and topic with one short scan that starts at
- * this key. Any prefix with many keys per chat must sort before it, or those keys would fill the
- * scan. */
+ * this key. Numerous keys, such as per-member keys, must sort before this one, or they would fill
+ * the scan. */
 #define CHAT_DESCRIPTION_START "s"
-/* Holds, as a stamp, the seq just before the chat's first thread reply since the upgrade to
- * LEVEL_THREAD_READS. */
+/* Marks where thread replies begin. The stamp is the seq just before the chat's first reply.
+ * Replies from before the upgrade to LEVEL_THREAD_READS do not count. */
 #define CHAT_REPLIES "replies"
 /* p/<user> holds the user's thread read positions (chatd/chat/thread_reads.h). */
 #define CHAT_THREAD_READS "p/"
@@ -129,8 +129,8 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 /* Present, and empty, once the chat is in its members' chat lists. */
 #define CHAT_IMPORT_LISTED "import/listed"
 #define CHAT_IMPORT_WRITER "import/writer" /* The device and seq of the last imported record. */
-/* The u64 seq up to which `parley import --replace` erases records. If a group has this key,
- * imports write to the new group that replaces it. */
+/* `parley import --replace` erases the records up to this u64 seq. A group with this key has been
+ * replaced, and imports write to its replacement. */
 #define CHAT_IMPORT_REPLACED "import/replaced"
 /* Present, and empty, once the replaced group's records have been trimmed. */
 #define CHAT_IMPORT_ERASED "import/erased"
@@ -145,8 +145,8 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT key
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
 #define REPLY_MENTION_TAG "@/" /* @/<hash of a user id> tags a reply that mentions the user. */
 #define FILE_TAG "@"           /* @<file id> tags a message that has, or had, the file attached. */
-/* @at/<time> gives the original time of a record that was imported out of order, or into a chat
- * that is already in use. */
+/* @at/<time> gives an imported record's original time. The tag is added if the record is out of
+ * order, or if the chat is already in use. */
 #define IMPORTED_TAG "@at/"
 
 /* Record kinds: X(number, constant, name in the protocol). */
@@ -241,9 +241,8 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_REVOKED_DEVICE "a/x/" /* a/x/<device> marks a removed device. */
 #define USER_REVOKED_TOKEN "a/t/"  /* a/t/<hash> marks a revoked token or browser session. */
 #define USER_CUT "a/cut"           /* Credentials that were issued before this time are refused. */
-/* Tokens issued before this time are refused; unlike USER_CUT, it does not affect browser sessions.
- * When there are too many individual revocations, the oldest are deleted and this time is raised to
- * cover them. */
+/* Tokens issued before this time are refused. Unlike USER_CUT, this cutoff does not affect browser
+ * sessions. It is raised when old revocations are pruned, so that their tokens stay invalid. */
 #define USER_FLOOR "a/floor"
 #define USER_OFF "a/off" /* Present if the account is deactivated. */
 /* Present if the user is a guest (LEVEL_GUESTS). A guest never has USER_RANK. */
@@ -277,7 +276,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_MANAGED "managed"
 /* A u64 hash of the profile last copied from the directory. */
 #define USER_MANAGED_PROFILE "managed/profile"
-/* Present until the follow-up steps of a change to the account have finished. */
+/* Set when the account changes, and dropped once the follow-up steps have finished. */
 #define USER_MANAGED_PENDING "managed/pending"
 /* The value of USER_MANAGED_PENDING if the user's sessions must still be ended. */
 #define PENDING_LOG_OUT "log out"
@@ -307,8 +306,8 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 #define USER_SECTIONS "prefs/sections" /* The sections of the sidebar. */
 #define USER_SAVED "saved" /* Rewritten after each change of SAVED_STREAM, to notify devices. */
 
-/* The record kinds of a user's stream. The payload is the id of the blocked or unblocked user, so
- * that any front-end can finish applying the change to their direct chat
+/* The record kinds of a user's stream. The payload is the id of the blocked or unblocked user. Any
+ * front-end can use the record to finish updating the two users' direct chat
  * (chatd/groups/repair.c). */
 enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
@@ -374,7 +373,7 @@ enum { TIMERS_CHANGED = 1 };
 #define KEYS_ONE_TIME "o/"
 #define KEYS_CLAIMS "o/claims" /* The hashes of the latest claim requests, indexed by slot. */
 #define KEYS_CLAIM "o/c/"      /* o/c/<slot of the claim> holds the response to a claim request. */
-/* o/n/<slot> records which of a device's KEYS_SLOT attributes hold a one-time key. */
+/* o/n/<slot> tracks which KEYS_SLOT attributes of the device are in use. */
 #define KEYS_STOCK "o/n/"
 #define KEYS_SLOT "o/k/" /* o/k/<slot><index> holds a one-time key. */
 
@@ -442,9 +441,8 @@ enum { OIDC_SESSION_LOGIN = 1 };
 /* Present, and empty, once the DIRECTORY_LIST keys of all users have been written. */
 #define DIRECTORY_LISTS_COMPLETE "lists"
 
-/* Locks (chatd/db/lock.h). A value is the u64 time at which the lock expires, followed by the
- * holder. A key is a LOCK_ constant, or the hash of a title that is being given to an open
- * group. */
+/* Locks (chatd/db/lock.h). A key is either a LOCK_ constant or the hash of an open group's new
+ * title. A value is the lock's u64 expiry time, followed by its holder. */
 #define LOCKS_STREAM "open/locks"
 #define LOCK_ADMINS "admins" /* Held while an administrator is giving up the role. */
 #define LOCK_LDAP "ldap"     /* Held while the LDAP sync is changing accounts. */
@@ -586,9 +584,9 @@ enum report_kind { REPORT_MADE = 1, REPORT_CLOSED = 2 };
 #define AUDIT_STREAM "sys/audit"
 enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
-/* Keys are the ids that `parley import` derives for the users of an archive. Each value is the id
- * of the existing account that the user was matched to, even if that account was erased since. From
- * level 10 on, a derived group id also maps to the existing channel that it was matched to
+/* Maps the users of an imported archive to existing accounts. A key is the user id that `parley
+ * import` derives, and its value is the matching account's id. The entry remains even if the
+ * account is erased. From level 10 on, the stream also maps derived group ids to existing channels
  * (admin/import/name_conflict.c). */
 #define IMPORT_STREAM "sys/import"
 
@@ -660,7 +658,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * (KEEP_RULE). */
 #define RULE_STREAMS "keep/"
 
-/* ---- Feeds: durable readers of all that a partition commits (raft/client/client_feed.c) ---- */
+/* ---- Feeds: durable readers of a partition's commits (raft/client/client_feed.c) ---- */
 
 /* This stream stores nothing. Front-ends only publish heartbeats on it, as signals
  * (raft/client/assignment.h). */
@@ -671,8 +669,9 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define LISTS_FEED "lists"      /* Repairs chat lists, directories and blocks. */
 #define PUSH_FEED "push"        /* Sends notifications. */
 
-/* Records that LISTS_FEED has skipped because their repairs need cold history. A key is
- * <chat>/<seq of the last record>, and its value is the u64 time of the first record. */
+/* Lists the repairs that LISTS_FEED has postponed because they need cold history. Each entry covers
+ * a range of records. A key is <chat>/<seq of the last record>, and its value is the u64 time of
+ * the first record. */
 #define COLD_REPAIRS_STREAM "sys/repairs"
 
 #endif /* CHATD_DB_SCHEMA_H_ */

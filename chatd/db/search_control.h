@@ -12,8 +12,8 @@ enum { LEVEL_SEARCH_CONTROL = LEVEL_FANOUTS };
 /* The latest rebuild request. It is zeroed if there has never been one. */
 struct rebuild_request {
     int number; /* Incremented with each request. */
-    /* Front-ends that are configured for both engines use OpenSearch if this is set, and SQLite
-     * otherwise. */
+    /* Use OpenSearch instead of SQLite. This affects only front-ends that are configured for both
+     * engines. */
     bool opensearch;
     bool cancel; /* Abandon any running rebuild, instead of starting one. */
     uint64_t version;

@@ -57,8 +57,9 @@ struct timers {
     struct timer slots[TIMERS_MAX];
 };
 
-/* Read all of a user's timers without their content. `user` is borrowed. A message scheduled before
- * a restore reads as refused, because it may have been sent or canceled after the backup. */
+/* Read all of a user's timers without their content. `user` is borrowed. Scheduled messages that
+ * were restored from a backup are returned as refused. The old cluster may have sent or canceled
+ * them after the backup. */
 MUST_CHECK int timers_read(struct task *task, struct slice user, struct timers **out);
 /* Load a timer's content. Returns ERR_REJECTED if the timer has changed since timers_read. */
 MUST_CHECK int timer_read_content(struct task *task, const struct timers *timers,
@@ -78,11 +79,13 @@ void timers_announce(struct task *task, struct slice user);
 struct slice timer_shard_stream(unsigned shard, char out[SCHEMA_NAME_BYTES]);
 /* Make the timer job check the user's timers now. Call this after changing the timers. */
 MUST_CHECK int timers_wake(struct task *task, struct slice user);
-/* Mark all of the user's scheduled messages as refused, so the user decides whether to send
- * them. Their custom notices are removed, because an intruder may have written them. */
+/* Mark all of the user's scheduled messages as refused, so the user decides whether to send them.
+ * Also remove each message's custom failure notice (`text`), because an intruder may have written
+ * it. */
 MUST_CHECK int timers_hold(struct task *task, struct slice user);
 
-/* Whether REMINDER_BOT posted this event for the user, which makes it the user's own data. */
+/* Whether REMINDER_BOT posted this event for the user. Such an event counts as the user's own
+ * data. */
 bool reminder_belongs_to(const struct record_view *record, struct slice user);
 
 #endif /* CHATD_DB_TIMERS_H_ */

@@ -1,7 +1,7 @@
 /* chatd/db/tombstone.h -- the metadata that a deleted group keeps for `parley chat restore`: who
- * could read the group, and which messages had been deleted. A restore has no other source for
- * changes made after the backup, because deleting the group trims its events. A tombstone contains
- * no user content.
+ * could read the group, and which messages had been deleted. Deleting a group trims its events, so
+ * the tombstone is the only record of such changes since the backup. A tombstone contains no user
+ * content.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h.
  * Format: log/FORMAT.md, "Archived and deleted groups". Tests: chat_restore_test. */

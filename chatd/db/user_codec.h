@@ -27,8 +27,8 @@ MUST_CHECK int device_decode(struct slice value, struct device_value *out);
 /* Encode USER_BOT: u64 time in ms, slice owner, u8 whether the owner is a user. Pass an empty
  * `owner` for the operator. */
 void bot_owner_encode(struct slice owner, int64_t now_ms, struct buf *out);
-/* Decode USER_BOT. *owner points into `value`, and is empty for the operator. In a value without
- * the final u8 flag, the name "operator" stands for the operator. Returns 0 or ERR_CORRUPT. */
+/* Decode USER_BOT. *owner points into `value`, and is empty for the operator. Older values lack the
+ * final u8 flag, and store the operator as the name "operator". Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int bot_owner_decode(struct slice value, struct slice *owner);
 /* Decode USER_HOOK into the hash of the webhook's secret (*mark) and its group (*chat). Both point
  * into `value`. Returns 0 or ERR_CORRUPT. */

@@ -17,7 +17,7 @@
 enum {
     LEVEL_USER_GROUPS = LEVEL_FANOUTS,
     USER_GROUPS_MAX = 200,
-    /* Limited because mentioning the group uses one of the record's tags for each member. */
+    /* A group mention adds one tag per member to the message, and tags are limited. */
     USER_GROUP_MEMBERS_MAX = 50,
     USER_GROUP_HANDLE_BYTES_MAX = 64,
     USER_GROUP_ABOUT_BYTES_MAX = 128,

@@ -1,5 +1,5 @@
-/* chatd/db/watch.h -- a subscription to all changes of a stream that restarts from the beginning
- * after an error.
+/* chatd/db/watch.h -- a subscription to all changes of a stream. After an error, the subscription
+ * restarts from the beginning.
  *
  * Owns: the subscription. Thread: the loop's. */
 #ifndef CHATD_DB_WATCH_H_
@@ -7,7 +7,7 @@
 
 #include "raft/client/client.h"
 
-/* The owner embeds this struct and sets the public fields. What they point to must stay valid until
+/* The owner embeds this struct and sets the public fields. All pointers must stay valid until
  * db_watch_stop. */
 struct db_watch {
     struct env *env;

@@ -52,9 +52,9 @@ static int advance_position(struct download *download, struct slice rows)
     return 0;
 }
 
-/* Return whether to read another window ahead. Its offset is estimated as if all records were full.
- * Records can only be shorter, so if the estimate is within both the range and the part, the window
- * is certain to exist. */
+/* Return whether to read another window ahead. `from` estimates the window's offset by assuming
+ * that all records are full, so it is an upper bound. The window therefore exists if `from` is
+ * within the requested range and the current part. */
 static bool should_read(const struct download *download, struct slice stream)
 {
     const struct read_ahead *queue = &download->queue;

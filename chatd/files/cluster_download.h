@@ -1,7 +1,7 @@
 /* chatd/files/cluster_download.h -- reads a byte range of a file from the cluster, only as fast as
  * the caller consumes it.
  *
- * Owns:   the results of two queries, and more within the bounds of raft/client/read_ahead.h.
+ * Owns:   the results of two queries, or more if raft/client/read_ahead.h allows it.
  *         Borrows: client.
  * Thread: the loop's. No callback runs from inside a function of this file. */
 #ifndef CHATD_FILES_CLUSTER_DOWNLOAD_H_

@@ -15,9 +15,9 @@
 #include "chatd/proto/secret.h"
 #include "raft/client/bulk.h"
 
-/* The transactions in flight are limited, because the log store remembers only a producer's last
- * PRODUCER_OUTCOMES_MAX outcomes for retries. To fill a high-latency link despite that limit, each
- * transaction beyond the first UPLOAD_WINDOW_MAX carries two chunks. */
+/* TXNS_MAX limits the transactions in flight, because the log store deduplicates only a producer's
+ * last PRODUCER_OUTCOMES_MAX transactions. That limit would slow a high-latency link. So once
+ * UPLOAD_WINDOW_MAX transactions are in flight, each further one carries two chunks. */
 enum { TXN_CHUNKS_MAX = 2, TXNS_MAX = PRODUCER_OUTCOMES_MAX - 2 };
 
 struct chunk {
@@ -163,8 +163,8 @@ static bool is_full(const struct upload *upload)
                                  CLIENT_BULK_WRITE, FILE_CHUNK_BYTES);
 }
 
-/* Return the saved flag instead of calling is_full, whose result other uploads can change. Whenever
- * this returns true, the `room` callback is therefore certain to follow. */
+/* Return the saved flag, because other uploads can change the result of is_full at any time. The
+ * flag guarantees that the `room` callback will run after this function returns true. */
 bool upload_full(const struct upload *upload)
 {
     return upload->waits;

@@ -1,7 +1,7 @@
 /* chatd/files/cluster_upload.h -- storing a file's bytes in the cluster, as they arrive.
  *
  * upload_open finds out how much is stored already, upload_write pipelines transactions, and
- * upload_flush writes the rest. Each record has its offset and the digest up to its end, so a
+ * upload_flush writes the rest. Each record stores its file offset and the running digest, so a
  * resumed upload reads only the last record. Two uploads that resume at the same offset cannot mix
  * their bytes: an append fails with ERR_REJECTED if another writer has appended first.
  *
@@ -50,8 +50,8 @@ uint64_t upload_at(const struct upload *upload); /* The bytes stored or written 
 /* Append a copy of `bytes` to the upload. The total must not exceed the file's size. */
 void upload_write(struct upload *upload, struct slice bytes);
 bool upload_full(const struct upload *upload); /* Whether the caller should pause writing. */
-/* Send the remaining bytes. Returns true if the flush is already complete; otherwise the `flushed`
- * callback runs when it is. At that point all bytes are durable, unless upload_err is nonzero. */
+/* Send the remaining bytes. Returns true if the flush is already complete. Otherwise, wait for the
+ * `flushed` callback. After the flush, all bytes are durable unless upload_err is nonzero. */
 MUST_CHECK bool upload_flush(struct upload *upload);
 /* Return the first error, or 0. Bytes written after an error are dropped. */
 int upload_err(const struct upload *upload);

@@ -1,7 +1,8 @@
 /* chatd/files/digest.c -- see digest.h.
  *
- * OpenSSL's EVP interface cannot export its state. The functions used here are the ones that EVP
- * calls, so they are just as fast, and they are deprecated only in favor of EVP. */
+ * This file uses OpenSSL's low-level SHA-256 functions, because the EVP interface cannot export the
+ * hash state. They are deprecated only because OpenSSL prefers EVP. EVP calls them internally, so
+ * they are just as fast. */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "chatd/files/digest.h"
 

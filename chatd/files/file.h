@@ -112,8 +112,9 @@ struct slice due_key(char out[DUE_KEY_BYTES + 1], int64_t time_ms, struct slice 
 /* Read a file's metadata. `id` must be valid, and *file borrows it. Returns ERR_NOT_FOUND if the
  * file does not exist, or is being removed (file->gone is then set). */
 MUST_CHECK int file_read(struct task *task, struct slice id, struct file *file);
-/* file_read in two steps, for use with callbacks or db_query_all. file_query builds the query, and
- * file_decode decodes the response. `err` is the query's result, and *file points into its rows. */
+/* These two functions split up file_read, for use with callbacks or db_query_all. file_query builds
+ * the query, and file_decode decodes the response. `err` is the query's result. *file points into
+ * the query's rows. */
 struct store_query file_query(struct slice stream);
 MUST_CHECK int file_decode(struct slice id, const struct store_query *query, int err,
                            struct file *file);
@@ -129,7 +130,8 @@ struct db_txn *file_due_txn(struct task *task, struct slice id, int64_t time_ms,
 struct db_txn *file_create_txn(struct task *task, const struct file *file);
 /* An empty transaction that is rejected if the file has been removed since it was read. */
 struct db_txn *file_txn(struct task *task, const struct file *file);
-/* Like file_txn, but also retains the file for a message that is about to attach it in `chat`. */
+/* Like file_txn, but also protects the file from garbage collection. Use it before attaching the
+ * file to a message in `chat`. */
 struct db_txn *file_attach_txn(struct task *task, const struct file *file, struct slice chat);
 /* Make `txn` mark the upload as complete, or fail if it is already complete. `sha` is borrowed. */
 void file_set_done(struct db_txn *txn, const uint8_t sha[SHA_BYTES]);

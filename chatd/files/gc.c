@@ -64,7 +64,7 @@ int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot
     query.to = seq;
     query.limit_bytes = PAYLOAD_BYTES_MAX;
     int err = db_query(task, &query);
-    /* The message has been trimmed if the error is ERR_RESET or ERR_NO_STREAM. */
+    /* ERR_RESET and ERR_NO_STREAM mean that the message has been trimmed. */
     if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? 0 : err;
     struct slice rows = buf_bytes(&query.rows), id;
     struct record_view message;

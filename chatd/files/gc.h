@@ -1,9 +1,9 @@
 /* chatd/files/gc.h -- garbage collection: a file is removed when no message attaches it.
  *
  * A file is checked when one of its messages is deleted, and when its entry in DUE_STREAM is due
- * (chatd/files/job.c). The file is kept while an undeleted message attaches it, or while a chat in
- * which it was ever attached is under a legal hold. It is also kept for GC_GRACE_MS after each
- * attempt to attach it, because that message may not have been committed yet.
+ * (chatd/files/job.c). The file is kept while an undeleted message attaches it. A legal hold on a
+ * chat keeps every file that was ever attached there. A file is also kept for GC_GRACE_MS after
+ * each attempt to attach it, to give the message time to commit.
  *
  * Thread: the loop's. Tests: files_test. */
 #ifndef CHATD_FILES_GC_H_

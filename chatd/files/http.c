@@ -42,7 +42,8 @@ static void allowed(struct lease *lease, const struct fault *refusal)
 }
 
 /* Called when one of the user's transfer slots is free. If the wait was long, check the user's
- * access again, because the response may be a signed S3 link, whose use is not checked later. */
+ * access again. This may be the last chance, because the response may be a signed link straight to
+ * S3. */
 static void slot_acquired(struct budget_waiter *place)
 {
     struct transfer *transfer = CONTAINER_OF(place, struct transfer, place);

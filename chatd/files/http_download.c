@@ -76,8 +76,8 @@ static void put_fields(struct transfer *transfer, const char *etag)
 
 /* ---- downloading from an S3 bucket ---- */
 
-/* Return whether the type may be shown inline, and cannot be mistaken for another type. This is
- * stricter than is_inline_type, because S3 sends neither nosniff nor a sandbox policy. */
+/* Return whether S3 may serve this media type inline. S3 sends neither nosniff nor a sandbox
+ * policy, so the type must pass is_inline_type and also be unambiguous. */
 static bool is_safe_for_bucket(struct slice mime)
 {
     return is_inline_type(mime) && memchr(mime.data, ',', mime.len) == NULL &&

@@ -127,7 +127,7 @@ static void empty_trash(struct task *task, struct worker *worker)
 
 /* ---- the schedule ---- */
 
-/* The sweeps run independently. Each has at most one task, and none while it pauses. */
+/* The sweeps run independently. Each run has its own task, which ends before the pause. */
 static void (*const SWEEPS[])(struct task *, struct worker *) = {collect_due_files, empty_trash};
 
 struct sweep {

@@ -12,8 +12,8 @@
 
 enum { RETRY_MS = 500 };
 
-/* An access check in progress. If its lease ends first, it lives until its pending request
- * completes. */
+/* An access check in progress. It is freed only after its pending request completes, so it can
+ * outlive the lease. */
 struct renewal {
     struct lease *lease; /* NULL once the lease has ended. */
     struct permit permit;

@@ -2,8 +2,8 @@
  * The bytes travel over HTTP (chatd/files/http.c) or straight to a bucket (op_file_put.c).
  *
  * A user who may write in a chat may upload files to it. A member may read a file if they uploaded
- * it, or if a message that they can read attaches it. Everybody else gets the same refusal whether
- * or not the file exists.
+ * it, or if it is attached to a message that they can read. Everybody else gets the same refusal
+ * whether or not the file exists.
  *
  * Knowing a file's SHA-256 does not grant access to it. An upload is deduplicated only if the user
  * may already read the existing file. Any other user uploads their own copy, under another id. */
@@ -143,11 +143,10 @@ static int create_file(struct rpc *rpc, const struct file *file)
     return rpc_fail(rpc, FAULT_QUOTA, "your storage quota is full: delete some files");
 }
 
-/* The ids that a file with a known SHA-256 may have, in the order in which they are tried. */
+/* A file's id can be derived from its SHA-256 in three ways. They are tried in this order. */
 enum id_scope {
-    /* The unsalted id that older versions used, which anyone can compute. It is looked up but never
-     * assigned, because getting this id for a new file would reveal that the chat lacks the
-     * file. */
+    /* The unsalted id of older versions. It is looked up but never assigned. Anyone can compute
+     * this id, so receiving it would tell an uploader that the chat did not have the file yet. */
     SCOPE_PUBLIC,
     SCOPE_CHAT, /* Salted with the cluster's id; the first uploader in the chat gets it. */
     SCOPE_USER, /* Also salted with the user's id, for a user who may not read the chat's copy. */
@@ -164,7 +163,8 @@ static struct slice scoped_id(struct task *task, const struct file *file, enum i
 }
 
 /* Check whether the user may read the existing file with this id. Returns ERR_NOT_FOUND if there is
- * no such file. If that file is their own unattached upload, copy its expiry time to *file. */
+ * no such file. If the user uploaded that file and it has never been attached, copy its expiry time
+ * to *file. */
 static int find_copy(struct rpc *rpc, struct file *file, bool *readable)
 {
     struct file copy;
@@ -231,7 +231,8 @@ static int may_continue_direct(struct rpc *rpc, const struct file *file)
     return err != 0 ? err : require_ciphertext(rpc, file, roster);
 }
 
-/* Decide whether the user may read the file in `chat`, or, with `upload`, continue its upload. */
+/* Decide whether the user may read the file in `chat`. If `upload` is set, decide instead whether
+ * they may continue uploading it. */
 static int may_access(struct rpc *rpc, const struct file *file, struct slice chat, bool upload)
 {
     struct txn_check member = is_member(rpc);

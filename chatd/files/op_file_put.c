@@ -101,8 +101,8 @@ static int op_file_put(struct rpc *rpc)
 
 const struct op_row FILE_PUT_OPS[] = {
     {.name = "file.put",
-     /* may_upload checks whether the user is silenced only after checking access, so that a
-      * silenced user who has left the chat gets 404. */
+     /* may_upload rejects silenced users itself. It checks access first, so a former member gets
+      * 404 even while silenced. */
      .guards = GUARD_OWN_MUTE,
      .run = op_file_put,
      .precheck = precheck_rate,

@@ -31,12 +31,14 @@ static int change_sum(struct task *task, const struct file *file, bool add, uint
         if (err != 0 || (!add && version == 0)) return err;
         struct item_view item;
         if (!add) {
-            /* After a concurrent removal, `key` may belong to a new upload with the same id. An
-             * upload that is counted after this read changes `version`. */
+            /* Stop if another request has already removed the file, because `key` may now belong to
+             * a new upload with the same id. If a new upload is counted after this read, the check
+             * of `version` below fails. */
             err = db_get(task, KEY(FILE_STREAM, file->id), slice_str(FILE_ABOUT), &item);
             if (err != 0 || item.version != file->about_version) return err;
         } else if (sum + file->size > bytes_max) {
-            err = db_get(task, stream, key, &item); /* An earlier attempt may have counted it. */
+            /* The quota is full, but succeed if an earlier attempt already counted the file. */
+            err = db_get(task, stream, key, &item);
             return err != 0 || item.version != 0 ? err : ERR_TOO_BIG;
         }
 

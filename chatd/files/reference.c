@@ -18,8 +18,8 @@ int reference_find(struct task *task, struct slice chat, struct slice id, seq_t 
     const struct task_block *mark = task_mark(task);
     unsigned deleted_count = 0;
     *out = (struct reference){0};
-    /* Several pages may be needed, because a long message that still attaches the file may not fit
-     * into the same page as the deleted messages before it. */
+    /* Several pages may be needed. A page may hold only deleted messages, because the next message
+     * is too long to fit. */
     for (bool more = true; more && !out->uncertain; task_free_since(task, mark)) {
         int err = db_query(task, &tags);
         if (err != 0) return err;

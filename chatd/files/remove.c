@@ -91,17 +91,16 @@ static int drop_metadata(struct task *task, const struct file *file)
     int err;
     while ((err = drop_page(task, file, FILE_CHAT, false)) == 0)
         task_free_since(task, mark);
-    /* Use `forget` if the cluster supports it, so that the file's name leaves the disk as promptly
-     * as an erased record. A value that is only dropped stays until a compaction happens to reach
-     * it. */
+    /* Use `forget` if the cluster supports it, so that the file's name is erased from disk
+     * promptly. An ordinary drop leaves the value on disk until a later compaction. */
     if (err == ERR_NOT_FOUND)
         err = drop_page(task, file, FILE_STATE, client_level(task->client) >= LEVEL_FORGET);
     /* Both errors mean that a concurrent removal finished first. */
     return err == ERR_NOT_FOUND || err == ERR_REJECTED ? 0 : err;
 }
 
-/* Remove the file if it is marked with FILE_GONE. This reads the file again, because an upload to
- * the bucket may have started just before it was marked. */
+/* Remove the file if it is marked with FILE_GONE. Read its metadata again first, because an upload
+ * to the bucket may have started just before FILE_GONE was set. */
 static int finish_removal(struct task *task, struct slice id)
 {
     struct file file;

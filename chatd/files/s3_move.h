@@ -1,7 +1,8 @@
 /* chatd/files/s3_move.h -- moving a file from the cluster into the bucket.
  *
- * This takes two calls. The first copies the file, which is read from the bucket from then on. The
- * second, an hour later, erases it in the cluster, so running downloads have time to finish.
+ * This takes two calls. The first call copies the file, and new downloads then use the bucket. The
+ * second call erases the cluster's copy. It comes an hour later, so that running downloads can
+ * finish.
  * Thread: the loop's. Tests: s3_test.
  * Bounds: one part is in memory. A file whose parts exceed S3_BODY_BYTES_MAX is not moved. */
 #ifndef CHATD_FILES_S3_MOVE_H_

@@ -82,7 +82,8 @@ static int verify_range(struct task *task, struct s3 *s3, const struct file *fil
     digest_end(&read.digest, sha);
     bool wrong = (file->hashed || file->done) && memcmp(sha, file->sha, SHA_BYTES) != 0;
     /* The SHA-256 does not match. If the file is being moved to S3, the cluster still has the
-     * correct bytes, so upload them again. If a client uploaded it, reject the file. */
+     * correct bytes, so upload them again. If the bytes came straight from a client, reject the
+     * file. */
     if (wrong) return file->done ? begin_upload(task, s3, file) : ERR_REJECTED;
     put_u64(now, (uint64_t)env_wall_ms(task->env));
     return s3_stage_set(task, file, FILE_IN_BOTH, (struct slice){now, sizeof(now)},

@@ -34,10 +34,13 @@ struct s3_upload {
     uint64_t stored_bytes;
 };
 
-/* Advance the upload of a nonempty file as far as possible. After a success, the file is either
- * complete (file_in_bucket), or waits for the parts in out->missing, or needs another call to
- * continue its verification. Returns ERR_REJECTED if the SHA-256 does not match the declared one,
- * and ERR_NOT_FOUND if the file was removed. */
+/* Advance the upload of a nonempty file as far as possible. On success, one of these holds:
+ * - The file is complete (file_in_bucket).
+ * - The parts in out->missing must be uploaded next.
+ * - Verification is unfinished, and another call continues it.
+ *
+ * Returns ERR_REJECTED if the SHA-256 does not match the declared one, and ERR_NOT_FOUND if the
+ * file was removed. */
 MUST_CHECK int s3_upload_step(struct task *task, struct s3 *s3, struct slice id,
                               struct s3_upload *out);
 /* Describe the multipart upload of a file whose stage is FILE_IN_PARTS. */

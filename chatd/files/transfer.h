@@ -38,12 +38,12 @@ struct transfer {
 
     struct upload *upload;
     uint64_t offset; /* The offset at which the client resumes the upload. */
-    /* At first, the body's length (0 if chunked). While the body is being received, the number of
-     * bytes that the file still lacks. */
+    /* This starts as the body's length, or 0 for a chunked body. Once the body starts to arrive, it
+     * counts the file's remaining bytes. */
     uint64_t bytes;
     bool receiving; /* The body has not ended. */
-    /* The file's last byte is held back in `last_byte` until the body ends, so that a body that is
-     * too long cannot complete the upload. */
+    /* The file's last byte is held back in `last_byte` until the body ends. This keeps an oversized
+     * body from completing the upload. */
     bool holding;
     uint8_t last_byte;
     bool gone; /* The client has disconnected. */
