@@ -39,9 +39,11 @@ struct s3_session {
     /* Send request->http, pass the response body to s3_receive, and set http.status. If there is no
      * response, write the cause to session->message. */
     int (*send)(struct s3_session *session, struct s3_request *request);
-    /* Wait before a retry. If `slow` is set, the user should be notified of the delay. Requests are
-     * retried for 90 s, or for a few seconds if the store has never responded. The daemons leave
-     * this NULL and make one attempt, because their clients and jobs repeat the whole operation. */
+    /* Wait before a retry. If `slow` is set, notify the user of the delay. The session retries a
+     * request for 90 s, but gives up after a few seconds if the store has never responded.
+     *
+     * If `pause` is NULL, the session makes only one attempt. The daemons leave it NULL, because
+     * their clients and jobs repeat the whole operation. */
     void (*pause)(struct s3_session *session, uint64_t ms, bool slow);
     void (*failed)(struct s3_session *session); /* Called before each ERR_IO. May be NULL. */
 

@@ -177,8 +177,8 @@ static int object_get(struct cold_bucket *bucket, const struct cold_request *req
 {
     struct transfer transfer = transfer_of(bucket, request);
     int err = s3_get(&transfer.session, slice_str(transfer.name), offset, bytes, out);
-    /* Reject an empty 200 response to a range request. It comes from a server that is not an S3
-     * store, and must not look like a truncated object. */
+    /* An S3 store never answers a range request with an empty 200 response. Reject such a response,
+     * or the caller would mistake it for a truncated object. */
     if (err == 0 && offset > 0 && transfer.session.status < 206)
         err = s3_reject(&transfer.session, S3_UNEXPECTED);
     return explain(&transfer.session, err, request->why);

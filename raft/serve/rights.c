@@ -10,8 +10,9 @@ enum {
     VIEW_ROLES = DATA_ROLES | 1 << CERT_VIEWER,
 };
 
-/* The roles allowed for each request. `map` applies to the cluster map, the restore state and reads
- * of the health reports, which `parley status` needs. `any` applies to everything else. */
+/* The roles that may make each request. `map` applies to the streams that hold the cluster map and
+ * the restore state. It also applies to reads of the health reports, because `parley status` needs
+ * them. `any` applies to all other requests. */
 static const struct right {
     uint8_t any, map;
 } RIGHTS[WIRE_KINDS_END] = {
@@ -41,9 +42,9 @@ bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
     return ((map ? right->map : right->any) >> role & 1) != 0;
 }
 
-/* Listing the pieces of cold history needs the same rights as a backup. The pieces contain
- * encryption keys, with which a client could still read records from the bucket after they are
- * erased. */
+/* Listing the pieces of cold history needs the same rights as a backup, because the list contains
+ * encryption keys. A client could save those keys, and later read erased records from the
+ * bucket. */
 bool rights_allow_query(enum cert_role role, enum store_query_kind kind)
 {
     return kind != STORE_PIECES || (ADMIN_ROLES >> role & 1) != 0;

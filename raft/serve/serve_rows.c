@@ -1,8 +1,8 @@
 /* raft/serve/serve_rows.c -- serves a backup's requests for rows (WIRE_ROWS).
  *
- * The node responds as it would to another node (raft/node/install.h), without request ids. Each
- * connection therefore keeps a list of its open requests. A data chunk is matched to its request by
- * partition, delta and offset. Any other response completes all open requests. */
+ * The node reuses the messages of snapshot installation (raft/node/install.h), which have no
+ * request ids. Each connection therefore keeps a list of its open requests. A data chunk is matched
+ * to its request by partition, delta and offset. Any other response completes all open requests. */
 #include "raft/serve/serve_impl.h"
 
 #include "log/base/cost.h"

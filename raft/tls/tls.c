@@ -11,7 +11,7 @@
  * A peer without TLS answers our handshake with other data, or closes. Unless TLS is required, we
  * then reconnect in plaintext.
  *
- * A connection is closed by conn_end or by the peer, and freed only in the underlying closed().
+ * Either conn_end or the peer closes a connection. Only the socket's closed() callback frees it.
  * Invariant: only one thread at a time calls OpenSSL for a connection. During the handshake, that
  * thread is a worker. */
 #include "raft/tls/tls.h"
@@ -392,8 +392,8 @@ static void limit_fired(struct env_timer *timer)
     if (conn->peer_uses_tls || tls_required(conn->tls->keys))
         conn_end(conn, ERR_TIMEOUT);
     else
-        /* Try plaintext, because a peer without TLS may have mistaken our ClientHello for the start
-         * of a frame, and be waiting for the rest. */
+        /* Try plaintext. A peer without TLS may have mistaken our ClientHello for the start of a
+         * frame. It would then still be waiting for the rest. */
         conn_dial_plain(conn);
 }
 

@@ -8,7 +8,8 @@
 
 /* ---- tls_keys.c ---- */
 bool tls_required(const struct tls_keys *keys); /* Whether plaintext connections are refused. */
-/* Whether local processes of our own user or root may connect in plaintext (env_uv_conn_own). */
+/* Whether a local process may connect in plaintext if it runs as our user or as root. See
+ * env_uv_conn_own. */
 bool tls_exempts_local(const struct tls_keys *keys);
 /* Create a TLS session, which the caller frees. `host` is the server, or NULL when accepting. */
 SSL *tls_session(struct tls_keys *keys, const char *host);

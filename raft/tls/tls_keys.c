@@ -9,8 +9,9 @@
 
 #include "raft/tls/tls_impl.h"
 
-/* A dummy length-prefixed ALPN name that pads the ClientHello beyond 255 bytes. A node without TLS
- * then sees an oversized frame and rejects it at once, instead of waiting for more data. */
+/* This dummy ALPN name pads the ClientHello beyond 255 bytes. A node without TLS then sees an
+ * oversized frame and rejects it at once, instead of waiting for more data. The first byte of
+ * PADDING is the name's length. */
 #define PADDING_10 "----------"
 #define PADDING_50 PADDING_10 PADDING_10 PADDING_10 PADDING_10 PADDING_10
 static const unsigned char PADDING[] = "\x64" PADDING_50 PADDING_50;

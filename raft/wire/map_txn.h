@@ -1,11 +1,11 @@
 /* raft/wire/map_txn.h -- the transaction that changes the cluster map.
  *
- * The map is attribute `map` of the stream sys/cluster, with its version beside it as attribute
- * `version`. The transaction is rejected unless the stored map has the preceding version. A newly
- * formed cluster has neither attribute yet.
+ * The stream sys/cluster stores the map in the attribute `map`, and the map's version in the
+ * attribute `version`. The transaction is rejected unless the stored map has the preceding version.
+ * A newly formed cluster has neither attribute yet.
  *
- * From LEVEL_SCALE on a map may be too long for one attribute. It then continues in `map.1` to
- * `map.7`, and ends with the first piece that is missing or shorter than VALUE_BYTES_MAX.
+ * At LEVEL_SCALE and above, a map may be too long for one attribute. It then continues in `map.1`
+ * to `map.7`. The map ends when a piece is missing or shorter than VALUE_BYTES_MAX.
  *
  * Thread: any. */
 #ifndef RAFT_WIRE_MAP_TXN_H_

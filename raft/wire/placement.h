@@ -1,9 +1,9 @@
 /* raft/wire/placement.h -- the part of the cluster map that lists each partition's replicas.
  *
  * A replica has a generation: the version of the map that placed it, or 0 if it dates from the
- * cluster's creation. Its Raft id is the node's id with the generation in the high bits. A node
- * that gives up a partition and gets it back thus has a new id, and never votes under an id whose
- * log it deleted.
+ * cluster's creation. The replica's Raft id is the node's id with the generation in the high bits.
+ * If a node gives up a partition and gets it back, the new replica has a new Raft id. The node
+ * therefore never votes under the old id after deleting the old log.
  *
  * Moving a replica takes two changes of the map. The first adds the new replica and marks the old
  * one as leaving, and the partition's leader updates the Raft group (raft/part/part_members.c). The
@@ -11,9 +11,9 @@
  * Until then, a leaving replica keeps its data, so the move can still be undone.
  *
  * Thread: any. Tests: identity_test, grid_place_test.
- * Format: each partition has a row of text such as "2 4.17 1 -3". An item is a node number,
- * followed by ".GENERATION" unless the generation is 0, and preceded by "-" if the replica is
- * leaving. The first item is the preferred leader, and is never leaving. */
+ * Format: each partition has a row of text such as "2 4.17 1 -3". Each item is NODE.GENERATION, or
+ * just NODE if the generation is 0. A leading "-" marks a leaving replica. The first item is the
+ * preferred leader, and is never leaving. */
 #ifndef RAFT_WIRE_PLACEMENT_H_
 #define RAFT_WIRE_PLACEMENT_H_
 
@@ -48,7 +48,7 @@ struct placement {
     struct replicas parts[PARTITIONS_MAX];
 };
 
-/* Build a replica's Raft id. `node_id` is the id by which the peer links address the replica's node
+/* Build a replica's Raft id. `node_id` identifies the replica's node on connections between nodes
  * (raft/wire/identity.h). */
 static inline uint64_t replica_id(uint64_t node_id, uint32_t generation)
 {

@@ -27,7 +27,8 @@ struct window_ticket window_send(struct window *window, struct env *env, size_t 
     return ticket;
 }
 
-/* Update the base latency. Only a request that was not queued behind another may raise it. */
+/* Update the base latency. Any request can lower it. A request can raise it only if the value is
+ * from an earlier period and no other request was in flight. */
 static void base_update(struct window *window, const struct window_ticket *ticket, uint64_t took_us)
 {
     bool replaces = window->base_us == 0 || (window->base_stale && ticket->alone);
@@ -35,9 +36,11 @@ static void base_update(struct window *window, const struct window_ticket *ticke
     if (replaces || took_us < window->base_us) window->base_us = took_us;
 }
 
-/* Each response adjusts the window a little, so that over one round trip its size is multiplied by
- * target_us / took_us. Until a response first takes longer than target_us, the window grows twice
- * as fast, but at most doubles per round trip, as in TCP's slow start. */
+/* Each response adjusts the window a little. Over one round trip, these adjustments multiply its
+ * size by target_us / took_us.
+ *
+ * As in TCP's slow start, the window grows twice as fast at first. This phase ends when a response
+ * takes longer than target_us. The window never more than doubles in one round trip. */
 void window_measure(struct window *window, struct env *env, const struct window_ticket *ticket,
                     unsigned slack_percent)
 {

@@ -21,7 +21,7 @@
 enum {
     WINDOW_BYTES_MAX = 5 * 1024 * 1024, /* Stays below a connection's limit of 8 MiB. */
     WINDOW_PERIOD_MS = 30000,
-    /* The usual slack_percent: by how much a transfer may lengthen the round trip. */
+    /* The usual `slack_percent`. A transfer may lengthen the round trip by this percentage. */
     WINDOW_SLACK_PERCENT = 25,
 };
 

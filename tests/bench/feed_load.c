@@ -3,7 +3,7 @@
  *     feed-load HOST PORT COUNT
  *
  * The program writes a message to each of COUNT streams of one partition, and opens a feed on that
- * partition. It prints how many streams per second the feed delivers, timed from when the feed
+ * partition. It prints how many streams per second the feed delivers. Timing starts when the feed
  * acquires its lease. */
 #include <stdio.h>
 #include <stdlib.h>

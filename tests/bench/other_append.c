@@ -4,9 +4,9 @@
  * Usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID
  *
  * Three servers listen on 127.0.0.1, on ports PORT + 1 to PORT + 3. Each of the 16 logs is written
- * through its leader. We speak the NATS protocol directly, with one write per loop iteration like
- * Parley's client, because the NATS library either waits a millisecond or writes each message
- * separately. */
+ * through its leader. The NATS library either waits a millisecond before writing, or writes each
+ * message separately. This program therefore speaks the NATS protocol directly. Like Parley's
+ * client, it writes once per loop iteration. */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
 #include <arpa/inet.h>
@@ -24,7 +24,8 @@ enum {
     PAYLOAD_BYTES = 256,
     READ_BYTES = 256 * 1024,
     ANSWER_MS = 30000,
-    TRIES_MAX = 30, /* Attempts to create a stream, which fails until JetStream has a leader. */
+    /* Creating a stream fails until JetStream has a leader, so try up to this many times. */
+    TRIES_MAX = 30,
     TRY_MS = 1000,
 };
 
@@ -32,7 +33,8 @@ struct server {
     int fd;
     struct buf in, out;           /* Used for NATS only. */
     amqp_connection_state_t amqp; /* This and the fields below are for RabbitMQ. */
-    /* One u32 per message sent: its writer's number + 1, or 0 once it is confirmed. */
+    /* Holds one u32 per sent message. The value is the writer's number + 1, and becomes 0 when
+     * RabbitMQ confirms the message. */
     struct buf tags;
     size_t confirmed_count; /* How many leading entries of `tags` are confirmed. */
 };
@@ -232,8 +234,8 @@ static void rabbit_receive(struct bench *bench, struct server *server)
     amqp_maybe_release_buffers(server->amqp);
 }
 
-/* Connect, and declare the queues round-robin. That spreads their leaders, because a queue is led
- * by the server on which it was declared. */
+/* Connect, and declare the queues on each server in turn. This spreads the leaders, because the
+ * declaring server becomes the queue's leader. */
 static void rabbit_open(struct bench *bench, uint16_t port)
 {
     char name[16];

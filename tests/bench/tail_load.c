@@ -2,9 +2,9 @@
  *
  *     tail-load PORT NAME COUNT
  *
- * The program writes a record to each of COUNT streams, and subscribes to them. It registers a
- * session on every 21st stream, to model users who each have their own stream and 20 chats. It
- * prints the number of started subscriptions whenever that changes, and runs until it is killed. */
+ * The program writes a record to each of COUNT streams, and subscribes to them. Each simulated user
+ * has one user stream and 20 chats, so the program registers a session on every 21st stream. It
+ * prints the number of started subscriptions after each change, and runs until it is killed. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -3,8 +3,8 @@
  *
  * Method: three simulated nodes and a client run the real code in virtual time, with an 80 ms round
  * trip between any two. A soak run transfers enough data to check the documented rates, and prints
- * them. The default run transfers less, and only requires a rate that is impossible without
- * pipelining. */
+ * them. The default run transfers less. It checks only that the rates are high enough to prove that
+ * requests are pipelined. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -301,8 +301,8 @@ static void upload_skip_to(uint64_t end)
     cr_assert_eq(db_commit(txn), 0);
 }
 
-/* The write at the end of the file's first part is rejected, because a competing upload has stored
- * a few bytes there and stopped. Resuming must continue right after those bytes. */
+/* Two uploads compete near the end of the file's first part. One stores a few bytes and stops, so
+ * the other's write is rejected. A resumed upload must continue right after the stored bytes. */
 Test(throughput, a_failure_at_the_end_of_a_part_leaves_no_gap)
 {
     const uint64_t start = FILE_PART_BYTES - 1024, stored = start + 10;

@@ -33,8 +33,8 @@ static const struct txn_check CHECKS[] = {{TXN_IF_EQUALS, TEXT("key"), TEXT("val
 
 static struct buf out;
 
-/* Print `out` as a seed for `target`, and empty it. Unless it is NO_SELECTOR, `selector` becomes
- * the seed's first byte, which some targets use to pick a decoder. */
+/* Print `out` as a seed for `target`, then clear `out`. Some targets pick a decoder by the seed's
+ * first byte. Pass that byte as `selector`, or pass NO_SELECTOR to omit it. */
 static void emit(const char *target, int selector)
 {
     printf("%s_fuzz ", target);

@@ -1,5 +1,5 @@
-/* tests/jepsen/check_health_test.c -- tests the checkers for health reports and for outages caused
- * by a firewall, and the availability figure. */
+/* tests/jepsen/check_health_test.c -- tests the health report checker, the firewall outage checker
+ * and the availability calculation. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 

@@ -46,7 +46,8 @@ static void try_piece(struct slice bytes)
     buf_free(&out);
 }
 
-/* Any record that is accepted for a recall from cold history must be storable as a local row. */
+/* Parse `bytes` as records recalled from cold history. Each accepted record must convert to a valid
+ * local row. */
 static void try_recall(struct slice bytes)
 {
     struct reader r = reader_of(bytes);

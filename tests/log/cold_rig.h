@@ -18,8 +18,7 @@ unsigned cold_rig_upload(struct rig *rig, struct slice stream, seq_t from, unsig
                          struct buf *txns);
 /* Upload up to `count` of the oldest local pieces that are eligible for cold history. */
 unsigned cold_rig_move(struct rig *rig, struct slice stream, unsigned count, struct buf *txns);
-/* Upload a new copy of each piece that is due for a rewrite because records were deleted from
- * it. */
+/* Deleting a record marks its piece for a rewrite. Upload a new copy of each marked piece. */
 unsigned cold_rig_rewrite(struct rig *rig, struct slice stream, struct buf *txns);
 /* Prepare to bring up to `count` of the newest cold records back to the local disk. */
 unsigned cold_rig_recall(struct rig *rig, struct slice stream, unsigned count, struct buf *txns);

@@ -44,8 +44,8 @@ static void tear_down(void)
 
 TestSuite(cold, .init = set_up, .fini = tear_down, .timeout = 120);
 
-/* Append `count` records of `bytes` bytes, in transactions of up to 16 records whose timestamps are
- * 10 ms apart. */
+/* Append `count` records of `bytes` bytes each. A transaction holds up to 16 records, and advances
+ * the clock by 10 ms. */
 static void append(unsigned count, size_t bytes)
 {
     struct txn_record records[16];

@@ -23,7 +23,8 @@ static int disk;
 /* Called once from the loop while the work item is blocked. If NULL, the item does not block. */
 static void (*during_hang)(void);
 static _Atomic bool ran_inline, hangs, over, next_ran_early;
-/* Completions are counted from the first work item that ran on the test's own thread. */
+/* `done_count` counts completed work items. Counting starts once an item has run on the test's own
+ * thread. */
 static unsigned done_count, done_wanted = 1;
 
 static void work_do(struct env_work *w)

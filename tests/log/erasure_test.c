@@ -1,11 +1,11 @@
-/* tests/log/erasure_test.c -- an erased payload is removed from the disk, whatever repairs,
- * snapshots and crashes its store went through.
+/* tests/log/erasure_test.c -- an erased payload is removed from the disk, even after repairs,
+ * snapshots and crashes.
  *
  * Method: two replicas apply the same entries and write checkpoints at different times. Records
  * contain incompressible random bytes. At the end, the test advances the clock by a day and
  * searches the simulated disks. Erased and expired payloads must be gone, and all others must be
- * found. A payload in cold history counts as found if a key on the disk decrypts it from any object
- * that was ever uploaded. */
+ * found. The search includes cold history: the test decrypts every object ever uploaded, using the
+ * keys that remain on the disk. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -158,7 +158,7 @@ static index_t index_of(const struct rig *rig)
     return store_manifest(rig->store)->index;
 }
 
-/* Wait until the manifest is not being written, which a running compaction may be doing. */
+/* Wait for any manifest write to finish. A running compaction may have started one. */
 static void quiesce(struct rig *rig)
 {
     while (store_checkpointing(rig->store))
@@ -257,8 +257,8 @@ static bool holds_random(struct rig *rig, const uint8_t *bytes, size_t count)
            rig_holds(rig, (struct slice){bytes + count - 13, 9});
 }
 
-/* Append to `records` all records in the bucket that can be decrypted with a key found on this
- * store's disk. */
+/* Search this store's disk for cold history keys. Use them to decrypt records in the bucket, and
+ * append those records to `records`. */
 static void bucket_open(struct rig *rig, struct buf *records)
 {
     for (struct reader r = reader_of(buf_bytes(&proposed)); reader_left(&r) > 0;) {
@@ -295,8 +295,8 @@ static unsigned erased_left(struct rig *rig)
 
 /* ---- regression tests ---- */
 
-/* Erase a payload that is stored twice: in the newer run, and in the older run after that run was
- * repaired with the peer's rows. */
+/* Write a payload to the newer of two runs. Repair the older run from the peer, which adds a second
+ * copy of the payload. Then erase the payload. */
 static void payload_in_two_runs(void)
 {
     append(0);
@@ -307,8 +307,8 @@ static void payload_in_two_runs(void)
     erase(secret);
 }
 
-/* Erase a payload, then let a repair copy it from the peer into the oldest of three runs. The runs
- * are then out of order, because that record is newer than everything in the middle run. */
+/* Erase a payload, then repair the oldest of three runs. The repair copies the payload back from
+ * the peer. The oldest run now holds a newer record than the middle run does. */
 static void payload_ahead_of_its_run(void)
 {
     for (unsigned i = 0; i < 2; i++) {

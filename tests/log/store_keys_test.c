@@ -1,6 +1,6 @@
-/* tests/log/store_keys_test.c -- encryption at rest in one store: whether its files leak plaintext,
- * key rotation, and missing keys. Payloads are random, so compression cannot hide them from a
- * search of the disk. */
+/* tests/log/store_keys_test.c -- encryption at rest in one store. The tests cover plaintext leaks,
+ * key rotation and missing keys. Payloads are random, so compression cannot hide them from a search
+ * of the disk. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 

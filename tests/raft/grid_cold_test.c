@@ -150,9 +150,9 @@ static part_t part_of(const char *stream)
     return partition_of(slice_str(stream), GRID_PARTS);
 }
 
-/* Set the cold history rule for the "g/" streams in every partition. `value` is the age in ms at
- * which records move to the bucket, "0" to stop moving them, KEEP_HOT_RECALL to bring them back, or
- * NULL to remove the rule. */
+/* Set the cold history rule for the "g/" streams in every partition. Records move to the bucket
+ * once they are `value` ms old. Three values are special: "0" stops moving records, KEEP_HOT_RECALL
+ * brings them back, and NULL removes the rule. */
 static void rule(const char *value)
 {
     char stream[16];
@@ -427,8 +427,8 @@ Test(grid_cold, a_move_continues_when_its_replica_goes_to_another_node)
     tear_down();
 }
 
-/* The cold history rule is checkpointed before the restart, so the nodes must find it in their runs
- * instead of seeing it in a replayed entry. */
+/* The nodes write a checkpoint before they restart, so they do not replay the entry that set the
+ * cold history rule. They must read the rule from their runs. */
 Test(grid_cold, a_rule_is_followed_after_all_nodes_restart)
 {
     set_up_with(false, LEVEL_MAX);
@@ -543,9 +543,9 @@ Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_lat
     tear_down();
 }
 
-/* Two of these large pieces do not fit in one read, so the first round of the recall stops in the
- * middle of a piece. That marks the piece for rewriting. The test then advances the clock, so that
- * the hourly erasure pass uploads the piece again. */
+/* The test recalls two large pieces from the bucket. They do not fit in one read, so the first
+ * round stops in the middle of a piece, and marks that piece for rewriting. The test then advances
+ * the clock, so that the hourly erasure pass uploads the piece again. */
 Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
 {
     set_up_with(true, LEVEL_MAX);

@@ -162,9 +162,9 @@ static void expect_refused(const char *letters, const char *file)
     cr_expect_eq(disk_hash(disk()), before);
 }
 
-/* The node is killed during a key rotation, when the WAL needs the new key and the runs need the
- * old one. Starting with only one of the keys must not change the disk. To check that, partition 0
- * has a leftover file that a normal start would delete. */
+/* Kill the node during a key rotation. At that point the WAL needs the new key, and the runs need
+ * the old key. Starting with only one key must not change the disk. The test also adds a stray file
+ * to partition 0, because a normal start would delete such a file. */
 Test(grid_data_key, a_start_without_either_key_changes_nothing)
 {
     struct env_file *file;

@@ -158,7 +158,7 @@ static bool is_resized(void *arg)
     return grid_resized(&grid);
 }
 
-/* How often node 1 was seen transferring the leadership of a partition that it is leaving. */
+/* How many times has_grown saw a leadership transfer from a leaving replica on node 1. */
 static unsigned left_count;
 static bool has_grown(void *arg)
 {
@@ -184,8 +184,8 @@ Test(grid_place, a_lone_leader_that_leaves_does_not_hand_over_among_two_voters)
     end();
 }
 
-/* The drain must finish even though the operator's command sends no more requests once the plan is
- * committed. */
+/* The operator's command commits the plan and then sends no more requests. The drain must still
+ * finish. */
 Test(grid_place, a_drained_node_deletes_its_data_without_the_operator)
 {
     unsigned node = begin(1, 4);
@@ -262,9 +262,9 @@ static bool is_replaced(void *node)
     return grid_replaced(&grid, *(unsigned *)node);
 }
 
-/* A node loses its disk while it is being drained. The node's replacement must not be reported as
- * done until its old replicas have left their Raft groups, because until then those partitions
- * cannot survive the loss of another disk. */
+/* A node loses its disk during a drain, and is replaced. Its old replicas must leave their Raft
+ * groups before the replacement counts as done. Until they leave, their partitions cannot survive
+ * the loss of another disk. */
 Test(grid_place, a_replacement_is_not_done_while_the_lost_disk_is_a_leaving_voter)
 {
     unsigned node = begin(1, 4);
@@ -370,9 +370,9 @@ Test(grid_place, a_disk_is_lost_meanwhile)
     }
 }
 
-/* Drain a node, and cut the power of the move's source node (or of its target, if `cut_target` is
- * true) before that node's k-th disk change. The writer is idle, so each change is a step of the
- * move. Returns true if the move finished before the power cut. */
+/* Drain a node, and cut its power just before its k-th disk change. If `cut_target` is true, do
+ * this to the node that receives the replica instead. The writer is idle, so each disk change is a
+ * step of the replica's move. Returns true if the move finished before the power cut. */
 static bool cut_at(bool cut_target, uint64_t k)
 {
     unsigned node = begin(1, 4);

@@ -172,8 +172,8 @@ Test(grid_quiet, a_handover_does_not_wait_for_a_tick)
     cr_expect(world_run_until(grid.world, leads, &spare, 5 * MS_US));
 }
 
-/* The first voter to campaign times out within 7/6 of the election timeout (gate_vote_timeout).
- * That voter must be the leader by then, allowing one more heartbeat interval. */
+/* After the leader crashes, the first voter starts an election within 7/6 of the election timeout
+ * (gate_vote_timeout). The test gives that voter one more heartbeat interval to win. */
 Test(grid_quiet, the_follower_that_has_all_entries_takes_over_at_the_first_timeout)
 {
     start(3);

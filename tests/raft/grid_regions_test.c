@@ -72,8 +72,8 @@ static term_t terms_sum(void)
 
 /* ---- latency ---- */
 
-/* The partition has far more concurrent writes than a leader would keep in flight within a single
- * data center. They must still take only one round trip. */
+/* Within one data center, a leader keeps few writes in flight. This test sends far more concurrent
+ * writes across regions. Each write must still take only one round trip. */
 Test(grid_regions, a_write_from_the_leaders_region_takes_one_round_trip_under_load)
 {
     set_up(3, 80, 0, 0);
@@ -110,8 +110,8 @@ Test(grid_regions, late_packets_cause_no_election_at_300_ms)
     expect_no_election(300, 0);
 }
 
-/* The measured round trip of 1 ms would give an election timeout of 300 ms. The configured 200 ms
- * must lengthen it, so that a 1 s pause causes no election. */
+/* The measured round trip of 1 ms would give an election timeout of 300 ms. But the configured
+ * round trip is 200 ms, so the timeout must be longer. A 1 s pause then causes no election. */
 Test(grid_regions, the_configured_round_trip_lengthens_the_election_timeout)
 {
     set_up(3, 1, 200, 0);

@@ -63,7 +63,8 @@ static bool is_decided(void *arg)
     return is_done(arg);
 }
 
-/* Run until the first map change is committed, but before any node acts on it. */
+/* Run until the first change to the cluster map is committed. Stop before any node acts on that
+ * change. */
 static void commit_plan(void)
 {
     cr_assert(world_run_until(grid.world, is_decided, NULL, RESIZE_US), "%s", grid.resizing.why);
@@ -205,8 +206,8 @@ Test(grid_resize, a_node_number_in_use_cannot_be_added)
 
 /* ---- majorities ---- */
 
-/* Grow from one node to three. Neither new node becomes a voter while the other is down, so the
- * original node keeps its majority when both fail. */
+/* Grow from one node to three. The new nodes become voters only if both are up. Here they fail one
+ * after the other, so the original node must remain the only voter. */
 Test(grid_resize, a_lone_node_does_not_depend_on_one_newcomer)
 {
     begin(1, 1);
@@ -273,8 +274,8 @@ Test(grid_resize, unpromoted_nodes_do_not_block_a_restart)
     end(N1 | N2 | N3 | N4 | N5);
 }
 
-/* Node 3 is down while nodes 4 and 5 are added. When it restarts, the only running nodes are those
- * two, which are not in its cluster map. */
+/* Node 3 is down while nodes 4 and 5 are added, so its cluster map lacks them. When node 3
+ * restarts, only nodes 4 and 5 are running. */
 Test(grid_resize, a_node_with_an_old_map_learns_from_the_new_nodes)
 {
     begin(1, 3);
@@ -336,9 +337,9 @@ Test(grid_resize, an_old_single_node_directory_gets_no_writes)
 
 /* ---- crashes at every step ---- */
 
-/* Grow from 1 node to 3 (or shrink from 3 to 1, if `removes` is true), and cut a node's power
- * before its k-th disk change. The writer is idle, so each change is a step of the resize. Returns
- * true if the resize finished before the power cut. */
+/* Grow from 1 node to 3, or shrink from 3 to 1 if `removes` is true. Cut the power of `node` just
+ * before its k-th disk change. The writer is idle, so each disk change is a step of the resize.
+ * Returns true if the resize finished before the power cut. */
 static bool cut_at(bool removes, unsigned node, uint64_t k)
 {
     begin(k, removes ? 3 : 1);
@@ -370,8 +371,8 @@ Test(grid_resize, a_power_cut_at_any_step_of_shrinking)
             cr_assert_lt(k, 2000);
 }
 
-/* Lose the disk of an existing or a new node while growing, and of a staying or a leaving node
- * while shrinking. */
+/* One node loses its disk while nodes 4 and 5 are being added or removed. The test tries this with
+ * node 1 and with node 4. */
 Test(grid_resize, a_disk_is_lost_meanwhile)
 {
     for (unsigned i = 0; i < 16; i++) {

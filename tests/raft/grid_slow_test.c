@@ -187,7 +187,7 @@ Test(grid_slow, a_leader_does_not_step_down_while_its_successor_syncs)
     cr_expect_eq(logged_count("a majority did not respond"), 0);
 }
 
-/* The restarted node's number of unapplied entries when it became leader. */
+/* How many entries were still unapplied when the restarted node became leader. */
 static index_t unapplied_max;
 
 static bool home_leads_again(void *arg)
@@ -263,7 +263,7 @@ static bool first_raised(void *arg)
 }
 
 /* A node must sync the new cluster level to its identity file before it stores an entry in the new
- * format, so that an older version refuses to open the data directory. */
+ * format. That file stops an older version from opening the data directory. */
 Test(grid_slow, a_node_takes_no_entry_of_a_new_level_until_its_identity_is_synced)
 {
     set_up(LEVEL_FIRST, 3, MEMORY);

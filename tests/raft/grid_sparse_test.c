@@ -336,8 +336,8 @@ static uint64_t bytes_sent(void)
     return bytes;
 }
 
-/* Expect under four copies of the map per node: each node sends it to the two other nodes of its
- * group and to the client, and fetches it once. */
+/* The traffic must stay below four copies of the map per node. Each node fetches the map once, and
+ * sends it to the client and to the two other nodes of its group. */
 Test(grid_sparse, a_new_map_reaches_all_nodes_in_a_second_with_a_few_copies_each)
 {
     set_up(24);
@@ -384,8 +384,8 @@ Test(grid_sparse, a_client_asks_only_the_replicas_for_a_missing_leader)
         uint64_t sent_bytes = costs->sent_bytes, began_us = world_now_us(grid.world);
         links_stats(view_of(bystander).links, &before);
         while (world_now_us(grid.world) - began_us < 2 * SECOND_US) {
-            /* Keep writing, because each successful write resets the backoff with which the client
-             * searches for the missing leaders. */
+            /* The client backs off while it searches for the missing leaders. Keep writing, because
+             * each successful write resets that backoff. */
             write_more(1);
             world_run_for(grid.world, STEP_US);
         }

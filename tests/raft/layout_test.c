@@ -18,8 +18,8 @@ static char why[STATUS_POLL_WHY_BYTES];
 static unsigned copies_count; /* The number of replicas that the last plan has to copy. */
 static bool differs;
 
-/* Add one node per letter in `machines`. The letter names the node's machine, and its position in
- * the alphabet modulo zones_count is the zone. If zones_count is 0, the nodes have no zone. */
+/* Add one node per letter in `machines`. The letter names the node's machine. The node's zone is
+ * (letter - 'a') % zones_count. If zones_count is 0, the nodes have no zone. */
 static void nodes_add(const char *machines, unsigned zones_count)
 {
     for (; *machines != '\0'; machines++) {
@@ -313,8 +313,9 @@ Test(layout, a_large_cluster_needs_its_level)
     cr_expect_eq(layout_new_cluster(&map, NULL, 0, why), ERR_LEVEL);
 }
 
-/* Remove a node group, and then also the group that its partitions are still moving to. A
- * partition's row in the map would then list three groups' replicas, which is too many. */
+/* Remove a node group, so that its partitions start moving to a second group. Then remove the
+ * second group too. A partition's row in the map would need the replicas of three groups, which do
+ * not fit. */
 Test(layout, a_row_that_would_overflow_is_refused)
 {
     describe("abcdefghijklmnopqrst", 0, 16);

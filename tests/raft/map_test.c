@@ -17,8 +17,8 @@ static void tear_down(void)
 }
 TestSuite(map, .fini = tear_down, .timeout = 60);
 
-/* Build a map in which each partition has `staying` current replicas and `leaving` replicas that
- * are being removed, all of generation 1234. */
+/* Build a cluster map. `staying` is the number of replicas that each partition keeps, and `leaving`
+ * is the number that it is removing. Every replica has generation 1234. */
 static void map_make(unsigned nodes, unsigned parts, unsigned staying, unsigned leaving)
 {
     map = (struct identity){.cluster = 1,

@@ -65,8 +65,8 @@ static bool plan(bool settles)
 }
 
 /* Return the highest size or load of any node, as a percentage of the mean. Also check that the
- * leaders' load is balanced, allowing one extra partition per node because each node leads only a
- * few. */
+ * leaders' load is balanced. Each node leads only a few partitions, so that check allows one extra
+ * partition per node. */
 static uint64_t peak(void)
 {
     uint64_t sums[3][NODES_MAX + 1] = {{0}}, usable_count = 0, most = 0;

@@ -172,8 +172,8 @@ Test(tls, the_server_must_have_a_node_certificate)
     cr_expect_eq(server.err, ERR_CERT);
 }
 
-/* Even if TLS is required, a plaintext connection is accepted (with no role), so that the
- * application can tell the client why it is refused. */
+/* Even if TLS is required, the TLS layer accepts a plaintext connection, but gives it no role. The
+ * application can then refuse the client with an explanation. */
 Test(tls, a_plaintext_client_has_no_role_if_tls_is_required)
 {
     listen_by(env_of("a", "URI:parley:node/1", TLS_REQUIRE));

@@ -28,8 +28,8 @@ static void expect_why(unsigned place, const char *words)
     if (words != NULL) cr_expect_not_null(strstr(why, words), "%s", why);
 }
 
-/* The measurement must ignore slow commits from before the first status response, and writes to
- * partitions that the node does not lead. */
+/* The measurement must ignore slow commits from before the first status response. It must count a
+ * partition's writes only if the node leads that partition. */
 Test(slow, only_what_happened_between_the_answers_counts)
 {
     static const char before[] =

@@ -61,8 +61,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     CHECK(json_split_feed(&split, (struct slice){data, bytes}) == 0);
     CHECK(json_split_end(&split) == 0);
     json_split_close(&split);
-    /* Compare with Jansson, unless the input has a NUL byte, which Jansson ignores after a number
-     * or a literal. */
+    /* Compare the result with Jansson's. Skip inputs that contain a NUL byte, because Jansson
+     * ignores a NUL after a number or a literal. */
     json_t *whole = memchr(data, 0, bytes) ? NULL : json_loadb((const char *)data, bytes, 0, NULL);
     CHECK(!is_array_of_objects(whole) || json_equal(whole, objects));
     json_decref(whole);

@@ -122,9 +122,11 @@ Test(account, only_one_concurrent_login_change_succeeds)
     cr_expect_eq(good, 1);
 }
 
-/* A login with the old password that is in progress when the password changes must not leave a
- * session. Method: logins queue for password hashing on one front-end while the other front-end
- * changes the password. */
+/* The password changes while logins with the old password are in progress. None of those logins may
+ * leave a valid session.
+ *
+ * Method: the logins queue for password hashing on one front-end while the other front-end changes
+ * the password. */
 Test(account, a_login_racing_a_password_change_gets_no_session)
 {
     enum { LOGINS = 8 };

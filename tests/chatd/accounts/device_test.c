@@ -133,8 +133,8 @@ Test(device, a_renewed_token_is_refused_with_its_device)
     ws_close(&phone.ws);
 }
 
-/* Deactivation also applies to a user without an account, whose tokens another application
- * issues. */
+/* Alice has no account, and gets her tokens from another application. Deactivation must still apply
+ * to her. */
 Test(device, tokens_are_refused_while_the_user_is_deactivated)
 {
     char *token = cluster_token(&cluster, "alice"), *out = NULL;
@@ -193,8 +193,8 @@ Test(device, the_list_keeps_the_latest_fifty)
     ws_close(&phone.ws);
 }
 
-/* Method: pause the node, so that the new device reads the device list before the oldest device's
- * disconnect is committed, and writes the list afterward. */
+/* Method: pause the node to force this order. First the new device reads the device list. Then the
+ * node commits the oldest device's disconnect. Finally, the new device writes the list. */
 Test(device, an_eviction_from_a_stale_list_spares_a_device_that_was_just_used)
 {
     struct talker desk, phone = {.user = "alice"};

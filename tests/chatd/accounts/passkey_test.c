@@ -1,4 +1,5 @@
-/* tests/chatd/accounts/passkey_test.c -- only a valid passkey logs its user in, once per challenge.
+/* tests/chatd/accounts/passkey_test.c -- a passkey login needs a valid signature, and each
+ * challenge works only once.
  *
  * Method: one node and two front-ends. `phone` is a simulated WebAuthn authenticator
  * (tests/chatd/lib/authenticator.h). */
@@ -187,7 +188,8 @@ Test(passkey, one_that_is_added_during_a_password_reset_does_not_survive_it)
     char fields[512];
     struct buf request = {0};
     struct ws ws;
-    if (!cluster_is_virtual()) return; /* The test cannot pause a task of another process. */
+    /* Pausing a login requires the front-end to run inside the test's process. */
+    if (!cluster_is_virtual()) return;
     prepare_reset(fields);
     put_post(&request, "reset", "", fields);
     logins_paused = true;
@@ -277,8 +279,8 @@ Test(passkey, invalid_responses_are_rejected)
     free(code);
 }
 
-/* A signature from a subdomain must be rejected. Browsers let subdomains use the passkey, and a
- * subdomain's owner could forge our Origin header. */
+/* Browsers let a subdomain use our passkeys, and the subdomain's owner could forge the Origin
+ * header. The server must therefore reject signatures that were made on a subdomain. */
 Test(passkey_page, a_subdomain_cannot_use_the_passkey)
 {
     struct ceremony attempt = {.type = "webauthn.create",

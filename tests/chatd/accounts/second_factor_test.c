@@ -247,7 +247,7 @@ static void a_requirement_shuts_out_sessions_until_the_user_has_an_app(void)
 
     const char *code = reset_code("");
     EXPECT("OTP", "", "reset", "'code':'%s','password':'battery staple'", code);
-    EXPECT("ok", zoe, "me.get", " "); /* The reset without a TOTP code did not end her session. */
+    EXPECT("ok", zoe, "me.get", " "); /* The failed reset did not end Zoe's session. */
     EXPECT("ok", "", "reset", "'code':'%s','password':'" PASSWORD "','otp':'%s'", code,
            app[1].text);
     EXPECT("OTP", "", "login", LOGIN);

@@ -302,8 +302,9 @@ Test(signin, guessing_is_throttled_without_locking_out_the_owner)
     free(code);
 }
 
-/* A login to a throttled account must get the same response as one to an account that does not
- * exist. Method: use up the login attempts that the account allows from unrecognized browsers. The
+/* A throttled account and a nonexistent account must give the same login response.
+ *
+ * Method: record login attempts from unrecognized browsers until the account is throttled. The
  * attempts are dated an hour ahead, so that they do not expire during the test. */
 Test(signin, throttling_does_not_reveal_that_an_account_exists)
 {

@@ -400,9 +400,9 @@ Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
     receiver_close(&receiver);
 }
 
-/* After a 410 response, the relay that delivers a webhook's events pauses until the webhook is
- * deleted. Here the webhook is deleted before the response, so the relay is still paused when
- * shutdown frees it. The sanitizer fails the test if the relay's timer is left running. */
+/* A relay delivers a webhook's events. After a 410 response, the relay pauses and waits for the
+ * webhook to be deleted. This test deletes the webhook before the response, so the relay is still
+ * paused at shutdown. The sanitizer fails the test if shutdown leaves the relay's timer running. */
 Test(hooks, front_ends_stop_cleanly_after_a_webhook_was_deleted_during_its_request)
 {
     struct receiver receiver;

@@ -22,7 +22,7 @@ static void expect(const char *body, const char *name, const char *text)
     slack_free(&message);
 }
 
-/* Expect that `text`, which is JSON-escaped, is converted to `read`. */
+/* Convert `text`, and expect the result to equal `read`. `text` must be JSON-escaped. */
 static void expect_text(const char *text, const char *read)
 {
     char body[1024];

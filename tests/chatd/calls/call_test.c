@@ -8,8 +8,8 @@
 
 #include "tests/chatd/lib/people.h"
 
-/* Ann through Gus are enough users to overfill a call by one. Hal, Ivy and Jon are for the scenario
- * with lost connections. */
+/* A call holds six users, so the first seven (Ann to Gus) do not all fit. The scenario with lost
+ * connections uses Hal, Ivy and Jon. */
 enum { CALL_CAPACITY = 6, HAL = CALL_CAPACITY + 1, IVY, JON, PEOPLE };
 static const char *const USERS[PEOPLE] = {"ann", "ben", "cat", "dan", "eve",
                                           "fay", "gus", "hal", "ivy", "jon"};
@@ -204,8 +204,8 @@ static void removed_members_cannot_rejoin(void)
     expect_in("ann/phone ");
 }
 
-/* A call adds two events to the chat: one at its start, which WebRTC offers can refer to, and one
- * that records its duration. */
+/* A call adds two events to the chat. The first marks the call's start, and WebRTC offers can refer
+ * to it. The second records the call's duration. */
 static void the_chat_records_the_call(void)
 {
     cr_assert_eq(join(&people[0]), 0);

@@ -89,8 +89,8 @@ Test(audit, an_action_that_cannot_be_recorded_does_not_run)
     cr_expect_null(pending);
 }
 
-/* An action with an unknown outcome is not recorded as "failed", so that auditors investigate
- * it. */
+/* If an action's outcome is unknown, the audit log records no outcome. Auditors would not
+ * investigate an action that was marked "failed". */
 Test(audit, an_unknown_outcome_is_not_recorded)
 {
     struct audit *audit = begin();

@@ -128,8 +128,8 @@ static unsigned expected_key_count(const char *title)
     return count;
 }
 
-/* Return true if the directory lists exactly the open groups that have a title, each under every
- * word of its title. */
+/* Return true if the directory is correct. It must list each open group under every word of the
+ * group's title. It must not list closed or untitled groups. */
 static bool directory_matches(void)
 {
     struct lookup lookup = {.open = 1};

@@ -20,7 +20,8 @@ extern struct slice body;       /* The body of the last response. */
 void files_set_up(void);
 void files_tear_down(void);
 
-/* Append a request's headers and `bytes`, which may be only part of a body of `length` bytes. */
+/* Append an HTTP request to `out`. `length` is the declared size of the body. `bytes` holds the
+ * body, and may be shorter than `length`. */
 void put_request(struct buf *out, int who, const char *line, const char *fields, struct slice bytes,
                  size_t length);
 /* Send and free `request`, and return the HTTP status. */

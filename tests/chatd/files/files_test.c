@@ -358,8 +358,8 @@ static void edit_to_the_longest(int n, int re)
 }
 
 /* Append a very large `media` field with ten files. Their names consist of control characters,
- * which take six bytes each in JSON. Each file also has a custom field full of numbers whose text
- * would get longer if the server re-encoded them. `id` receives the last file's id. */
+ * which take six bytes each in JSON. Each file also has a custom field full of numbers such as 1e5.
+ * These would get longer if the server re-encoded them. `id` receives the last file's id. */
 static void put_long_media(struct buf *request, char id[64])
 {
     struct buf name = {0};

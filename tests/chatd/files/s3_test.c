@@ -199,7 +199,7 @@ static void set_up(void)
 {
     files_set_up();
     dir_set_up(&store);
-    /* MinIO uses a port that is reserved for a node that this cluster does not have. */
+    /* Give MinIO an unused node port from the cluster's reserved range. */
     store_port = (uint16_t)(cluster.port + 9);
     cr_assert(mkdirat(store.fd, "data", 0700) == 0 && mkdirat(store.fd, "data/chat", 0700) == 0);
     dir_put(&store, "login", 0, slice_str("parley:" SECRET "\n"));
@@ -278,7 +278,8 @@ static void await_no_objects(void)
     }
 }
 
-/* Check that a presigned URL for uploading another file cannot be used to copy the file `id`. */
+/* Get a presigned upload URL for a new file, and try to copy the file `id` with it. The copy must
+ * fail. */
 static void expect_no_copy(const char *id)
 {
     char source[128], other[64];
@@ -392,8 +393,8 @@ static bool is_due(void)
     return due;
 }
 
-/* Schedule the file's garbage collection check for now, and wait for it to finish. The front-end is
- * stopped before the check is scheduled, so that the restart cannot interrupt the check. */
+/* Run the file's garbage collection check, and wait for it to finish. Schedule the check while the
+ * front-end is stopped, because a later restart could interrupt it. */
 static void make_due(const char *id)
 {
     char key[DUE_KEY_BYTES + 1];

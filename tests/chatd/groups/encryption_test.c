@@ -1,5 +1,6 @@
-/* tests/chatd/groups/encryption_test.c -- the server's side of encrypted chats: what such a chat
- * refuses, and how its roster version changes when its members or their devices do.
+/* tests/chatd/groups/encryption_test.c -- the server's side of encrypted chats. The tests check
+ * which requests such a chat refuses. They also check that every change of members or devices
+ * updates the chat's roster version.
  *
  * Method: one node and two front-ends. The server does no cryptography, so the test writes
  * identities directly to the log store. Starting a cluster is slow, so each test runs several
@@ -129,7 +130,7 @@ static void make_encrypted(const char *fields)
     EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
 }
 
-/* Expect a message with the roster version `*known` to be refused as outdated, then update `*known`
+/* Send a message with the outdated roster version `*known`, and expect a refusal. Then set `*known`
  * to the current version. */
 static void expect_new_roster(long long *known)
 {
@@ -260,8 +261,8 @@ static void only_ciphertext_under_the_current_roster_is_accepted(void)
     EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 2), SIGCONT), 0);
     long long head = number("seq");
-    /* On a busy machine, SIGSTOP may take effect too late. The message is then accepted, but must
-     * be stored before encryption was enabled. */
+    /* On a busy machine, SIGSTOP may take effect too late, and the server accepts the message. In
+     * that case, the message must precede the event that enabled encryption. */
     cr_assert(strcmp(finish(&bob), "ENCRYPTED") == 0 || (number("s") > 0 && number("s") < head));
     EXPECT("ENCRYPTED", &bob, "send", "'n':4,'k':'edit','re':2,'b':{}");
     EXPECT("ENCRYPTED", &bob, "send", "'n':5,'k':'react','re':2,'b':{'e':'x'}");
@@ -473,8 +474,9 @@ static void the_repair_job_finishes_a_fence(void)
 {
     make_encrypted("'users':['bob']");
     long long known = roster();
-    /* Simulate an unfinished chat.add, which has put the chat on Carol's list of encrypted chats.
-     * The chat.add can still commit until the roster changes, so the entry must stay until then. */
+    /* Simulate an unfinished chat.add by putting the chat on Carol's list of encrypted chats. That
+     * request could still commit while the roster is unchanged. The chat must therefore stay on her
+     * list until the roster changes. */
     uint8_t as_of[8];
     put_u64(as_of, (uint64_t)known);
     put_attribute(&cluster, "e2ee/keys/carol",

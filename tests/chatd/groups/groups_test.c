@@ -271,8 +271,8 @@ Test(groups, an_administrator_replaces_a_deactivated_owner)
 
 /* ---- permission to write ---- */
 
-/* Pause Bob's front-end while he loses the right to write, so that it sees his message before it
- * learns of the change. */
+/* Pause Bob's front-end, and revoke his right to write. When the front-end resumes, it sees Bob's
+ * message before it learns of the revocation. */
 static void send_while_losing_access(const char *op, const char *fields, int n)
 {
     char begun[160], rest[32];
@@ -536,8 +536,7 @@ Test(groups, a_connection_has_at_most_16_open_changes)
     (void)change(&alice, "chat.join", ""); /* The connection is below the limit again. */
 }
 
-/* Write the state that a front-end leaves if it crashes right after the first step of
- * chat.delete. */
+/* Simulate a front-end that crashed right after the first step of chat.delete. */
 Test(groups, the_repair_job_completes_a_deletion)
 {
     struct buf payload = {0};

@@ -271,8 +271,8 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     add_device(&bob, "A");
     add_device(&carol, "A");
     begin(&alice, "keys.receive", "'device':'A','from':0");
-    /* Discard the initial `keys` push, which does not indicate new messages and may arrive before
-     * the reply. */
+    /* Discard the first `keys` push, because it does not indicate new messages. It may arrive
+     * before the keys.receive reply. */
     json_decref(hear(&alice, "keys"));
     expect_contents("A", 0, "[]");
     for (int i = 0; i < 4; i++)
@@ -495,8 +495,8 @@ static void make_login_old(struct talker *zoe, const char *user, const char *dev
     buf_free(&value);
 }
 
-/* Expect that `device` was removed. Query as Bob, because the owner's own keys.mine request would
- * remove the device as a side effect. */
+/* Check that `device` was removed. Query as Bob, not as the device's owner: a keys.mine request
+ * would itself remove the device. */
 static void expect_removed(const char *user, const char *device, const char *chat)
 {
     cr_expect(roster_changed(&bob, chat), "%s", device);
@@ -545,8 +545,8 @@ static void check_failed_removal(struct talker *zoe, const char *user)
     put_attribute(&cluster, stream, (struct txn_set){.key = damage.key, .flags = TXN_SET_DROP});
 }
 
-/* A device that logs out while its account is deactivated must not get room keys again when the
- * account is reactivated. */
+/* A device logs out while its account is deactivated. After the account is reactivated, that device
+ * must not get any new chat keys. */
 static void check_deactivated_logout(struct browser *browser, const char *user)
 {
     struct talker other;
@@ -732,8 +732,8 @@ Test(keys, a_device_ends_with_its_login)
     OK(&zoe, "keys.identity", IDENTITY ",'old':'correct horse'", "A", ver, "N", "Y");
     check_deactivated_logout(&browser, user);
 
-    /* A request that ends its own login session still gets a reply, once its device has been
-     * removed. */
+    /* This request ends its own login session. The server must remove the session's device, and
+     * then still send a reply. */
     cr_assert_eq(post_as(&browser, cookie, 1, "me.device.drop", "{\"all\":true}"), 200);
     OK(&bob, "keys.query", "'users':{'%s':-1}", user);
     json_t *left = json_object_get(json_object_get(at("ok.users"), user), "devices");

@@ -117,8 +117,8 @@ static int request_from(const char *address)
     return http_exchange(cluster_front(&cluster, 1), slice_str(text), NULL);
 }
 
-/* The front-end uses the last address in X-Forwarded-For that is not a trusted proxy. It ignores
- * earlier addresses, because a client can forge them. */
+/* The front-end reads X-Forwarded-For from right to left, and skips trusted proxies. The next
+ * address is the client's. Addresses further left are ignored, because a client can forge them. */
 Test(rates, a_trusted_proxy_supplies_the_client_address)
 {
     int status = 0;

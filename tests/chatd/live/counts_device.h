@@ -54,8 +54,8 @@ void device_connect(struct device *device);
 void device_leave(struct device *device);  /* Disconnect, but keep the cached chat list. */
 void device_forget(struct device *device); /* Discard the cached chat list. */
 
-/* Send a request without waiting; see device_settle. `format` is the JSON from the operation's name
- * through the closing brace. */
+/* Send a request without waiting. Call device_settle to wait for the response. `format` is the
+ * request's JSON after the "i" member, including the closing brace. */
 void device_ask(struct device *device, struct device_request asked, const char *format, ...)
     PRINTF_LIKE(3, 4);
 /* Read until all requests have completed. */

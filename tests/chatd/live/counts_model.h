@@ -28,8 +28,8 @@ struct model_user {
     bool member, mute, pin, hide, unseen;
     json_int_t recv, read;
     json_int_t joined; /* The seq of the join; earlier messages are unreadable. */
-    /* hidden_at is the chat's head when `hide` was set. unseen_at is the read receipt when `unseen`
-     * was set. */
+    /* Setting `hide` saves the chat's last seq in `hidden_at`. Setting `unseen` saves the user's
+     * read receipt in `unseen_at`. */
     json_int_t hidden_at, unseen_at;
 };
 

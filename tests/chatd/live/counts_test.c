@@ -1,10 +1,10 @@
 /* tests/chatd/live/counts_test.c -- unread and mention counts are exact.
  *
- * Method: eight users with one to three devices each, on both front-ends, perform thousands of
- * seeded actions in concurrent batches. counts_model.c computes the expected counts from the
- * events. Once activity stops, each device's list must match the model, as must `inbox`, `chat.get`
- * and a reconnecting device's list. A failure prints the seed and the chat's traffic. COUNTS_SEED
- * sets the first seed, and COUNTS_SEEDS the number of seeds. */
+ * Method: eight users perform thousands of random actions in concurrent batches. Each user has one
+ * to three devices, and the devices use both front-ends. counts_model.c computes the expected
+ * counts from the events. Once activity stops, each device's chat list must match the model. The
+ * test also checks `inbox`, `chat.get` and a device that reconnects. A failure prints the seed and
+ * the chat's traffic. COUNTS_SEED sets the first seed, and COUNTS_SEEDS the number of seeds. */
 #include <criterion/criterion.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -32,7 +32,7 @@ static struct model_chat chats[DEVICE_CHATS];
 static struct device devices[DEVICES_MAX];
 static unsigned devices_count;
 static struct buf traffic_log; /* A log of all devices' traffic, printed on failure. */
-/* Bitmask of chats that may have events that the model has not read yet. */
+/* Bitmask of the chats for which the model may be out of date. */
 static uint32_t touched;
 static uint32_t moving; /* Bitmask of chats with a pending membership change or thread reply. */
 static unsigned actions_done, actions_refused;
@@ -396,7 +396,7 @@ static void got(struct device *device, const struct device_request *asked, const
                      chats[asked->chat].id, device->user, names[i]);
 }
 
-/* Wait until pushes have made each device's chat list match the model. Then check that new queries
+/* Process pushes until each device's chat list matches the model. Then check that new queries
  * return the same state immediately. */
 static void check_lists(void)
 {

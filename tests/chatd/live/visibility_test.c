@@ -1,8 +1,8 @@
 /* tests/chatd/live/visibility_test.c -- with `shared` visibility, users see only those who share a
  * group with them, on every front-end and through every operation.
  *
- * Method: one node, two front-ends. Alice, Bob and Erin are in a group, Carol and Dave in none, and
- * Root is an administrator. */
+ * Method: one node, two front-ends. Alice, Bob and Erin share a group. Carol and Dave have no
+ * group. Root is an administrator. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -143,7 +143,8 @@ Test(visibility, users_cannot_add_users_they_cannot_see)
     free(code);
 }
 
-/* A former member's messages remain readable, so their name must be too. */
+/* Members can still read a former member's messages, so they must be able to see the author's
+ * name. */
 Test(visibility, a_former_member_has_a_profile_but_is_not_found)
 {
     char fields[128];

@@ -169,8 +169,8 @@ Test(fold, page_limits_count_only_messages)
     json_decref(ok);
 }
 
-/* Reactions can be large. A page ends before a message whose reactions do not fit. If that message
- * comes first, it is returned with `part` set. */
+/* If a message's reactions do not fit in a page, the page ends before that message. The exception
+ * is a page's first message: the server returns it anyway, and sets `part`. */
 Test(fold, large_reactions_shorten_a_page)
 {
     enum { MANY = 60, BODY_BYTES = 32000 };
@@ -288,7 +288,7 @@ Test(fold, cached_reaction_counts_are_updated)
     json_decref(ok);
 }
 
-/* Expect the pinned messages in `want`, a list of seqs that are each followed by a space. */
+/* Check the chat's pinned messages. `want` lists their seqs, as in "7 4 ". */
 static void expect_pins(struct talker *who, const char *want)
 {
     char got[200] = "";

@@ -173,8 +173,8 @@ Test(forward, what_the_sender_cannot_read_is_not_copied)
     (void)sends(&bob, TARGET, 1, FORWARD(1));
 }
 
-/* BURST_CHATS * BURST_SENDS is more tasks than one user may run at once, so some forwards are
- * queued. */
+/* A burst has BURST_CHATS * BURST_SENDS forwards. That exceeds one user's limit on concurrent
+ * tasks, so some forwards are queued. */
 enum { BURST_CHATS = 6, BURST_SENDS = 30 };
 
 /* Send many forwards in one frame, so that all start before the first has read its source

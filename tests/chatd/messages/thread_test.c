@@ -281,7 +281,9 @@ Test(thread, replies_are_unread_only_for_followers)
     json_int_t root = send_group(&alice, 1, "");
     snprintf(th, sizeof(th), ",\"th\":%d", (int)root);
     expect_unread(&bob, 1, 0);
-    (void)send_group(&bob, 1, th); /* Bob and Alice, the root's author, now follow the thread. */
+    /* Bob's reply makes him a follower. Alice follows the thread too, because she wrote the
+     * root. */
+    (void)send_group(&bob, 1, th);
     expect_unread(&alice, 1, 1);
     expect_unread(&bob, 1, 0);
     expect_unread(&carol, 1, 0);
@@ -448,9 +450,9 @@ Test(thread, a_new_member_can_reply_and_read_later_replies)
     ws_close(&carol.ws);
 }
 
-/* Alice's second reply is queued behind a forwarded message. The server reads the thread's
- * followers before queuing the reply, which is usually before Bob follows the thread. Bob should be
- * notified anyway. */
+/* The server reads the thread's followers, and then queues Alice's second reply behind a forwarded
+ * message. In most rounds, Bob follows the thread only after that read. He should be notified
+ * anyway. */
 Test(thread, a_new_follower_is_notified_of_a_pending_reply)
 {
     enum { ROUNDS = 10 };
@@ -724,9 +726,8 @@ Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
     expect_counts(&bob, 0, 0);
 }
 
-/* If a front-end dies right after storing a reply, a follower's thread list still points to the
- * previous reply. The new reply must count as unread, even if the follower wrote the previous
- * one. */
+/* Simulate a front-end that died right after storing Alice's reply. Bob's thread list still points
+ * to his own earlier reply. Alice's reply must count as unread anyway. */
 Test(thread, a_reply_is_unread_despite_a_stale_list_entry)
 {
     char key[100];

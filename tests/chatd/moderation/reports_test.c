@@ -1,5 +1,5 @@
-/* tests/chatd/moderation/reports_test.c -- administrators see a reported message as it was when
- * reported, even if it changes later.
+/* tests/chatd/moderation/reports_test.c -- a report keeps a copy of the message. Administrators see
+ * that copy even if the message changes later.
  *
  * Method: one node, two front-ends; requests and responses are raw protocol text. */
 #include <criterion/criterion.h>

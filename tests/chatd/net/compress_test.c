@@ -59,8 +59,8 @@ static struct slice decompressed(struct slice bytes)
 
 /* ---- the compressed size must not leak secrets ---- */
 
-/* Return the compressed size of a chat list in which one chat's last message is a secret, and
- * another's is an attacker's guess. `before` and `after` are the JSON around each message's
+/* Build a chat list, and return its compressed size. One message in the list holds a secret, and
+ * another holds the attacker's `guess`. `before` and `after` are the JSON around each message's
  * text. */
 static size_t inbox_bytes(const char *before, const char *guess, const char *after,
                           enum compression how)
@@ -212,7 +212,7 @@ Test(compress, a_message_that_expands_beyond_the_limit_closes_with_1009)
     }
 }
 
-/* The first case has a back-reference into the previous message, which another connection sent. */
+/* The first case uses a DEFLATE back-reference to try to read another connection's message. */
 Test(compress, invalid_data_closes_with_1002)
 {
     const struct slice invalid[] = {BYTES("\xf2\x00\x11\x00\x00"), BYTES("\xf2\x48\xcd"),

@@ -1,6 +1,6 @@
-/* tests/chatd/net/http_chunks_fuzz.c -- decodes the input as a chunked HTTP body. The decoded data
- * and the end of the body must not depend on how the input is split, and a simple line-based parser
- * must agree. */
+/* tests/chatd/net/http_chunks_fuzz.c -- decodes the input as a chunked HTTP body. Splitting the
+ * input into pieces must not change the decoded data or the body's end offset. A simple line-based
+ * parser must get the same result. */
 #include <stdlib.h>
 
 #include "chatd/net/http_chunks.h"

@@ -18,7 +18,8 @@
 #include "tests/lib/program.h"
 #include "tests/lib/ws.h"
 
-enum { LISTEN, HTTP }; /* Our ports, written {0} and {1} in commands and settings. */
+/* The indexes of chatd's two ports. In commands and settings, {0} and {1} stand for these ports. */
+enum { LISTEN, HTTP };
 enum { DAY_MS = 86400000 };
 
 static struct dir dir; /* Each test runs in its own process. */
@@ -215,8 +216,8 @@ static void answered(SSL *ssl, const char *head, const char *status)
     cr_expect(strncmp(output, status, strlen(status)) == 0, "%s: %s", status, output);
 }
 
-/* A bad signature leaves an error in OpenSSL's queue, which could be blamed on a connection that is
- * only waiting for data.
+/* A bad signature leaves an error in OpenSSL's error queue. The server must not blame that error on
+ * another connection that is waiting for data.
  *
  * Method: the client with the bad token stays connected, so nothing clears the queue. A second
  * client sends a partial TLS record. A round trip on the first connection then ensures that the

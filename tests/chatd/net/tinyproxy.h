@@ -19,7 +19,7 @@ struct tinyproxy {
 /* Start the proxy with its files in `dir`, and wait until it listens. `more` holds extra
  * configuration lines. */
 void tinyproxy_start(struct tinyproxy *proxy, const char *dir, const char *more);
-/* Count the requests that the proxy has received whose request line starts with `text`. */
+/* Return how many of the received request lines start with `text`. */
 unsigned tinyproxy_requests(struct tinyproxy *proxy, const char *text);
 /* Stop the proxy. Does nothing if it is not running. */
 void tinyproxy_stop(struct tinyproxy *proxy);

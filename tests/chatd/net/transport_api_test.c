@@ -316,8 +316,8 @@ Test(transport_api, an_idle_stream_sends_keepalives)
     cr_expect_eq(fixture_stats(&f).silent, 0);
 }
 
-/* The server writes until the connection reports that it is blocked. The client must receive all of
- * that data, and the server must be notified once that it can write again. */
+/* The server writes until the connection is blocked. The client must receive all of that data. When
+ * the connection becomes writable again, the server must get exactly one notification. */
 Test(transport_api, a_slow_reader_of_a_stream_gets_all_of_it)
 {
     char text[32];

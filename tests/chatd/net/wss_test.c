@@ -1,6 +1,6 @@
-/* tests/chatd/net/wss_test.c -- WebSockets over TLS, with a client that controls its TLS record
- * boundaries and when it reads. The other transport tests cannot control either, because they use
- * TLS through a proxy. */
+/* tests/chatd/net/wss_test.c -- WebSockets over TLS. The test client decides where each TLS record
+ * ends, and when to read. The other transport tests lack that control, because a proxy handles
+ * their TLS. */
 #include <criterion/criterion.h>
 #include <openssl/ssl.h>
 #include <stdlib.h>

@@ -133,8 +133,8 @@ Test(digest, is_not_repeated_until_the_user_returns_or_reads)
 
 /* ---- providers ---- */
 
-/* Older versions that support only Web Push must fail to decode a mobile app's subscription, or
- * they would use its device token as a URL. */
+/* Older versions support only Web Push, and would mistake a mobile app's device token for a URL.
+ * Their decoder must therefore reject a mobile subscription. */
 Test(prefs, mobile_subscriptions_do_not_decode_as_web_push)
 {
     const struct subscription app = {.way = NOTICE_FCM, .address = slice_str("token")};

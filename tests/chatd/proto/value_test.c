@@ -56,9 +56,9 @@ Test(value, agrees_with_jansson_on_every_one_byte_change)
     cr_expect_gt(counts[BOTH_REFUSE], 5000);
 }
 
-/* The parser finds duplicate keys by comparing pairs in small objects, and by sorting in large
- * ones. For each object size, make the last key a duplicate of each earlier key in turn, and
- * finally a new key. */
+/* To find duplicate keys, the parser compares all pairs in a small object, and sorts the keys of a
+ * large one. For each object size, the last key duplicates each earlier key in turn. In the final
+ * round, the last key is unique. */
 Test(value, duplicate_keys_are_found_in_small_and_large_objects)
 {
     for (int count = 1; count < 40; count++)

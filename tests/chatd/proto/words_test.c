@@ -83,10 +83,12 @@ static void digest_add(uint64_t *digest, const struct buf *bytes)
         *digest = (*digest ^ bytes->data[i]) * 0x100000001b3; /* FNV-1a. */
 }
 
-/* The directory and the search index both store words on disk. The directory's words must match
- * those of release 594cd2a, which produced the expected digest. If the index's digest changes,
- * INDEX_FORMAT must change too. Each text has 4 consecutive code points, first separated by letters
- * and then adjacent. */
+/* The directory and the search index both store words on disk. The directory's digest comes from
+ * release 594cd2a, and must never change. If the index's digest changes, INDEX_FORMAT must change
+ * too.
+ *
+ * Method: each text tests four consecutive code points. For w, x, y and z, the text is
+ * "AwAxAyAzwxyz". */
 Test(words, the_stored_words_do_not_change_by_accident)
 {
     uint64_t directory = 0, index = 0;
@@ -155,8 +157,8 @@ static void check_keyword(json_t *row)
     buf_free(&keywords);
 }
 
-/* Check a name search. Also check that words_of() leaves the indexed words unchanged, because
- * version 0.3 runs them through words_of() to find the directory keys to remove. */
+/* Check a name search. Also check that words_of() leaves the indexed words unchanged. Version 0.3
+ * relies on that: it passes those words to words_of() when it removes directory keys. */
 static void check_name(json_t *row)
 {
     struct words query, stored, removed;

@@ -1,5 +1,5 @@
-/* tests/chatd/rpc/guards_test.c -- every operation and route enforces the guards (access checks)
- * that its `struct op_row` declares, and behaves as the manual says.
+/* tests/chatd/rpc/guards_test.c -- every operation and route declares its guards (access checks) in
+ * a `struct op_row`. The server must enforce those guards as the manual describes.
  *
  * Method: Zoe is an administrator with a password. For each guard, the test puts her in a state
  * that the guard rejects, and sends each operation's example request. Audit events are checked in

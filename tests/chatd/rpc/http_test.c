@@ -339,7 +339,8 @@ Test(http, a_stream_is_notified_of_shutdown)
 
 /* ---- the examples in PROTOCOL.md ---- */
 
-/* Append the lines of PROTOCOL.md from the one that starts with `begin` to the next blank one. */
+/* Append a block of PROTOCOL.md to `out`. The block's first line starts with `begin`, and a blank
+ * line ends the block. */
 static void put_lines(struct buf *out, const char *begin)
 {
     char line[1024];
@@ -355,8 +356,8 @@ static void put_lines(struct buf *out, const char *begin)
     cr_assert(found, "%s", begin);
 }
 
-/* Append the example script from PROTOCOL.md. Only the port is changed, and build/parley is a
- * wrapper that finds the test cluster. */
+/* Append the example script from PROTOCOL.md to `out`, changing only the port. The script calls
+ * build/parley, so first create a wrapper there that uses the test cluster. */
 static void put_script(struct buf *out)
 {
     char text[1024];

@@ -1,5 +1,6 @@
-/* tests/chatd/rpc/rights_test.c -- every role tries every operation in a private group, an open
- * group, a group where only owners and admins write, and a direct chat.
+/* tests/chatd/rpc/rights_test.c -- every role tries every operation in four chats: a private group,
+ * an open group, an announcement group and a direct chat. Only owners and admins may write in the
+ * announcement group.
  *
  * Method: one node and one front-end. Each entry of LINES gets its own groups. The least privileged
  * user goes first, so that no request fails because of an earlier user's change. */
@@ -273,8 +274,8 @@ static void fill(struct buf *out, const char *request, const struct chat *chat, 
     buf_u8(out, 0);
 }
 
-/* Send one request as one user, and check the result. The front-end's cache may lag, so send
- * chat.get first to let it catch up. */
+/* Send one request as `who`, and check the result. Send chat.get first, so that the front-end's
+ * cache can catch up. */
 static void try(const struct line *line, struct chat *chat, enum actor who, char want)
 {
     struct buf args = {0};
@@ -334,8 +335,9 @@ Test(rights, administrators_may_use_restricted_operations)
                 try(&LINES[i], &chat, OUTSIDER, MAY[k].want);
 }
 
-/* A front-end that predates cluster level 6 copies an invitation's rank (organization role) to the
- * new user, even if that rank is "guest". Such a user must not get administrator rights. */
+/* A front-end from before cluster level 6 copies an invitation's `rank` (organization role) to the
+ * new user. A user can therefore have the rank "guest". That rank must not grant administrator
+ * rights. */
 Test(rights, no_other_rank_makes_an_administrator)
 {
     put_attribute(&cluster, "u/outsider",

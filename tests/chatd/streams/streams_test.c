@@ -207,8 +207,8 @@ Test(streams, a_key_or_a_number_appends_once)
         "'last':1,'duplicate':true");
     ASK(&shop, "append", "'stream':'s','records':['b'],'key':'k'", "'t':'REUSED'");
     ASK(&shop, "append", "'stream':'s','records':['b'],'expect':0", "'t':'HEAD','last':1");
-    /* Send more rejected appends with one idempotency key than the log store remembers outcomes
-     * for. A valid append with that key must still succeed. */
+    /* The log store remembers a limited number of outcomes. Exceed that limit with rejected appends
+     * that share one idempotency key. A valid append with that key must still succeed. */
     for (int i = 0; i < 40; i++)
         ASK(&shop, "append", "'stream':'s','records':['b'],'key':'j','expect':0", "'t':'HEAD'");
     ASK(&shop, "append", "'stream':'s','records':['c'],'key':'j','expect':1", "'last':2");
@@ -394,8 +394,8 @@ Test(streams, space_that_an_operator_frees_can_be_used_by_other_streams)
 
 Test(streams, usage_is_exact_with_several_writers_and_after_a_crash)
 {
-    /* The stream's catalog entry records measured usage in at most CATALOG_SPANS_MAX ranges of
-     * records. Trigger more measurements than that. */
+    /* A stream's catalog entry stores the usage of at most CATALOG_SPANS_MAX ranges of records.
+     * Trigger enough usage measurements to exceed that limit. */
     for (int i = 0; i < 20; i++) {
         fill(&shop, "s", 1, 100);
         fill(&second, "s", 1, 900);
@@ -436,8 +436,8 @@ Test(streams, a_full_namespace_refuses_new_data_until_space_is_freed)
     ASK(&shop, "retention", "'stream':'expires','max_age_ms':5000", "");
     cluster_advance(MEASURED_MS);
     ASK(&shop, "append", more, "'t':'QUOTA'");
-    /* Wait, then write a retention policy directly to the log store, so that the partition's leader
-     * trims the stream without the front-ends' knowledge. */
+    /* Wait, then write a retention policy directly to the log store. The partition's leader trims
+     * the stream, and the front-ends are not notified. */
     cluster_advance(2000);
     put_attribute(&cluster, "app/shop/expires",
                   (struct txn_set){.key = slice_str(KEEP_MS), .value = slice_str("1")});

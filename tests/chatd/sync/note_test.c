@@ -1,5 +1,5 @@
-/* tests/chatd/sync/note_test.c -- notes (ephemeral messages, such as call offers) reach a member's
- * devices even if the devices have not opened the chat, so that calls ring.
+/* tests/chatd/sync/note_test.c -- a note is an ephemeral message, such as a call offer. It must
+ * reach a member's devices even if they have not opened the chat, or calls would not ring.
  *
  * Method: one node and two front-ends. Requests and responses are raw protocol text. */
 #include <criterion/criterion.h>
@@ -165,8 +165,8 @@ Test(note, notes_are_rate_limited)
 
 /* ---- presence ---- */
 
-/* Wait until Alice receives a presence update for Bob in which `field` is present (if `there` is
- * true) or absent. */
+/* Wait until Alice receives a presence update for Bob that contains `field`. If `there` is false,
+ * wait for an update without `field`. */
 static void expect_presence(const char *field, bool there)
 {
     for (bool found = false; !found;) {

@@ -1,5 +1,5 @@
-/* tests/chatd/timing/burst_test.c -- sending many costly requests at once does not get a user
- * around the CPU budget (admin/docs/limits.md). */
+/* tests/chatd/timing/burst_test.c -- a user cannot bypass the CPU budget (admin/docs/limits.md) by
+ * sending many costly requests at once. */
 #include <criterion/criterion.h>
 
 #include "tests/chatd/timing/scene.h"
@@ -7,10 +7,10 @@
 enum {
     BOTS = 20,
     REQUESTS = 100,
-    /* The CPU time that the user may spend in this test, at 10 ms per second: two seconds' worth of
-     * burst allowance, plus the one second that the test waits. */
+    /* The user may spend 10 ms of CPU time per second. The burst allowance covers two seconds, and
+     * the test waits for one more second. */
     BUDGET_US = 3 * 10000,
-    /* The minimum cost of a request, which makes at least one read per bot. */
+    /* The minimum CPU cost of a request. Each request makes at least one read per bot. */
     REQUEST_US_MIN = BOTS * 25,
 };
 

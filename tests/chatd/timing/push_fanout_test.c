@@ -34,8 +34,8 @@ static void watch_again(struct env_timer *timer)
     db_watch_start(CONTAINER_OF(timer, struct db_watch, retry));
 }
 
-/* End a watch of a user's stream when the attribute "reset" is first seen, as if the watch had
- * fallen behind a purge. */
+/* Simulate a watch that has fallen behind a purge. When the attribute "reset" first appears in a
+ * user's stream, item_or_reset ends that stream's watch with ERR_RESET. */
 static const struct tail_handlers *user_handlers;
 static bool watch_was_reset;
 static void item_or_reset(void *watch, const struct item_view *item)
@@ -241,7 +241,7 @@ Test(push_fanout, purged_settings_do_not_outlive_a_restart_of_the_watch)
 
 Test(push_fanout, members_who_cannot_be_looked_up_do_not_block_the_others)
 {
-    /* BOBS is more members than a fan-out looks up at once, and BOBS * MESSAGES is over 5,000
+    /* A fan-out cannot look up this many members at once. In total, the messages need over 5,000
      * lookups. */
     enum { BOBS = 260, MESSAGES = 21 };
     for (unsigned i = 0; i < BOBS; i++) {
@@ -292,8 +292,8 @@ Test(push_fanout, a_saved_position_that_loads_late_is_continued)
     queue_full = true;
     announce(1, "inherited");
     must("ann#", "chat.set",
-         /* Append another event. A feed repeats only the last record after a takeover, so the
-          * message can then be found only through the saved fan-out position. */
+         /* Append another event, because a feed repeats its last record after a takeover. Front-end
+          * 2 must then use the saved fan-out position to find the message. */
          "'c':'$C','title':'Later'");
     serve(CLIENT_FEED_LEASE_MS);
     positions_down = true;
@@ -314,8 +314,8 @@ Test(push_fanout, a_feed_that_returns_does_not_repeat_what_was_sent_meanwhile)
     announce(1, "unsaved");
     move_feeds_to(2);
     announce(2, "meanwhile");
-    /* A feed may repeat its last record after a takeover, so end with a message that is not
-     * counted. */
+    /* A feed may repeat its last record after a takeover. Post an extra message, so that
+     * "meanwhile" is not the last record. */
     announce(2, "boundary");
     serve(CLIENT_FEED_LEASE_MS);
     move_feeds_to(1);

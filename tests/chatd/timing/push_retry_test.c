@@ -1,5 +1,5 @@
-/* tests/chatd/timing/push_retry_test.c -- a notification reaches the push service, and is retried
- * on the manual's schedule for as long as its user may read the message. */
+/* tests/chatd/timing/push_retry_test.c -- a notification reaches the push service. Retries follow
+ * the documented schedule, and stop if the user loses access to the message. */
 #include <criterion/criterion.h>
 #include <poll.h>
 

@@ -1,5 +1,5 @@
 /* tests/chatd/timing/receipts_test.c -- which clients get a delivery or read receipt, and when.
- * Also tests the inbox rows of groups whose member list the front-end has not loaded. */
+ * Also tests a group's inbox row when the front-end has not loaded the group's members. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
@@ -126,9 +126,9 @@ Test(receipts, a_mark_is_stored_even_if_the_page_closes_at_once)
     cr_expect_eq(occurrences("'read':2"), 1);
 }
 
-/* When a user marks an idle chat as read, only that user may get an inbox push. `with_cursor`
- * selects whether Eve connects with an inbox cursor. With one, the server knows only the chat's
- * last seq; without one, it loads the chat once. */
+/* When a user marks an idle chat as read, only that user may get an inbox push. If `with_cursor` is
+ * true, Eve connects with an inbox cursor, and the server knows only the chat's last seq. Otherwise
+ * the server loads the chat once. */
 static void expect_quiet_chat_wakes_only_the_reader(bool with_cursor)
 {
     char hello_fields[128] = "";

@@ -296,7 +296,8 @@ static void run_until_write(unsigned write)
         cr_assert_lt(in(0), end);
 }
 
-/* The reply has no root, so the first write marks it as firing, and the second as refused. */
+/* Bob schedules a reply in a thread that does not exist. Write 1 marks the timer as firing, and
+ * write 2 marks it as refused. The test logs Bob out at each of these writes. */
 Test(timers, a_logout_discards_the_notice_of_a_message_that_is_firing_or_refused)
 {
     for (unsigned write = 1; write <= 2; write++) {
@@ -336,8 +337,9 @@ Test(timers, a_message_that_may_have_been_sent_is_not_reported_as_refused)
 
 Test(timers, each_fires_once_when_its_programs_are_killed)
 {
-    /* Writes 4 and 6 remove the timers of the reminder and the message, right after these are
-     * posted. Fail those writes and kill a front-end. At the other writes, kill the node. */
+    /* The front-end removes a timer right after posting its reminder or message. These removals are
+     * writes 4 and 6. Fail each of them, and kill a front-end. At writes 3 and 5, kill the node
+     * instead. */
     for (unsigned write = 3; write <= 6; write++) {
         start_three();
         bool node = write % 2 == 1;

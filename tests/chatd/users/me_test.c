@@ -177,8 +177,8 @@ Test(me, people_are_found_by_the_words_of_their_latest_name)
     ws_close(&bob.ws);
 }
 
-/* Run `parley user list ARGS`. `expected` holds the first word of each output row, followed by a
- * space. */
+/* Run `parley user list ARGS`, and compare the first word of each row with `expected`. Each word in
+ * `expected` ends with a space. */
 static void expect_listed(const char *args, const char *expected)
 {
     char *out = NULL, *save, actual[256] = "";

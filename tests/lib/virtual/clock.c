@@ -15,9 +15,9 @@ void clock_set_forward(uint64_t ms)
     wall_offset_ms += ms;
 }
 
-/* libwebsockets can round a timeout down to 0 ms, and libuv then reruns that timer in a busy loop
- * until the deadline. To let such a loop end, each read after the first FREE_READS in a scheduler
- * round advances the clock by 1 us. */
+/* libwebsockets can round a timeout down to 0 ms. libuv then reruns that timer in a busy loop,
+ * which ends only if the clock advances. So count the clock reads in each scheduler round. After
+ * FREE_READS reads, each further read adds 1 us. */
 static uint64_t monotonic_us(void)
 {
     enum { FREE_READS = 200 };

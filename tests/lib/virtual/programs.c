@@ -148,8 +148,8 @@ int kill(pid_t pid, int number)
         program->process.paused = number == SIGSTOP;
         program->process.pauses += number == SIGSTOP;
     } else if (number == SIGKILL) {
-        /* Simulate SIGKILL by cutting the program's network and shutting it down, because only the
-         * program itself can free its memory and ports. */
+        /* Only the program itself can free its memory and ports. So simulate SIGKILL by
+         * disconnecting the program from the network, and then asking it to shut down. */
         program->process.killed = true;
         program->process.paused = false;
         sockets_update(&program->process);

@@ -20,7 +20,8 @@ struct process {
     bool paused;     /* True between SIGSTOP and SIGCONT. */
     unsigned pauses; /* The number of SIGSTOPs received. */
     bool killed;     /* After SIGKILL, the program has no network while it shuts down. */
-    /* Input is held back on the program's connections to the ports in this range. */
+    /* A range of destination ports. The simulator holds back incoming data on the program's
+     * connections to these ports. */
     uint16_t held_first, held_last;
 };
 
