@@ -100,14 +100,14 @@ static void change_one(void)
 
 /* ---- checking the directory ---- */
 
-struct lookup {
+struct pending_lookup {
     struct client_query query;
     unsigned open;
 };
 
 static void lookup_done(struct client_query *query, int err)
 {
-    struct lookup *lookup = CONTAINER_OF(query, struct lookup, query);
+    struct pending_lookup *lookup = CONTAINER_OF(query, struct pending_lookup, query);
     cr_assert(err == 0 || err == ERR_NO_STREAM, "%s", err_name(err));
     lookup->open = 0;
 }
@@ -132,7 +132,7 @@ static unsigned expected_key_count(const char *title)
  * group's title. It must not list closed or untitled groups. */
 static bool directory_matches(void)
 {
-    struct lookup lookup = {.open = 1};
+    struct pending_lookup lookup = {.open = 1};
     unsigned key_counts[GROUPS] = {0};
     bool right = true;
     lookup.query = (struct client_query){.query = {.kind = STORE_ATTRIBUTES,
