@@ -376,8 +376,8 @@ static void offer_candidates(void *arg)
         run->after = (struct search_position){.time_ms = candidate.time_ms, .seq = candidate.seq};
         run->after.chat_len = (uint8_t)KEY_IN(run->after.chat, "", chat->name).len;
         if (candidate.seq < chat->first) continue;
-        run->done = !search_offer(search, &candidate) ||
-                    (!search->best && search->hits_count > search->limit);
+        run->done = !search_offer(search, &candidate) || search->hits_count > search->limit ||
+                    search->latest_count == SEARCH_RANKED;
     }
     search->cpu_ns += env_uv_thread_cpu_ns() - before_ns;
 }
@@ -425,7 +425,7 @@ int opensearch_search(const struct opensearch *client, struct task *task, const 
     if (err == 0 && run.chats_count > 0) err = read_candidates(&run);
     /* Before reporting no hits as a complete result, check that the index has not just been
      * emptied. */
-    if (err == 0 && search->hits_count == 0)
+    if (err == 0 && search->hits_count + search->latest_count == 0)
         err = opensearch_index_probe(client, task, index, REQUEST_MS);
     search_end(search, err == 0 && !run.partial);
     json_decref(run.tree);

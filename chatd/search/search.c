@@ -42,22 +42,29 @@ static void hit_add(struct search *search, struct search_hit *hit)
     search->hits_count++;
 }
 
-/* Add a hit's time to the list of the SEARCH_RANKED latest times, which search_too_old uses. */
-static void time_add(struct search *search, int64_t time_ms)
+/* Add a hit to the SEARCH_RANKED latest ones, and take ownership of its excerpt. They are ranked
+ * only in search_end, so that the result does not depend on the order in which an engine finds
+ * them. */
+static void latest_add(struct search *search, const struct search_hit *hit)
 {
-    if (search->times_count < SEARCH_RANKED) search->times_count++;
-    unsigned at = search->times_count - 1;
-    for (; at > 0 && search->times_ms[at - 1] < time_ms; at--)
-        search->times_ms[at] = search->times_ms[at - 1];
-    search->times_ms[at] = time_ms;
+    struct search_hit **latest = search->latest;
+    unsigned at = search->latest_count++;
+    for (; at > 0 && position_order(&hit->position, &latest[at - 1]->position) < 0; at--)
+        latest[at] = latest[at - 1];
+    latest[at] = mem_alloc(sizeof(*hit));
+    *latest[at] = *hit;
+    if (search->latest_count <= SEARCH_RANKED) return;
+    struct search_hit *oldest = latest[--search->latest_count];
+    buf_free(&oldest->excerpt);
+    free(oldest);
 }
 
 bool search_too_old(const struct search *search, int64_t time_ms)
 {
     if (time_ms < search->query.from_ms) return true;
     if (search->best)
-        return search->times_count == SEARCH_RANKED &&
-               time_ms <= search->times_ms[SEARCH_RANKED - 1];
+        return search->latest_count == SEARCH_RANKED &&
+               time_ms < search->latest[SEARCH_RANKED - 1]->position.time_ms;
     return search->hits_count == search->limit + 1 &&
            time_ms < search->hits[search->limit].position.time_ms;
 }
@@ -112,8 +119,10 @@ bool search_offer(struct search *search, const struct candidate *candidate)
         return true;
     hit.score = score_of(&found, text.len);
     query_excerpt(text, &found, &hit.excerpt);
-    hit_add(search, &hit);
-    if (search->best) time_add(search, candidate->time_ms);
+    if (search->best)
+        latest_add(search, &hit);
+    else
+        hit_add(search, &hit);
     return true;
 }
 
@@ -122,7 +131,7 @@ bool search_offer(struct search *search, const struct candidate *candidate)
 void search_begin(struct search *search)
 {
     const struct query *query = &search->query;
-    search->times_count = 0;
+    search->latest_count = 0;
     if (query->of_kind[QUERY_IN] == 0) return;
     search->titles = mem_alloc(query->names_count * sizeof(*search->titles));
     for (unsigned i = 0; i < query->names_count; i++)
@@ -167,6 +176,10 @@ bool search_next_chat(const struct search *search, struct slice *list, struct sl
 
 void search_end(struct search *search, bool whole)
 {
+    for (unsigned i = 0; i < search->latest_count; i++) {
+        hit_add(search, search->latest[i]);
+        free(search->latest[i]);
+    }
     search->whole = whole;
     search->more = search->hits_count > search->limit;
     if (search->more) buf_free(&search->hits[--search->hits_count].excerpt);

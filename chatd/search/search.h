@@ -69,8 +69,9 @@ struct search {
     uint64_t cpu_ns; /* The CPU time that the search has used on the thread pool. */
 
     struct query *titles; /* The title query (query_parse_title) for each of query.names. */
-    int64_t times_ms[SEARCH_RANKED]; /* Private: the times of the ranked hits, the latest first. */
-    unsigned times_count;
+    /* With `best`, the hits that search_end will rank, newest first. The last slot is a spare. */
+    struct search_hit *latest[SEARCH_RANKED + 1];
+    unsigned latest_count;
 };
 
 void search_free(struct search *search); /* Frees its contents, but not the struct. */

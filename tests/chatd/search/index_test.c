@@ -781,6 +781,29 @@ Test(index, a_busy_chat_does_not_hide_the_best_match_of_another)
     index_store_close(store);
 }
 
+/* Chat 1 is searched first, because it has the latest message. Its first message has the best
+ * score, but SEARCH_RANKED matches in chat 2 are newer. OpenSearch would never see that message. */
+Test(index, ranking_does_not_depend_on_the_order_of_chats)
+{
+    enum { MESSAGES = 2500 };
+    struct index_store *store;
+    struct buf records = {0};
+    cr_assert_eq(index_store_open(folder, 1, 1, &keys, &store), 0);
+    record(&records, 1, EVENT_MSG, 0, "{\"text\":\"word word\"}");
+    record(&records, MESSAGES + 1, EVENT_MSG, 0, "{\"text\":\"word\"}");
+    write_records(store, "c/1", 1, &records);
+    for (seq_t seq = 1; seq <= MESSAGES; seq++)
+        record(&records, seq, EVENT_MSG, 0, "{\"text\":\"word\"}");
+    write_records(store, "c/2", 1, &records);
+    struct search search = {.limit = 1, .best = true};
+    join(&search, "c/1");
+    join(&search, "c/2");
+    run_search(&search, "word");
+    cr_expect_eq(search.hits[0].position.seq, MESSAGES + 1);
+    search_free(&search);
+    index_store_close(store);
+}
+
 Test(index, an_index_belongs_to_one_process_and_one_cluster)
 {
     struct index_store *store, *other;
