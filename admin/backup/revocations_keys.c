@@ -71,10 +71,13 @@ struct slice key_lists_merge(struct task *task, struct slice key, struct slice o
                      slice_is(key, KEYS_EARLIER) ? KEY_EARLIER_MAX : KEY_REMOVED_MAX);
 }
 
-/* Add the user's identity from each cluster to `known`. Return the identity that their latest reset
- * created, or an empty slice if there was no reset. A user's first identity in a cluster does not
- * count as a reset: a device creates it automatically, so it must not lock the user out of their
- * history. */
+/* Return the id of the encryption identity that the user's latest reset created, or an empty slice
+ * if there was no reset. `all` has the revocations of the original cluster and its successors. Add
+ * the identity that each recorded to `known`, but ignore identities that are already marked as
+ * replaced.
+ *
+ * A user's first identity in a cluster is not a reset, because a device creates it automatically.
+ * Treating it as one would lock the user out of their history. */
 static struct slice latest_reset(struct revocations *all, const struct user_keys *keys,
                                  struct buf *known)
 {

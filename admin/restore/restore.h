@@ -45,7 +45,10 @@ struct restore_job {
     unsigned nodes_count;
     struct revocations revocations; /* revocations.time_ms is 0 if there are none to reapply. */
     struct redo_result redone;
-    json_t *returned; /* The accounts and bots that the operator must review. Owned. */
+    /* The accounts and bots that have "returned": an earlier restore lost them, and this one brings
+     * them back. The array also lists accounts with conflicting credentials. All of them are
+     * deactivated until the operator reviews them. Owned. */
+    json_t *returned;
     struct refill refill;
     unsigned parts_count;      /* The number of partitions in the new cluster. */
     unsigned place;            /* The index in cli->nodes of the node that is receiving data. */

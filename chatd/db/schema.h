@@ -636,8 +636,9 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * (admin/backup/rollback.h). */
 #define BACKUPS_STREAM "sys/backups"
 
-/* generation/<u64 folder id> holds a backup folder's u64 generation (admin/backup/lineage.h,
- * LEVEL_HOLDS). */
+/* generation/<u64 folder id> holds a u64 counter that is incremented before that backup folder's
+ * revocations are saved. If it ever decreases, the cluster was rolled back
+ * (admin/backup/lineage.h). It is written only at cluster level LEVEL_HOLDS or higher. */
 #define BACKUPS_GENERATION "generation/"
 
 /* Cluster health (chatd/health/facts.h). Each front-end registers a log store session on this

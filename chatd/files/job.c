@@ -12,8 +12,9 @@
 enum {
     FIRST_MS = 1000,
     PAUSE_MS = 60 * 1000,
-    /* How far an entry is postponed while a front-end processes it. A failed entry is retried after
-     * this delay, so it does not block the queue. */
+    /* A front-end claims an entry of the garbage collector's queue by rescheduling it this far into
+     * the future, so that other front-ends skip it. If the work fails, the entry is retried at that
+     * time. */
     CLAIM_MS = GC_GRACE_MS,
 };
 

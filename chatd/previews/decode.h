@@ -12,8 +12,9 @@ enum { CHARSET_BYTES = 32 };
  * be empty, and return them. Otherwise return `body` unchanged. */
 struct slice decode_compressed(struct slice body, size_t bytes_max, struct buf *storage);
 
-/* Find "charset=LABEL" in `text`, and write to `out` iconv's name for the encoding that browsers
- * use for that label. Returns false if the label is missing or unknown. */
+/* Find "charset=LABEL" in `text`, and write the encoding's name to `out`, for use with decode_text.
+ * Labels are interpreted as in browsers: for example, "iso-8859-1" means Windows-1252. Returns
+ * false if the label is missing or unknown. */
 bool decode_find_charset(const char *text, char out[CHARSET_BYTES]);
 
 /* Convert `text` from `charset` to UTF-8 and append it to `out`. Each invalid byte becomes

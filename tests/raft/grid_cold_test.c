@@ -401,8 +401,9 @@ Test(grid_cold, a_hung_upload_and_a_hung_read_do_not_delay_a_stop)
     tear_down();
 }
 
-/* The leader's replica is deleted during an upload, and the replica that replaces it is built from
- * a snapshot. */
+/* Drain the leader's node while its upload to the bucket hangs. This deletes its replica, and
+ * another node builds a new one from a snapshot. The records must still move to cold history once
+ * the bucket responds again. */
 Test(grid_cold, a_move_continues_when_its_replica_goes_to_another_node)
 {
     grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,

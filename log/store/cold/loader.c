@@ -299,8 +299,9 @@ static struct cold_load *load_queue(struct cold_loader *loader, struct cold_wait
     return load;
 }
 
-/* Group the query's missing pieces into loads, and queue the loads. Read-ahead pieces are then
- * removed from wait->set, because this query does not use them. */
+/* Queue bucket requests (loads) for the pieces in wait->set that are not in memory. Nearby pieces
+ * share a request. Read-ahead pieces are loaded only to fill the cache for later queries, so this
+ * function removes them from wait->set. */
 static void loads_queue(struct cold_loader *loader, struct cold_wait *wait)
 {
     struct cold_set *set = wait->set;
