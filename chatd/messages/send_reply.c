@@ -82,8 +82,9 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
 {
     struct slice users[RECORD_TAGS_MAX + 2] = {send_user(send)}, rows;
     unsigned count = 1;
-    if (!send->target.own && room_role(room, author_of(send)) != ROLE_NONE)
-        users[count++] = author_of(send);
+    /* Add the root's author even if they have left the chat. They may return, and a later reply
+     * does not know the author if the root is deleted, expired or in cold history by then. */
+    if (!send->target.own && author_of(send).len > 0) users[count++] = author_of(send);
     for (unsigned i = 0; i < send->mentions.named_count; i++) {
         struct slice user = send->mentions.tags[i];
         send->reply.named_is_member[i] = room_role(room, user) != ROLE_NONE;

@@ -701,6 +701,29 @@ Test(thread, other_devices_hear_that_it_was_read)
     ws_close(&laptop.ws);
 }
 
+Test(thread, an_author_who_was_away_for_the_first_reply_follows_a_deleted_root)
+{
+    make_group("\"bob\"");
+    json_int_t root = send_group(&bob, 1, "");
+    say(&bob, "{\"i\":3,\"chat.leave\":{\"c\":\"%s\"}}", group);
+    expect_ok(&bob, 3);
+    (void)reply(&alice, 1, root, "");
+    say(&bob, "{\"i\":4,\"threads\":{}}");
+    json_t *tree = answer(&bob, 4);
+    const json_t *list = json_object_get(json_object_get(tree, "ok"), "threads");
+    cr_expect(json_is_array(list) && json_array_size(list) == 0, "a former member sees the thread");
+    json_decref(tree);
+
+    say(&alice, "{\"i\":3,\"send\":{\"c\":\"%s\",\"n\":2,\"k\":\"del\",\"re\":%d}}", group,
+        (int)root);
+    expect_ok(&alice, 3);
+    say(&alice, "{\"i\":3,\"chat.add\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
+    expect_ok(&alice, 3);
+    expect_unread(&bob, 0, 0);
+    (void)reply(&alice, 3, root, "");
+    expect_unread(&bob, 1, 1);
+}
+
 Test(thread, replying_unfollowing_and_rejoining_mark_it_as_read)
 {
     int n = 0;

@@ -98,9 +98,10 @@ function startFollowing(root, author, mentioned) {
     const { chat } = root;
     const members = chat.pair || chat.isGroupDm ? [...chat.members.keys()] : [];
     const readers = members.filter((user) => chat.canRead(user, root.s));
-    for (const user of [author, root.user, ...mentioned, ...readers]) {
-        if (root.chat.members.has(user) && !root.followers.has(user))
-            root.followers.set(user, true);
+    const present = [author, ...mentioned, ...readers].filter((user) => chat.members.has(user));
+    // Like any follower, the root's author still follows after leaving the chat and returning.
+    for (const user of [root.user, ...present]) {
+        if (!root.followers.has(user)) root.followers.set(user, true);
     }
 }
 
