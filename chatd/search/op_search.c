@@ -404,7 +404,7 @@ const struct op_row SEARCH_OPS[] = {
                   "dates in `q`",
                   .min = -ZONE_MAX, .max = ZONE_MAX),
          OPTIONAL("best", BOOL,
-                  "`true`: rank at least the latest 1000 matches by relevance, and return a single "
+                  "`true`: rank the latest 1000 matches by relevance, and return a single "
                   "page of the best ones"),
          OPTIONAL("next", STRING, "the `next` that the previous page returned",
                   .max = CURSOR_BYTES_MAX),
