@@ -24,7 +24,7 @@ struct client_usage {
 };
 
 struct client_meter {
-    void *payer; /* Who is charged for new requests, or NULL for nobody. */
+    void *payer; /* New requests are charged to this payer, unless it is NULL. */
     void (*charge)(void *payer, const struct client_usage *usage);
     /* The client holds a reference to a payer for as long as it may charge it. */
     void (*retain)(void *payer);
