@@ -1,7 +1,7 @@
 /* tests/limits/fields.test.mjs -- each field of a request takes the largest value that the API
  * reference allows, and refuses the next one by name. The requests are the reference's examples. */
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { Cluster } from '../lib/cluster.mjs';
 import { program, run } from '../lib/environment.mjs';
@@ -25,7 +25,7 @@ const VALUES = {
     site: (size) => text(size, 'https://'),
     to: (size) => padded(size, { u: 'bob' }),
     mime: (size) => text(size, 'text/plain; a='),
-    sha256: (size) => '0'.repeat(size),
+    sha256: (size) => text(size, createHash('sha256').digest('hex')), // The example is empty.
     quiet: (size) => text(size, '22:00-07:00'),
     records: (count) => times(count, () => 'x'),
     int: (size) => size,
