@@ -162,16 +162,14 @@ SETTER(oidc, config_checked, &config->oidc.issuer, oauth_url_valid,
 SETTER(oidc_client, config_text, &config->oidc.client)
 SETTER(oidc_admins, config_text, &config->oidc.admins)
 SETTER(oidc_guests, config_text, &config->oidc.guests)
-SETTER(oidc_secret, config_secret, &config->oidc.secret,
-       "the client secret file is unreadable or empty")
+SETTER(oidc_secret, config_secret, &config->oidc.secret)
 SETTER(oidc_days, config_number, &config->oidc.days, 1, OIDC_DAYS_MAX, "1 to 365 days")
 
 SETTER(ldap_url, config_list, config->ldap.urls, &config->ldap.urls_count, ldap_setting_check_url)
 _Static_assert((int)LDAP_URLS_MAX == CONFIG_LIST_MAX, "config_list fills the URLs");
 SETTER(ldap_ca, config_path, &config->ldap.ca)
 SETTER(ldap_bind_dn, config_text, &config->ldap.bind_dn)
-SETTER(ldap_password, config_secret, &config->ldap.password,
-       "the file with the service account's password is unreadable or empty")
+SETTER(ldap_password, config_secret, &config->ldap.password)
 SETTER(ldap_base, config_checked, &config->ldap.base, ldap_setting_is_dn,
        "expected a DN such as dc=example,dc=org")
 SETTER(ldap_users, config_checked, &config->ldap.users, ldap_setting_is_filter,
@@ -189,11 +187,9 @@ SETTER(mail_from, config_mail_from, &config->mail)
 SETTER(mail_oauth, config_checked, &config->mail.oauth.token_url, oauth_url_valid,
        "expected the URL of the provider's token endpoint: https://HOST/PATH")
 SETTER(mail_oauth_client, config_text, &config->mail.oauth.id)
-SETTER(mail_oauth_secret, config_secret, &config->mail.oauth.secret,
-       "the client secret file is unreadable or empty")
+SETTER(mail_oauth_secret, config_secret, &config->mail.oauth.secret)
 SETTER(mail_oauth_scope, config_text, &config->mail.oauth.scope)
-SETTER(mail_oauth_refresh, config_secret, &config->mail.oauth.refresh_token,
-       "the refresh token file is unreadable or empty")
+SETTER(mail_oauth_refresh, config_secret, &config->mail.oauth.refresh_token)
 SETTER(mail_oauth_user, config_text, &config->mail.oauth_user)
 SETTER(mail_after, config_seconds, &config->mail.after_s, 1, MAIL_AFTER_S_MAX,
        "expected 1 to 604800 seconds, or a duration such as 15m, 1h or 7d")
@@ -298,8 +294,7 @@ static int set_restrict_key(void *arg, const char *value, const char **why)
 static int set_mail_login(void *arg, const char *value, const char **why)
 {
     char **login = &((struct front_config *)arg)->mail.login;
-    int rv = config_secret(login, value, why,
-                           "the file with the mail server's USER:PASSWORD is unreadable or empty");
+    int rv = config_secret(login, value, why);
     if (rv != 0) return rv;
     *why = "expected a file that contains USER:PASSWORD for the mail server";
     return strchr(*login, ':') != NULL ? 0 : -1;
@@ -310,8 +305,7 @@ static int set_turn(void *arg, const char *value, const char **why)
 {
     struct front_config *config = arg;
     char *path = config_next_item(&value);
-    int rv = config_secret(&config->turn_secret, path == NULL ? "" : path, why,
-                           "the file with the relays' secret is unreadable or empty");
+    int rv = config_secret(&config->turn_secret, path == NULL ? "" : path, why);
     if (rv != 0 && path != NULL && judge_turn(path) == NULL) *why = TURN_EXPECTED;
     free(path);
     config_list_free(config->turns, &config->turns_count);
@@ -387,8 +381,9 @@ static int set_opensearch(void *arg, const char *value, const char **why)
 static int set_opensearch_login(void *arg, const char *value, const char **why)
 {
     char **login = &((struct front_config *)arg)->opensearch.login;
-    *why = "expected a readable file that contains USER:PASSWORD for OpenSearch";
-    return config_secret(login, value, why, *why) == 0 && strchr(*login, ':') != NULL ? 0 : -1;
+    if (config_secret(login, value, why) != 0) return -1;
+    *why = "expected a file that contains USER:PASSWORD for OpenSearch";
+    return strchr(*login, ':') != NULL ? 0 : -1;
 }
 
 static bool is_readable_file(const char *path)

@@ -2,6 +2,7 @@
 #include "chatd/config/values.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -135,15 +136,15 @@ int config_path(char **path, const char *value, const char **why)
     return value[0] == '/' ? config_text(path, value, why) : -1;
 }
 
-int config_secret(char **secret, const char *value, const char **why, const char *allowed)
+int config_secret(char **secret, const char *value, const char **why)
 {
     size_t bytes = 0;
     char *content = config_file(value, &bytes);
+    *why = content == NULL ? strerror(errno) : "the file is empty";
     free(*secret);
     *secret = bytes == 0 ? NULL : mem_string((struct slice){content, bytes});
     secret_warn_of_spaces(value, (struct slice){content, bytes});
     free(content);
-    *why = allowed;
     return bytes == 0 ? -1 : 0;
 }
 

@@ -35,8 +35,7 @@ MUST_CHECK int config_checked(char **text, const char *value, const char **why,
                               bool (*is_valid)(const char *value), const char *allowed);
 MUST_CHECK int config_path(char **path, const char *value, const char **why);
 /* Store the contents of the file at the path `value`. The file must not be empty. */
-MUST_CHECK int config_secret(char **secret, const char *value, const char **why,
-                             const char *allowed);
+MUST_CHECK int config_secret(char **secret, const char *value, const char **why);
 
 /* Split `value` at commas and white space, and append a copy of each item to `list`. `check`
  * returns an error message for an invalid item, or NULL. */
@@ -54,7 +53,7 @@ char *config_next_item(const char **value);
 void config_list_free(char *list[CONFIG_LIST_MAX], size_t *count);
 
 /* Read a key file, and strip what a text editor may have added (raft/program/small_file.h). The
- * caller frees the result. Returns NULL if the file is unreadable. */
+ * caller frees the result. Returns NULL and sets errno if the file is unreadable. */
 char *config_file(const char *path, size_t *bytes);
 
 #endif /* CHATD_CONFIG_VALUES_H_ */

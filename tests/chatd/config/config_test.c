@@ -200,7 +200,7 @@ Test(front_config, what_is_wrong_is_named_with_its_line)
         {"mail-from = A <a@b>, c@d\n", "an email address"},
         {"mail-oauth = http://login.example.org/token\n", "https://HOST/PATH"},
         {"mail = smtp://a\nmail-from = A <a@b>\nmail-oauth-client = c\n", "requires mail-oauth,"},
-        {"mail-login = /dev/null\n", "USER:PASSWORD"},
+        {"mail-login = /dev/null\n", "the file is empty"},
         {"listen = a:1\n", ":6: listen *line 2"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
@@ -282,7 +282,10 @@ Test(front_config, an_error_tells_a_missing_secret_file_from_a_wrong_value)
     cr_expect_not_null(strstr(why, "expected the FILE"), "%s", why);
     snprintf(line, sizeof(line), "mail-login = %s/missing\n", dir.path);
     cr_expect_neq(read_more(line), 0);
-    cr_expect_not_null(strstr(why, "unreadable or empty"), "%s", why);
+    cr_expect_not_null(strstr(why, "No such file"), "%s", why);
+    cr_expect_not_null(strstr(why, "mail-login"), "%s", why);
+    cr_expect_neq(read_more("ldap-password-file = /dev/null\n"), 0);
+    cr_expect_not_null(strstr(why, "the file is empty"), "%s", why);
     snprintf(line, sizeof(line), "mail-login = %s/secret\n", dir.path);
     cr_expect_neq(read_more(line), 0);
     cr_expect_not_null(strstr(why, "contains USER:PASSWORD"), "%s", why);
