@@ -60,6 +60,25 @@ class Server(unittest.TestCase):
         (server.DATA / "identity").touch()
         self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, ["/mistyped"])
 
+    def test_a_restore_asks_for_objects_only_if_the_settings_name_a_bucket(self):
+        server = self.server
+        server.run, server.show = mock.Mock(), mock.Mock()
+        for line, wanted in ("# s3 = https://localhost/files", False), ("s3 = https://localhost/files", True):
+            (server.ETC / "chatd.ini").write_text(line + "\n")
+            server.start_node(["/backup"])
+            self.assertEqual("--objects" in server.show.call_args.args, wanted)
+
+    def test_files_that_backups_leave_out_are_named(self):
+        server, work = self.server, self.work
+        (work / "mail login").touch()
+        (server.ETC / "chatd.ini").write_text(f"LDAP_CA = {work}/ca.pem\r\nmail-login = {work}/mail login\n"
+                                              f"#oidc-secret = /old\nacme = /webroot\ntls-cert = {server.ETC}/a\n")
+        with mock.patch("builtins.print") as printed:
+            server.warn_of_files_without_backup()
+        missing, outside = (call.args[0] for call in printed.call_args_list)
+        self.assertRegex(missing, "ca.pem, .*is missing")
+        self.assertRegex(outside, "mail login, .*Move it")
+
     def test_one_node_of_three_is_not_restored_as_a_second_cluster(self):
         server = self.server
         server.run = server.show = mock.Mock(side_effect=AssertionError)
