@@ -19,7 +19,7 @@ static int find_or_create(struct task *task, struct file file, struct file *stor
 {
     int err = file_read(task, file.id, stored);
     if (err == ERR_NOT_FOUND && stored->gone) {
-        err = file_remove(task, file.id, 0);
+        err = file_remove_as_read(task, stored);
         if (err == 0) err = file_read(task, file.id, stored);
     }
     if (err != ERR_NOT_FOUND) return err;

@@ -138,7 +138,8 @@ static int create_file(struct rpc *rpc, const struct file *file)
     if (err == 0 || err == ERR_CANCELED) return err;
     /* Remove a file that was not charged to the quota. Otherwise a retry would find it by its hash
      * and bypass the quota. If the removal fails, the file expires. */
-    (void)!file_remove(task, file->id, 0);
+    struct file created = {.id = file->id, .about_version = txn->outcome.version};
+    (void)!file_remove_as_read(task, &created);
     if (err != ERR_TOO_BIG) return err;
     return rpc_fail(rpc, FAULT_QUOTA, "your storage quota is full: delete some files");
 }

@@ -50,7 +50,7 @@ static int run_step(struct rpc *rpc, struct slice id, struct s3_upload *upload)
     /* A configuration reload may have removed the bucket. */
     if (err == 0 && worker->jobs.s3.bucket->origin == NULL) err = ERR_IO;
     if (err == ERR_REJECTED) {
-        err = file_remove(rpc->task, id, 0);
+        err = file_remove_as_read(rpc->task, &upload->file);
         err = err == 0 ? rpc_fail(rpc, FAULT_FIELD, FILE_WHY_HASH_MISMATCH)
                        : rpc_refuse(rpc, fault_from_err(err));
     }

@@ -303,7 +303,8 @@ virtual_test(file_lifecycle_test parley_chat
   files/file_lifecycle_test.c
   files/files_rig.c
   lib/people.c)
-target_link_options(file_lifecycle_test PRIVATE LINKER:--wrap=db_commit,--wrap=db_query)
+target_link_options(file_lifecycle_test PRIVATE
+  LINKER:--wrap=db_commit,--wrap=db_query,--wrap=quota_take,--wrap=s3_upload_step)
 if(EXISTS ${MINIO})
   parley_test(s3_test process parley_chat
     files/files_rig.c

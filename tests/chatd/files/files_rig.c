@@ -138,9 +138,7 @@ static void run_loop(void *uv)
     uv_run(env_uv_loop(uv), UV_RUN_ONCE);
 }
 
-/* Create a task with its own log store client. Waiting on the task blocks and runs the event
- * loop. */
-static struct task *task_open(struct scheduler *scheduler)
+struct task *task_open(struct scheduler *scheduler)
 {
     struct env_address node = {"127.0.0.1", (uint16_t)(cluster.port + 1)};
     struct client_config config = {&node, 1};
@@ -157,7 +155,7 @@ static void closed(void *task)
     task_wake(task, 0);
 }
 
-static void task_close(struct task *task)
+void task_close(struct task *task)
 {
     struct scheduler *scheduler = task->scheduler;
     client_destroy(task->client, closed, task);

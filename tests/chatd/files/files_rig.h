@@ -5,6 +5,7 @@
 #ifndef TESTS_CHATD_FILES_FILES_RIG_H_
 #define TESTS_CHATD_FILES_FILES_RIG_H_
 
+#include "chatd/db/db.h"
 #include "tests/chatd/lib/people.h"
 
 enum { ALICE, BOB, CAROL, PEOPLE };
@@ -38,6 +39,11 @@ struct buf make_bytes(size_t count);
 /* announce() creates a tus upload in CHAT. upload() also sends the file's contents. */
 void announce(int who, size_t bytes, const char *metadata, char id[64]);
 void upload(int who, size_t count, const char *metadata, char id[64]);
+
+/* Create a task with its own log store client. Waiting on the task blocks and runs the event
+ * loop. */
+struct task *task_open(struct scheduler *scheduler);
+void task_close(struct task *task);
 
 /* Run the garbage collector's check on a file, as if later_ms had passed. */
 void run_gc_after(int64_t later_ms, const char *id);
