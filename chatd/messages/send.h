@@ -82,6 +82,7 @@ struct send_commit {
     /* The transaction has no record, because plain text was sent to an encrypted chat. */
     bool withheld;
     bool scheduled; /* A scheduled send does not advance the sender's read position. */
+    bool held;      /* The event to erase is under a legal hold, so a copy is saved first. */
     bool has_outcome;
     bool trimmed; /* The send is a retry, and the record from the first attempt has expired. */
     struct outcome outcome;

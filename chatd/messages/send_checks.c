@@ -6,12 +6,14 @@
 #include "chatd/messages/send_limits.h"
 #include "log/base/level.h"
 #include "log/base/mutant.h"
+#include "raft/part/keep.h"
 
 /* The indexes of a transaction's first checks. TARGET_* applies if the send refers to another event
  * (send_target), and PLAIN_* otherwise. The role, roster and archive checks follow, in that order.
  * The index of a failed check is stored, so never change these values. */
 enum { PLAIN_MEMBER, PLAIN_HEAD, PLAIN_CHECKS };
 enum { TARGET_MEMBER, TARGET_EXISTS, TARGET_ALLOWED, TARGET_HEAD, TARGET_CHECKS };
+enum { DELETION_HOLD = TARGET_CHECKS }; /* A deletion has no role, roster or archive checks. */
 
 static unsigned head_position(const struct send *send)
 {
@@ -61,6 +63,9 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
         checks[head_position(send)] =
             (struct txn_check){.kind = TXN_IF_LAST, .number = (seq_t)send->if_head};
 
+    /* No copy was saved, so the deletion must fail if a legal hold has been added since. */
+    if (send->kind == EVENT_DEL && !send->commit.held)
+        checks[fixed++] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(KEEP_HOLD)};
     /* Deletions and `void` sends are allowed regardless of roles and blocks. */
     if (send->kind == EVENT_NONE || send->kind == EVENT_DEL ||
         (!send_is_direct(send) && client_level(send->call.worker->client) < LEVEL_DIFFERS))
@@ -199,6 +204,9 @@ struct fault send_check_fault(const struct send *send, unsigned failed)
         (void)fault_set(&fault, FAULT_GONE, "the earlier send with this number was rejected");
     } else if (!has_target) {
         (void)fault_set(&fault, FAULT_FIELD, "re must be the seq of an event");
+    } else if (send->kind == EVENT_DEL && failed == DELETION_HOLD) {
+        /* Members are not told about legal holds. */
+        (void)fault_set(&fault, FAULT_HEAD, "the chat has just changed: delete the message again");
     } else if (failed == TARGET_EXISTS) {
         fault.kind = FAULT_GONE;
     } else if (failed == TARGET_ALLOWED || send->kind == EVENT_MSG) {

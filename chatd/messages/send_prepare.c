@@ -79,7 +79,8 @@ static void write_prerequisites(struct task *task, struct send *send)
 {
     bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE;
     seq_t erased = deletes ? send->re : send->commit.withdrawn;
-    int err = erased != 0 ? hold_preserve(task, send_chat(send), erased) : 0;
+    int err = erased != 0 ? hold_read(task, send_chat(send), &send->commit.held) : 0;
+    if (err == 0 && send->commit.held) err = hold_preserve(task, send_chat(send), erased);
     if (err == 0 && send->thread != 0) err = find_old_dm(task, send);
     struct seat *seat = send_seat(send);
     if (err == 0 && seat == NULL) err = ERR_CANCELED;
@@ -98,7 +99,7 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
                        struct stream_head *head)
 {
     struct record_view record;
-    bool deletes_other;
+    bool deletes_other = false;
     for (;;) {
         struct store_query query = {.kind = send_target(send) != 0 ? STORE_RECORDS : STORE_HEAD,
                                     .stream = send_chat(send),
@@ -107,6 +108,10 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
                                     .limit_count = 1,
                                     .limit_bytes = PAYLOAD_BYTES_MAX};
         int err = call_read_chat(task, &send->call, &query);
+        if (err == ERR_COLD_LOST && deletes_other) {
+            send->re = record.seq; /* The edit's message is lost, so delete only the edit. */
+            break;
+        }
         struct slice rows = buf_bytes(&query.rows);
         *head = query.head;
         if (err != 0 || !next_record(&rows, &record)) return err;

@@ -11,6 +11,7 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
+#include "raft/part/keep.h"
 
 enum { FILTER_RECORDS_MAX = 1000 }; /* Records scanned per page of a filtered audit log. */
 
@@ -183,12 +184,18 @@ static int delete_reported(struct rpc *rpc, const struct record_view *report)
         !slice_equal(event_user(&message), plain_member(report->payload, "u")))
         return 0;
 
-    err = hold_preserve(rpc->task, chat, message.seq);
+    bool held;
+    err = hold_read(rpc->task, chat, &held);
+    if (err == 0 && held) err = hold_preserve(rpc->task, chat, message.seq);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(rpc->task, chat);
     db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = message.seq});
+    unsigned hold_check = txn->txn.checks_count;
+    if (!held) db_if_absent(txn, slice_str(KEEP_HOLD));
     deletion_add(txn, rpc->user, &message);
     err = db_commit(txn);
+    /* A legal hold has just been added. The client's retry saves a copy first. */
+    if (err == ERR_REJECTED && txn->outcome.failed == hold_check) return ERR_BUSY;
     return err == ERR_REJECTED ? 0 : err;
 }
 

@@ -314,6 +314,11 @@ if(EXISTS ${MINIO})
 else()
   parley_add_test(s3_test process COMMAND sh -c "echo needs MinIO && exit 77")
 endif()
+virtual_test(deletion_faults_test parley_chat
+  files/files_rig.c
+  lib/people.c
+  messages/deletion_faults_test.c)
+target_link_options(deletion_faults_test PRIVATE LINKER:--wrap=db_get,--wrap=call_read_chat)
 chat_test(http_test parley_chat
   rpc/http_test.c
   lib/people.c)
