@@ -17,6 +17,10 @@ enum {
     ATTRIBUTES_MAX = 256,
 };
 
+/* Every recorded announcement rewrites this attribute, and nothing else does. Its prefix lets one
+ * query read it together with the announced conditions. */
+#define LAST_ANNOUNCEMENT HEALTH_ANNOUNCED "_last"
+
 static bool has(condition_set set, unsigned id)
 {
     return (set >> id & 1) != 0;
@@ -41,6 +45,7 @@ int announcer_load(struct task *task, struct announcer *announcer)
     condition_set changed = announcer->loaded ? posted ^ announcer->posted : ~(condition_set)0;
     announcer->mailed = (announcer->mailed & ~changed) | (posted & changed);
     announcer->posted = posted;
+    announcer->posted_version = find_item(rows, slice_str(LAST_ANNOUNCEMENT)).version;
     announcer->loaded = true;
     return 0;
 }
@@ -159,18 +164,17 @@ static int find_bot(struct task *task, struct slice *id)
 }
 
 /* Send `text` to each administrator as a direct message. The idempotency key consists of `current`
- * and the version of HEALTH_STREAM. While both are unchanged, a retry creates no duplicates. */
+ * and `posted_version`. While both are unchanged, a retry creates no duplicates. */
 static int post_to_admins(struct task *task, const struct announcer *announcer, struct slice text,
                           condition_set current)
 {
-    struct stream_head head;
     struct slice bot;
     int err = find_bot(task, &bot);
-    if (err == 0) err = db_head(task, slice_str(HEALTH_STREAM), &head);
     for (unsigned i = 0; i < announcer->admins_count && err == 0; i++) {
         char chat[CHAT_BYTES_MAX];
         struct buf *fields = task_buf(task);
-        struct slice key = task_format(task, "%" PRIx64 "-%" PRIx64, head.version, current);
+        struct slice key =
+            task_format(task, "%" PRIx64 ":%" PRIx64, announcer->posted_version, current);
         hook_send_fields(fields, chat_direct(bot, slice_str(announcer->admins[i].user), chat),
                          key.data, text, slice_str(""));
         int status = rpc_call(task, announcer->worker, bot, "send", buf_bytes(fields)).status;
@@ -192,7 +196,10 @@ static void post(struct task *task, struct announcer *announcer, const struct he
         if (has(announcer->posted ^ current, id))
             db_set_or_drop(txn, announced_key(task, id),
                            slice_str(has(current, id) ? VALUE_SET : ""));
-    if (db_commit(txn) == 0) announcer->posted = current;
+    db_set(txn, slice_str(LAST_ANNOUNCEMENT), slice_str(VALUE_SET));
+    if (db_commit(txn) != 0) return;
+    announcer->posted = current;
+    announcer->posted_version = txn->outcome.version;
 }
 
 void announcer_update(struct task *task, struct announcer *announcer,

@@ -23,7 +23,8 @@ struct announcer {
     struct worker *worker;
     bool loaded;
     condition_set posted, mailed;
-    uint64_t listed_ms; /* When `admins` was last refreshed, or 0 if never. */
+    uint64_t posted_version; /* The stream version at which `posted` was recorded, or 0. */
+    uint64_t listed_ms;      /* When `admins` was last refreshed, or 0 if never. */
     unsigned admins_count;
     struct announce_recipient {
         char user[ID_BYTES_MAX + 1], address[MAIL_ADDRESS_BYTES_MAX + 1];

@@ -415,6 +415,7 @@ virtual_test(health_test parley_chat
   lib/people.c
   timing/health_test.c
   timing/scene.c)
+target_link_options(health_test PRIVATE LINKER:--wrap=db_commit)
 virtual_test(interleaving_test parley_chat
   lib/browser.c
   lib/people.c

@@ -3,9 +3,27 @@
 #include <criterion/criterion.h>
 #include <signal.h>
 
+#include "chatd/db/db.h"
+#include "chatd/db/schema.h"
+#include "log/base/bytes.h"
 #include "tests/chatd/timing/scene.h"
 
 enum { MINUTE = 60 * 1000 };
+
+/* While this is set, a front-end cannot record that it has made an announcement. */
+static bool recording_fails;
+
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(db_commit) __real_db_commit, __wrap_db_commit;
+
+int __wrap_db_commit(struct db_txn *txn)
+{
+    const struct txn_set *first = (const void *)txn->sets.data;
+    bool fails = recording_fails && slice_is(txn->txn.stream, HEALTH_STREAM) &&
+                 slice_starts(first->key, HEALTH_ANNOUNCED);
+    return fails ? ERR_UNKNOWN : __real_db_commit(txn);
+}
+// NOLINTEND(bugprone-reserved-identifier)
 
 TestSuite(health, .init = scene_set_up, .fini = scene_tear_down);
 
@@ -53,4 +71,27 @@ Test(health, a_failing_backup_is_announced_once_and_so_is_its_end)
     read_announcements();
     cr_expect_eq(occurrences("Resolved: A backup job has failed"), 1);
     cr_expect_eq(occurrences("Warning"), 1);
+}
+
+Test(health, a_retry_posts_no_duplicate_but_a_recurring_problem_is_announced_again)
+{
+    scene_make_admin("ann#");
+    recording_fails = true;
+    back_up("--key /no/such/key", 2);
+    cluster_advance(4 * MINUTE);
+    back_up("--key /no/such/key", 2); /* This report changes the version of HEALTH_STREAM. */
+    recording_fails = false;
+    cluster_advance(2 * MINUTE);
+    read_announcements();
+    cr_assert_eq(occurrences("Warning: A backup job has failed"), 1);
+
+    back_up("", 0);
+    cluster_advance(4 * MINUTE);
+    back_up("--key /no/such/key", 2);
+    cluster_advance(4 * MINUTE);
+    back_up("", 0);
+    cluster_advance(4 * MINUTE);
+    read_announcements();
+    cr_expect_eq(occurrences("Warning: A backup job has failed"), 2);
+    cr_expect_eq(occurrences("Resolved: A backup job has failed"), 2);
 }
