@@ -199,6 +199,8 @@ enum oidc_result oidc_begin(struct oidc_exchange *exchange, struct oidc_context 
     why[0] = '\0';
     if (!lock_cache(exchange)) return OIDC_UNAVAILABLE;
     enum oidc_result end = refresh_discovery(exchange);
+    /* A slow or failed refresh must not use up the time for the caller's own requests. */
+    exchange->elapsed_ms = 0;
     if (end == OIDC_OK) exchange->discovery = json_incref(oidc->discovery);
     oidc->locked = false;
     return end;

@@ -5,7 +5,7 @@
  * are fetched again when a token names an unknown one.
  * Thread: the task's. Errors: a result other than OIDC_OK, with a log line in `why`.
  * Bounds: the requests of one exchange take at most OAUTH_MS in total, excluding the time spent
- * waiting for other exchanges. */
+ * waiting for other exchanges. Refreshing the cache in oidc_begin may take another OAUTH_MS. */
 #ifndef CHATD_SSO_OIDC_PROVIDER_H_
 #define CHATD_SSO_OIDC_PROVIDER_H_
 
@@ -19,7 +19,7 @@ struct oidc_exchange {
     json_t *discovery; /* The discovery document. */
     struct task *task;
     struct outgoing *outgoing;
-    uint32_t elapsed_ms; /* The total duration of the requests so far. */
+    uint32_t elapsed_ms; /* The total duration of the requests after oidc_begin. */
     char *why;           /* A buffer of OIDC_WHY_BYTES for the error message. */
 };
 

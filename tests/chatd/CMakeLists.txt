@@ -416,6 +416,12 @@ virtual_test(health_test parley_chat
   timing/health_test.c
   timing/scene.c)
 target_link_options(health_test PRIVATE LINKER:--wrap=db_commit)
+virtual_test(oidc_refresh_test "parley_chat;PkgConfig::CJOSE"
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c
+  timing/oidc_refresh_test.c
+  timing/scene.c)
 virtual_test(interleaving_test parley_chat
   lib/browser.c
   lib/people.c
