@@ -82,6 +82,11 @@ export class Decrypter {
             this.retry(() => true);
     }
 
+    /** Retries what failed while the user was not a member. @param {string} c */
+    opened(c) {
+        if (this.reader.refused.delete(c)) this.retry((one) => one === c);
+    }
+
     /** @param {(c: string, trouble: string) => boolean} isWanted */
     retry(isWanted) {
         this.changes++;

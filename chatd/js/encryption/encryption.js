@@ -271,6 +271,7 @@ export class Encryption {
 
     /** Returns a reply, once its events are decrypted. @param {string} op @param {any} fields @param {any} reply */
     reply(op, fields, reply, raw = false) {
+        if (op === 'open') this.features?.decrypter.opened(fields.c);
         if (op === 'open' || op === 'chat.get') this.learn(fields.c, reply.encrypted);
         else if (op === 'inbox') this.rows(reply.chats, true);
         else if (op === 'find') reply.hits &&= reply.hits.filter(this.isPlain, this);

@@ -53,6 +53,8 @@ export class Reader {
         this.targets = new Map();
         /** By fingerprint. @type {Map<string, Result>} */
         this.recent = new Map();
+        /** Chats in which a fetch failed because the user was not a member. @type {Set<string>} */
+        this.refused = new Set();
     }
 
     /** The cluster was restored, so a seq may now be another event's. */
@@ -147,7 +149,10 @@ export class Reader {
             return this.targets.get(key) ?? { reason: ev.encryption.reason };
         } catch (/** @type {any} */ error) {
             if (error.t === 'COLD') return { reason: 'offline', cold: error };
-            if (error.t === 'NOCHAT') return { reason: 'deleted', refusal: error };
+            if (error.t === 'NOCHAT') {
+                this.refused.add(c);
+                return { reason: 'before-join', refusal: error };
+            }
             return { reason: isTemporary(error) ? 'offline' : 'deleted' };
         }
     }

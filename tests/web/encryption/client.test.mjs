@@ -392,3 +392,26 @@ test('a former member who reacts is not told that the message was deleted', LIMI
     const { writer } = await gone.encryption.load();
     await assert.rejects(writer.targetOf(c, s), { t: 'NOCHAT' });
 });
+
+test(
+    'an edit that arrives as a member is removed is readable when they return',
+    LIMIT,
+    async (t) => {
+        const rita = await world.tab('rita');
+        const owner = world.cluster.user('alice');
+        const settings = { history: 'all' };
+        const { c } = await owner.ask('chat.new', { key: 'return', users: ['rita'], settings });
+        const { s } = await owner.say(c, 'old');
+        await alice.encryption.enable(c);
+        await expect(() => rita.texts(c), ['old']);
+        const { host } = (await rita.encryption.load()).reader;
+        const { fetch } = host;
+        const kick = () => owner.ask('chat.kick', { c, users: ['rita'] });
+        t.mock.method(host, 'fetch', (...args) => kick().then(() => fetch(...args)), { times: 1 });
+        alice.conversation(c).send({ text: 'new' }, randomId(), { k: 'edit', re: s });
+        const { chat } = rita.conversation(c);
+        await expect(() => chat.events.some(({ encryption }) => encryption?.reason), true);
+        await alice.groups.add(c, 'rita');
+        await expect(() => rita.texts(c), ['new']);
+    },
+);
