@@ -39,6 +39,7 @@ struct inbox_part {
     struct client_heads request;
     struct inbox_call *inbox;
     size_t first;
+    part_t part;
     index_t index; /* Its answer is of this commit index; 0: there is none. */
 };
 
@@ -226,11 +227,11 @@ static bool page_from_order(struct inbox_call *inbox, const struct chat_order *o
 static void positions_set(struct inbox_call *inbox)
 {
     for (unsigned i = 0, next; i < inbox->parts_count; i = next) {
-        part_t part = inbox->chats[inbox->parts[i].first].part;
+        part_t part = inbox->parts[i].part;
         index_t index = inbox->parts[i].index;
         for (next = i + 1; next < inbox->parts_count; next++) {
             const struct inbox_part *other = &inbox->parts[next];
-            if (inbox->chats[other->first].part != part) break;
+            if (other->part != part) break;
             if (other->index < index) index = other->index;
         }
         if (index == 0) {
@@ -350,7 +351,7 @@ static void heads_ask(struct inbox_call *inbox, size_t first, size_t end)
         names[i - first] = inbox->chats[i].name;
         if (inbox->chats[i].listed != 0) since = 0; /* Whatever they are, they are news. */
     }
-    *part = (struct inbox_part){.inbox = inbox, .first = first};
+    *part = (struct inbox_part){.inbox = inbox, .first = first, .part = inbox->chats[first].part};
     part->request = (struct client_heads){.streams = names,
                                           .streams_count = (unsigned)(end - first),
                                           .since = since,
@@ -466,6 +467,10 @@ static void inbox_answer(struct inbox_call *inbox)
     struct position known = {0};
     struct buf ok = {0};
     position_copy(&known, inbox->before == 0 ? &inbox->to : &session->inbox.paged);
+    /* A later page lacks the chats of a partition that did not answer, so the first page's
+     * position must not cover them. */
+    for (unsigned i = 0; i < inbox->parts_count && inbox->before != 0 && known.parts_count > 0; i++)
+        if (inbox->parts[i].index == 0) position_set(&known, inbox->parts[i].part, 0);
     out_object(&ok);
     out_rows(inbox, &known, &ok);
     inbox_gone_write(session, buf_bytes(&inbox->gone), &ok);
