@@ -339,7 +339,7 @@ static void record_deletion(struct recorder *recorder, const struct record_view 
 static int record_event(struct recorder *recorder, const struct record_view *record)
 {
     uint16_t kind = record->kind;
-    if (kind == (slice_is(recorder->stream, REPORTS_STREAM) ? REPORT_CLOSED : EVENT_DEL))
+    if (slice_is(recorder->stream, REPORTS_STREAM) ? kind == REPORT_CLOSED : kind == EVENT_DEL)
         record_deletion(recorder, record);
     if (kind == EVENT_SETTINGS || kind == EVENT_ARCHIVE || kind == EVENT_UNARCHIVE)
         return record_limits(recorder);
