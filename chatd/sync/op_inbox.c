@@ -459,6 +459,17 @@ static uint64_t page_end(const struct inbox_call *inbox)
     return tie ? time_ms * PLACES + last->place : time_ms;
 }
 
+/* The page lacks the chats of partitions that did not answer, so a position from an earlier request
+ * must no longer cover them. */
+static void forget_unanswered(const struct inbox_call *inbox, struct position *position)
+{
+    for (unsigned i = 0; i < inbox->parts_count; i++) {
+        const struct inbox_part *one = &inbox->parts[i];
+        if (one->index == 0 && position_of(position, one->part) != 0)
+            position_set(position, one->part, 0);
+    }
+}
+
 /* What the client knows moves with each page of changes, but with the last one of the whole list.
  */
 static void inbox_answer(struct inbox_call *inbox)
@@ -467,10 +478,11 @@ static void inbox_answer(struct inbox_call *inbox)
     struct position known = {0};
     struct buf ok = {0};
     position_copy(&known, inbox->before == 0 ? &inbox->to : &session->inbox.paged);
-    /* A later page lacks the chats of a partition that did not answer, so the first page's
-     * position must not cover them. */
-    for (unsigned i = 0; i < inbox->parts_count && inbox->before != 0 && known.parts_count > 0; i++)
-        if (inbox->parts[i].index == 0) position_set(&known, inbox->parts[i].part, 0);
+    if (!inbox->changes) {
+        forget_unanswered(inbox, &known);
+        forget_unanswered(inbox, &session->inbox.told);
+        forget_unanswered(inbox, &session->inbox.seating.asked);
+    }
     out_object(&ok);
     out_rows(inbox, &known, &ok);
     inbox_gone_write(session, buf_bytes(&inbox->gone), &ok);

@@ -222,16 +222,23 @@ test('a long chat list is read once for all its pages, whose rows are still curr
     assert.deepEqual(await listed(), [order.at(-1), ...order.slice(0, -1)]);
 });
 
-test('chats that a later page lacks because of an outage come with the next sync', async (t) => {
-    const { me, c } = await scene(t);
-    const chats = [c, ...(await repeat(20, () => newGroup(me)))];
-    await until('the inbox has all chats', async () => (await inbox(me)).length === chats.length);
-    const first = await me.ask('inbox', { limit: 2 });
-    cluster.signalNodes('SIGSTOP');
-    const last = await me
-        .ask('inbox', { before: first.before })
-        .finally(() => cluster.signalNodes('SIGCONT'));
-    assert.deepEqual([last.chats, last.more], [[], false]);
-    const next = await me.ask('inbox', { iv: last.iv });
-    assert.deepEqual(new Set([...first.chats, ...next.chats].map(({ c }) => c)), new Set(chats));
-});
+for (const page of ['first', 'second'])
+    test(`chats that an outage keeps off the ${page} page come with the next sync`, async (t) => {
+        const { me, c } = await scene(t);
+        const chats = [c, ...(await repeat(20, () => newGroup(me)))];
+        await until(
+            'the inbox has all chats',
+            async () => (await inbox(me)).length === chats.length,
+        );
+        const first = page === 'first' ? { chats: [] } : await me.ask('inbox', { limit: 2 });
+        cluster.signalNodes('SIGSTOP');
+        const last = await me
+            .ask('inbox', { before: first.before })
+            .finally(() => cluster.signalNodes('SIGCONT'));
+        assert.deepEqual([last.chats, last.more], [[], false]);
+        const next = await me.ask('inbox', { iv: last.iv });
+        assert.deepEqual(
+            new Set([...first.chats, ...next.chats].map(({ c }) => c)),
+            new Set(chats),
+        );
+    });
