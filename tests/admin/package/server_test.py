@@ -72,12 +72,14 @@ class Server(unittest.TestCase):
         server, work = self.server, self.work
         (work / "mail login").touch()
         (server.ETC / "chatd.ini").write_text(f"LDAP_CA = {work}/ca.pem\r\nmail-login = {work}/mail login\n"
-                                              f"#oidc-secret = /old\nacme = /webroot\ntls-cert = {server.ETC}/a\n")
+                                              f"#oidc-secret = /old\nacme = /webroot\ntls-cert = {server.ETC}/a\n"
+                                              "key = HS256::/k1 RS256:b:/k2\nturn = /k3 turn:localhost:1\n")
         with mock.patch("builtins.print") as printed:
             server.warn_of_files_without_backup()
-        missing, outside = (call.args[0] for call in printed.call_args_list)
+        missing, outside, *keys = (call.args[0] for call in printed.call_args_list)
         self.assertRegex(missing, "ca.pem, .*is missing")
         self.assertRegex(outside, "mail login, .*Move it")
+        self.assertEqual([text.split(" names ")[1].split(",")[0] for text in keys], ["/k1", "/k2", "/k3"])
 
     def test_one_node_of_three_is_not_restored_as_a_second_cluster(self):
         server = self.server
