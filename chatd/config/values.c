@@ -140,7 +140,7 @@ int config_secret(char **secret, const char *value, const char **why)
 {
     size_t bytes = 0;
     char *content = config_file(value, &bytes);
-    *why = content == NULL ? strerror(errno) : "the file is empty";
+    *why = content == NULL ? strerror(errno) : "the file is empty, or is a directory";
     free(*secret);
     *secret = bytes == 0 ? NULL : mem_string((struct slice){content, bytes});
     secret_warn_of_spaces(value, (struct slice){content, bytes});
