@@ -12,7 +12,8 @@ import { rowsOf } from '../../../chatd/web/messages/rows.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 
-const SEEDS = Number(process.env.SEEDS ?? 10);
+const FIRST_SEED = Number(process.env.SEED ?? 1);
+const LAST_SEED = Number(process.env.SEEDS ?? 10);
 const LINES = 60;
 const CHAT = 'd/alice/bob';
 
@@ -89,10 +90,10 @@ function check(model, clients, seed) {
 }
 
 test('on an unkind server two clients end with the same chat, every line once', async () => {
-    for (let seed = Number(process.env.SEED ?? 1); seed <= SEEDS; seed++) await run(seed);
+    for (let seed = FIRST_SEED; seed <= LAST_SEED; seed++) await run(seed);
 });
 
-for (let seed = 1; seed <= SEEDS; seed++)
+for (let seed = FIRST_SEED; seed <= LAST_SEED; seed++)
     test(`seed ${seed}: waiting messages that are edited or canceled end as last written, in order`, async () => {
         const model = Object.assign(new Model(seed), { c: CHAT });
         mock.method(Math, 'random', () => model.random());
