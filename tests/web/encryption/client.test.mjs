@@ -406,8 +406,12 @@ test(
         await expect(() => rita.texts(c), ['old']);
         const { host } = (await rita.encryption.load()).reader;
         const { fetch } = host;
-        const kick = () => owner.ask('chat.kick', { c, users: ['rita'] });
-        t.mock.method(host, 'fetch', (...args) => kick().then(() => fetch(...args)), { times: 1 });
+        // The edit may be decrypted twice at once, so every fetch waits for the removal.
+        let removed;
+        t.mock.method(host, 'fetch', async (...args) => {
+            await (removed ??= owner.ask('chat.kick', { c, users: ['rita'] }));
+            return fetch(...args);
+        });
         alice.conversation(c).send({ text: 'new' }, randomId(), { k: 'edit', re: s });
         const { chat } = rita.conversation(c);
         await expect(() => chat.events.some(({ encryption }) => encryption?.reason), true);
