@@ -13,7 +13,7 @@ import { Memory, pass, takeClock } from '../lib/browser.mjs';
 import { Model } from '../lib/model.mjs';
 
 const FIRST_SEED = Number(process.env.SEED ?? 1);
-const LAST_SEED = Number(process.env.SEEDS ?? 10);
+const LAST_SEED = Number(process.env.SEEDS ?? FIRST_SEED + 9);
 const LINES = 60;
 const CHAT = 'd/alice/bob';
 
