@@ -303,6 +303,17 @@ export class Cluster {
         for (const name of this.running('logd')) this.signal(name, signal);
     }
 
+    /* Waits for every thread to stop, since they can still reply just after the signal. */
+    async pauseNodes() {
+        this.signalNodes('SIGSTOP');
+        for (const name of this.running('logd')) {
+            const tasks = `/proc/${this.pid(name)}/task`;
+            const isStopped = (id) =>
+                fs.readFileSync(`${tasks}/${id}/status`, 'utf8').includes('\nState:\tT');
+            await until(`${name} stops`, () => fs.readdirSync(tasks).every(isStopped));
+        }
+    }
+
     /* Returns the exit code or the fatal signal. For a child of `parley dev` it always returns 0. */
     async end(name, signal) {
         const [pid, child] = [this.pid(name), this.#children.get(name)];

@@ -231,11 +231,12 @@ for (const page of ['first', 'second'])
             async () => (await inbox(me)).length === chats.length,
         );
         const first = page === 'first' ? { chats: [] } : await me.ask('inbox', { limit: 2 });
-        cluster.signalNodes('SIGSTOP');
+        await cluster.pauseNodes();
         const last = await me
             .ask('inbox', { before: first.before })
             .finally(() => cluster.signalNodes('SIGCONT'));
         assert.deepEqual([last.chats, last.more], [[], false]);
+        await until('the nodes reply again', async () => (await inbox(me)).length === chats.length);
         const next = await me.ask('inbox', { iv: last.iv });
         assert.deepEqual(
             new Set([...first.chats, ...next.chats].map(({ c }) => c)),

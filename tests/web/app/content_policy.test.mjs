@@ -59,7 +59,7 @@ test('where encryption has always been off, the page reaches any host', async ()
 });
 
 test('a front-end that does not know the policy is strict, but replaces no cached page', async () => {
-    cluster.signalNodes('SIGSTOP');
+    await cluster.pauseNodes();
     await cluster.killFront(1);
     const starting = cluster.startFront(1);
     try {

@@ -452,7 +452,7 @@ test('no node answers: the page says that it waits, and no message is lost', asy
     await closing.goto(cluster.url(1));
     await closing.locator('.chat-title', { hasText: 'bob' }).click();
     await has(closing, 'second tab');
-    cluster.signalNodes('SIGSTOP');
+    await cluster.pauseNodes();
     try {
         await alice.locator('.dot.busy').waitFor(); // Though nobody did anything.
         await say(alice, 'is anybody there?');

@@ -59,7 +59,7 @@ async function texts(c) {
 async function isWaitingForDigest() {
     const copy = cluster.path('copy');
     await rm(copy, { recursive: true, force: true });
-    cluster.signalNodes('SIGSTOP');
+    await cluster.pauseNodes();
     await run('cp', ['-r', cluster.path('logd-1'), copy]).finally(() =>
         cluster.signalNodes('SIGCONT'),
     );
