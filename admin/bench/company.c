@@ -536,8 +536,8 @@ const struct command COMMAND_BENCH_COMPANY = {
     .summary = "Measure the latency of each action in a simulated working day",
     .details =
         "Users write, read, switch chats, react, view profiles and reconnect at random, with the "
-        "requests of the web client. Each follows two direct chats, a team of 10, a department of "
-        "100 and one channel for all.",
+        "requests of the web client. Each follows two direct messages, a team of 10, a department "
+        "of 100 and one channel for all.",
     .example = "parley bench company --dir data --users 5000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

@@ -298,7 +298,7 @@ static int run(struct cli *cli)
 }
 
 static const struct command_option OPTIONS[] = {
-    {"users", "U", "Connect U users, who all follow one group", BENCH_USERS(1000)},
+    {"users", "U", "Connect U users, who all follow one channel", BENCH_USERS(1000)},
     {"seconds", "S", "Run each of the benchmark's four measurements for S seconds",
      BENCH_SECONDS(10)},
     {"size", "BYTES", "Write messages of BYTES bytes", BENCH_SIZE(100)},
@@ -309,7 +309,7 @@ static const struct command_option OPTIONS[] = {
 const struct command COMMAND_BENCH_FAN = {
     .name = "bench fanout",
     .alias = "bench fan",
-    .summary = "Measure how fast a group's messages reach all its members",
+    .summary = "Measure how fast a channel's messages reach all its members",
     .details =
         "The benchmark sends one message at a time, then eight at a time. As a baseline for each "
         "result, it writes the same bytes to raw sockets.",

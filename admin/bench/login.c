@@ -310,7 +310,8 @@ static int run(struct cli *cli)
 }
 
 static const struct command_option LOGIN_OPTIONS[] = {
-    {"users", "U", "Log in U users, each of whom is in 20 groups of 20 members", BENCH_USERS(1000)},
+    {"users", "U", "Log in U users, each of whom is in 20 channels of 20 members",
+     BENCH_USERS(1000)},
     {"inflight", "K", "Log in K users at once", BENCH_INFLIGHT(INFLIGHT_DEFAULT)},
     {BENCH_FRONTS},
     {0},
@@ -327,7 +328,8 @@ const struct command COMMAND_BENCH_LOGIN = {
 };
 
 static const struct command_option RECONNECT_OPTIONS[] = {
-    {"users", "U", "Log in U users, each of whom is in 20 groups of 20 members", BENCH_USERS(1000)},
+    {"users", "U", "Log in U users, each of whom is in 20 channels of 20 members",
+     BENCH_USERS(1000)},
     {"rounds", "N", "Kill a front-end N times", BENCH_ROUNDS(2)},
     {0},
 };

@@ -360,7 +360,7 @@ static int run(struct cli *cli)
 }
 
 static const struct command_option OPTIONS[] = {
-    {"users", "U", "Connect U users, in groups of 20",
+    {"users", "U", "Connect U users, in channels of 20",
      OPTION_NUMBER(bench_options, users, GROUP_USERS, USERS_MAX, "users", 5000)},
     {"rate", "R", "Send R messages a second in total", BENCH_RATE(500)},
     {"seconds", "S", "Run for S seconds", BENCH_SECONDS(10)},
@@ -373,9 +373,9 @@ const struct command COMMAND_BENCH_ONLINE = {
     .name = "bench online",
     .summary = "Measure latency and memory with many users connected",
     .details =
-        "Each user follows one group, and must receive each of its messages once and in order. The "
-        "benchmark starts as many processes as the limit on open files requires. With --dir, it "
-        "also reports the servers' resident memory per user.",
+        "Each user follows one channel, and must receive each of its messages once and in order. "
+        "The benchmark starts as many processes as the limit on open files requires. With --dir, "
+        "it also reports the servers' resident memory per user.",
     .example = "parley bench online --dir data --users 10000",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(bench_options, OPTIONS),

@@ -32,7 +32,7 @@ static const char TABLES[] =
 static const struct command_option OPTIONS[] = {
     {"until", "DATE", "Use a backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(chat_restore_options, until_ms)},
-    {"title", "TEXT", "Give the new group this title",
+    {"title", "TEXT", "Give the new channel this title",
      OPTION_NONEMPTY(chat_restore_options, title)},
     {"dry-run", NULL, "Print what would be restored, and change nothing",
      OPTION_FLAG(chat_restore_options, dry_run)},
@@ -227,11 +227,11 @@ static int run(struct cli *cli)
 const struct command COMMAND_CHAT_RESTORE = {
     .name = "chat restore",
     .arguments = "FOLDER CHAT",
-    .summary = "Restore one chat from a backup, as a new group",
+    .summary = "Restore one chat from a backup, as a new channel",
     .details =
         "The command uses the newest backup that has messages which the chat has lost. Deleted "
         "messages, erased users and removed members stay gone. If the command is interrupted, run "
-        "it again. CHAT is a chat id, or the exact title that a group had in a backup.",
+        "it again. CHAT is a chat id, or the exact title that a channel had in a backup.",
     .example = "parley chat restore /var/backups/parley 'Summer party' --dry-run",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_restore_options, OPTIONS),

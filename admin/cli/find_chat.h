@@ -11,7 +11,7 @@
 #include "admin/cli/cli.h"
 #include "chatd/db/directory.h"
 
-#define CHAT_ARGUMENT_HELP "CHAT is a chat id from `parley chat list`, or a group's exact title."
+#define CHAT_ARGUMENT_HELP "CHAT is a chat id from `parley chat list`, or a channel's exact title."
 
 enum find_kind {
     FIND_CHAT,   /* A group or a direct chat. */

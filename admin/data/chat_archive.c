@@ -9,7 +9,7 @@
 /* How many times to try the change. It is retried after a concurrent write or a leader change. */
 enum { ATTEMPTS_MAX = 8 };
 
-#define GROUP_ARGUMENT_HELP "GROUP is a group's id from `parley chat list`, or its exact title."
+#define GROUP_ARGUMENT_HELP "GROUP is a channel's id from `parley chat list`, or its exact title."
 
 static const struct {
     const char *audited, *done;
@@ -92,7 +92,7 @@ static int run_delete(struct cli *cli)
 const struct command COMMAND_CHAT_ARCHIVE = {
     .name = "chat archive",
     .arguments = "GROUP",
-    .summary = "Make a group read-only, and hide it from the list of open groups",
+    .summary = "Make a channel read-only, and hide it from the public channel list",
     .details = "Its members can still read and search it. " GROUP_ARGUMENT_HELP,
     .example = "parley chat archive 'Summer party'",
     .shared = CLI_CLUSTER,
@@ -102,7 +102,7 @@ const struct command COMMAND_CHAT_ARCHIVE = {
 const struct command COMMAND_CHAT_UNARCHIVE = {
     .name = "chat unarchive",
     .arguments = "GROUP",
-    .summary = "Let the members of an archived group write again",
+    .summary = "Let the members of an archived channel write again",
     .details = GROUP_ARGUMENT_HELP,
     .example = "parley chat unarchive 'Summer party'",
     .shared = CLI_CLUSTER,
@@ -112,9 +112,9 @@ const struct command COMMAND_CHAT_UNARCHIVE = {
 const struct command COMMAND_CHAT_DELETE = {
     .name = "chat delete",
     .arguments = "GROUP",
-    .summary = "Delete a group with all its messages and files",
+    .summary = "Delete a channel with all its messages and files",
     .details =
-        "Only `parley chat restore` can bring it back, from a backup. A group cannot "
+        "Only `parley chat restore` can bring it back, from a backup. A channel cannot "
         "be deleted if it is under a legal hold, or its retention policy is "
         "--forever. " GROUP_ARGUMENT_HELP,
     .example = "parley chat delete 'Summer party'",

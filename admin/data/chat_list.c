@@ -124,7 +124,7 @@ const struct command COMMAND_CHAT_LIST = {
     .summary = "List chats, or search their titles",
     .details =
         "A chat matches if each word that you give is the beginning of a word in its title. "
-        "Deleted groups have the title \"(deleted)\".",
+        "Deleted channels have the title \"(deleted)\".",
     .example = "parley chat list 'release plan' --user ana",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_list_options, OPTIONS),

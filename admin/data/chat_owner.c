@@ -103,10 +103,10 @@ static int run(struct cli *cli)
 const struct command COMMAND_CHAT_OWNER = {
     .name = "chat owner",
     .arguments = "GROUP USER",
-    .summary = "Make a member the owner of a group",
+    .summary = "Make a member the owner of a channel",
     .details =
-        "The former owner becomes an admin of the group, and the members are told. GROUP is a "
-        "group's id from `parley chat list`, or its exact title. " USER_ARGUMENT_HELP,
+        "The former owner becomes an admin of the channel, and the members are told. GROUP is a "
+        "channel's id from `parley chat list`, or its exact title. " USER_ARGUMENT_HELP,
     .example = "parley chat owner sales anna@example.org",
     .shared = CLI_CLUSTER,
     .run = run,

@@ -139,7 +139,7 @@ const struct command COMMAND_HOLD_ADD = {
     .arguments = "CHAT",
     .summary = "Put a chat under a legal hold, which keeps all its messages and files",
     .details =
-        "Retention no longer applies, and the group cannot be deleted. Members can still delete "
+        "Retention no longer applies, and the channel cannot be deleted. Members can still delete "
         "messages, but `parley chat export` includes them. " CHAT_ARGUMENT_HELP,
     .example = "parley hold add 'Project Falcon'",
     .shared = CLI_CLUSTER,

@@ -129,7 +129,7 @@ const struct command COMMAND_KEEP = {
     .summary = "Show or set the retention policy of a chat or another stream",
     .details =
         "A new policy replaces the old one. Records that the policy does not keep are deleted "
-        "permanently. STREAM is a chat id, a group's exact title, or the name of another stream "
+        "permanently. STREAM is a chat id, a channel's exact title, or the name of another stream "
         "(such as sys/audit). An id or a name takes precedence over a title.",
     .example = "parley retention d/ana/bob --days 90",
     .shared = CLI_CLUSTER,

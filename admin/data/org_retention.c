@@ -100,9 +100,9 @@ const struct command COMMAND_ORG_KEEP = {
     .arguments = "[groups|direct]",
     .summary = "Show or set the default retention of chats",
     .details =
-        "Without an argument, the command applies to both groups and direct chats. To override the "
-        "default for one chat, use `parley retention`. --hot-days deletes nothing: moved messages "
-        "stay readable.",
+        "Without an argument, the command applies to both channels and direct messages. To "
+        "override the default for one chat, use `parley retention`. --hot-days deletes nothing: "
+        "moved messages stay readable.",
     .example =
         "parley org retention direct --days 365\n"
         "parley org retention --hot-days 90",

@@ -2,7 +2,7 @@
 #include "admin/users/bot_setup.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("Add the bot to the group with this id or title"), {0}};
+    BOT_CHAT_OPTION("Add the bot to the channel with this id or title"), {0}};
 
 static int run(struct cli *cli)
 {

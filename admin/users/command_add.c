@@ -4,7 +4,7 @@
 #include "chatd/proto/out.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("Add the command to the group with this id or title (required)"),
+    BOT_CHAT_OPTION("Add the command to the channel with this id or title (required)"),
     {"to", "URL", "Send each use of the command to the server at URL (required)",
      OPTION_TEXT(bot_options, to)},
     BOT_FORMAT_OPTIONS,
@@ -73,7 +73,7 @@ static int run(struct cli *cli)
 const struct command COMMAND_COMMAND_ADD = {
     .name = "command add",
     .arguments = "NAME [HELP]",
-    .summary = "Add the slash command /NAME to a group",
+    .summary = "Add the slash command /NAME to a channel",
     .details =
         "The output has the secret that signs Parley's requests to your server, and then a URL "
         "where your server can post delayed replies. The text HELP is shown while a user types the "

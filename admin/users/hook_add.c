@@ -5,8 +5,8 @@
 #include "chatd/bots/relay.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("Add the webhook to the group with this id or title (required)"),
-    {"to", "URL", "Create an outgoing webhook, which posts the group's events to URL",
+    BOT_CHAT_OPTION("Add the webhook to the channel with this id or title (required)"),
+    {"to", "URL", "Create an outgoing webhook, which posts the channel's events to URL",
      OPTION_TEXT(bot_options, to)},
     BOT_FORMAT_OPTIONS,
     {"mentions", NULL, "Let an incoming webhook notify people with mentions such as @channel",
@@ -112,7 +112,7 @@ const struct command COMMAND_HOOK_ADD = {
     .name = "webhook add",
     .alias = "hook add",
     .arguments = "[NAME]",
-    .summary = "Create an incoming or outgoing webhook for a group",
+    .summary = "Create an incoming or outgoing webhook for a channel",
     .details =
         "For an incoming webhook, the command prints a URL that accepts messages in Slack's "
         "format. With --to, the command prints the secret that signs the outgoing requests. For "

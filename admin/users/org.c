@@ -71,8 +71,7 @@ const struct command COMMAND_ORG_PEOPLE = {
     .summary = "Show or set which other users a user can see",
     .details =
         "With `all`, the default, users see everybody. With `shared`, they see only those with "
-        "whom "
-        "they share a group.",
+        "whom they share a channel.",
     .example = "parley org visibility shared",
     .shared = CLI_CLUSTER,
     .run = run_people,
@@ -121,14 +120,13 @@ const struct command COMMAND_ORG_ENCRYPT = {
     .summary = "Show or set whether chats can be end-to-end encrypted",
     .details =
         "With `allowed`, the setting of a new cluster, users can turn on encryption in a direct "
-        "chat "
-        "or a private group. With `default`, clients also turn it on in new direct chats and new "
-        "private groups of up to 50 members. With `off`, the setting of an upgraded cluster, "
-        "nobody "
-        "can turn it on. Chats that are encrypted always stay encrypted. Webhooks, slash commands "
-        "and clients that do not support encryption cannot write in them. While encryption is "
-        "allowed, and once a chat is encrypted, the web client connects only to its own front-end "
-        "and to the hosts in that front-end's `other-frontend` and `s3` settings.",
+        "message or a private channel. With `default`, clients also turn it on in new direct "
+        "messages and new private channels of up to 50 members. With `off`, the setting of an "
+        "upgraded cluster, nobody can turn it on. Chats that are encrypted always stay encrypted. "
+        "Webhooks, slash commands and clients that do not support encryption cannot write in them. "
+        "While encryption is allowed, and once a chat is encrypted, the web client connects only "
+        "to its own front-end and to the hosts in that front-end's `other-frontend` and `s3` "
+        "settings.",
     .example = "parley org encrypt allowed",
     .shared = CLI_CLUSTER,
     .run = run_encrypt,

@@ -19,7 +19,7 @@ static const struct command_option OPTIONS[] = {
     {"logo", "FILE", "Set the logo to " PHOTO_FORMATS ", or remove it with `none`",
      OPTION_NONEMPTY(profile_options, logo)},
     {"channels", "CHAT,...",
-     "Set the open groups that new members join, by id or title, or clear them with `none`",
+     "Set the public channels that new members join, by id or title, or clear them with `none`",
      OPTION_NONEMPTY(profile_options, channels)},
     {0},
 };

@@ -35,9 +35,9 @@ const struct command COMMAND_USER_ROLE = {
     .arguments = "USER admin|member|guest",
     .summary = "Set a user's role in the organization",
     .details =
-        "Administrators invite and moderate users. Guests see only the groups that they are added "
-        "to. To make a user an administrator, give the id that `parley user list` shows. For that "
-        "role, the command refuses a login or name that could itself be an id. "
+        "Administrators invite and moderate users. Guests see only the channels that they are "
+        "added to. To make a user an administrator, give the id that `parley user list` shows. For "
+        "that role, the command refuses a login or name that could itself be an id. "
         "For other roles, " USER_ARGUMENT_HELP,
     .example =
         "parley user role u42zhbirht6a4cmm admin\n"

@@ -8,7 +8,7 @@ struct silence_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"hours", "N", "Silence the user for N hours from now; 0 unsilences the user (required)",
+    {"hours", "N", "Mute the user for N hours from now; 0 unmutes the user (required)",
      OPTION_NUMBER(silence_options, hours, 0, 876000, "hours", OPTION_UNSET)},
     {0},
 };

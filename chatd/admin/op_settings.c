@@ -40,7 +40,7 @@ const struct op_row SETTINGS_OPS[] = {
      .fields = NO_FIELDS,
      .answers = FIELDS(
          ALWAYS("visibility", "string",
-                "whom users can see: `all`, or `shared` for those who share a group with them"),
+                "whom users can see: `all`, or `shared` for those who share a channel with them"),
          ALWAYS("notifications", "string",
                 "how much of a message a push notification shows: `text`, `name` or `none`"),
          ALWAYS("encryption", "string",

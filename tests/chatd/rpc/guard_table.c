@@ -27,11 +27,11 @@ static const char *const OWN_RULES[][2] = {
     {"send", "chat member who may write"},
     {"file.put", "chat member who may write"},
     {"chat.join", "any user"},
-    {"bot.adopt", "group admin or administrator"},
-    {"chat.archive", "group admin or administrator"},
-    {"chat.unarchive", "group admin or administrator"},
-    {"chat.delete", "group owner or administrator"},
-    {"chat.owner", "group owner; if there is none, group admin or administrator"},
+    {"bot.adopt", "channel admin or administrator"},
+    {"chat.archive", "channel admin or administrator"},
+    {"chat.unarchive", "channel admin or administrator"},
+    {"chat.delete", "channel owner or administrator"},
+    {"chat.owner", "channel owner; if there is none, channel admin or administrator"},
 };
 
 static const char *who(const struct op_row *row)
@@ -39,15 +39,16 @@ static const char *who(const struct op_row *row)
     static const char *const BY_ROLE[ROLES + 1] = {[ROLE_NONE] = "any user",
                                                    [ROLE_READER] = "chat member",
                                                    [ROLE_MEMBER] = "chat member who may write",
-                                                   [ROLE_ADMIN] = "group admin",
-                                                   [ROLE_OWNER] = "group owner",
-                                                   [ROLE_NOBODY] = "direct chat member"};
+                                                   [ROLE_ADMIN] = "channel admin",
+                                                   [ROLE_OWNER] = "channel owner",
+                                                   [ROLE_NOBODY] = "direct message member"};
     for (size_t i = 0; i < ARRAY_COUNT(OWN_RULES); i++)
         if (strcmp(row->name, OWN_RULES[i][0]) == 0) return OWN_RULES[i][1];
     if (row->flags & OP_NAMESPACE) return "a namespace's token";
     if (row->guards & GUARD_PUBLIC) return "no login";
     if (!(row->flags & OP_ORG_ADMIN)) return BY_ROLE[row->allow.group];
-    return row->allow.group >= ROLE_ADMIN ? "administrator who is a group admin" : "administrator";
+    return row->allow.group >= ROLE_ADMIN ? "administrator who is a channel admin"
+                                          : "administrator";
 }
 
 static const char *yes_no(bool yes)
