@@ -21,6 +21,7 @@ RELEASED = {
     "admin/docs/one-machine.md": [],
     "admin/docs/scaling.md": ["add-nodes"],
     "admin/docs/troubleshooting.md": ["if-most-replicas-were-restored", "possible-loss"],
+    "admin/docs/upgrading.md": [],
     "chatd/ENCRYPTION.md": [
         "encryption-devices", "identities", "key-queues", "limits", "the-counter", "who-can-reach-whom"],
     "chatd/PROTOCOL.md": [

@@ -98,11 +98,4 @@ export class Reader {
         await this.expectIntact(what);
         return this.page.locator(`${selector} li`).count();
     }
-
-    /* Does the same for the open dialog, and closes it. */
-    async expectDialog(what) {
-        const lines = await this.expectList(what, 'dialog[open]');
-        await this.page.evaluate(() => document.querySelector('dialog[open]').close());
-        return lines;
-    }
 }
