@@ -40,7 +40,7 @@ struct chat_prefs {
     uint32_t section;  /* The id of the chat's sidebar section, or 0. */
 };
 
-void chat_prefs_encode(const struct chat_prefs *mine, struct buf *out);
+void chat_prefs_encode(const struct chat_prefs *prefs, struct buf *out);
 /* Decode stored preferences. Returns ERR_CORRUPT if `value` is malformed. */
 MUST_CHECK int chat_prefs_decode(struct slice value, struct chat_prefs *out);
 
@@ -66,7 +66,7 @@ struct chat_prefs chat_prefs_find(const struct chat_prefs_cache *prefs_cache, st
 
 /* Append the preference fields ("mute" and so on) to a chat's inbox entry. `mentioned` is the
  * latest unread event that mentions the user, or 0. */
-void chat_prefs_write(const struct chat_prefs *mine, const struct room *room, seq_t read,
+void chat_prefs_write(const struct chat_prefs *prefs, const struct room *room, seq_t read,
                       seq_t mentioned, int64_t now_ms, struct buf *out);
 
 #endif /* CHATD_CHAT_CHAT_PREFS_H_ */

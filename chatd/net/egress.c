@@ -35,10 +35,10 @@ static const char *const IPV4_EMBEDDING[] = {"64:ff9b::/96", "::/96"};
 
 const struct egress EGRESS_ALL = {.networks_count = 1}; /* A zeroed network is ::/0. */
 
-bool egress_allows_all(const struct egress *reach)
+bool egress_allows_all(const struct egress *egress)
 {
-    for (size_t i = 0; i < reach->networks_count; i++)
-        if (reach->networks[i].bits == 0) return true;
+    for (size_t i = 0; i < egress->networks_count; i++)
+        if (egress->networks[i].bits == 0) return true;
     return false;
 }
 
@@ -57,14 +57,14 @@ static bool is_public(const uint8_t address[16])
            text_has(GLOBAL_UNICAST, address);
 }
 
-static bool is_listed(const struct egress *reach, const uint8_t address[16])
+static bool is_listed(const struct egress *egress, const uint8_t address[16])
 {
-    for (size_t i = 0; i < reach->networks_count; i++)
-        if (network_has(&reach->networks[i], address)) return true;
+    for (size_t i = 0; i < egress->networks_count; i++)
+        if (network_has(&egress->networks[i], address)) return true;
     return false;
 }
 
-bool egress_allows(const struct egress *reach, const struct sockaddr *address, bool plain)
+bool egress_allows(const struct egress *egress, const struct sockaddr *address, bool plain)
 {
     uint8_t bytes[16];
     if (address->sa_family == AF_INET) {
@@ -76,8 +76,8 @@ bool egress_allows(const struct egress *reach, const struct sockaddr *address, b
     } else {
         return false;
     }
-    if (is_listed(reach, bytes)) return true;
+    if (is_listed(egress, bytes)) return true;
     for (size_t i = 0; i < ARRAY_COUNT(IPV4_EMBEDDING); i++)
         if (text_has(IPV4_EMBEDDING[i], bytes)) memcpy(bytes, IPV4_MAPPED, IPV4_MAPPED_BYTES);
-    return is_listed(reach, bytes) || (!plain && is_public(bytes));
+    return is_listed(egress, bytes) || (!plain && is_public(bytes));
 }

@@ -21,10 +21,10 @@ struct egress {
 
 /* An allowlist of all addresses, with no proxy. Use it for servers that the operator configures. */
 extern const struct egress EGRESS_ALL;
-bool egress_allows_all(const struct egress *reach); /* Whether `reach` allows every address. */
+bool egress_allows_all(const struct egress *egress); /* Whether `egress` allows every address. */
 
 /* Whether a connection to `address` is allowed. If `plain` is set (no TLS), only the operator's
  * networks are allowed. */
-bool egress_allows(const struct egress *reach, const struct sockaddr *address, bool plain);
+bool egress_allows(const struct egress *egress, const struct sockaddr *address, bool plain);
 
 #endif /* CHATD_NET_EGRESS_H_ */
