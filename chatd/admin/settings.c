@@ -10,7 +10,7 @@ const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
                             .expected = "all or shared",
                             .values = {{PEOPLE_ALL, "users see everyone in the organization"},
                                        {PEOPLE_SHARED,
-                                        "users see only people who share a channel with them"}}},
+                                        "users see only people who share a group with them"}}},
     [SETTING_NOTIFICATIONS] =
         {.key = ORG_NOTICES,
          .action = "org.notices",
