@@ -124,7 +124,7 @@ int main(int argc, char **argv)
         CHECK(fclose(file) == 0);
         stale = false;
     }
-    if (stale) fprintf(stderr, "%s is out of date: run `ninja -C build protocol`\n", argv[2]);
+    if (stale) fprintf(stderr, "%s is out of date: run `ninja -C build-test protocol`\n", argv[2]);
     buf_free(&wanted);
     free(page);
     return stale;

@@ -32,7 +32,7 @@ Test(reference, the_page_ends_with_what_the_table_says)
     const char *chapter = strstr(page, "## Operations\n\n");
     cr_assert_not_null(chapter);
     chapter += strlen("## Operations\n\n");
-    cr_expect_eq(strlen(chapter), text.len, "regenerate it with `ninja -C build protocol`");
+    cr_expect_eq(strlen(chapter), text.len, "regenerate it with `ninja -C build-test protocol`");
     cr_expect(strncmp(chapter, (const char *)text.data, text.len) == 0);
     buf_free(&text);
     free(page);
@@ -42,7 +42,7 @@ Test(reference, the_openapi_file_matches_the_table)
 {
     char *text = page_read(PARLEY_SOURCE "/chatd/openapi.json");
     cr_expect(slice_equal(ops_openapi(), slice_str(text)),
-              "regenerate it with `ninja -C build protocol`");
+              "regenerate it with `ninja -C build-test protocol`");
     free(text);
 }
 
