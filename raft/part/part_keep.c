@@ -534,8 +534,9 @@ static void walk_done(struct store_find *walk, int err)
 
 static void walk_tick(struct part_keep *keep, uint64_t now_ms)
 {
+    if (keep->walking) return; /* A worker thread is writing to keep->walk. */
     bool begins = keep->walk.after.len == 0;
-    if (keep->walking || now_ms < keep->walk_ms || (begins && now_ms < keep->pass_ms)) return;
+    if (now_ms < keep->walk_ms || (begins && now_ms < keep->pass_ms)) return;
     if (begins) keep->pass_ms = now_ms + PASS_MS;
     keep->walk_ms = now_ms + WALK_MS;
     keep->walking = true;
