@@ -186,11 +186,11 @@ static void conn_end(struct tls_conn *conn, int err)
 {
     struct env *env = conn->tls->env;
     if (conn->state == CONN_CLOSING) return;
+    greeting_stop(conn); /* The worker may be writing conn->fault. */
     conn_log_fault(conn);
     conn_move(conn, CONN_CLOSING);
     conn->err = err;
     env_timer_stop(env, &conn->limit);
-    greeting_stop(conn);
     env_conn_close(env, conn->wire);
 }
 
