@@ -17,6 +17,8 @@ const LAST_SEED = Number(process.env.SEEDS ?? FIRST_SEED + 9);
 const LINES = 60;
 const CHAT = 'd/alice/bob';
 
+assert.ok(LAST_SEED >= FIRST_SEED, 'SEEDS is the last seed, so it must be at least SEED');
+
 beforeEach(takeClock);
 afterEach(() => mock.reset());
 
