@@ -24,11 +24,11 @@ let library;
 let site;
 const running = new Set();
 
-/* The program of PROTOCOL.md that begins so, as it stands there but for the address. */
-async function example(begin) {
-    const text = await readFile(path.join(top, 'chatd/PROTOCOL.md'), 'utf8');
-    const [block] = text.slice(text.indexOf(`    ${begin}`)).split(/\n(?! {4}|\n)/);
-    return block.replace(/^ {4}/gm, '').replace('https://chat.example.org', cluster.url(1));
+/* Returns the first code block in this language after the heading, with the test cluster's URL. */
+async function example(page, language, heading = '# ') {
+    const text = await readFile(path.join(top, page), 'utf8');
+    const [, block] = text.slice(text.indexOf(heading)).split(`\`\`\`${language}\n`);
+    return block.split('```')[0].replace('http://127.0.0.1:8001', cluster.url(1));
 }
 
 /* A bot that ends with the test, if not before. */
@@ -65,8 +65,8 @@ before(async () => {
     await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
     await run('npm', ['install', '--offline', path.join(packs, packed)], { cwd: folder });
     await installPython(path.join(folder, 'python'));
-    await writeFile(path.join(folder, 'bot.mjs'), await example('import { connect, file }'));
-    await writeFile(path.join(folder, 'python/bot.py'), await example('import os'));
+    await writeFile(path.join(folder, 'bot.mjs'), await example('chatd/js/README.md', 'js'));
+    await writeFile(path.join(folder, 'python/bot.py'), await example('README.md', 'python'));
     const installed = path.join(folder, 'node_modules/parley-client/node.js');
     library = await import(pathToFileURL(installed).href);
 });
@@ -87,7 +87,7 @@ test('parley dev starts again what was killed, and says so', async () => {
 });
 
 /* Goal: nothing is lost and nothing doubled when a front-end and the bots themselves are killed.
- * Method: Alice writes to the echoes of PROTOCOL.md, and goes on when she hears both. */
+ * Method: Alice writes to the READMEs' echo bots, and goes on when she hears both. */
 test('bots of a few lines survive the end of their front-end, and their own', LIMIT, async () => {
     const echoes = [
         { user: 'node', command: 'node', script: path.join(folder, 'bot.mjs') },
@@ -178,15 +178,11 @@ test('every documented call works in Node', LIMIT, async () => {
 test('the event-sourced examples run with the installed libraries', LIMIT, async () => {
     const token = (await cluster.parley('namespace', 'create', 'bank')).trim();
     const env = { ...process.env, PARLEY_URL: cluster.url(2), PARLEY_TOKEN: token };
-    const output = async (command, name, page, language) => {
-        const text = await readFile(path.join(top, page), 'utf8');
-        await writeFile(
-            path.join(folder, name),
-            text.split(`\`\`\`${language}\n`)[1].split('```')[0],
-        );
+    const output = async (command, name, ...source) => {
+        await writeFile(path.join(folder, name), await example(...source));
         return (await run(command, [name], { cwd: folder, env })).stdout;
     };
-    const results = await output('node', 'account.mjs', 'chatd/js/README.md', 'js');
+    const results = await output('node', 'account.mjs', 'chatd/js/README.md', 'js', '## Streams');
     assert.deepEqual(results.match(/'.*?'/g).sort(), ["'30 left'", "'declined'"]);
     const printed = await output('python3', 'python/account.py', 'admin/docs/streams.md', 'python');
     assert.equal(printed, "['30 left', 'declined']\n");
