@@ -398,8 +398,7 @@ export default {
     'edited': 'معدّلة',
     'Editing message': 'تعديل الرسالة',
     'Either word, phrase or filter': 'أيٌّ من الكلمات أو العبارات أو عوامل التصفية',
-    'Email a digest to {to} after 1 hour away':
-        'إرسال ملخص بالبريد الإلكتروني إلى {to} بعد ساعة من الغياب',
+    'Email a digest to {to} while I am away': 'إرسال ملخص بالبريد الإلكتروني إلى {to} أثناء غيابي',
     'Email address': 'البريد الإلكتروني',
     'Emoji': 'رموز تعبيرية',
     'Enable desktop notifications': 'تفعيل إشعارات سطح المكتب',

@@ -414,8 +414,8 @@ export default {
     'edited': 'bearbeitet',
     'Editing message': 'Nachricht bearbeiten',
     'Either word, phrase or filter': 'Eines der Wörter, eine der Wortfolgen oder einer der Filter',
-    'Email a digest to {to} after 1 hour away':
-        'Nach 1 Stunde Abwesenheit eine Zusammenfassung per E-Mail an {to} senden',
+    'Email a digest to {to} while I am away':
+        'Bei Abwesenheit eine Zusammenfassung per E-Mail an {to} senden',
     'Email address': 'E-Mail-Adresse',
     'Emoji': 'Emoji',
     'Enable desktop notifications': 'Desktop-Benachrichtigungen aktivieren',

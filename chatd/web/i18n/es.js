@@ -411,8 +411,8 @@ export default {
     'edited': 'editado',
     'Editing message': 'Editando mensaje',
     'Either word, phrase or filter': 'Cualquiera de las palabras, frases o filtros',
-    'Email a digest to {to} after 1 hour away':
-        'Enviar un resumen por correo a {to} tras 1 hora de ausencia',
+    'Email a digest to {to} while I am away':
+        'Enviar un resumen por correo a {to} cuando esté ausente',
     'Email address': 'Dirección de correo electrónico',
     'Emoji': 'Emoji',
     'Enable desktop notifications': 'Activar las notificaciones de escritorio',

@@ -419,8 +419,8 @@ export default {
     'edited': 'modifié',
     'Editing message': 'Modification du message',
     'Either word, phrase or filter': 'L’un ou l’autre des mots, expressions ou filtres',
-    'Email a digest to {to} after 1 hour away':
-        'Envoyer un récapitulatif par e-mail à {to} après 1 heure d’absence',
+    'Email a digest to {to} while I am away':
+        'Envoyer un récapitulatif par e-mail à {to} en mon absence',
     'Email address': 'Adresse e-mail',
     'Emoji': 'Émoji',
     'Enable desktop notifications': 'Activer les notifications de bureau',

@@ -409,7 +409,7 @@ export default {
     'edited': '編集済み',
     'Editing message': 'メッセージを編集中',
     'Either word, phrase or filter': 'いずれかの単語、フレーズ、フィルター',
-    'Email a digest to {to} after 1 hour away': '1時間離席したら{to}にダイジェストをメールで送信',
+    'Email a digest to {to} while I am away': '離席中は{to}にダイジェストをメールで送信',
     'Email address': 'メールアドレス',
     'Emoji': '絵文字',
     'Enable desktop notifications': 'デスクトップ通知を有効にする',

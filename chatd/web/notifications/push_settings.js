@@ -49,7 +49,7 @@ export function pushRules({ session }, changed) {
         );
         const digest = html`<label class="check">
             <input type="checkbox" name="mail" .checked=${mail === true} />
-            <span>${t('Email a digest to {to} after 1 hour away', { to: to ?? '' })}</span>
+            <span>${t('Email a digest to {to} while I am away', { to: to ?? '' })}</span>
         </label>`;
         return html`<fieldset
             class="fields push-rules"
