@@ -168,9 +168,7 @@ static int set_format(void *arg, const char *value, const char **why)
 
 static int set_trust_clock(void *arg, const char *value, const char **why)
 {
-    ((struct config *)arg)->trust_clock = strcasecmp(value, "on") == 0;
-    *why = "expected on or off";
-    return strcasecmp(value, "on") == 0 || strcasecmp(value, "off") == 0 ? 0 : -1;
+    return option_switch(value, &((struct config *)arg)->trust_clock, why);
 }
 
 static int set_check(void *arg, const char *value, const char **why)

@@ -29,12 +29,10 @@ int config_choice(bool *flag, const char *value, const char **why, const char *y
 
 int config_off(bool *off, const char *value, const char **why)
 {
-    static const char *const WORDS[][2] = {
-        {"off", "on"}, {"false", "true"}, {"no", "yes"}, {"0", "1"}};
-    for (size_t i = 0; i < ARRAY_COUNT(WORDS); i++)
-        if (config_choice(off, value, why, WORDS[i][0], WORDS[i][1], "expected on or off") == 0)
-            return 0;
-    return -1;
+    bool on;
+    if (option_switch(value, &on, why) != 0) return -1;
+    *off = !on;
+    return 0;
 }
 
 int config_number(uint64_t *number, const char *value, const char **why, uint64_t min, uint64_t max,

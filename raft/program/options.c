@@ -431,6 +431,21 @@ int option_seconds(const char *value, uint64_t min, uint64_t max, uint64_t *out,
     return quantity(UNITS, value, min, max, out, why);
 }
 
+int option_switch(const char *value, bool *out, const char **why)
+{
+    static const char *const WORDS[][2] = {
+        {"on", "off"}, {"true", "false"}, {"yes", "no"}, {"1", "0"}};
+    *why = "expected on or off";
+    for (size_t i = 0; i < ARRAY_COUNT(WORDS); i++) {
+        bool on = strcasecmp(value, WORDS[i][0]) == 0;
+        if (on || strcasecmp(value, WORDS[i][1]) == 0) {
+            *out = on;
+            return 0;
+        }
+    }
+    return -1;
+}
+
 /* Why host cannot be one, or NULL. */
 static const char *judge_host(const char *host)
 {

@@ -55,6 +55,8 @@ MUST_CHECK int option_bytes(const char *value, uint64_t min, uint64_t max, uint6
 MUST_CHECK int option_seconds(const char *value, uint64_t min, uint64_t max, uint64_t *out,
                               const char **why);
 MUST_CHECK int option_address(const char *value, struct env_address *out, const char **why);
+/* Parse on/off, true/false, yes/no or 1/0, ignoring case. */
+MUST_CHECK int option_switch(const char *value, bool *out, const char **why);
 /* HOST:PORT,HOST:PORT,... into out[0 .. max); spaces and ends of lines may stand between, too. */
 MUST_CHECK int option_addresses(const char *value, struct env_address *out, unsigned max,
                                 unsigned *count, const char **why);

@@ -29,6 +29,19 @@ Test(config, flags_alone_suffice)
     cr_expect_eq(config.memory_bytes, 256 * 1024 * 1024);
 }
 
+Test(config, a_switch_takes_every_documented_spelling)
+{
+    char words[][8] = {"on", "off", "True", "false", "yes", "NO", "1", "0"};
+    for (size_t i = 0; i < ARRAY_COUNT(words); i++) {
+        cr_assert_eq(READ("--node", "1", "--dir", "/x", "--client", "a:1", "--peer", "a:2",
+                          "--trust-clock", words[i]),
+                     0, "%s", why);
+        cr_expect_eq(config.trust_clock, i % 2 == 0, "%s", words[i]);
+    }
+    cr_assert_eq(READ("--trust-clock", "maybe"), -1);
+    cr_expect(strstr(why, "on or off") != NULL, "%s", why);
+}
+
 Test(config, what_is_missing_is_named)
 {
     cr_assert_eq(READ("--node", "2", "--dir", "/data/x", "--client", "127.0.0.1:7002"), -1);

@@ -106,7 +106,10 @@ Test(front_config, sizes_and_durations_may_have_units)
         snprintf(line, sizeof(line), "file-quota = %s\n", WRONG[i]);
         cr_expect_neq(read_more(line), 0, "%s", line);
     }
-    cr_assert_eq(read_more("digest-after = 1.5h\n"), 0, "%s", why);
+    cr_assert_eq(read_more("digest-after = 1.5h\nidle-timeout = 15m\nstop-delay = 30s\n"), 0, "%s",
+                 why);
+    cr_expect_eq(config.idle_timeout_s, 900);
+    cr_expect_eq(config.stop_delay_s, 30);
     cr_expect_eq(config.mail.after_s, 5400);
 }
 
