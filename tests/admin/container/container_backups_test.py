@@ -11,7 +11,7 @@ class Backups(OneNodeCase):
             Path(folder).mkdir()
         for daemon in "logd", "chatd":
             Path(f"settings/{daemon}.ini").write_text(f"[{daemon}]\n")
-        # The backup does not exit until revocations have been recorded once. After that, `sleep` ends both loops.
+        # The stand-in for `parley backup` exits only after revocations are recorded. Then `sleep` ends both loops.
         wait_for = "timeout 60 sh -c 'until [ -e $0 ]; do /bin/sleep 0.1; done'"
         stand_ins = {
             "parley": f'''"{BUILD}/parley" "$@"
