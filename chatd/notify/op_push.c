@@ -289,7 +289,7 @@ const struct op_row PUSH_OPS[] = {
          OPTIONAL("tz", STRING, "the IANA time zone of the quiet hours (`quiet`); default UTC",
                   .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
          OPTIONAL("mail", BOOL,
-                  "`true`: after an hour away, the user gets one email digest of their "
+                  "`true`: a user who is away for `digest-after` gets one email digest of their "
                   "unread notifications. This works only if the user has an email address "
                   "for digests (see the `to` field of `push.get`). Each digest has an "
                   "unsubscribe link, which uses `POST /v1/unsubscribe`")),
