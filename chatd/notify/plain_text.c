@@ -130,6 +130,8 @@ static bool is_language(struct slice word)
 static size_t find_fence(struct slice line, bool code)
 {
     for (size_t at = 0, len; (at = find(line, at, '`')) < line.len; at += len) {
+        len = 1;
+        if (is_escaped(line, at)) continue;
         len = run_length(line, at);
         size_t closer = code ? 0 : find_closer(line, at, len);
         bool in_sentence = !code && at > 0 && at + len < line.len && char_at(line, at + len) == ' ';

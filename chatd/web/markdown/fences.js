@@ -24,12 +24,15 @@ export const isLanguage = (info) => LANGUAGES.includes(info.trim().toLowerCase()
 
 /** Returns the index of three backticks that nothing in the line closes, or -1. @param {string} text */
 function openerIn(text) {
-    let open;
+    let open = '';
+    let at = 0;
     for (const run of text.matchAll(/`+/g)) {
-        if (!open && text[run.index - 1] !== '\u2060') open = run;
-        else if (run[0] === open?.[0]) open = undefined;
+        // An escape applies to one backtick, so the rest of its run can open a span.
+        const escaped = text[run.index - 1] === '\u2060' ? 1 : 0;
+        if (!open) [open, at] = [run[0].slice(escaped), run.index + escaped];
+        else if (run[0] === open) open = '';
     }
-    return open?.[0] === FENCE ? open.index : -1;
+    return open === FENCE ? at : -1;
 }
 
 /**

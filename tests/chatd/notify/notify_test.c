@@ -273,6 +273,8 @@ Test(digest, only_markup_is_removed)
         {"Try: ```\n*a*\n``` *b*\n```ls\npwd```", "Try: \n*a*\n b\nls\npwd"},
         {"\u2060*a\u2060*\n\u2060# b", "*a*\n# b"},
         {"\u2060*https://x.test/a\u2060* cut\u2060", "*https://x.test/a* cut"},
+        {"\u2060```a`b`` *c*", "`a`b c"},
+        {"```\n\u2060```\n*a*\n```", "```\n*a*"},
         {"`rm \u2060*`\n```\n\u2060- a\u2060b\n```", "rm *\n- a\u2060b"},
         {"`npm i \u2060@a/b \u2060\uff20c` \u2060@d \u2060\uff20e",
          "npm i @a/b \uff20c @d \uff20e"},

@@ -61,6 +61,10 @@ const MARKED = {
     ],
     'a word joiner escapes a mark': ['\u2060> \u2060*a* \u2060`b`', '> *a* `b`'],
     'or a fence in code': ['```\n\u2060 ```\n\u2060a\n```', '<pre> ```\n\u2060a</pre>'],
+    'an escaped backtick right before code': [
+        '\u2060````` ```a ````\n```` ``` ````',
+        '`<code>```a</code>\n<code>```</code>',
+    ],
     'ones count up': ['1. a\n1. b', '<ol><li 1>a</li><li 2>b</li></ol>'],
     'an item of two lines': [
         '1. a\n   more\n2. b\n3. c\n\nd',
