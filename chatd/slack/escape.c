@@ -2,6 +2,7 @@
 #include "chatd/slack/escape.h"
 
 enum { LIST_INDENT_MAX = 6 }; /* Allows three list levels; the renderer mangles deeper lists. */
+enum { ITEM_INDENT = 2 };     /* A line with this indent belongs to the item above it. */
 
 static const char DELIMITERS[] = "*_~"; /* DELIMITERS[k] is the markup for the style flag 1 << k. */
 
@@ -72,18 +73,57 @@ static void escape_links(struct document *doc)
 
 /* ---- escaping markup at the start of a line ---- */
 
-/* Return the marker of the list item at i ('1' for a number), or 0 if no item starts there. */
-static char item_marker(struct slice text, size_t i)
+/* Return the offset after the bullet or item number at i, or i if there is none. */
+static size_t marker_end(struct slice text, size_t i)
 {
     size_t end = i;
     while (is_digit(byte_at(text, end)))
         end++;
-    if (end > i) {
-        if (!is_one_of(byte_at(text, end), ".)") || byte_at(text, end + 1) != ' ') return 0;
-        return byte_at(text, i) == '0' ? '0' : '1';
+    if (end > i) return is_one_of(byte_at(text, end), ".)") ? end + 1 : i;
+    if (slice_starts(slice_from(text, i), "\u2022")) return i + strlen("\u2022");
+    return is_one_of(byte_at(text, i), "-*+") ? i + 1 : i;
+}
+
+/* Return the marker of the list item at i ('1' for a number), or 0 if no item starts there. */
+static char item_marker(struct slice text, size_t i)
+{
+    size_t end = marker_end(text, i);
+    char first = byte_at(text, i);
+    if (end == i || byte_at(text, end) != ' ') return 0;
+    return is_digit(first) && first != '0' ? '1' : first;
+}
+
+static bool is_renderable(char marker)
+{
+    return marker != '+' && marker != '0'; /* See list_accepts. */
+}
+
+/* Whether the line at i starts a list item, which may be empty. */
+static bool starts_item(struct slice text, size_t i)
+{
+    size_t end = marker_end(text, i);
+    return end > i && class_at(text, end) == CHAR_SPACE;
+}
+
+/* Whether the line at i has only a marker, such as the + of a blank line in a diff, and is followed
+ * by indented text but by no other item. The renderer would make that a list of one item. */
+static bool is_lone_marker(const struct document *doc, size_t i)
+{
+    struct slice text = buf_bytes(&doc->text);
+    if (!starts_item(text, i)) return false;
+    for (i = marker_end(text, i); byte_at(text, i) == ' ';)
+        i++;
+    if (byte_at(text, i) != '\n') return false;
+    bool has_text = false;
+    for (size_t column = 0; i < text.len; i++) {
+        char c = byte_at(text, i);
+        if (doc_flags(doc)[i] & DOC_PREFIX) continue;
+        bool blank = is_one_of(c, " \n");
+        if (!blank && column < ITEM_INDENT) break;
+        has_text |= !blank;
+        column = c == '\n' ? 0 : column + 1;
     }
-    if (slice_starts(slice_from(text, i), "\u2022 ")) return 'o';
-    return is_one_of(byte_at(text, i), "-*+") && byte_at(text, i + 1) == ' ' ? byte_at(text, i) : 0;
+    return has_text && (!starts_item(text, i) || !is_renderable(item_marker(text, i)));
 }
 
 /* The state of the Markdown list, if any, that the preceding lines belong to. */
@@ -100,7 +140,7 @@ struct list {
  * - It turns the + of a diff into a bullet. */
 static bool list_accepts(struct list *list, char marker, size_t indent)
 {
-    if (is_one_of(marker, "+0") || indent > LIST_INDENT_MAX) return false;
+    if (!is_renderable(marker) || indent > LIST_INDENT_MAX) return false;
     if (list->open && indent <= list->indent + 1 && list->markers[indent] != marker) return false;
     if (!list->open) memset(list->markers, 0, sizeof(list->markers));
     memset(list->markers + indent, 0, sizeof(list->markers) - indent);
@@ -143,6 +183,7 @@ static void escape_line_starts(struct document *doc)
     struct slice text = buf_bytes(&doc->text);
     struct list list = {0};
     size_t previous_prefix = 0;
+    bool after_item = false; /* The last line without an indent was a list item. */
     for (size_t line = 0, i = 0; line < text.len; line = ++i) {
         while (i < text.len && (doc_flags(doc)[i] & DOC_PREFIX))
             i++;
@@ -152,10 +193,13 @@ static void escape_line_starts(struct document *doc)
         bool plain = i < text.len && is_plain(doc, i);
         char marker = plain ? item_marker(text, i) : 0;
         if (prefix != previous_prefix) list.open = false;
-        list.open = marker != 0 && list_accepts(&list, marker, i - line - prefix);
+        bool outer = i - line - prefix < ITEM_INDENT && i < text.len && byte_at(text, i) != '\n';
+        bool lone = plain && outer && !after_item && is_lone_marker(doc, i);
+        list.open = marker != 0 && !lone && list_accepts(&list, marker, i - line - prefix);
         bool quote = plain && starts_quote(text, i);
         bool block = plain && (starts_heading(text, i) || starts_table_ruler(text, i));
-        if (quote || block || (marker != 0 && !list.open)) doc_flags(doc)[i] |= DOC_ESCAPED;
+        if (quote || block || lone || (marker != 0 && !list.open)) doc_flags(doc)[i] |= DOC_ESCAPED;
+        if (outer) after_item = starts_item(text, i) && !(doc_flags(doc)[i] & DOC_ESCAPED);
         previous_prefix = prefix;
         while (i < text.len && byte_at(text, i) != '\n')
             i++;

@@ -159,6 +159,22 @@ test('plain text and mrkdwn:false are shown character for character', () => {
     });
 });
 
+test('a list marker with nothing after it is shown, as is the diff around it', () => {
+    const texts = ['*', '* ', '-', '+', '0.', '1)', '\u2022'].flatMap((marker) =>
+        ['\n  b', '\n\n  b', '\n  b\n+ c'].map((rest) => `a\n${marker}${rest}`),
+    );
+    texts.push('- a\n+\n  b', '- a\n  b\n+\n  c', '- a\n-\n-\n+ b', '+\n- a\n- b');
+    texts.push('- a\n  x\n-\n  y\n+ c', '- a\n  x\n- b\n  y\n-\n+ c', '+\n  x\n- a\n- b');
+    const generate = (_, i) => ({ message: { text: texts[i], mrkdwn: false } });
+    forAll(texts.length, generate, ({ message }, seen) => assert.equal(seen.text, message.text));
+});
+
+test('an empty item does not split a list', () => {
+    const texts = ['1. a\n2.\n3.\n4. d', '1. a\n\n2.\n   b', '1.\n2. b', '1.\n   a\n2. b'];
+    const generate = (_, i) => ({ message: { text: texts[i] } });
+    forAll(texts.length, generate, (_, seen) => assert.doesNotMatch(seen.text, /\d/));
+});
+
 // ---- Nothing is lost -------------------------------------------------------------------------
 
 const EMOJI = {
