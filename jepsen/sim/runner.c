@@ -2,17 +2,21 @@
 #include "jepsen/sim/runner.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "log/base/mutant.h"
 
 enum {
-    CPU_S_MAX = 60, /* A run takes a second, with sanitizers some. */
+    WATCHDOG_PERIOD_MS = 60000,
+    WATCHDOG_PERIODS_MAX = 10,
+    STALLED_SIGNAL = SIGVTALRM, /* It kills the child, and tells the parent why. */
     STDERR_BYTES = 4000,
     SECOND_US = 1000000,
 };
@@ -22,7 +26,7 @@ void runner_open(struct runner *r)
     void *shared =
         mmap(NULL, sizeof(*r->trial), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     CHECK(shared != MAP_FAILED);
-    *r = (struct runner){.trial = shared, .said = tmpfile()};
+    *r = (struct runner){.trial = shared, .said = tmpfile(), .watchdog_ms = WATCHDOG_PERIOD_MS};
     CHECK(r->said != NULL);
 }
 
@@ -32,16 +36,42 @@ void runner_close(struct runner *r)
     fclose(r->said);
 }
 
-static unsigned cpu_s_max(const struct trial_options *options)
+/* Seeds differ in their load and length, and some cost over 20 times as much as others. So the
+ * watchdog ends a run that stops making progress, but lets a slow run continue. */
+static struct {
+    const volatile uint64_t *now_us;
+    uint64_t previous_us;
+} watchdog;
+
+static void on_watchdog(int signal_number)
 {
-    return CPU_S_MAX * (1 + options->size.nodes_count / 8 + options->size.parts_count / 64);
+    (void)signal_number;
+    uint64_t now_us = *watchdog.now_us;
+    if (now_us < watchdog.previous_us + SECOND_US) raise(STALLED_SIGNAL);
+    watchdog.previous_us = now_us;
+}
+
+static unsigned watchdog_period_ms(const struct runner *r, const struct trial_options *options)
+{
+    return r->watchdog_ms * (1 + options->size.nodes_count / 8 + options->size.parts_count / 64);
+}
+
+static void watchdog_start(const struct trial *trial, unsigned period_ms)
+{
+    struct sigaction action = {.sa_handler = on_watchdog, .sa_flags = SA_RESTART};
+    struct timeval period = {period_ms / 1000, (suseconds_t)(period_ms % 1000) * 1000};
+    rlim_t total_s = (rlim_t)period_ms * WATCHDOG_PERIODS_MAX / 1000;
+    (void)setrlimit(RLIMIT_CPU, &(struct rlimit){total_s, total_s + 1});
+    watchdog.now_us = &trial->now_us;
+    CHECK(sigaction(SIGPROF, &action, NULL) == 0);
+    CHECK(setitimer(ITIMER_PROF, &(struct itimerval){period, period}, NULL) == 0);
 }
 
 static void child(struct runner *r, const struct trial_options *options,
                   void (*run)(const struct trial_options *options, struct trial *trial))
 {
-    struct rlimit cpu = {cpu_s_max(options), cpu_s_max(options) + 1}, core = {0, 0};
-    (void)setrlimit(RLIMIT_CPU, &cpu);
+    struct rlimit core = {0, 0};
+    watchdog_start(r->trial, watchdog_period_ms(r, options));
     (void)setrlimit(RLIMIT_CORE, &core);
     dup2(fileno(r->said), STDERR_FILENO);
     run(options, r->trial);
@@ -74,9 +104,14 @@ void runner_try(struct runner *r, const struct trial_options *options,
     struct trial *trial = r->trial;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0 && trial->end != TRIAL_OPEN) return;
     trial->end = TRIAL_VIOLATED;
-    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU)
+    unsigned period_s = watchdog_period_ms(r, options) / 1000;
+    if (WIFSIGNALED(status) && WTERMSIG(status) == STALLED_SIGNAL)
+        snprintf(trial->why, sizeof(trial->why),
+                 "the run stalled: it reported less than 1 s of virtual time in %u s of CPU time",
+                 period_s);
+    else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU)
         snprintf(trial->why, sizeof(trial->why), "the run did not finish within %u s of CPU time",
-                 cpu_s_max(options));
+                 period_s * WATCHDOG_PERIODS_MAX);
     else if (trial->why[0] == '\0')
         snprintf(trial->why, sizeof(trial->why), "the simulation crashed");
 }

@@ -17,9 +17,10 @@ enum {
 
 /* One trial in a process of its own. */
 struct runner {
-    struct trial *trial; /* As its process left it. */
-    FILE *said;          /* What that said on stderr. */
-    uint64_t cpu_us;     /* That all trials took. */
+    struct trial *trial;  /* As its process left it. */
+    FILE *said;           /* What that said on stderr. */
+    uint64_t cpu_us;      /* That all trials took. */
+    unsigned watchdog_ms; /* CPU time in which a small cluster must advance one virtual second. */
 };
 void runner_open(struct runner *r);
 void runner_close(struct runner *r);

@@ -8,6 +8,9 @@ parley_test(sim_law_test unit parley_sim
   sim_law_test.c)
 parley_test(sim_load_test unit parley_sim_trial
   sim_load_test.c)
+parley_test(sim_watchdog_test simulation parley_sim_trial
+  sim_watchdog_test.c
+  ../../jepsen/sim/runner.c)
 parley_test(sim_stall_test simulation parley_sim_grid
   sim_stall_test.c
   ../raft/grid_rig.c)
