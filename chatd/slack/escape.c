@@ -111,6 +111,7 @@ static bool is_lone_marker(const struct document *doc, size_t i)
 {
     struct slice text = buf_bytes(&doc->text);
     if (!starts_item(text, i)) return false;
+    bool plus = byte_at(text, i) == '+';
     for (i = marker_end(text, i); byte_at(text, i) == ' ';)
         i++;
     if (byte_at(text, i) != '\n') return false;
@@ -123,6 +124,7 @@ static bool is_lone_marker(const struct document *doc, size_t i)
         has_text |= !blank;
         column = c == '\n' ? 0 : column + 1;
     }
+    if (plus && byte_at(text, i) == '+') return has_text; /* The diff continues. */
     return has_text && (!starts_item(text, i) || !is_renderable(item_marker(text, i)));
 }
 
@@ -192,7 +194,7 @@ static void escape_line_starts(struct document *doc)
             i++;
         bool plain = i < text.len && is_plain(doc, i);
         char marker = plain ? item_marker(text, i) : 0;
-        if (prefix != previous_prefix) list.open = false;
+        if (prefix != previous_prefix) list.open = after_item = false;
         bool outer = i - line - prefix < ITEM_INDENT && i < text.len && byte_at(text, i) != '\n';
         bool lone = plain && outer && !after_item && is_lone_marker(doc, i);
         list.open = marker != 0 && !lone && list_accepts(&list, marker, i - line - prefix);

@@ -169,6 +169,14 @@ test('a list marker with nothing after it is shown, as is the diff around it', (
     forAll(texts.length, generate, ({ message }, seen) => assert.equal(seen.text, message.text));
 });
 
+test('the + of an added blank line survives a later one, and a quoted list before it', () => {
+    const texts = ['+\n  a\n+\n  b', '&gt; - a\n+\n  b'];
+    const generate = (_, i) => ({ message: { text: texts[i] } });
+    forAll(texts.length, generate, ({ message }, seen) =>
+        assert.deepEqual(seen.text.match(/\+/g), message.text.match(/\+/g)),
+    );
+});
+
 test('an empty item does not split a list', () => {
     const texts = ['1. a\n2.\n3.\n4. d', '1. a\n\n2.\n   b', '1.\n2. b', '1.\n   a\n2. b'];
     const generate = (_, i) => ({ message: { text: texts[i] } });
