@@ -212,7 +212,7 @@ struct worker {
     struct transport *transport;
     struct rooms rooms;
     struct person *people;      /* By user. */
-    struct table idle_watchers; /* Chats of their lists. seating.c writes them. */
+    struct table idle_watchers; /* Chats of their lists. subscriptions.c writes them. */
     struct session *sessions;   /* All connections. */
     struct rate *rates;         /* rates.c writes them. */
     struct budgets budgets;

@@ -21,11 +21,11 @@ target_sources(parley_chat PRIVATE
   person.c
   queue.c
   seat.c
-  seating.c
   sends.c
   session.c
   visibility.c
   silence.c
   stream.c
+  subscriptions.c
   thread_counts.c
   http_session.c)

@@ -7,7 +7,7 @@
 #define CHATD_LIVE_INBOX_H_
 
 #include "chatd/chat/room.h"
-#include "chatd/live/seating.h"
+#include "chatd/live/subscriptions.h"
 #include "chatd/proto/position.h"
 
 struct seat;
@@ -44,7 +44,7 @@ struct inbox {
     struct seat
         *listed; /* Seats of listed chats, by inbox.next: the one not used for longest first. */
     unsigned listed_count;
-    struct seating seating;
+    struct subscriptions subscriptions;
     struct position told;  /* How far the client knows its inbox. */
     struct position paged; /* The same, once it has the last page of the list too. */
 };
@@ -76,7 +76,7 @@ void inbox_cursor_write(const struct session *session, struct buf *out);
  * is taken over. */
 void inbox_paged(struct session *session, struct position *position, bool last);
 
-/* Add the seat to the session's listed seats, or remove it; chatd/live/seating.h decides. */
+/* Add the seat to the session's listed seats, or remove it; chatd/live/subscriptions.h decides. */
 void inbox_list(struct seat *seat, bool listed);
 /* Make a listed seat the most recently used one, so that others are given up first. */
 void inbox_touch(struct seat *seat);

@@ -182,7 +182,7 @@ static void inbox_timer(struct env_timer *timer)
 void inbox_open(struct session *session)
 {
     env_timer_init(&session->inbox.timer, inbox_timer);
-    seating_open(session);
+    subscriptions_open(session);
 }
 
 void inbox_close(struct session *session)
@@ -199,7 +199,7 @@ void inbox_close(struct session *session)
     session->inbox.dirty = NULL;
     while (session->inbox.listed != NULL)
         inbox_list(session->inbox.listed, false);
-    seating_close(session);
+    subscriptions_close(session);
     position_free(&session->inbox.told);
     position_free(&session->inbox.paged);
     buf_free(&session->inbox.gone);

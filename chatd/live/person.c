@@ -56,11 +56,11 @@ static void person_chat_item(struct person *person, struct slice chat, bool list
     chat_order_drop(person);
     if (listed) known->version = version & INT64_MAX;
     for (struct session *s = person->sessions; s != NULL; s = s->next_own) {
-        if (!listed) seating_left(s, known);
+        if (!listed) subscriptions_left(s, known);
         if (s->visits) continue;
-        if (listed && person->loaded) seating_take(s, chat); /* It is new: before others. */
+        if (listed && person->loaded) subscriptions_take(s, chat); /* It is new: before others. */
         if (!listed) inbox_gone(s, chat);
-        if (listed && !seating_defers(s, known)) seating_add(s, known);
+        if (listed && !subscriptions_defers(s, known)) subscriptions_add(s, known);
     }
     if (!listed) chat_free(known);
 }
@@ -87,7 +87,7 @@ static void person_set(struct person *person, struct slice chat, const struct it
     chat_order_drop(person); /* The chat may have been pinned or unpinned. */
     known->version = item->version & INT64_MAX;
     for (struct session *s = person->sessions; person->loaded && s != NULL; s = s->next_own)
-        seating_refresh(s, chat);
+        subscriptions_refresh(s, chat);
 }
 
 static void person_profile(struct person *person, uint64_t version)
@@ -438,7 +438,7 @@ void person_join(struct session *session)
     claim_say(session);
     struct person_chat *chat = NULL;
     while ((chat = person_chat_next(person, chat)) != NULL)
-        seating_add(session, chat);
+        subscriptions_add(session, chat);
     if (person->loaded) inbox_soon(session);
 }
 

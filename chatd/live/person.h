@@ -14,8 +14,8 @@
 #include "chatd/live/alert.h"
 #include "chatd/live/block.h"
 #include "chatd/live/note.h"
-#include "chatd/live/seating.h"
 #include "chatd/live/silence.h"
+#include "chatd/live/subscriptions.h"
 #include "raft/client/client.h"
 
 struct worker;

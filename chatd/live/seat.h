@@ -53,7 +53,7 @@ void seat_hold(struct seat *seat);
 void seat_release(struct seat *seat);
 
 void seats_prune(struct session *session); /* Free the seats that are not in use. */
-/* Start the timer after which seating.c does so. */
+/* Start the timer after which subscriptions.c does so. */
 void seats_look(struct session *session);
 void seats_close(struct session *session); /* The session ends: all go, held or not. */
 

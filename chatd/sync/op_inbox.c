@@ -180,7 +180,7 @@ static void page_choose(struct inbox_call *inbox)
 static void rows_load(struct inbox_call *inbox)
 {
     for (size_t i = 0; i < inbox->rows_count; i++)
-        seating_want(inbox->call.session, inbox->chats[i].name);
+        subscriptions_want(inbox->call.session, inbox->chats[i].name);
     inbox->phase = INBOX_ROWS;
     env_timer_start(inbox->call.worker->env, &inbox->deadline, PHASE_MS);
     inbox_soon(inbox->call.session);
@@ -257,7 +257,7 @@ static void request_done(struct inbox_call *inbox, int err)
         return;
     }
     positions_set(inbox);
-    seating_set_position(inbox->call.session, &inbox->to);
+    subscriptions_set_position(inbox->call.session, &inbox->to);
     page_choose(inbox);
     if (!inbox->changes) order_keep(inbox);
     rows_load(inbox);
@@ -481,7 +481,7 @@ static void inbox_answer(struct inbox_call *inbox)
     if (!inbox->changes) {
         forget_unanswered(inbox, &known);
         forget_unanswered(inbox, &session->inbox.told);
-        forget_unanswered(inbox, &session->inbox.seating.asked);
+        forget_unanswered(inbox, &session->inbox.subscriptions.asked);
     }
     out_object(&ok);
     out_rows(inbox, &known, &ok);

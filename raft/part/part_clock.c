@@ -9,7 +9,7 @@
 #include "raft/part/part_impl.h"
 
 enum {
-    CATCH_UP_PACE = 60, /* Timestamps initially catch up at this multiple of real time. */
+    CATCH_UP_RATE = 60, /* Timestamps initially catch up at this multiple of real time. */
     ERROR_MS = 1000,    /* Tolerated difference between the clocks and elapsed time. */
     /* Ignore the voters' clocks if they are more than this far behind the trusted time
      * (raft/node/trusted_time.h). A smaller lag is tolerated, because a wrong clock may have
@@ -88,7 +88,7 @@ void clock_applied(struct part *part, index_t index)
 }
 
 /* Return the upper limit for a new entry's timestamp. If the voters' clocks jump ahead, the limit
- * follows gradually. It advances at CATCH_UP_PACE times real time, and the rate doubles every
+ * follows gradually. It advances at CATCH_UP_RATE times real time, and the rate doubles every
  * second. So it covers a minute in 1 second, 8 hours in 9 seconds, and a year in 19. */
 static int64_t time_max(struct part *part, int64_t clocks_ms)
 {
@@ -106,7 +106,7 @@ static int64_t time_max(struct part *part, int64_t clocks_ms)
     }
     uint64_t ahead_s = (now_ms - clock->ahead_ms) / 1000;
     if (ahead_s > 20) ahead_s = 20; /* Cap the rate at two years per second. */
-    return expected_ms + (int64_t)(passed_ms * CATCH_UP_PACE << ahead_s);
+    return expected_ms + (int64_t)(passed_ms * CATCH_UP_RATE << ahead_s);
 }
 
 int64_t clock_next(struct part *part)

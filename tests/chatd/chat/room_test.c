@@ -996,7 +996,7 @@ Test(room, who_waits_for_the_list_gets_it_before_all_chats_are_listened_to)
     world_run_for(world, 20000);
     mentions_are(0, 9);
     cr_expect(heard("\"i\":1"));
-    cr_expect_not(session.inbox.seating.on);
+    cr_expect_not(session.inbox.subscriptions.on);
     inbox_ends();
 }
 

@@ -1,5 +1,5 @@
-/* chatd/live/seating.h -- decides which of a user's chats get a full subscription (struct seat),
- * and which only get a lightweight idle watcher.
+/* chatd/live/subscriptions.h -- decides which of a user's chats get a full subscription (struct
+ * seat), and which only get a lightweight idle watcher.
  *
  * A subscription keeps the chat's members and latest events in memory, but most chats are idle most
  * of the time. An idle chat's subscription is therefore replaced by a watcher: a single tail of the
@@ -13,8 +13,8 @@
  * reports the chat's current state, and a new watcher checks whether the chat has changed since the
  * page was built.
  * Thread: the worker's. */
-#ifndef CHATD_LIVE_SEATING_H_
-#define CHATD_LIVE_SEATING_H_
+#ifndef CHATD_LIVE_SUBSCRIPTIONS_H_
+#define CHATD_LIVE_SUBSCRIPTIONS_H_
 
 #include "chatd/proto/position.h"
 #include "log/env/env.h"
@@ -25,7 +25,7 @@ struct person;
 struct session;
 struct worker;
 
-/* A lightweight watcher of an idle chat. Only seating.c writes it. */
+/* A lightweight watcher of an idle chat. Only subscriptions.c writes it. */
 struct idle_watcher {
     struct table_link link; /* In the worker's table of idle watchers, keyed by chat. */
     struct worker *worker;
@@ -44,7 +44,7 @@ struct idle_watcher {
 /* A chat in a user's list. It is kept to 56 bytes, because there are about 20 per connection. */
 struct person_chat {
     /* The link in the user's table of chats. person.c writes this field and `version`, and
-     * seating.c writes the others. */
+     * subscriptions.c writes the others. */
     struct table_link link;
     struct person *person;
     struct idle_watcher *watcher; /* The chat's idle watcher, which also stores its name. */
@@ -59,8 +59,8 @@ static inline struct slice person_chat_name(const struct person_chat *chat)
     return (struct slice){chat->watcher->chat, chat->watcher->chat_len};
 }
 
-/* Per-session state. Only seating.c writes it. */
-struct seating {
+/* Per-session state. Only subscriptions.c writes it. */
+struct subscriptions {
     bool on;                  /* Some chats are still waiting for a subscription or a watcher. */
     struct person_chat *last; /* The last chat that was processed, or NULL. */
     struct env_timer timer;   /* Runs the next batch. */
@@ -75,28 +75,28 @@ void idle_watcher_leave(struct person_chat *chat);
 /* Initialize the timer that releases a new connection's idle subscriptions and frees unused
  * ones. */
 void seats_open(struct session *session);
-void seating_open(struct session *session);  /* Call once `hello` has been accepted. */
-void seating_close(struct session *session); /* Call when the session ends. */
+void subscriptions_open(struct session *session);  /* Call once `hello` has been accepted. */
+void subscriptions_close(struct session *session); /* Call when the session ends. */
 
 /* Call when a chat enters the user's list. Returns true if subscribing to the chat or watching it
  * is deferred until the first inbox page has been sent. */
-bool seating_defers(struct session *session, struct person_chat *chat);
+bool subscriptions_defers(struct session *session, struct person_chat *chat);
 /* Subscribe the session to a chat in its user's list. The chat only gets an idle watcher if the
  * client is up to date on it, or if the session already has SESSION_CHATS_MAX subscriptions. */
-void seating_add(struct session *session, struct person_chat *chat);
+void subscriptions_add(struct session *session, struct person_chat *chat);
 /* Call when a chat is removed from the user's list. */
-void seating_left(struct session *session, const struct person_chat *chat);
+void subscriptions_left(struct session *session, const struct person_chat *chat);
 /* Record the position at which an inbox page is built. */
-void seating_set_position(struct session *session, const struct position *asked);
+void subscriptions_set_position(struct session *session, const struct position *asked);
 
 /* Subscribe the session to a chat in its user's list, evicting the least recently used subscription
  * if necessary. */
-void seating_take(struct session *session, struct slice chat);
-/* Like seating_take, for a chat that an inbox page needs. Does nothing if the chat is no longer in
- * the user's list. */
-void seating_want(struct session *session, struct slice chat);
-/* Like seating_take, but also push the chat's inbox row. Call this when the user's preferences for
- * the chat have changed. */
-void seating_refresh(struct session *session, struct slice chat);
+void subscriptions_take(struct session *session, struct slice chat);
+/* Like subscriptions_take, for a chat that an inbox page needs. Does nothing if the chat is no
+ * longer in the user's list. */
+void subscriptions_want(struct session *session, struct slice chat);
+/* Like subscriptions_take, but also push the chat's inbox row. Call this when the user's
+ * preferences for the chat have changed. */
+void subscriptions_refresh(struct session *session, struct slice chat);
 
-#endif /* CHATD_LIVE_SEATING_H_ */
+#endif /* CHATD_LIVE_SUBSCRIPTIONS_H_ */

@@ -1,5 +1,5 @@
-/* chatd/live/seating.c -- see seating.h. */
-#include "chatd/live/seating.h"
+/* chatd/live/subscriptions.c -- see subscriptions.h. */
+#include "chatd/live/subscriptions.h"
 
 #include <stdlib.h>
 
@@ -49,7 +49,7 @@ static void waiter_remove(struct person_chat *chat)
 static void wake(const struct person_chat *chat)
 {
     for (struct session *s = chat->person->sessions; s != NULL; s = s->next_own)
-        if (!s->visits) seating_take(s, person_chat_name(chat));
+        if (!s->visits) subscriptions_take(s, person_chat_name(chat));
 }
 
 /* The idle chat has changed, so resubscribe the sessions of all users who are watching it. A user
@@ -72,7 +72,8 @@ static void wake_all(struct idle_watcher *watcher)
  * must already have read the head. */
 static bool client_missed(const struct session *session, const struct person_chat *chat)
 {
-    const struct position *asked = &session->inbox.seating.asked, *told = &session->inbox.told;
+    const struct position *asked = &session->inbox.subscriptions.asked,
+                          *told = &session->inbox.told;
     part_t part = client_partition_of(session->worker->client, person_chat_name(chat));
     if (asked->parts_count == 0 && told->parts_count == 0) return false;
     return chat->watcher->index > position_of(asked, part) &&
@@ -128,7 +129,7 @@ static void watcher_head(void *arg, const struct stream_head *head)
     for (struct person_chat *chat = watcher->waiters, *next; chat != NULL; chat = next) {
         next = chat->next;
         for (struct session *s = chat->person->sessions; s != NULL; s = s->next_own)
-            if (!s->visits && client_missed(s, chat)) seating_take(s, watcher_chat(watcher));
+            if (!s->visits && client_missed(s, chat)) subscriptions_take(s, watcher_chat(watcher));
     }
 }
 
@@ -273,7 +274,7 @@ static void subscribe_listed(struct session *session, struct slice chat)
     inbox_dirty(seat);
 }
 
-void seating_take(struct session *session, struct slice chat)
+void subscriptions_take(struct session *session, struct slice chat)
 {
     struct seat *seat = seat_find(session, chat);
     if (seat != NULL && seat->inbox.listed) {
@@ -287,19 +288,19 @@ void seating_take(struct session *session, struct slice chat)
     subscribe_listed(session, chat);
 }
 
-void seating_want(struct session *session, struct slice chat)
+void subscriptions_want(struct session *session, struct slice chat)
 {
-    if (person_chat_find(session->person, chat) != NULL) seating_take(session, chat);
+    if (person_chat_find(session->person, chat) != NULL) subscriptions_take(session, chat);
 }
 
-void seating_refresh(struct session *session, struct slice chat)
+void subscriptions_refresh(struct session *session, struct slice chat)
 {
-    seating_take(session, chat);
+    subscriptions_take(session, chat);
     struct seat *seat = seat_find(session, chat);
     if (seat != NULL) inbox_dirty(seat);
 }
 
-void seating_add(struct session *session, struct person_chat *chat)
+void subscriptions_add(struct session *session, struct person_chat *chat)
 {
     struct slice name = person_chat_name(chat);
     const struct position *told = &session->inbox.told;
@@ -312,7 +313,7 @@ void seating_add(struct session *session, struct person_chat *chat)
         subscribe_listed(session, name);
     else if (watch_idle_chat(chat, NULL, false) && chat->watcher->version != 0 &&
              client_missed(session, chat))
-        seating_take(session, name);
+        subscriptions_take(session, name);
 }
 
 static void seats_fired(struct env_timer *timer)
@@ -330,58 +331,59 @@ void seats_open(struct session *session)
 
 /* ---- subscribing to a long chat list in batches, after the first inbox page ---- */
 
-static void seating_fired(struct env_timer *timer)
+static void subscriptions_fired(struct env_timer *timer)
 {
-    struct seating *seating = CONTAINER_OF(timer, struct seating, timer);
-    struct inbox *inbox = CONTAINER_OF(seating, struct inbox, seating);
+    struct subscriptions *subscriptions = CONTAINER_OF(timer, struct subscriptions, timer);
+    struct inbox *inbox = CONTAINER_OF(subscriptions, struct inbox, subscriptions);
     struct session *session = CONTAINER_OF(inbox, struct session, inbox);
     bool ready = inbox->waiting == NULL && session->person->loaded;
-    for (int i = 0; i < BATCH_CHATS && ready && seating->on; i++) {
-        seating->last = person_chat_next(session->person, seating->last);
-        seating->on = seating->last != NULL;
-        if (seating->on) seating_add(session, seating->last);
+    for (int i = 0; i < BATCH_CHATS && ready && subscriptions->on; i++) {
+        subscriptions->last = person_chat_next(session->person, subscriptions->last);
+        subscriptions->on = subscriptions->last != NULL;
+        if (subscriptions->on) subscriptions_add(session, subscriptions->last);
     }
-    if (seating->on) env_timer_start(session->worker->env, timer, ready ? BATCH_MS : WAIT_MS);
+    if (subscriptions->on) env_timer_start(session->worker->env, timer, ready ? BATCH_MS : WAIT_MS);
 }
 
-void seating_open(struct session *session)
+void subscriptions_open(struct session *session)
 {
-    env_timer_init(&session->inbox.seating.timer, seating_fired);
+    env_timer_init(&session->inbox.subscriptions.timer, subscriptions_fired);
 }
 
-void seating_close(struct session *session)
+void subscriptions_close(struct session *session)
 {
-    struct seating *seating = &session->inbox.seating;
-    env_timer_stop(session->worker->env, &seating->timer);
-    seating->on = false;
-    position_free(&seating->asked);
+    struct subscriptions *subscriptions = &session->inbox.subscriptions;
+    env_timer_stop(session->worker->env, &subscriptions->timer);
+    subscriptions->on = false;
+    position_free(&subscriptions->asked);
 }
 
-bool seating_defers(struct session *session, struct person_chat *chat)
+bool subscriptions_defers(struct session *session, struct person_chat *chat)
 {
-    struct seating *seating = &session->inbox.seating;
+    struct subscriptions *subscriptions = &session->inbox.subscriptions;
     if (chat->person->loaded) {
-        seating->last = NULL; /* The new chat may sort before the cursor, so start over. */
+        subscriptions->last = NULL; /* The new chat may sort before the cursor, so start over. */
         return false;
     }
-    if (seating->on) return true;
+    if (subscriptions->on) return true;
     if (session->inbox.waiting == NULL) return false;
-    seating->on = true;
-    seating->last = NULL;
-    env_timer_start(session->worker->env, &seating->timer, BATCH_MS);
+    subscriptions->on = true;
+    subscriptions->last = NULL;
+    env_timer_start(session->worker->env, &subscriptions->timer, BATCH_MS);
     return true;
 }
 
-void seating_left(struct session *session, const struct person_chat *chat)
+void subscriptions_left(struct session *session, const struct person_chat *chat)
 {
-    struct seating *seating = &session->inbox.seating;
+    struct subscriptions *subscriptions = &session->inbox.subscriptions;
     /* The next batch would resume after the removed chat, so restart from the top of the list.
      * Chats that were already handled cost little the second time. */
-    if (seating->last == chat) seating->last = NULL;
+    if (subscriptions->last == chat) subscriptions->last = NULL;
 }
 
-void seating_set_position(struct session *session, const struct position *asked)
+void subscriptions_set_position(struct session *session, const struct position *asked)
 {
-    struct seating *seating = &session->inbox.seating;
-    if (seating->on && seating->asked.parts_count == 0) position_copy(&seating->asked, asked);
+    struct subscriptions *subscriptions = &session->inbox.subscriptions;
+    if (subscriptions->on && subscriptions->asked.parts_count == 0)
+        position_copy(&subscriptions->asked, asked);
 }
