@@ -30,7 +30,13 @@ static int change_bot(struct cli *cli, const char *action, struct bot *bot,
 static int replace_token(struct task *task, struct bot *bot)
 {
     int err = bot_adopt(task, bot);
-    return err == ERR_NOT_FOUND ? bot_renew(task, bot) : err;
+    if (err != ERR_NOT_FOUND) return err;
+    err = bot_renew(task, bot);
+    if (err == 0)
+        output_note(
+            "parley: the webhook's URL is unchanged: to revoke it, run `parley bot remove %s`\n",
+            (const char *)bot->id.data);
+    return err;
 }
 
 static int run_token(struct cli *cli)

@@ -5,7 +5,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from kit import FRONT, PORT, WORK, User, dev, helper, main, request, serve, until
+from kit import FRONT, HERE, PORT, WORK, User, cli, dev, helper, main, request, serve, until
 
 MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
 ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
@@ -32,6 +32,17 @@ class Webhook:
         line = line.replace("curl ", "curl -q -sS --noproxy '*' ").replace("URL", self.url)
         return subprocess.run(["bash", "-c", line.encode(errors="surrogateescape")], input=body,
                               stdout=subprocess.PIPE, check=True, timeout=60).stdout.decode()
+
+
+class LeakedUrl(unittest.TestCase):
+    def test_bot_token_says_how_to_revoke_it(self):
+        hook = Webhook("leaked")
+        post = """curl URL -d '{"text":"hello"}'"""
+        advice = re.search("URL is unchanged.*`parley (.*)`", cli("bot", "token", "leaked", *HERE).ok().stderr)
+        self.assertIsNotNone(advice)
+        self.assertEqual(hook.shell(post), "ok")
+        helper(*advice[1].split())
+        self.assertNotEqual(hook.shell(post), "ok")
 
 
 class Curl(unittest.TestCase):
