@@ -60,7 +60,7 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
         err = apply(cli->link->task, &state, action);
         record_end(cli->link, audit, err);
     }
-    if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such group", chat);
+    if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such channel", chat);
     if (err == ERR_PERM && state.hold_version != 0)
         return cli_fail(EXIT_FAILED, "%s was not deleted, because it is under a legal hold", chat);
     if (err == ERR_PERM)

@@ -62,7 +62,7 @@ static int change_owner(struct cli *cli, const char *chat, const char *user, con
     struct audit *audit;
     bool deactivated = false;
     int err = group_state_read(task, slice_str(chat), &(struct group_state){0});
-    if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such group", chat);
+    if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such channel", chat);
     if (err == 0) err = rank_is_deactivated(task, slice_str(user), &deactivated);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
     if (deactivated)
@@ -94,7 +94,7 @@ static int run(struct cli *cli)
     char *name = person_text(user);
     rv = change_owner(cli, chat, user->id, name);
     if (rv == 0 && user->guest)
-        output_note("parley: %s is a guest, and can now remove members and delete the group\n",
+        output_note("parley: %s is a guest, and can now remove members and delete the channel\n",
                     name);
     free(name);
     return rv;

@@ -90,7 +90,7 @@ int deletion_preview_group(struct cli_link *link, struct slice chat, const char 
 {
     struct deletion_count count = {link, dry_run, .start_ms = env_now_ms(link->env)};
     if (!dry_run && !prompt_possible()) return 0;
-    return review(&count, count_chat(&count, chat), "delete the group", name);
+    return review(&count, count_chat(&count, chat), "delete the channel", name);
 }
 
 int deletion_preview_user(struct cli_link *link, struct slice user, const char *name, bool dry_run)

@@ -14,7 +14,7 @@
 int bot_groups_add(void *field, const char *value, const char **why)
 {
     struct bot_groups *groups = field;
-    *why = "at most 32 groups are allowed";
+    *why = "at most 32 channels are allowed";
     if (groups->count == BOT_GROUPS_MAX) return -1;
     groups->names[groups->count++] = value;
     return 0;
@@ -79,10 +79,11 @@ int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
         const char *id = setup->groups[i];
         int err = db_head(cli->link->task, slice_str(id), &head);
         if (head.version == 0)
-            return cli_fail(EXIT_FAILED, "%s: %s", id, err == 0 ? "no such group" : err_text(err));
-        rv = find_chat_plain(
-            cli->link, id,
-            "webhooks and slash commands do not work there, and only a group admin can add a bot");
+            return cli_fail(EXIT_FAILED, "%s: %s", id,
+                            err == 0 ? "no such channel" : err_text(err));
+        rv = find_chat_plain(cli->link, id,
+                             "webhooks and slash commands do not work there, and only a channel "
+                             "admin can add a bot");
         if (rv == 0) rv = find_chat_channel(cli->link, id, "choose a channel");
     }
     return rv;

@@ -21,7 +21,7 @@ static int make_room(struct task *task, struct slice group)
 {
     int err = command_make_room(task, group);
     if (err != ERR_TOO_BIG) return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
-    return cli_fail(EXIT_FAILED, "the group already has %d commands, which is the limit",
+    return cli_fail(EXIT_FAILED, "the channel already has %d commands, which is the limit",
                     COMMANDS_MAX);
 }
 

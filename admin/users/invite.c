@@ -35,7 +35,7 @@ static int find_owner(struct task *task, const char *group, struct slice *owner)
         if (key_strip(item.key, CHAT_MEMBER, owner) && member_decode(item.value, &member) == 0 &&
             member.role == ROLE_OWNER)
             return 0;
-    return cli_fail(EXIT_FAILED, "%s: no such group, or it has no owner", group);
+    return cli_fail(EXIT_FAILED, "%s: no such channel, or it has no owner", group);
 }
 
 int invite_issue(struct cli *cli, const struct invite_options *options, struct slice *code)
@@ -62,7 +62,7 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
     rv = invite.chat.len > 0 ? find_owner(link->task, group, &invite.by) : 0;
     if (rv == 0 && invite.chat.len > 0)
         rv = find_chat_plain(link, group,
-                             "invite people without --group, and let a group admin add them");
+                             "invite people without --group, and let a channel admin add them");
     if (rv != 0) return rv;
 
     struct audit *audit;

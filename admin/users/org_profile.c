@@ -49,7 +49,7 @@ static int read_channels(struct cli_link *link, const char *text, struct org_cha
     int err = org_change_check(link->task, change, &invalid);
     if (err == ERR_INVAL)
         return cli_fail(EXIT_FAILED,
-                        "%s is archived or not an open group, so new members could not join it",
+                        "%s is archived or not a public channel, so new members could not join it",
                         (const char *)invalid.data);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }

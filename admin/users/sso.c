@@ -210,7 +210,6 @@ const struct command COMMAND_SSO_ISSUERS = {
     .name = "sso issuers",
     .arguments = "",
     .summary = "List the issuer URLs that users have logged in through",
-    .details = "Issuers are recorded from cluster level 10.",
     .example = "parley sso issuers",
     .shared = CLI_CLUSTER,
     .run = list_issuers,
@@ -222,7 +221,7 @@ const struct command COMMAND_SSO_MOVE = {
     .summary = "Keep all accounts when the provider's issuer URL changes",
     .details =
         "A user who logs in through NEW gets the account that has the same `sub` claim under OLD. "
-        "Use this only if both URLs give each person the same `sub`. It needs cluster level 10.",
+        "Use this only if both URLs give each person the same `sub`.",
     .example = "parley sso move https://id.example.org/auth https://id.example.org",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(move_options, MOVE_OPTIONS),

@@ -25,7 +25,7 @@ static int run(struct cli *cli)
     } else if (guest) {
         change.restricts = true;
         change.level = LEVEL_GUESTS;
-        change.result = "is now a guest, and sees only their own groups";
+        change.result = "is now a guest, and sees only their own channels";
     }
     return user_change(cli, &change);
 }

@@ -50,7 +50,7 @@ const char *password_validate(struct slice password, struct slice login)
     while (word > 0 && text.data[word - 1] < 'a') /* Strip trailing digits and symbols. */
         word--;
     if (word == 0 && text.len < digits_min)
-        why = "must be longer if it contains only digits and symbols";
+        why = "must be at least 12 characters long if it contains only digits and symbols";
     for (size_t i = 0; i < ARRAY_COUNT(COMMON); i++)
         if (slice_equal((struct slice){text.data, word}, slice_str(COMMON[i])) ||
             slice_equal(buf_bytes(&text), slice_str(COMMON[i])))

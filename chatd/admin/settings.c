@@ -10,7 +10,7 @@ const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
                             .expected = "all or shared",
                             .values = {{PEOPLE_ALL, "users see everyone in the organization"},
                                        {PEOPLE_SHARED,
-                                        "users see only people who share a group with them"}}},
+                                        "users see only people who share a channel with them"}}},
     [SETTING_NOTIFICATIONS] =
         {.key = ORG_NOTICES,
          .action = "org.notices",
@@ -22,12 +22,13 @@ const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
         {.key = ORG_ENCRYPTION,
          .action = "org.encrypt",
          .expected = "off, allowed or default",
-         .values = {{ENCRYPTION_OFF,
-                     "users cannot turn on end-to-end encryption; encrypted chats stay encrypted"},
-                    {ENCRYPTION_ALLOWED,
-                     "users can turn on end-to-end encryption in direct chats and private groups"},
-                    {ENCRYPTION_DEFAULT,
-                     "new direct chats and small private groups are end-to-end encrypted"}},
+         .values =
+             {{ENCRYPTION_OFF,
+               "users cannot turn on end-to-end encryption; encrypted chats stay encrypted"},
+              {ENCRYPTION_ALLOWED,
+               "users can turn on end-to-end encryption in direct messages and private channels"},
+              {ENCRYPTION_DEFAULT,
+               "new direct messages and small private channels are end-to-end encrypted"}},
          .level = LEVEL_ENCRYPTION,
          .initial = 1},
     [SETTING_NOTIFY_DEFAULT] =

@@ -587,7 +587,7 @@ const struct op_row HELLO_OPS[] = {
                "`allowed` or `default`. Missing if the cluster does not support it. A front-end "
                "that has just started may say `unknown`, and then sends the push `encryption`"),
          ALWAYS("feat", "string[]",
-                "the features added since version 0.1 that this server supports. A feature can be "
+                "the optional features that this server supports. A feature can be "
                 "an event kind for `send`, an operation, a role or a setting")),
      .example = "{\"v\":[1,1],\"tok\":\"<JWT>\",\"dev\":\"phone\",\"ua\":\"web/1\",\"pos\":{}}",
      .answer =

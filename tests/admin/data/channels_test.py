@@ -307,7 +307,7 @@ class Delete(Channel):
         self.ana.do("chat.delete", c=chat)
         self.assert_gone(chat, self.ana, self.ben, self.eve, user("zoe"))
         self.assertEqual([who.download(chat, file) for who in (self.ana, self.eve)], [404, 404])
-        self.assertIn("no such group", parley("chat", "unarchive", chat, code=1))
+        self.assertIn("no such channel", parley("chat", "unarchive", chat, code=1))
         audited = [act.get("by") for act in map(json.loads, helper("audit", "--json").splitlines())
                    if act.get("on") == chat and act["what"] == "chat.delete"]
         self.assertEqual(audited.count("ana"), 1, "an owner's refused deletion is not recorded")

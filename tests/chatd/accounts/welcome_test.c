@@ -138,7 +138,7 @@ Test(welcome, an_existing_organization_changes_only_when_an_administrator_asks)
     cr_assert_eq(ask(&ben, "chat.new", NEW, "b", "news", "open"), 200);
     cr_assert_eq(ask(&ben, "chat.new", NEW, "c", "closing", "open"), 200);
     snprintf(open, sizeof(open), "%s", said(&b, "c"));
-    run_parley(1, "not an open group", "org profile --channels", "news,secret");
+    run_parley(1, "not a public channel", "org profile --channels", "news,secret");
     run_parley(0, open, "org profile --channels", "closing,news,news");
     cr_assert_eq(ask(&ben, "chat.set", "{\"c\":\"%s\",\"settings\":{}}", open), 200);
     struct user cem = newcomer("", "Cem", "");
