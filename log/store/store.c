@@ -9,6 +9,8 @@ enum {
     /* Of the budget, for one store: with 16 of them a quarter of it, and the budget itself evicts
      * before that when memtables need it. */
     ROWS_SHARE = 64,
+    /* The block cache fills the budget, so only an excess of more than this share evicts tables. */
+    SLACK_SHARE = 16,
     /* Rows, when the configuration says nothing: 5 ms. */
     STORE_PACE = 8192,
 };
@@ -71,6 +73,24 @@ void store_tables_trim(struct store *store)
     }
     if (count == store->view->tables_count) return;
     store_view_set(store, view_create(kept, count, store->view->runs, store->view->runs_count));
+}
+
+static bool is_over_budget(const struct store_budget *budget)
+{
+    return budget->used_bytes > budget->limit_bytes + budget->limit_bytes / SLACK_SHARE;
+}
+
+void store_evict(struct store *store)
+{
+    if (!is_over_budget(store->budget) || store->installing) return;
+    cache_fit(store->blocks);
+    if (!is_over_budget(store->budget)) return;
+    /* The state rows have their own limit, and are newer than every other written table. */
+    for (unsigned i = 0; i < store->view->tables_count; i++) {
+        struct view_table *table = &store->view->tables[i];
+        if (table->written && !table->states) store_table_leave(store, table);
+    }
+    store_tables_trim(store);
 }
 
 /* ---- opening ---- */

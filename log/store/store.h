@@ -285,6 +285,9 @@ MUST_CHECK int store_checkpoint(struct store *store, void (*done)(void *arg, int
 /* Also true while a compaction writes the manifest. */
 bool store_checkpointing(const struct store *store);
 size_t store_dirty_bytes(const struct store *store); /* Memtable bytes not yet in a run. */
+/* If the shared budget is exceeded, drop cached blocks, and then memtables that are already on
+ * disk. Call this regularly: other stores may need the memory while this one is idle. */
+void store_evict(struct store *store);
 
 /* One step towards fewer runs, unless none is due or the last one still works: some MiB, on a
  * worker, more when there are many runs. To be called again and again; the pause between calls

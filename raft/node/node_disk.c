@@ -332,6 +332,8 @@ void node_disk_tick(struct node *node)
     low_tick(node);
     scarce_tick(node);
     stopped_tick(node);
+    for (unsigned i = 0; i < node->local.parts_count; i++)
+        store_evict(part_store(node->local.parts[i]));
     backpressure_tick(node);
 }
 

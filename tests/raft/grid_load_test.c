@@ -340,6 +340,38 @@ Test(grid_load, rows_that_no_checkpoint_writes_leave_room_for_others)
     flood_end();
 }
 
+/* A partition keeps its last checkpoint's rows as a cache, and an idle one writes no other. */
+Test(grid_load, idle_partitions_give_up_cached_rows_for_a_busy_one)
+{
+    struct node_view view;
+    grid_tear_down(&grid);
+    grid_set_up(&grid, 3, NODES, 32 * MEMORY);
+    node_view(grid.nodes[0].node, &view);
+    size_t limit_bytes = view.budget->limit_bytes;
+    flood_begin(8, 4000, 0);
+    memset(payloads, 'a', sizeof(payloads));
+    for (unsigned i = 0; view.budget->used_bytes - dirty_bytes(0) < limit_bytes / 2; i++) {
+        cr_assert_lt(i, 10000, "nothing was cached");
+        world_run_for(grid.world, SECOND_US / 100);
+    }
+    flood_end();
+
+    real_ops = grid.env->ops;
+    struct env_ops ops = *real_ops;
+    ops.file_open = no_run;
+    sim_node_env(grid.nodes[0].sim)->ops = &ops;
+    flood_begin(8, 4000, 1);
+    memset(payloads, 'a', sizeof(payloads));
+    for (unsigned i = 0; dirty_bytes(0) < limit_bytes; i++) {
+        cr_assert_lt(i, 10000, "the memtables did not fill");
+        world_run_for(grid.world, SECOND_US / 100);
+    }
+    cr_expect_leq(view.budget->used_bytes, limit_bytes + limit_bytes / 5, "%u KiB",
+                  (unsigned)(view.budget->used_bytes / 1024));
+    sim_node_env(grid.nodes[0].sim)->ops = real_ops;
+    flood_end();
+}
+
 /* With an equal part of the node's memory for its log it would wait for a checkpoint after each few
  * appends, and come to 51. */
 Test(grid_load, a_partition_that_is_busy_alone_uses_what_the_others_leave)
