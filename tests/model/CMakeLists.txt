@@ -13,5 +13,6 @@ model_test(model_soak soak main.mjs --minutes 60 --kills 0.003 --coverage TIMEOU
 # End-to-end encryption. Without the flag, V8 spends seconds of CPU on optimizing the library.
 model_test(encryption_model_test process --liftoff-only encryption/main.mjs --seed 1 --short
   NEEDS build:parley-jepsen)
+model_test(encryption_audit_test process encryption/audit.test.mjs)
 model_test(encryption_model_soak soak encryption/main.mjs --minutes 60
   NEEDS build:parley-jepsen TIMEOUT 4500)

@@ -32,6 +32,15 @@ export class Audit {
         return audit;
     }
 
+    /* Calls `restore`, which can undo changes of membership. The readings that were made until then
+     * keep the logs that their devices saw. */
+    static async keepLogs(run, restore) {
+        const audit = new Audit(run);
+        for (const chat of run.chats) await audit.#readLog(chat);
+        await restore();
+        for (const reading of run.history.readings) reading.logs ??= audit.logs;
+    }
+
     constructor(run) {
         this.run = run;
         this.history = run.history;
@@ -192,7 +201,7 @@ export class Audit {
     }
 
     /* Returns whether the user `must` or `may` read an entry, and the allowed `reasons` if they cannot. */
-    #expectation(user, entry) {
+    #expectation(user, entry, logs = this.logs) {
         const { chat, members, ciphertext } = entry;
         const { encryptedAt, sentAt } = ciphertext;
         const exceptions = this.history.exceptions.filter((exception) => {
@@ -209,7 +218,7 @@ export class Audit {
         if (members.has(user)) {
             const reasons = exceptions.flatMap((exception) => exception.reasons);
             // The client knows only the user's latest membership, and latest identity.
-            if (reasons.length > 0 && !(this.logs.get(chat).members.get(user) < entry.event.s))
+            if (reasons.length > 0 && !(logs.get(chat).members.get(user) < entry.event.s))
                 reasons.push(...NO_KEY);
             return { may: true, reasons: named(reasons), name: exceptions[0]?.name };
         }
@@ -219,10 +228,10 @@ export class Audit {
 
     /* Checks every result of an engine since the last audit, including ones that no view kept. */
     checkReadings() {
-        for (const { device, user, ciphertext, reason } of this.history.readings.splice(0)) {
+        for (const { device, user, ciphertext, reason, logs } of this.history.readings.splice(0)) {
             const entry = this.#entries.get(ciphertext);
             if (!entry) continue; // It was deleted, or a restore has lost it.
-            const { may, reasons, name } = this.#expectation(user, entry);
+            const { may, reasons, name } = this.#expectation(user, entry, logs);
             if (!reason && !may) this.#report('a non-member read a message', entry, device);
             else if (reason && !reasons.includes(reason)) {
                 const rule = name

@@ -74,7 +74,8 @@ export class History {
     deactivations = [];
     /* The devices that an identity replaces, by its master key. */
     #replaced = new Map();
-    /* The engines' results since the last audit: {device, ciphertext, reason?}. */
+    /* The engines' results since the last audit: {device, user, ciphertext, reason?, logs?}. One from
+     * before a restore has the `logs` that the restore replaced. */
     readings = [];
     /* The exceptions to G12: {user?, from, to, reasons, name}. */
     exceptions = [];

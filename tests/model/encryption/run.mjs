@@ -241,11 +241,13 @@ export class Run {
     /* Devices that are on stay on, and their outboxes may hold messages. */
     async #restore() {
         const { cluster, history, backup } = this;
-        await cluster.parley('backup', 'revocations', cluster.backups);
-        if (!this.options.script) await stopAndSearch(this);
-        this.trace('restore', backup);
-        history.restored(backup);
-        await cluster.restore();
+        await Audit.keepLogs(this, async () => {
+            await cluster.parley('backup', 'revocations', cluster.backups);
+            if (!this.options.script) await stopAndSearch(this);
+            this.trace('restore', backup);
+            history.restored(backup);
+            await cluster.restore();
+        });
         const reasons = ['missing-key', 'earlier-identity'];
         history.exceptions.push({ name: 'sent during the restored backup', ...backup, reasons });
         await this.#everyone(async (person) => {
