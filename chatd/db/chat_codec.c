@@ -107,6 +107,14 @@ struct chat_rules chat_rules_of(const char *settings)
     return rules;
 }
 
+bool tags_contain(struct slice tags, struct slice wanted)
+{
+    struct reader r = reader_of(tags);
+    for (uint64_t left = read_bounded(&r, RECORD_TAGS_MAX); left > 0 && !r.failed; left--)
+        if (slice_equal(read_slice(&r, TAG_BYTES_MAX), wanted)) return true;
+    return false;
+}
+
 /* A hash, because an id may be as long as a tag. No id has a slash. */
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user)
 {

@@ -15,14 +15,6 @@ struct loading {
     char chat[CHAT_BYTES_MAX], user[ID_BYTES_MAX];
 };
 
-static bool has_tag(const struct room_event *event, struct slice wanted)
-{
-    struct reader r = reader_of(event->tags);
-    for (uint64_t count = read_bounded(&r, RECORD_TAGS_MAX); count > 0 && !r.failed; count--)
-        if (slice_equal(read_slice(&r, TAG_BYTES_MAX), wanted)) return true;
-    return false;
-}
-
 /* Update the unread replies from an event. Returns false if the event refers to a reply that is no
  * longer cached. */
 static bool event_apply(struct seat *seat, const struct room_event *event)
@@ -33,13 +25,14 @@ static bool event_apply(struct seat *seat, const struct room_event *event)
     if (event->threaded && slice_equal(event->user, user))
         replies_read(&seat->threads.replies, event->re, event->seq);
     struct slice mention = reply_mention_tag(tag, user);
-    if (!has_tag(event, user) && !has_tag(event, mention)) return true;
+    if (!tags_contain(event->tags, user) && !tags_contain(event->tags, mention)) return true;
     const struct room_event *reply =
         event->threaded ? event : events_find(&seat->room->events, event->re);
     if (reply == NULL) return false;
-    replies_add(&seat->threads.replies,
-                (struct unread_reply){
-                    .seq = reply->seq, .thread = reply->re, .mention = has_tag(reply, mention)});
+    replies_add(
+        &seat->threads.replies,
+        (struct unread_reply){
+            .seq = reply->seq, .thread = reply->re, .mention = tags_contain(reply->tags, mention)});
     return true;
 }
 

@@ -233,10 +233,9 @@ static void duplicate_read(struct client_query *request, int err)
         send->commit.outcome.ordinal = record.ordinal;
         send->commit.outcome.time_ms = record.time_ms;
         memcpy(send->commit.outcome.chain, record.chain, sizeof(record.chain));
-        /* For a thread reply, store the sender's read position again, in case the first attempt was
-         * interrupted before doing so. */
+        /* A reply's first attempt may have been interrupted right after its commit. */
         if (record.kind == EVENT_MSG && (record.flags & RECORD_LISTED) != 0)
-            reply_acknowledge(send, record.ref);
+            send_run(send, reply_finish_retry);
         else
             send_ok(send);
     }

@@ -6,8 +6,8 @@
  *
  * The thread then moves to the top of each follower's list of threads (chatd/db/followed.h). The
  * response does not wait for these writes: if this front-end dies, the next reply repairs the
- * lists. It does wait until the sender's own read position is stored, because nothing would repair
- * that. */
+ * lists, and a retry repairs those of the first FOLLOWERS_MAX followers. The response does wait
+ * until the sender's own read position is stored, because nothing would repair that. */
 #include "chatd/messages/send_reply.h"
 
 #include "chatd/db/followed.h"
@@ -124,18 +124,24 @@ static void update_first_lists(struct task *task, const struct send *send,
         followed_write(task->client, send_user(send), thread, FOLLOWED_PUT, NULL, NULL);
 }
 
-/* If the thread now has a later reply, store that reply in *thread and return true. */
-static bool find_later_reply(struct task *task, struct followed *thread)
+/* Return the seq of the thread's last reply, even a deleted one, or 0 if it cannot be read. */
+static seq_t last_reply_seq(struct task *task, const struct followed *thread)
 {
     struct store_query list = query_page(STORE_LISTED, thread->chat, 1);
     list.to = thread->thread;
     list.backwards = true;
     list.limit_bytes = KEY_BYTES_MAX;
-    if (db_query(task, &list) != 0) return false;
+    if (db_query(task, &list) != 0) return 0;
     struct slice rows = buf_bytes(&list.rows);
     struct item_view last;
+    return next_item(&rows, &last) ? last.seq : 0;
+}
+
+/* If the thread now has a later reply, store that reply in *thread and return true. */
+static bool find_later_reply(struct task *task, struct followed *thread)
+{
     struct followed latest = *thread;
-    if (!next_item(&rows, &last) || last.seq <= thread->seq) return false;
+    if (last_reply_seq(task, thread) <= thread->seq) return false;
     if (thread_latest_reply(task, thread->seq, &latest) != 0 || latest.seq <= thread->seq)
         return false;
     *thread = latest;
@@ -218,6 +224,28 @@ void reply_finish(struct task *task, struct send *send)
         (void)own_message_read(task, thread.chat, thread.by, thread.seq, outcome->ordinal);
     reply_acknowledge(send, send->thread); /* This may free the send. */
     update_other_lists(task, thread, users + first, count - first);
+}
+
+void reply_finish_retry(struct task *task, struct send *send)
+{
+    struct slice rows = buf_bytes(&send->commit.query.query.rows), users[FOLLOWERS_MAX + 1];
+    struct record_view stored;
+    CHECK(next_record(&rows, &stored));
+    const struct followed thread = {.chat = send_chat(send),
+                                    .thread = stored.ref,
+                                    .seq = stored.seq,
+                                    .time_ms = stored.time_ms,
+                                    .by = send_user(send)};
+    task->deadline_ms = REREAD_MS;
+    if (send->reply.joined && !(stored.flags & RECORD_ERASED) && stored.ref == send->thread &&
+        last_reply_seq(task, &thread) == stored.seq) {
+        unsigned count = followers_list(buf_bytes(&send->reply.followers), thread.by, users);
+        /* Users who began to follow after the reply have no tag in it. */
+        for (unsigned i = 0; i < count; i++)
+            if (slice_equal(users[i], thread.by) || tags_contain(stored.tags, users[i]))
+                followed_write(task->client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
+    }
+    reply_acknowledge(send, stored.ref);
 }
 
 /* The reply is stored, so acknowledge it even if storing the read position failed. */

@@ -65,14 +65,6 @@ struct source {
 
 /* ---- collecting the page's items ---- */
 
-static bool has_tag(const struct record_view *record, struct slice wanted)
-{
-    struct reader r = reader_of(record->tags);
-    for (uint64_t left = read_bounded(&r, RECORD_TAGS_MAX); left > 0 && !r.failed; left--)
-        if (slice_equal(read_slice(&r, TAG_BYTES_MAX), wanted)) return true;
-    return false;
-}
-
 static bool is_shown_author(const struct rpc *rpc, struct slice author)
 {
     const struct session *session = rpc_session(rpc);
@@ -100,7 +92,8 @@ static void add_record(struct activity *activity, struct slice chat,
 {
     char tag[CHAT_KEY_BYTES];
     bool reply = (record->flags & RECORD_LISTED) != 0;
-    bool mention = !reply || has_tag(record, reply_mention_tag(tag, activity->rpc->user));
+    bool mention =
+        !reply || tags_contain(record->tags, reply_mention_tag(tag, activity->rpc->user));
     struct slice author = event_user(record);
     struct item item = {.ref = {chat, record->seq, reply ? record->ref : 0, record->time_ms},
                         .written_ms = event_written_ms(record),

@@ -793,6 +793,41 @@ Test(thread, a_retried_reply_stores_the_read_position)
     expect_entry(&bob, last, true, 0);
 }
 
+/* Delete Bob's list entry, as if the front-end had died right after storing Alice's reply. */
+Test(thread, a_retried_reply_reaches_the_followers_lists)
+{
+    char key[100];
+    make_group("\"bob\"");
+    json_int_t root = send_group(&bob, 1, ""), first = reply(&alice, 1, root, "");
+    expect_entry(&bob, first, true, 0);
+    snprintf(key, sizeof(key), "%s/%d", group, (int)root);
+    put_attribute(&cluster, "ut/bob",
+                  (struct txn_set){.key = slice_str(key), .flags = TXN_SET_DROP});
+    cr_expect_eq(reply(&alice, 1, root, ""), first);
+    expect_entry(&bob, first, true, 0);
+
+    /* A late retry must not hide a newer reply. */
+    mark_thread(&bob, root, first);
+    json_int_t second = reply(&alice, 2, root, "");
+    cr_expect_eq(reply(&alice, 1, root, ""), first);
+    (void)send_group(&alice, 3, "");
+    expect_entry(&bob, second, true, 0);
+}
+
+Test(thread, a_retried_reply_is_not_unread_for_a_later_follower)
+{
+    make_group("\"bob\"");
+    json_int_t root = send_group(&alice, 1, ""), first = reply(&alice, 2, root, "");
+    follow(&bob, root, "true");
+    cr_expect_eq(reply(&alice, 2, root, ""), first);
+    (void)send_group(&alice, 3, "");
+    say(&bob, "{\"i\":6,\"threads\":{}}");
+    json_t *tree = answer(&bob, 6);
+    json_t *row = json_array_get(json_object_get(json_object_get(tree, "ok"), "threads"), 0);
+    cr_expect_eq(json_integer_value(json_object_get(row, "s")), root);
+    json_decref(tree);
+}
+
 /* Drop the `replies` attribute to simulate a chat that was written below cluster level 6. */
 Test(thread, replies_from_before_the_upgrade_are_read_with_the_channel)
 {
