@@ -78,7 +78,7 @@ static const struct line {
     {"user.erase", NULL, "erased {on}"},
     {"org.keep", "chats keep: ", "set the default retention of all chats to {how}"},
     {"org.keep", "groups keep: ", "set the default retention of channels to {how}"},
-    {"org.keep", "direct chats keep: ", "set the default retention of direct chats to {how}"},
+    {"org.keep", "direct chats keep: ", "set the default retention of direct messages to {how}"},
     {"org.keep", NULL, "set the default retention: {how}"},
     {"cold.rule", NULL, "set cold history to: {how}"},
     {"cold.recall", NULL, "recalled cold history to local disks"},

@@ -34,7 +34,7 @@ static int replace_token(struct task *task, struct bot *bot)
     err = bot_renew(task, bot);
     if (err == 0)
         output_note(
-            "parley: the webhook's URL is unchanged: to revoke it, run `parley bot remove %s`\n",
+            "parley: the webhook's URL is unchanged; to revoke it, run `parley bot remove %s`\n",
             (const char *)bot->id.data);
     return err;
 }

@@ -85,7 +85,8 @@ void store_evict(struct store *store)
     if (!is_over_budget(store->budget) || store->installing) return;
     cache_fit(store->blocks);
     if (!is_over_budget(store->budget)) return;
-    /* The state rows have their own limit, and are newer than every other written table. */
+    /* The table of state rows stays: it has its own limit, it is the newest written table, and a
+     * running checkpoint reads its flags. */
     for (unsigned i = 0; i < store->view->tables_count; i++) {
         struct view_table *table = &store->view->tables[i];
         if (table->written && !table->states) store_table_leave(store, table);

@@ -340,7 +340,7 @@ Test(grid_load, rows_that_no_checkpoint_writes_leave_room_for_others)
     flood_end();
 }
 
-/* A partition keeps its last checkpoint's rows as a cache, and an idle one writes no other. */
+/* A partition keeps its last checkpoint's rows as a cache, and an idle one never replaces them. */
 Test(grid_load, idle_partitions_give_up_cached_rows_for_a_busy_one)
 {
     struct node_view view;
