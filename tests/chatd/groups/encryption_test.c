@@ -218,7 +218,7 @@ static void the_policy_applies_only_to_turning_it_on(void)
     use_chat("d/alice/bob");
     EXPECT("ok", &alice, "chat.encrypt", NO_EXTRA_FIELDS);
     EXPECT("ok", &alice, "send", "'n':1,'k':'msg','b':{},'roster':%lld", roster());
-    PARLEY(0, "new direct chats", "org encrypt default");
+    PARLEY(0, "new direct messages", "org encrypt default");
     PARLEY(0, "other-frontend", "org encrypt default");
 }
 
