@@ -199,6 +199,29 @@ static void notify_untagged(struct task *task, const struct send *send, const st
     (void)db_commit_all(&txn, NULL, 1);
 }
 
+/* The reply is stored, so acknowledge it even if storing the read position failed. */
+static void position_stored(void *send, int err)
+{
+    (void)err;
+    send_ok(send);
+}
+
+/* Advance the sender's read position in the thread to the reply, and then call send_ok. */
+static void reply_acknowledge(struct send *send, seq_t thread)
+{
+    struct worker *worker = send->call.worker;
+    const struct thread_mark mark = {.chat = send_chat(send),
+                                     .user = send_user(send),
+                                     .thread = thread,
+                                     .read = send->commit.outcome.last,
+                                     .done = position_stored,
+                                     .arg = send};
+    if (client_level(worker->client) >= LEVEL_THREAD_READS && !send->commit.scheduled)
+        thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
+    else
+        send_ok(send);
+}
+
 void reply_finish(struct task *task, struct send *send)
 {
     const struct outcome *outcome = &send->commit.outcome;
@@ -246,26 +269,4 @@ void reply_finish_retry(struct task *task, struct send *send)
                 followed_write(task->client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
     }
     reply_acknowledge(send, stored.ref);
-}
-
-/* The reply is stored, so acknowledge it even if storing the read position failed. */
-static void position_stored(void *send, int err)
-{
-    (void)err;
-    send_ok(send);
-}
-
-void reply_acknowledge(struct send *send, seq_t thread)
-{
-    struct worker *worker = send->call.worker;
-    const struct thread_mark mark = {.chat = send_chat(send),
-                                     .user = send_user(send),
-                                     .thread = thread,
-                                     .read = send->commit.outcome.last,
-                                     .done = position_stored,
-                                     .arg = send};
-    if (client_level(worker->client) >= LEVEL_THREAD_READS && !send->commit.scheduled)
-        thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
-    else
-        send_ok(send);
 }

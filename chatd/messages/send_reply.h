@@ -15,13 +15,11 @@ bool reply_names_members(const struct send *send, struct room *room);
  * therefore notified of all later replies. `room` is used only before the task first waits. */
 MUST_CHECK int reply_prepare(struct task *task, struct send *send, struct room *room);
 
-/* After the commit, notify the remaining followers, update the followers' thread lists, and call
- * reply_acknowledge. */
+/* After the commit, notify the remaining followers, update the followers' thread lists, and
+ * acknowledge the reply. */
 void reply_finish(struct task *task, struct send *send);
 /* Like reply_finish, for a retry whose stored record is in send->commit.query. It updates the lists
  * of the followers that the record tags, unless a later reply has done so. */
 void reply_finish_retry(struct task *task, struct send *send);
-/* Advance the sender's read position in the thread to the reply, and then call send_ok. */
-void reply_acknowledge(struct send *send, seq_t thread);
 
 #endif /* CHATD_MESSAGES_SEND_REPLY_H_ */
