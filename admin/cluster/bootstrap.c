@@ -258,8 +258,9 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
     if (!is_ours(cli, fresh))
         return cli_fail(
             EXIT_FAILED,
-            "node %d already belongs to cluster %s, which has a different set of nodes; if that is "
-            "a mistake, stop the node, empty its data directory and start it again",
+            "node %d already belongs to cluster %s, which has a different set of nodes. To grow "
+            "that cluster, use `parley cluster add`. If you do not need its data, stop the node, "
+            "empty its data directory and start it again",
             number_of(fresh->member), cluster);
     /* Once it was in use, a node without data may have voted too, and has forgotten that. */
     if (fresh->formed_count == cli->nodes_count || !advice_was_in_use(&fresh->survey)) return 0;

@@ -304,7 +304,7 @@ static void result_print(const struct restore_job *job)
     if (job->nodes_count > 0)
         printf(
             "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
-            "If a lost machine returns, empty its data directory before logd starts\n");
+            "If a lost machine returns, move its data directory aside before logd starts\n");
 }
 
 /* Warn about problems with cold history. The warnings go to stderr, even with --json. */

@@ -232,8 +232,8 @@ static void node_count(struct replacing *r, const json_t *said)
     {
         if (json_is_string(json_object_get(part, "stopped"))) {
             end(r, ERR_EXISTS,
-                "one of its replicas has stopped: stop logd, empty its data directory and start it "
-                "again");
+                "one of its replicas has stopped: if the other nodes are healthy, stop logd, empty "
+                "its data directory and start it again");
             return;
         }
         if (i < r->map.parts_count && replicas_stay(&r->map.placement.parts[i], r->req->node) &&

@@ -29,8 +29,8 @@ static int validate_map(const struct node *node, struct identity *map, char *why
     }
     if (past != NULL && past->cluster != map->cluster) { /* Never delete another cluster's files. */
         snprintf(why, why_bytes,
-                 "%s: belongs to another cluster, %016llx: stop logd, empty the directory and "
-                 "start it again",
+                 "%s: belongs to another cluster, %016llx: if you do not need its data, stop logd, "
+                 "empty the directory and start it again",
                  node->dir, (unsigned long long)past->cluster);
         return ERR_EXISTS;
     }

@@ -58,6 +58,14 @@ class Advice(ClusterCase):
         self.renew_a_certificate()
         self.block_client_ports()
 
+    def test_init_with_more_nodes_advises_adding_them(self):
+        self.cluster.start(1, 2, 3)
+        cli("cluster", "init", "--nodes", at(1), "--single-node", "--partitions", 1).ok()
+        refusal = cli("cluster", "init", "--nodes", at(1, 2, 3))
+        refusal.want("node 1 has the only copy", 1, "parley cluster add", "If you do not need its data")
+        cli("cluster", "add", at(2), at(3), "--nodes", at(1)).ok()
+        watch("status", "--nodes", at(1, 2, 3)).want("the cluster has grown", 0, "\nhealthy")
+
     def lose_a_disk(self):
         self.cluster.stop(3)
         self.cluster.wipe(3)
