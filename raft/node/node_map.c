@@ -69,9 +69,8 @@ bool map_is_past(const struct node *node, char *why, size_t why_bytes)
         snprintf(
             why, why_bytes,
             "%s: node %u was replaced by incarnation %u, so this directory (incarnation %u) can no "
-            "longer be used. If you passed it to `parley cluster recover`, keep it until that "
-            "command has succeeded. Otherwise, empty it, restart logd, then run "
-            "`parley cluster replace %u`",
+            "longer be used. Keep it if a recovery from it is unfinished or used --salvage. "
+            "Otherwise, empty it, restart logd, then run `parley cluster replace %u`",
             node->dir, (unsigned)map->node, (unsigned)self->incarnation, (unsigned)map->incarnation,
             (unsigned)map->node);
     return true;

@@ -105,7 +105,7 @@ class Recover(ClusterCase):
     def bring_the_old_cluster_back(self):
         refusal = self.cluster.node(6, node=3, dir="old", wait=False).wait()
         refusal.want("the survivor's old folder never starts again", 2, "can no longer be used",
-                     "keep it until that command has succeeded")
+                     "Keep it if a recovery from it is unfinished or used --salvage")
         self.bring_back(2)
         until(lambda: any(f"belongs to cluster {self.old_id}" in self.cluster.nodes[i].out for i in (1, 3)),
               "the new nodes refuse an old one")
