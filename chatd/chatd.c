@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include "chatd/accounts/password.h"
 #include "chatd/config/cert_keeper.h"
 #include "chatd/front.h"
 #include "chatd/limits/ledger.h"
@@ -184,6 +185,7 @@ static int open_front(struct daemon *d)
     d->conns_max = limit_files(config);
     d->group.transports = (unsigned)config->workers_count;
     page_prepare();
+    password_prepare();
     CHECK(uv_sem_init(&d->hashing, memory_plan(config).hashes) == 0);
     d->ledger = ledger_create();
     front_make(d, d->settings);

@@ -22,6 +22,7 @@ ssize_t getrandom(void *out, size_t bytes, unsigned flags)
 int crypto_pwhash_str(char out[crypto_pwhash_STRBYTES], const char *const password,
                       unsigned long long bytes, unsigned long long passes, size_t memory_bytes)
 {
+    CHECK(sodium_init() == 1); /* The program must have initialized the library already. */
     if (threads_are_on()) {
         threads_wait((struct wait){.timeout_us = HASH_US});
         passes = crypto_pwhash_OPSLIMIT_MIN;
