@@ -2,15 +2,14 @@
 #include "chatd/net/webroot.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include "log/base/bytes.h"
-#include "log/base/sha.h"
-
-enum { ETAG_BYTES = 8 }; /* Of the hash: versions of one file are few. */
+#include "log/base/pack.h"
 
 /* With their compressed forms, the encryption library (.wasm) has 12 MB, and the file viewer's
  * libraries (.mjs) have 7 MB. Version 0.2 skips both kinds and 0.3 skips the second, so the other
@@ -92,18 +91,12 @@ static bool map_body(const char *path, size_t bytes_max, struct slice *body)
     return true;
 }
 
-/* The caller frees it. */
+/* The caller frees the result. A fast hash is enough, because only the operator supplies files. */
 static char *etag_of(struct slice body)
 {
-    struct sha sha;
-    uint8_t hash[SHA_BYTES];
-    char etag[2 * ETAG_BYTES + 3];
-    sha_init(&sha);
-    sha_256(&sha, body, hash);
-    sha_close(&sha);
-    hex_encode(hash, ETAG_BYTES, etag + 1);
-    etag[0] = etag[2 * ETAG_BYTES + 1] = '"';
-    return mem_string((struct slice){etag, 2 * ETAG_BYTES + 2});
+    char etag[24];
+    snprintf(etag, sizeof(etag), "\"%016" PRIx64 "\"", hash64(body));
+    return mem_string(slice_str(etag));
 }
 
 /* As the build writes it: a dash, 8 digits in base32, and the ending. */
