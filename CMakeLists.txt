@@ -93,6 +93,9 @@ if(PROFILES)
   target_compile_options(parley_flags INTERFACE
     ${profile} -fcoverage-mapping "SHELL:-mllvm -runtime-counter-relocation")
   target_link_options(parley_flags INTERFACE ${profile})
+elseif(PROJECT_IS_TOP_LEVEL)
+  # Clones share objects through ccache, so paths must be relative. Coverage needs absolute ones.
+  target_compile_options(parley_flags INTERFACE -ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
 endif()
 
 # Bugs that can be planted (log/base/mutant.h): in builds for tests alone.

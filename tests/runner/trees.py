@@ -32,7 +32,8 @@ def configure(tree: str) -> None:
 
 
 def ninja(tree: str, targets: list[str]) -> None:
-    command = ["ninja", *targets]
+    # In depend mode, a cache miss does not preprocess the file twice.
+    command = ["env", "CCACHE_DEPEND=1", "ninja", *targets]
     if "PARLEY_PROFILES" not in os.environ:  # With relative paths, all clones share ccache's results.
         command = ["env", f"CCACHE_BASEDIR={Path.cwd()}", "CCACHE_NOHASHDIR=1", *command]
     if sys.stdout.isatty():  # Ninja then shows its progress in a single line.
