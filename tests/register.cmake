@@ -36,6 +36,13 @@ function(parley_add_test name stage)
     SKIP_RETURN_CODE 77
     # Criterion exits with 0 when a case leaks, or dies in its teardown.
     FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
+  # ctest starts the highest COST first. The tests of one folder tend to all wait or all compute, so a
+  # fixed shuffle evens out the load. A test that takes minutes sets a COST above 1.
+  if(stage STREQUAL "process")
+    string(MD5 digest ${name})
+    string(REGEX REPLACE "[a-f]" "" digits ${digest})
+    set_property(TEST ${name} PROPERTY COST 0.${digits})
+  endif()
   set_property(GLOBAL PROPERTY TIER_OF_TEST_${name} ${TIER_OF_${stage}})
   parley_needs(${name} ${arg_NEEDS})
 endfunction()
