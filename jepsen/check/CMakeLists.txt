@@ -40,6 +40,8 @@ target_link_libraries(parley_status_probe PUBLIC
 
 # The page is part of the program.
 set(page ${CMAKE_CURRENT_SOURCE_DIR}/report.html)
-set_source_files_properties(report.c PROPERTIES
-  COMPILE_DEFINITIONS REPORT_PAGE="${page}"
-  OBJECT_DEPENDS ${page})
+# In depend mode, ccache does not notice .incbin, so the command must change with the page.
+file(MD5 ${page} page_hash)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
+set_property(SOURCE report.c PROPERTY
+  COMPILE_DEFINITIONS REPORT_PAGE="${page}" REPORT_PAGE_HASH=${page_hash})
