@@ -37,7 +37,7 @@ function(parley_add_test name stage)
     # Criterion exits with 0 when a case leaks, or dies in its teardown.
     FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
   # ctest starts the highest COST first. The tests of one folder tend to all wait or all compute, so a
-  # fixed shuffle evens out the load. A test that takes minutes sets a COST above 1.
+  # fixed shuffle evens out the load. Give a test that takes minutes a COST above 1.
   if(stage STREQUAL "process")
     string(MD5 digest ${name})
     string(REGEX REPLACE "[a-f]" "" digits ${digest})

@@ -6,5 +6,5 @@ web_test(search_purge_soak soak-system purge release)
 web_test(search_three_nodes_soak soak-system three_nodes release)
 # A JVM and three clusters would starve the tests next to them.
 set_tests_properties(search_engines_test search_engines_soak PROPERTIES PROCESSORS 3)
-# Three slots are free at once only at the start and at the end, where it would run alone.
+# It starts first, because it would otherwise wait for three free slots until the end of the stage.
 set_property(TEST search_engines_test PROPERTY COST 300)

@@ -1,5 +1,6 @@
 script_test(hardening_test process release)
 script_test(package_test process build:all)
+set_property(TEST package_test PROPERTY RESOURCE_LOCK release_tree) # It runs Ninja there.
 script_test(install_test process build:all)
 script_test(version_test process release)
 script_test(system_test process)
