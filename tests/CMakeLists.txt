@@ -11,7 +11,7 @@ add_link_options(LINKER:--as-needed)
 # Preloads the APIs that the JavaScript tests need and that Node 18 (Debian 12) lacks.
 set(NODE_18 --import=${CMAKE_CURRENT_SOURCE_DIR}/web/lib/node18.mjs)
 
-foreach(folder lib log raft chatd admin jepsen web model fairness bench/office limits search robustness compat upgrade docs fuzz soak)
+foreach(folder lib log raft web chatd admin jepsen model fairness bench/office limits search robustness compat upgrade docs fuzz soak)
   add_subdirectory(${folder})
 endforeach()
 

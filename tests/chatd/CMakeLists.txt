@@ -469,3 +469,15 @@ virtual_test(timers_test parley_chat
   timing/scene.c
   timing/timers_test.c)
 target_link_options(timers_test PRIVATE LINKER:--wrap=client_query,--wrap=db_commit,--wrap=timers_wake)
+
+# These tests are in JavaScript, and run on real processes.
+web_tests(process sanitized bots/bolt limits/waiting live/permit)
+parley_needs(web_bolt_test build:chatd)
+web_tests(process release mail/health_mail)
+set_property(TEST web_health_mail_test PROPERTY COST 150) # It waits for minutes, so it starts early.
+web_test(compression_test browser net/compression sanitized)
+web_test(inbox_test process sync/inbox sanitized)
+web_test(lean_test process sync/lean sanitized)
+web_test(lean_soak soak sync/lean sanitized)
+web_test(usergroups_test process usergroups/usergroups sanitized)
+web_test(custom_emoji_test process users/emoji sanitized)

@@ -114,8 +114,6 @@ web_test(web_encrypted_chats_test browser encryption/chats release)
 # Only the whole browser installs pages.
 set_property(TEST web_shell_test APPEND PROPERTY ENVIRONMENT CHROMIUM=${CHROMIUM})
 
-web_tests(process release server/restore)
-web_test(cold_chats_test process server/cold release)
 web_test(timers_failover_test process timers/failover release)
 web_test(sdk_encryption_test process encryption/client release)
 web_test(sdk_encryption_cold_test process encryption/cold release)
@@ -135,25 +133,16 @@ set_property(TEST engine_devices_test PROPERTY COST 200) # It waits for a rate l
 
 # No C test covers every push service or the OIDC flow, so these run under ASan and UBSan.
 web_tests(browser sanitized auth/oidc notifications/push notifications/push_mail)
-web_tests(process sanitized files/tus notifications/push_apps notifications/push_failover
-  server/bolt server/permit server/waiting)
-parley_needs(web_bolt_test build:chatd)
+web_tests(process sanitized files/tus notifications/push_apps notifications/push_failover)
 web_tests(process sanitized auth/identity)
 web_tests(process release notifications/push_large)
-web_test(inbox_test process server/inbox sanitized)
-web_test(usergroups_test process server/usergroups sanitized)
 web_test(web_user_groups_test browser admin/user_groups release)
-web_test(custom_emoji_test process server/emoji sanitized)
 web_test(web_custom_emoji_test browser admin/emoji release)
-web_test(lean_test process server/lean sanitized)
 web_test(attention_test process activity/guarantee release)
-web_test(lean_soak soak server/lean sanitized)
-web_test(compression_test browser server/compression sanitized)
 web_test(doctor_test process doctor/doctor sanitized)
 
 web_test(web_access_soak soak e2e/access release)
 web_test(web_push_large_soak soak notifications/push_large release)
-web_test(cold_chats_soak soak server/cold sanitized)
 # These add the cases that need release 0.2.
 web_test(sdk_encryption_soak soak encryption/interruptions release)
 web_test(web_push_failover_soak soak notifications/push_failover sanitized)
@@ -168,6 +157,3 @@ set(isolated unshare --map-root-user --net sh -c "ip link set lo up &&
   ip address add 192.0.2.1 dev lo && ip route add default dev lo && exec \"$@\"" sh)
 web_test(web_firefox_soak soak-system encryption/firefox release ${isolated})
 web_test(web_day_firefox_soak soak-system e2e/day release ${isolated} env BROWSER_NAME=firefox)
-
-web_tests(process release server/health_mail)
-set_property(TEST web_health_mail_test PROPERTY COST 150) # It waits for minutes, so it starts early.

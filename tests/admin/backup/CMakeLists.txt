@@ -11,6 +11,7 @@ kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test re
 kit_tests(restore_layout_test)
 kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test second_restore_test)
 kit_test_per_class(restore process repartition_test)
+web_tests(process release restore)
 
 kit_test(backup_damage_soak soak backup_damage_test)
 kit_test(restore_large_soak soak repartition_test Large)

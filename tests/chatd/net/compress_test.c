@@ -1,5 +1,5 @@
 /* tests/chatd/net/compress_test.c -- compression side channels, and permessage-deflate over real
- * sockets. Tests with third-party clients are in tests/web/server/compression.test.mjs. */
+ * sockets. Tests with third-party clients are in compression.test.mjs. */
 #include "chatd/net/compress.h"
 
 #include <criterion/criterion.h>

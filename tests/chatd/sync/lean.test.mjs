@@ -1,4 +1,4 @@
-/* tests/web/server/lean.test.mjs -- a client that applies changes ends up with what the server has.
+/* tests/chatd/sync/lean.test.mjs -- a client that applies changes ends up with what the server has.
  *
  * Method: people act at random on front-end 1 and in their clients, which use front-end 2. After each
  * burst, the clients' inbox rows, members and receipts must become what front-end 1 reports. */

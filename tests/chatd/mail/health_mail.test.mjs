@@ -1,4 +1,4 @@
-/* tests/web/server/health_mail.test.mjs -- administrators get an email about a health condition.
+/* tests/chatd/mail/health_mail.test.mjs -- administrators get an email about a health condition.
  *
  * A condition must last for three checks, a minute apart, so this test mostly waits. health_test
  * covers the rules on virtual time. */
@@ -8,7 +8,7 @@ import { test } from 'node:test';
 
 import { Cluster } from '../../lib/cluster.mjs';
 import { until } from '../../lib/until.mjs';
-import { Mailbox } from '../lib/mailbox.mjs';
+import { Mailbox } from '../../web/lib/mailbox.mjs';
 
 async function joinWithConfirmedAddress(cluster, mailbox, login, ...options) {
     const headers = { Origin: cluster.origin() };

@@ -1,4 +1,4 @@
-/* tests/web/server/compression.test.mjs -- which traffic a real front-end compresses, as the `ws`
+/* tests/chatd/net/compression.test.mjs -- which traffic a real front-end compresses, as the `ws`
  * library, curl and Chromium receive it. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { Cluster } from '../../lib/cluster.mjs';
 import { run } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
-import { startBrowser } from '../lib/pages.mjs';
+import { startBrowser } from '../../web/lib/pages.mjs';
 
 const LIMIT = { timeout: 180000 };
 const LONG = 'A long message with ünïcödé and "quotes", said again and again. '.repeat(100);

@@ -1,4 +1,4 @@
-/* tests/web/server/inbox.test.mjs -- the activity list, saved messages, marking as unread, @online,
+/* tests/chatd/sync/inbox.test.mjs -- the activity list, saved messages, marking as unread, @online,
  * keywords and private read receipts, through the SDK and against real front-ends.
  *
  * Users act over HTTP on front-end 1, which makes nobody appear online. Their SDK clients connect to
@@ -11,7 +11,7 @@ import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { Memory, Store } from '../../../chatd/js/storage/store.js';
 import { Cluster } from '../../lib/cluster.mjs';
 import { until } from '../../lib/until.mjs';
-import { PushService } from '../lib/push_service.mjs';
+import { PushService } from '../../web/lib/push_service.mjs';
 
 const LIMIT = { timeout: 180000 };
 

@@ -1,4 +1,4 @@
-/* tests/web/server/permit.test.mjs -- access that has ended stays ended, on every way in and out: devices,
+/* tests/chatd/live/permit.test.mjs -- access that has ended stays ended, on every way in and out: devices,
  * reset links, webhooks, bots, notifications. Guests are confined to their groups. Disks, logs, metrics and
  * forwarded searches reveal no more than the security page says.
  *
@@ -15,8 +15,8 @@ import { User } from '../../lib/client.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { program, run } from '../../lib/environment.mjs';
 import { notYet, until } from '../../lib/until.mjs';
-import { appCodes } from '../lib/authenticator_app.mjs';
-import { PushService } from '../lib/push_service.mjs';
+import { appCodes } from '../../web/lib/authenticator_app.mjs';
+import { PushService } from '../../web/lib/push_service.mjs';
 
 const LIMIT = { timeout: 120000 };
 const PASSWORD = 'correct horse';

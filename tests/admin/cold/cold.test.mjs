@@ -1,4 +1,4 @@
-/* tests/web/server/cold.test.mjs -- chats whose old messages are in MinIO, first while that hangs.
+/* tests/admin/cold/cold.test.mjs -- chats whose old messages are in MinIO, first while that hangs.
  *
  * The cluster has one partition, so a job that waited for one chat would hold up all the others. The
  * tests run in order. */
@@ -15,8 +15,8 @@ import { Client, connect, Memory, Store } from '../../../chatd/js/index.js';
 import { Cluster } from '../../lib/cluster.mjs';
 import { PARLEY, run } from '../../lib/environment.mjs';
 import { notYet, until } from '../../lib/until.mjs';
-import { Bucket } from '../lib/bucket.mjs';
-import { ColdHistory, Member } from '../lib/cold.mjs';
+import { Bucket } from '../../web/lib/bucket.mjs';
+import { ColdHistory, Member } from '../../web/lib/cold.mjs';
 
 const COLD = { code: 503, t: 'COLD', retry: true };
 const HOT_FROM = 129; // Two pieces of 64 events are cold.

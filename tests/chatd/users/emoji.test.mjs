@@ -1,4 +1,4 @@
-/* tests/web/server/emoji.test.mjs -- what admin/docs/admin-console.md promises, on real servers. */
+/* tests/chatd/users/emoji.test.mjs -- what admin/docs/admin-console.md promises, on real servers. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/* tests/web/server/restore.test.mjs -- what was taken back after a backup stays so when the cluster is lost
+/* tests/admin/backup/restore.test.mjs -- what was taken back after a backup stays so when the cluster is lost
  * and restored, and nothing old notifies anybody.
  *
  * Method: two backups, with revocations before and after the second; then all processes are killed,
@@ -12,9 +12,9 @@ import { after, before, test } from 'node:test';
 import { Cluster } from '../../lib/cluster.mjs';
 import { PARLEY, run } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
-import { appCodes } from '../lib/authenticator_app.mjs';
-import { Mailbox } from '../lib/mailbox.mjs';
-import { PushService } from '../lib/push_service.mjs';
+import { appCodes } from '../../web/lib/authenticator_app.mjs';
+import { Mailbox } from '../../web/lib/mailbox.mjs';
+import { PushService } from '../../web/lib/push_service.mjs';
 
 const LIMIT = { timeout: 180000 };
 const PASSWORD = 'correct horse';

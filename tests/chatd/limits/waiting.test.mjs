@@ -1,4 +1,4 @@
-/* tests/web/server/waiting.test.mjs -- work that waits for a budget, a pool or a slow peer follows the
+/* tests/chatd/limits/waiting.test.mjs -- work that waits for a budget, a pool or a slow peer follows the
  * rights that its user has when it runs, and front-ends that are short of resources stay correct.
  *
  * Method: front-end 1 has the default limits and sets things up. Tests that need tight limits start

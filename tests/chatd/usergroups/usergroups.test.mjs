@@ -1,4 +1,4 @@
-/* tests/web/server/usergroups.test.mjs -- what admin/docs/user-groups.md promises, on real servers. */
+/* tests/chatd/usergroups/usergroups.test.mjs -- what admin/docs/user-groups.md promises, on real servers. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 
 import { byName, referencesIn } from '../../../chatd/js/base/mentions.js';
 import { until } from '../../lib/until.mjs';
-import { expect, World } from '../encryption/clients.mjs';
+import { expect, World } from '../../web/encryption/clients.mjs';
 
 const WORDS = JSON.parse(await readFile(new URL('../../lib/words.json', import.meta.url)));
 

@@ -1,4 +1,4 @@
-/* tests/web/server/bolt.test.mjs -- slash commands and outgoing webhooks in Slack's format, against
+/* tests/chatd/bots/bolt.test.mjs -- slash commands and outgoing webhooks in Slack's format, against
  * Slack's own Bolt library, with signature verification on.
  *
  * Method: one app, configured only with what `parley command add` prints. Commands run on the
@@ -6,14 +6,15 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
+import { createRequire } from 'node:module';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-
-import bolt from '@slack/bolt';
 
 import { Cluster } from '../../lib/cluster.mjs';
 import { FAKETIME } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
+
+const bolt = createRequire(new URL('../../web/', import.meta.url))('@slack/bolt');
 
 // ASan does not work with the preloaded libfaketime, so the front-end that needs it is a release build.
 const RELEASE_BUILD = fileURLToPath(new URL('../../../build', import.meta.url));
