@@ -257,6 +257,18 @@ Test(timers, slow_mode_delays_only_its_chat_and_allows_canceling)
     cr_expect(posted("'text'") == 2 && occurrences("dinner") == 1);
 }
 
+Test(timers, a_message_that_must_be_retried_is_not_overtaken)
+{
+    long long at = in(500);
+    schedule("lunch", at);
+    schedule("dinner", at);
+    failing_write = writes_count + 1; /* Fail the first attempt to send "lunch". */
+    cluster_advance(RECOVERY_MS);
+    cr_assert_eq(posted("'text'"), 2);
+    must("ann#", "hist", "'c':'$C','limit':2"); /* Fetch the join event and the first message. */
+    cr_expect(occurrences("lunch") == 1 && occurrences("dinner") == 0);
+}
+
 /* Schedule a reminder, a message, and a reply that will be refused because it has no root. */
 static void start_three(void)
 {
