@@ -17,7 +17,9 @@ import {
 } from './setup.mjs';
 
 const MEMBERS_MAX = 100000;
-const SIZES = SOAK ? [11300, 12000, 13000, 23000, MEMBERS_MAX] : [12000];
+const { PARLEY_MEMBERS } = process.env;
+const SIZE = Number(PARLEY_MEMBERS ?? 12000);
+const SOAK_SIZES = PARLEY_MEMBERS ? [] : [11300, 13000, 23000, MEMBERS_MAX];
 const FOLLOWERS = 1001; // One more than are notified.
 
 async function checkLists(user, c, s, ids) {
@@ -69,8 +71,9 @@ async function checkThread(cluster, owner, c, th) {
     for (const follower of followers) follower.close();
 }
 
-for (const size of process.env.PARLEY_MEMBERS ? [Number(process.env.PARLEY_MEMBERS)] : SIZES)
+for (const size of [SIZE, ...SOAK_SIZES])
     test(`a channel of ${size} members`, async (t) => {
+        if (size !== SIZE && !SOAK) return t.skip('only tests/run --soak tries this size');
         const cluster = await start();
         t.after(() => cluster.stop());
         const ids = times(size, userId);

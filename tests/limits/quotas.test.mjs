@@ -123,17 +123,16 @@ for (const [what, max, fields] of [
     ['new groups', 10000, {}],
     ['additions of one person', 2500, { users: ['popular'] }],
 ])
-    if (SOAK || max < 10000)
-        test(`${max} ${what} in a day`, async (t) => {
-            const { me } = await scene(t);
-            const add = () => newGroup(me, fields);
-            await repeat(fields.users ? max : max - 1, add); // The scene has one group.
-            // The quota refills meanwhile, by 1% in 14 minutes.
-            await assert.rejects(repeat(max / 100, add, 1), {
-                t: 'QUOTA',
-                msg: new RegExp(`\\b${max}\\b`),
-            });
+    test(`${max} ${what} in a day`, async (t) => {
+        const { me } = await scene(t);
+        const add = () => newGroup(me, fields);
+        await repeat(fields.users ? max : max - 1, add); // The scene has one group.
+        // The quota refills meanwhile, by 1% in 14 minutes.
+        await assert.rejects(repeat(max / 100, add, 1), {
+            t: 'QUOTA',
+            msg: new RegExp(`\\b${max}\\b`),
         });
+    });
 
 test('files of 2 GiB can be started, up to 20 GiB in all', async (t) => {
     const { me, c } = await scene(t);
