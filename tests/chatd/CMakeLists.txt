@@ -410,9 +410,11 @@ virtual_test(expiry_test parley_chat
   lib/people.c
   timing/expiry_test.c
   timing/scene.c)
+target_link_options(expiry_test PRIVATE LINKER:--wrap=fgets,--wrap=prompt_possible)
 virtual_test(health_test parley_chat
   lib/browser.c
   lib/people.c
+  lib/receiver.c
   timing/health_test.c
   timing/scene.c)
 target_link_options(health_test PRIVATE LINKER:--wrap=db_commit)
@@ -473,8 +475,6 @@ target_link_options(timers_test PRIVATE LINKER:--wrap=client_query,--wrap=db_com
 # These tests are in JavaScript, and run on real processes.
 web_tests(process sanitized bots/bolt limits/waiting live/permit)
 parley_needs(web_bolt_test build:chatd)
-web_tests(process release mail/health_mail)
-set_property(TEST web_health_mail_test PROPERTY COST 150) # It waits for minutes, so it starts early.
 web_test(compression_test browser net/compression sanitized)
 web_test(inbox_test process sync/inbox sanitized)
 web_test(lean_test process sync/lean sanitized)

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 
 const here = (name) => fileURLToPath(new URL(name, import.meta.url));
 
-/* SOAKING may make a case run longer, but must not decide whether it runs. */
+/* SOAKING may make a case run longer. A case that runs only then must otherwise report a skip. */
 export const SOAKING = process.env.PARLEY_SOAK === '1';
 export const SEED = Number(process.env.PARLEY_SEED ?? 1);
 
@@ -22,6 +22,12 @@ export const run = promisify(execFile);
 export const FAKETIME = readdirSync('/usr/lib')
     .map((folder) => `/usr/lib/${folder}/faketime/libfaketimeMT.so.1`)
     .find(existsSync);
+
+/* The environment for a release program whose wall clock is off by `offset`, such as '+6h'. */
+export function shiftedClock(offset) {
+    if (!FAKETIME) throw new Error('libfaketime is missing: install the package faketime');
+    return { LD_PRELOAD: FAKETIME, FAKETIME: offset, FAKETIME_DONT_FAKE_MONOTONIC: '1' };
+}
 
 /* The build folder of release 0.2, and the options of a case that needs it. */
 export const { RELEASE_0_2 } = process.env;

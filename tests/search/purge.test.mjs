@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { FAKETIME, run } from '../lib/environment.mjs';
+import { run, shiftedClock } from '../lib/environment.mjs';
 import { NEEDS_OPENSEARCH, OpenSearch } from '../lib/opensearch.mjs';
 import { notYet, until } from '../lib/until.mjs';
 import { repeat } from '../limits/setup.mjs';
@@ -40,7 +40,7 @@ async function eraseAndPurge(site) {
     assert.ok(!proxy.requests.some(({ url }) => url.includes('_forcemerge')));
 
     await cluster.stopFront(1);
-    const env = { LD_PRELOAD: FAKETIME, FAKETIME: '+6h', FAKETIME_DONT_FAKE_MONOTONIC: '1' };
+    const env = shiftedClock('+6h');
     await site.startFront(1, ['opensearch'], { env });
     await until(
         'no file has the erased word',
@@ -54,7 +54,6 @@ async function eraseAndPurge(site) {
 }
 
 test('erased words are purged from the files after six hours', NEEDS_OPENSEARCH, async (t) => {
-    assert.ok(FAKETIME, 'libfaketime is missing: install the package faketime');
     const server = await OpenSearch.start();
     t.after(() => server.stop());
     await Site.with({ server }, eraseAndPurge);

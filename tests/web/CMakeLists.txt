@@ -129,7 +129,6 @@ parley_needs(sdk_interruptions_test pack_packages)
 foreach(name devices failures files messages restore)
   web_test(engine_${name}_test process encryption/${name} release)
 endforeach()
-set_property(TEST engine_devices_test PROPERTY COST 200) # It waits for a rate limit, so it starts early.
 
 # No C test covers every push service or the OIDC flow, so these run under ASan and UBSan.
 web_tests(browser sanitized auth/oidc notifications/push notifications/push_mail)

@@ -11,12 +11,11 @@ DAY = 86400
 QUESTION = "Continue? [y/N]"
 
 
-def at_terminal(answer, *words, think_s=0):
+def at_terminal(answer, *words):
     """Return the exit code and everything that the command printed."""
     pid, terminal = pty.fork()
     if pid == 0:
         os.execv(command()[0], command(*words))
-    time.sleep(think_s)
     os.write(terminal, answer.encode() + b"\n")
     shown = b""
     with open(terminal, "rb", buffering=0) as screen:
@@ -79,12 +78,6 @@ class Deletion(unittest.TestCase):
         self.assertNotIn("keep_bytes", answer("retention", chat))
         parley(*words)
         self.assertLessEqual(until(lambda: first_record(chat) - 1), announced)
-
-    def test_a_slow_answer_counts(self):
-        """The nodes close a connection that has been silent for 30 s."""
-        group = User("ida").ask("chat.new", key="g", title="Slow")["c"]
-        code, shown = at_terminal("y", "chat", "delete", group, think_s=35)
-        self.assertEqual(code, 0, shown)
 
     def test_a_policy_that_deletes_nothing_now_needs_no_answer(self):
         User("ben").send("d/ben/ben", "today")

@@ -11,7 +11,7 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 import { Cluster } from '../../lib/cluster.mjs';
-import { FAKETIME } from '../../lib/environment.mjs';
+import { shiftedClock } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
 
 const bolt = createRequire(new URL('../../web/', import.meta.url))('@slack/bolt');
@@ -186,7 +186,7 @@ test('a response_url expires, and expired ones are removed', async () => {
     const respond = await respondLater(ops);
     const [oldest, latest] = [0, -1].map((i) => new URL(commands.at(i).response_url).pathname);
     const post = (j, path) => fetch(cluster.origin(j) + path, { method: 'POST', body: '{}' }); // This is not a use.
-    const clock = { LD_PRELOAD: FAKETIME, FAKETIME: '+61m', FAKETIME_DONT_FAKE_MONOTONIC: '1' };
+    const clock = shiftedClock('+61m');
     await cluster.startFront(3, [], { env: clock, build: RELEASE_BUILD });
     assert.equal(await (await post(3, latest)).text(), 'expired_url');
 

@@ -47,21 +47,48 @@ static bool request_complete(struct receiver *receiver)
     return receiver->heard.len - (size_t)(receiver->body - text) >= bytes;
 }
 
-void receiver_take(struct receiver *receiver)
+static void accept_client(struct receiver *receiver, int wait_ms)
+{
+    await(receiver->listener, wait_ms);
+    receiver->fd = accept(receiver->listener, NULL, NULL);
+    receiver->heard.len = 0;
+}
+
+static void read_more(struct receiver *receiver)
 {
     struct buf *heard = &receiver->heard;
     char bytes[4096];
-    await(receiver->listener, receiver->answer == NULL ? WAIT_MS : -1);
-    receiver->fd = accept(receiver->listener, NULL, NULL);
-    heard->len = 0;
-    do {
-        await(receiver->fd, WAIT_MS);
-        ssize_t got = read(receiver->fd, bytes, sizeof(bytes));
-        cr_assert_gt(got, 0);
-        buf_put(heard, bytes, (size_t)got);
-        buf_u8(heard, 0);
-        heard->len--;
-    } while (!request_complete(receiver));
+    await(receiver->fd, WAIT_MS);
+    ssize_t got = read(receiver->fd, bytes, sizeof(bytes));
+    cr_assert_gt(got, 0);
+    buf_put(heard, bytes, (size_t)got);
+    buf_u8(heard, 0);
+    heard->len--;
+}
+
+void receiver_take(struct receiver *receiver)
+{
+    accept_client(receiver, receiver->answer == NULL ? WAIT_MS : -1);
+    do
+        read_more(receiver);
+    while (!request_complete(receiver));
+}
+
+const char *receiver_take_email(struct receiver *receiver, int wait_ms)
+{
+    /* The greeting, and the replies to EHLO, MAIL, RCPT, DATA and the message. */
+    static const int CODES[] = {220, 250, 250, 250, 354, 250};
+    accept_client(receiver, wait_ms);
+    for (size_t i = 0; i < ARRAY_COUNT(CODES); i++) {
+        const char *end = CODES[i] == 354 ? "\r\n.\r\n" : "\r\n";
+        size_t from = receiver->heard.len;
+        cr_assert_gt(dprintf(receiver->fd, "%d OK\r\n", CODES[i]), 0);
+        do
+            read_more(receiver);
+        while (strstr((const char *)receiver->heard.data + from, end) == NULL);
+    }
+    receiver_write(receiver, "221 Bye\r\n");
+    return (const char *)receiver->heard.data;
 }
 
 void receiver_answer(struct receiver *receiver, int status, const char *body)

@@ -1,5 +1,5 @@
-/* tests/chatd/lib/receiver.h -- a local server that receives webhooks one at a time, under the
- * test's control.
+/* tests/chatd/lib/receiver.h -- a local server that receives webhooks or emails one at a time,
+ * under the test's control.
  *
  * Thread: the test's, which blocks until a request arrives. Setup errors fail the test. */
 #ifndef TESTS_CHATD_LIB_RECEIVER_H_
@@ -25,6 +25,9 @@ void receiver_write(struct receiver *receiver, const char *text); /* Send a raw 
 /* Start a thread that answers all further requests with 200 and `body`. `body` must have static
  * lifetime. */
 void receiver_serve(struct receiver *receiver, const char *body);
+/* Wait for an SMTP client, and accept one email to one recipient. Returns `heard`, which holds the
+ * client's commands and the message. */
+const char *receiver_take_email(struct receiver *receiver, int wait_ms);
 /* A request header, or "" if it is missing. The caller frees it. */
 char *receiver_field(const struct receiver *receiver, const char *name);
 

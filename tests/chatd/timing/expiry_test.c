@@ -6,6 +6,8 @@
 #include <sys/socket.h>
 #include <time.h>
 
+#include "admin/cli/prompt.h"
+#include "raft/serve/serve.h"
 #include "tests/chatd/timing/scene.h"
 
 enum { SECOND = 1000, HOUR = 3600 * SECOND, DAY = 24 * HOUR };
@@ -136,4 +138,36 @@ Test(expiry, an_invitation_lasts_seven_days)
     cluster_advance(3 * SECOND);
     cr_expect_eq(join(&response, code, "Zoe", ""), 410);
     free(code);
+}
+
+/* While this is set, `parley` has a terminal, whose user answers one question with a late yes. */
+static bool answer_pending;
+
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(prompt_possible) __wrap_prompt_possible;
+__typeof__(fgets) __real_fgets, __wrap_fgets;
+
+bool __wrap_prompt_possible(void)
+{
+    return answer_pending;
+}
+
+char *__wrap_fgets(char *line, int bytes, FILE *file)
+{
+    if (file != stdin) return __real_fgets(line, bytes, file);
+    cluster_advance(2 * SERVE_SILENT_MS);
+    snprintf(line, (size_t)bytes, "y\n");
+    answer_pending = false;
+    return line;
+}
+// NOLINTEND(bugprone-reserved-identifier)
+
+Test(expiry, a_command_keeps_its_connections_while_it_waits_for_a_confirmation)
+{
+    char *output;
+    must("ann#", "chat.new", "'key':'slow'");
+    answer_pending = true;
+    int code = cluster_parley(&cluster, &output, "chat delete %s", said(&response, "c"));
+    cr_expect(code == 0 && !answer_pending, "%s", output);
+    free(output);
 }

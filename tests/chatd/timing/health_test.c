@@ -1,11 +1,14 @@
 /* tests/chatd/timing/health_test.c -- administrators are notified once when a health problem
  * starts, and once when it is resolved. */
 #include <criterion/criterion.h>
+#include <poll.h>
 #include <signal.h>
+#include <unistd.h>
 
 #include "chatd/db/db.h"
 #include "chatd/db/schema.h"
 #include "log/base/bytes.h"
+#include "tests/chatd/lib/receiver.h"
 #include "tests/chatd/timing/scene.h"
 
 enum { MINUTE = 60 * 1000 };
@@ -94,4 +97,49 @@ Test(health, a_retry_posts_no_duplicate_but_a_recurring_problem_is_announced_aga
     read_announcements();
     cr_expect_eq(occurrences("Warning: A backup job has failed"), 2);
     cr_expect_eq(occurrences("Resolved: A backup job has failed"), 2);
+}
+
+static void join_with_confirmed_address(struct receiver *mailbox, const char *name,
+                                        const char *invite_options)
+{
+    char body[256], cookie[sizeof(response.cookie)], *code = invite(&response, invite_options);
+    snprintf(body, sizeof(body), ",\"login\":\"%s@example.org\",\"password\":\"correct horse\"",
+             name);
+    cr_assert_eq(join(&response, code, name, body), 200);
+    free(code);
+    memcpy(cookie, response.cookie, sizeof(cookie));
+    cr_assert_eq(post_as(&response, cookie, 1, "confirm", "{}"), 200);
+    code = strstr(receiver_take_email(mailbox, MINUTE), "#confirm=");
+    cr_assert_not_null(code);
+    code += strlen("#confirm=");
+    snprintf(body, sizeof(body), "{\"code\":\"%.*s\"}", (int)strcspn(code, "\r"), code);
+    cr_assert_eq(post_as(&response, cookie, 1, "confirm", body), 200);
+}
+
+Test(health, only_administrators_are_emailed_when_a_backup_fails_its_verification)
+{
+    char text[sizeof(cluster.dir.path) + 128];
+    struct receiver mailbox;
+    receiver_open(&mailbox);
+    snprintf(text, sizeof(text),
+             "--mail smtp://127.0.0.1:%u --mail-from chat@example.org --origin http://127.0.0.1:%u",
+             mailbox.port, cluster_front(&cluster, 1));
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+    cluster_restart_chatd_with(&cluster, 1, text);
+    join_with_confirmed_address(&mailbox, "ann", "--admin");
+    join_with_confirmed_address(&mailbox, "bob", "");
+
+    back_up("", 0);
+    snprintf(text, sizeof(text), "%s/backups/00000001-000.rows", cluster.dir.path);
+    cr_assert_eq(unlink(text), 0);
+    cr_assert_neq(
+        cluster_parley(&cluster, NULL, "backup verify %s/backups --record", cluster.dir.path), 0);
+
+    const char *email = receiver_take_email(&mailbox, 4 * MINUTE);
+    cr_expect(strstr(email, "RCPT TO:<ann@example.org>") && !strstr(email, "bob@"), "%s", email);
+    cr_expect(strstr(email, "Subject: Parley needs attention"), "%s", email);
+    cr_expect(strstr(email, "Error: The backup is damaged"), "%s", email);
+    cr_expect_eq(poll(&(struct pollfd){.fd = mailbox.listener, .events = POLLIN}, 1, MINUTE), 0,
+                 "there is a second email");
+    receiver_close(&mailbox);
 }

@@ -3,8 +3,8 @@
  * Method: real engines against a real cluster. Alice only writes, and each test has its own reader. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
+import { shiftedClock } from '../../lib/environment.mjs';
 import { connectionLost, lying, World } from './harness.mjs';
 
 let world, alice;
@@ -377,26 +377,41 @@ test('a member who is deactivated during a claim gets keys as soon as they are b
     assert.deepEqual(await bob.read(c), ['<deactivated>', 'second']);
 });
 
-/* Filling a queue takes three minutes, because of the rate limit. */
+/* The rate limit would make this take minutes. So it uses a third front-end, whose clock starts in
+ * the past, and jumps forward whenever the limit is reached. */
+async function fillQueue(sender, { user }) {
+    const { cluster } = world;
+    let minutes = -60;
+    const connect = async () => {
+        const env = shiftedClock(`${(minutes += 5)}m`);
+        await cluster.startFront(3, ['--limit-cpu', 0, '--limit-user', 0], { env });
+        return cluster.user(sender.user, { front: 3 }).connect({ dev: sender.dev });
+    };
+    let connection = await connect();
+    let counter = 1000;
+    const fields = { device: await sender.id(), type: 'filler' };
+    // The smaller records use up the rest.
+    for (const bytes of [48_000, 1000]) {
+        const messages = { [user]: { nobody: { text: 'x'.repeat(bytes) } } };
+        for (let full = []; !full.length; counter++) {
+            const request = { ...fields, counter, key: `${counter}`, messages };
+            try {
+                ({ full } = await connection.ask('keys.send', request));
+            } catch (error) {
+                if (error.t !== 'RATE') throw error;
+                await cluster.stopFront(3);
+                connection = await connect();
+            }
+        }
+    }
+    await cluster.stopFront(3);
+}
+
 test('a member whose key queue is full is skipped until they return', async () => {
     const [alice, bob, carol] = await world.people('alice', 'bob', 'carol');
     const c = await alice.group(bob, carol);
     await alice.send(c, 'before');
-    const filler = await alice.another();
-    const fields = { device: await filler.id(), type: 'filler' };
-    const messages = { [bob.user]: { nobody: { text: 'x'.repeat(48_000) } } };
-    for (let counter = 1000, full = []; !full.length; counter++) {
-        const request = { ...fields, counter, key: `${counter}`, messages };
-        await filler.request('keys.send', request).then(
-            (reply) => (full = reply.full),
-            (error) => (error.t === 'RATE' ? sleep(error.after_ms) : Promise.reject(error)),
-        );
-        // Smaller records use up the rest.
-        if (full.length && messages[bob.user].nobody.text.length > 1000) {
-            messages[bob.user].nobody.text = 'x'.repeat(1000);
-            full = [];
-        }
-    }
+    await fillQueue(await alice.another(), bob);
     await alice.send(c, 'skipped');
     await carol.send(c, 'from another sender');
     await bob.engine.replaceDehydratedDevice();
