@@ -8,6 +8,12 @@ set(MINIO ${CMAKE_SOURCE_DIR}/build-tools/bin/minio)
 # Each test case is a process of its own: it loads no library that it does not use.
 add_link_options(LINKER:--as-needed)
 
+# -O0 halves the compile time. The tests spend their own time in the store, Raft, the simulator and
+# the checker, so those stay optimized.
+foreach(target parley_chat parley_status parley parley_rig parley-jepsen)
+  target_compile_options(${target} PRIVATE -O0)
+endforeach()
+
 # Preloads the APIs that the JavaScript tests need and that Node 18 (Debian 12) lacks.
 set(NODE_18 --import=${CMAKE_CURRENT_SOURCE_DIR}/web/lib/node18.mjs)
 

@@ -1,9 +1,15 @@
 # The web client as browsers load it, in web/ of the build folder.
 set(PAGE ${CMAKE_BINARY_DIR}/web/index.html)
 
+# Only builds that are installed need the best compression, which takes most of the time.
+set(quick $<$<CONFIG:Quick>:--quick>)
+if(SANITIZE)
+  set(quick --quick)
+endif()
+
 npm_packages(web_packages ${CMAKE_CURRENT_SOURCE_DIR})
 add_custom_command(OUTPUT ${PAGE}
-  COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/web $<$<CONFIG:Quick>:--quick>
+  COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/web ${quick}
   DEPENDS build.mjs build_emoji.mjs build_modules.mjs build_on_demand.mjs checksums.mjs
     build_guide.mjs build_viewer.mjs package-lock.json ../js/package-lock.json
   DEPFILE ${CMAKE_BINARY_DIR}/web.d

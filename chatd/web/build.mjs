@@ -10,7 +10,7 @@
  *
  * --dev is for watch.mjs: it skips compression, and the service worker leaves the page to the
  * network, so that a single reload shows a change. --no-compress skips only compression, which takes
- * most of the time. --quick compresses at a lower quality, for admin/quickstart. */
+ * most of the time. --quick compresses at a lower quality, for admin/quickstart and tests. */
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';

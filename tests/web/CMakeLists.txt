@@ -51,7 +51,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     search/typed_filters.test.mjs
     sidebar/sections.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-parley_add_test(web_build_test compute NEEDS web
+parley_add_test(web_build_test compute NEEDS build:web
   COMMAND ${NODE} ${NODE_18} --test --test-reporter=tap app/build.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(translations_test unit NEEDS web
