@@ -44,8 +44,8 @@ static int folder_secret(struct dev *dev)
  * earlier cluster, and the user may write settings before the first start. */
 static bool folder_empty(const char *dir)
 {
-    static const char *const IGNORED[] = {".",     "..",       "secret",    "https",
-                                          "certs", "logd.ini", "chatd.ini", "data.key"};
+    static const char *const IGNORED[] = {".",        "..",        "secret",   "https",     "certs",
+                                          "logd.ini", "chatd.ini", "data.key", ".gitignore"};
     bool empty = true;
     DIR *entries = opendir(dir);
     if (entries == NULL) return true; /* The first write to the folder will report the error. */
@@ -120,9 +120,19 @@ int dev_folder_write(struct dev *dev)
     return file_write(path, text, 0644);
 }
 
+/* The folder is often inside a clone, where `git add -A` would commit its secrets. */
+static int hide_from_git(const struct dev *dev)
+{
+    char path[PATH_BYTES];
+    struct stat status;
+    snprintf(path, sizeof(path), "%s/.gitignore", dev->dir);
+    return lstat(path, &status) == 0 ? 0 : file_write(path, "*\n", 0644);
+}
+
 int dev_folder_credentials(struct dev *dev)
 {
-    int rv = folder_secret(dev);
+    int rv = hide_from_git(dev);
+    if (rv == 0) rv = folder_secret(dev);
     if (rv == 0 && dev->options->https) rv = dev_https_make(dev->dir, dev->options->host);
     return rv != 0 ? rv : dev_certs_make(dev->dir, dev->cluster.nodes_count);
 }

@@ -3,7 +3,7 @@ import json
 import re
 import unittest
 
-from kit import DATA, WORK, User, dev, main, post, stop_dev
+from kit import DATA, WORK, User, dev, main, post, run, stop_dev
 
 
 def start(*options):
@@ -12,6 +12,7 @@ def start(*options):
 
 class Demo(unittest.TestCase):
     def test_only_a_new_cluster_gets_sample_data(self):
+        run("git", "init", WORK).ok()
         start().ok()
         stop_dev()
         start("--demo").want("an existing cluster is refused", 2, "--demo needs a new cluster")
@@ -35,6 +36,7 @@ class Demo(unittest.TestCase):
         stop_dev()
         start("--demo").want("a second start", 0, "Priya")
         self.assertEqual(visitor.ask("hist", c=joined["channel"]), history, "a second start adds nothing")
+        self.assertEqual(run("git", "-C", DATA, "status", "--porcelain", ".").ok().out, "", "git ignores the secrets")
 
 
 main()
