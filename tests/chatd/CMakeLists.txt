@@ -5,11 +5,11 @@ function(virtual_test name library)
   set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT PARLEY_CLUSTER=virtual)
 endfunction()
 
-# chat_test(X_test LIBRARY FILE...): the same, and X_process_test runs its cases on real processes.
+# chat_test(X_test LIBRARY FILE...): the same, and X_process_soak repeats all cases on real processes.
 function(chat_test name library)
   virtual_test(${name} "${library}" ${ARGN})
-  string(REGEX REPLACE "_test$" _process_test twin ${name})
-  parley_add_test(${twin} process COMMAND ${name} -j1 NEEDS ${name} sanitized)
+  string(REGEX REPLACE "_test$" _process_soak twin ${name})
+  parley_add_test(${twin} soak COMMAND ${name} -j1 NEEDS ${name} sanitized)
 endfunction()
 
 parley_test(ids_test unit parley_chat
@@ -21,7 +21,6 @@ parley_test(chat_frame_test unit parley_chat
 parley_test(front_config_test unit parley_chat
   config/config_test.c)
 parley_test(metrics_test unit parley_chat
-  ${CMAKE_SOURCE_DIR}/chatd/metrics.c
   metrics_test.c)
 parley_test(chatd_test process parley_chat
   chatd_test.c)
@@ -199,7 +198,7 @@ parley_test(query_test unit parley_chat
   search/query_test.c)
 parley_fuzz(query_fuzz parley_chat 3000
   search/query_fuzz.c)
-chat_test(search_test parley_chat
+virtual_test(search_test parley_chat
   lib/people.c
   search/search_test.c)
 chat_test(seen_test parley_chat
@@ -245,7 +244,7 @@ chat_test(second_factor_test parley_chat
   lib/oathtool.c
   lib/people.c)
 target_link_libraries(second_factor_test PRIVATE PkgConfig::CRYPTO)
-chat_test(signin_test parley_chat
+virtual_test(signin_test parley_chat
   lib/browser.c
   lib/people.c
   accounts/signin_test.c)
@@ -259,7 +258,7 @@ chat_test(visibility_test parley_chat
   live/visibility_test.c)
 parley_test(sends_test unit parley_chat
   live/sends_test.c)
-chat_test(repair_test parley_sim_grid
+virtual_test(repair_test parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
@@ -276,7 +275,7 @@ target_link_libraries(db_test PRIVATE parley_chat)
 parley_test(directory_test unit parley_sim_grid
   db/directory_test.c)
 target_link_libraries(directory_test PRIVATE parley_chat)
-chat_test(hooks_test parley_chat
+virtual_test(hooks_test parley_chat
   lib/browser.c
   bots/hooks_test.c
   lib/people.c
@@ -325,16 +324,16 @@ chat_test(http_test parley_chat
 target_compile_definitions(http_test PRIVATE
   PARLEY_SOURCE="${CMAKE_SOURCE_DIR}"
   PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-chat_test(rates_test parley_chat
+virtual_test(rates_test parley_chat
   lib/people.c
   limits/rates_test.c)
-chat_test(ops_chaos_test parley_chat
+virtual_test(ops_chaos_test parley_chat
   ops_chaos_test.c)
-chat_test(chaos_test parley_chat
+virtual_test(chaos_test parley_chat
   chaos_person.c
   chaos_test.c
   lib/people.c)
-chat_test(counts_test parley_chat
+virtual_test(counts_test parley_chat
   live/counts_device.c
   live/counts_model.c
   live/counts_test.c)
@@ -349,7 +348,7 @@ target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_
 chat_test(reports_test parley_chat
   lib/people.c
   moderation/reports_test.c)
-chat_test(rpc_test parley_chat
+virtual_test(rpc_test parley_chat
   lib/people.c
   rpc/rpc_test.c)
 chat_test(guards_test parley_chat
@@ -396,7 +395,7 @@ target_compile_definitions(words_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}
 chat_test(silence_test parley_chat
   lib/people.c
   moderation/silence_test.c)
-chat_test(slow_reader_test parley_chat
+virtual_test(slow_reader_test parley_chat
   live/slow_reader_test.c)
 parley_add_test(python_client_test unit
   COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py -v)
@@ -481,3 +480,4 @@ web_test(lean_test process sync/lean sanitized)
 web_test(lean_soak soak sync/lean sanitized)
 web_test(usergroups_test process usergroups/usergroups sanitized)
 web_test(custom_emoji_test process users/emoji sanitized)
+include(real_processes.cmake)

@@ -63,7 +63,8 @@ target_compile_definitions(disk_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR
 
 set(smoke ${CMAKE_CURRENT_SOURCE_DIR}/smoke_test ${CMAKE_BINARY_DIR})
 parley_add_test(smoke_test smoke COMMAND ${smoke} NEEDS sanitized parley-jepsen)
-set_property(TEST smoke_test PROPERTY DEPENDS command_smoke_test round_trip_test) # It ends tests/run.
+# It ends tests/run, and has the machine to itself.
+set_property(TEST smoke_test PROPERTY DEPENDS command_smoke_test command_usage_test round_trip_test)
 parley_add_test(smoke_keys_test process COMMAND ${smoke} --workload keys NEEDS sanitized parley-jepsen)
 parley_add_test(smoke_streams_test process COMMAND ${smoke} --workload streams NEEDS sanitized parley-jepsen)
 parley_add_test(harness_streams_soak soak NEEDS release build:parley-jepsen

@@ -10,6 +10,7 @@ parley_test(output_test unit parley_chat
   ${CMAKE_SOURCE_DIR}/admin/cli/output.c
   ${CMAKE_SOURCE_DIR}/admin/cli/output_table.c
   output_test.c)
-kit_test(command_smoke_test smoke command_test Every OnACluster LoneNode)
+kit_test(command_usage_test smoke command_test Every)
+kit_test(command_smoke_test smoke command_test OnACluster LoneNode)
 kit_test(round_trip_test smoke round_trip_test)
-kit_tests(command_test)
+kit_test(command_test process command_test Slow)

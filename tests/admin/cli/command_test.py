@@ -1,4 +1,7 @@
-"""What holds for all commands of `parley`: its help names them, so a new one is tried, too."""
+"""What holds for all commands of `parley`: its help names them, so a new one is tried, too.
+
+CMakeLists.txt assigns each class to a stage by name.
+"""
 import json
 import os
 import pty
