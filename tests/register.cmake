@@ -1,11 +1,19 @@
 # tests/register.cmake -- the functions that register a test with ctest.
 
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/stages stage_rows REGEX "^[a-z]")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/stages)
+file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/times time_rows REGEX "^[a-z]")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
+  ${CMAKE_CURRENT_LIST_DIR}/stages ${CMAKE_CURRENT_LIST_DIR}/times)
 foreach(row IN LISTS stage_rows)
   string(REGEX MATCH "^([a-z-]+) +([a-z]+)" row "${row}")
   set(TIER_OF_${CMAKE_MATCH_1} ${CMAKE_MATCH_2})
 endforeach()
+foreach(row IN LISTS time_rows)
+  string(REGEX MATCH "^([^ ]+) ([^ ]+)" row "${row}")
+  set(SECONDS_OF_${CMAKE_MATCH_1} ${CMAKE_MATCH_2})
+endforeach()
+
+add_subdirectory(${CMAKE_CURRENT_LIST_DIR}/runner)
 
 # parley_add_test(NAME STAGE COMMAND ARGUMENT... [NEEDS NEED...] [ENV NAME=VALUE...]
 #                 [FIXTURES FIXTURE...] [DIRECTORY FOLDER] [TIMEOUT SECONDS])
@@ -27,24 +35,30 @@ function(parley_add_test name stage)
   if(arg_TIMEOUT)
     set(timeout ${arg_TIMEOUT})
   endif()
-  add_test(NAME ${name} COMMAND ${arg_COMMAND} WORKING_DIRECTORY "${arg_DIRECTORY}")
+  # ctest starts the highest COST first. A test that has no recorded time may take all of its timeout.
+  set(cost ${timeout})
+  if(DEFINED SECONDS_OF_${name})
+    set(cost ${SECONDS_OF_${name}})
+  endif()
+  list(GET arg_COMMAND 0 program)
+  if(TARGET ${program}) # list(POP_FRONT) would split the arguments that contain a semicolon.
+    string(LENGTH ${program} length)
+    string(SUBSTRING "${arg_COMMAND}" ${length} -1 arguments)
+    set(arg_COMMAND "$<TARGET_FILE:${program}>${arguments}")
+  endif()
+  add_test(NAME ${name} COMMAND cpu_time ${CMAKE_BINARY_DIR}/Testing/cpu/${name} ${arg_COMMAND}
+    WORKING_DIRECTORY "${arg_DIRECTORY}")
   set_tests_properties(${name} PROPERTIES
     LABELS stage:${stage}
     ENVIRONMENT "${arg_ENV}"
     FIXTURES_REQUIRED "${arg_FIXTURES}"
     TIMEOUT ${timeout}
+    COST ${cost}
     SKIP_RETURN_CODE 77
     # Criterion exits with 0 when a case leaks, or dies in its teardown.
     FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
-  # ctest starts the highest COST first. The tests of one folder tend to all wait or all compute, so a
-  # fixed shuffle evens out the load. Give a test that takes minutes a COST above 1.
-  if(stage STREQUAL "process")
-    string(MD5 digest ${name})
-    string(REGEX REPLACE "[a-f]" "" digits ${digest})
-    set_property(TEST ${name} PROPERTY COST 0.${digits})
-  endif()
   set_property(GLOBAL PROPERTY TIER_OF_TEST_${name} ${TIER_OF_${stage}})
-  parley_needs(${name} ${arg_NEEDS})
+  parley_needs(${name} cpu_time ${arg_NEEDS})
 endfunction()
 
 # parley_needs(TEST NEED...): what tests/run builds before it runs this test. A need is
@@ -76,6 +90,29 @@ function(parley_needs test)
   endif()
 endfunction()
 
+# parley_sources(PROGRAM LIBRARY FILE...): each file is compiled once, however many programs use it.
+function(parley_sources program library)
+  foreach(source IN LISTS ARGN)
+    cmake_path(ABSOLUTE_PATH source NORMALIZE)
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE path)
+    string(MAKE_C_IDENTIFIER ${path} fixture)
+    if(path MATCHES "_(test|fuzz)\\.c$")
+      target_sources(${program} PRIVATE ${source})
+    elseif(path MATCHES "^(admin|jepsen/sim|jepsen)/(.*)")
+      set(objects_admin "$<TARGET_OBJECTS:parley>$<SEMICOLON>$<TARGET_OBJECTS:parley_status>")
+      set(objects_jepsen/sim $<TARGET_OBJECTS:parley-sim>)
+      set(objects_jepsen $<TARGET_OBJECTS:parley-jepsen>)
+      target_sources(${program} PRIVATE "$<FILTER:${objects_${CMAKE_MATCH_1}},INCLUDE,/${CMAKE_MATCH_2}.o$>")
+    else()
+      if(NOT TARGET ${fixture})
+        add_library(${fixture} OBJECT ${source})
+        target_link_libraries(${fixture} PRIVATE ${library} parley_test_lib PkgConfig::CRITERION)
+      endif()
+      target_sources(${program} PRIVATE $<TARGET_OBJECTS:${fixture}>)
+    endif()
+  endforeach()
+endfunction()
+
 # parley_test(NAME STAGE LIBRARY FILE...): one Criterion program, and one test that runs it.
 function(parley_test name stage library)
   add_executable(${name})
@@ -91,20 +128,8 @@ function(parley_test name stage library)
     if(starts_cluster)
       parley_needs(${name} sanitized)
     endif()
-    if(source MATCHES "_test\\.c$")
-      target_sources(${name} PRIVATE ${source})
-      continue()
-    endif()
-    # A fixture is compiled once, however many programs use it.
-    cmake_path(ABSOLUTE_PATH source NORMALIZE)
-    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE fixture)
-    string(MAKE_C_IDENTIFIER ${fixture} fixture)
-    if(NOT TARGET ${fixture})
-      add_library(${fixture} OBJECT ${source})
-      target_link_libraries(${fixture} PRIVATE ${library} parley_test_lib PkgConfig::CRITERION)
-    endif()
-    target_sources(${name} PRIVATE $<TARGET_OBJECTS:${fixture}>)
   endforeach()
+  parley_sources(${name} "${library}" ${ARGN})
 endfunction()
 
 # parley_fuzz(NAME LIBRARY RUNS FILE...): one libFuzzer target (clang only). It replays the seed inputs
@@ -113,7 +138,8 @@ endfunction()
 set(FUZZ_OPTIONS "-rss_limit_mb=1024 -timeout=10 -print_final_stats=0 -verbosity=0")
 function(parley_fuzz name library runs)
   if(CMAKE_C_COMPILER_ID MATCHES Clang AND SANITIZE MATCHES address)
-    add_executable(${name} ${ARGN})
+    add_executable(${name})
+    parley_sources(${name} "${library}" ${ARGN})
     target_link_libraries(${name} PRIVATE ${library})
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
     separate_arguments(FUZZ_OPTIONS)

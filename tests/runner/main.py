@@ -2,43 +2,24 @@
 import argparse
 import contextlib
 import itertools
-import json
 import os
-import random
+import shutil
 import signal
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import NamedTuple
 
+import changes
 import results
+import times
 import trees
+from catalog import CORES, CTEST, Stage, only, read_stages, select
+from soak import Soak
 
-CORES = len(os.sched_getaffinity(0))
-CTEST = ["ctest", "--test-dir", "build-test"]
 OUTPUT_BYTES_MAX = 4 << 20  # ctest would keep 1 KiB of a test that passed, too little to find its skipped cases.
-
-
-class Stage(NamedTuple):
-    name: str
-    tier: str
-    jobs: int
-    packages: list[str]
-    description: str
-
-
-class Test(NamedTuple):
-    name: str
-    stage: str
-    needs: set[str]  # Each is TREE/TARGET.
-
-
-def read_stages() -> list[Stage]:
-    rows = [line.split(maxsplit=4) for line in Path("tests/stages").read_text().splitlines() if line[:1].isalpha()]
-    return [Stage(name, tier, max(1, int(float(jobs) * CORES)), packages.split(","), description)
-            for name, tier, jobs, packages, description in rows]
+FLAKE_REPEATS = 10
 
 
 def parse_arguments() -> tuple[argparse.Namespace, list[Stage], list[str]]:
@@ -51,27 +32,22 @@ def parse_arguments() -> tuple[argparse.Namespace, list[Stage], list[str]]:
     mode.add_argument("--soak", dest="tiers", action="store_const", const=["soak"])
     mode.add_argument("--stage", action="append", choices=[stage.name for stage in stages])
     parser.add_argument("-N", "--show-only", action="store_true")
-    parser.add_argument("--stress", action="store_true")
+    parser.add_argument("--flakes", metavar="COMMIT")
+    for flag in "--stress", "--fail-fast", "--no-skips", "--record":
+        parser.add_argument(flag, action="store_true")
     options, rest = parser.parse_known_args()
+    if options.flakes is not None:
+        options.stress = True
+        stages = [stage for stage in stages if stage.real_time]
+        if not any(argument.startswith("--repeat") for argument in rest):
+            rest += ["--repeat", f"until-fail:{FLAKE_REPEATS}"]
+    if options.record and options.stress:
+        parser.error("--record needs a quiet machine, so it cannot be combined with --stress or --flakes")
     if options.stage:
         return options, [stage for stage in stages if stage.name in options.stage], rest
-    by_name = {"-R", "--tests-regex"}.intersection(rest)
+    by_name = options.flakes is not None or {"-R", "--tests-regex"}.intersection(rest)
     tiers = options.tiers or (["default", "full"] if by_name else ["default"])
     return options, [stage for stage in stages if stage.tier in tiers], rest
-
-
-def select(stages: list[Stage], arguments: list[str]) -> list[Test]:
-    """Return the tests that ctest would run in these stages, with their fixtures."""
-    pattern = f"^stage:({'|'.join(stage.name for stage in stages)})$"
-    listing = subprocess.run([*CTEST, "--show-only=json-v1", "-L", pattern, *arguments], text=True, capture_output=True)
-    if listing.returncode != 0:
-        sys.exit(f"tests/run: {listing.stderr.strip()}")
-    tests = []
-    for test in json.loads(listing.stdout)["tests"]:
-        labels = [label.split(":") for one in test["properties"] if one["name"] == "LABELS" for label in one["value"]]
-        tests.append(Test(test["name"], next(label[1] for label in labels if label[0] == "stage"),
-                          {"/".join(label[1:]) for label in labels if label[0] == "needs"}))
-    return tests
 
 
 def kill_leftovers() -> None:
@@ -93,78 +69,137 @@ def busy_processes(count: int) -> Iterator[None]:
 
 
 class Run:
-    def __init__(self, arguments: list[str], stress: bool) -> None:
+    def __init__(self, options: argparse.Namespace, arguments: list[str]) -> None:
+        self.options = options
         self.arguments = arguments
-        self.stress = stress
         self.results: list[results.Result] = []
-        self.seconds: dict[str, float] = {}
+        self.build_time = times.Time()
+        self.stage_times: list[tuple[Stage, times.Time]] = []
+        self.soak: Soak | None = None
 
-    @contextlib.contextmanager
-    def timed(self, step: str) -> Iterator[None]:
-        start = time.monotonic()
-        yield
-        self.seconds[step] = self.seconds.get(step, 0) + time.monotonic() - start
+    def must_stop(self) -> bool:
+        return bool(self.options.fail_fast) and any(one.status == "failed" for one in self.results)
+
+    def resume_soak(self, stages: list[Stage]) -> None:
+        """Count the selected tests that have passed at this commit, and select only the others."""
+        self.soak = Soak()
+        selected = {test.name for test in select(stages, self.arguments) if not test.is_fixture}
+        repeats = self.options.stress or any(argument.startswith("--repeat") for argument in self.arguments)
+        if not repeats and (passed := selected & self.soak.passed()):
+            self.results += [results.Result(name, "passed", []) for name in sorted(passed)]
+            self.arguments += only(selected - passed)
+
+    def print_soak(self) -> None:
+        if self.soak:
+            tests = select([stage for stage in read_stages() if stage.tier == "soak"], [])
+            self.soak.print_state({test.name for test in tests if not test.is_fixture})
+
+    def build(self, stages: list[Stage]) -> set[str]:
+        """Install and build what these stages need, and return the targets."""
+        start = os.times()
+        if groups := sorted({group for stage in stages for group in stage.packages} - {"test"}):
+            for group in groups:
+                subprocess.run(["admin/install", group], check=True)
+            trees.configure("build-test")  # CMake looks for the new programs.
+        needs = {need for test in select(stages, self.arguments) for need in test.needs}
+        trees.build(needs)
+        end = os.times()
+        cpu_seconds = end.children_user + end.children_system - start.children_user - start.children_system
+        self.build_time = times.Time(self.build_time.seconds + end.elapsed - start.elapsed,
+                                     self.build_time.cpu_seconds + cpu_seconds)
+        return needs
 
     def run_tier(self, stages: list[Stage]) -> None:
-        """Each tier installs and builds only its own needs, so CI runs the default tier as a newcomer does."""
-        with self.timed("build"):
-            if groups := sorted({group for stage in stages for group in stage.packages} - {"test"}):
-                for group in groups:
-                    subprocess.run(["admin/install", group], check=True)
-                trees.configure("build-test")  # CMake looks for the new programs.
-            needs = {need for test in select(stages, self.arguments) for need in test.needs}
-            trees.build(needs)
-        with trees.watch_stale(needs) as used, busy_processes(4 * CORES if self.stress else 0):
+        """Each tier builds only its own needs, so a default test that needs more fails in CI too."""
+        needs = self.build(stages)
+        with trees.watch_stale(needs) as used_stale, busy_processes(4 * CORES if self.options.stress else 0):
             for stage in stages:
-                with self.timed(stage.name):
-                    self.run_stage(stage)
-        self.results += [results.Result(file, "failed", ["it is out of date but was used; declare it in NEEDS"])
-                         for file in sorted(used)]
+                if not self.must_stop():
+                    self.run_stage(stage, used_stale)
+            self.results += [results.Result(file, "failed", ["it is out of date but was used; declare it in NEEDS"])
+                             for file in sorted(used_stale())]
 
-    def run_stage(self, stage: Stage) -> None:
+    def run_stage(self, stage: Stage, used_stale: Callable[[], set[str]]) -> None:
         print(f"\n== {stage.name}: {stage.description}")
+        start = time.monotonic()
+        soak = self.soak if stage.tier == "soak" else None
         environment = {**os.environ, "PARLEY_TEST_RUN": str(os.getpid())}
-        if stage.tier != "soak":
+        if soak:
+            environment["PARLEY_SEED"] = soak.seed
+        else:
             # Filling ASan's default quarantine of 256 MB costs each simulation page faults and cache misses.
             environment["ASAN_OPTIONS"] = "quarantine_size_mb=16:" + environment.get("ASAN_OPTIONS", "")
         report = Path(f"build-test/Testing/{stage.name}.xml").absolute()
         report.unlink(missing_ok=True)
+        shutil.rmtree(results.CPU_TIMES, ignore_errors=True)
+        results.CPU_TIMES.mkdir(parents=True)
         expected = [test.name for test in select([stage], self.arguments)]
+        log = results.LiveLog()
+        ctest = subprocess.Popen([*CTEST, "-L", f"^stage:{stage.name}$", "--parallel", str(stage.jobs), "--progress",
+                                  "--output-on-failure", "--no-label-summary", "--output-junit", str(report),
+                                  "--test-output-size-passed", str(OUTPUT_BYTES_MAX), *self.arguments], env=environment)
         try:
-            subprocess.run([*CTEST, "-L", f"^stage:{stage.name}$", "--parallel", str(stage.jobs), "--progress",
-                            "--output-on-failure", "--no-label-summary", "--output-junit", str(report),
-                            "--test-output-size-passed", str(OUTPUT_BYTES_MAX), *self.arguments], env=environment)
+            while soak and ctest.poll() is None:  # A soak stage takes hours, and may be killed at any time.
+                time.sleep(0.5)
+                if (ended := log.read()) and not used_stale():
+                    soak.add(ended)
+            ctest.wait()
         finally:
+            ctest.kill()
+            ctest.wait()
             kill_leftovers()
-        self.results += results.read(report, expected)
+        ended = results.read(report)
+        if soak and not used_stale():
+            soak.add(ended)
+        self.results += [one.without_skips() if self.options.no_skips else one for one in ended]
+        self.results += [results.Result(name, "failed", ["it did not run"])
+                         for name in expected if all(one.name != name for one in ended)]
+        self.stage_times.append((stage, times.Time(time.monotonic() - start, sum(one.cpu_seconds for one in ended))))
+
+    def print_times(self) -> None:
+        measured = [one for one in self.results if one.cpu_seconds]
+        print()
+        times.print_stages(self.stage_times, self.build_time)
+        times.print_growth(measured)
+        self.print_soak()
+        if self.options.record:
+            times.record(measured, {test.name for test in select(read_stages(), [])})
 
 
 def main() -> int:
     options, stages, arguments = parse_arguments()
-    run = Run(arguments, options.stress)
-    replay = ""
+    run = Run(options, arguments)
     try:
         trees.configure("build-test")
-        tests = select(stages, arguments)
+        if not select(stages, arguments):
+            print("tests/run: no test matches; list them with tests/run --full -N or tests/run --soak -N")
+        elif options.flakes is not None:
+            trees.build({"build-test/cpu_time"})  # ctest does not list a command whose program is missing.
+            changed = changes.changed_tests(options.flakes, select(stages, arguments))
+            if not changed:
+                print(f"tests/run: no selected real-time test changed since {options.flakes}\n0 passed, 0 failed")
+                return 0
+            run.arguments += only(changed)
+        if any(stage.tier == "soak" for stage in stages):
+            run.resume_soak(stages)
+        tests = select(stages, run.arguments)
         stages = [stage for stage in stages if any(test.stage == stage.name for test in tests)]
+        run.print_soak()
         if options.show_only:
             rows = [f"{stage.name:13} {test.name}" for stage in stages for test in tests if test.stage == stage.name]
             print(*rows, f"Total Tests: {len(rows)}", sep="\n")
             return 0
-        if not tests:
-            print("tests/run: no test matches; list them with tests/run --full -N or tests/run --soak -N")
-        for tier, group in itertools.groupby(stages, lambda stage: stage.tier):
-            if tier == "soak":
-                seed = os.environ.setdefault("PARLEY_SEED", str(random.randint(1, 2_000_000_000)))
-                replay = f"seed: {seed} (replay with: PARLEY_SEED={seed} tests/run --soak -R NAME)\n"
-                print(replay, end="")
-            run.run_tier(list(group))
+        for _, group in itertools.groupby(stages, lambda stage: stage.tier):
+            if not run.must_stop():
+                run.run_tier(list(group))
+        if left := stages[len(run.stage_times):]:
+            print("\nnot run, because of --fail-fast:", ", ".join(stage.name for stage in left))
     except subprocess.CalledProcessError as error:
         run.results.append(results.Result(" ".join(error.cmd), "failed", [f"it exited with {error.returncode}"]))
     except KeyboardInterrupt:
         run.results.append(results.Result("tests/run", "failed", ["it was interrupted"]))
-    if run.seconds:
-        print(f"\n{replay}time:", ", ".join(f"{step} {seconds:.0f} s" for step, seconds in run.seconds.items()))
+    if run.stage_times:
+        run.print_times()
     return 0 if results.summarize(run.results) else 1
 
 

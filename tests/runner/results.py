@@ -1,9 +1,13 @@
 """Reads ctest's results, finds the skipped and failed cases in them, and prints the summary."""
+import contextlib
 import re
 from pathlib import Path
 from typing import Literal, NamedTuple
 from xml.etree import ElementTree
 
+from catalog import read_table
+
+CPU_TIMES = Path("build-test/Testing/cpu")  # cpu_time.c writes a file for each test here.
 SKIPPED_CASE = [
     r"^(?: *# )?skipped: (.*)",  # Scripts, and Criterion through tests/lib/skips.c
     r"^ *ok \d+ - (.*) # SKIP ?(.*)",  # Node
@@ -24,34 +28,76 @@ class Result(NamedTuple):
     status: Literal["passed", "failed", "skipped"]
     notes: list[str]  # The failed cases of a failed test, and otherwise the skipped cases.
     seconds: float = 0
+    cpu_seconds: float = 0
+
+    def unexpected_skips(self) -> list[str]:
+        if self.status == "failed" or not self.notes:
+            return []
+        expected = [note for name, note in read_table("tests/expected_skips", 2) if re.fullmatch(name, self.name)]
+        return [note for note in self.notes if not any(re.search(pattern, note) for pattern in expected)]
+
+    def without_skips(self) -> "Result":
+        """Return a failure if the test skipped a case that tests/expected_skips does not list."""
+        notes = [f"unexpected skip: {note}" for note in self.unexpected_skips()]
+        return self._replace(status="failed", notes=notes) if notes else self
 
 
-def parse(test: ElementTree.Element) -> Result:
-    name, seconds, output = test.attrib["name"], float(test.attrib["time"]), test.findtext("system-out", "")
+def parse(name: str, output: str, *, passed: bool, skipped: bool = False) -> Result:
+    """Refine ctest's verdict with the cases in the test's output."""
     skips = [": ".join(filter(None, match.groups()))
              for pattern in SKIPPED_CASE for match in re.finditer(pattern, output, re.MULTILINE)]
     last_line = output.strip().splitlines()[-1:]
-    if test.find("skipped[@message='SKIP_RETURN_CODE=77']") is not None:
-        return Result(name, "skipped", skips or last_line or ["no reason given"], seconds)
-    if test.attrib["status"] != "run":
-        return Result(name, "failed", re.findall(FAILED_CASE, output, re.MULTILINE) or last_line, seconds)
+    if skipped:
+        return Result(name, "skipped", skips or last_line or ["no reason given"])
+    if not passed:
+        return Result(name, "failed", re.findall(FAILED_CASE, output, re.MULTILINE) or last_line)
     if re.search(NO_CASE_RAN, output, re.MULTILINE):
-        return Result(name, "skipped" if skips else "failed", skips or ["it ran no case"], seconds)
-    return Result(name, "passed", skips, seconds)
+        return Result(name, "skipped" if skips else "failed", skips or ["it ran no case"])
+    return Result(name, "passed", skips)
 
 
-def read(report: Path, expected: list[str]) -> list[Result]:
-    """Return the results in a JUnit report. An expected test that is missing from it has failed."""
-    results = [parse(test) for test in ElementTree.parse(report).iter("testcase")] if report.exists() else []
-    reported = {result.name for result in results}
-    return results + [Result(name, "failed", ["it did not run"]) for name in expected if name not in reported]
+def read(report: Path) -> list[Result]:
+    """Return the results in a JUnit report."""
+    results = []
+    for test in ElementTree.parse(report).findall("testcase") if report.exists() else []:
+        result = parse(test.attrib["name"], test.findtext("system-out", ""), passed=test.attrib["status"] == "run",
+                       skipped=test.find("skipped[@message='SKIP_RETURN_CODE=77']") is not None)
+        cpu_time = CPU_TIMES / result.name
+        results.append(result._replace(seconds=float(test.attrib["time"]),
+                                       cpu_seconds=float(cpu_time.exists() and cpu_time.read_text() or 0)))
+    return results
+
+
+class LiveLog:
+    """Follows the log to which ctest appends each test that ends. The JUnit report comes only after all of them."""
+
+    ENTRY = re.compile(rb'^\d+/\d+ Test: (\S+)\n(.*?)<end of output>\n(.*?)^"\1" end time', re.MULTILINE | re.DOTALL)
+
+    def __init__(self) -> None:
+        self.offset = 0
+        for leftover in self.files():
+            leftover.unlink()
+
+    def files(self) -> list[Path]:
+        return list(Path("build-test/Testing/Temporary").glob("LastTest.log?*"))
+
+    def read(self) -> list[Result]:
+        """Return the results since the last call."""
+        text = b""
+        with contextlib.suppress(IndexError, FileNotFoundError), self.files()[0].open("rb") as file:
+            file.seek(self.offset)
+            text = file.read()
+        entries = list(self.ENTRY.finditer(text))
+        self.offset += entries[-1].end() if entries else 0
+        return [parse(name.decode(), output.decode(errors="replace"), passed=b"Test Passed." in verdict)
+                for name, output, verdict in (entry.groups() for entry in entries)]
 
 
 def summarize(results: list[Result]) -> bool:
     """Print the summary, and return whether the run passed."""
     # A fixture runs in every stage that needs it. It counts once, as failed if it ever failed.
     results = list({one.name: one for one in sorted(results, key=lambda one: one.status == "failed")}.values())
-    if len(results) > SLOWEST_COUNT:
+    if sum(one.seconds > 0 for one in results) > SLOWEST_COUNT:
         slowest = sorted(results, key=lambda one: -one.seconds)[:SLOWEST_COUNT]
         print("slowest:", ", ".join(f"{one.name} {one.seconds:.0f} s" for one in slowest))
     for one in results:

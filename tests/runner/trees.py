@@ -6,10 +6,12 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
-CLANG = ["-DCMAKE_C_COMPILER=clang", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold -no-pie",
+# Ninja already keeps the cores busy, so the linker's threads would only add overhead.
+CLANG = ["-DCMAKE_C_COMPILER=clang", "-DCMAKE_BUILD_TYPE=None",
+         "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold -no-pie -Wl,--no-threads,--no-fork,--build-id=none",
          "-DCMAKE_C_FLAGS=-O1 -gline-tables-only -fdebug-compilation-dir=."]
 OPTIONS = {
     "build-test": [*CLANG, "-DSANITIZE=address,undefined", "-DTESTS=ON"],
@@ -78,25 +80,22 @@ def stale_programs(tree: str) -> list[str]:
 
 
 @contextlib.contextmanager
-def watch_stale(needs: set[str]) -> Iterator[set[str]]:
-    """Yield a set that, after the block, holds the out-of-date programs that were used in it.
+def watch_stale(needs: set[str]) -> Iterator[Callable[[], set[str]]]:
+    """Yield a function that returns the out-of-date programs that were used in the block so far.
 
     A test that uses a program without declaring it would pass or fail on old code.
     """
     # What was just built is current even if Ninja disagrees, as it does after a bad ccache dependency file.
     stale = {file for tree in OPTIONS if f"{tree}/all" not in needs for file in stale_programs(tree)} - needs
-    used: set[str] = set()
     if not stale:
-        yield used
+        yield lambda: set()
         return
-    with tempfile.TemporaryFile("w+") as log:
+    with tempfile.NamedTemporaryFile() as log:
         with subprocess.Popen(["inotifywait", "--monitor", "--event", "open", "--format", "%w", *stale],
                               stdout=log, stderr=subprocess.PIPE, text=True) as watcher:
             try:
                 if not any("Watches established" in line for line in watcher.stderr or []):
                     raise subprocess.CalledProcessError(watcher.wait(), ["inotifywait"])
-                yield used
+                yield lambda: set(Path(log.name).read_text().splitlines())
             finally:
                 watcher.terminate()
-        log.seek(0)
-        used.update(log.read().splitlines())
