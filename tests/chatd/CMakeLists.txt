@@ -480,4 +480,5 @@ web_test(lean_test process sync/lean sanitized)
 web_test(lean_soak soak sync/lean sanitized)
 web_test(usergroups_test process usergroups/usergroups sanitized)
 web_test(custom_emoji_test process users/emoji sanitized)
+
 include(real_processes.cmake)

@@ -1,3 +1,2 @@
 kit_test(ldap_test process ldap_test NEEDS sanitized test_packages)
 kit_test(active_directory_soak soak active_directory_test NEEDS sanitized)
-set_property(TEST ldap_test PROPERTY COST 50) # It takes minutes, so it starts early.
