@@ -14,6 +14,7 @@ import os
 import re
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 RELEASES = Path(__file__).parent / "releases"
@@ -27,7 +28,11 @@ CLUSTER_COMMANDS = (
     "hook add alerts --chat {chat}", "command add ping --chat {chat} --to https://ping.invalid/",
     "org people all", "org notices text", "org keep groups --days 9", "keep {chat} --days 9",
     "chat post {chat} hello", "chat tail {chat}", "chat list", "chat export {chat} {scratch}/chat",
-    "user export alice {scratch}/alice", "backup {scratch}/backup", "audit",
+    "user export alice {scratch}/alice", "backup {scratch}/backup", "backup revocations {scratch}/backup",
+    "hold add {chat}", "hold list", "hold lift {chat}", "user logout Ann", "search status",
+    "namespace create shop", "namespace set shop --quota 2GiB", "namespace rotate shop", "namespace list",
+    "stream append shop/orders", "stream read shop/orders --consumer billing", "stream info shop/orders",
+    "stream list shop", "namespace remove shop --yes", "audit",
 )
 OFFLINE_COMMANDS = (
     "backup list {scratch}/backup", "backup verify {scratch}/backup", "log stat {node}", "log verify {node}",
@@ -177,11 +182,16 @@ class Tree:
 
     def python(self):
         for path in self.files(r"parley_client\.py"):
+            methods = {}  # By class and name, with the inherited ones.
             for node in ast.parse(path.read_text()).body:
                 if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__":
                     yield from (f"python {name}" for name in ast.literal_eval(node.value))
-                for method in node.body if isinstance(node, ast.ClassDef) else ():
-                    if isinstance(method, ast.FunctionDef) and not re.match(r"_[a-z]", method.name):
+                if not isinstance(node, ast.ClassDef):
+                    continue
+                inherited = [one for base in node.bases for one in methods.get(ast.unparse(base), {}).values()]
+                methods[node.name] = {one.name: one for one in inherited + node.body if type(one) is ast.FunctionDef}
+                for method in methods[node.name].values():
+                    if not node.name.startswith("_") and not re.match(r"_[a-z]", method.name):
                         yield f"python {node.name}.{method.name}"
                         yield from (f"python {node.name}.{method.name} {arg.arg}" for arg in method.args.args[1:])
 
@@ -261,7 +271,7 @@ class Tree:
         known = self.wanted_of("json")
         for template in commands:
             words = [word.format(scratch=self.scratch, **values) for word in template.split()]
-            result = run(self.parley, *words, "--json", *options)
+            result = run(self.parley, *words, "--json", *options, input="a record for stream append\n")
             command = " ".join(word for word in template.split()[:2] if word[0] != "{")
             if result.returncode != 0 and any(name.startswith(command + " ") for name in known):
                 print(f"parley {' '.join(words)} failed: {result.stderr}", end="")
@@ -280,6 +290,9 @@ class Tree:
             token = output(self.parley, "token", "alice", *data).strip()
             status, body = self.request(1001, "POST", "/v1/chat.new", '{"key":"k","title":"T","users":["bob"]}', token)
             chat = json.loads(body)["c"] if status == 200 else "c/none"
+            for words in ["status"], ["search", "status"]:  # A front-end registers some time after it starts.
+                while re.search(r'"front_ends": ?(\[\]|null)', run(self.parley, *words, "--json", *data).stdout):
+                    time.sleep(0.2)
             yield from self.json_keys(CLUSTER_COMMANDS, data, chat=chat)
             yield from self.routes(token)
             yield from self.metrics()

@@ -8,7 +8,7 @@ import links
 
 TARGET = "# A `code` heading, too\n## Twice\n## Twice\n```sh\n# comment\n```\n"
 
-# What the programs, units and alerts of releases 0.2 and 0.3 tell people to read; 0.1 names nothing. Never remove one.
+# What the programs, units and alerts of releases 0.2 to 0.4 tell people to read; 0.1 names nothing. Never remove one.
 RELEASED = {
     "admin/DEPLOY.md": [],
     "admin/NOTICES.md": [],
@@ -20,14 +20,19 @@ RELEASED = {
     "admin/docs/install.md": ["install-on-one-machine", "other-systems"],
     "admin/docs/one-machine.md": [],
     "admin/docs/scaling.md": ["add-nodes"],
-    "admin/docs/troubleshooting.md": ["if-most-replicas-were-restored", "possible-loss"],
+    "admin/docs/search.md": [],
+    "admin/docs/troubleshooting.md": ["a-disk-is-damaged", "if-most-replicas-were-restored", "possible-loss"],
     "admin/docs/upgrading.md": [],
+    "admin/docs/user-groups.md": [],
     "chatd/ENCRYPTION.md": [
-        "encryption-devices", "identities", "key-queues", "limits", "the-counter", "who-can-reach-whom"],
+        "encryption-devices", "identities", "key-queues", "limits", "secret-storage", "the-counter",
+        "who-can-reach-whom"],
     "chatd/PROTOCOL.md": [
-        "activity", "archiving-and-deleting", "bots", "calls", "cold-history", "deleting-in-a-thread", "errors",
-        "files", "guests", "history", "ids", "keywords", "link-previews", "logging-in", "mentions",
-        "profile-photos", "reading-before-joining", "search", "slacks-format"],
+        "activity", "also-send-to-channel", "application-streams", "archiving-and-deleting", "bots", "calls",
+        "cold-history", "custom-emoji", "deleting-in-a-thread", "errors", "files", "group-direct-messages", "groups",
+        "guests", "history", "ids", "keywords", "lean-connections", "link-previews", "logging-in", "mentions",
+        "mentions-that-stay-unread", "profile-photos", "read-receipts", "reading-before-joining",
+        "reminders-and-scheduled-messages", "search", "slacks-format"],
 }
 
 
