@@ -543,9 +543,7 @@ def collect_packages(work):
     if "PARLEY_OLD_DEBS" in os.environ:
         sh(f"cp {os.environ['PARLEY_OLD_DEBS']}/*.deb {old}")
     elif DEBIAN == "12" and (release / "parley").exists():
-        sh(f"ninja -C {release} web logd_manual chatd_manual parley_manual && cd {old} && "
-           f"cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages",
-           timeout=1800)
+        sh(f"cd {old} && cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages", timeout=1800)
 
 
 def prepare_root(work):
