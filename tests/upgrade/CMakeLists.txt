@@ -2,16 +2,23 @@
 
 # A test that uses release 0.N requires the fixture release_0_N.
 function(old_release minor stage)
-  parley_add_test(release_0_${minor}_build ${stage} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_release 0.${minor})
+  parley_add_test(release_0_${minor}_build ${stage} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_release 0.${minor}
+    TIMEOUT 3600)
   set_tests_properties(release_0_${minor}_build PROPERTIES FIXTURES_SETUP release_0_${minor} RUN_SERIAL ON)
 endfunction()
 old_release(1 upgrade)
 old_release(2 soak)
-old_release(3 upgrade)
+old_release(3 soak)
+old_release(4 upgrade)
+kit_test(build_release_test upgrade build_release_test)
 
-web_test(upgrade_0_3_test upgrade last_release release)
-set_tests_properties(upgrade_0_3_test PROPERTIES FIXTURES_REQUIRED release_0_3)
-kit_test(old_group_dm_test upgrade old_group_dm_test FIXTURES release_0_3)
+function(rolling_upgrade name stage minor)
+  web_test(${name} ${stage} rolling release env OLD_RELEASE=0.${minor})
+  set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED release_0_${minor})
+endfunction()
+rolling_upgrade(upgrade_0_4_test upgrade 4)
+rolling_upgrade(upgrade_0_3_soak soak 3)
+kit_test(old_group_dm_soak soak old_group_dm_test FIXTURES release_0_3)
 
 # CI raises the cluster level from that of 0.1, which is the quickest to build.
 kit_test(levels_test upgrade levels_test FIXTURES release_0_1)

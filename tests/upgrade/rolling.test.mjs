@@ -1,7 +1,7 @@
-/* tests/upgrade/last_release.test.mjs -- a rolling upgrade from 0.3, on data that 0.3 wrote.
+/* tests/upgrade/rolling.test.mjs -- a rolling upgrade from OLD_RELEASE (0.3 or 0.4), on data that it wrote.
  *
  * The cases build on each other. Alice's browser is closed during the upgrade, and later starts from
- * its profile on disk. Bob's stays open, and keeps running the web client of 0.3. */
+ * its profile on disk. Bob's stays open, and keeps running the old web client. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -26,21 +26,27 @@ import {
     texts,
     writeTo,
 } from '../web/lib/pages.mjs';
+import { FEATURES, hasReminder, startDirectory } from './level_10.mjs';
 
-const OLD = fileURLToPath(new URL('../../build/006b99a', import.meta.url));
+const RELEASE = process.env.OLD_RELEASE ?? '0.4';
+const [COMMIT, OLD_LEVEL] = { 0.3: ['006b99a', 9], 0.4: ['a8a4845', 10] }[RELEASE];
+const OLD = fileURLToPath(new URL(`../../build/${COMMIT}`, import.meta.url));
 const DIRECT = 'd/alice/bob';
+const SIDE_CHAT = 'd/carol/erik';
 const ACCOUNT = { login: 'dana', password: 'a long enough password' };
 const CONTENT = Buffer.from(`zanzibar ${randomBytes(100000).toString('hex')}`);
 const PHOTO = path.join(OLD, 'web/icon-192.png');
 
 const skip =
-    (!fs.existsSync(`${OLD}/complete`) && 'release 0.3 is not built; it needs the git history') ||
+    (!fs.existsSync(`${OLD}/complete`) &&
+        `release ${RELEASE} is not built; it needs the git history`) ||
     (!Bucket.there && 'MinIO is not installed');
 const pages = new Pages();
 const profiles = [];
 const posted = []; // The texts of the plain channel.
 const secrets = []; // The texts of the encrypted chat.
-let cluster, cold, channel, file, factor, alice, bob, recoveryKey, backedUp, broken;
+const features = []; // The checks that FEATURES returned.
+let cluster, cold, directory, channel, file, factor, alice, bob, recoveryKey, backedUp, broken;
 
 function step(name, body) {
     test(name, { skip }, async (t) => {
@@ -52,9 +58,13 @@ function step(name, body) {
     });
 }
 
+const stepAtLevel9 = OLD_LEVEL === 9 ? step : () => {};
+const stepFromLevel10 = OLD_LEVEL >= 10 ? step : () => {};
+
 after(async () => {
     for (const profile of profiles) await profile.close();
     await cold?.close();
+    await directory?.close();
     await cluster?.stop();
 });
 
@@ -64,13 +74,24 @@ const json = async (...words) => JSON.parse(await cluster.parley(...words, '--js
 const dataKey = () => ['--data-key', cluster.path('data.key')];
 const bucketLogin = () => ['--cold-bucket-login', cluster.path('s3.login')];
 const backup = (name) => [cluster.path(name), '--key', cluster.path('backup.key')];
+const objects = () => ['--objects', cluster.path('etc')];
+const monthly = OLD_LEVEL >= 10 ? ['--monthly'] : [];
+const wholeService = () =>
+    OLD_LEVEL >= 10 ? [...monthly, '--settings', cluster.path('etc'), ...objects()] : [];
 const settled = () =>
     until('any node may stop', () => cluster.parley('upgrade-check').catch(notYet));
 
 function startFront(j) {
     const web = cluster.build === OLD ? `${OLD}/web` : cluster.path('web');
     const folders = ['--web', web, '--index', cluster.path(`index-${j}`)];
-    return cluster.startFront(j, [...folders, ...dataKey(), '--origin', cluster.origin(j)]);
+    const ldap = directory ? ['--config', directory.config] : [];
+    return cluster.startFront(j, [
+        ...folders,
+        ...ldap,
+        ...dataKey(),
+        '--origin',
+        cluster.origin(j),
+    ]);
 }
 
 /* The new client gets its own file names, so that browsers replace the old one even if it is the same. */
@@ -92,6 +113,16 @@ async function changeNode(i, build) {
     const { nodes } = await until('the cluster is healthy', () => json('status').catch(notYet));
     assert.equal(`logd ${nodes[i - 1].version}\n`, stdout);
     await checkChannel();
+    await readFeatures();
+}
+
+async function readFeatures() {
+    for (const feature of features) await feature.read();
+}
+
+async function useFeatures() {
+    await readFeatures();
+    for (const feature of features) await feature.use();
 }
 
 /* ---- the plain channel ---- */
@@ -205,30 +236,34 @@ async function converse(...members) {
 
 /* ---- before the upgrade ---- */
 
-step('0.3 stores messages and a file, encrypted at rest and partly in cold history', async () => {
-    cluster = await Cluster.create({ build: OLD });
-    cold = Object.assign(new ColdHistory(), { cluster, bucket: await Bucket.open(cluster) });
-    await run(`${OLD}/parley`, ['data-key', 'add', cluster.path('data.key')]);
-    cluster.nodes = [1, 2, 3];
-    for (const i of cluster.nodes)
-        await cluster.startNode(i, [
-            ...dataKey(),
-            '--cold-bucket',
-            cold.bucket.url,
-            ...bucketLogin(),
-        ]);
-    await cluster.parley('cluster', 'init', '--partitions', 4);
-    await settled();
-    for (const j of [1, 2]) await startFront(j);
-    channel = (await carol().ask('chat.new', { key: 'k', title: 'Plans', users: ['erik'] })).c;
-    file = await carol().upload(channel, CONTENT);
-    await post(1, { media: [{ id: file }] });
-    await addColdHistory();
-    for (const j of [1, 2]) await checkChannel(j);
-    await checkEncryptedAtRest();
-});
+step(
+    `${RELEASE} stores messages and a file, encrypted at rest and partly in cold history`,
+    async () => {
+        cluster = await Cluster.create({ build: OLD });
+        cold = Object.assign(new ColdHistory(), { cluster, bucket: await Bucket.open(cluster) });
+        await run(`${OLD}/parley`, ['data-key', 'add', cluster.path('data.key')]);
+        cluster.nodes = [1, 2, 3];
+        for (const i of cluster.nodes)
+            await cluster.startNode(i, [
+                ...dataKey(),
+                '--cold-bucket',
+                cold.bucket.url,
+                ...bucketLogin(),
+            ]);
+        await cluster.parley('cluster', 'init', '--partitions', 4);
+        await settled();
+        if (OLD_LEVEL >= 10) directory = await startDirectory();
+        for (const j of [1, 2]) await startFront(j);
+        channel = (await carol().ask('chat.new', { key: 'k', title: 'Plans', users: ['erik'] })).c;
+        file = await carol().upload(channel, CONTENT);
+        await post(1, { media: [{ id: file }] });
+        await addColdHistory();
+        for (const j of [1, 2]) await checkChannel(j);
+        await checkEncryptedAtRest();
+    },
+);
 
-step('0.3 sets up a second factor', async () => {
+step(`${RELEASE} sets up a second factor`, async () => {
     const fields = { ...ACCOUNT, name: 'Dana', code: await cluster.invite() };
     const dana = await cluster.visitor().signIn('join', fields);
     const { secret } = await dana.ask('factor');
@@ -240,7 +275,12 @@ step('0.3 sets up a second factor', async () => {
     factor = { secret, codes, session: await logIn(codes[0]) };
 });
 
-step('the web client of 0.3 starts an encrypted chat', async () => {
+stepFromLevel10(`${RELEASE} stores streams, timers, a hold, an LDAP account and more`, async () => {
+    for (const write of FEATURES) features.push(await write({ cluster, json, directory }));
+    await readFeatures();
+});
+
+step(`the web client of ${RELEASE} starts an encrypted chat`, async () => {
     alice = await openProfile('alice', 1, 'alice');
     bob = await openProfile('bob', 2, 'bob');
     for (const user of ['alice', 'bob'])
@@ -264,9 +304,17 @@ step('the web client of 0.3 starts an encrypted chat', async () => {
     await sendSecret(bob); // Alice's browser first sees this one after the upgrade.
 });
 
-step('0.3 makes an encrypted backup', async () => {
+step(`${RELEASE} makes an encrypted backup`, async () => {
     await cluster.file('backup.key', randomBytes(32).toString('hex'));
-    await cluster.parley('backup', ...backup('backup'));
+    fs.mkdirSync(cluster.path('etc'));
+    await cluster.file(
+        'etc/logd.ini',
+        `[logd]\ncold-bucket = ${cold.bucket.url}\ncold-bucket-login = ${bucketLogin()[1]}\n`,
+    );
+    const { s } = await carol().say(SIDE_CHAT, 'deleted after the backup');
+    await cluster.parley('backup', ...backup('backup'), ...wholeService());
+    await carol().ask('send', { c: SIDE_CHAT, key: 'del', k: 'del', re: s });
+    await cluster.parley('backup', 'revocations', ...backup('backup'), ...monthly);
     fs.cpSync(cluster.path('backup'), cluster.path('old-backup'), { recursive: true });
     backedUp = [...posted];
 });
@@ -291,11 +339,26 @@ step('front-ends are upgraded one at a time, and the open page carries on', asyn
         await startFront(j);
         await post(j);
         for (const front of [1, 2]) await checkChannel(front);
+        await readFeatures();
         await sendSecret(bob);
     }
 });
 
-step('edits, reactions and pins share one limit until the level is raised', async () => {
+stepFromLevel10(`a new front-end fires a timer that ${RELEASE} set`, async () => {
+    const user = cluster.user('tom', { front: 3 });
+    let delayMs = 1000;
+    // Try a longer delay if the old front-end could have fired the timer itself.
+    const text = await until('the old front-end stops before its timer is due', async () => {
+        await cluster.startFront(3, [], { build: OLD });
+        const at = Date.now() + (delayMs *= 2);
+        await user.ask('timer.remind', { id: `${at}`, at, text: `due at ${at}` });
+        await cluster.stopFront(3);
+        return Date.now() < at && `due at ${at}`;
+    });
+    await hasReminder(cluster.user('tom'), text);
+});
+
+stepAtLevel9('edits, reactions and pins share one limit until the level is raised', async () => {
     const user = cluster.user('erin');
     const me = await user.connect();
     const c = await newGroup(me);
@@ -312,7 +375,8 @@ step('edits, reactions and pins share one limit until the level is raised', asyn
 
 /* ---- after the upgrade ---- */
 
-step('cold history and encryption at rest keep working', async () => {
+step('cold history and encryption at rest keep working at the highest level', async () => {
+    await cluster.parley('cluster', 'upgrade');
     await addColdHistory();
     await cluster.parley('cold', 'verify', ...bucketLogin());
     await checkChannel();
@@ -332,7 +396,7 @@ step('the session, the authenticator app and the unused recovery codes still wor
 
 step('the profile opens the old client, updates itself, and keeps its keys', async () => {
     alice = await openProfile('alice', 1, 'alice');
-    assert.ok(!(await isUpgraded(alice)), 'the service worker of 0.3 serves the page');
+    assert.ok(!(await isUpgraded(alice)), `the service worker of ${RELEASE} serves the page`);
     await until('the new client is cached', () =>
         alice.evaluate(async () => Boolean(await caches.match('/page-UPGRADED.html'))),
     );
@@ -362,19 +426,40 @@ step('the recovery key unlocks the whole chat in a new browser', async () => {
     assert.equal(ev.filter(({ b }) => b?.encrypted).length, secrets.length);
 });
 
-async function restore(name, expected) {
+async function restore(name, expected, ...options) {
     await cluster.replaceNodes(1);
-    await cluster.parley('restore', ...backup(name));
+    await cluster.parley('restore', ...backup(name), ...options);
     await startFront(1);
     await checkChannel(1, expected);
+    const { ev } = await carol().ask('hist', { c: SIDE_CHAT, from: 1 });
+    assert.doesNotMatch(JSON.stringify(ev), /deleted after the backup/);
+    await useFeatures();
 }
 
-step('a backup continues the one of 0.3, and is restored', async () => {
-    await cluster.parley('backup', ...backup('backup'));
-    await restore('backup', posted);
+step(`a backup continues the one of ${RELEASE}`, async () => {
+    await cluster.parley('backup', ...backup('backup'), ...wholeService());
 });
 
-step('the backup of 0.3 is restored', async () => {
-    await restore('old-backup', backedUp);
+stepFromLevel10('the streams, timers, hold and LDAP account keep working', useFeatures);
+
+step('the new backup is restored', () => restore('backup', posted));
+
+stepFromLevel10('the old backup has the lost settings and S3 objects', async () => {
+    await cluster.endAll('SIGKILL');
+    await cold.close();
+    const settings = () => fs.readFileSync(cluster.path('etc/logd.ini'), 'utf8');
+    const before = settings();
+    for (const name of ['etc', 's3']) fs.rmSync(cluster.path(name), { recursive: true });
+    cold.bucket = await Bucket.open(cluster);
+    const offline = (verb, word) =>
+        run(`${BUILD}/parley`, ['backup', verb, ...backup('old-backup'), word]);
+    await offline('settings', cluster.path('etc'));
+    assert.equal(settings(), before);
+    const verified = JSON.parse((await offline('verify', '--json')).stdout);
+    assert.ok(verified.objects > 0);
+});
+
+step(`the backup of ${RELEASE} is restored`, async () => {
+    await restore('old-backup', backedUp, ...(OLD_LEVEL >= 10 ? objects() : []));
     await checkSecondFactor();
 });
