@@ -15,6 +15,8 @@ import { Signaling } from './signaling.js';
 /** @import { Refusal } from '../../js/base/types.js' */
 
 const ANEW_MS = 20000; // Without a connection for so long: with a new one.
+// A new connection waits longer for its first answer, because replacing it makes a slow device start over.
+const FIRST_ANSWER_MS = 120000;
 const GONE_MS = 12000; // Lost for so long: they are not shown until they are back.
 const EARLY_MAX = 16; // Offers of people of whom the server has not told yet.
 const TRIES_MAX = 6;
@@ -335,7 +337,7 @@ export class Meeting {
             }
             if (!link.due) continue;
             link.offerAt = now;
-            if (now - link.at >= ANEW_MS) {
+            if (now - link.at >= (link.theirs === '' ? FIRST_ANSWER_MS : ANEW_MS)) {
                 link.at = now;
                 this.attempt(link, () => this.offer(link));
             } else {

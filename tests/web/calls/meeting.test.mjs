@@ -228,6 +228,13 @@ for (const ms of [3000, 7000])
         assert.equal(first.closed, false, 'duplicate answers do not break the connection');
     });
 
+test('overloaded devices connect although an offer takes a minute to be answered', async () => {
+    noteMs = 30_000;
+    await joinAll('ann', 'ben');
+    await pass(65_000);
+    assertAllConnected();
+});
+
 test('a step that fails after the connection has recovered starts a new connection', async () => {
     const [, ben] = await joinAll('ann', 'ben');
     const peer = firstPeer(ben);
