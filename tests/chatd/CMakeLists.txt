@@ -46,8 +46,7 @@ parley_test(mail_test unit parley_chat
   mail/mail_test.c)
 parley_test(smtp_test process parley_chat
   mail/smtp_test.c)
-target_compile_definitions(smtp_test PRIVATE
-  SMTP_SERVER="${CMAKE_CURRENT_SOURCE_DIR}/mail/smtp_server.py")
+target_compile_definitions(smtp_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
 parley_fuzz(mail_fuzz parley_chat 3000
   mail/mail_fuzz.c)
 parley_test(notify_test unit parley_chat

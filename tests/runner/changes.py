@@ -14,6 +14,8 @@ from catalog import Test
 # Hundreds of tests use the kits, and repeating all of them would take a day.
 USERS_MAX = 3
 COMMENT = r'^\s*(?:#(?!include)|//|/?\*).*|^\s*"""(?s:.*?)"""'
+# Messages in tests mention the runner, but no test depends on it.
+TEST_FILE = r"tests/(?!run$|runner/|.*node_modules|.*CMakeLists|.*\.md$)"
 
 
 def git(*arguments: str) -> str:
@@ -24,7 +26,7 @@ def git(*arguments: str) -> str:
 def test_files(names: Iterable[str], *folders: Path | str) -> set[str]:
     """Return the files under tests/ that these names refer to, relative to any of the folders."""
     paths = {os.path.relpath(os.path.join(folder, name)) for name in names for folder in folders}
-    return {path for path in paths if path.startswith("tests/") and "node_modules" not in path and os.path.isfile(path)}
+    return {path for path in paths if re.match(TEST_FILE, path) and os.path.isfile(path)}
 
 
 @functools.cache
@@ -33,6 +35,7 @@ def references(file: str) -> set[str]:
     code = re.sub(COMMENT, "", Path(file).read_text(errors="replace"), flags=re.MULTILINE)
     code = re.sub(r"\$\w+/", " ./", code)
     names = {name.lstrip("/") for name in re.findall(r"[\w-]*[./][\w./-]*\w", code)}
+    names |= set(re.findall(r'(?:/ |with_name\()"([\w-]+)"', code))  # Python's pathlib joins these.
     for module in re.findall(r"^(?:from|import) \.?([\w.]+)", code, re.MULTILINE) if file.endswith(".py") else []:
         names |= {module.replace(".", "/") + ending for ending in (".py", "/__init__.py")}
     return test_files(names, Path(file).parent, ".", "tests/lib")
@@ -48,11 +51,12 @@ def distances(test: Test) -> dict[str, int]:
     """Return the files of a test: its own at distance 0, those that they refer to at 1, and so on."""
     compiled = {file for need in test.needs if need.startswith("build-test/")
                 for file in sources(need.removeprefix("build-test/"))}
-    own = test_files(test.command, test.directory) | {file for file in compiled if file.endswith("_test.c")}
+    own = test_files([*test.command, *" ".join(test.command).split()], test.directory)
+    own |= {file for file in compiled if file.endswith("_test.c")}
     found = dict.fromkeys(own, 0)
     queue = sorted(own)
     for file in queue:
-        # A C file is as close as its header.
+        # A header also refers to the C file that implements it.
         for other in (references(file) | (compiled & {file.removesuffix(".h") + ".c"})) - found.keys():
             found[other] = found[file] + 1
             queue.append(other)

@@ -1,4 +1,4 @@
-/* tests/runner/cpu_time.c -- runs a test, and writes the CPU seconds that it used to a file.
+/* tests/runner/cpu_time.c -- runs a test, and writes its CPU seconds and wait status to a file.
  *
  *     cpu_time FILE COMMAND...
  *
@@ -29,7 +29,7 @@ static void reap_orphans(void)
         continue;
 }
 
-static void write_seconds(const char *path)
+static void write_result(const char *path, int status)
 {
     struct rusage usage;
     struct timeval total;
@@ -37,7 +37,7 @@ static void write_seconds(const char *path)
     timeradd(&usage.ru_utime, &usage.ru_stime, &total);
     FILE *file = fopen(path, "we");
     if (file == NULL) return; /* Only tests/run creates the folder; plain ctest does not. */
-    fprintf(file, "%ld.%06ld\n", total.tv_sec, total.tv_usec);
+    fprintf(file, "%ld.%06ld %d\n", total.tv_sec, total.tv_usec, status);
     fclose(file);
 }
 
@@ -56,7 +56,7 @@ int main(int argc, char **argv)
     for (pid_t ended = 0; ended != test; ended = wait(&status))
         if (ended < 0) return EXIT_NOT_STARTED;
     reap_orphans();
-    write_seconds(argv[1]);
+    write_result(argv[1], status);
     if (WIFEXITED(status)) return WEXITSTATUS(status);
     fprintf(stderr, "%s: %s\n", argv[2], strsignal(WTERMSIG(status)));
     return EXIT_SIGNALED + WTERMSIG(status);

@@ -110,7 +110,7 @@ class Run:
         return needs
 
     def run_tier(self, stages: list[Stage]) -> None:
-        """Each tier builds only its own needs, so a default test that needs more fails in CI too."""
+        """Build only what these stages need, so that their results do not wait for the other trees."""
         needs = self.build(stages)
         with trees.watch_stale(needs) as used_stale, busy_processes(4 * CORES if self.options.stress else 0):
             for stage in stages:
@@ -176,6 +176,8 @@ def main() -> int:
         elif options.flakes is not None:
             trees.build({"build-test/cpu_time"})  # ctest does not list a command whose program is missing.
             changed = changes.changed_tests(options.flakes, select(stages, arguments))
+            if all(stage.tier != "soak" for stage in stages):
+                print("Soak tests are left out; add --soak to repeat those instead.")
             if not changed:
                 print(f"tests/run: no selected real-time test changed since {options.flakes}\n0 passed, 0 failed")
                 return 0
@@ -198,7 +200,7 @@ def main() -> int:
         run.results.append(results.Result(" ".join(error.cmd), "failed", [f"it exited with {error.returncode}"]))
     except KeyboardInterrupt:
         run.results.append(results.Result("tests/run", "failed", ["it was interrupted"]))
-    if run.stage_times:
+    if run.build_time.seconds:
         run.print_times()
     return 0 if results.summarize(run.results) else 1
 

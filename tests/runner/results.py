@@ -1,8 +1,9 @@
 """Reads ctest's results, finds the skipped and failed cases in them, and prints the summary."""
 import contextlib
+import os
 import re
 from pathlib import Path
-from typing import Literal, NamedTuple
+from typing import BinaryIO, Literal, NamedTuple
 from xml.etree import ElementTree
 
 from catalog import read_table
@@ -56,15 +57,22 @@ def parse(name: str, output: str, *, passed: bool, skipped: bool = False) -> Res
     return Result(name, "passed", skips)
 
 
+def measurement(name: str) -> tuple[float, int | None]:
+    """Return a test's CPU seconds and wait status. It has no status if it timed out or did not start."""
+    try:
+        seconds, status = (CPU_TIMES / name).read_text().split()
+        return float(seconds), int(status)
+    except (FileNotFoundError, ValueError):
+        return 0, None
+
+
 def read(report: Path) -> list[Result]:
     """Return the results in a JUnit report."""
     results = []
     for test in ElementTree.parse(report).findall("testcase") if report.exists() else []:
         result = parse(test.attrib["name"], test.findtext("system-out", ""), passed=test.attrib["status"] == "run",
                        skipped=test.find("skipped[@message='SKIP_RETURN_CODE=77']") is not None)
-        cpu_time = CPU_TIMES / result.name
-        results.append(result._replace(seconds=float(test.attrib["time"]),
-                                       cpu_seconds=float(cpu_time.exists() and cpu_time.read_text() or 0)))
+        results.append(result._replace(seconds=float(test.attrib["time"]), cpu_seconds=measurement(result.name)[0]))
     return results
 
 
@@ -74,7 +82,8 @@ class LiveLog:
     ENTRY = re.compile(rb'^\d+/\d+ Test: (\S+)\n(.*?)<end of output>\n(.*?)^"\1" end time', re.MULTILINE | re.DOTALL)
 
     def __init__(self) -> None:
-        self.offset = 0
+        self.file: BinaryIO | None = None  # It stays open, because a `ctest -N` would replace it.
+        self.unread = b""
         for leftover in self.files():
             leftover.unlink()
 
@@ -83,14 +92,17 @@ class LiveLog:
 
     def read(self) -> list[Result]:
         """Return the results since the last call."""
-        text = b""
-        with contextlib.suppress(IndexError, FileNotFoundError), self.files()[0].open("rb") as file:
-            file.seek(self.offset)
-            text = file.read()
-        entries = list(self.ENTRY.finditer(text))
-        self.offset += entries[-1].end() if entries else 0
-        return [parse(name.decode(), output.decode(errors="replace"), passed=b"Test Passed." in verdict)
-                for name, output, verdict in (entry.groups() for entry in entries)]
+        with contextlib.suppress(IndexError, FileNotFoundError):
+            self.file = self.file or self.files()[0].open("rb")
+            self.unread += self.file.read()
+        results = []
+        while entry := self.ENTRY.search(self.unread):
+            self.unread = self.unread[entry.end():]
+            name, output, verdict = (part.decode(errors="replace") for part in entry.groups())
+            status = measurement(name)[1]  # The log says "Passed" even for a test that was skipped or did not run.
+            results.append(parse(name, output, passed="Test Passed." in verdict and status == 0,
+                                 skipped=status is not None and os.WEXITSTATUS(status) == 77))
+        return results
 
 
 def summarize(results: list[Result]) -> bool:

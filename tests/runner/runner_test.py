@@ -153,7 +153,7 @@ times.print_growth([results.Result(name, "passed", [], 0, 60 if name == "f" else
             parley_add_test(c process COMMAND c_test NEEDS c_test)
             parley_add_test(virtual chat COMMAND c_test NEEDS c_test)
             parley_add_test(node browser COMMAND node a.mjs DIRECTORY ${CMAKE_SOURCE_DIR}/tests)
-            parley_add_test(python smoke COMMAND python3 ../tests/a.py)
+            parley_add_test(python smoke COMMAND sh -c "true; python3 ../tests/a.py")
             parley_add_test(same process COMMAND sh ../tests/same.sh)
             parley_add_test(argument race
               COMMAND echo 1)"""
@@ -194,18 +194,32 @@ times.print_growth([results.Result(name, "passed", [], 0, 60 if name == "f" else
         self.assertEqual(len(set(seeds("good"))), 3)
 
     def test_a_soak_that_is_killed_within_a_stage_keeps_its_passes(self):
-        tests = """parley_add_test(first soak COMMAND mkdir once)
+        tests = """parley_add_test(setup soak COMMAND false)
+            set_property(TEST setup PROPERTY FIXTURES_SETUP broken)
+            parley_add_test(blocked soak COMMAND true FIXTURES broken)
+            parley_add_test(skips soak COMMAND sh -c "exit 77")
+            parley_add_test(first soak COMMAND sh -c "until test -e listed; do sleep 0.1; done; mkdir once")
             parley_add_test(second soak COMMAND sh -c "test -e resumed || sleep 600")"""
-        self.commit(tests)
-        command = [self.top / "tests/run", "--soak"]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL, start_new_session=True) as run:
-            records = self.top / "cache/parley/soak"
-            while run.poll() is None and not any("first" in file.read_text() for file in records.glob("*")):
+
+        def wait_for_record(name):
+            deadline = time.monotonic() + 120
+            while not any(name in file.read_text() for file in self.top.glob("cache/parley/soak/*")):
+                self.assertLess(time.monotonic(), deadline, f"{name} was not recorded")
                 time.sleep(0.1)
-            os.killpg(run.pid, signal.SIGKILL)
+
+        self.commit(tests)
+        command = [self.top / "tests/run", "--soak", "-j", "5"]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, start_new_session=True) as run:
+            try:
+                wait_for_record("skips")
+                self.assertIn(b"0 of 4 tests", subprocess.check_output([*command, "-N"]))
+                self.write({"build-test/listed": ""})
+                wait_for_record("first")
+            finally:
+                os.killpg(run.pid, signal.SIGKILL)
         self.write({"build-test/resumed": ""})
-        self.run_tests(tests, "--soak", passed=2, failed=0)
-        self.assertNotIn("== soak", self.run_tests(tests, "--soak", passed=2, failed=0))
+        self.run_tests(tests, "--soak", passed=2, failed=2)
+        self.assertNotIn("== soak", self.run_tests(tests, "--soak", "-R", "first|second", passed=2, failed=0))
 
     def test_the_summary_says_why_a_case_failed(self):
         output = self.run_tests("parley_add_test(node unit COMMAND node --test --test-reporter=tap ../fails.test.mjs)",

@@ -37,7 +37,8 @@ static void set_up(void)
     int ends[2];
     posix_spawn_file_actions_t actions;
     dir_set_up(&dir);
-    char *argv[] = {(char[]){"/usr/bin/python3"}, (char[]){SMTP_SERVER}, dir.path, NULL};
+    char server[] = PARLEY_SOURCE "/tests/chatd/mail/smtp_server.py";
+    char *argv[] = {(char[]){"/usr/bin/python3"}, server, dir.path, NULL};
     cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends), 0);
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO);
