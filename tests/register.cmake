@@ -17,7 +17,8 @@ add_subdirectory(${CMAKE_CURRENT_LIST_DIR}/runner)
 
 # parley_add_test(NAME STAGE COMMAND ARGUMENT... [NEEDS NEED...] [ENV NAME=VALUE...]
 #                 [FIXTURES FIXTURE...] [DIRECTORY FOLDER] [TIMEOUT SECONDS])
-# STAGE is a row of tests/stages. The command exits with 77 to skip the test.
+# STAGE is a row of tests/stages. The command exits with 77 to skip the test. Without a TIMEOUT,
+# tests/run allows 15 minutes, or an hour in the soak and under --stress.
 function(parley_add_test name stage)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "DIRECTORY;TIMEOUT" "COMMAND;NEEDS;ENV;FIXTURES")
   if(NOT DEFINED TIER_OF_${stage})
@@ -27,16 +28,14 @@ function(parley_add_test name stage)
   if(taken) # ctest would merge the properties of both tests, stages included.
     message(FATAL_ERROR "two tests are named ${name}")
   endif()
-  set(timeout 900)
   if(TIER_OF_${stage} STREQUAL "soak")
-    set(timeout 3600)
     list(APPEND arg_ENV PARLEY_SOAK=1)
   endif()
+  # ctest starts the highest COST first. A test that has no recorded time may be long.
+  set(cost 900)
   if(arg_TIMEOUT)
-    set(timeout ${arg_TIMEOUT})
+    set(cost ${arg_TIMEOUT})
   endif()
-  # ctest starts the highest COST first. A test that has no recorded time may take all of its timeout.
-  set(cost ${timeout})
   if(DEFINED SECONDS_OF_${name})
     set(cost ${SECONDS_OF_${name}})
   endif()
@@ -52,11 +51,13 @@ function(parley_add_test name stage)
     LABELS stage:${stage}
     ENVIRONMENT "${arg_ENV}"
     FIXTURES_REQUIRED "${arg_FIXTURES}"
-    TIMEOUT ${timeout}
     COST ${cost}
     SKIP_RETURN_CODE 77
     # Criterion exits with 0 when a case leaks, or dies in its teardown.
     FAIL_REGULAR_EXPRESSION "Sanitizer;setup or teardown")
+  if(arg_TIMEOUT)
+    set_property(TEST ${name} PROPERTY TIMEOUT ${arg_TIMEOUT})
+  endif()
   set_property(GLOBAL PROPERTY TIER_OF_TEST_${name} ${TIER_OF_${stage}})
   parley_needs(${name} cpu_time ${arg_NEEDS})
 endfunction()

@@ -137,6 +137,7 @@ class Run:
         log = results.LiveLog()
         ctest = subprocess.Popen([*CTEST, "-L", f"^stage:{stage.name}$", "--parallel", str(stage.jobs), "--progress",
                                   "--output-on-failure", "--no-label-summary", "--output-junit", str(report),
+                                  "--timeout", "3600" if soak or self.options.stress else "900",
                                   "--test-output-size-passed", str(OUTPUT_BYTES_MAX), *self.arguments], env=environment)
         try:
             while soak and ctest.poll() is None:  # A soak stage takes hours, and may be killed at any time.
