@@ -77,6 +77,7 @@ static const struct row ROWS[] = {
 struct page {
     struct worker_stats stats[CONFIG_WORKERS_MAX];
     unsigned count;
+    uint64_t work_ns;
     struct buf *text;
 };
 
@@ -106,8 +107,7 @@ static void sums_write(const struct page *page)
         single_write(page->text, row->name, row->type, row->help, total_at(page, row->offset));
     ops_metric(page->text, "chatd_work_seconds_total", "counter",
                "Estimated CPU time charged to users.");
-    buf_printf(page->text, "chatd_work_seconds_total %.6f\n",
-               (double)TOTAL(page, budget.work_ns) / 1e9);
+    buf_printf(page->text, "chatd_work_seconds_total %.6f\n", (double)page->work_ns / 1e9);
 }
 
 /* Count refusals by the code and the name that clients get. offset is that of an array. */
@@ -258,6 +258,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
     bool ready = true, reachable = true;
     for (unsigned w = 0; w < metrics->workers_count; w++) {
         page.stats[w] = worker_published(metrics->workers[w]);
+        page.work_ns += metrics->workers[w]->budgets.work_ns;
         ready = ready && page.stats[w].health.ready;
         reachable = reachable && page.stats[w].health.reachable;
     }

@@ -54,7 +54,6 @@ struct front {
 };
 
 struct budget_stats {
-    uint64_t work_ns;   /* Charged to users. */
     uint64_t throttled; /* How often a user had to wait. */
 };
 

@@ -50,16 +50,15 @@ struct budget {
 
 /* ---- the balance ---- */
 
-static void charge(struct budget *budget, int64_t work_ns)
+/* Charge for work, and add a deposit, or refund one if `deposit_ns` is negative. */
+static void charge(struct budget *budget, uint64_t work_ns, int64_t deposit_ns)
 {
     struct worker *worker = budget->worker;
     int64_t ms_per_s = (int64_t)worker->front->config->limits.work_ms;
-    worker->budgets.work_ns += (uint64_t)work_ns;
-    /* A refund lowers the running total, but the exported counter must never decrease. */
-    if (worker->budgets.work_ns > worker->stats.budget.work_ns)
-        worker->stats.budget.work_ns = worker->budgets.work_ns;
+    int64_t total_ns = (int64_t)work_ns + deposit_ns;
+    worker->budgets.work_ns += work_ns;
     if (ms_per_s > 0 && !budget->exempt)
-        ledger_charge(budget->entry, work_ns / ms_per_s, env_now_us(worker->env));
+        ledger_charge(budget->entry, total_ns / ms_per_s, env_now_us(worker->env));
 }
 
 void budget_exempt(struct budget *budget, bool exempt)
@@ -74,39 +73,39 @@ bool budget_is_exempt(const struct budget *budget)
 
 void budget_charge(struct budget *budget, uint64_t work_ns)
 {
-    if (budget != NULL) charge(budget, (int64_t)work_ns);
+    if (budget != NULL) charge(budget, work_ns, 0);
 }
 
 static void refunded(struct budget *budget);
 
-static int64_t cost_ns(const struct budget *budget, const struct client_usage *usage)
+static uint64_t cost_ns(const struct budget *budget, const struct client_usage *usage)
 {
     uint64_t work_ns = (uint64_t)usage->reads * READ_NS + (uint64_t)usage->writes * WRITE_NS +
                        (uint64_t)usage->signals * SIGNAL_NS + usage->read_rows * READ_ROW_NS +
                        usage->written_rows * WRITTEN_ROW_NS + usage->sent_bytes * SENT_BYTE_NS;
     if (usage->writes + usage->signals > 0)
         work_ns += budget->listeners * (ECHO_NS + usage->sent_bytes * ECHO_BYTE_NS);
-    return (int64_t)work_ns + usage->read_bytes * READ_BYTE_NS;
+    return work_ns + usage->read_bytes * READ_BYTE_NS;
 }
 
 static void meter_charge(void *payer, const struct client_usage *usage)
 {
-    charge(payer, cost_ns(payer, usage));
-    if (usage->read_bytes < 0) refunded(payer);
+    charge(payer, cost_ns(payer, usage), usage->reserved_bytes * READ_BYTE_NS);
+    if (usage->reserved_bytes < 0) refunded(payer);
 }
 
 struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate)
 {
     if (budget == NULL) return (struct budget_deposit){0};
-    uint64_t work_ns = (uint64_t)cost_ns(budget, &estimate);
-    charge(budget, (int64_t)work_ns);
+    uint64_t work_ns = cost_ns(budget, &estimate);
+    charge(budget, 0, (int64_t)work_ns);
     return (struct budget_deposit){budget_retain(budget), work_ns};
 }
 
 void budget_refund(struct budget_deposit deposit)
 {
     if (deposit.budget == NULL) return;
-    charge(deposit.budget, -(int64_t)deposit.work_ns);
+    charge(deposit.budget, 0, -(int64_t)deposit.work_ns);
     refunded(deposit.budget);
     budget_release(deposit.budget);
 }

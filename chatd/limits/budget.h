@@ -60,7 +60,7 @@ struct budget_waiter {
 struct budgets {
     struct budget *by_key;
     struct client_meter meter;
-    uint64_t work_ns; /* The total work charged so far. */
+    _Atomic uint64_t work_ns; /* All work charged, without deposits. Any thread may read it. */
     bool stopped;
 };
 

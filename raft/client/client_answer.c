@@ -136,7 +136,7 @@ static bool read_again(struct call *call, const struct wire_end *end)
 static void charge_rows(const struct call *call, uint64_t count, struct slice rows)
 {
     meter_charge(call->client, call->payer,
-                 (struct client_usage){.read_rows = count, .read_bytes = (int64_t)rows.len});
+                 (struct client_usage){.read_rows = count, .read_bytes = rows.len});
 }
 
 void answer_query(struct call *call, const struct wire_query_done *m)

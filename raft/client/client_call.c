@@ -192,7 +192,7 @@ bool call_admit(struct call *call, int err, size_t answer_bytes, uint32_t deadli
                  (struct client_usage){.reads = call->kind != CALL_TXN,
                                        .writes = call->kind == CALL_TXN,
                                        .sent_bytes = call->body.len,
-                                       .read_bytes = (int64_t)answer_bytes});
+                                       .reserved_bytes = (int64_t)answer_bytes});
     if (deadline_ms == 0) deadline_ms = CLIENT_DEADLINE_MS;
     deadline_add(&call->client->calls.deadlines, &call->deadline, deadline_ms);
     return true;
@@ -239,7 +239,7 @@ void call_finish(struct call *call, int err, const struct outcome *outcome, uint
     const struct client *client = call->client;
     if (call->answer_bytes > 0)
         meter_charge(client, payer,
-                     (struct client_usage){.read_bytes = -(int64_t)call->answer_bytes});
+                     (struct client_usage){.reserved_bytes = -(int64_t)call->answer_bytes});
     if (call->bulk && err == 0) bulk_call_succeeded(call);
     call_free(call);
     share_leave(call);

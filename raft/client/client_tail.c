@@ -352,7 +352,7 @@ int client_tails_take_events(struct client_node *node, struct slice body)
     tail_answered(tail);
     if (!client_tails_refused(client)) client->tails->attempts = 0;
     tail->busy = true;
-    struct client_usage usage = {.read_bytes = (int64_t)body.len};
+    struct client_usage usage = {.read_bytes = body.len};
     bool caught_up = false;
     void *before = meter_switch(client, tail->payer);
     while (err == 0 && reader_left(&r) > 0 && !tail->closed && !client->closing) {

@@ -17,10 +17,10 @@ struct client;
 struct client_usage {
     uint32_t reads, writes, signals; /* Request counts. Opening a tail counts as a read. */
     uint64_t read_rows, written_rows;
-    uint64_t sent_bytes;
-    /* A read is first charged for its largest possible response. The unused part is later refunded
-     * as a negative value. */
-    int64_t read_bytes;
+    uint64_t sent_bytes, read_bytes;
+    /* A read reserves its largest possible response. When the read ends, the same amount is
+     * refunded as a negative value. */
+    int64_t reserved_bytes;
 };
 
 struct client_meter {
