@@ -20,6 +20,8 @@ const VARYING = new Set(['tok', 'dev', 'ua', 'epoch', 'iv', 'user', 'n', 're', '
 /* Receipts that fall within 100 ms are merged, so their number depends on timing. */
 const RECEIPTS_TOLERANCE = 0.25;
 const MERGE_WINDOW_MS = 500; // Those 100 ms, plus a delay in either run.
+/* A stall can bunch the benchmark's messages so that too few receipts are left to compare. */
+const RECORDINGS_MAX = 3;
 
 /** Counts a request by its operation and fields. @param {Record<string, number>} counts */
 function tally(counts, op, fields) {
@@ -37,19 +39,29 @@ function tally(counts, op, fields) {
     for (const kind of kinds) counts[`${op} ${kind}`] = (counts[`${op} ${kind}`] ?? 0) + 1;
 }
 
-/** Returns the events, as "chat seq", whose delivery receipts may be merged into those of the next
- * event, or cut off by the end of the benchmark. One event can cause 99 receipts. */
-function eventsWithOptionalReceipts(requests) {
-    const [heads, events] = [{}, new Set()];
+/** Returns the events that were sent, with "chat seq" as their id. An event's delivery receipts are
+ * optional if they may be merged into those of the next event, or cut off by the end of the benchmark.
+ * One event can cause 99 receipts. */
+function eventsOf(requests) {
+    const heads = {};
     for (const { op, fields } of requests)
         if (op === 'hist') heads[fields.c] = fields.from + fields.limit - 1;
     const sends = requests.filter(({ op }) => op === 'send');
-    for (const [i, { fields, ms }] of sends.entries()) {
-        const s = ++heads[fields.c];
-        const next = sends.slice(i + 1).find((later) => later.fields.c === fields.c);
-        if ((next ?? requests.at(-1)).ms - ms < MERGE_WINDOW_MS) events.add(`${fields.c} ${s}`);
-    }
-    return events;
+    return sends.map(({ fields: { c, k }, ms }, i) => {
+        const next = sends.slice(i + 1).find((later) => later.fields.c === c);
+        const optional = (next ?? requests.at(-1)).ms - ms < MERGE_WINDOW_MS;
+        return { id: `${c} ${++heads[c]}`, k, optional };
+    });
+}
+
+/** Whether receipts are compared for most of the messages, both in direct chats and in channels. */
+function hasEnoughReceipts(events, requests) {
+    const receipts = new Set(requests.map(({ fields }) => `${fields.c} ${fields.recv}`));
+    return ['d/', 'c/'].every((prefix) => {
+        const messages = events.filter(({ id, k }) => k === 'msg' && id.startsWith(prefix));
+        const compared = messages.filter(({ id, optional }) => !optional && receipts.has(id));
+        return compared.length > messages.length / 2;
+    });
 }
 
 async function startCluster(t) {
@@ -60,7 +72,8 @@ async function startCluster(t) {
 }
 
 /** Runs a benchmark, and returns its requests. Each user's first connection only creates chats. */
-async function record(cluster, args) {
+async function record(t, ...args) {
+    const cluster = await startCluster(t);
     const [setup, requests, users] = [[], [], new Set()];
     const proxy = new WebSocketServer({ host: '127.0.0.1', port: 0 });
     proxy.on('connection', (client) => {
@@ -91,7 +104,7 @@ async function record(cluster, args) {
         cluster.path('secret'),
     ];
     await cluster.parley('bench', ...args, ...where).finally(() => proxy.close());
-    return { setup, requests };
+    return { setup, requests, events: eventsOf(requests) };
 }
 
 /** Repeats the user's action that a request stands for, if any. */
@@ -134,10 +147,10 @@ async function replay(pages, requests) {
     await pages.settle();
 }
 
-async function compare(t, ...args) {
-    const { setup, requests } = await record(await startCluster(t), args);
-    const [bench, real] = [{}, {}];
-    const optional = eventsWithOptionalReceipts(requests);
+/** Replays a recording, compares the counts, and returns the client's requests. */
+async function compare(t, { setup, requests, events }) {
+    const [bench, real, replayed] = [{}, {}, []];
+    const optional = new Set(events.filter((event) => event.optional).map(({ id }) => id));
     const certain = ({ recv, ...rest }) =>
         recv === undefined || optional.has(`${rest.c} ${recv}`) ? rest : { recv, ...rest };
     for (const { op, fields } of requests) tally(bench, op, certain(fields));
@@ -150,8 +163,9 @@ async function compare(t, ...args) {
         connection.close();
     });
     const pages = new Pages(cluster);
-    pages.onRequest = (op, fields) => tally(real, op, certain(fields));
+    pages.onRequest = (op, fields) => replayed.push({ op, fields });
     await replay(pages, requests).finally(() => pages.close());
+    for (const { op, fields } of replayed) tally(real, op, certain(fields));
 
     for (const [kind, count] of Object.entries(real)) {
         t.diagnostic(`${kind}: ${bench[kind]} from the benchmark, ${count} from the client`);
@@ -159,10 +173,23 @@ async function compare(t, ...args) {
         if (kind.startsWith('mark ') && isNear) bench[kind] = count;
     }
     assert.deepEqual(bench, real);
+    return replayed;
 }
 
 describe('the benchmarks send what the web client sends', { concurrency: true }, () => {
-    test('bench login', (t) => compare(t, 'login', '--users', 20));
+    test('bench login', async (t) => compare(t, await record(t, 'login', '--users', 20)));
     // With more than 256 members, the company's channel has no receipts.
-    test('bench company', (t) => compare(t, 'company', '--users', 260, '--seconds', 5));
+    test('bench company', async (t) => {
+        for (let i = 0; i < RECORDINGS_MAX; i++) {
+            const recording = await record(t, 'company', '--users', 260, '--seconds', 5);
+            if (!hasEnoughReceipts(recording.events, recording.requests)) continue;
+            const replayed = await compare(t, recording);
+            assert.ok(
+                hasEnoughReceipts(recording.events, replayed),
+                'the client sent too few receipts',
+            );
+            return;
+        }
+        assert.fail('the benchmark sent too few receipts that can be compared');
+    });
 });
