@@ -103,6 +103,8 @@ export class Pages {
     counts = { requests: 0, pushes: 0, bytes: 0 };
     /** @type {((op: string, fields: object) => void) | undefined} */
     onRequest;
+    /** @type {import('./store_meter.mjs').StoreMeter | undefined} The proxy of the node, if any. */
+    meter;
     #clients = new Set();
     #sentinel;
 

@@ -10,8 +10,10 @@
  *                     `tests/upgrade/build_release 0.3 --optimized` prints such a folder
  *     --runs 1        print the medians and ranges of this many runs
  *     --nodes 3, --frontends 2
+ *     --counts        run one node behind a proxy that counts transactions exactly, and do not
+ *                     estimate the servers' other costs
  *
- * Each run has a new `parley dev` cluster without search, end-to-end encryption or rate limits. In the
+ * Each run has a new cluster without search, end-to-end encryption or rate limits. In the
  * tables, `>name` is a request, `<name` is a push, and bytes are those to clients, uncompressed. */
 import '../../web/lib/node18.mjs';
 
@@ -19,34 +21,51 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { Cluster } from '../../lib/cluster.mjs';
-import { Pages, RATE_LIMITS } from './pages.mjs';
+import { Pages, range, RATE_LIMITS } from './pages.mjs';
 import { SCENARIOS } from './scenarios.mjs';
+import { StoreMeter } from './store_meter.mjs';
 
 const { values: options, positionals } = parseArgs({
     allowPositionals: true,
     options: {
         earlier: { type: 'string' },
+        counts: { type: 'boolean' },
         runs: { type: 'string', default: '1' },
         nodes: { type: 'string', default: '3' },
         frontends: { type: 'string', default: '2' },
     },
 });
 
-/** @param {Function} scenario @param {number} [size] @param {string} [release] - its folder */
-async function runOnce(scenario, size, release) {
-    const cluster = await Cluster.dev({
+/** @param {StoreMeter} [meter] @param {string} [release] */
+function startCluster(meter, release) {
+    if (meter)
+        return Cluster.create({ build: release }, async (cluster) => {
+            await meter.startNode(cluster);
+            await cluster.parley('org', 'encrypt', 'off');
+            const unlimited = RATE_LIMITS.flatMap((name) => [`--${name}`, 0]);
+            for (const i of range(Number(options.frontends)))
+                await cluster.startFront(i + 1, unlimited);
+        });
+    return Cluster.dev({
         nodes: Number(options.nodes),
         fronts: Number(options.frontends),
         options: ['--no-search'],
         settings: RATE_LIMITS.map((name) => `${name} = 0`),
         build: release,
     });
+}
+
+/** @param {Function} scenario @param {number} [size] @param {string} [release] - its folder */
+async function runOnce(scenario, size, release) {
+    const meter = options.counts ? new StoreMeter() : undefined;
+    const cluster = await startCluster(meter, release);
     const pages = new Pages(cluster, release && path.join(release, 'source'));
+    pages.meter = meter;
     try {
         return await scenario(pages, size);
     } finally {
         pages.close();
-        await cluster.stop();
+        await cluster.stop().finally(() => meter?.close());
     }
 }
 

@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { until } from '../../lib/until.mjs';
 import {
     BODY,
     createChannel,
@@ -17,6 +18,7 @@ import {
 
 const MESSAGES = 100;
 const MESSAGE_EVERY_MS = 150;
+const RECEIPT_MS = 500; // The client batches receipts for 100 ms, and the server for up to 400 ms.
 const METRICS_AGE_MS = 1100; // A node publishes its metrics once a second.
 const IDLE_MS = 2000;
 
@@ -41,7 +43,25 @@ async function usage(cluster) {
     };
 }
 
-/** The cost of work(), less what the idle servers use in that time, and divided by `times`. */
+/** Returns a function that returns the servers' usage from now on, less what they use when idle.
+ * @param {import('./pages.mjs').Pages} pages */
+async function watchServers({ cluster, meter }) {
+    if (meter) {
+        const before = meter.allTransactions;
+        return () => ({ transactions: meter.allTransactions - before });
+    }
+    const start = await usage(cluster);
+    await sleep(IDLE_MS);
+    const before = await usage(cluster);
+    const idle = subtract(before, start);
+    return async () => {
+        const { ms, ...cost } = subtract(await usage(cluster), before);
+        for (const key of Object.keys(cost)) cost[key] -= (idle[key] * ms) / idle.ms;
+        return cost;
+    };
+}
+
+/** The cost of work(), divided by `times`. */
 async function costOf(pages, work, times = 1) {
     const settle = async () => {
         // Pages.settle() writes to the store, which would be counted.
@@ -53,42 +73,35 @@ async function costOf(pages, work, times = 1) {
     };
     await pages.untilPresenceIsKnown();
     await settle();
-    const start = await usage(pages.cluster);
-    await sleep(IDLE_MS);
-    const before = await usage(pages.cluster);
+    const serverCost = await watchServers(pages);
     const counts = { ...pages.counts };
     await work();
     await settle();
-    const { ms, ...cost } = subtract(await usage(pages.cluster), before);
-    const idle = subtract(before, start);
-    for (const key of Object.keys(cost)) cost[key] -= (idle[key] * ms) / idle.ms;
-    const all = Object.entries({ ...cost, ...subtract(pages.counts, counts) });
+    const all = Object.entries({ ...(await serverCost()), ...subtract(pages.counts, counts) });
     return Object.fromEntries(all.map(([key, n]) => [key, n / times]));
 }
 
 /** Times receipts, from a message's sending or reading until its author's client has them. */
 class Receipts {
     #times = { recv: [], read: [] };
-    #missing = 0;
 
     /** @param {'recv' | 'read'} kind @param {string[]} users - all of whom must reach `s` */
-    expect(kind, author, c, s, users, since = performance.now()) {
+    async expect(kind, author, c, s, users, since = performance.now()) {
         const one = author.conversations.get(c);
         if (one.others().length === 0) return; // Large channels show no receipts.
+        let arrived = false;
         const check = () => {
             if (!users.every((user) => one.chat.marks.get(user)?.[kind] >= s)) return;
             this.#times[kind].push(performance.now() - since);
-            this.#missing--;
+            arrived = true;
             unsubscribe();
         };
         const unsubscribe = author.subscribe(check);
-        this.#missing++;
         check();
+        await until('the author has the receipts', () => arrived, { pauseMs: 20 });
     }
 
     get figures() {
-        if (this.#missing > 0)
-            throw new Error(`${this.#missing} receipts did not reach the author`);
         const [recv, read] = Object.values(this.#times).map((list) => list.sort((a, b) => a - b));
         return {
             delivered_p50_ms: recv[recv.length >> 1],
@@ -96,6 +109,23 @@ class Receipts {
             read_p50_ms: read[read.length >> 1],
             read_max_ms: read.at(-1),
         };
+    }
+}
+
+/** Keeps a slow machine from changing which receipts and messages overlap, and with that the counts. */
+class Schedule {
+    #actions = [];
+
+    /** Runs action() after `ms`, but not before the actions in chat c that should have ended by then.
+     * @param {string} c @param {number} ms @param {() => Promise<unknown>} action */
+    add(c, ms, action) {
+        const earlier = () =>
+            this.#actions.filter((one) => one.c === c && one.ms + RECEIPT_MS <= ms);
+        const done = sleep(ms)
+            .then(() => Promise.all(earlier().map((one) => one.done)))
+            .then(action);
+        this.#actions.push({ c, ms, done });
+        return done;
     }
 }
 
@@ -112,43 +142,44 @@ async function message(pages, people = 500) {
             createChannel(owner, `g${size}-${i}`, users.slice(i * size, (i + 1) * size));
         chats[size] = await mapLimited(range(people / size), create, 4);
     }
-    owner.close();
     const all = await mapLimited(users, (user) => pages.load(user));
-    await mapLimited(chats[2], (c, i) =>
-        all[2 * i].session.request('send', { c, key: 'first', k: 'msg', b: BODY }),
-    );
+    const greet = (c) => ({ c, key: 'first', k: 'msg', b: BODY });
+    await mapLimited(chats[2], (c, i) => all[2 * i].session.request('send', greet(c)));
     await mapLimited(all, async (page, i) => {
         for (const [size, ids] of Object.entries(chats))
             await open(page, ids[Math.floor(i / size)]);
+        // A slow reply makes the client send this probe. The first one changes the user's presence.
+        await page.session.request(...page.session.on.probe());
     });
+    // A chat that is opened over 3 s after the load costs an extra inbox row with its next message.
+    // How many there are depends on the machine, so that message is not counted.
+    await mapLimited(Object.values(chats).slice(1).flat(), (c) => owner.ask('send', greet(c)), 4);
+    owner.close();
 
     let seed = 1;
     const random = (below) => (seed = (seed * 48271) % 2147483647) % below;
     const receipts = new Receipts();
+    const schedule = new Schedule();
     const play = async (k) => {
         const draw = (k * 37) % 100;
         const size = draw < 40 ? 2 : draw < 80 ? 10 : draw < 98 ? 100 : people;
         const [at, first] = [random(people / size), random(size)];
         const [author, ...others] = range(size).map((i) => all[at * size + ((first + i) % size)]);
-        const delays = range(Math.ceil(size / 5)).map(() => 500 + random(3500));
+        const delays = range(Math.ceil(size / 5)).map(() => RECEIPT_MS + random(3500));
         const c = chats[size][at];
-        await sleep(k * MESSAGE_EVERY_MS);
-        const sentAt = performance.now();
-        const s = await send(author, c);
-        receipts.expect(
-            'recv',
-            author,
-            c,
-            s,
-            others.map(({ me }) => me),
-            sentAt,
-        );
-        const read = async (ms, i) => {
-            await sleep(ms);
-            others[i].read(c, s);
-            receipts.expect('read', author, c, s, [others[i].me]);
+        const after = (ms, action) => schedule.add(c, k * MESSAGE_EVERY_MS + ms, action);
+        const ids = others.map(({ me }) => me);
+        let s;
+        const write = async () => {
+            const sentAt = performance.now();
+            s = await send(author, c);
+            await receipts.expect('recv', author, c, s, ids, sentAt);
         };
-        await Promise.all(delays.map(read));
+        const read = (i) => {
+            others[i].read(c, s);
+            return receipts.expect('read', author, c, s, [ids[i]]);
+        };
+        await Promise.all([after(0, write), ...delays.map((ms, i) => after(ms, () => read(i)))]);
         if (k % 5 === 0) await react(others[0], c, s);
     };
     const cost = await costOf(pages, () => Promise.all(range(MESSAGES).map(play)), MESSAGES);

@@ -11,6 +11,7 @@ const [TXN, QUERY, HEADS, TAIL_OPEN] = [3, 4, 5, 6];
 const REQUEST_OF_REPLY = { 36: QUERY, 37: HEADS, 38: TAIL_OPEN };
 const STREAM_OFFSET = { [TXN]: 10, [QUERY]: 11, [TAIL_OPEN]: 9 };
 const COUNTED_STREAM = new RegExp(`^(c|d|u|th)/(?!${SENTINEL})`);
+const PERIODIC_STREAM = /^sys\/(feed|jobs|health)/;
 
 /** @param {net.Socket} socket @param {(kind: number, body: Buffer) => void} onFrame */
 function readFrames(socket, onFrame) {
@@ -26,15 +27,20 @@ function readFrames(socket, onFrame) {
 }
 
 /** @param {number} kind @param {Buffer} body */
+const streamOf = (kind, body) =>
+    body.toString('latin1', STREAM_OFFSET[kind], STREAM_OFFSET[kind] + 32);
+
+/** @param {number} kind @param {Buffer} body */
 function isCounted(kind, body) {
     if (kind === HEADS) return !body.includes(SENTINEL);
-    const at = STREAM_OFFSET[kind];
-    return at !== undefined && COUNTED_STREAM.test(body.toString('latin1', at, at + 32));
+    return kind in STREAM_OFFSET && COUNTED_STREAM.test(streamOf(kind, body));
 }
 
 export class StoreMeter {
     counts = { transactions: 0, store_reads: 0, store_bytes: 0 };
     headsRequests = 0;
+    /** The transactions on all streams, except those that background jobs write periodically. */
+    allTransactions = 0;
     #server;
 
     /** Starts a new cluster's only node behind the meter.
@@ -60,6 +66,7 @@ export class StoreMeter {
         const counted = new Set();
         const key = (kind, body) => `${kind} ${body.toString('hex', 0, 8)}`;
         readFrames(client, (kind, body) => {
+            if (kind === TXN && !PERIODIC_STREAM.test(streamOf(kind, body))) this.allTransactions++;
             if (!isCounted(kind, body)) return;
             this.counts[kind === TXN ? 'transactions' : 'store_reads']++;
             if (kind === HEADS) this.headsRequests++;
