@@ -2,13 +2,18 @@
  *
  * For each workload, one account floods the front-end while a second one logs in, sends, searches and
  * downloads. The test checks refusals, memory and counted work; bench.mjs measures times.
- * A soak run floods for longer, and has three nodes. */
+ * A soak run floods for longer, and has three nodes.
+ *
+ * On a slow machine a flood may never use up its budget. So two checks do not depend on speed: each
+ * operation is charged for the store requests that it causes, and an overdrawn user has to wait. */
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
+import { Cluster } from '../lib/cluster.mjs';
 import { SEED, SOAKING } from '../lib/environment.mjs';
+import { notYet, until } from '../lib/until.mjs';
 import { CHATD_MEMORY, measure, startScene } from './flood.mjs';
-import { chatd, MIB } from './rig.mjs';
+import { chatd, MIB, times } from './rig.mjs';
 import { WORKLOADS } from './workloads.mjs';
 
 const SECONDS = SOAKING ? 8 : 0.2; // The least duration of each flood.
@@ -41,10 +46,46 @@ async function routes() {
     return [...found].filter((route) => !operations.includes(route.slice('/v1/'.length)));
 }
 
+/* The totals so far: the work that the nodes have counted, and what the front-end has charged. Every
+ * replica counts each transaction. */
+async function totals() {
+    const { cluster } = scene.rig;
+    const series = ['parley_logd_part_reads_total', 'parley_logd_part_txns_total'];
+    const [charged, ...nodes] = await Promise.all([
+        cluster.metric('chatd_work_seconds_total'),
+        ...cluster.running('logd').map((name) => cluster.metrics(series, name)),
+    ]);
+    let workMs = 0;
+    for (const [reads, txns] of nodes) workMs += reads * READ_MS + (txns * WRITE_MS) / nodes.length;
+    return { workMs, chargedMs: charged * 1000, seconds: performance.now() / 1000 };
+}
+
+/* How much the totals have grown since the last call. */
+let last;
+async function growth() {
+    const previous = last;
+    last = await totals();
+    return Object.fromEntries(Object.entries(last).map(([key, n]) => [key, n - previous[key]]));
+}
+
+/* Compares the charge for a single request with its store work. Background jobs can only add to the
+ * work, so this tries again until they stay out of the way. An uncharged request never passes. */
+async function checkCharge(flood, { free = 0 }) {
+    await flood.step(); // The first request also pays for filling the caches.
+    await growth();
+    await until('nothing else is being charged', async () => (await growth()).chargedMs === 0);
+    await until('a request is charged for its store work', async () => {
+        await flood.step();
+        const cost = await growth();
+        return cost.workMs <= (cost.chargedMs + free * READ_MS) * WORK_MARGIN || notYet(cost);
+    });
+}
+
 let scene;
 before(async () => {
     console.log(`seed ${SEED}`);
     scene = await startScene(SOAKING ? 3 : 1);
+    last = await totals();
 });
 after(() => scene?.stop());
 
@@ -57,22 +98,51 @@ test('every operation and route has a workload', async () => {
     );
 });
 
+test('an overdrawn user waits, and others do not', async (t) => {
+    const cluster = await Cluster.start({ partitions: 1 });
+    t.after(() => cluster.stop());
+    // Unlike a flag, the file lets CHATD_LIMIT_CPU=0 show that this case can fail.
+    await cluster.startFront(1, [
+        '--config',
+        await cluster.file('ini', '[chatd]\nlimit-cpu = 1\n'),
+    ]);
+    const user = cluster.user('overdrawn');
+    const connection = await user.connect();
+    await user.ask('me.get');
+    // This request uses up the budget of more than a minute.
+    await connection.ask('chat.new', { key: 'a', users: times(500, (i) => `member-${i}`) });
+    let answered = false;
+    Promise.any([connection.ask('me.get'), user.ask('me.get')]).then(
+        () => (answered = true),
+        () => {},
+    );
+    await assert.rejects(user.connect(), /too much server time/);
+    await cluster.user('other').ask('me.set', { name: 'Other' });
+    assert.ok(!answered, 'a request of the overdrawn user did not wait');
+    user.close();
+});
+
 for (const [name, workload] of Object.entries(WORKLOADS)) {
     const exists = name.startsWith('/') || operations.includes(subjectOf(name));
     const skip = !exists && 'this release lacks the operation';
-    test(name, { skip, timeout: (SECONDS + 120) * 1000 }, async (t) => {
+    test(name, { skip, timeout: (SECONDS + 240) * 1000 }, async (t) => {
         const seconds = Math.max(SECONDS, workload.long ? LONG_SECONDS : 0);
-        const result = await measure(scene, workload, seconds * 1000);
-        const { reads, writes, outcomes, chatdBytes, logdBytes } = result;
+        const beforeFlood = workload.hangs ? undefined : (flood) => checkCharge(flood, workload);
+        const result = await measure(scene, workload, seconds * 1000, beforeFlood);
+        const { outcomes, chatdBytes, logdBytes } = result;
+        const { workMs, seconds: elapsed } = await growth();
         t.diagnostic(
-            JSON.stringify({ outcomes, reads, writes, chatdMiB: Math.round(chatdBytes / MIB) }),
+            JSON.stringify({
+                outcomes,
+                workMs: Math.round(workMs),
+                chatdMiB: Math.round(chatdBytes / MIB),
+            }),
         );
         assert.equal(result.error, undefined, `the second account was refused: ${result.error}`);
         assert.ok(result.answered, `the workload misses its aim: ${JSON.stringify(outcomes)}`);
         assert.ok(chatdBytes <= CHATD_MEMORY * MEMORY_MARGIN, `chatd took ${chatdBytes} bytes`);
         assert.ok(logdBytes <= LOGD_MEMORY * MEMORY_MARGIN, `logd took ${logdBytes} bytes`);
-        const budgetMs = WORK_MS_PER_SECOND * (result.seconds + BURST_SECONDS);
-        const workMs = reads * READ_MS + writes * WRITE_MS;
+        const budgetMs = WORK_MS_PER_SECOND * (elapsed + BURST_SECONDS);
         assert.ok(
             workMs <= budgetMs * WORK_MARGIN,
             `${workMs} ms of work on a budget of ${budgetMs}`,

@@ -14,10 +14,13 @@ const ANSWER_MS_MAX = 60000; // The work budget can hold back a flood's first an
 /* What a workload is given: a fresh user, and ways to keep the server busy as that user. */
 class Flood {
     outcomes = {}; // How often each occurred: `ok`, or the name of a refusal.
+    hasOutcome = false; // Unlike `outcomes`, this leaves out what came before the repetition.
+    #repeated = [];
     #loops = [];
     #stop = new AbortController();
     #stopped = once(this.#stop.signal, 'abort');
     #count = 0;
+    #steps = 0;
 
     constructor(scene, user) {
         Object.assign(this, scene.fixtures, { rig: scene.rig, victim: scene.bystander.id, user });
@@ -50,23 +53,33 @@ class Flood {
                 pauseMs = error.after_ms ?? PAUSE_MS;
         }
         this.outcomes[outcome] = (this.outcomes[outcome] ?? 0) + 1;
+        this.hasOutcome = true;
         return Math.min(pauseMs, PAUSE_MS_MAX);
     }
 
-    #start(loop) {
-        this.#loops.push(loop.catch((error) => (this.error ??= error)));
+    /* From start() on, keeps `depth` calls of action in flight, and pauses only when the server asks
+     * it to. */
+    repeat(depth, action) {
+        this.#repeated.push({ depth, action });
     }
 
-    /* Keeps `depth` calls of action in flight, and pauses only when the server asks it to. */
-    repeat(depth, action) {
-        const { signal } = this.#stop;
-        const loop = async (lane) => {
-            while (!signal.aborted) {
+    /* Calls the action of the last repeat() once. */
+    step() {
+        const { depth, action } = this.#repeated.at(-1);
+        return this.#attempt(() => action(this.#steps++ % depth));
+    }
+
+    start() {
+        const loop = async (action, lane) => {
+            while (!this.#stop.signal.aborted) {
                 const pauseMs = await this.#attempt(() => action(lane));
                 if (pauseMs > 0) await Promise.race([sleep(pauseMs), this.#stopped]);
             }
         };
-        times(depth, (lane) => this.#start(loop(lane)));
+        if (this.#repeated.length > 0) this.hasOutcome = false;
+        this.#loops = this.#repeated.flatMap(({ depth, action }) =>
+            times(depth, (lane) => loop(action, lane).catch((error) => (this.error ??= error))),
+        );
     }
 
     /* Starts action `count` times at once; what it opens stays open until the end. */
@@ -119,17 +132,6 @@ export async function startScene(nodes) {
     }
 }
 
-/* Reads and transactions of the log store so far. Every replica counts each transaction. */
-async function storeRequests({ cluster }) {
-    const total = { reads: 0, writes: 0 };
-    for (const name of cluster.running('logd')) {
-        total.reads += await cluster.metric('parley_logd_part_reads_total', name);
-        total.writes +=
-            (await cluster.metric('parley_logd_part_txns_total', name)) / cluster.nodes.length;
-    }
-    return total;
-}
-
 async function userFor(rig, workload) {
     const user = workload.as === 'account' ? await rig.account(workload.login) : rig.user();
     if (workload.as === 'admin') {
@@ -143,32 +145,31 @@ async function userFor(rig, workload) {
 }
 
 /* The flood lasts for at least `ms`, and until the bystander has finished a round and the server has
- * given the answer that the workload is meant to get. */
-export async function measure(scene, workload, ms) {
+ * given the answer that the workload is meant to get. `beforeFlood` runs after the workload's setup. */
+export async function measure(scene, workload, ms, beforeFlood) {
     const { rig, bystander } = scene;
     const flood = new Flood(scene, await userFor(rig, workload));
     const expected = workload.expect ?? 'ok';
-    const before = await storeRequests(rig);
-    const start = performance.now();
-    let round;
+    const isAnswered = () => flood.hasOutcome && flood.outcomes[expected] > 0;
+    let start, round;
     try {
         await workload.run(flood);
+        await beforeFlood?.(flood);
+        start = performance.now();
+        flood.start();
         const deadline = performance.now() + ANSWER_MS_MAX;
         do round = await bystander.round(ms, workload.extra);
-        while (!round.error && !flood.outcomes[expected] && performance.now() < deadline);
+        while (!round.error && !isAnswered() && performance.now() < deadline);
     } finally {
         await flood.stop();
     }
-    const after = await storeRequests(rig);
     const daemons = ['chatd-1', ...rig.cluster.running('logd')];
     const peaks = await Promise.all(daemons.map((name) => rig.peakMemory(name)));
     return {
         ...round,
         seconds: (performance.now() - start) / 1000,
         outcomes: flood.outcomes,
-        answered: flood.outcomes[expected] > 0,
-        reads: after.reads - before.reads,
-        writes: Math.round(after.writes - before.writes),
+        answered: isAnswered(),
         chatdBytes: peaks[0],
         logdBytes: Math.max(...peaks.slice(1)),
     };

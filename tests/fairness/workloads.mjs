@@ -1,12 +1,14 @@
 /* tests/fairness/workloads.mjs -- the costliest permitted use of every operation and HTTP route.
  *
  * A workload's name is its operation or route, optionally followed by a colon and a variant.
- *   run     starts the flood; see Flood in flood.mjs
+ *   run     sets up the flood; see Flood in flood.mjs
  *   as      'account', 'admin' or 'namespace'; the default is a member with a token
  *   expect  the answer that shows that the requests do what they are meant to; the default is 'ok'
  *   extra   what else the bystander does; see EXTRAS in bystander.mjs
+ *   free    how many store reads of each request are known to be charged to nobody
  *   from    the address in X-Forwarded-For, where only that tells people apart; by default both
  *           accounts have the same one
+ *   hangs   its requests stay open, so they cannot be repeated one at a time
  *   long    it takes a few seconds to build up */
 import { BYSTANDER_LOGIN } from './bystander.mjs';
 import { TUS } from '../lib/client.mjs';
@@ -156,6 +158,7 @@ const MESSAGES = {
     hist: inBigGroup('hist', { from: 1, limit: 500 }),
     'hist: folded': inBigGroup('hist', { from: 1, limit: 500, fold: true }),
     'hist: on 300 connections that do not read': {
+        hangs: true,
         long: true,
         async run(f) {
             await f.user.ask('chat.join', { c: f.big.c });
@@ -267,10 +270,12 @@ const MESSAGES = {
     'link.get': repeated('link.get', (f) => ({ url: `${f.rig.mock}/slow` }), {
         expect: 'RATE',
         extra: 'preview',
+        hangs: true,
     }),
     command: {
         expect: 'RATE',
         extra: 'command',
+        hangs: true,
         async run(f) {
             const c = await f.group();
             await f.rig.cluster.parley(
@@ -394,8 +399,9 @@ const PEOPLE = {
                 (await f.user.connect({ pos: positions(absentChats(f, 500)) })).close(),
             ),
     },
-    'hello: 1,500 connections': { run: (f) => f.hold(1500, () => f.user.connect()) },
+    'hello: 1,500 connections': { hangs: true, run: (f) => f.hold(1500, () => f.user.connect()) },
     'hello: with a wrong cookie': {
+        free: 1, // The cookie is looked up before the connection has a budget.
         expect: 'AUTH',
         run(f) {
             Object.assign(f.user, {
@@ -559,6 +565,7 @@ const FILES = {
     'file.put': repeated('file.put', (f) => ({ id: f.big.file }), { expect: 'NOCHAT' }), // No bucket.
     '/v1/files: downloads': fetched(bigFile),
     '/v1/files: downloads that are not read': {
+        hangs: true,
         expect: '429',
         extra: 'upload',
         async run(f) {
@@ -575,6 +582,7 @@ const FILES = {
         },
     },
     '/v1/files: uploads that never end': {
+        hangs: true,
         expect: '429',
         extra: 'upload',
         async run(f) {
@@ -607,6 +615,7 @@ const ROUTES = {
     '/v1/connection': fetched('/v1/connection'),
     '/v1/openapi.json': fetched('/v1/openapi.json'),
     '/ws': {
+        hangs: true,
         run: (f) =>
             f.hold(1000, async () => {
                 const { socket } = await f.user.socket();
@@ -634,6 +643,7 @@ const ROUTES = {
             ),
     },
     '/v1/stream': {
+        hangs: true,
         async run(f) {
             await f.user.ask('chat.join', { c: f.big.c });
             const body = JSON.stringify({ pos: positions([f.big.c]) });
@@ -645,6 +655,7 @@ const ROUTES = {
         },
     },
     '/v1/index': {
+        free: 1, // This route is for other front-ends, and has no budget.
         expect: '403',
         run: (f) => f.repeat(16, () => f.user.fetch('POST', '/v1/index', PAD)),
     },
@@ -729,6 +740,7 @@ const ROUTES = {
     '/v1/oidc/unlink': posted('oidc/unlink', { old: PASSWORD }, { ...account, login: 'unlinking' }),
     // This comes after the others, since it leaves the provider with requests that hang.
     '/v1/oidc/back': {
+        hangs: true,
         from: '192.0.2.3',
         run: (f) =>
             f.repeat(64, async () => {

@@ -165,12 +165,18 @@ export class Cluster {
 
     /* The value of a series, or the sum over all labels of a metric. NaN if there is none. */
     async metric(series, name = 'chatd-1') {
-        const text = await (await this.#fetchOps(name, '/metrics')).text();
-        const values = text
-            .split('\n')
-            .filter((line) => line.startsWith(`${series} `) || line.startsWith(`${series}{`))
-            .map((line) => Number(line.split(' ').at(-1)));
-        return values.length > 0 ? values.reduce((a, b) => a + b) : NaN;
+        return (await this.metrics([series], name))[0];
+    }
+
+    /* Like metric(), for several series. Each scrape takes up to 250 ms, so they share one. */
+    async metrics(list, name = 'chatd-1') {
+        const lines = (await (await this.#fetchOps(name, '/metrics')).text()).split('\n');
+        return list.map((series) => {
+            const values = lines
+                .filter((line) => line.startsWith(`${series} `) || line.startsWith(`${series}{`))
+                .map((line) => Number(line.split(' ').at(-1)));
+            return values.length > 0 ? values.reduce((a, b) => a + b) : NaN;
+        });
     }
 
     #fetchOps(name, route) {
