@@ -149,16 +149,19 @@ export class Session {
     async hello(wire) {
         const { tok, dev, ua = 'web/1' } = this.identity;
         const resume = this.on.resume();
-        let reply;
+        // Pushes can follow in the same frame. If they came first, a new epoch would discard them.
+        const arrived = (reply) => reply && this.greeted(wire, reply, tok);
         try {
             const who = tok ? { tok, dev } : { dev }; // Without a token the browser's cookie counts.
-            reply = await wire.request('hello', { v: [1, 1], ...who, ua, ...resume });
+            await wire.request('hello', { v: [1, 1], ...who, ua, ...resume }, arrived);
         } catch (refusal) {
             // Whatever else it is, the server closes, and the code says whether to come back.
             if (refusal.code === 401) wire.end(4501, refusal.message);
             if (refusal.code === 403) wire.end(refusal.t === 'FACTOR' ? 4502 : 4503, refusal.message);
-            return;
         }
+    }
+
+    greeted(wire, reply, tok) {
         if (wire !== this.wire) return;
         if (!tok && reply.user !== this.identity.user) {
             wire.end(4501, 'the cookie belongs to another user');

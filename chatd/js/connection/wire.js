@@ -56,8 +56,8 @@ export class Wire {
         this.check = setInterval(() => this.checkSilence(), CHECK_MS);
     }
 
-    /* Sends a request and resolves with its reply. arrived() runs earlier, before any later push. */
-    request(op, fields, arrived = () => {}) {
+    /* Sends a request and resolves with its reply. arrived(ok) runs earlier, before any later push. */
+    request(op, fields, arrived) {
         const i = this.next++;
         return new Promise((resolve, reject) => {
             if (!this.write({ i, [op]: fields })) {
@@ -109,9 +109,10 @@ export class Wire {
         const waiter = this.waiting.get(object.i);
         this.waiting.delete(object.i);
         if (!waiter) return;
-        waiter.arrived();
+        const ok = object.err ? undefined : (object.ok ?? {});
         if (object.err) waiter.reject(new Refusal(object.err));
-        else waiter.resolve(object.ok ?? {});
+        else waiter.resolve(ok);
+        waiter.arrived?.(ok);
     }
 
     /* How long the oldest question has waited. Slow cold history says nothing about the servers. */

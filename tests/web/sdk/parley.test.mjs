@@ -279,6 +279,21 @@ test('a restored cluster is read from what it knows to be read', async () => {
     }
 });
 
+test('after a restore, an inbox that arrives together with the reply to hello is kept', async () => {
+    const heard = listen(new Parley('http://own', 't'));
+    await pass(50);
+    chat(1);
+    answers.hello = () => ({ user: 'bot', epoch: 2 });
+    const inbox = JSON.stringify({ inbox: { chats: [{ c: C, head: 1, read: 0 }] } });
+    function sayWithInbox(reply) {
+        setTimeout(() => this.onmessage({ data: `${JSON.stringify(reply)}\n${inbox}` }), 1);
+    }
+    mock.method(Socket.prototype, 'say', sayWithInbox, { times: 1 });
+    sockets[0].drop();
+    await pass(500);
+    assert.deepEqual(heard, ['1']);
+});
+
 test('a new token is asked for when one ends, and once when one is refused', async () => {
     let tokens = 0;
     const parley = new Parley('http://own', () => `t${++tokens}`);
