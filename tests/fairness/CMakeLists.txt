@@ -2,4 +2,3 @@
 web_test(fairness_test process fairness release)
 web_test(limits_test process limits release)
 web_test(fairness_soak soak-system fairness release)
-set_property(TEST fairness_test PROPERTY COST 100) # It takes minutes, so it starts early.

@@ -125,7 +125,8 @@ web_test(openapi_test process sdk/openapi release)
 parley_needs(openapi_test pack_packages)
 web_test(sdk_restore_test process sdk/restore release)
 web_test(sdk_lying_server_test process encryption/lying_server release)
-parley_needs(sdk_interruptions_test pack_packages)
+parley_needs(sdk_interruptions_test build:parley-client)
+parley_needs(web_library_test build:parley-client)
 foreach(name devices failures files messages restore)
   web_test(engine_${name}_test process encryption/${name} release)
 endforeach()
@@ -148,7 +149,7 @@ web_test(web_push_failover_soak soak notifications/push_failover sanitized)
 set_property(TEST sdk_encryption_soak web_push_failover_soak PROPERTY FIXTURES_REQUIRED release_0_2)
 set_property(TEST sdk_encryption_soak web_push_failover_soak
   APPEND PROPERTY ENVIRONMENT RELEASE_0_2=${CMAKE_SOURCE_DIR}/build/594cd2a)
-parley_needs(sdk_encryption_soak pack_packages)
+parley_needs(sdk_encryption_soak build:parley-client)
 
 # Firefox runs in a network namespace that has only loopback, together with the cluster.
 # Its calls find no ICE candidates without a default route and an address other than 127.0.0.1.

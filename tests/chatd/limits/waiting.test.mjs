@@ -112,16 +112,33 @@ test('an adopted webhook is charged to its new owner', LIMIT, async (t) => {
     assert.equal(await post((await heir.ask('bot.adopt', { user: hook.u, c })).path), 200);
 });
 
-test('a browser that is signed out while its password waits sets none', LIMIT, async (t) => {
+/* Starts a password change in a second browser, and returns once its second hash waits for the work
+ * budget. A slow machine refills the budget during the first hash, so this then tries a smaller one. */
+async function throttledPasswordChange(t) {
     const password = 'correct horse';
-    const browser = (op, fields) =>
-        cluster.visitor().signIn(op, { login: 'paula', password, ...fields });
-    const code = await cluster.invite();
-    const paula = await browser('join', { code, name: 'Paula' });
-    const thief = onSecond(await browser('login'));
-    await secondFront(t, ['--limit-work', '12']);
-    const changed = thief.status('me.password', { old: password, new: 'battery staple' });
-    await reaches('chatd_throttled_total', 1);
+    for (const limit of [12, 4, 2]) {
+        const browser = (op, fields) =>
+            cluster.visitor().signIn(op, { login: `paula${limit}`, password, ...fields });
+        const paula = await browser('join', {
+            code: await cluster.invite(),
+            name: `Paula ${limit}`,
+        });
+        const thief = onSecond(await browser('login'));
+        await secondFront(t, ['--limit-work', limit]);
+        let answered = false;
+        const changed = thief
+            .status('me.password', { old: password, new: 'battery staple' })
+            .finally(() => (answered = true));
+        const throttled = () => cluster.metric('chatd_throttled_total', 'chatd-2');
+        await until('the change waits or ends', async () => answered || (await throttled()) > 0);
+        if (!answered) return { paula, changed };
+        await cluster.stopFront(2);
+    }
+    assert.fail('the password change never waited');
+}
+
+test('a browser that is signed out while its password waits sets none', LIMIT, async (t) => {
+    const { paula, changed } = await throttledPasswordChange(t);
     const ended = await paula.status('me.session.end', { all: true });
     await changed;
     await reaches('chatd_work_seconds_total', 0.12); // Both hashes have begun.

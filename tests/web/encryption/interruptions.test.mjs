@@ -132,8 +132,7 @@ test('the packed library needs its peers, and a bot survives being killed', LIMI
     const folder = world.cluster.path('bot');
     const modules = path.join(folder, 'node_modules');
     await mkdir(modules, { recursive: true });
-    await run('node', [path.join(TOP, 'chatd/js/pack/build.mjs'), path.join(folder, 'pack')]);
-    await cp(path.join(folder, 'pack/package'), path.join(modules, 'parley-client'), {
+    await cp(path.join(TOP, 'build/parley-client/package'), path.join(modules, 'parley-client'), {
         recursive: true,
     });
     const script = await world.cluster.file('bot/bot.mjs', BOT);

@@ -59,7 +59,6 @@ before(async () => {
     folder = cluster.path('bots');
     await mkdir(path.join(folder, 'python'), { recursive: true });
     const built = path.dirname(PARLEY);
-    await run('cmake', ['--build', built, '--target', 'parley-client']);
     const packs = path.join(built, 'parley-client');
     const [packed] = (await readdir(packs)).filter((name) => name.endsWith('.tgz'));
     await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
