@@ -2,3 +2,5 @@
 web_test(fairness_test process fairness release)
 web_test(limits_test process limits release)
 web_test(fairness_soak soak-system fairness release)
+# It takes half of the default timeout even on a fast machine.
+set_property(TEST fairness_test PROPERTY TIMEOUT 3600)

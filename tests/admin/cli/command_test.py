@@ -41,16 +41,19 @@ COMMANDS = [re.match(r"[a-z-]+( [a-z][a-z-]*(?= |$))?", left)[0].split()
             for left in entries(OVERVIEW) if left != "version"]
 GROUPS = sorted({words[0] for words in COMMANDS if len(words) > 1})
 TOPICS = [[], *COMMANDS, *([group] for group in GROUPS)]
-HELP = list(zip(TOPICS, run_all([*words, "--help"] for words in TOPICS)))
 
 
 class Every(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.help = list(zip(TOPICS, run_all([*words, "--help"] for words in TOPICS)))
+
     def refused(self, done, code):
         self.assertEqual((done.code, json.loads(done.stderr)["exit"]), (code, code), done)
 
     def test_help_has_the_exit_codes_and_all_commands_of_a_group(self):
         self.assertIn(["upgrade-check"], COMMANDS)
-        for words, done in HELP:
+        for words, done in self.help:
             self.assertEqual((done.code, "\nexit codes: 0 " in done.stdout), (0, True), done)
             for member in COMMANDS:
                 if member[:len(words)] == words:
@@ -60,7 +63,7 @@ class Every(unittest.TestCase):
                              {run(*words, "--help").stdout})
 
     def test_help_all_has_the_help_of_every_command(self):
-        self.assertEqual(DETAILS, "\n".join(done.stdout for _, done in HELP[1:len(COMMANDS) + 1]))
+        self.assertEqual(DETAILS, "\n".join(done.stdout for _, done in self.help[1:len(COMMANDS) + 1]))
 
     def test_the_short_help_omits_only_the_benchmarks(self):
         self.assertIn(["bench", "chat"], COMMANDS)
@@ -68,11 +71,11 @@ class Every(unittest.TestCase):
 
     def test_every_command_has_an_example_whose_options_are_valid(self):
         first_examples = []
-        for words, done in HELP[1:len(COMMANDS) + 1]:
+        for words, done in self.help[1:len(COMMANDS) + 1]:
             examples = re.findall(rf"^    .*?parley ({' '.join(words)}\b[^;|>)\n]*)", done.stdout, re.M)
             self.assertTrue(examples, words)
             first_examples.append([*shlex.split(examples[0]), "--help"])
-        for parsed, (_, done) in zip(run_all(first_examples), HELP[1:]):
+        for parsed, (_, done) in zip(run_all(first_examples), self.help[1:]):
             self.assertEqual(parsed.stdout, done.stdout, parsed)
 
     def test_the_shell_completes_commands_and_options(self):
@@ -89,7 +92,7 @@ class Every(unittest.TestCase):
         self.assertEqual(completed("backup", "--s3"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):
-        options = {left: words for words, done in HELP for left in entries(done.stdout)
+        options = {left: words for words, done in self.help for left in entries(done.stdout)
                    if left.startswith("--") and " " in left}
         self.assertIn("--dir DIR", options)
         for done in run_all([*words, f"{left.split()[0]}=1", "-h"] for left, words in options.items()):
