@@ -150,7 +150,8 @@ export class Session {
         const { tok, dev, ua = 'web/1' } = this.identity;
         const resume = this.on.resume();
         // Pushes can follow in the same frame. If they came first, a new epoch would discard them.
-        const arrived = (reply) => reply && this.greeted(wire, reply, tok);
+        // The function is async so that a listener that throws does not cut that frame short.
+        const arrived = async (reply) => reply && this.greeted(wire, reply, tok);
         try {
             const who = tok ? { tok, dev } : { dev }; // Without a token the browser's cookie counts.
             await wire.request('hello', { v: [1, 1], ...who, ua, ...resume }, arrived);
