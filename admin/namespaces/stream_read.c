@@ -9,6 +9,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/namespaces/stream_target.h"
+#include "chatd/streams/consumer.h"
 #include "chatd/streams/record_json.h"
 #include "log/base/bytes.h"
 #include "log/base/escape.h"

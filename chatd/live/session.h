@@ -44,6 +44,8 @@ struct session_who {
         address; /* As conn_address; of a visit, its last request's. http_session.c writes that. */
     /* A namespace's session has these, and no person. chatd/streams/tenant.c writes them. */
     struct tenant *tenant;
+    uint64_t tenant_token; /* Identifies which of the namespace's tokens the session used. */
+    bool read_only;
     void (*leave_tenant)(struct tenant *tenant);
 };
 /* its hello while that has no answer, */

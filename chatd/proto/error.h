@@ -25,6 +25,7 @@
     X(409, HEAD, false, "the chat has newer events")                                            \
     X(409, VER, false, "the version has changed")                                               \
     X(409, GONE, false, "the message has been deleted")                                         \
+    X(409, LEASE, false, "this instance no longer holds the consumer's lease")                  \
     X(409, DEVS, false, "the list of devices has changed")                                      \
     X(409, COUNTER, false, "this device has used a higher counter: set up a new device")        \
     X(409, NOKEYS, false, "a user has not set up encryption yet")                               \

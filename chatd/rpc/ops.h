@@ -40,6 +40,7 @@ enum op_flags {
     OP_COMPRESS = 1 << 11,
     /* It needs a namespace's token, which works for no other row (chatd/streams/tenant.h). */
     OP_NAMESPACE = 1 << 12,
+    OP_CONSUMER = 1 << 13, /* It writes only a consumer's state, so a read-only token may. */
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body

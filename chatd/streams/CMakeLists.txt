@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   app_stream.c
   catalog.c
+  consumer.c
   namespace.c
   op_append.c
   op_manage.c

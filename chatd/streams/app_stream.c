@@ -8,8 +8,6 @@
  * never contain '#', so the two cannot collide. */
 #define KEY_PRODUCER "#"
 
-enum { COMMIT_PAUSE_MS_MIN = 4, COMMIT_PAUSE_MS_MAX = 512 };
-
 _Static_assert(APP_NAME_BYTES_MAX + 2 <= SCHEMA_NAME_BYTES, "KEY takes any name");
 _Static_assert((int)APP_NAME_BYTES_MAX <= (int)PRODUCER_BYTES_MAX, "a name can be a producer");
 /* Each key in a query's `picks` takes a two-byte length, a zero byte and the key itself. The + 1 is
@@ -96,7 +94,7 @@ struct store_query app_info_query(struct task *task, struct app_stream stream)
     return query;
 }
 
-static uint64_t lag_of(const struct app_info *info, seq_t seq)
+uint64_t app_lag(const struct app_info *info, seq_t seq)
 {
     if (seq < info->first) seq = info->first - 1;
     return seq < info->last ? info->last - seq : 0;
@@ -117,7 +115,7 @@ struct app_info app_info_of(struct task *task, const struct store_query *query)
         if (slice_is(item.key, KEEP_BYTES)) info.max_bytes = number;
         if (key_strip(item.key, APP_CONSUMER, &name))
             info.consumers[info.consumers_count++] =
-                (struct app_consumer){name, number, lag_of(&info, number)};
+                (struct app_consumer){name, number, app_lag(&info, number)};
     }
     return info;
 }
@@ -129,56 +127,6 @@ int app_stream_info(struct task *task, struct app_stream stream, struct app_info
     if (err != 0 && err != ERR_NO_STREAM) return err;
     *out = app_info_of(task, &query);
     return 0;
-}
-
-/* Try once to store the consumer's position. Returns ERR_REJECTED if a concurrent commit won. */
-static int try_commit(struct task *task, struct app_stream stream, enum app_commit how,
-                      struct app_consumer *consumer)
-{
-    struct store_query query = app_info_query(task, stream);
-    int err = db_query(task, &query);
-    if (err != 0 && err != ERR_NO_STREAM) return err;
-    struct app_info info = app_info_of(task, &query);
-    struct slice rows = buf_bytes(&query.rows), key = db_name(task, APP_CONSUMER, consumer->name);
-    struct item_view stored = find_item(rows, key);
-    struct db_txn *txn = app_txn(task, query.stream);
-    if (how == APP_COMMIT_REMOVE) {
-        consumer->seq = consumer->lag = 0;
-        db_drop(txn, key);
-        return stored.version == 0 ? 0 : app_txn_commit(txn);
-    }
-    if (consumer->seq > info.last) return ERR_INVAL;
-    bool stays = how == APP_COMMIT_ADVANCE && stored.version != 0 &&
-                 consumer->seq <= keep_number(stored.value);
-    if (stays) consumer->seq = keep_number(stored.value);
-    consumer->lag = lag_of(&info, consumer->seq);
-    if (stays) return 0;
-    if (stored.version == 0) {
-        struct slice fence = slice_str(APP_CONSUMERS_FENCE);
-        if (info.consumers_count >= APP_CONSUMERS_MAX) return ERR_TOO_BIG;
-        db_if_version(txn, fence, find_item(rows, fence).version);
-        db_set(txn, fence, slice_str(VALUE_SET));
-    }
-    db_if_version(txn, key, stored.version);
-    db_set(txn, key, decimal_value(task, consumer->seq));
-    return app_txn_commit(txn);
-}
-
-int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
-                      struct app_consumer *consumer)
-{
-    const struct task_block *mark = task_mark(task);
-    uint64_t pause_ms = COMMIT_PAUSE_MS_MIN;
-    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        int err = try_commit(task, stream, how, consumer);
-        task_free_since(task, mark);
-        if (err != ERR_REJECTED) return err;
-        /* Only one of several concurrent commits succeeds, so back off for a random time. */
-        if (pause_ms < COMMIT_PAUSE_MS_MAX) pause_ms *= 2;
-        err = task_sleep(task, env_random(task->env) % pause_ms);
-        if (err != 0) return err;
-    }
-    return ERR_BUSY;
 }
 
 static void put_limit(struct db_txn *txn, const char *key, int64_t limit)

@@ -77,13 +77,8 @@ MUST_CHECK int app_stream_info(struct task *task, struct app_stream stream, stru
  * accepts a query that failed with ERR_NO_STREAM. */
 struct store_query app_info_query(struct task *task, struct app_stream stream);
 struct app_info app_info_of(struct task *task, const struct store_query *query);
-
-enum app_commit { APP_COMMIT_ADVANCE, APP_COMMIT_RESET, APP_COMMIT_REMOVE };
-/* Store consumer->seq as the consumer's position, and update *consumer to the result.
- * APP_COMMIT_ADVANCE never moves the position back. Returns ERR_INVAL if `seq` is after the last
- * record, or ERR_TOO_BIG if the stream already has APP_CONSUMERS_MAX other consumers. */
-MUST_CHECK int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
-                                 struct app_consumer *consumer);
+/* Return the number of retained records after `seq`. */
+uint64_t app_lag(const struct app_info *info, seq_t seq);
 
 struct app_retention {
     /* 0 removes a limit, and a negative value leaves it unchanged. */

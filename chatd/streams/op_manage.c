@@ -1,5 +1,6 @@
 /* chatd/streams/op_manage.c -- stream.commit, stream.info, stream.list and stream.retention. */
 #include "chatd/rpc/rpc.h"
+#include "chatd/streams/consumer.h"
 #include "chatd/streams/fields.h"
 #include "chatd/streams/tenant_streams.h"
 

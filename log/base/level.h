@@ -47,7 +47,10 @@ enum {
     LEVEL_FILTERS = 10,      /* Queries may have latest_only, skip_listed and limit_rows. */
     LEVEL_QUIET_FEEDS = 10,  /* A feed's standby does not count receipts as work. */
     LEVEL_FANOUTS = 10,      /* Unfinished fan-outs are saved (chatd/notify/fanout.h). */
-    LEVEL_MAX = 10,          /* Of this build. */
+    LEVEL_KEY_EXPIRY = 11,   /* Transactions may have several keys, and may forget producers. */
+    LEVEL_RECORD_FEEDS = 11, /* STORE_FEED, and heads with `trimmed`. */
+    LEVEL_APPLICATIONS = 11, /* Shared consumers, deleted streams, and further tokens. */
+    LEVEL_MAX = 11,          /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

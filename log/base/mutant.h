@@ -69,6 +69,8 @@
     X(claimed_revived, "a repeated upload brings back one-time keys that were claimed")     \
     X(enqueued_twice, "a retried to-device message is queued again")                        \
     X(fence_skipped, "a device change is acknowledged without rewriting the rosters")       \
+    X(prefix_skips, "a read of a prefix misses the first entry after its position")         \
+    X(lease_unfenced, "an instance of a consumer can commit after it has lost its lease")   \
     X(roster_unchecked, "an encrypted message is accepted whatever its roster")
 
 /* Bugs that need a history or a load that random seeds do not produce. Each has a scripted test. */

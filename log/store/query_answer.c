@@ -542,6 +542,8 @@ static int answer(struct reading *reading, struct store_query *ask)
             return cold_pieces(reading, ask);
         case STORE_HEAD:
         case STORE_PRODUCER:
+        case STORE_FEED:
+        case STORE_FEED_TIMES:
         case STORE_QUERY_KINDS_END:
             break;
     }

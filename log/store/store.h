@@ -174,6 +174,10 @@ enum store_query_kind {
     /* From LEVEL_ITEMS on. */
     STORE_ITEMS, /* The attributes and cursors that `picks` names, if they exist. Here picks is a
                     list of slices, each in the form of STORE_CHANGES' `after`. */
+
+    /* From LEVEL_RECORD_FEEDS on. log/store/feed.h describes these. */
+    STORE_FEED,       /* The new records of all streams whose names start with `prefix`. */
+    STORE_FEED_TIMES, /* The same without payloads. */
     STORE_QUERY_KINDS_END
 };
 enum {

@@ -32,6 +32,10 @@ struct stream_head {
     seq_t cold;       /* The records from `first` up to this one are in the bucket; 0: none is. */
     index_t cold_due; /* The last entry that recalled records or left a piece due; or 0. */
     bool cold_ever;   /* It has had a piece at some time. */
+
+    /* From level 11 on, and not part of stream_head_encode. */
+    index_t trimmed;             /* The entry that wrote record first - 1, or 0 if unknown. */
+    index_t producers_forgotten; /* Producers that were last used up to this entry are gone. */
 };
 
 enum txn_check_kind {
@@ -116,6 +120,12 @@ enum txn_cold_kind {
     TXN_COLD_KINDS_END
 };
 
+/* An idempotency key for the next `records_count` records of a transaction. */
+struct txn_key {
+    struct slice producer;
+    unsigned records_count;
+};
+
 enum {
     TXN_ANY_CONTENT = 1, /* Seen before under this n: DUPLICATE whatever the content was then. */
 };
@@ -143,6 +153,12 @@ struct txn {
     const struct txn_record *records;
     unsigned checks_count, sets_count, advances_count, erases_count, records_count;
     void *memory; /* Private to txn_decode. */
+
+    /* From LEVEL_KEY_EXPIRY on. log/FORMAT.md has the rules. */
+    index_t forget_producers; /* Forget the producers that were last used up to this entry. */
+    bool keep_digest;         /* Recognize a reused number even after its records are trimmed. */
+    const struct txn_key *keys;
+    unsigned keys_count;
 };
 
 /* Check all limits and append the encoding. 0, ERR_INVAL or ERR_TOO_BIG; out untouched then. */
