@@ -1,5 +1,6 @@
 /* admin/namespaces/namespace.c -- parley namespace create, list, set, rotate and remove. */
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/prompt.h"
 #include "admin/cli/size_text.h"
 #include "chatd/streams/usage.h"
@@ -23,12 +24,23 @@ static int set_throttle(void *field, const char *value, const char **why)
     return on || strcmp(value, "off") == 0 ? 0 : -1;
 }
 
+static int set_duration(void *field, const char *value, const char **why)
+{
+    *(int64_t *)field = NAMESPACE_NEVER;
+    int rv = strcmp(value, "never") == 0 ? 0 : duration_parse(field, value, why);
+    *why = "expected a duration with a unit, such as 24h or 7d, or never";
+    return rv;
+}
+
 static const struct command_option LIMIT_OPTIONS[] = {
     {"quota", "SIZE", "Refuse appends once the streams use SIZE (a new namespace gets 1GiB)",
      OPTION_CUSTOM(namespace_change, quota, set_quota)},
     {"throttle", "on|off",
      "Apply the rate limits and the work budget of one user (on for a new namespace)",
      OPTION_CUSTOM(namespace_change, throttle, set_throttle)},
+    {"key-ttl", "DURATION",
+     "Expire idempotency keys and idle producers after DURATION (never for a new namespace)",
+     OPTION_CUSTOM(namespace_change, key_ttl_ms, set_duration)},
     {0},
 };
 
@@ -125,8 +137,8 @@ static int run_create(struct cli *cli)
 static int run_set(struct cli *cli)
 {
     const struct namespace_change *change = cli->options;
-    if (change->quota == 0 && change->throttle == THROTTLE_UNCHANGED)
-        return cli_fail(EXIT_USAGE, "nothing to change: pass --quota or --throttle");
+    if (change->quota == 0 && change->throttle == THROTTLE_UNCHANGED && change->key_ttl_ms == 0)
+        return cli_fail(EXIT_USAGE, "nothing to change: pass --quota, --throttle or --key-ttl");
     return apply(cli, "namespace.set", *change);
 }
 

@@ -33,7 +33,7 @@ bool namespace_parse_token(struct slice token, struct namespace *out)
 struct store_query namespace_query(struct slice name, struct buf *picks)
 {
     static const char *const KEYS[] = {NAMESPACE_QUOTA, NAMESPACE_TOKEN, NAMESPACE_UNTHROTTLED,
-                                       NAMESPACE_REMOVED};
+                                       NAMESPACE_REMOVED, NAMESPACE_KEY_TTL};
     for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++)
         pick_attribute(picks, KEY(KEYS[i], name));
     struct store_query query =
@@ -51,6 +51,8 @@ bool namespace_apply(struct namespace *namespace, const struct item_view *item)
             memcpy(namespace->token_hash, item->value.data, SECRET_HASH_BYTES);
     } else if (slice_equal(item->key, KEY(NAMESPACE_QUOTA, name))) {
         namespace->quota = keep_number(item->value);
+    } else if (slice_equal(item->key, KEY(NAMESPACE_KEY_TTL, name))) {
+        namespace->key_ttl_ms = keep_number(item->value);
     } else if (slice_equal(item->key, KEY(NAMESPACE_UNTHROTTLED, name))) {
         namespace->unthrottled = !item->dropped;
     } else if (slice_equal(item->key, KEY(NAMESPACE_REMOVED, name))) {
@@ -104,16 +106,23 @@ static void put_new_token(struct db_txn *txn, struct namespace_change *change)
            task_copy(txn->task, slice_str(hash)));
 }
 
+static void put_duration(struct db_txn *txn, struct slice key, int64_t ms)
+{
+    if (ms != 0) db_set(txn, key, decimal_value(txn->task, ms > 0 ? (uint64_t)ms : 0));
+}
+
 int namespace_change(struct task *task, struct namespace_change *change)
 {
     CHECK(!change->create || change->quota > 0);
-    if (client_level(task->client) < LEVEL_NAMESPACES) return ERR_LEVEL;
+    unsigned level = change->key_ttl_ms != 0 ? LEVEL_KEY_EXPIRY : LEVEL_NAMESPACES;
+    if (client_level(task->client) < level) return ERR_LEVEL;
     struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
     struct slice quota = db_name(task, NAMESPACE_QUOTA, change->name);
     db_if_absent(txn, db_name(task, NAMESPACE_REMOVED, change->name));
     (change->create ? db_if_absent : db_if_present)(txn, quota);
     if (change->new_token) put_new_token(txn, change);
     if (change->quota > 0) db_set(txn, quota, decimal_value(task, change->quota));
+    put_duration(txn, db_name(task, NAMESPACE_KEY_TTL, change->name), change->key_ttl_ms);
     if (change->throttle != THROTTLE_UNCHANGED)
         db_set_or_drop(txn, db_name(task, NAMESPACE_UNTHROTTLED, change->name),
                        slice_str(change->throttle == THROTTLE_OFF ? VALUE_SET : ""));

@@ -14,13 +14,15 @@
 enum { LEVEL_NAMESPACES = LEVEL_FANOUTS, NAMESPACE_BYTES_MAX = 48 };
 
 #define NAMESPACE_TOKEN_START "ns:"
+#define NAMESPACE_KEY_TTL "k/" /* k/<namespace> in the registry holds key_ttl_ms. */
 
 struct namespace
 {
     char name[NAMESPACE_BYTES_MAX + 1];
     char token_hash[SECRET_HASH_BYTES + 1]; /* Empty if the namespace has no valid token. */
     uint64_t quota;                         /* In bytes, or 0 if the namespace does not exist. */
-    bool unthrottled; /* Exempt from the per-user rate limits and work budget. */
+    uint64_t key_ttl_ms; /* How long unused keys and producers are kept, or 0 for no limit. */
+    bool unthrottled;    /* Exempt from the per-user rate limits and work budget. */
     bool removed;
 };
 
@@ -41,16 +43,18 @@ MUST_CHECK int namespace_get(struct task *task, struct slice name, struct namesp
 /* List all namespaces, including removed ones, sorted by name. *out is in the task's memory. */
 MUST_CHECK int namespace_list(struct task *task, struct namespace **out, size_t *count);
 
+enum { NAMESPACE_NEVER = -1 };
 struct namespace_change {
     struct slice name;
     bool create;
     bool new_token;
-    uint64_t quota; /* The new quota in bytes, or 0 to leave it unchanged. */
+    uint64_t quota;     /* The new quota in bytes, or 0 to leave it unchanged. */
+    int64_t key_ttl_ms; /* A duration, NAMESPACE_NEVER, or 0 to leave it unchanged. */
     enum throttle { THROTTLE_UNCHANGED, THROTTLE_ON, THROTTLE_OFF } throttle;
     struct slice token; /* Output: the token that `new_token` requested, in the task's memory. */
 };
 /* Create or update a namespace. Returns ERR_EXISTS if the name to create has ever been used, or
- * ERR_LEVEL if the cluster level is below LEVEL_NAMESPACES. */
+ * ERR_LEVEL if the cluster level is too low for the change. */
 MUST_CHECK int namespace_change(struct task *task, struct namespace_change *change);
 /* Revoke the namespace's token, and delete the records and consumers of all its streams. Calling
  * this again is safe. */
