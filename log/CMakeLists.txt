@@ -43,6 +43,7 @@ add_library(parley_log STATIC
   wal/wal_recover.c
   wal/wal_state.c
   store/apply.c
+  store/apply_keys.c
   store/backup.c
   store/cache.c
   store/changed.c

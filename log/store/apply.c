@@ -20,6 +20,9 @@
 #include "log/store/steps.h"
 #include "log/stream/piece.h"
 
+/* With keep_digest, a rejected number stores this in place of its content's hash. */
+#define CONTENT_REJECTED UINT64_MAX
+
 /* An entry between its first step and its last. */
 struct applying {
     const struct entry_txns *txns; /* Its fetch has them. */
@@ -110,6 +113,7 @@ static int txn_repeats(struct change *c, const struct producer_row *row,
     uint64_t count = then->first == 0 ? 0 : then->last - then->first + 1;
     int same = 1;
     if (txn->flags & TXN_ANY_CONTENT) return 1;
+    if (then->rejected && then->content == CONTENT_REJECTED) return 1;
     if (row->hashed) return then->content == txn_content_hash(txn);
     if (then->rejected) return 1;
     if (count != txn->records_count) return 0;
@@ -153,12 +157,10 @@ static void duplicate_tell(struct change *c)
  * Otherwise the outcome is told. */
 static bool producer_admits(struct change *c)
 {
-    struct row_key key;
     struct row row;
     uint64_t last_n = 0;
-    if (c->txn->producer.len == 0) return true;
-    row_key_make(&key, c->txn->stream, ROW_PRODUCER, c->txn->producer);
-    if (get(c, &key, &row)) {
+    if (c->txn->producer.len == 0) return c->txn->keys_count == 0 || apply_keys_admit(c);
+    if (producer_load(c, c->txn->producer, &row)) {
         c->producer = row.value;
         CHECK(producer_row_last(row.value, &last_n));
     }
@@ -176,7 +178,7 @@ static bool producer_admits(struct change *c)
 static void producer_note(struct change *c)
 {
     struct row_key key;
-    bool hashed = c->seed == NULL;
+    bool hashed = c->seed == NULL || c->txn->keep_digest;
     struct producer_outcome outcome = {
         .content = hashed ? txn_content_hash(c->txn) : 0,
         .first = c->outcome.first,
@@ -186,6 +188,7 @@ static void producer_note(struct change *c)
         .failed = c->outcome.failed,
     };
     if (c->txn->producer.len == 0) return;
+    if (outcome.rejected && c->txn->keep_digest) outcome.content = CONTENT_REJECTED;
     CHECK(producer_row_add(value_begin(c), c->producer, &outcome, hashed));
     row_key_make(&key, c->txn->stream, ROW_PRODUCER, c->txn->producer);
     put(c, &key);
@@ -559,6 +562,33 @@ static void record_do(struct change *c, const struct txn_record *record)
     c->changed = true;
 }
 
+static seq_t trim_target(const struct change *c)
+{
+    return c->txn->trim > c->head.last ? c->head.last + 1 : c->txn->trim;
+}
+
+/* Set head.trimmed for the coming trim. Returns false if the record must be fetched first, which
+ * happens if txn->trim is beyond the stream's end. */
+static bool trim_index(struct change *c)
+{
+    struct row_key key;
+    struct row row = {0};
+    seq_t first = trim_target(c);
+    if (first <= c->head.first) return true;
+    if (c->indexes_trims && !cold_has(&c->head, first - 1)) {
+        row_key_record(&key, c->txn->stream, first - 1);
+        int found = reading_get(&c->reading, row_key_bytes(&key), &row);
+        CHECK(found != 0);
+        if (found < 0) {
+            c->repeated = (struct seqs){first - 1, first - 1};
+            return false;
+        }
+    }
+    c->repeated = (struct seqs){0, 0};
+    c->head.trimmed = row.index;
+    return true;
+}
+
 /* Reads hide what is below the first record from now on. The chain goes on from the one before it,
  * which is therefore kept, as an attribute, unless only the bucket has it. */
 static void trim_do(struct change *c)
@@ -566,7 +596,7 @@ static void trim_do(struct change *c)
     struct row_key key;
     uint8_t stamp[TXN_STAMP_BYTES];
     struct record_view before = {.ordinal = c->head.ordinal};
-    seq_t first = c->txn->trim > c->head.last ? c->head.last + 1 : c->txn->trim;
+    seq_t first = trim_target(c);
     if (first <= c->head.first) return;
     memcpy(before.chain, c->head.chain, sizeof(before.chain));
     if (first <= c->head.last) CHECK(record_load(c, first - 1, &before));
@@ -592,6 +622,15 @@ static void forget_do(struct change *c)
     uint64_t version = c->txn->forget < c->head.version ? c->txn->forget : c->head.version;
     if (version <= c->head.forgotten) return;
     c->head.forgotten = version;
+    c->changed = true;
+}
+
+/* The current entry is excluded, because its later transactions must keep their numbers. */
+static void forget_producers_do(struct change *c)
+{
+    index_t index = c->txn->forget_producers < c->index ? c->txn->forget_producers : c->index - 1;
+    if (index <= c->head.producers_forgotten) return;
+    c->head.producers_forgotten = index;
     c->changed = true;
 }
 
@@ -640,12 +679,14 @@ static void txn_end(struct change *c)
     }
     trim_do(c);
     forget_do(c);
+    forget_producers_do(c);
     if (c->txn->cold_kind != TXN_COLD_NONE) cold_do(c);
     if (c->changed) head_store(c);
     c->outcome.version = c->head.version;
     c->outcome.ordinal = c->head.ordinal;
     memcpy(c->outcome.chain, c->head.chain, sizeof(c->outcome.chain));
     producer_note(c);
+    if (c->txn->keys_count > 0) apply_keys_store(c);
 }
 
 static bool step_holds(struct change *c, struct step step)
@@ -691,6 +732,7 @@ static enum went step_do(struct change *c, const struct txn *txn, unsigned numbe
         case STEP_KINDS:
             break;
     }
+    if (!trim_index(c)) return WENT_LACKING;
     txn_end(c);
     return WENT_OVER;
 }
@@ -724,6 +766,7 @@ static void applying_begin(struct store *store, index_t index, const struct entr
     c->store = store;
     c->index = index;
     c->seed = txns->view.seeded ? txns->view.seed : NULL;
+    c->indexes_trims = txns->view.indexes_trims;
     c->time_ms = txns->view.time_ms;
     if (c->time_ms < store->facts.time_ms) c->time_ms = store->facts.time_ms;
     if (MUTANT(apply_unstable)) c->time_ms += store->view->tables_count;

@@ -1,4 +1,5 @@
-/* log/store/apply_impl.h -- the state and row access that apply.c shares with cold/apply.c. */
+/* log/store/apply_impl.h -- the state and row access that apply.c shares with apply_keys.c and
+ * cold/apply.c. */
 #ifndef LOG_STORE_APPLY_IMPL_H_
 #define LOG_STORE_APPLY_IMPL_H_
 
@@ -16,6 +17,7 @@ struct change {
      * salts. */
     const uint8_t *seed;
     uint64_t salts_count; /* Salts derived from the seed so far. */
+    bool indexes_trims;   /* See struct entry. */
     /* The stream's head, updated in place. head.version is 0 if the stream does not exist. */
     struct stream_head head;
     uint64_t version; /* The stream's new version, if anything changes. */
@@ -24,8 +26,8 @@ struct change {
     uint64_t ordinal_after;
     struct slice producer; /* The producer's previous row, or empty. */
     struct buf kept;       /* A copy of the producer's row, made when applying pauses. */
-    /* If this transaction is a retry, these records of the original transaction must be read from
-     * disk. See apply_repeated. */
+    /* Records that must be read from disk before this step can run: those of the original
+     * transaction if this one is a retry, or the last one that it trims. See apply_repeated. */
     struct seqs repeated;
     struct outcome outcome;
     /* While a record is being erased, this counts its dependents (such as edits) erased so far. */
@@ -33,6 +35,13 @@ struct change {
     /* Units of work since applying last resumed. Applying pauses when this reaches store->pace. */
     uint64_t work;
 };
+
+/* ---- apply_keys.c ---- */
+
+/* Return whether all of the transaction's keys are unused. If not, set c->outcome. */
+bool apply_keys_admit(struct change *c);
+/* Write the keys' rows. c->outcome must be complete. */
+void apply_keys_store(struct change *c);
 
 /* ---- cold/apply.c ---- */
 
@@ -75,6 +84,14 @@ static inline struct buf *value_begin(struct change *c)
 {
     c->store->applier.value.len = 0;
     return &c->store->applier.value;
+}
+
+/* Load a producer's row. Returns false if it is absent or forgotten. */
+static inline bool producer_load(struct change *c, struct slice name, struct row *out)
+{
+    struct row_key key;
+    row_key_make(&key, c->txn->stream, ROW_PRODUCER, name);
+    return get(c, &key, out) && out->index > c->head.producers_forgotten;
 }
 
 /* Load a record. Returns false if retention removed the record, even if its row still exists. A

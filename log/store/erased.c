@@ -353,20 +353,21 @@ static int keys_find(struct erased_search *search, const struct row *row, size_t
     return 0;
 }
 
-/* Whether the run has an attribute that the stream forgot: 0 or 1. */
-static int run_look_forgotten(struct run *run, struct slice stream, uint64_t forgotten,
-                              size_t *bytes)
+/* Whether the run has an attribute or producer (`class`) that the stream forgot: 0 or 1. */
+static int run_look_forgotten(struct run *run, struct slice stream, enum row_class class,
+                              uint64_t forgotten, size_t *bytes)
 {
     struct row_key from;
     struct run_iter iter;
     bool found = false;
     int answer = run_may_have(run, run_stream_of(stream), true);
     if (answer != RUN_MAYBE) return answer;
-    row_key_make(&from, stream, ROW_ATTRIBUTE, (struct slice){NULL, 0});
+    row_key_make(&from, stream, class, (struct slice){NULL, 0});
     run_iter_open(&iter, run, row_key_bytes(&from), false);
     for (; !found && iter.valid && slice_begins(iter.row.key, row_key_bytes(&from));
          run_iter_next(&iter)) {
-        found = attribute_row_forgotten(iter.row.value, forgotten);
+        found = class == ROW_PRODUCER ? iter.row.index <= forgotten
+                                      : attribute_row_forgotten(iter.row.value, forgotten);
         *bytes += iter.row.key.len + iter.row.value.len;
     }
     int err = iter.err;
@@ -388,7 +389,10 @@ static int lost_find(struct erased_search *search, struct slice key, const struc
         int answer = run_look_below(run, stream, cold_first_hot(head));
         if (answer == 0 && head->cold_ever) answer = run_look_pieces(run, stream, head);
         if (answer == 0 && head->forgotten > 0)
-            answer = run_look_forgotten(run, stream, head->forgotten, bytes);
+            answer = run_look_forgotten(run, stream, ROW_ATTRIBUTE, head->forgotten, bytes);
+        if (answer == 0 && head->producers_forgotten > run_facts(run)->from)
+            answer =
+                run_look_forgotten(run, stream, ROW_PRODUCER, head->producers_forgotten, bytes);
         if (answer < 0) return answer;
         search->holds[i] = answer != 0;
     }

@@ -34,6 +34,7 @@ struct fetch_range {
 struct fetch_row {
     struct buf value;
     index_t index;
+    index_t forgotten; /* A row up to this index counts as absent, so older runs are skipped. */
     bool present;
     uint8_t flags;
     uint16_t key_len;
@@ -210,6 +211,10 @@ static bool name_key(struct naming *naming, const struct row_key *key, struct ro
         bool attribute = key->bytes[1 + naming->stream.len] == ROW_ATTRIBUTE;
         naming->job->bytes_max += attribute ? VALUE_BYTES_MAX : FETCH_ROW_BYTES;
         row_miss(naming->job, key);
+        struct stream_head head;
+        if (key->bytes[1 + naming->stream.len] == ROW_PRODUCER &&
+            query_head(naming->reading, naming->stream, &head) == 0)
+            naming->job->rows[naming->job->rows_count - 1]->forgotten = head.producers_forgotten;
     } else {
         pin_take(naming->job, rowcache_add(store->rows, &(struct row){.key = bytes}, false));
     }
@@ -354,21 +359,27 @@ static struct seqs repeated_find(const struct txn *txn, struct slice value)
     return (struct seqs){then->first, then->last};
 }
 
+/* Name the records for which apply.c has stopped in this transaction, or else `expected`. */
+static void name_lacking(struct naming *naming, struct seqs expected)
+{
+    const struct store *store = naming->job->store;
+    if (naming->job == store->fetches.first && naming->at.txn == apply_next(store).txn &&
+        apply_repeated(store).first != 0)
+        expected = apply_repeated(store);
+    for (seq_t seq = expected.first; seq != 0 && seq <= expected.last; seq++)
+        name_record(naming, seq);
+}
+
 /* A producer's row that is not in memory yet tells apply.c first. When records are missing then, it
  * stops at this step and the entry is named anew from here on. */
 static void name_producer(struct naming *naming, const struct txn *txn)
 {
-    const struct store *store = naming->job->store;
     struct row_key key;
     struct row row;
     struct seqs repeated = {0, 0};
     row_key_make(&key, naming->stream, ROW_PRODUCER, txn->producer);
     if (name_key(naming, &key, &row)) repeated = repeated_find(txn, row.value);
-    if (naming->job == store->fetches.first && naming->at.txn == apply_next(store).txn &&
-        apply_repeated(store).first != 0)
-        repeated = apply_repeated(store);
-    for (seq_t seq = repeated.first; seq != 0 && seq <= repeated.last; seq++)
-        name_record(naming, seq);
+    name_lacking(naming, repeated);
 }
 
 /* Every row that apply.c may read in this step. A set that puts reads nothing. */
@@ -378,6 +389,8 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
         case STEP_BEGIN:
             name_row(naming, ROW_HEAD, (struct slice){NULL, 0});
             if (txn->producer.len != 0) name_producer(naming, txn);
+            for (unsigned i = 0; i < txn->keys_count; i++)
+                name_row(naming, ROW_PRODUCER, txn->keys[i].producer);
             break;
         case STEP_JUDGE_CHECK:
             name_check(naming, &txn->checks[step.i]);
@@ -404,6 +417,7 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
             break;
         case STEP_END:
             if (txn->trim > 1) name_record(naming, txn->trim - 1);
+            if (txn->trim > 1) name_lacking(naming, (struct seqs){0, 0});
             if (txn->cold_kind != TXN_COLD_NONE) name_cold(naming, txn);
             break;
         case STEP_JUDGE_ERASE:
@@ -524,6 +538,7 @@ static bool record_digest(struct fetch_work *work, const struct row *found, stru
 static int row_read(struct fetch_work *work, struct lookup *lookup, struct fetch_row *row)
 {
     struct row found;
+    lookup->since = row->forgotten;
     int answer = lookup_row(lookup, fetch_row_key(row), &found);
     if (answer < 0) return answer;
     row->present = answer == 1;

@@ -14,6 +14,7 @@ void lookup_begin(struct lookup *lookup, const struct reading *reading)
     CHECK(reading->wait);
     lookup->reading = reading;
     lookup->stream.len = 0;
+    lookup->since = 0;
     lookup->answers = mem_alloc(runs_count);
     lookup->iters = mem_zero(runs_count * sizeof(*lookup->iters));
 }
@@ -66,6 +67,7 @@ int lookup_row(struct lookup *lookup, struct slice key, struct row *out)
     if (reading_in_tables(lookup->reading, key, out)) return 1;
     stream_note(lookup, key);
     for (unsigned i = 0; i < lookup->reading->view->runs_count; i++) {
+        if (run_facts(lookup->reading->view->runs[i])->to <= lookup->since) continue;
         int answer = may_have(lookup, i);
         if (answer == RUN_MAYBE) answer = run_row(lookup, i, key, out);
         if (answer != 0) return answer;

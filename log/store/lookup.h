@@ -15,6 +15,7 @@ struct lookup {
     struct row_key stream;   /* The front of the last key: length and name. */
     int8_t *answers;         /* Whether each run has rows of that stream; -1: not asked. */
     struct run_iter **iters; /* One for each run; NULL: not opened. */
+    index_t since;           /* The caller may set this to skip the runs that have no later rows. */
 };
 void lookup_begin(struct lookup *lookup, const struct reading *reading);
 /* key is not below the last one. 1: *out is the newest row, borrowed until the next call; 0: there

@@ -488,6 +488,7 @@ static int answer_producer(struct reading *reading, struct store_query *ask)
     row_key_make(&key, ask->stream, ROW_PRODUCER, ask->prefix);
     int found = reading_get(reading, row_key_bytes(&key), &row);
     if (found <= 0) return found;
+    if (row.index <= ask->head.producers_forgotten) return 0;
     return producer_row_last(row.value, &ask->number) ? 0 : ERR_CORRUPT;
 }
 

@@ -30,6 +30,7 @@ bool trim_drops(struct trim_walk *walk, const struct row *row)
     }
     if (!row_key_split(row->key, &stream, &class, &rest)) return false;
     if (class == ROW_ATTRIBUTE) return attribute_row_forgotten(row->value, walk->head.forgotten);
+    if (class == ROW_PRODUCER) return row->index <= walk->head.producers_forgotten;
     if (class == ROW_RECORD) return row_key_seq(row->key) < cold_first_hot(&walk->head);
     if (class == ROW_PIECE) return !cold_piece_live(&walk->head, row_key_piece_last(row->key));
     if (class == ROW_XREF || class == ROW_LIST) return row_key_ref(row->key) < walk->head.first;

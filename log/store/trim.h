@@ -17,8 +17,8 @@ struct trim_walk {
     struct stream_head head;
 };
 /* To be shown every row of the walk. True: it is a record below its stream's first one, or about
- * one, or a tag that only such records have; or an attribute that is forgotten; or a cold record,
- * or a piece without one. */
+ * one, or a tag that only such records have; or a forgotten attribute or producer; or a cold
+ * record, or a piece without one. */
 bool trim_drops(struct trim_walk *walk, const struct row *row);
 
 #endif /* LOG_STORE_TRIM_H_ */

@@ -67,7 +67,7 @@ void entry_close(struct entry *entry, int64_t time_ms, struct buf *out)
     size_t start = out->len;
     struct slice body = body_of(entry);
     buf_reserve(out, ENTRY_HEAD_BYTES + body.len);
-    buf_u8(out, entry->seeded ? ENTRY_VERSION : 1);
+    buf_u8(out, !entry->seeded ? 1 : entry->indexes_trims ? 3 : 2);
     buf_u8(out, 0);
     buf_u64(out, (uint64_t)time_ms);
     if (entry->seeded) buf_put(out, entry->seed, sizeof(entry->seed));
@@ -78,7 +78,7 @@ void entry_close(struct entry *entry, int64_t time_ms, struct buf *out)
     CHECK(out->len - start <= ENTRY_BYTES_MAX);
     entry->txns.len = 0;
     entry->count = 0;
-    entry->seeded = false;
+    entry->seeded = entry->indexes_trims = false;
 }
 
 void entry_inherit(struct entry *empty, struct entry *closed)
@@ -101,7 +101,8 @@ int entry_open(struct slice bytes, struct entry_view *out)
     struct reader r = reader_of(bytes);
     uint8_t version = read_u8(&r);
     uint8_t flags = read_u8(&r);
-    struct entry_view view = {.time_ms = (int64_t)read_u64(&r), .seeded = version > 1};
+    struct entry_view view = {
+        .time_ms = (int64_t)read_u64(&r), .seeded = version > 1, .indexes_trims = version > 2};
     if (r.failed || bytes.len > ENTRY_BYTES_MAX) return ERR_CORRUPT;
     if (version == 0 || version > ENTRY_VERSION) return ERR_VERSION;
     if (view.seeded) {

@@ -11,7 +11,7 @@
 #include "log/stream/txn.h"
 
 enum {
-    ENTRY_VERSION = 2,           /* The newest apply version; without a seed 1 is written. */
+    ENTRY_VERSION = 3,           /* The newest apply version; without a seed 1 is written. */
     ENTRY_PACK_BYTES_MIN = 1024, /* Smaller ones are not worth setting LZ4 up. */
 };
 
@@ -21,6 +21,7 @@ struct entry {
     unsigned count;  /* Transactions in it. */
     bool seeded;     /* From LEVEL_SALTS on; the caller sets both before entry_close. */
     uint8_t seed[SALT_BYTES];
+    bool indexes_trims; /* Version 3, from LEVEL_RECORD_FEEDS on: trims set stream_head.trimmed. */
 };
 
 /* True when the encoded transaction still fits; otherwise close this entry first. */
@@ -36,7 +37,7 @@ void entry_free(struct entry *entry);
 /* Reading: unpacked bytes live in `memory`, owned by the view, until entry_view_free. */
 struct entry_view {
     int64_t time_ms;
-    bool seeded;
+    bool seeded, indexes_trims;
     uint8_t seed[SALT_BYTES];
     unsigned count;     /* Transactions not handed out yet. */
     struct reader txns; /* Private: entry_next reads it; `failed` after the last tells. */

@@ -133,11 +133,16 @@ static struct slice reader_rest(struct reader *r)
 
 void head_row_put(struct buf *out, const struct stream_head *head)
 {
+    bool indexes = head->trimmed > 0 || head->producers_forgotten > 0;
     stream_head_encode(head, out);
-    if (head->forgotten > 0 || head->cold_ever) buf_varint(out, head->forgotten);
-    if (!head->cold_ever) return;
+    if (head->forgotten > 0 || head->cold_ever || indexes) buf_varint(out, head->forgotten);
+    if (!head->cold_ever && !indexes) return;
     buf_varint(out, head->cold);
     buf_varint(out, head->cold_due);
+    if (!indexes) return;
+    buf_varint(out, head->cold_ever);
+    buf_varint(out, head->trimmed);
+    buf_varint(out, head->producers_forgotten);
 }
 
 bool head_row_get(struct slice value, struct stream_head *out)
@@ -150,7 +155,11 @@ bool head_row_get(struct slice value, struct stream_head *out)
     out->cold_ever = true;
     out->cold = read_varint(&r);
     out->cold_due = read_varint(&r);
-    return reader_done(&r);
+    if (reader_done(&r)) return true;
+    out->cold_ever = read_bounded(&r, 1) != 0;
+    out->trimmed = read_varint(&r);
+    out->producers_forgotten = read_varint(&r);
+    return reader_done(&r) && (out->trimmed > 0 || out->producers_forgotten > 0);
 }
 
 bool attribute_row_forgotten(struct slice value, uint64_t forgotten)
@@ -353,7 +362,7 @@ bool row_head_loses(const struct row *row, struct stream_head *out)
 {
     const uint8_t *key = row->key.data;
     return key[1 + key[0]] == ROW_HEAD && head_row_get(row->value, out) &&
-           (out->first > 1 || out->forgotten > 0 || out->cold_ever);
+           (out->first > 1 || out->forgotten > 0 || out->cold_ever || out->producers_forgotten > 0);
 }
 
 int64_t row_erased_ms(const struct row *row)

@@ -27,6 +27,12 @@ enum {
     TXN_PARTS = TXN_KEEPS | TXN_DIFFERS | TXN_LISTS,
 };
 
+/* The first byte has no flag left for these fields, so a dependents_max of 0 announces them. */
+static bool is_extended(const struct txn *txn)
+{
+    return txn->forget_producers != 0 || txn->keep_digest || txn->keys_count != 0;
+}
+
 /* ---- limits ---- */
 
 static int check_limits(const struct txn_check *check)
@@ -97,10 +103,23 @@ static int cold_limits(const struct txn *txn)
 {
     struct cold_piece piece;
     if (txn->cold_kind == TXN_COLD_NONE) return txn->cold.len == 0 ? 0 : ERR_INVAL;
-    if (parts_count(txn) != 0 || txn->n != 0 || txn->trim != 0 || txn->forget != 0)
+    if (parts_count(txn) != 0 || txn->n != 0 || txn->trim != 0 || txn->forget != 0 ||
+        is_extended(txn))
         return ERR_INVAL;
     if (txn->cold_kind == TXN_COLD_PIECE) return cold_piece_get(txn->cold, &piece) ? 0 : ERR_INVAL;
     return txn->cold_kind == TXN_COLD_RECALL && recall_valid(txn->cold) ? 0 : ERR_INVAL;
+}
+
+static int keys_limits(const struct txn *txn)
+{
+    uint64_t records_count = 0;
+    for (unsigned i = 0; i < txn->keys_count; i++) {
+        const struct txn_key *key = &txn->keys[i];
+        if (key->producer.len == 0 || key->records_count == 0) return ERR_INVAL;
+        if (key->producer.len > PRODUCER_BYTES_MAX) return ERR_TOO_BIG;
+        records_count += key->records_count;
+    }
+    return records_count == txn->records_count && txn->n == 0 ? 0 : ERR_INVAL;
 }
 
 static int txn_limits(const struct txn *txn)
@@ -122,7 +141,7 @@ static int txn_limits(const struct txn *txn)
         err = txn->erases[i] == 0 ? ERR_INVAL : 0;
     for (unsigned i = 0; i < txn->records_count && err == 0; i++)
         err = record_limits(&txn->records[i]);
-    return err;
+    return err == 0 && txn->keys_count > 0 ? keys_limits(txn) : err;
 }
 
 /* ---- encoding ---- */
@@ -203,14 +222,20 @@ int txn_encode(const struct txn *txn, struct buf *out)
 
     int numbers = (txn->trim != 0 ? TXN_TRIMS : 0) | (txn->forget != 0 ? TXN_FORGETS : 0);
     if (txn->cold_kind != TXN_COLD_NONE) numbers |= TXN_MOVES;
-    if (txn->dependents_max != 0) numbers |= TXN_BOUNDS;
+    if (txn->dependents_max != 0 || is_extended(txn)) numbers |= TXN_BOUNDS;
     buf_u8(out, (uint8_t)(txn->flags | numbers | parts_flags(txn)));
     buf_slice(out, txn->stream);
     buf_slice(out, txn->producer);
     if (txn->producer.len != 0) buf_varint(out, txn->n);
     if (txn->trim != 0) buf_varint(out, txn->trim);
     if (txn->forget != 0) buf_varint(out, txn->forget);
-    if (txn->dependents_max != 0) buf_varint(out, txn->dependents_max);
+    if (is_extended(txn)) {
+        buf_varint(out, 0);
+        buf_varint(out, txn->forget_producers);
+        buf_varint(out, txn->keep_digest);
+        buf_varint(out, txn->keys_count);
+    }
+    if (numbers & TXN_BOUNDS) buf_varint(out, txn->dependents_max);
     if (txn->cold_kind != TXN_COLD_NONE) {
         buf_varint(out, txn->cold_kind);
         buf_slice(out, txn->cold);
@@ -231,6 +256,10 @@ int txn_encode(const struct txn *txn, struct buf *out)
         buf_varint(out, txn->erases[i]);
     for (unsigned i = 0; i < txn->records_count; i++)
         record_part_encode(&txn->records[i], out);
+    for (unsigned i = 0; i < txn->keys_count; i++) {
+        buf_slice(out, txn->keys[i].producer);
+        buf_varint(out, txn->keys[i].records_count);
+    }
 
     if (out->len - len_before <= TXN_BYTES_MAX) return 0;
     out->len = len_before;
@@ -302,12 +331,25 @@ static uint64_t flagged_decode(struct reader *r, struct txn *txn, uint8_t flag)
     return number;
 }
 
+static void bounds_decode(struct reader *r, struct txn *txn)
+{
+    txn->flags &= (uint8_t)~TXN_BOUNDS;
+    uint64_t dependents_max = read_varint(r);
+    if (dependents_max == 0) {
+        txn->forget_producers = read_varint(r);
+        txn->keep_digest = read_bounded(r, 1) != 0;
+        txn->keys_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
+        if (!is_extended(txn)) r->failed = true;
+        dependents_max = read_varint(r);
+    }
+    txn->dependents_max = dependents_max < UINT32_MAX ? (uint32_t)dependents_max : UINT32_MAX;
+}
+
 static void numbers_decode(struct reader *r, struct txn *txn)
 {
     txn->trim = flagged_decode(r, txn, TXN_TRIMS);
     txn->forget = flagged_decode(r, txn, TXN_FORGETS);
-    uint64_t dependents_max = flagged_decode(r, txn, TXN_BOUNDS);
-    txn->dependents_max = dependents_max < UINT32_MAX ? (uint32_t)dependents_max : UINT32_MAX;
+    if (txn->flags & TXN_BOUNDS) bounds_decode(r, txn);
     uint64_t kind = flagged_decode(r, txn, TXN_MOVES);
     if (kind == TXN_COLD_NONE) return;
     if (kind >= TXN_COLD_KINDS_END) r->failed = true;
@@ -325,7 +367,7 @@ static int counts_decode(struct reader *r, struct txn *txn, unsigned *tags)
     txn->records_count = (unsigned)read_bounded(r, TXN_BYTES_MAX);
     *tags = (unsigned)read_bounded(r, TXN_BYTES_MAX);
     uint64_t parts = parts_count(txn);
-    if (r->failed || parts + *tags > reader_left(r)) return ERR_CORRUPT;
+    if (r->failed || parts + *tags + txn->keys_count > reader_left(r)) return ERR_CORRUPT;
     if (parts > TXN_PARTS_MAX || *tags > txn->records_count * RECORD_TAGS_MAX) return ERR_TOO_BIG;
     return 0;
 }
@@ -349,10 +391,11 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
     size_t erases_bytes = txn->erases_count * sizeof(seq_t);
     size_t records_bytes = txn->records_count * sizeof(struct txn_record);
     size_t tags_bytes = tags_count * sizeof(struct slice);
-    char *at = room_take(
-        room,
-        checks_bytes + sets_bytes + advances_bytes + erases_bytes + records_bytes + tags_bytes,
-        txn);
+    size_t keys_bytes = txn->keys_count * sizeof(struct txn_key);
+    char *at = room_take(room,
+                         checks_bytes + sets_bytes + advances_bytes + erases_bytes + records_bytes +
+                             tags_bytes + keys_bytes,
+                         txn);
 
     struct txn_check *checks = (void *)at;
     struct txn_set *sets = (void *)(at += checks_bytes);
@@ -360,6 +403,7 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
     seq_t *erases = (void *)(at += advances_bytes);
     struct txn_record *records = (void *)(at += erases_bytes);
     struct slice *tags = (void *)(at += records_bytes);
+    struct txn_key *keys = (void *)(at + tags_bytes);
     for (unsigned i = 0; i < txn->checks_count; i++)
         check_decode(r, &checks[i]);
     for (unsigned i = 0; i < txn->sets_count; i++)
@@ -372,12 +416,17 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
     for (unsigned i = 0; i < txn->records_count; i++)
         record_part_decode(r, &records[i], &tags, &tags_left);
     if (tags_left != 0) r->failed = true;
+    for (unsigned i = 0; i < txn->keys_count; i++) {
+        keys[i].producer = part_slice(r);
+        keys[i].records_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
+    }
 
     txn->checks = checks;
     txn->sets = sets;
     txn->advances = advances;
     txn->erases = erases;
     txn->records = records;
+    txn->keys = keys;
 }
 
 int txn_decode(struct slice bytes, struct txn *out)
@@ -427,17 +476,26 @@ int txn_peek_stream(struct slice bytes, struct slice *stream)
     return 0;
 }
 
-uint64_t txn_peek_rows(struct slice bytes)
+/* Decode the optional fields, and return a reader that is positioned at the counts. */
+static struct reader numbers_peek(struct slice bytes, struct txn *txn)
 {
     struct reader r = reader_of(bytes);
-    struct txn txn = {.flags = read_u8(&r)};
-    unsigned tags_count;
+    *txn = (struct txn){.flags = read_u8(&r)};
     (void)part_slice(&r);
     if (part_slice(&r).len != 0) (void)read_varint(&r);
-    numbers_decode(&r, &txn);
+    numbers_decode(&r, txn);
+    return r;
+}
+
+uint64_t txn_peek_rows(struct slice bytes)
+{
+    struct txn txn;
+    struct reader r = numbers_peek(bytes, &txn);
+    unsigned tags_count;
     if (counts_decode(&r, &txn, &tags_count) != 0) return 0;
     if (txn.cold_kind != TXN_COLD_NONE) return 2 + COLD_PIECE_RECORDS;
-    return 2 + parts_count(&txn) + txn.erases_count * (uint64_t)(TXN_ERASE_ROWS - 1) + tags_count;
+    return 2 + parts_count(&txn) + txn.erases_count * (uint64_t)(TXN_ERASE_ROWS - 1) + tags_count +
+           txn.keys_count;
 }
 
 bool txn_peek_cold(struct slice bytes)
@@ -448,7 +506,11 @@ bool txn_peek_cold(struct slice bytes)
 unsigned txn_peek_level(struct slice bytes)
 {
     uint8_t flags = bytes.len > 0 ? *(const uint8_t *)bytes.data : 0;
-    if (flags & TXN_BOUNDS) return LEVEL_DEPENDENTS;
+    if (flags & TXN_BOUNDS) {
+        struct txn txn;
+        (void)numbers_peek(bytes, &txn);
+        return is_extended(&txn) ? LEVEL_KEY_EXPIRY : LEVEL_DEPENDENTS;
+    }
     if (flags & TXN_MOVES) return LEVEL_COLD;
     if (flags & TXN_FORGETS) return LEVEL_FORGET;
     if (flags & TXN_LISTS) return LEVEL_LISTS;

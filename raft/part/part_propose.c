@@ -247,6 +247,7 @@ static void batch_encode(struct part *part, struct part_batch *batch)
 {
     struct entry *entry = &batch->entry;
     entry->seeded = level_of(part->config.store.level) >= LEVEL_SALTS;
+    entry->indexes_trims = level_of(part->config.store.level) >= LEVEL_RECORD_FEEDS;
     for (size_t i = 0; i < sizeof entry->seed && entry->seeded; i += 8)
         put_u64(entry->seed + i, env_random(part->env));
     batch->encoded = part->proposals.spare_encoded;

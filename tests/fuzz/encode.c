@@ -74,10 +74,19 @@ static void emit_txns(void)
     static const uint8_t zeros[ENTRY_PACK_BYTES_MIN]; /* Long enough to be compressed. */
     put_txn(VALUE, &out);
     emit("txn", NO_SELECTOR);
+    const struct txn keyed = {.stream = STREAM,
+                              .records = &(struct txn_record){.payload = VALUE},
+                              .records_count = 1,
+                              .forget_producers = 1,
+                              .keep_digest = true,
+                              .keys = &(struct txn_key){KEY, 1},
+                              .keys_count = 1};
+    CHECK(txn_encode(&keyed, &out) == 0);
+    emit("txn", NO_SELECTOR);
     outcome_encode(&OUTCOME, &out);
     emit("txn", NO_SELECTOR);
     for (int large = 0; large <= 1; large++) {
-        struct entry entry = {.seeded = large};
+        struct entry entry = {.seeded = large, .indexes_trims = large};
         struct buf txn = {0};
         put_txn(large ? (struct slice){zeros, sizeof(zeros)} : VALUE, &txn);
         entry_add(&entry, buf_bytes(&txn));
@@ -135,6 +144,8 @@ static void emit_store(void)
     struct row_key key;
     CHECK(producer_row_add(&out, (struct slice){0},
                            &(struct producer_outcome){.first = 1, .last = 1}, true));
+    emit("store", 0);
+    head_row_put(&out, &(struct stream_head){.first = 2, .trimmed = 1, .producers_forgotten = 1});
     emit("store", 0);
     record_row_put(&out, &RECORD);
     for (seq_t seq = 1; seq <= 2; seq++) {

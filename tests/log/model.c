@@ -265,6 +265,7 @@ static bool do_wipe(struct model *model, struct record_view *r)
     slice_free(r->digest);
     r->digest = copy_of((struct slice){digest, sizeof(digest)});
     r->flags |= RECORD_ERASED;
+    CONTAINER_OF(r, struct model_record, view)->index = model->index;
     return true;
 }
 
@@ -331,6 +332,7 @@ static void do_record(struct model *model, struct model_stream *s, const struct 
                               .payload = copy_of(part->payload),
                               .digest = copy_of((struct slice){"", 0}),
                               .tags = copy_of(buf_bytes(&tags))};
+    s->records[s->head.last - 1].index = model->index;
     do_salt(model, r);
     digest_of(model, r, digest);
     buf_put(&link, s->head.chain, SHA_BYTES);
@@ -344,7 +346,8 @@ static void do_record(struct model *model, struct model_stream *s, const struct 
     buf_free(&link);
 }
 
-static bool do_trim(struct model_stream *s, seq_t first, uint64_t version)
+static bool do_trim(const struct model *model, struct model_stream *s, seq_t first,
+                    uint64_t version)
 {
     struct buf value = {0};
     if (first > s->head.last + 1) first = s->head.last + 1;
@@ -358,6 +361,8 @@ static bool do_trim(struct model_stream *s, seq_t first, uint64_t version)
     item->view.value = copy_of(buf_bytes(&value));
     item->view.version = version;
     s->head.first = first;
+    bool indexed = model->seed != NULL && before->seq > s->head.cold;
+    s->head.trimmed = indexed ? s->records[before->seq - 1].index : 0;
     buf_free(&value);
     return true;
 }
@@ -382,6 +387,20 @@ static bool do_forget(struct model_stream *s, uint64_t version)
     return true;
 }
 
+/* The transaction's own producer is in use, so it stays. */
+static bool do_forget_producers(struct model_stream *s, const struct txn *txn, index_t index)
+{
+    index_t up_to = txn->forget_producers < index ? txn->forget_producers : index - 1;
+    if (up_to <= s->head.producers_forgotten) return false;
+    s->head.producers_forgotten = up_to;
+    for (struct model_producer *p = s->producers; p < s->producers + s->producers_count; p++) {
+        if (p->index > up_to || slice_equal(p->name, txn->producer)) continue;
+        p->count = 0;
+        p->hashed = true;
+    }
+    return true;
+}
+
 static void do_parts(struct model *model, struct model_stream *s, const struct txn *txn,
                      index_t index, int64_t time_ms)
 {
@@ -395,8 +414,9 @@ static void do_parts(struct model *model, struct model_stream *s, const struct t
         changed |= do_erase(model, s, txn->erases[i]);
     for (unsigned i = 0; i < txn->records_count; i++)
         do_record(model, s, txn, &txn->records[i], time_ms);
-    changed |= do_trim(s, txn->trim, version);
+    changed |= do_trim(model, s, txn->trim, version);
     changed |= do_forget(s, txn->forget);
+    changed |= do_forget_producers(s, txn, index);
     if (!changed) return;
     s->head.version = version;
     s->head.index = index;
@@ -438,6 +458,7 @@ static bool number_answers(struct model_stream *s, const struct txn *txn, struct
     bool known = p->count - txn->n < PRODUCER_OUTCOMES_MAX;
     bool same =
         p->hashed ? then->content == txn_content_hash(txn) : repeats(s, txn, &then->outcome);
+    same |= then->keep_digest && then->outcome.status == ERR_REJECTED;
     if (known && !same && !(txn->flags & TXN_ANY_CONTENT)) {
         out->status = ERR_REUSED;
         memset(out->chain, 0, sizeof(out->chain));
@@ -454,17 +475,66 @@ static bool number_answers(struct model_stream *s, const struct txn *txn, struct
     return true;
 }
 
+static void use_number(struct model *model, struct model_stream *s, const struct txn *txn,
+                       struct outcome outcome)
+{
+    struct model_producer *p = producer_of(s, txn->producer);
+    p->numbers = mem_resize(p->numbers, (p->count + 1) * sizeof(p->numbers[0]));
+    p->numbers[p->count++] =
+        (struct model_number){txn_content_hash(txn), txn->keep_digest, outcome};
+    p->hashed &= model->seed == NULL || txn->keep_digest;
+    p->index = model->index;
+}
+
+/* Key i as a transaction of its own. */
+static struct txn key_txn(const struct txn *txn, unsigned i)
+{
+    struct txn one = {.producer = txn->keys[i].producer,
+                      .n = 1,
+                      .keep_digest = true,
+                      .records = txn->records,
+                      .records_count = txn->keys[i].records_count};
+    for (unsigned k = 0; k < i; k++)
+        one.records += txn->keys[k].records_count;
+    return one;
+}
+
+/* The outcome if a key has been used; false if none has. */
+static bool keys_answer(struct model_stream *s, const struct txn *txn, struct outcome *out)
+{
+    for (unsigned i = 0; i < txn->keys_count; i++) {
+        struct txn one = key_txn(txn, i);
+        struct outcome then = {0};
+        if (!number_answers(s, &one, &then) || then.first == 0) break;
+        if (!producer_of(s, one.producer)->hashed || (i > 0 && then.first != out->last + 1)) break;
+        if (i > 0) then.first = out->first;
+        then.last_n = 0;
+        *out = then;
+    }
+    for (unsigned i = 0; i < txn->keys_count && !out->duplicate; i++) {
+        bool used = producer_of(s, txn->keys[i].producer)->count > 0;
+        for (unsigned k = 0; k < i; k++)
+            used |= slice_equal(txn->keys[k].producer, txn->keys[i].producer);
+        if (!used) continue;
+        out->status = ERR_EXISTS;
+        out->failed = (uint16_t)i;
+        return true;
+    }
+    return out->duplicate;
+}
+
 struct outcome model_txn(struct model *model, const struct txn *txn, index_t index, int64_t time_ms)
 {
     struct model_stream *s = stream_of(model, txn->stream);
     if (time_ms < model->time_ms) time_ms = model->time_ms;
     model->time_ms = time_ms;
+    model->index = index;
     struct outcome out = {.details = true,
                           .ordinal = s->head.ordinal,
                           .version = s->head.version,
                           .time_ms = time_ms};
     memcpy(out.chain, s->head.chain, SHA_BYTES);
-    if (number_answers(s, txn, &out)) return out;
+    if (number_answers(s, txn, &out) || keys_answer(s, txn, &out)) return out;
     if (s->head.version == 0 && txn->records_count == 0 && txn->sets_count == 0) {
         out.status = ERR_NO_STREAM;
         return out;
@@ -485,12 +555,16 @@ struct outcome model_txn(struct model *model, const struct txn *txn, index_t ind
         out.ordinal = s->head.ordinal;
         memcpy(out.chain, s->head.chain, SHA_BYTES);
     }
+    for (unsigned i = 0; i < txn->keys_count && out.status == 0; i++) {
+        struct txn one = key_txn(txn, i);
+        struct outcome part = out;
+        part.first += (seq_t)(one.records - txn->records);
+        part.last = part.first + one.records_count - 1;
+        use_number(model, s, &one, part);
+    }
     if (txn->producer.len == 0) return out;
-    struct model_producer *p = producer_of(s, txn->producer);
     out.last_n = txn->n;
-    if (model->seed != NULL) p->hashed = false;
-    p->numbers = mem_resize(p->numbers, (p->count + 1) * sizeof(p->numbers[0]));
-    p->numbers[p->count++] = (struct model_number){txn_content_hash(txn), out};
+    use_number(model, s, txn, out);
     return out;
 }
 

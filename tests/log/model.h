@@ -12,6 +12,7 @@ enum { MODEL_STREAMS_MAX = 16, MODEL_KEYS_MAX = 64 };
 
 struct model_record {
     struct record_view view; /* Slices owned. */
+    index_t index;           /* The entry that last wrote it. */
 };
 struct model_item {
     struct item_view view; /* key, value owned. */
@@ -19,13 +20,15 @@ struct model_item {
 };
 struct model_number {
     uint64_t content; /* txn_content_hash. */
+    bool keep_digest;
     struct outcome outcome;
 };
 struct model_producer {
     struct slice name;
     struct model_number *numbers; /* numbers[n - 1]. */
     unsigned count;
-    bool hashed; /* Numbers are compared by content, not by the records that they wrote. */
+    index_t index; /* The entry that used its last number. */
+    bool hashed;   /* Numbers are compared by content, not by the records that they wrote. */
 };
 struct model_tag {
     struct slice name;
@@ -48,6 +51,7 @@ struct model {
     struct model_stream streams[MODEL_STREAMS_MAX];
     unsigned streams_count;
     int64_t time_ms;
+    index_t index;
     const uint8_t *seed;  /* Of the entry, set by the caller; NULL: of version 1. */
     uint64_t salts_count; /* Drawn from it: 0 when it is set. */
 };

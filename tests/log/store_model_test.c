@@ -83,6 +83,7 @@ struct parts {
     seq_t erases[PARTS_MAX];
     struct txn_record records[PARTS_MAX];
     struct slice tags[PARTS_MAX][2];
+    struct txn_key keys[PARTS_MAX];
 };
 
 static char noise[PAYLOAD_BYTES_MAX];
@@ -129,6 +130,15 @@ static void draw_records(struct play *p, struct parts *t, const struct model_str
     }
 }
 
+static void draw_keys(struct play *p, struct parts *t)
+{
+    t->txn.keys = t->keys;
+    for (unsigned left = t->txn.records_count, count; left > 0; left -= count) {
+        count = draw(p, 4) ? 1 : left;
+        t->keys[t->txn.keys_count++] = (struct txn_key){name(p, "p", 8), count};
+    }
+}
+
 static void draw_number(struct play *p, struct parts *t, struct model_stream *s)
 {
     unsigned used = 0;
@@ -139,6 +149,7 @@ static void draw_number(struct play *p, struct parts *t, struct model_stream *s)
     t->txn.n = used + 1;
     if (draw(p, 8) == 0) t->txn.n = 1 + draw(p, used + 3);
     if (draw(p, 8) == 0) t->txn.flags = TXN_ANY_CONTENT;
+    t->txn.keep_digest = draw(p, 2);
 }
 
 /* A transaction in p's own chance; its stream may be absent. */
@@ -177,6 +188,9 @@ static void draw_txn(struct play *p, struct parts *t)
     draw_number(p, t, s);
     if (draw(p, 12) == 0) t->txn.trim = s == NULL ? 1 : s->head.first + draw(p, 12);
     if (draw(p, 100) == 0) t->txn.trim = some_seq(p, s);
+    if (draw(p, 200) == 0) t->txn.trim = INT64_MAX;
+    if (t->txn.n == 0 && draw(p, 2)) draw_keys(p, t);
+    if (draw(p, 8) == 0) t->txn.forget_producers = p->rig.entries_count + 3 - draw(p, 30);
     if (draw(p, 16) == 0) t->txn.forget = draw(p, s == NULL ? 2 : s->head.version + 3);
 }
 
@@ -231,6 +245,8 @@ static void move_applied(struct play *p, const struct applied_txn *told)
 {
     struct model_stream *s = model_stream(&p->model, told->txn->stream);
     cr_assert(!told->changed && told->head->version == s->head.version);
+    for (seq_t seq = s->head.cold; seq > told->head->cold; seq--) /* Recalled. */
+        s->records[seq - 1].index = p->rig.applying;
     s->head.cold = told->head->cold;
     moves_counts[told->txn->cold_kind] += told->outcome->status == 0;
 }
@@ -341,6 +357,7 @@ static void ask(struct play *p, struct rig *rig)
     cr_assert_eq(err, want_err, "kind %d: err %d want %d", q.kind, err, want_err);
     cr_assert_eq(q.head.version, want.head.version);
     cr_assert_eq(q.head.first, want.head.first);
+    cr_assert_eq(q.head.trimmed, want.head.trimmed);
     cr_assert(q.head.index == want.head.index && q.head.time_ms == want.head.time_ms);
     cr_assert_eq(memcmp(q.head.chain, want.head.chain, 32), 0);
     cr_assert_eq(q.number, want.number);

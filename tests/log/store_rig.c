@@ -216,7 +216,7 @@ static void outcome_keep(void *arg, const struct applied_txn *applied)
 void rig_close_entry(struct rig *rig, struct entry *entry, int64_t time_ms, struct buf *out)
 {
     struct splitmix chance = {rig->entries_count};
-    entry->seeded = !rig->unsalted;
+    entry->seeded = entry->indexes_trims = !rig->unsalted;
     for (unsigned i = 0; i < SALT_BYTES; i += 8)
         put_u64(entry->seed + i, splitmix_next(&chance));
     entry_close(entry, time_ms, out);

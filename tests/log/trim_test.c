@@ -101,6 +101,24 @@ Test(trim, readers_from_before_hear_where_the_stream_begins)
     expect_read(&rig, 0, 0, 0, RECORDS + 1);
 }
 
+/* Each restart empties the caches. A trim beyond the end does not say which record it needs. */
+Test(trim, the_head_has_the_index_of_the_last_trimmed_record)
+{
+    static const struct {
+        seq_t trim;
+        index_t trimmed;
+    } STEPS[] = {{3, 2}, {2, 2}, {UINT64_MAX, RECORDS}};
+    append_runs();
+    for (size_t i = 0; i < ARRAY_COUNT(STEPS); i++) {
+        struct store_query query = {.kind = STORE_HEAD, .stream = slice_str("s")};
+        rig_crash(&rig, SIM_KILL);
+        trim(STEPS[i].trim);
+        cr_assert_eq(rig_query(&rig, &query), 0);
+        cr_expect_eq(query.head.trimmed, STEPS[i].trimmed);
+        buf_free(&query.rows);
+    }
+}
+
 /* As payloads that were erased, though no merge is due. The power fails once in each step. */
 Test(trim, records_leave_the_disk_within_half_a_day)
 {
@@ -245,4 +263,25 @@ Test(trim, a_node_that_was_away_forgets_as_well)
     cr_expect_eq(query.rows_count, 1);
     cr_expect(memmem(query.rows.data, query.rows.len, key_of(2).data, key_of(2).len) != NULL);
     buf_free(&query.rows);
+}
+
+/* The second transaction forgets the producer of the first, but not its own. */
+Test(trim, a_forgotten_producer_leaves_the_disk_within_half_a_day)
+{
+    const struct txn_set one = {.key = slice_str("k")};
+    for (seq_t number = 1; number <= 2; number++) {
+        struct txn txn = {.stream = slice_str("s"),
+                          .producer = key_of(number),
+                          .n = 1,
+                          .sets = &one,
+                          .sets_count = 1,
+                          .forget_producers = INT64_MAX};
+        cr_assert_eq(rig_txn(&rig, &txn, env_wall_ms(rig.env)).status, 0);
+        cr_assert_eq(rig_checkpoint(&rig), 0);
+    }
+    cr_expect(on_disk(&rig, 1));
+    world_run_for(world, (uint64_t)12 * HOUR_MS * 1000);
+    compact();
+    cr_expect(!on_disk(&rig, 1));
+    cr_expect(on_disk(&rig, 2));
 }

@@ -123,6 +123,9 @@ Test(txn, peeking_tells_the_level_that_it_needs)
         {{.stream = {"s", 1}}, LEVEL_FIRST},
         {{.stream = {"s", 1}, .trim = 5}, LEVEL_TRIM},
         {{.stream = {"s", 1}, .trim = 5, .forget = 7}, LEVEL_FORGET},
+        {{.stream = {"s", 1}, .dependents_max = 1}, LEVEL_DEPENDENTS},
+        {{.stream = {"s", 1}, .trim = 5, .forget_producers = 7}, LEVEL_KEY_EXPIRY},
+        {{.stream = {"s", 1}, .dependents_max = 1, .keep_digest = true}, LEVEL_KEY_EXPIRY},
         {{.stream = {"s", 1}, .sets = &keeps, .sets_count = 1}, LEVEL_STAMPS},
         {{.stream = {"s", 1}, .checks = &differs, .checks_count = 1}, LEVEL_DIFFERS},
         {{.stream = {"s", 1}, .records = &listed, .records_count = 1}, LEVEL_LISTS},
@@ -136,6 +139,19 @@ Test(txn, peeking_tells_the_level_that_it_needs)
         buf.data[0] ^= 24;
         cr_expect_eq(txn_decode(buf_bytes(&buf), &out), ERR_CORRUPT, "row %zu", i);
     }
+}
+
+Test(txn, keys_must_cover_exactly_the_records)
+{
+    const struct txn_record three[3] = {0};
+    struct txn_key keys[] = {{{"a", 1}, 1}, {{"b", 1}, 0}};
+    struct txn txn = {
+        .stream = {"s", 1}, .records = three, .records_count = 3, .keys = keys, .keys_count = 2};
+    for (; keys[1].records_count <= 3; keys[1].records_count++)
+        cr_expect_eq(txn_encode(&txn, &buf), keys[1].records_count == 2 ? 0 : ERR_INVAL);
+    cr_expect_eq(txn_peek_level(buf_bytes(&buf)), LEVEL_KEY_EXPIRY);
+    buf.data[buf.len - 1]++;
+    cr_expect_eq(txn_decode(buf_bytes(&buf), &txn), ERR_INVAL);
 }
 
 Test(txn, limits_are_told_and_leave_the_buffer_alone)
