@@ -118,7 +118,7 @@ static int save_position(struct stream_reader *reader)
     for (unsigned tries = 0; tries < COMMIT_TRIES && err == ERR_UNKNOWN; tries++) {
         struct app_consumer consumer = {.name = slice_str(reader->options->consumer),
                                         .seq = reader->next - 1};
-        err = app_stream_commit(reader->link->task, reader->target.stream, APP_COMMIT_ADVANCE,
+        err = app_stream_commit(reader->link->task, reader->target.stream, APP_COMMIT_ADVANCE, 0,
                                 &consumer);
     }
     return err;

@@ -1,6 +1,7 @@
 /* admin/namespaces/stream_target.c -- see stream_target.h. */
 #include "admin/namespaces/stream_target.h"
 
+#include "chatd/streams/history.h"
 #include "log/base/bytes.h"
 
 const char *stream_error_text(int err)
@@ -22,6 +23,29 @@ int stream_namespace_check(struct task *task, struct slice name)
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "%.*s: %s", (int)name.len, (const char *)name.data,
                     stream_error_text(found.removed ? ERR_PERM : err));
+}
+
+int stream_position_parse(const char *flag, const char *text, struct stream_position *out)
+{
+    struct slice epoch = slice_str(text), seq = slice_split(&epoch, '@');
+    *out = (struct stream_position){0};
+    if (slice_number(seq, &out->seq) &&
+        (text[seq.len] == '\0' || (slice_number(epoch, &out->epoch) && out->epoch > 0)))
+        return 0;
+    return cli_fail(EXIT_USAGE, "%s %s: expected SEQ or SEQ@EPOCH, such as 17 or 17@1", flag, text);
+}
+
+int stream_position_check(struct task *task, const struct stream_target *target,
+                          struct stream_position position)
+{
+    seq_t common;
+    int err = history_check(task, target->stream, position.epoch, position.seq, &common);
+    if (err != ERR_VERSION) return err == 0 ? 0 : stream_fail(target, err);
+    return cli_fail(
+        EXIT_FAILED,
+        "%s: the cluster was restored, and the stream's history differs after record %" PRIu64
+        "@%" PRIu64,
+        target->text, common, client_epoch(task->client));
 }
 
 int stream_target_open(struct cli *cli, int (*connect)(struct cli *cli), struct stream_target *out)

@@ -21,6 +21,19 @@ struct stream_target {
 MUST_CHECK int stream_target_open(struct cli *cli, int (*connect)(struct cli *cli),
                                   struct stream_target *out);
 MUST_CHECK int stream_namespace_check(struct task *task, struct slice name);
+
+/* A seq, and the epoch that it is from. The epoch is 0 if the operator gave none. */
+struct stream_position {
+    seq_t seq;
+    uint64_t epoch;
+};
+/* Parse `text`, the value of the option `flag`, as SEQ or SEQ@EPOCH. */
+MUST_CHECK int stream_position_parse(const char *flag, const char *text,
+                                     struct stream_position *out);
+/* Fail if a restore has changed the records up to position.seq. */
+MUST_CHECK int stream_position_check(struct task *task, const struct stream_target *target,
+                                     struct stream_position position);
+
 /* Like err_text, for the errors of chatd/streams/app_stream.h. */
 const char *stream_error_text(int err);
 int stream_fail(const struct stream_target *target, int err);

@@ -2,7 +2,6 @@
 target_sources(parley PRIVATE
   encryption.c
   feeds.c
-  skip_notifications.c
   layout.c
   recover.c
   repartition.c
@@ -11,6 +10,8 @@ target_sources(parley PRIVATE
   restore_seed.c
   returned.c
   rolled_back.c
+  skip_notifications.c
   space.c
+  streams.c
   survivor.c
   timers.c)

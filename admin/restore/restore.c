@@ -30,6 +30,7 @@
 #include "admin/restore/feeds.h"
 #include "admin/restore/repartition.h"
 #include "admin/restore/skip_notifications.h"
+#include "admin/restore/streams.h"
 #include "admin/restore/timers.h"
 #include "log/base/level.h"
 #include "log/base/pack.h"
@@ -207,6 +208,7 @@ static int restore_finish(struct restore_job *job)
     if (err == 0) err = repartition_inherit(link, job->backup.parts_count);
     if (err == 0) err = encryption_restore(job);
     if (err == 0) err = timers_restore(link->task);
+    if (err == 0) err = streams_mark_restored(job);
     if (err == 0) err = restore_find_returned(job);
     if (err == 0) err = skip_notifications(link);
     record_end(link, audit, err);

@@ -7,7 +7,7 @@ enum { COMMIT_PAUSE_MS_MIN = 4, COMMIT_PAUSE_MS_MAX = 512 };
 
 /* Try once to store the consumer's position. Returns ERR_REJECTED if a concurrent commit won. */
 static int try_commit(struct task *task, struct app_stream stream, enum app_commit how,
-                      struct app_consumer *consumer)
+                      seq_t previous, struct app_consumer *consumer)
 {
     struct store_query query = app_info_query(task, stream);
     int err = db_query(task, &query);
@@ -20,6 +20,10 @@ static int try_commit(struct task *task, struct app_stream stream, enum app_comm
         consumer->seq = consumer->lag = 0;
         db_drop(txn, key);
         return stored.version == 0 ? 0 : app_txn_commit(txn);
+    }
+    if (keep_number(stored.value) < previous) {
+        consumer->seq = keep_number(stored.value);
+        return ERR_GAP;
     }
     if (consumer->seq > info.last) return ERR_INVAL;
     bool stays = how == APP_COMMIT_ADVANCE && stored.version != 0 &&
@@ -39,12 +43,12 @@ static int try_commit(struct task *task, struct app_stream stream, enum app_comm
 }
 
 int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
-                      struct app_consumer *consumer)
+                      seq_t previous, struct app_consumer *consumer)
 {
     const struct task_block *mark = task_mark(task);
     uint64_t pause_ms = COMMIT_PAUSE_MS_MIN;
     for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        int err = try_commit(task, stream, how, consumer);
+        int err = try_commit(task, stream, how, previous, consumer);
         task_free_since(task, mark);
         if (err != ERR_REJECTED) return err;
         /* Only one of several concurrent commits succeeds, so back off for a random time. */

@@ -12,6 +12,7 @@
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/streams/fields.h"
+#include "chatd/streams/op_history.h"
 #include "chatd/streams/record_json.h"
 
 enum {
@@ -150,6 +151,12 @@ static void refuse(struct read *read, int err)
         (void)fault_set(&fault, FAULT_TRIM, "the records before %llu are no longer retained",
                         (unsigned long long)first);
         out_key_uint(&more, "first", first);
+    } else if (err == ERR_VERSION) {
+        (void)fault_set(&fault, FAULT_GONE,
+                        "the cluster was restored, and `from` is beyond the end of the stream: "
+                        "pass the position's `epoch` to learn where the histories part");
+        put_restored(&more, read->call.worker->client);
+        out_key_uint(&more, "last", read->request.query.head.last);
     }
     call_fault_more(&read->call, &fault, buf_bytes(&more));
     buf_free(&more);
@@ -175,6 +182,8 @@ static void read_done(struct client_query *request, int err)
     read->next = query->from > 0 ? query->from : query->head.first;
     if (err != 0 && err != ERR_NO_STREAM)
         refuse(read, err);
+    else if (history_beyond_end(session->worker->client, query->from, query->head.last))
+        refuse(read, ERR_VERSION);
     else if (query->rows.len == 0 && wait_left_ms(read) > 0)
         wait_begin(read);
     else
@@ -187,6 +196,15 @@ static void read_begin(struct queued *queued)
 {
     struct read *read = CONTAINER_OF(queued, struct read, queued);
     client_query(read->call.worker->client, &read->request);
+}
+
+static void position_checked(struct call *call, bool valid)
+{
+    struct read *read = CONTAINER_OF(call, struct read, call);
+    if (valid)
+        queue_add(call->session, &read->queued);
+    else
+        read_free(read);
 }
 
 static void start(struct session *session, struct op *op, struct args *args, bool follow)
@@ -218,7 +236,9 @@ static void start(struct session *session, struct op *op, struct args *args, boo
     env_timer_init(&read->timer, wait_tick);
     call_begin(&read->call, session, op->id);
     read->queued = (struct queued){.begin = read_begin, .drop = read_drop};
-    queue_add(session, &read->queued);
+    seq_t from = read->request.query.from;
+    call_check_history(&read->call, stream, (uint64_t)arg_number(args, "epoch"),
+                       from > 0 ? from - 1 : 0, position_checked);
 }
 
 static void op_read(struct session *session, struct op *op, struct args *args)
@@ -233,6 +253,7 @@ static void op_follow(struct session *session, struct op *op, struct args *args)
 
 #define PAGE_FIELDS                                                                             \
     STREAM_FIELD, OPTIONAL("from", SEQ, "the first record to return; default: the oldest one"), \
+        EPOCH_FIELD("from"),                                                                    \
         OPTIONAL("limit", INT, "records per page; default 100. A page also ends at 128 KiB",    \
                  .min = 1, .max = APP_BATCH_MAX, .absent = 100),                                \
         OPTIONAL("encoding", CHOICE,                                                            \
@@ -243,7 +264,7 @@ static const struct field PAGE_ANSWERS[] = {
     ALWAYS("records", "record[]", "consecutive records, oldest first"),
     ALWAYS("next", "seq", "the `from` of the next page"),
     RANGE_ANSWERS,
-    ALWAYS("epoch", "int", "changes when the cluster is restored; pass it as `if_epoch`"),
+    EPOCH_ANSWER,
     {0}};
 
 #define PAGE_EXAMPLE                                                                            \

@@ -9,6 +9,7 @@
 #include "log/base/bulk.h"
 #include "log/base/level.h"
 #include "raft/client/client_impl.h"
+#include "raft/wire/epoch.h"
 #include "raft/wire/identity.h"
 
 enum { END_LATER_MS = 1 }; /* Later than this turn, so that trying again at once is no busy loop. */
@@ -209,7 +210,7 @@ void client_map_take(struct client *client, const struct wire_map *map)
 uint64_t client_epoch(const struct client *client)
 {
     if (!client->mapped) return 0;
-    return identity_is_restored(client->map.cluster) ? client->map.cluster >> 12 | 2 : 1;
+    return epoch_of(client->map.cluster);
 }
 
 unsigned client_partitions(const struct client *client)
