@@ -79,6 +79,7 @@
     X(RESET_OPS)         /* accounts/ */   \
     X(STREAM_APPEND_OPS) /* streams/ */    \
     X(STREAM_READ_OPS)   /* streams/ */    \
+    X(STREAM_FEED_OPS)                     \
     X(STREAM_MANAGE_OPS) /* streams/ */
 
 #define DECLARE(table) extern const struct op_row table[];

@@ -56,6 +56,8 @@ add_library(parley_log STATIC
   store/contents.c
   store/delta.c
   store/erased.c
+  store/feed.c
+  store/feed_row.c
   store/fetch.c
   store/find.c
   store/folder.c

@@ -2,13 +2,23 @@ target_sources(parley_chat PRIVATE
   app_stream.c
   catalog.c
   consumer.c
+  follower.c
   history.c
+  lease.c
   namespace.c
   op_append.c
+  op_feed.c
   op_history.c
   op_manage.c
   op_read.c
+  op_tenant.c
+  prefix_position.c
+  prefix_read.c
+  prefix_watch.c
   record_json.c
+  shared.c
+  shared_list.c
   tenant.c
+  tenant_jobs.c
   tenant_streams.c
   usage.c)

@@ -4,7 +4,10 @@
 #ifndef CHATD_STREAMS_CONSUMER_H_
 #define CHATD_STREAMS_CONSUMER_H_
 
-#include "chatd/streams/app_stream.h"
+#include "chatd/streams/lease.h"
+#include "chatd/streams/prefix_read.h"
+
+#define APP_LEASE "lease/" /* lease/<consumer> is present while an instance has the stream. */
 
 enum app_commit { APP_COMMIT_ADVANCE, APP_COMMIT_RESET, APP_COMMIT_REMOVE };
 /* Store consumer->seq as the consumer's position, and update *consumer to the result.
@@ -14,5 +17,11 @@ enum app_commit { APP_COMMIT_ADVANCE, APP_COMMIT_RESET, APP_COMMIT_REMOVE };
  * - ERR_GAP, with the stored position in *consumer, if that is before `previous`. */
 MUST_CHECK int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
                                  seq_t previous, struct app_consumer *consumer);
+
+/* One attempt at follower_sync, and follower_read, for a request with `one_stream`. An instance
+ * that must stand by gets the lease 0, and an empty position. */
+MUST_CHECK int consumer_try_sync(struct task *task, struct lease_request *request);
+MUST_CHECK int consumer_read(struct task *task, const struct lease_request *request,
+                             struct prefix_page *page);
 
 #endif /* CHATD_STREAMS_CONSUMER_H_ */

@@ -9,6 +9,16 @@ enum { ENCODING_UTF8, ENCODING_BASE64 };
 #define ENCODINGS .choices = (const char *const[]){"utf8", "base64"}, .choices_count = 2
 
 #define STREAM_FIELD REQUIRED("stream", STRING, "the stream's name", .max = APP_NAME_BYTES_MAX)
+#define PAGE_FORMAT_FIELDS                                                                         \
+    OPTIONAL("limit", INT, "records per page; default 100. A page also ends at 128 KiB", .min = 1, \
+             .max = APP_BATCH_MAX, .absent = 100),                                                 \
+        OPTIONAL("encoding", CHOICE,                                                               \
+                 "`utf8` (default) returns text as `data`; `base64` encodes every record",         \
+                 ENCODINGS)
+/* The default is below the usual timeouts of proxies. */
+#define WAIT_FIELD                                                                                \
+    OPTIONAL("wait_ms", INT, "return an empty page after this long; default 25000", .max = 60000, \
+             .absent = 25000)
 #define RANGE_ANSWERS                                                                     \
     ALWAYS("first", "seq", "the oldest retained record, or `last` + 1 if there is none"), \
         ALWAYS("last", "seq", "the stream's last record, or 0")

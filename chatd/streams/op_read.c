@@ -19,9 +19,7 @@ enum {
     /* The size limit for a page of records. The page's JSON must fit in the output buffer of a
      * connection that is not blocked. */
     PAGE_BYTES = 128 * 1024,
-    FOLLOWS_MAX = 4096,      /* Concurrent stream.follow requests per namespace and worker. */
-    WAIT_MS_DEFAULT = 25000, /* Below the usual timeouts of proxies. */
-    WAIT_MS_MAX = 60000,
+    FOLLOWS_MAX = 4096, /* Concurrent stream.follow requests per namespace and worker. */
     DRAIN_CHECK_MS = 1000,
 };
 
@@ -253,12 +251,7 @@ static void op_follow(struct session *session, struct op *op, struct args *args)
 
 #define PAGE_FIELDS                                                                             \
     STREAM_FIELD, OPTIONAL("from", SEQ, "the first record to return; default: the oldest one"), \
-        EPOCH_FIELD("from"),                                                                    \
-        OPTIONAL("limit", INT, "records per page; default 100. A page also ends at 128 KiB",    \
-                 .min = 1, .max = APP_BATCH_MAX, .absent = 100),                                \
-        OPTIONAL("encoding", CHOICE,                                                            \
-                 "`utf8` (default) returns text as `data`; `base64` encodes every record",      \
-                 ENCODINGS)
+        EPOCH_FIELD("from"), PAGE_FORMAT_FIELDS
 
 static const struct field PAGE_ANSWERS[] = {
     ALWAYS("records", "record[]", "consecutive records, oldest first"),
@@ -289,9 +282,7 @@ const struct op_row STREAM_READ_OPS[] = {
      .guards = GUARD_READ_ONLY,
      .does = "Like `stream.read`, but waits until there is a record. To follow a stream, repeat "
              "the request with `from` set to the previous `next`.",
-     .fields = FIELDS(PAGE_FIELDS, OPTIONAL("wait_ms", INT,
-                                            "return an empty page after this long; default 25000",
-                                            .max = WAIT_MS_MAX, .absent = WAIT_MS_DEFAULT)),
+     .fields = FIELDS(PAGE_FIELDS, WAIT_FIELD),
      .answers = PAGE_ANSWERS,
      .example = "{\"stream\":\"orders\",\"from\":2,\"wait_ms\":1000}",
      .answer = PAGE_EXAMPLE},

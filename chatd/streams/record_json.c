@@ -15,9 +15,8 @@ static bool is_text(struct slice payload)
     return utf8_valid_bytes(payload) == payload.len;
 }
 
-void app_record_json(struct buf *out, const struct record_view *record, bool base64)
+static void put_members(struct buf *out, const struct record_view *record, bool base64)
 {
-    out_object(out);
     out_key_uint(out, "seq", record->seq);
     out_key_uint(out, "ts", (uint64_t)record->time_ms);
     if (!base64 && is_text(record->payload)) {
@@ -28,5 +27,20 @@ void app_record_json(struct buf *out, const struct record_view *record, bool bas
         base64_encode_bulk(record->payload, out);
         buf_u8(out, '"');
     }
+}
+
+void app_record_json(struct buf *out, const struct record_view *record, bool base64)
+{
+    out_object(out);
+    put_members(out, record, base64);
     out_object_end(out);
+}
+
+void app_row_members(struct buf *out, const struct feed_row *row, bool base64)
+{
+    out_key_string(out, "stream", row->stream);
+    put_members(
+        out,
+        &(struct record_view){.seq = row->seq, .time_ms = row->time_ms, .payload = row->payload},
+        base64);
 }

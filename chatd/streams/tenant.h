@@ -38,8 +38,10 @@ struct tenant {
     struct client_tail *tail; /* The subscription to the registry, open while there are sessions. */
     struct budget *budget;
 
-    size_t appending_bytes; /* The size of the appends in flight. Maintained by op_append.c. */
-    unsigned follows_count; /* Pending stream.follow requests. Maintained by op_read.c. */
+    size_t appending_bytes;  /* The size of the appends in flight. Maintained by op_append.c. */
+    unsigned follows_count;  /* Pending stream.follow requests. Maintained by op_read.c. */
+    unsigned feeds_count;    /* The same for op_feed.c. */
+    struct tenant_job *jobs; /* Maintained by tenant_jobs.c. */
 
     uint64_t used_bytes; /* The namespace's total usage, as last read from the catalog. */
     struct {             /* Only tenant_streams.c modifies these fields. */

@@ -14,6 +14,7 @@
 #include "log/base/cost.h"
 #include "log/base/level.h"
 #include "log/store/cold/read.h"
+#include "log/store/feed.h"
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
 #include "log/stream/times.h"
@@ -310,6 +311,11 @@ static void query_ask(struct store *store, struct store_query *query, struct sto
     struct answer question = {.query = query, .ask = *ask, .deadline_ms = deadline_ms};
     question.ask.rows = (struct buf){0};
     if (hold(store, &question)) return;
+    if (query->kind >= STORE_FEED) {
+        int err = feed_answer(store, query);
+        if (err != ERR_BUSY) answer_later(store, query, NULL, err);
+        return;
+    }
     struct reading reading = store_reading(store);
     int err = query_answer(&reading, ask);
     reading_end(&reading);
@@ -367,6 +373,7 @@ static bool query_sound(const struct store_query *query)
 
 unsigned store_query_level(const struct store_query *query)
 {
+    if (query->kind >= STORE_FEED) return LEVEL_RECORD_FEEDS;
     if (query->kind == STORE_ITEMS) return LEVEL_ITEMS;
     if (query->latest_only || query->limit_rows != 0 || query->skip_listed != 0)
         return LEVEL_FILTERS;

@@ -12,8 +12,11 @@
 
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
+#include "log/store/feed.h"
+#include "log/stream/row.h"
 #include "raft/serve/tails_impl.h"
 
 /* ---- streams ---- */
@@ -56,6 +59,9 @@ static struct tails_stream *stream_get(struct tails *tails, struct slice name)
                                     .name = {memcpy(stream + 1, name.data, name.len), name.len}};
     table_add(&tails->by_part[stream->part].streams, &stream->link, stream_hash(name));
     tails->streams_count++;
+    list_init(&stream->watch_link);
+    if (name.len >= FEED_WATCH_BYTES && slice_starts(name, FEED_WATCH))
+        list_append(&tails->by_part[stream->part].watches, &stream->watch_link);
     return stream;
 }
 
@@ -64,6 +70,7 @@ static void stream_free(struct tails_stream *stream)
     CHECK(stream->points == NULL);
     table_remove(&stream->tails->by_part[stream->part].streams, &stream->link);
     stream->tails->streams_count--;
+    list_remove(&stream->watch_link);
     buf_free(&stream->changes);
     free(stream);
 }
@@ -151,9 +158,24 @@ static void pump_run(struct env_task *task)
     }
 }
 
+static void watches_signal(struct tails *tails, struct slice name, index_t index)
+{
+    struct list *watches = &tails->by_part[partition_of(name, tails->parts_count)].watches;
+    for (struct list *link = watches->next; link != watches; link = link->next) {
+        struct tails_stream *watch = CONTAINER_OF(link, struct tails_stream, watch_link);
+        if (watch->signaled == index ||
+            !slice_begins(name, slice_from(watch->name, FEED_WATCH_BYTES)))
+            continue;
+        watch->signaled = index;
+        tails_signal(tails, &(struct wire_signal){.stream = watch->name});
+    }
+}
+
 void tails_applied(struct tails *tails, const struct applied_txn *applied)
 {
-    if (!applied->changed) return;
+    if (!applied->changed || tails->streams_count == 0) return;
+    if (applied->txn->records_count > 0)
+        watches_signal(tails, applied->txn->stream, applied->head->index);
     struct tails_stream *stream = stream_find(tails, applied->txn->stream);
     if (stream == NULL) return;
     stream->version = applied->head->version;
@@ -419,8 +441,10 @@ struct tails *tails_create(struct env *env, size_t limit)
     env_timer_init(&tails->next_turn, next_turn_fired);
     list_init(&tails->ending);
     list_init(&tails->starting);
-    for (unsigned i = 0; i < PARTITIONS_MAX; i++)
+    for (unsigned i = 0; i < PARTITIONS_MAX; i++) {
         list_init(&tails->by_part[i].subs);
+        list_init(&tails->by_part[i].watches);
+    }
     return tails;
 }
 

@@ -21,6 +21,8 @@ struct tails_stream {
     uint64_t changes_from, changes_to;
     bool dirty; /* In tails->dirty. */
     struct tails_stream *next_dirty;
+    struct list watch_link; /* If it is a FEED_WATCH: in the list of its partition. */
+    index_t signaled;       /* The last entry that such a watch was told of. */
 };
 
 /* A position in a stream, with those who stand there.
@@ -70,7 +72,7 @@ struct tails {
     struct sessions *sessions;
     struct {
         struct table streams; /* One table for all would stall the loop when it grows. */
-        struct list subs;
+        struct list subs, watches;
     } by_part[PARTITIONS_MAX];
     struct tails_stream *dirty;
     struct env_task pump;
