@@ -25,6 +25,7 @@ which cancels the call that is running.
 
 from __future__ import annotations
 
+import atexit
 import base64
 import http.client
 import io
@@ -40,12 +41,14 @@ import time
 import uuid
 import warnings
 import weakref
-from collections.abc import Callable, Generator, Iterable, Iterator
+from abc import ABC, abstractmethod
+from collections import OrderedDict
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing, suppress
 from typing import Any, BinaryIO, NamedTuple, TypeVar, cast
 from urllib.parse import quote, urlsplit
 
-__all__ = ["Closed", "Message", "Parley", "Record", "Refused", "Streams"]
+__all__ = ["Appended", "Closed", "Message", "Parley", "Record", "Refused", "Streams"]
 
 ANSWER_S = 15  # A front-end answers within 10 s.
 SILENT_S = 60  # It says something every 25 s.
@@ -58,7 +61,11 @@ REQUEST_BYTES_MAX = 64 * 1024
 CHUNK_BYTES = 4 * 1024 * 1024  # How much of a file one request uploads.
 RECORDS_PAGE = 1000
 FOLLOW_S = 10  # How long one request waits for new records.
-REMEMBERED_MAX = 100_000  # Recipients that were looked up, and producers.
+REMEMBERED_MAX = 100_000  # Recipients that were looked up, producers, and the epochs of streams.
+ROTATION_S = 60  # How long a token function may take to return a namespace's new token.
+SAVE_EVERY_S = 1  # How often a consumer commits, and renews its lease.
+SAVE_TIMEOUT_S = 10  # For a commit in the background or on a stop.
+STUCK_S = 300  # An instance that spends this long on one record loses its streams.
 
 _Json = dict[str, Any]
 _Result = TypeVar("_Result")
@@ -152,6 +159,8 @@ class Message:
 class _Link:
     """Requests to any front-end, with retries, a timeout and cancellation."""
 
+    _rotation_s = 0  # How long a token function is asked again while its tokens are refused.
+
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str], patience: float | None) -> None:
         self._urls: list[str] = []
         self._know([url] if isinstance(url, str) else url)
@@ -189,7 +198,7 @@ class _Link:
         if self._patience is not None:
             self._deadline = time.monotonic() + self._patience + wait_s
         tries = 0
-        renewed = False
+        renew_until: float | None = None
         wrong_urls = set()
         while True:
             self._check_open()
@@ -200,9 +209,14 @@ class _Link:
                 return result
             except Refused as refused:
                 self._restored |= _is_restore(refused)
-                if refused.code == 401 and self._renews and not renewed:
+                now = time.monotonic()
+                if refused.code == 401 and self._renews and (renew_until is None or now < renew_until):
+                    if renew_until is None:
+                        renew_until = min(self._deadline, now + self._rotation_s)
+                    else:
+                        self._turn()
+                        self._sleep(min(1, renew_until - now))
                     self._token = self._ask_token()
-                    renewed = True
                     continue
                 self._unauthorized = refused if refused.code == 401 else None
                 if not refused.err.get("retry") or (refused.t == "COLD" and not retry_cold):
@@ -677,12 +691,30 @@ class Parley(_Link):
         return connection, response
 
 
-class Record(NamedTuple):
-    """A record of a stream. Positions start at 1, and `time` is in milliseconds since the Unix epoch."""
-
+class _RecordTuple(NamedTuple):
     position: int
     time: int
     data: bytes
+
+
+class Record(_RecordTuple):
+    """A record of a `stream`. Positions start at 1, and `time` is in milliseconds since the Unix epoch. `epoch` is
+    the cluster's when the record was read; each restore changes it."""
+
+    stream = ""
+    epoch = 0
+    _partial: str | None = None  # From the page, if the record was read by prefix.
+    _done = False
+
+    @property
+    def cursor(self) -> str:
+        """The place just after this record. Store it instead of `position`, which a restore can give to another
+        record. A cursor from read_prefix() or follow_prefix() is valid only for the same prefix."""
+        return f"{self.position}@{self.epoch}" if self._partial is None else _feed_position(self._partial, self)
+
+    def done(self) -> None:
+        """Let the consumer commit this record even if the loop ends now. Call it before `break`."""
+        self._done = True
 
     @property
     def text(self) -> str:
@@ -694,82 +726,382 @@ class Record(NamedTuple):
         return json.loads(self.data)
 
 
+class Appended(NamedTuple):
+    """The position and cursor of the last record of an append, and whether its key had been stored before.
+    A front-end of version 0.4 gives no cursor."""
+
+    position: int
+    cursor: str | None
+    duplicate: bool
+
+
 def _encode_record(value: object) -> str:
     if not isinstance(value, (bytes, bytearray, memoryview, str)):
         value = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
     return base64.b64encode(value.encode() if isinstance(value, str) else value).decode()
 
 
-def _records_of(page: _Json) -> Iterator[Record]:
-    for one in page["records"]:
-        yield Record(one["seq"], one["ts"], one["data"].encode() if "data" in one else base64.b64decode(one["base64"]))
+def _feed_position(partial: str, record: Record) -> str:
+    return f"{partial}~{record.position}~{record.stream}"
+
+
+def _saved_position(info: _Json, consumer: str) -> int:
+    return next((one["seq"] for one in info["consumers"] if one["name"] == consumer), 0)
+
+
+class _Epochs:
+    """Remembers in which epoch the program got each stream's positions, so that plain numbers carry one too."""
+
+    def __init__(self) -> None:
+        # By stream: the epoch, the highest position, and whether the program may rely on records that it read.
+        self._streams: OrderedDict[str, tuple[int, int, bool]] = OrderedDict()
+
+    def note(self, stream: str, position: int, epoch: int | None, read: bool = False) -> None:
+        """After a restore, an append or info() does not vouch for records that were read before it."""
+        known, highest, was_read = self._streams.get(stream, (0, 0, False))
+        if epoch == known:
+            self._streams[stream] = known, max(highest, position), read or was_read
+        elif epoch and (read or not was_read):
+            self._streams[stream] = epoch, position, read
+            if len(self._streams) > REMEMBERED_MAX:
+                self._streams.popitem(last=False)
+
+    def reported(self, stream: str) -> None:
+        """The program has been told of the restore, so the next position that it gets replaces the old ones."""
+        if stream in self._streams:
+            self._streams[stream] = *self._streams[stream][:2], False
+
+    def fields(self, stream: str, name: str, value: int | str | None) -> _Json:
+        """Return the request fields for a position or a cursor."""
+        after = int(name in ("from", "trim"))  # These name the record after the one that the program has seen.
+        if isinstance(value, str):
+            if not (cursor := re.fullmatch(r"(\d+)@(\d+)", value)):
+                raise TypeError(f"{value!r} is neither an integer nor a cursor of a single stream")
+            return {name: int(cursor[1]) + after, "epoch": int(cursor[2])}
+        epoch, highest, _ = self._streams.get(stream, (0, 0, False))
+        return {name: value, "epoch": epoch} if value and 0 < value - after <= highest else {name: value}
+
+
+class _Consumer(ABC):
+    """Delivers records, and commits the handled ones: after each page, every second, and when the loop ends.
+
+    A generator cannot tell `break` from an exception. So a record counts as handled only once the program requests
+    the next one, or calls done()."""
+
+    def __init__(self, streams: Streams, **target: Any) -> None:
+        self.streams, self.target = streams, target
+        self.lock = threading.RLock()  # Held during each request that commits.
+        self.current: Record | None = None  # The program is working on it.
+        self.handled: Record | None = None
+        self.fenced = False  # A commit was refused, so the consumer must resume at its stored position.
+        self._restored: Refused | None = None
+        self._spare: Streams | None = None  # The program's connection may be in use or closed.
+        self._stopped = False
+        self._pid = os.getpid()
+
+    @abstractmethod
+    def pages(self) -> Iterator[_Json]:
+        """Yield pages, and commit each before fetching the next."""
+
+    @abstractmethod
+    def save(self, link: Streams, leave: bool = False) -> None:
+        """Commit the last handled record."""
+
+    def may_continue(self) -> bool:
+        """Whether the page's next record may be delivered."""
+        return not self.fenced
+
+    def last_handled(self) -> Record | None:
+        current = self.current
+        return current if current and current._done else self.handled
+
+    def records(self) -> Iterator[Record]:
+        self._pid = os.getpid()
+        threading.Thread(target=self._save_regularly, name="parley consumer", daemon=True).start()
+        self.streams._consumers.add(self)
+        atexit.register(self._stop)  # After `break`, a variable may keep this generator alive.
+        try:
+            for page in self.pages():
+                for record in self.streams._records([page], self.target.get("stream")):
+                    if self._restored:
+                        raise self._restored
+                    if not self.may_continue():
+                        break
+                    self.current = record
+                    yield record
+                    self.handled, self.current = record, None
+        except Closed:
+            return
+        finally:
+            self._stop()
+
+    def flush(self, last: bool = False, leave: bool = False) -> None:
+        """Commit on the spare connection. A failure only repeats records, so it is not raised."""
+        if self._pid != os.getpid():
+            return
+        with self.lock:
+            try:
+                self._spare = self._spare or self.streams._clone()
+                self.save(self._spare, leave)
+            except Exception as error:
+                if isinstance(error, Refused) and _is_restore(error):
+                    self._restored = error
+                elif last:
+                    warnings.warn(f'consumer "{self.target["consumer"]}" may repeat records: {error}')
+            if last and self._spare:
+                self._spare._disconnect()
+
+    def _save_regularly(self) -> None:
+        while True:
+            time.sleep(SAVE_EVERY_S)
+            with self.lock:
+                if self._stopped or self.streams._closed:
+                    return
+                self.flush()
+
+    def _stop(self) -> None:
+        if not self._stopped:
+            self._stopped = True
+            self.streams._consumers.discard(self)
+            atexit.unregister(self._stop)
+            self.flush(last=True, leave=True)
+
+
+class _SoleConsumer(_Consumer):
+    """A consumer of one stream, without a lease."""
+
+    def __init__(self, streams: Streams, start: _Json, **target: Any) -> None:
+        super().__init__(streams, **target)
+        self._start = start
+        self._saved = 0  # The stored position, as last seen. Only a reset or a restore lowers it.
+        self._committed: Record | None = None
+
+    def pages(self) -> Iterator[_Json]:
+        stream, name = self.target["stream"], self.target["consumer"]
+        while True:
+            with self.lock:
+                info = self.streams.request("stream.info", stream=stream)
+                self._saved, self.handled, self.fenced = _saved_position(info, name), None, False
+            start = {"from": self._saved + 1, "epoch": info.get("epoch")} if self._saved else self._start
+            self._start = {}
+            for page in self.streams._follow_pages(stream, start):
+                yield page
+                if page["records"]:
+                    self.save(self.streams)
+                elif self._saved > _saved_position(self.streams.request("stream.info", stream=stream), name):
+                    break
+                if self.fenced:
+                    break
+
+    def save(self, link: Streams, leave: bool = False) -> None:
+        with self.lock:
+            record = self.last_handled()
+            if self.fenced or not record or record is self._committed:
+                return
+            fields = dict(self.target, seq=record.position, epoch=record.epoch, previous=self._saved)
+            try:
+                self._saved, self._committed = link._call("stream.commit", fields)["seq"], record
+            except Refused as refused:
+                if refused.t != "VER":
+                    raise
+                self.fenced = True
+
+
+class _SharedConsumer(_Consumer):
+    """One instance of a consumer whose streams are leased."""
+
+    def __init__(self, streams: Streams, skip_trimmed: bool, **target: Any) -> None:
+        super().__init__(streams, instance=uuid.uuid4().hex, **target)
+        self._skip_trimmed = skip_trimmed
+        self._page: _Json = {}
+        self._rebalance = False  # The server wants to move streams, which it does only between pages.
+        self._cut_short = False
+        self._renew_until = 0.0
+        self._expires = 0.0
+        self.fenced = True  # It has no lease yet.
+
+    def pages(self) -> Iterator[_Json]:
+        while True:
+            with self.lock:
+                self._renew_until = 0
+                fields = {} if self.fenced else self._progress()
+                if fields and not self._cut_short:
+                    fields["position"] = self._page["position"]
+                page = self._call(self.streams, "stream.consume", 1, skip_trimmed=self._skip_trimmed, **fields)
+                if page:
+                    self._page, self.handled, self.fenced, self._cut_short = page, None, False, False
+            if page:
+                yield page
+            else:
+                self.streams._sleep(PAUSE_FIRST_S)
+
+    def may_continue(self) -> bool:
+        if self.handled and self._rebalance:
+            self._cut_short = True
+            return False
+        self._renew_until = time.monotonic() + STUCK_S
+        while not self.fenced and time.monotonic() >= self._expires:
+            with self.lock:
+                self._call(self.streams, "stream.renew", 0, **self._progress())
+        return not self.fenced
+
+    def save(self, link: Streams, leave: bool = False) -> None:
+        with self.lock:
+            if not self.fenced and self._page["lease"] and (leave or time.monotonic() < self._renew_until):
+                self._call(link, "stream.renew", 0, leave=leave, **self._progress())
+
+    def _progress(self) -> _Json:
+        record = self.last_handled()
+        return {"lease": self._page["lease"], "position": record and _feed_position(self._page["partial"], record)}
+
+    def _call(self, link: Streams, op: str, wait_s: int, **fields: Any) -> _Json | None:
+        sent, fields = time.monotonic(), {**self.target, **fields}
+        try:
+            reply = link._poll(op, fields, wait_s) if wait_s else link._call(op, fields)
+        except Refused as refused:
+            if refused.t == "TRIM":  # The loop ends, and needs the new lease to leave.
+                self._page, self.handled, self.fenced = {"lease": refused.err.get("lease"), "lease_ms": 0}, None, False
+            if refused.t != "LEASE":
+                raise
+            self.fenced = True
+            return None
+        self._rebalance = reply.get("rebalance", False)
+        self._expires = sent + (reply.get("lease_ms") or self._page["lease_ms"]) / 1000
+        return reply
 
 
 class Streams(_Link):
-    """The streams of a namespace. read() and follow() never skip records: they raise Refused with `t` set to
-    "TRIM" if retention has deleted the next one, and "GONE" if the cluster is restored meanwhile."""
+    """The streams of a namespace.
+
+    Readers never skip records silently: they raise Refused with `t` set to "TRIM" if the next one was deleted.
+    Wherever a method takes a position, it also takes a record's `cursor`, and raises "GONE" if a restore has lost
+    that record. So does a plain number that this instance returned, until it reads the restored stream."""
+
+    _rotation_s = ROTATION_S
 
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str],
                  patience: float | None = None) -> None:
-        """The arguments are those of Parley, but the token is a namespace's. Pass several URLs for failover."""
+        """The arguments are those of Parley, but the token is a namespace's. Pass several URLs for failover.
+        While the token is refused, a token function is called again for up to a minute. Consumers also call it from
+        a background thread."""
         super().__init__(url, token, patience)
         self._producers: dict[tuple[int, str], tuple[str, int]] = {}  # By process and stream: the id and next number.
+        self._epochs = _Epochs()
+        self._consumers: set[_Consumer] = set()
+        # The operations that the cluster is known to support.
+        self._supported = {f"stream.{op}" for op in ("append", "read", "follow", "commit", "info", "list", "retention")}
 
-    def append(self, stream: str, records: Iterable[object], key: str | None = None, expect: int | None = None) -> int:
+    def close(self) -> None:
+        """Cancel the running call, which raises Closed like all later ones. Followers end, and consumers commit the
+        records that were handled. Another thread or a signal handler may call this."""
+        consumers = () if self._closed else tuple(self._consumers)
+        super().close()
+        for consumer in consumers:
+            if consumer.current:  # Its generator may never run again.
+                consumer.flush(last=True)
+
+    def append(self, stream: str, records: Iterable[object], key: str | None = None,
+               expect: int | str | None = None) -> int:
         """Append records atomically and exactly once, and return the position of the last one.
 
         records: bytes are stored as they are, a str as UTF-8, and anything else as JSON.
         key: an idempotency key, which also works across restarts.
         expect: raise Refused with `t` set to "HEAD" unless this is the stream's last position (0 if it is empty).
         """
+        return self.append_with_result(stream, records, key, expect).position
+
+    def append_with_result(self, stream: str, records: Iterable[object], key: str | None = None,
+                           expect: int | str | None = None) -> Appended:
+        """Like append(), but also return the cursor, and whether an earlier call or attempt had stored the key."""
         if isinstance(records, (str, bytes, bytearray, memoryview, dict)):
             raise TypeError("records must be a list")
-        fields = dict(stream=stream, records=[*map(_encode_record, records)], encoding="base64", expect=expect)
+        fields = dict(stream=stream, records=[*map(_encode_record, records)], encoding="base64",
+                      **self._epochs.fields(stream, "expect", expect))
         reply = self._append_numbered(fields) if key is None else self.request("stream.append", key=key, **fields)
-        return int(reply["last"])
+        last, epoch = reply["last"], reply.get("epoch")
+        self._epochs.note(stream, last, epoch)
+        return Appended(last, f"{last}@{epoch}" if epoch else None, key is not None and reply.get("duplicate", False))
 
-    def read(self, stream: str, start: int = 0, end: int | None = None) -> Iterator[Record]:
-        """Yield the records from start to end, inclusive: by default, all that the stream has now."""
-        epoch = None
-        while end is None or max(start, 1) <= end:
-            page = self.request("stream.read", stream=stream, to=end, limit=RECORDS_PAGE, if_epoch=epoch,
-                                **{"from": start})
-            yield from _records_of(page)
-            start, end, epoch = page["next"], min(end or page["last"], page["last"]), page["epoch"]
+    def read(self, stream: str, start: int | str | None = 0, end: int | None = None) -> Iterator[Record]:
+        """Yield the records from start to end, inclusive: by default, all that the stream has now. If start is a
+        record's cursor, the next record is the first."""
+        at = self._epochs.fields(stream, "from", start or 0)
+        while end is None or max(at["from"], 1) <= end:
+            page = self.request("stream.read", stream=stream, to=end, limit=RECORDS_PAGE, **at)
+            yield from self._records([page], stream)
+            at, end = {"from": page["next"], "epoch": page["epoch"]}, min(end or page["last"], page["last"])
 
-    def follow(self, stream: str, start: int = 0, consumer: str | None = None) -> Iterator[Record]:
+    def follow(self, stream: str, start: int | str | None = 0, consumer: str | None = None,
+               shared: bool = False) -> Iterator[Record]:
         """Yield the records from start on, and wait for new ones until close().
 
-        consumer: resume after this consumer's saved position, if it has one. The position is saved after each
-            page, so a restart may repeat records.
+        consumer: resume after this consumer's saved position, if it has one. A record counts as handled when the next
+            one is requested, or after its done(). Handled records are committed every second and when the loop ends.
+        shared: only one of the consumer's instances gets records at a time.
         """
-        with suppress(Closed):
-            saved = self.position(stream, consumer) if consumer else 0
-            fields = {"stream": stream, "from": saved + 1 if saved else start, "limit": RECORDS_PAGE,
-                      "wait_ms": FOLLOW_S * 1000}
-            while True:
-                page = self._insist(lambda: self._post("stream.follow", fields, FOLLOW_S), wait_s=FOLLOW_S)
-                for record in _records_of(page):
-                    self._check_open()
-                    yield record
-                fields.update({"from": page["next"], "if_epoch": page["epoch"]})
-                if not page["records"]:
-                    self._sleep(PAUSE_FIRST_S)  # A front-end that is stopping does not wait.
-                elif consumer:
-                    self.request("stream.commit", stream=stream, consumer=consumer, seq=page["next"] - 1,
-                                 if_epoch=page["epoch"])
+        at = self._epochs.fields(stream, "from", start)
+        if shared and (start or not consumer):
+            raise TypeError("shared needs a consumer, and cannot be combined with start")
+        if shared:
+            return _SharedConsumer(self, False, stream=stream, consumer=consumer).records()
+        if consumer:
+            return _SoleConsumer(self, at, stream=stream, consumer=consumer).records()
+        return self._until_closed(self._follow_pages(stream, at), stream)
 
-    def commit(self, stream: str, consumer: str, position: int, reset: bool = False) -> None:
+    def read_prefix(self, prefix: str = "", start: str | None = None, skip_trimmed: bool = False) -> Iterator[Record]:
+        """Yield the records of all streams whose names start with prefix, in order within each stream.
+
+        start: the cursor of the last record that was handled, or "end". The default is the oldest records.
+        skip_trimmed: continue instead of raising "TRIM" if unread records were deleted.
+        """
+        return self._records(self._feed_pages(prefix, start, skip_trimmed, 0))
+
+    def follow_prefix(self, prefix: str = "", start: str | None = None, consumer: str | None = None,
+                      skip_trimmed: bool = False) -> Iterator[Record]:
+        """Like read_prefix(), but wait for new records and streams until close().
+
+        consumer: divide the streams among this consumer's instances, and commit as follow() does.
+        """
+        if consumer and start:
+            raise TypeError("consumer cannot be combined with start; use reset_consumer()")
+        if consumer:
+            return _SharedConsumer(self, skip_trimmed, prefix=prefix, consumer=consumer).records()
+        return self._until_closed(self._feed_pages(prefix, start, skip_trimmed, FOLLOW_S))
+
+    def commit(self, stream: str, consumer: str, position: int | str, reset: bool = False) -> None:
         """Save the position of the last record that a consumer has processed. It moves backward only with reset."""
-        self.request("stream.commit", stream=stream, consumer=consumer, seq=position, reset=reset)
+        target = {"stream": stream, "consumer": consumer}
+        for running in tuple(self._consumers):
+            record = running.current
+            if not reset and running.target == target and record and position in (record.position, record.cursor):
+                record.done()
+                return running.save(self)  # Unlike a plain commit, this cannot overwrite a reset.
+        self.request("stream.commit", **target, reset=reset, **self._epochs.fields(stream, "seq", position))
 
     def position(self, stream: str, consumer: str) -> int:
         """Return a consumer's saved position, or 0."""
-        return next((one["seq"] for one in self.info(stream)["consumers"] if one["name"] == consumer), 0)
+        return _saved_position(self.info(stream), consumer)
 
-    def info(self, stream: str) -> _Json:
-        """Return a stream's `first` and `last` positions, its retention, and its `consumers` with their lag."""
-        return self.request("stream.info", stream=stream)
+    def consumers(self) -> Sequence[_Json]:
+        """Return the `name`, `prefix`, `instances`, `lag` and `lag_ms` of each consumer of a prefix."""
+        return cast(Sequence[_Json], self.request("stream.consumers")["consumers"])
+
+    def reset_consumer(self, consumer: str, position: str, prefix: str | None = None) -> None:
+        """Move a consumer of a prefix to "start", "end" or a cursor, even while it runs. A new one needs prefix."""
+        self.request("stream.reset", consumer=consumer, position=position, prefix=prefix)
+
+    def remove_consumer(self, consumer: str) -> None:
+        """Remove a consumer of a prefix. Stop its instances first, or they create it again."""
+        self.request("stream.reset", consumer=consumer, remove=True)
+
+    def info(self, stream: str, epoch: int | None = None) -> _Json:
+        """Return a stream's `first` and `last` positions, its retention, and its `consumers` with their lag.
+
+        epoch: also return `common`, the last position from that epoch that has survived all restores.
+        """
+        info = self.request("stream.info", stream=stream, **({"epoch": epoch, "must": ["epoch"]} if epoch else {}))
+        self._epochs.note(stream, info["last"], info.get("epoch"))
+        return info
 
     def list(self, prefix: str = "") -> Iterator[_Json]:
         """Yield the `name`, `first`, `last` and `bytes` of each stream, ordered by name."""
@@ -782,16 +1114,103 @@ class Streams(_Link):
             after = page["streams"][-1]["name"]
 
     def retention(self, stream: str, max_age_ms: int | None = None, max_bytes: int | None = None,
-                  trim: int | None = None) -> _Json:
-        """Set a stream's retention limits, where 0 means none, or delete the records before the position trim."""
-        return self.request("stream.retention", stream=stream, max_age_ms=max_age_ms, max_bytes=max_bytes, trim=trim)
+                  trim: int | str | None = None) -> _Json:
+        """Set a stream's retention limits, where 0 means none, or delete the records before the position trim.
+        If trim is a record's cursor, that record is deleted too."""
+        return self.request("stream.retention", stream=stream, max_age_ms=max_age_ms, max_bytes=max_bytes,
+                            **self._epochs.fields(stream, "trim", trim))
+
+    def delete(self, stream: str, expect: int | str | None = None) -> None:
+        """Delete a stream with its keys and consumers, or raise "HEAD" if its last position is not expect. The
+        default is the position when the call begins, so that a retry cannot delete newer records."""
+        if expect is None:
+            info = self.request("stream.info", stream=stream)
+            expect = f"{info['last']}@{info['epoch']}" if "epoch" in info else info["last"]
+        self.request("stream.delete", stream=stream, **self._epochs.fields(stream, "expect", expect))
 
     def request(self, op: str, **fields: Any) -> _Json:
         """Call an operation, and retry until it succeeds or fails permanently. Use append() instead of
         stream.append, whose retries need a key or a number."""
         if op == "stream.append" and fields.get("key") is None and fields.get("producer") is None:
             raise TypeError("a retry could append twice; use append(), or pass a key")
-        return self._insist(lambda: self._post(op, fields))
+        return self._call(op, fields)
+
+    def _clone(self) -> Streams:
+        clone = Streams(tuple(self._urls), self._token, min(self._patience or SAVE_TIMEOUT_S, SAVE_TIMEOUT_S))
+        clone._ask_token, clone._renews, clone._reached = self._ask_token, self._renews, True
+        return clone
+
+    def _call(self, op: str, fields: _Json, wait_s: float = 0) -> _Json:
+        refusals = 0
+
+        def attempt() -> _Json:
+            nonlocal refusals
+            try:
+                return self._post_with_epoch(op, fields, wait_s)
+            except Refused as refused:
+                if _is_restore(refused):
+                    self._epochs.reported(fields.get("stream", ""))
+                # A front-end of 0.4 lacks the newer operations, and refuses all of them while it starts.
+                refusals += refused.t == "OP"
+                if refused.t == "OP" and (op in self._supported or refusals < len(self._urls)):
+                    raise ConnectionError(str(refused)) from refused
+                raise
+
+        reply = self._insist(attempt, wait_s=wait_s)
+        self._supported.add(op)
+        return reply
+
+    def _post_with_epoch(self, op: str, fields: _Json, wait_s: float) -> _Json:
+        """A front-end of 0.4 ignores `epoch`. So send `if_epoch` too, and drop it only if it reveals a restore."""
+        if not fields.get("epoch") or "must" in fields or "if_epoch" in fields:
+            return self._post(op, fields, wait_s)
+        try:
+            return self._post(op, {**fields, "if_epoch": fields["epoch"]}, wait_s)
+        except Refused as refused:
+            if not _is_restore(refused):
+                raise
+            restored = refused
+        try:
+            return self._post(op, {**fields, "must": ["epoch"]}, wait_s)
+        except Refused as refused:
+            raise (restored if str(refused).startswith("epoch is listed in must") else refused) from None
+
+    def _poll(self, op: str, fields: _Json, wait_s: int) -> _Json:
+        began = time.monotonic()
+        page = self._call(op, {**fields, "limit": RECORDS_PAGE, "wait_ms": wait_s * 1000}, wait_s)
+        if wait_s and not page["records"] and not page.get("more"):
+            self._sleep(began + PAUSE_FIRST_S - time.monotonic())  # A front-end that is stopping does not wait.
+        return page
+
+    def _follow_pages(self, stream: str, at: _Json) -> Iterator[_Json]:
+        while True:
+            page = self._poll("stream.follow", {"stream": stream, **at}, FOLLOW_S)
+            yield page
+            at = {"from": page["next"], "epoch": page["epoch"]}
+
+    def _feed_pages(self, prefix: str, position: str | None, skip_trimmed: bool, wait_s: int) -> Iterator[_Json]:
+        while True:
+            page = self._poll("stream.feed", dict(prefix=prefix, position=position, skip_trimmed=skip_trimmed), wait_s)
+            yield page
+            position = page["position"]
+            if not wait_s and not page["more"]:
+                return
+
+    def _records(self, pages: Iterable[_Json], stream: str | None = None) -> Iterator[Record]:
+        for page in pages:
+            epoch, partial = page["epoch"], None if stream else page["partial"]
+            for one in page["records"]:
+                if self._closed:
+                    self._check_open()
+                data = one["data"].encode() if "data" in one else base64.b64decode(one["base64"])
+                record = Record(one["seq"], one["ts"], data)
+                record.stream, record.epoch, record._partial = stream or one["stream"], epoch, partial
+                self._epochs.note(record.stream, record.position, epoch, read=True)
+                yield record
+
+    def _until_closed(self, pages: Iterable[_Json], stream: str | None = None) -> Iterator[Record]:
+        with suppress(Closed):
+            yield from self._records(pages, stream)
 
     def _append_numbered(self, fields: _Json) -> _Json:
         """The server recognizes a retry by its producer and number. After a failure it may be unknown whether the
@@ -803,7 +1222,7 @@ class Streams(_Link):
         try:
             reply = self.request("stream.append", producer=producer, n=n, **fields)
         except Refused as refused:
-            if refused.t == "GAP" and n > 1:  # A restored cluster lacks the earlier numbers, and so this one too.
+            if refused.t == "GAP" and n > 1:  # The producer has expired, or a restore has lost its numbers.
                 return self._append_numbered(fields)
             if refused.t == "HEAD":
                 self._producers[slot] = producer, n + 1

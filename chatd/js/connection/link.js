@@ -11,6 +11,7 @@ export const FIELDS_BYTES_MAX = 64 * 1024 - 48;
 export const PAUSE_FIRST_MS = 100;
 export const PAUSE_LAST_MS = 10000;
 const TOKEN_PAUSE_MS = 5000;
+const ROTATION_PAUSE_MS = 1000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const TOKEN = /^[!-~]{1,8192}$/;
 /** What Node reports if the URL is not that of a front-end. Browsers give no reason. */
@@ -57,7 +58,8 @@ export const checkSize = (fields) => checkBytes(bytesOf(fields));
 export class Link {
     closed = false;
     why = ''; // Set when the connection has ended permanently.
-    doubted = false; // The last token was refused.
+    refusals = 0; // How many tokens in a row were refused.
+    refusalsMax = 1; // How often a token function is called again.
     lastFailure = ''; // For the message of a timeout.
     /** The URLs that are not front-ends; null once one has worked. @type {Set<string> | null} */
     wrongUrls = new Set();
@@ -187,14 +189,13 @@ export class Link {
         this.onState?.(state, why);
         if (state === 'connecting') Promise.resolve().then(() => this.watchSocket());
         if (state === 'online') {
-            this.doubted = false;
+            this.refusals = 0;
             this.wrongUrls = null;
         }
         if (state === 'over') {
-            const again = why === 'token' && typeof this.token === 'function' && !this.doubted;
-            if (again) this.renew();
-            else this.why = WHY[why] ?? why;
-            this.doubted = true;
+            const renews = why === 'token' && typeof this.token === 'function';
+            if (!renews || ++this.refusals > this.refusalsMax) this.why = WHY[why] ?? why;
+            else this.renew();
         }
         this.wake();
     }
@@ -218,6 +219,11 @@ export class Link {
 
     /** Gets a token. The first one starts the session. @ignore */
     async renew() {
+        if (this.refusals > 1) {
+            this.lastFailure = WHY.token;
+            this.session.turn();
+            await this.pause(ROTATION_PAUSE_MS).catch(() => {});
+        }
         while (!this.why) {
             try {
                 const tok = typeof this.token === 'function' ? await this.token() : this.token;

@@ -159,6 +159,8 @@ export class Session {
             // Whatever else it is, the server closes, and the code says whether to come back.
             if (refusal.code === 401) wire.end(4501, refusal.message);
             if (refusal.code === 403) wire.end(refusal.t === 'FACTOR' ? 4502 : 4503, refusal.message);
+            // While it starts, a front-end of 0.4 refuses namespaces this way, and blames the token.
+            if (refusal.code === 405) wire.end(4009, refusal.message);
         }
     }
 

@@ -15,9 +15,11 @@ const OTHER_FIELDS_BYTES = 160; // All but the stream's name, the key and the re
  * @property {string[]} records - in base64
  * @property {string} [key]
  * @property {number} [expect]
+ * @property {number} [epoch] - of `expect`
  * @property {AbortSignal} [signal]
  *
- * @typedef {Append & {bytes: number, resolve: (last: number) => void, reject: (error: unknown) => void}} Waiting
+ * @typedef {{last: number, duplicate: boolean, epoch?: number}} Appended
+ * @typedef {Append & {bytes: number, resolve: (result: Appended) => void, reject: (error: unknown) => void}} Waiting
  */
 
 /** An append that may be refused by itself must not take others with it. @param {Append} append */
@@ -41,19 +43,23 @@ export class Producer {
     id = randomId();
     used = 0; // The last number that has an outcome.
 
-    /** @param {import('../connection/link.js').Link} link @param {string} stream */
+    /** @param {import('./streams.js').Streams} link @param {string} stream */
     constructor(link, stream) {
         this.link = link;
         this.stream = stream;
         this.overhead = OTHER_FIELDS_BYTES + bytesOf(stream);
     }
 
-    /** Resolves with the position of the last record. @param {Append} append @returns {Promise<number>} */
-    add({ records, key, expect, signal }) {
+    /** @param {Append} append @returns {Promise<Appended>} */
+    add({ records, key, expect, epoch, signal }) {
         return new Promise((resolve, reject) => {
             const bytes = records.reduce((sum, record) => sum + record.length + '"",'.length, 0);
-            checkBytes(this.overhead + bytes + (key || expect ? bytesOf([key, expect]) : 0));
-            const waiting = { records, key, expect, signal, bytes, resolve, reject };
+            checkBytes(
+                this.overhead +
+                    bytes +
+                    (key || expect ? bytesOf({ key, expect, epoch, if_epoch: epoch }) : 0),
+            );
+            const waiting = { records, key, expect, epoch, signal, bytes, resolve, reject };
             this.queue.add(waiting);
             signal?.addEventListener('abort', () => {
                 this.queue.delete(waiting);
@@ -72,8 +78,10 @@ export class Producer {
             const batch = this.takeBatch();
             if (batch.length === 0) break;
             try {
-                let last = (await this.send(batch, signalOf(batch))).first - 1;
-                for (const { records, resolve } of batch) resolve((last += records.length));
+                const { first, duplicate = false, epoch } = await this.send(batch, signalOf(batch));
+                let last = first - 1;
+                for (const { records, resolve } of batch)
+                    resolve({ last: (last += records.length), duplicate, epoch });
             } catch (error) {
                 for (const { reject } of batch) reject(error);
             }
@@ -96,15 +104,15 @@ export class Producer {
         return batch;
     }
 
-    /** @param {Append[]} batch @param {AbortSignal} [signal] @returns {Promise<{first: number}>} */
+    /** @param {Append[]} batch @param {AbortSignal} [signal] @returns {Promise<any>} */
     async send(batch, signal) {
         const { link, stream } = this;
-        const [{ key, expect }] = batch;
+        const [{ key, expect, epoch }] = batch;
         const records = batch.flatMap((append) => append.records);
         const [producer, n] = key === undefined ? [this.id, ++this.used] : [];
-        const fields = { stream, records, encoding: 'base64', expect, key, producer, n };
+        const fields = { stream, records, encoding: 'base64', expect, epoch, key, producer, n };
         try {
-            return await link.retry(() => link.session.request('stream.append', fields), signal);
+            return await link.send('stream.append', fields, signal);
         } catch (/** @type {any} */ error) {
             if (n === undefined || error.t === 'HEAD') throw error;
             [this.id, this.used] = [randomId(), 0];

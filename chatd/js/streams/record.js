@@ -36,15 +36,47 @@ function fromBase64(base64) {
     return new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
 }
 
+/** @param {string} partial - from the record's page @param {StreamRecord} record */
+export const feedPosition = (partial, { position, stream }) => `${partial}~${position}~${stream}`;
+
+/** The records whose done() was called. @type {WeakSet<StreamRecord>} */
+export const doneRecords = new WeakSet();
+
 /** A record that was read from a stream. */
 export class StreamRecord {
-    /** @param {{seq: number, ts: number, data?: string, base64?: string}} wire */
-    constructor({ seq, ts, data, base64 }) {
+    #partial;
+
+    /**
+     * @param {{seq: number, ts: number, data?: string, base64?: string}} wire
+     * @param {string} [stream]
+     * @param {number} [epoch]
+     * @param {string} [partial] - from the page, if the record was read by prefix
+     */
+    constructor({ seq, ts, data, base64 }, stream = '', epoch = 0, partial = undefined) {
+        this.#partial = partial;
+        this.stream = stream;
+        /** The cluster's epoch when the record was read. Each restore changes it. */
+        this.epoch = epoch;
         /** Positions start at 1, and have no gaps. */
         this.position = seq;
         /** When it was stored, in milliseconds since the Unix epoch. */
         this.time = ts;
         this.data = base64 === undefined ? encoder.encode(data) : fromBase64(base64);
+    }
+
+    /**
+     * The place just after this record. Store it instead of `position`, which a restore can give to
+     * another record. A cursor from readPrefix() or followPrefix() is valid only for the same prefix.
+     * @returns {string}
+     */
+    get cursor() {
+        if (this.#partial === undefined) return `${this.position}@${this.epoch}`;
+        return feedPosition(this.#partial, this);
+    }
+
+    /** Lets the consumer commit this record even if the loop ends now. Call it before `break`. */
+    done() {
+        doneRecords.add(this);
     }
 
     /** The data as UTF-8. Invalid bytes are replaced. */

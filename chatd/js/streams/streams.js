@@ -3,17 +3,27 @@
  * Readers fetch one page at a time, and only when the program asks for the next record. So a slow
  * program holds at most one page, and costs the server nothing. */
 
-import { checkSize, Link, PAUSE_FIRST_MS } from '../connection/link.js';
-import { Refusal } from '../connection/wire.js';
+import { checkSize, Link } from '../connection/link.js';
+import { isTemporary, Refusal } from '../connection/wire.js';
 import { Memory, Store } from '../storage/store.js';
+import { savedPosition, SharedConsumer, SoleConsumer } from './consumer.js';
+import { Epochs, isRestore, requestWithEpoch } from './epochs.js';
+import { feedPages, followPages, readPages } from './pages.js';
 import { Producer } from './producer.js';
 import { encodeRecord, StreamRecord } from './record.js';
 
 /** @import { CallOptions, LinkOptions } from '../connection/link.js' */
 /** @import { Fields, Result } from '../base/operations.js' */
+/** @import { Page } from './pages.js' */
 
-const PAGE = 1000;
-const WAIT_MS = 10000; // Shorter than the time after which a Wire gives up on a response.
+/**
+ * A position, or a record's `cursor`. A call fails with `GONE` if a restore has lost that record. This
+ * also holds for a plain number that this instance returned, until it reads the restored stream.
+ * @typedef {number | string} Position
+ */
+
+const BASIC_OPS = ['append', 'read', 'follow', 'commit', 'info', 'list', 'retention'];
+const SAVE_TIMEOUT_MS = 10000; // For a commit in the background or on a stop.
 const WAITING_MAX = 10000; // Appends without a result.
 const PRODUCERS_MAX = 100000; // A new producer uses a little quota, so idle ones are kept.
 
@@ -28,11 +38,18 @@ export class Streams extends Link {
     producers = new Map();
     /** @private */
     waiting = 0;
+    /** @private */
+    epochs = new Epochs();
+    /** @private @type {Set<SoleConsumer | SharedConsumer>} */
+    running = new Set();
+    /** The operations that the cluster is known to support. @private */
+    supported = new Set(BASIC_OPS.map((op) => `stream.${op}`));
+    refusalsMax = 60;
 
     /**
      * @param {string | string[]} url - one or more front-end URLs, such as http://HOST:PORT
      * @param {string | (() => string | Promise<string>)} token - a namespace's token, or a function
-     *     that returns it
+     *     that returns it. While the token is refused, the function is called again for a minute.
      * @param {LinkOptions} [options]
      */
     constructor(url, token, { name, timeout, onState, ...others } = {}) {
@@ -42,19 +59,39 @@ export class Streams extends Link {
     }
 
     /**
+     * Closes the connection. Pending calls reject, and followers end. Resolves when consumers have
+     * committed the records that were handled.
+     */
+    async close() {
+        super.close();
+        await Promise.all([...this.running].map((consumer) => consumer.stop()));
+    }
+
+    /**
      * Appends records atomically and exactly once. Resolves with the position of the last one when a
      * majority of nodes have them on disk. Appends to one stream are stored in the order of the calls.
      * @param {string} stream
      * @param {unknown[]} records - bytes are stored as they are, a string as UTF-8, and others as JSON
-     * @param {CallOptions & {key?: string, expect?: number}} [options] - `key` is an idempotency key,
+     * @param {CallOptions & {key?: string, expect?: Position}} [options] - `key` is an idempotency key,
      *     which also works across restarts. With `expect`, the append is refused with `HEAD` unless
      *     that is the stream's last position (0 for an empty stream).
      */
-    async append(stream, records, { key, expect, signal, ...others } = {}) {
+    async append(stream, records, options) {
+        return (await this.appendWithResult(stream, records, options)).position;
+    }
+
+    /**
+     * Like append(), but also returns the cursor, and whether an earlier call or attempt had stored
+     * the key. A front-end of version 0.4 gives no cursor.
+     * @param {string} stream
+     * @param {unknown[]} records
+     * @param {CallOptions & {key?: string, expect?: Position}} [options]
+     * @returns {Promise<{position: number, cursor: string | null, duplicate: boolean}>}
+     */
+    async appendWithResult(stream, records, { key, expect, signal, ...others } = {}) {
         rejectUnknown(others);
         if (!Array.isArray(records)) throw new TypeError('records must be an array');
-        if (expect !== undefined && !Number.isInteger(expect))
-            throw new TypeError('expect must be an integer'); // JSON would drop a NaN.
+        const at = this.epochs.fields(stream, 'expect', expect);
         if (this.waiting >= WAITING_MAX) {
             const msg = `${WAITING_MAX} appends are waiting; await some of them first`;
             throw new Refusal({ msg });
@@ -63,9 +100,12 @@ export class Streams extends Link {
         const producer = this.producerOf(stream);
         this.waiting++;
         try {
-            return await this.limit(signal, (ended) =>
-                producer.add({ records: encoded, key: key ?? undefined, expect, signal: ended }),
+            const { last, epoch, duplicate } = await this.limit(signal, (ended) =>
+                producer.add({ records: encoded, key: key ?? undefined, signal: ended, ...at }),
             );
+            this.epochs.note(stream, last, epoch);
+            const cursor = epoch ? `${last}@${epoch}` : null;
+            return { position: last, cursor, duplicate: Boolean(key && duplicate) };
         } finally {
             this.waiting--;
         }
@@ -73,49 +113,64 @@ export class Streams extends Link {
 
     /**
      * Yields the records from `start` to `end`, inclusive: by default, all that the stream has now.
+     * If `start` is a record's cursor, the next record is the first.
      * @param {string} stream
-     * @param {CallOptions & {start?: number, end?: number}} [options]
-     * @returns {AsyncGenerator<StreamRecord, void, void>}
+     * @param {CallOptions & {start?: Position, end?: number}} [options]
      */
-    async *read(stream, { start = 0, end = Infinity, signal, ...others } = {}) {
+    read(stream, { start, end = Infinity, signal, ...others } = {}) {
         rejectUnknown(others);
-        for (let [from, to, epoch] = [start, end, undefined]; Math.max(from, 1) <= to;) {
-            const fields = { stream, from, to, limit: PAGE, if_epoch: epoch }; // Infinity is null.
-            const page = await this.call('stream.read', fields, signal);
-            for (const record of page.records) yield new StreamRecord(record);
-            [from, to, epoch] = [page.next, Math.min(to, page.last), page.epoch];
-        }
+        const at = this.epochs.fields(stream, 'from', start ?? 0);
+        return this.records(readPages(this, stream, at, end, signal), { stream, signal });
     }
 
     /**
      * Yields the records from `start` on, and waits for new ones until close().
      * @param {string} stream
-     * @param {CallOptions & {start?: number, consumer?: string}} [options] - a named `consumer`
-     *     resumes after its saved position, if it has one. The position is saved after each page, so
-     *     a restart may repeat records.
-     * @returns {AsyncGenerator<StreamRecord, void, void>}
+     * @param {CallOptions & {start?: Position, consumer?: string, shared?: boolean}} [options] - a
+     *     named `consumer` resumes after its saved position, if it has one. A record counts as handled
+     *     when the next one is requested, or after its done(). Handled records are committed every
+     *     second and when the loop ends. With `shared`, only one instance gets records at a time.
      */
-    async *follow(stream, { start = 0, consumer, signal, ...others } = {}) {
+    follow(stream, { start, consumer: name, shared, signal, ...others } = {}) {
         rejectUnknown(others);
-        try {
-            const saved = consumer ? await this.position(stream, consumer, { signal }) : 0;
-            for (let [from, epoch] = [saved ? saved + 1 : start, undefined]; ;) {
-                const fields = { stream, from, limit: PAGE, wait_ms: WAIT_MS, if_epoch: epoch };
-                const page = await this.call('stream.follow', fields, signal, WAIT_MS);
-                for (const record of page.records) {
-                    signal?.throwIfAborted();
-                    if (this.closed) return;
-                    yield new StreamRecord(record);
-                }
-                [from, epoch] = [page.next, page.epoch];
-                const commit = { stream, consumer, seq: from - 1, if_epoch: epoch };
-                // A front-end that is stopping returns empty pages without waiting.
-                if (page.records.length === 0) await this.pause(PAUSE_FIRST_MS, signal);
-                else if (consumer) await this.call('stream.commit', commit, signal);
-            }
-        } catch (error) {
-            if (!this.closed) throw error;
-        }
+        if (shared && (start || !name))
+            throw new TypeError('shared needs a consumer, and cannot be combined with start');
+        const at = this.epochs.fields(stream, 'from', start ?? 0);
+        const how = { stream, signal, follows: true };
+        if (!name) return this.records(followPages(this, stream, at, signal), how);
+        const Kind = shared ? SharedConsumer : SoleConsumer;
+        const consumer = new Kind(this, { stream, consumer: name }, signal);
+        return this.records(consumer.pages(shared ? {} : at), how, consumer);
+    }
+
+    /**
+     * Yields the records of all streams whose names start with `prefix`, in order within each stream.
+     * @param {string} [prefix]
+     * @param {CallOptions & {start?: string, skipTrimmed?: boolean}} [options] - `start` is the cursor
+     *     of the last record that was handled, or 'end'; the default is the oldest records. With
+     *     `skipTrimmed`, unread records that were deleted cause no `TRIM`.
+     */
+    readPrefix(prefix = '', { start, skipTrimmed, signal, ...others } = {}) {
+        rejectUnknown(others);
+        const fields = { prefix, position: start, skip_trimmed: skipTrimmed };
+        return this.records(feedPages(this, fields, signal, 0), { signal });
+    }
+
+    /**
+     * Like readPrefix(), but waits for new records and streams until close().
+     * @param {string} [prefix]
+     * @param {CallOptions & {start?: string, consumer?: string, skipTrimmed?: boolean}} [options] - the
+     *     instances of a `consumer` divide the streams among them, and commit as in follow()
+     */
+    followPrefix(prefix = '', { start, consumer: name, skipTrimmed, signal, ...others } = {}) {
+        rejectUnknown(others);
+        if (name && start)
+            throw new TypeError('consumer cannot be combined with start; use resetConsumer()');
+        const fields = { prefix, position: start, skip_trimmed: skipTrimmed };
+        const how = { signal, follows: true };
+        if (!name) return this.records(feedPages(this, fields, signal), how);
+        const consumer = new SharedConsumer(this, { prefix, consumer: name }, signal);
+        return this.records(consumer.pages({ skip_trimmed: skipTrimmed }), how, consumer);
     }
 
     /**
@@ -123,12 +178,16 @@ export class Streams extends Link {
      * with `reset`.
      * @param {string} stream
      * @param {string} consumer
-     * @param {number} position
+     * @param {Position} position
      * @param {CallOptions & {reset?: boolean}} [options]
      */
     async commit(stream, consumer, position, { reset, signal, ...others } = {}) {
         rejectUnknown(others);
-        await this.call('stream.commit', { stream, consumer, seq: position, reset }, signal);
+        for (const one of reset ? [] : this.running)
+            if (one instanceof SoleConsumer && one.isAt(stream, consumer, position))
+                return one.commitCurrent(signal);
+        const at = this.epochs.fields(stream, 'seq', position);
+        await this.call('stream.commit', { stream, consumer, reset, ...at }, signal);
     }
 
     /**
@@ -138,20 +197,53 @@ export class Streams extends Link {
      * @param {CallOptions} [options]
      */
     async position(stream, consumer, options) {
-        /** @type {{consumers: {name: string, seq: number}[]}} */
-        const { consumers } = await this.info(stream, options);
-        return consumers.find(({ name }) => name === consumer)?.seq ?? 0;
+        return savedPosition(await this.info(stream, options), consumer);
+    }
+
+    /**
+     * Returns the consumers of prefixes, with their instances and lag.
+     * @param {CallOptions} [options]
+     * @returns {Promise<Result<'stream.consumers'>['consumers']>}
+     */
+    async consumers({ signal, ...others } = {}) {
+        rejectUnknown(others);
+        return (await this.call('stream.consumers', {}, signal)).consumers;
+    }
+
+    /**
+     * Moves a consumer of a prefix, even while it runs.
+     * @param {string} consumer
+     * @param {string} position - 'start', 'end' or a cursor
+     * @param {CallOptions & {prefix?: string}} [options] - a new consumer needs its `prefix`
+     */
+    async resetConsumer(consumer, position, { prefix, signal, ...others } = {}) {
+        rejectUnknown(others);
+        await this.call('stream.reset', { consumer, position, prefix }, signal);
+    }
+
+    /**
+     * Removes a consumer of a prefix. Stop its instances first, or they create it again.
+     * @param {string} consumer
+     * @param {CallOptions} [options]
+     */
+    async removeConsumer(consumer, { signal, ...others } = {}) {
+        rejectUnknown(others);
+        await this.call('stream.reset', { consumer, remove: true }, signal);
     }
 
     /**
      * Returns a stream's first and last positions, its retention, and its consumers with their lag.
      * @param {string} stream
-     * @param {CallOptions} [options]
+     * @param {CallOptions & {epoch?: number}} [options] - with `epoch`, the result has `common`: the
+     *     last position from that epoch that has survived all restores
      * @returns {Promise<Result<'stream.info'>>}
      */
-    async info(stream, { signal, ...others } = {}) {
+    async info(stream, { epoch, signal, ...others } = {}) {
         rejectUnknown(others);
-        return this.call('stream.info', { stream }, signal);
+        const fields = epoch ? { stream, epoch, must: ['epoch'] } : { stream };
+        const info = await this.call('stream.info', fields, signal);
+        this.epochs.note(stream, info.last, info.epoch);
+        return info;
     }
 
     /**
@@ -170,13 +262,32 @@ export class Streams extends Link {
 
     /**
      * Sets a stream's retention limits, where 0 means none, or deletes the records before `trim`.
+     * If that is a record's cursor, the record is deleted too.
      * @param {string} stream
-     * @param {CallOptions & {max_age_ms?: number, max_bytes?: number, trim?: number}} options
+     * @param {CallOptions & {max_age_ms?: number, max_bytes?: number, trim?: Position}} options
      * @returns {Promise<Result<'stream.retention'>>}
      */
-    retention(stream, { signal, ...limits }) {
+    async retention(stream, { signal, trim, ...limits }) {
         const must = Object.keys(limits); // The server would ignore a misspelled one.
-        return this.call('stream.retention', { stream, ...limits, must }, signal);
+        const at = this.epochs.fields(stream, 'trim', trim ?? undefined);
+        return this.call('stream.retention', { stream, ...limits, ...at, must }, signal);
+    }
+
+    /**
+     * Deletes a stream with its keys and consumers.
+     * @param {string} stream
+     * @param {CallOptions & {expect?: Position}} [options] - the call is refused with `HEAD` unless
+     *     `expect` is the stream's last position. The default is the position when the call begins, so
+     *     that a retry cannot delete newer records.
+     */
+    async delete(stream, { expect, signal, ...others } = {}) {
+        rejectUnknown(others);
+        let at = this.epochs.fields(stream, 'expect', expect);
+        if (expect === undefined) {
+            const { last, epoch } = await this.call('stream.info', { stream }, signal);
+            at = { expect: last, epoch };
+        }
+        await this.call('stream.delete', { stream, ...at }, signal);
     }
 
     /**
@@ -194,7 +305,7 @@ export class Streams extends Link {
     }
 
     /**
-     * @private
+     * @ignore
      * @param {string} op
      * @param {object} fields
      * @param {AbortSignal} [signal]
@@ -206,8 +317,89 @@ export class Streams extends Link {
         if (op === 'stream.append' && !key && !producer)
             throw new TypeError('a retry could append twice; use append(), or pass a key');
         checkSize(fields);
-        const attempt = () => this.session.request(op, fields);
-        return this.limit(signal, (ended) => this.retry(attempt, ended), waitMs);
+        return this.limit(signal, (ended) => this.send(op, fields, ended), waitMs);
+    }
+
+    /**
+     * Retries a request without a timeout.
+     * @ignore
+     * @param {string} op
+     * @param {any} fields
+     * @param {AbortSignal} [signal]
+     * @returns {Promise<any>}
+     */
+    async send(op, fields, signal) {
+        const { session, supported } = this;
+        let refusals = 0;
+        const mayRetry = (/** @type {any} */ error) => {
+            if (isRestore(error)) this.epochs.reported(fields.stream);
+            if (error.t !== 'OP') return isTemporary(error);
+            // A front-end of 0.4 lacks the newer operations, so try the others.
+            if (!supported.has(op) && ++refusals >= session.addresses().length) return false;
+            if (session.online) session.drain({});
+            return true;
+        };
+        const reply = await this.retry(
+            () => requestWithEpoch(session, op, fields),
+            signal,
+            mayRetry,
+        );
+        supported.add(op);
+        return reply;
+    }
+
+    /**
+     * Makes a request with a short timeout, even after close().
+     * @ignore
+     * @param {string} op
+     * @param {object} fields
+     * @returns {Promise<any>}
+     */
+    async callBriefly(op, fields) {
+        const { session, token, timeout } = this;
+        const urls = [session.url, ...session.addresses()];
+        const link = this.closed ? new Streams(urls, token, { timeout }) : this;
+        try {
+            return await link.call(op, fields, AbortSignal.timeout(SAVE_TIMEOUT_MS));
+        } finally {
+            if (link !== this) link.close();
+        }
+    }
+
+    /**
+     * All readers share this generator, because each nested one would cost time per record.
+     * @private
+     * @param {AsyncIterable<Page>} pages
+     * @param {CallOptions & {stream?: string, follows?: boolean}} how
+     * @param {SoleConsumer | SharedConsumer} [consumer]
+     * @returns {AsyncGenerator<StreamRecord, void, void>}
+     */
+    async *records(pages, { stream, signal, follows }, consumer) {
+        if (consumer) this.running.add(consumer);
+        consumer?.saveRegularly();
+        try {
+            for await (const { records, epoch, partial } of pages)
+                for (const wire of records) {
+                    if (consumer && !(await consumer.mayContinue())) break;
+                    signal?.throwIfAborted();
+                    if (follows && this.closed) return;
+                    const record = stream
+                        ? new StreamRecord(wire, stream, epoch)
+                        : new StreamRecord(wire, wire.stream, epoch, partial);
+                    this.epochs.note(record.stream, wire.seq, epoch, true);
+                    if (consumer) consumer.current = record;
+                    yield record;
+                    consumer?.release(true);
+                }
+        } catch (error) {
+            if (!follows || !this.closed) throw error;
+        } finally {
+            if (consumer) {
+                consumer.release(false);
+                await consumer.stop();
+                this.running.delete(consumer);
+            }
+        }
     }
 
     /** @private @param {string} stream */

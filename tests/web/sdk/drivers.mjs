@@ -2,8 +2,13 @@
  *
  * call(method, args, options) calls a method of Parley or Streams. Bytes are {hex}. If the method
  * returns an iterator, call('take', [count]) reads from it, with records as [position, {hex}]. An error
- * has `printed`, which is all that an uncaught one would show. */
+ * has `printed`, which is all that an uncaught one would show.
+ *
+ * The option `fields` of 'take' selects other properties of records. {tokenFile} is a token function.
+ * call('loop', [method, args, options, count, ending]) runs a program's loop, and returns the positions.
+ * At record `count`, it does what `ending` names: done, close, throw or break. */
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
@@ -18,6 +23,7 @@ export const bytes = (content) => ({ hex: Buffer.from(content).toString('hex') }
 
 function decode(value) {
     if (Array.isArray(value)) return value.map(decode);
+    if (value?.tokenFile) return () => readFileSync(value.tokenFile, 'utf8');
     return value?.hex === undefined ? value : Buffer.from(value.hex, 'hex');
 }
 
@@ -42,7 +48,8 @@ class JavaScript {
 
     async #run(method, args, options) {
         if (method in library) return void (this.client = new library[method](...args, options));
-        if (method === 'take') return this.#take(...args);
+        if (method === 'take') return this.#take(...args, options);
+        if (method === 'loop') return this.#loop(...args);
         if (method === 'upload') args[1] = new Blob([args[1]]);
         const { signal } = this.#canceled;
         const result = await this.client[method](...args, { ...options, signal });
@@ -50,18 +57,35 @@ class JavaScript {
         return result instanceof Blob ? bytes(await result.arrayBuffer()) : result;
     }
 
-    async #take(count) {
+    async #loop(method, args, options, count, ending) {
+        const positions = [];
+        for await (const record of this.client[method](...args, options)) {
+            if (positions.push(record.position) < count) continue;
+            if (ending.includes('done')) record.done();
+            if (ending.includes('close')) this.client.close();
+            if (ending.includes('throw')) throw new Error('the handler failed');
+            if (ending.includes('break')) break;
+        }
+        return positions;
+    }
+
+    async #take(count, { fields }) {
         const items = [];
         while (items.length < count) {
             const { value, done } = await this.iterator.next();
             if (done) break;
-            items.push(value.data ? [value.position, bytes(value.data)] : value);
+            if (fields) items.push(fields.map((name) => value[name]));
+            else items.push(value.data ? [value.position, bytes(value.data)] : value);
         }
         return items;
     }
 
     cancel() {
         this.#canceled.abort();
+    }
+
+    close() {
+        return this.client.close();
     }
 }
 
@@ -91,6 +115,10 @@ class Python {
 
     cancel() {
         this.child.kill('SIGUSR1');
+    }
+
+    close() {
+        this.cancel();
     }
 }
 

@@ -64,6 +64,10 @@ both('keys and expected positions', async (client, stream) => {
     assert.equal(await append('c', { key: 'k' }), 3);
     await assert.rejects(append('d', { key: 'k' }), { t: 'REUSED' });
     await assert.rejects(append('d', { key: '' }), { t: 'FIELD' });
+    for (const expected of [false, true]) {
+        const result = await client.call('appendWithResult', [stream, ['e']], { key: 'other' });
+        assert.deepEqual([result.position, result.duplicate], [5, expected]);
+    }
 });
 
 both('a misspelled option is an error', async (client, stream) => {
@@ -76,6 +80,12 @@ both('a misspelled option is an error', async (client, stream) => {
         position: [stream, 'c'],
         info: [stream],
         list: [],
+        readPrefix: [stream],
+        followPrefix: [stream],
+        delete: [stream],
+        consumers: [],
+        resetConsumer: ['c', 'end'],
+        removeConsumer: ['c'],
         Streams: [cluster.origin(), token],
     };
     for (const [method, args] of Object.entries(calls))
@@ -101,9 +111,10 @@ both('a stalled follower fetches nothing and misses nothing', async (client, str
     assert.deepEqual(positions(await follower.take(3000)), numbers(3000, 2));
     assert.deepEqual(positions(await client.all('read', [stream])), numbers(3001));
 
-    // The last page does not count as processed yet.
+    // The last record does not count as handled yet.
+    await follower.call('close');
     await client.call('follow', [stream], { consumer: 'billing' });
-    assert.deepEqual(positions(await client.take(1)), [2002]);
+    assert.deepEqual(positions(await client.take(1)), [3001]);
     await client.call('commit', [stream, 'billing', 7], { reset: true });
     const { consumers } = await client.call('info', [stream]);
     assert.deepEqual(consumers, [{ name: 'billing', seq: 7, lag: 2994 }]);
