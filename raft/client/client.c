@@ -16,12 +16,6 @@ enum { END_LATER_MS = 1 }; /* Later than this turn, so that trying again at once
 
 /* ---- requests ---- */
 
-/* A node closes the connection of who says what it does not know. */
-static int level_allows(const struct client *client, unsigned level)
-{
-    return level <= client_level(client) ? 0 : ERR_LEVEL;
-}
-
 void client_txn(struct client *client, struct client_txn *req)
 {
     const struct txn *txn = req->txn;
@@ -31,7 +25,7 @@ void client_txn(struct client *client, struct client_txn *req)
     size_t start = call->body.len;
     int err = txn_encode(txn, &call->body);
     struct slice bytes = {call->body.data + start, call->body.len - start};
-    if (err == 0) err = level_allows(client, txn_peek_level(bytes));
+    if (err == 0) call->level = txn_peek_level(bytes);
     if (!call_admit(call, err, 0, req->deadline_ms)) return;
     if (call->payer != NULL)
         meter_charge(client, call->payer,
@@ -55,7 +49,7 @@ void client_query(struct client *client, struct client_query *req)
     if (rows_bytes > WIRE_ROWS_BYTES_MAX) rows_bytes = WIRE_ROWS_BYTES_MAX;
     if (query->kind == STORE_HEAD) rows_bytes = 0;
     int err = wire_query_encode(&m, &call->body);
-    if (err == 0) err = level_allows(client, store_query_level(query));
+    if (err == 0) call->level = store_query_level(query);
     if (!call_admit(call, err, rows_bytes, req->deadline_ms)) return;
     call->bulk = bulk_is(query->stream);
     share_submit(call, route_of(client, query->stream));
@@ -64,7 +58,7 @@ void client_query(struct client *client, struct client_query *req)
 static int heads_check(const struct client *client, const struct client_heads *req)
 {
     if (req->streams_count == 0 || req->streams_count > CLIENT_HEADS_MAX) return ERR_INVAL;
-    if (!client->mapped && req->streams_count > 1) return ERR_INVAL; /* Of one partition? */
+    if (!client->mapped && req->streams_count > 1) return ERR_NO_LEADER; /* Of one partition? */
     for (unsigned i = 0; i < req->streams_count; i++) {
         struct slice stream = req->streams[i];
         if (stream.len == 0 || stream.len > STREAM_NAME_BYTES_MAX) return ERR_INVAL;

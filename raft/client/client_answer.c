@@ -83,14 +83,6 @@ static void answer_gap(struct call *call, const struct outcome *outcome)
     route_again(call);
 }
 
-/* The store cannot compare a number older than the producer's last 32 with its first use. That is
- * a success only if this library resent the call, and its own pipeline explains the age. */
-static bool is_stale_number(const struct call *call, const struct outcome *outcome)
-{
-    if (!outcome->duplicate || outcome->details) return false;
-    return !call->answers.maybe || !lane_reached(call, outcome->last_n);
-}
-
 void answer_txn(struct call *call, const struct wire_txn_done *m)
 {
     const struct wire_end *end = &m->end;
@@ -112,9 +104,11 @@ void answer_txn(struct call *call, const struct wire_txn_done *m)
         bool used = outcome->status == 0 || outcome->status == ERR_REJECTED || outcome->duplicate;
         if (used) lane_used(call);
         struct outcome stale;
-        if (is_stale_number(call, outcome)) {
+        /* The number is too old for the store to know its outcome. If this call was sent before,
+         * it may have used the number itself. */
+        if (outcome->duplicate && !outcome->details) {
             stale = *outcome;
-            stale.status = ERR_REUSED;
+            stale.status = call->answers.maybe ? ERR_UNKNOWN : ERR_REUSED;
             outcome = &stale;
         }
         call_finish(call, 0, outcome, 0, no_text);

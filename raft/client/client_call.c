@@ -170,16 +170,22 @@ void call_end_later(struct call *call, int err, uint32_t after_ms)
     struct client_calls *calls = &call->client->calls;
     CHECK(err != 0);
     deadline_remove(&calls->deadlines, &call->deadline);
-    call->err = err;
-    call->after_ms = after_ms;
+    call->result = (struct call_result){err, after_ms};
     call_move(call, CALL_ENDED, &calls->ended);
     client_end_soon(call->client);
+}
+
+/* A node closes the connection if it gets a request that it does not understand. */
+bool call_exceeds_level(const struct call *call)
+{
+    return call->client->mapped && call->level > client_level(call->client);
 }
 
 bool call_admit(struct call *call, int err, size_t answer_bytes, uint32_t deadline_ms)
 {
     const struct client *client = call->client;
     call->cost = waiting_cost(call) + answer_bytes;
+    if (err == 0 && call_exceeds_level(call)) err = ERR_LEVEL;
     if (client->closing) err = ERR_CANCELED;
     if (err == 0 && client->calls.waiting_bytes + waiting_cost(call) > CLIENT_QUEUE_BYTES_MAX)
         err = ERR_BUSY;
@@ -294,7 +300,7 @@ void calls_tell(struct client *client)
     uint64_t until = client->calls.orders;
     while (ended->first != NULL && ended->first->order <= until) {
         struct call *call = ended->first;
-        call_finish(call, call->err, NULL, call->after_ms, (struct slice){NULL, 0});
+        call_finish(call, call->result.err, NULL, call->result.after_ms, (struct slice){NULL, 0});
     }
 }
 

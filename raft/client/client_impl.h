@@ -85,12 +85,14 @@ struct call_lane {
     struct lane *lane;
     struct call *next, *prev;
     uint64_t n;
+    unsigned rechecks; /* How often it met a gap where the lane had seen an outcome. */
 };
 
 /* Of a client. */
 struct client_lanes {
     struct table table;
     struct lane *free;
+    struct call_list held; /* Calls that are beyond their lane's window. */
 };
 
 /* ---- client_answer.c: how calls end ---- */
@@ -110,12 +112,19 @@ struct call_share {
     bool admitted; /* It has gone on to its route. */
 };
 
+/* What the callback of a call that this client ended will get. */
+struct call_result {
+    int err;
+    uint32_t after_ms;
+};
+
 struct call {
     struct client *client;
     uint32_t slot; /* Its place in client->calls.all, for good. */
     enum call_kind kind;
     enum call_state state;
     uint8_t frame;               /* WIRE_TXN ... */
+    unsigned level;              /* The cluster level that it needs. */
     void *owner;                 /* The caller's struct client_txn, client_query ... */
     struct buf body;             /* Of the frame; its id is set anew for each send. */
     uint64_t id;                 /* Of the last send. */
@@ -130,8 +139,7 @@ struct call {
     struct call *next, *prev; /* In list, by order. */
     struct client_node *node; /* SENT; CALL_ASK: always. */
     struct deadline deadline;
-    int err; /* ENDED: what to tell, */
-    uint32_t after_ms;
+    struct call_result result; /* ENDED. */
 
     struct route *route; /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
     struct call_lane lane;
@@ -144,6 +152,9 @@ struct call *call_take(struct client *client, enum call_kind kind, enum wire_kin
                        void *owner);
 /* Set its cost and deadline. False: err, or a bound of this client, ends it. */
 MUST_CHECK bool call_admit(struct call *call, int err, size_t answer_bytes, uint32_t deadline_ms);
+/* Whether the cluster's level is known to be too low. A call that is submitted before the map
+ * arrives waits for it, and is checked then. */
+bool call_exceeds_level(const struct call *call);
 /* CALL_ASK: sent once the node is UP. */
 void call_ask(struct call *call, struct client_node *node);
 void call_send(struct call *call, struct client_node *node); /* The node is UP. */
@@ -169,9 +180,10 @@ void lane_leave(struct call *call);
 void lane_used(struct call *call); /* The call's n has its outcome now. */
 /* A node that knows of last_n met a gap before call: is it one that calls sent earlier close, or
  * have closed already? */
-bool lane_closes_gap(const struct call *call, uint64_t last_n);
-/* Whether this client has submitted a number as high as n while the call's lane was open. */
-bool lane_reached(const struct call *call, uint64_t n);
+bool lane_closes_gap(struct call *call, uint64_t last_n);
+/* If the call is beyond its lane's window, take it out of its route's queue until the window
+ * reaches it, and return true. */
+bool lane_hold(struct call *call);
 void lanes_free(struct client *client);
 
 /* client_share.c */

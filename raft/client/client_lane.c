@@ -4,6 +4,10 @@
  * open here still, waiting to be sent again: then so does this one, behind it. Or it has its
  * outcome by now, from another node, and the answer is old news. Otherwise the gap is the caller's.
  *
+ * The store remembers the outcomes of only a producer's last PRODUCER_OUTCOMES_MAX numbers. A call
+ * is therefore sent only within that window from the lane's lowest open number, so that every open
+ * call can still get its outcome after a failover.
+ *
  * A lane is found by its hash alone. Two that share one would only have some gaps sent again that
  * need not be, until their calls end. */
 #include <stdlib.h>
@@ -11,12 +15,14 @@
 #include "log/base/pack.h"
 #include "raft/client/client_impl.h"
 
+enum { RECHECKS_MAX = 4 };
+
 struct lane {
     struct table_link link;
     struct lane *next_free;
     struct call *first, *last; /* Open calls, by n, then by order. */
     uint64_t used_n;           /* The largest n known to have its outcome. */
-    uint64_t submitted_n;      /* The largest n that has joined. */
+    struct call *held;         /* No earlier call is held. NULL: none is. */
 };
 
 static struct lane *lane_get(struct client *client, uint64_t hash)
@@ -38,7 +44,6 @@ void lane_join(struct call *call, struct slice stream, struct slice producer, ui
     struct lane *lane = lane_get(call->client, hash64_pair(stream, producer));
     struct call *after = lane->last;
     CHECK(call->lane.lane == NULL);
-    if (lane->submitted_n < n) lane->submitted_n = n;
     while (after != NULL && after->lane.n > n)
         after = after->lane.prev;
     call->lane = (struct call_lane){.lane = lane,
@@ -47,6 +52,25 @@ void lane_join(struct call *call, struct slice stream, struct slice producer, ui
                                     .next = after == NULL ? lane->first : after->lane.next};
     *(after == NULL ? &lane->first : &after->lane.next) = call;
     *(call->lane.next == NULL ? &lane->last : &call->lane.next->lane.prev) = call;
+}
+
+static bool in_window(const struct call *call)
+{
+    return call->lane.n - call->lane.lane->first->lane.n < PRODUCER_OUTCOMES_MAX;
+}
+
+static bool precedes(const struct call *a, const struct call *b)
+{
+    return a->lane.n != b->lane.n ? a->lane.n < b->lane.n : a->order < b->order;
+}
+
+bool lane_hold(struct call *call)
+{
+    struct lane *lane = call->lane.lane;
+    if (lane == NULL || in_window(call)) return false;
+    if (lane->held == NULL || precedes(call, lane->held)) lane->held = call;
+    call_wait(call, &call->client->lanes.held);
+    return true;
 }
 
 void lane_leave(struct call *call)
@@ -58,6 +82,9 @@ void lane_leave(struct call *call)
     *(prev == NULL ? &lane->first : &prev->lane.next) = next;
     *(next == NULL ? &lane->last : &next->lane.prev) = prev;
     call->lane.lane = NULL;
+    if (lane->held == call) lane->held = next;
+    for (; lane->held != NULL && in_window(lane->held); lane->held = lane->held->lane.next)
+        if (lane->held->list == &lanes->held) route_again(lane->held);
     if (lane->first != NULL) return;
     table_remove(&lanes->table, &lane->link);
     lane->next_free = lanes->free;
@@ -70,15 +97,14 @@ void lane_used(struct call *call)
     if (lane != NULL && lane->used_n < call->lane.n) lane->used_n = call->lane.n;
 }
 
-bool lane_closes_gap(const struct call *call, uint64_t last_n)
+bool lane_closes_gap(struct call *call, uint64_t last_n)
 {
-    const struct lane *lane = call->lane.lane;
-    return lane != NULL && (lane->first->lane.n < call->lane.n || lane->used_n > last_n);
-}
-
-bool lane_reached(const struct call *call, uint64_t n)
-{
-    return call->lane.lane != NULL && call->lane.lane->submitted_n >= n;
+    struct lane *lane = call->lane.lane;
+    if (lane == NULL) return false;
+    if (lane->first->lane.n < call->lane.n) return true;
+    /* A gap that persists is real: the producer has expired, or its stream was deleted. */
+    if (lane->used_n > last_n && ++call->lane.rechecks > RECHECKS_MAX) lane->used_n = last_n;
+    return lane->used_n > last_n;
 }
 
 void lanes_free(struct client *client)

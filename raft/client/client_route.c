@@ -9,7 +9,8 @@
  * to the old one is sent to the new one: the old one may never answer.
  *
  * Invariants: calls of one partition are sent in order of submission, but for those sent again.
- * Then a node may see n before n - 1; it answers a gap, and the lane decides. */
+ * Then a node may see n before n - 1; it answers a gap, and the lane decides. Other calls may
+ * also overtake a transaction that waits for its lane's window (client_lane.c). */
 #include "log/base/pack.h"
 #include "raft/client/client_impl.h"
 
@@ -58,6 +59,7 @@ static void route_flush(struct route *route)
     }
     while (route->queue.first != NULL) {
         struct call *call = route->queue.first;
+        if (lane_hold(call)) continue;
         if (!has_room(node, call)) {
             client->routes.stuck = true; /* An answer on that connection flushes again. */
             return;
@@ -118,7 +120,10 @@ static void unrouted_route(struct client *client)
     while (client->routes.unrouted.first != NULL) {
         struct call *call = client->routes.unrouted.first;
         call->route = route_of(client, call_stream(call));
-        call_wait(call, &call->route->queue);
+        if (call_exceeds_level(call))
+            call_end_later(call, ERR_LEVEL, 0);
+        else
+            call_wait(call, &call->route->queue);
     }
 }
 

@@ -492,6 +492,76 @@ Test(client, a_pipeline_is_sent_again_in_order)
     cr_expect_eq(fake_gaps(served.fake), 0);
 }
 
+/* The leader commits everything that it gets, but none of its responses arrive. */
+static void fail_over_without_responses(void)
+{
+    world_run_for(served.world, 20000);
+    served_cut(&served, 1, true);
+    world_run_for(served.world, 1000000);
+    fake_lead(served.fake, 0, 2);
+}
+
+/* Every second transaction has a stale expected position. */
+Test(client, each_transaction_of_a_long_pipeline_gets_its_own_outcome_after_a_failover)
+{
+    static struct one ones[256];
+    struct txn_check check = {.kind = TXN_IF_LAST};
+    struct txn txn = {.stream = slice_str(stream_of(0)),
+                      .producer = slice_str("alice/1"),
+                      .checks = &check,
+                      .checks_count = 1,
+                      .records = &(struct txn_record){.payload = slice_str("x")},
+                      .records_count = 1};
+    fake_commit_us(served.fake, 50000);
+    for (unsigned i = 0; i < ARRAY_COUNT(ones); i++) {
+        txn.n = i + 1;
+        check.number = i / 2;
+        ones[i].req = (struct client_txn){.txn = &txn, .done = one_done};
+        client_txn(served.client, &ones[i].req);
+    }
+    fail_over_without_responses();
+    for (unsigned i = 0; i < ARRAY_COUNT(ones); i++) {
+        wait_for(&ones[i]);
+        cr_assert_eq(ones[i].err, 0);
+        cr_assert_eq(ones[i].outcome.status, i % 2 == 0 ? 0 : ERR_REJECTED, "number %u", i + 1);
+        cr_assert_eq(ones[i].outcome.duplicate, i < PRODUCER_OUTCOMES_MAX, "number %u", i + 1);
+    }
+    cr_expect_eq(fake_records_count(served.fake), ARRAY_COUNT(ones) / 2);
+    cr_expect_eq(fake_gaps(served.fake), 0);
+}
+
+Test(client, an_old_number_that_was_resent_has_an_unknown_outcome)
+{
+    struct one old, next;
+    const char *stream = stream_of(0);
+    for (uint64_t n = 1; n <= 40; n++) {
+        send(&old, stream, "alice/1", n, "before", 0);
+        wait_for(&old);
+    }
+    fake_commit_us(served.fake, 50000);
+    send(&old, stream, "alice/1", 1, "after", 0);
+    send(&next, stream, "alice/1", 41, "after", 0);
+    fail_over_without_responses();
+    wait_for(&old);
+    wait_for(&next);
+    cr_expect_eq(old.outcome.status, ERR_UNKNOWN);
+    cr_expect_eq(next.outcome.last, 41);
+}
+
+Test(client, a_full_window_delays_no_other_producer_and_keeps_deadlines)
+{
+    static struct one ones[PRODUCER_OUTCOMES_MAX + 2], other;
+    const char *stream = stream_of(0);
+    fake_commit_us(served.fake, 500000);
+    for (unsigned i = 0; i < ARRAY_COUNT(ones); i++)
+        send(&ones[i], stream, "alice/1", i + 1, "x", i == PRODUCER_OUTCOMES_MAX ? 100 : 0);
+    send(&other, stream, "bob/1", 1, "x", 0);
+    cr_expect_eq(served.client->calls.sends, PRODUCER_OUTCOMES_MAX + 1);
+    wait_for(&ones[PRODUCER_OUTCOMES_MAX + 1]);
+    cr_expect_eq(ones[PRODUCER_OUTCOMES_MAX].err, ERR_BUSY);
+    cr_expect_eq(ones[PRODUCER_OUTCOMES_MAX + 1].outcome.status, ERR_GAP);
+}
+
 /* An answer that comes after its deadline belongs to nobody, though its place is taken again. */
 Test(client, a_late_answer_is_not_taken_for_that_of_a_later_request)
 {
@@ -555,6 +625,19 @@ static void ask(struct read *read, const char *stream, enum store_query_kind kin
 {
     begin(read, stream, kind, deadline_ms);
     cr_assert(world_run_until(served.world, read_ended, read, 60 * 1000000ull));
+}
+
+/* These nodes have a level that is too low for the query. */
+Test(client, a_request_is_refused_for_its_level_only_once_the_level_is_known)
+{
+    struct read read;
+    served_cut(&served, 1, true);
+    ask(&read, "c/1", STORE_PIECES, 400);
+    cr_expect_eq(read.err, ERR_NO_LEADER, "%s", err_name(read.err));
+    served_cut(&served, 1, false);
+    ask(&read, "c/1", STORE_PIECES, 0);
+    cr_expect_eq(read.err, ERR_LEVEL, "%s", err_name(read.err));
+    cr_expect_eq(served.client->calls.sends, 0);
 }
 
 Test(client, a_read_gives_records_and_head)
