@@ -302,7 +302,7 @@ static void result_print(const struct restore_job *job)
                " user%s erased\n",
                revoked, PLURAL(redone->messages_count), PLURAL(redone->members_count),
                PLURAL(redone->accounts_count), PLURAL(redone->erased_count));
-    printf("retention is paused for a day, so that you can check `parley org retention`\n");
+    printf("retention by age is paused for a day, so that you can check `parley org retention`\n");
     if (job->nodes_count > 0)
         printf(
             "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "

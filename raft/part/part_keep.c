@@ -469,7 +469,8 @@ static void policy_done(struct store_query *query, int err)
     if (look->ms_version == 0) look->ms = look->rule_ms;
     rules_read(keep, buf_bytes(&query->rows));
     int64_t now_ms = age_now(keep);
-    if (held || now_ms == 0) look->ms = look->bytes = 0;
+    if (held) look->ms = look->bytes = 0;
+    /* While expiry is paused, now_ms is 0. A size limit needs no clock, so it still applies. */
     bool ages = look->ms != 0 && look->ms < (uint64_t)now_ms;
     if (ages) look->trim = keep_time_first(times, (uint64_t)now_ms - look->ms);
     if (ages)

@@ -5,6 +5,7 @@
 
 #include "log/base/level.h"
 #include "log/base/pack.h"
+#include "raft/node/node_impl.h"
 #include "raft/part/keep.h"
 #include "tests/raft/grid_rig.h"
 
@@ -464,5 +465,19 @@ Test(grid_keep, a_hold_suspends_every_policy_until_it_is_lifted)
     set_policy("s", KEEP_HOLD, "");
     world_run_for(grid.world, 5 * SECOND_US);
     cr_expect_eq(kept_of("s").first, 11);
+    grid_tear_down(&grid);
+}
+
+Test(grid_keep, size_limits_apply_while_expiry_is_paused)
+{
+    grid_set_up(&grid, 10, 1, MEMORY);
+    for (unsigned i = 0; i < 10; i++)
+        append("s", 100);
+    grid.nodes[0].node->member.clock.trusted = (struct trusted_time){0}; /* As after a restore. */
+    world_run_for(grid.world, 5 * SECOND_US);
+    set_policy("s", KEEP_MS, "1000");
+    set_policy("s", KEEP_BYTES, "1");
+    world_run_for(grid.world, 20 * SECOND_US);
+    cr_expect_eq(kept_of("s").first, 10, "the last record is too old, but within the size limit");
     grid_tear_down(&grid);
 }
