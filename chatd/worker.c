@@ -289,16 +289,46 @@ static void stop_asked(uv_async_t *async)
 
 /* ---- life ---- */
 
-/* Until the cluster is found, say why it is not. */
+static void jobs_begin(struct worker *worker, unsigned count)
+{
+    CHECK(count <= JOBS_MAX);
+    worker->jobs.count = count;
+    worker->jobs.assignment = assignment_open(worker->client, slice_str(JOBS_STREAM));
+    announce_skills(worker);
+    for (unsigned i = 0; i < count; i++)
+        worker->jobs.states[i] = worker->jobs.list[i]->begin(worker);
+}
+
+struct pending_jobs {
+    struct worker *worker;
+    unsigned count;
+};
+
+/* Until the cluster is found, say why it is not. Jobs begin only then, so that they can rely on its
+ * level, epoch and partitions. */
 static void worker_found(void *arg, int err)
 {
-    struct worker *worker = arg;
-    if (err == 0 || err == ERR_CANCELED || worker->stop.under_way) return;
+    struct pending_jobs *pending = arg;
+    struct worker *worker = pending->worker;
+    if (err == 0 && !worker->stop.under_way) jobs_begin(worker, pending->count);
+    if (err == 0 || err == ERR_CANCELED || worker->stop.under_way) {
+        free(pending);
+        return;
+    }
     const struct front_config *config = worker->front->config;
     diag_warn(&worker->diag, "chatd",
               "cannot reach any node of the cluster node=%s:%u reason=\"%s\"",
               config->nodes[0].host, config->nodes[0].port, err_text(err));
-    client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, worker);
+    client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, pending);
+}
+
+static void jobs_await_cluster(struct worker *worker, const struct job *const jobs[],
+                               unsigned count)
+{
+    struct pending_jobs *pending = mem_alloc(sizeof(*pending));
+    *pending = (struct pending_jobs){worker, count};
+    worker->jobs.list = jobs;
+    client_when_ready(worker->client, FOUND_MS, worker_found, pending);
 }
 
 /* A stack takes two memory mappings, and Linux gives a process 65,530 by default. */
@@ -307,18 +337,6 @@ static unsigned stacks_max(const struct front_config *config)
     enum { WORKER_STACKS_MAX = 4096, PROCESS_STACKS_MAX = 16384 };
     uint64_t share = PROCESS_STACKS_MAX / (config->workers_count > 0 ? config->workers_count : 1);
     return share < WORKER_STACKS_MAX ? (unsigned)share : WORKER_STACKS_MAX;
-}
-
-static void jobs_begin(struct worker *worker, const struct job *const jobs[], unsigned count)
-{
-    CHECK(count <= JOBS_MAX);
-    worker->jobs.list = jobs;
-    worker->jobs.count = count;
-    if (count == 0) return;
-    worker->jobs.assignment = assignment_open(worker->client, slice_str(JOBS_STREAM));
-    announce_skills(worker);
-    for (unsigned i = 0; i < count; i++)
-        worker->jobs.states[i] = jobs[i]->begin(worker);
 }
 
 int worker_create(const struct front *front,
@@ -379,7 +397,7 @@ int worker_create(const struct front *front,
                                    .client = worker->client,
                                    .calls = &SESSION_ROOM_CALLS,
                                    .budgets = &worker->budgets};
-    if (jobs != NULL) client_when_ready(worker->client, FOUND_MS, worker_found, worker);
+    if (jobs != NULL) jobs_await_cluster(worker, jobs, jobs_count);
     CHECK(uv_async_init(&worker->thread.loop, &worker->stop.asked, stop_asked) == 0);
     env_timer_init(&worker->told.tick, worker_tick);
     env_timer_init(&worker->stop.timer, stop_poll);
@@ -388,7 +406,6 @@ int worker_create(const struct front *front,
     load_open(worker);
     memory_open(worker);
     org_open(worker, say_org_change);
-    jobs_begin(worker, jobs, jobs_count);
     *out = worker;
     return 0;
 

@@ -3,7 +3,11 @@
  *
  * Each client IP address has a budget for this work. While that budget is overdrawn, requests wait
  * in a queue. A request is refused if (request size * queue length) >= WAITING_BYTES_MAX, so large
- * requests are refused before small ones. */
+ * requests are refused before small ones.
+ *
+ * A request also waits until the worker has the cluster's map, so handlers can rely on
+ * client_level, client_epoch and client_partitions. The same holds for operations, because a
+ * session is admitted only after a read, and for background jobs (worker.c). */
 #include "chatd/net/http_head.h"
 #include "chatd/rpc/rpc_impl.h"
 #include "log/base/bytes.h"
@@ -80,13 +84,10 @@ static int parse_body(struct rpc_impl *impl)
     return rpc_parse(impl, name, buf_bytes(line));
 }
 
-static void stack_granted(struct budget_waiter *place)
+static void start(struct rpc_impl *impl)
 {
-    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_slot);
     struct rpc *rpc = &impl->rpc;
     int err = 0;
-    budget_charge(budgets_payer(&rpc->worker->budgets),
-                  (uint64_t)WORK_HTTP_US * 1000 + rpc->http->body.len * WORK_INPUT_NS);
     if (rpc->op->fields != NULL && rpc->worker->stop.under_way)
         err = rpc_fail(rpc, FAULT_NOLEADER, "this server is shutting down: try again");
     else if (rpc->op->fields != NULL)
@@ -95,6 +96,41 @@ static void stack_granted(struct budget_waiter *place)
         rpc_run(impl);
     else
         rpc_end(impl, err);
+}
+
+static bool needs_map(const struct op_row *route)
+{
+    /* The first three use no cluster. A webhook begins with a read, and has its own error format.
+     */
+    static const char *const EXEMPT[] = {"/v1/connection", "/v1/openapi.json", "/v1/ways",
+                                         "/hooks/"};
+    for (size_t i = 0; i < ARRAY_COUNT(EXEMPT); i++)
+        if (strcmp(route->name, EXEMPT[i]) == 0) return false;
+    return true;
+}
+
+static void map_awaited(void *arg, int err)
+{
+    struct rpc_impl *impl = arg;
+    if (err == 0)
+        start(impl);
+    else
+        rpc_end(impl, ERR_NO_LEADER);
+}
+
+static void stack_granted(struct budget_waiter *place)
+{
+    struct rpc_impl *impl = CONTAINER_OF(place, struct rpc_impl, stack_slot);
+    struct rpc *rpc = &impl->rpc;
+    struct worker *worker = rpc->worker;
+    budget_charge(budgets_payer(&worker->budgets),
+                  (uint64_t)WORK_HTTP_US * 1000 + rpc->http->body.len * WORK_INPUT_NS);
+    if (client_partitions(worker->client) > 0 || !needs_map(rpc->op))
+        start(impl);
+    else if (worker->stop.under_way)
+        rpc_end(impl, ERR_NO_LEADER);
+    else
+        client_when_ready(worker->client, CLIENT_DEADLINE_MS, map_awaited, impl);
 }
 
 void rpc_serve(struct worker *worker, const struct op_row *route, struct request *request,

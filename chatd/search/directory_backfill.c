@@ -87,9 +87,6 @@ static void run(struct task *task, void *arg)
 {
     const struct task_block *mark = task_mark(task);
     (void)arg;
-    client_when_ready(task->client, RETRY_MS, task_wake, task);
-    /* A timeout is harmless, because the next loop waits for the cluster level anyway. */
-    (void)task_wait(task);
     while (client_level(task->client) < LEVEL_NORMALIZED)
         if (task_sleep(task, LEVEL_POLL_MS) != 0) return;
     while (directory_backfill(task, DIRECTORY_PEOPLE) != 0 ||

@@ -132,10 +132,15 @@ void features_of_operations(const struct op_row rows[], size_t count, struct buf
     }
 }
 
+unsigned features_level(const struct worker *worker)
+{
+    return client_partitions(worker->client) > 0 ? client_level(worker->client) : LEVEL_MAX;
+}
+
 void features_write(const struct worker *worker, struct buf *out)
 {
     const struct front *front = worker->front;
-    unsigned level = client_level(worker->client);
+    unsigned level = features_level(worker);
     out_array(out);
     out_raw(out, slice_str(EXTENSIONS));
     if (front->operations.len > 0) out_raw(out, front->operations);

@@ -44,6 +44,7 @@ struct hello {
     int64_t expires_ms;   /* The token. */
     struct buf iv;        /* As given. */
     uint64_t epoch;       /* By which pos and iv were judged. */
+    unsigned level;       /* The level whose features were announced; 0 before the response. */
     size_t pending_count; /* Questions without an answer. */
     size_t chats_count;
     char producer[PRODUCER_BYTES_MAX], key[CHAT_KEY_BYTES];
@@ -144,13 +145,15 @@ static uint64_t epoch_of(const struct session *session, uint64_t said)
     return said != 0 ? said : 1;
 }
 
-/* Ends a hello whose session is gone, or whose epoch turns out to be wrong now that the cluster is
- * reachable. The client then reconnects and learns of the restore. */
+/* Ends a hello whose session is gone, or whose epoch or features turn out to be wrong now that the
+ * cluster is reachable. The client then reconnects and gets the right ones. */
 static bool hello_abandon(struct hello *hello)
 {
     const struct session *session = hello->call.session;
     if (session != NULL) {
-        if (epoch_of(session, hello->epoch) == hello->epoch) return false;
+        if (epoch_of(session, hello->epoch) == hello->epoch &&
+            hello->level <= features_level(session->worker))
+            return false;
         struct fault fault = fault_from_err(ERR_NO_LEADER);
         hello_refuse(&hello->call, &fault, CLOSE_AWAY);
     }
@@ -183,6 +186,7 @@ static void hello_answer(struct hello *hello)
     if (encryption != NULL) out_key_string(&ok, "encryption", slice_str(encryption));
     out_key(&ok, "feat");
     features_write(session->worker, &ok);
+    hello->level = features_level(session->worker);
     out_object_end(&ok);
     call_ok(&hello->call, &ok);
     if (hello->admitted) {
