@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   dispatch.c
   guard.c
+  ignored.c
   objects.c
   openapi.c
   permission.c

@@ -23,11 +23,16 @@ static const struct field COMMON_FIELDS[] = {
     OPTIONAL("if_epoch", INT, "fail if the cluster has another epoch"),
     OPTIONAL("must", CUSTOM("string[]"), "fail if the server does not know these fields"),
     {0}};
+static const struct field IGNORED_FIELDS[] = {
+    MAYBE("ignored", "string[]", "fields of the request that the server does not know"), {0}};
 
+/* Without a format, generators for Java and Go give an integer 32 bits. */
 static const struct {
-    const char *name, *json;
-} SCALARS[] = {{"string", "string"}, {"chat", "string"}, {"user", "string"},  {"device", "string"},
-               {"int", "integer"},   {"seq", "integer"}, {"time", "integer"}, {"bool", "boolean"}};
+    const char *name, *json, *format;
+} SCALARS[] = {{"string", "string", NULL},   {"chat", "string", NULL},
+               {"user", "string", NULL},     {"device", "string", NULL},
+               {"int", "integer", "int64"},  {"seq", "integer", "int64"},
+               {"time", "integer", "int64"}, {"bool", "boolean", NULL}};
 
 static json_t *reference_to(struct slice name, const char *suffix)
 {
@@ -37,7 +42,8 @@ static json_t *reference_to(struct slice name, const char *suffix)
 static json_t *schema_of_name(struct slice name)
 {
     for (size_t i = 0; i < ARRAY_COUNT(SCALARS); i++)
-        if (slice_is(name, SCALARS[i].name)) return json_pack("{s:s}", "type", SCALARS[i].json);
+        if (slice_is(name, SCALARS[i].name))
+            return json_pack("{s:s, s:s*}", "type", SCALARS[i].json, "format", SCALARS[i].format);
     if (slice_is(name, "array")) return json_pack("{s:s, s:{}}", "type", "array", "items");
     if (slice_is(name, "object"))
         return json_pack("{s:s, s:b}", "type", "object", "additionalProperties", true);
@@ -158,7 +164,9 @@ void openapi_write(struct buf *out, const struct op_row rows[], size_t count)
         json_t *request = schema_of_object(row->fields, description, row->example);
         add_fields(request, COMMON_FIELDS);
         put_member(out, row->name, ".request", request);
-        put_member(out, row->name, ".response", schema_of_object(row->answers, NULL, row->answer));
+        json_t *response = schema_of_object(row->answers, NULL, row->answer);
+        if (row->flags & OP_NAMESPACE) add_fields(response, IGNORED_FIELDS);
+        put_member(out, row->name, ".response", response);
     }
     const struct op_object *objects = op_objects(&count);
     for (const struct op_object *object = objects; object < objects + count; object++)

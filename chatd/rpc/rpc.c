@@ -4,6 +4,7 @@
  *
  * rpc_session.c and rpc_route.c decide what a request waits for, and send its response. */
 #include "chatd/db/audit.h"
+#include "chatd/rpc/ignored.h"
 #include "chatd/rpc/rpc_impl.h"
 
 /* ---- creating and parsing a request ---- */
@@ -63,6 +64,10 @@ static void finish(struct rpc_impl *impl, int err)
     bool refused = impl->refused && err == ERR_PERM;
     audit_end(impl->audit, refused ? ERR_REJECTED : err, NULL, NULL);
     if (err == 0) {
+        struct buf ignored = {0};
+        if (impl->rpc.op->flags & OP_NAMESPACE) ignored_find(&impl->args, &ignored);
+        ignored_write(&ignored, &impl->reply);
+        buf_free(&ignored);
         out_object_end(&impl->reply);
         impl->respond(impl, NULL);
     } else {

@@ -8,6 +8,7 @@
 
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
+#include "chatd/rpc/ignored.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/streams/fields.h"
 #include "chatd/streams/tenant_streams.h"
@@ -19,6 +20,7 @@ enum { APPENDING_BYTES_MAX = CLIENT_QUEUE_BYTES_MAX / 4 };
 
 struct append {
     struct call call;
+    struct buf ignored;
     struct stream_use use;
     struct client_txn request;
     struct app_append parts;
@@ -32,6 +34,7 @@ struct append {
 static void append_free(struct append *append)
 {
     buf_free(&append->bytes);
+    buf_free(&append->ignored);
     free(append);
 }
 
@@ -112,6 +115,7 @@ static void acknowledge(struct append *append, const struct outcome *outcome)
     out_key_uint(&ok, "first", outcome->first);
     out_key_uint(&ok, "last", outcome->last);
     if (outcome->duplicate) out_key_bool(&ok, "duplicate", true);
+    ignored_write(&append->ignored, &ok);
     out_object_end(&ok);
     call_ok(&append->call, &ok);
     finish(append, range);
@@ -253,6 +257,7 @@ static void op_append(struct session *session, struct op *op, struct args *args)
     append->held_bytes = size + append->bytes.len;
     tenant->appending_bytes += append->held_bytes;
     call_begin(&append->call, session, op->id);
+    ignored_find(args, &append->ignored);
     call_holds(&append->call, append->held_bytes);
     stream_use_begin(&append->use, tenant, parts.stream.name);
 }

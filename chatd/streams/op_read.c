@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "chatd/proto/out.h"
+#include "chatd/rpc/ignored.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/streams/fields.h"
 #include "chatd/streams/op_history.h"
@@ -25,6 +26,7 @@ enum {
 
 struct read {
     struct call call;
+    struct buf ignored;
     struct queued queued;
     struct client_query request;
     struct tenant *follows; /* A reference to the tenant for stream.follow; NULL for stream.read. */
@@ -45,6 +47,7 @@ static void read_free(struct read *read)
         tenant_release(read->follows);
     }
     buf_free(&read->request.query.rows);
+    buf_free(&read->ignored);
     free(read);
 }
 
@@ -135,6 +138,7 @@ static void answer(struct read *read)
     out_key_uint(&ok, "first", query->head.first);
     out_key_uint(&ok, "last", query->head.last);
     out_key_uint(&ok, "epoch", client_epoch(read->call.worker->client));
+    ignored_write(&read->ignored, &ok);
     out_object_end(&ok);
     call_ok(&read->call, &ok);
     read_free(read);
@@ -233,6 +237,7 @@ static void start(struct session *session, struct op *op, struct args *args, boo
     }
     env_timer_init(&read->timer, wait_tick);
     call_begin(&read->call, session, op->id);
+    ignored_find(args, &read->ignored);
     read->queued = (struct queued){.begin = read_begin, .drop = read_drop};
     seq_t from = read->request.query.from;
     call_check_history(&read->call, stream, (uint64_t)arg_number(args, "epoch"),

@@ -462,6 +462,11 @@ virtual_test(streams_test parley_chat
   lib/people.c
   streams/streams_test.c)
 target_link_options(streams_test PRIVATE LINKER:--wrap=client_query,--wrap=client_txn)
+virtual_test(unknown_test parley_chat
+  lib/browser.c
+  lib/people.c
+  rpc/unknown_test.c)
+target_link_options(unknown_test PRIVATE LINKER:--wrap=client_level,--wrap=client_cluster)
 virtual_test(timers_test parley_chat
   lib/browser.c
   lib/people.c

@@ -46,6 +46,16 @@ Test(reference, the_openapi_file_matches_the_table)
     free(text);
 }
 
+Test(reference, every_integer_in_the_openapi_file_has_64_bits)
+{
+    static const char WANTED[] = "\"integer\",\"format\":\"int64\"";
+    char *text = page_read(PARLEY_SOURCE "/chatd/openapi.json");
+    cr_assert_not_null(strstr(text, WANTED));
+    for (const char *at = text; (at = strstr(at, "\"integer\"")) != NULL; at++)
+        cr_assert_eq(strncmp(at, WANTED, strlen(WANTED)), 0, "%.100s", at);
+    free(text);
+}
+
 Test(reference, the_page_tells_each_error_and_whether_to_retry)
 {
     char *page = page_read(PARLEY_SOURCE "/chatd/PROTOCOL.md"), row[64];

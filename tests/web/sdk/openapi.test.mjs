@@ -153,7 +153,7 @@ test("a generated client runs each operation's example", async () => {
     const ops = [...reference.matchAll(/^### `(.*)`$/gm)].map(([, op]) => op);
     assert.ok(ops.length > 100);
     const calls = await compile(ops);
-    const ajv = new Ajv({ keywords: ['components', 'x-maxBytes'] });
+    const ajv = new Ajv({ keywords: ['components', 'x-maxBytes'], formats: { int64: true } });
     ajv.addSchema({ components: api.components }, 'api');
     const valid = (name, value) => {
         assert.ok(
