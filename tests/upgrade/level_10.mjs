@@ -1,7 +1,8 @@
 /* tests/upgrade/level_10.mjs -- data of the features that 0.4 added, for rolling.test.mjs.
  *
  * Each function of FEATURES writes its data with the old release, and returns two checks. read() changes
- * nothing. use() changes the data, so it runs once per cluster: after the upgrade, or after a restore. */
+ * nothing. use() changes the data, so it runs once per cluster: after the upgrade, or after a restore.
+ * Optional checks run just before and after the level is raised to 11. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -60,7 +61,21 @@ async function streams({ cluster, json }) {
     for (const fields of [byKey, byProducer]) await ask('append', fields);
     await ask('commit', { consumer: 'billing', seq: 2 });
     await ask('retention', { trim: 2, max_age_ms: 30 * DAY_MS });
+    const feed = (position) => app.ask('stream.feed', { position, wait_ms: 0 });
     return {
+        beforeLevel11: () => assert.rejects(feed(), { t: 'OP', msg: /upgrade/ }),
+        async atLevel11() {
+            const records = [];
+            let position;
+            await until('the prefix is read to its end', async () => {
+                const page = await feed(position).catch(notYet);
+                if (!page.records) return page;
+                records.push(...page.records.map(({ seq, data }) => `${seq} ${data}`));
+                position = page.position;
+                return !page.more;
+            });
+            assert.deepEqual(records, ['2 zanzibar', '3 paid']);
+        },
         async read() {
             const records = (await ask('read')).records.map(({ seq, data }) => `${seq} ${data}`);
             assert.deepEqual(records, ['2 zanzibar', '3 paid']);

@@ -373,6 +373,13 @@ stepAtLevel9('edits, reactions and pins share one limit until the level is raise
     user.close();
 });
 
+stepFromLevel10(`level 11 adds prefix reads, also of records that ${RELEASE} wrote`, async () => {
+    for (const feature of features) await feature.beforeLevel11?.();
+    assert.match(await cluster.parley('cluster', 'upgrade'), /level is 11/);
+    for (const feature of features) await feature.atLevel11?.();
+    await readFeatures();
+});
+
 /* ---- after the upgrade ---- */
 
 step('cold history and encryption at rest keep working at the highest level', async () => {
