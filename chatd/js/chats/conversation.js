@@ -136,6 +136,7 @@ export class Conversation {
     recall(end) {
         this.recalling = null;
         if (!end || !this.fresh || this.phase !== 'closed') return;
+        if (this.info || this.members) return; // The server has already sent newer data.
         const { encryption } = this.client;
         encryption.decrypt(this.c, encryption.admit(this.c, end.events));
         const chat = new Chat(this.c);
@@ -801,6 +802,7 @@ export class Conversation {
     }
 
     async loadInfo() {
+        if (this.recalling) await this.client.soon(this.recalling);
         const { last } = this.chat;
         const reply = await this.client.session.request('chat.get', { c: this.c });
         this.info = infoOf(reply);
@@ -817,6 +819,7 @@ export class Conversation {
     }
 
     async loadMembers() {
+        if (this.recalling) await this.client.soon(this.recalling);
         const { last } = this.chat;
         const page = { ...this.readFields, limit: MEMBERS_MAX };
         const reply = await this.client.session.request('chat.members', page);

@@ -142,6 +142,24 @@ test('the latest messages of chats that nobody opened are fetched, and later wha
     client = null;
 });
 
+for (const delayMs of [0, 500, 2000]) {
+    test(`a cache read of ${delayMs} ms does not overwrite a group's current details`, async () => {
+        const c = 'c/1';
+        model.chat_get = () => ({ title: 'Current', head: 2 });
+        model.chat_members = () => ({ members: [{ u: 'alice' }, { u: 'bob' }] });
+        await load();
+        await settle(500);
+        // A prefetched chat has no details. Alice has rejoined since it was cached.
+        const events = [{ c, s: 1, u: 'alice', k: 'leave', b: { users: ['alice'] } }];
+        const range = { epoch: 1, lo: 1, last: 1, first: 1 };
+        const cached = { ...range, events, marks: [], info: null, members: null };
+        client.cache.chat = () => new Promise((done) => setTimeout(done, delayMs, cached));
+        const one = client.conversation(c);
+        await Promise.all([one.loadInfo(), one.loadMembers(), settle(3000)]);
+        assert.deepEqual([one.info?.title, one.others()], ['Current', ['alice']]);
+    });
+}
+
 test('a restored cluster: what was known is dropped, what was to be said is kept', async () => {
     say('lost with the cluster');
     await load();
