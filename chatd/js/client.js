@@ -74,6 +74,7 @@ export class Client {
             state: () => this.stateChanged(),
             resume: () => this.resume(),
             hello: (reply) => this.hello(reply),
+            online: () => this.goOn(),
             push: (object) => this.encryption.push(object) && this.push(object),
             probe: () => ['pres.set', { active: !this.away }],
             validate,
@@ -225,7 +226,6 @@ export class Client {
             if (reborn) one.reset();
             else one.outbox.floor(numbers[c] ?? 0);
         }
-        queueMicrotask(() => this.goOn());
     }
 
     /* Online again: the list, what is watched, what is followed, what was not answered. */

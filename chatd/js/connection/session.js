@@ -20,6 +20,7 @@ export class Session {
     /* identity is {user, tok, dev, ua}, where ua is the client name. own is the URL of the page's
      * own front-end, and store saves the front-end URLs. `on` holds the callbacks: state(session),
      * resume() -> {epoch, pos, iv}, hello(reply), push(object), probe() as for a Wire, and optionally
+     * online(), which runs after hello() and state() but before the connection's first push,
      * validate(op or 'push', data) -> data, which filters every reply and push, check(op, fields),
      * which throws to stop a request, and reply(op, fields, data, options), which returns its result. */
     constructor(identity, own, store, on) {
@@ -175,7 +176,11 @@ export class Session {
         this.refused = false;
         this.backMs = reply.back_ms ?? this.backMs;
         this.remember(reply.alt ?? []);
-        this.change('online', () => this.on.hello(reply));
+        try {
+            this.change('online', () => this.on.hello(reply));
+        } finally {
+            this.on.online?.();
+        }
     }
 
     push(object) {

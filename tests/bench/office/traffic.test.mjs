@@ -25,7 +25,6 @@ const RECORDINGS_MAX = 3;
 
 /** Counts a request by its operation and fields. @param {Record<string, number>} counts */
 function tally(counts, op, fields) {
-    if (op === 'inbox') fields = { ...fields, iv: '' }; // An early push can supply the first one.
     const text = ([name, value]) => {
         if (VARYING.has(name)) return name;
         if (name === 'c') return `c=${value[0]}`;
@@ -128,6 +127,7 @@ async function replay(pages, requests) {
     const morning = requests.slice(0, start);
     const users = [...new Set(morning.map(({ user }) => user))];
     await mapLimited(users, async (user) => clients.set(user, await pages.load(user)));
+    await pages.settle(); // Opening a chat takes other requests if its inbox row is late.
     await mapLimited(users, async (user) => {
         for (const request of morning.filter((one) => one.user === user).slice(1))
             await play(request);

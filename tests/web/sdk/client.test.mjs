@@ -128,6 +128,18 @@ test('who is online is asked through a chat that is sure to be shared', async ()
     assert.equal(asked.at(-1), 'd/alice/bob');
 });
 
+test('an inbox push in the same frame as the reply to hello causes no duplicate request', async () => {
+    const watched = [];
+    model.pres_watch = (link, { users }) => void watched.push(...users);
+    const push = JSON.stringify({ inbox: { chats: [{ c: 'd/alice/bob', head: 1 }] } });
+    function sayWithPush(reply) {
+        this.after(() => this.onmessage({ data: `${JSON.stringify(reply)}\n${push}` }));
+    }
+    mock.method(WebSocket.prototype, 'say', sayWithPush, { times: 1 });
+    await begin(1);
+    assert.deepEqual(watched, ['alice']);
+});
+
 test('a name that changed while the chat was followed is asked for when it is not any more', async () => {
     let title = 'old';
     model.chat_get = () => ({ title });
