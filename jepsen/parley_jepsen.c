@@ -195,8 +195,7 @@ static int set_net(void *arg, const char *value, const char **why)
 #define PATIENCE_HELP "on a busy machine, multiply timeouts by N and allow more stalls (default 1)"
 
 static const struct command_option RUN[] = {
-    {"workload", "W,...", "choose the client workloads (default all but streams)",
-     .set = set_workloads},
+    {"workload", "W,...", "choose the client workloads (default all)", .set = set_workloads},
     {"faults", "F,...", "choose the faults to inject, or none (default all)", .set = set_faults},
     {"schedule", "FILE", "inject the faults that FILE lists, such as a run's schedule.edn",
      .set = set_schedule},
@@ -292,7 +291,7 @@ static int run_defaults(struct cli *cli)
     struct run_config *run = &cli->run;
     const char *why;
     char name[48];
-    if (run->workloads == 0) run->workloads = (1u << WORKLOADS_DEFAULT) - 1;
+    if (run->workloads == 0) run->workloads = (1u << WORKLOADS) - 1;
     if (run->nodes == 0) run->nodes = 3;
     if (run->seconds == 0) run->seconds = 60;
     if (run->rate == 0) run->rate = 600;

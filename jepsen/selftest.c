@@ -39,6 +39,8 @@ static const struct row {
     {"enqueued_twice", "keys", "front", "0.2", BY(QUEUE)},
     {"fence_skipped", "keys", "front", "0.2", BY(ROSTER)},
     {"roster_unchecked", "keys", "front", "0.2", BY(ROSTER)},
+    {"prefix_skips", "streams", "front", "0.2", BY(FOLLOW)},
+    {"lease_unfenced", "streams", "front", "0.2", BY(SHARED)},
     {"backup_behind", NULL, NULL, "0.1", BY(KEPT)},
 };
 

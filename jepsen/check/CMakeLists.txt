@@ -16,6 +16,7 @@ add_library(parley_check STATIC
   check_progress.c
   check_records.c
   check_replicas.c
+  check_shared.c
   check_version.c
   check_works.c
   describe.c

@@ -2,7 +2,8 @@
  *
  * Each message counts once, however often it was retried. Its latency starts with the first
  * attempt, and ends when any attempt gets a response. A message that was permanently rejected
- * within the second is not counted, because a rejection is not a failure of the cluster. */
+ * within the second is not counted, because a rejection is not a failure of the cluster. Neither
+ * is an append of the streams workload, whose clients pause before each retry. */
 #include "jepsen/check/finding.h"
 
 #define SECOND 1000000000
@@ -15,7 +16,8 @@ void availability_measure(struct verdict *verdict)
     struct map answered = {0};
     for (size_t i = 0; i < h->ops_count; i++) {
         const struct op *op = &h->ops[i];
-        if (op->f != OP_SEND) continue;
+        bool from_application = op->user == 0 && op->node != 0;
+        if (op->f != OP_SEND || from_application) continue;
         uint64_t key = map_pair(op->log, op->send.entries[0].key);
         if (map_get(&first_ns, key) == 0) {
             map_put(&first_ns, key, (uint64_t)op->invoked_ns + 1);

@@ -77,6 +77,7 @@ static void check_log(struct verdict *verdict, const struct shelf *shelf, name_t
         check_order(verdict, &book);
         check_version(verdict, &book);
         check_follow(verdict, &book);
+        check_shared(verdict, &book);
         check_member(verdict, &book);
         check_cursor(verdict, &book);
         check_inbox(verdict, &book);

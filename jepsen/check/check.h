@@ -40,6 +40,8 @@ enum { GUARANTEES_COUNT = 15 };
       "duplicates are stored once, and a producer's records stay in order")                       \
     X(FOLLOW, "follow", GUARANTEE(5),                                                             \
       "a subscriber gets every record once, in order, and in the end all of them")                \
+    X(SHARED, "shared", GUARANTEE(5),                                                             \
+      "a shared consumer skips nothing, and its commits are fenced")                              \
     X(INBOX, "inbox", GUARANTEE(5),                                                               \
       "every user's inbox lists their chats with correct unread counts")                          \
     X(MEMBER, "member", GUARANTEE(6), "nonmembers can neither send nor receive")                  \

@@ -30,7 +30,9 @@ static void kinds(struct verdict *v)
                                                   [OP_RECEIVE] = "key queue reads",
                                                   [OP_ROSTER] = "roster reads",
                                                   [OP_CHANGE_ROSTER] = "roster changes",
-                                                  [OP_SEND_ENCRYPTED] = "encrypted sends"};
+                                                  [OP_SEND_ENCRYPTED] = "encrypted sends",
+                                                  [OP_CONSUME] = "reads by a shared consumer",
+                                                  [OP_COMMIT] = "commits by a shared consumer"};
     uint64_t tried[OP_F_COUNT] = {0}, worked[OP_F_COUNT] = {0};
     for (size_t i = 0; i < v->history->ops_count; i++) {
         const struct op *op = &v->history->ops[i];

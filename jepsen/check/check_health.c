@@ -70,7 +70,8 @@ static void view_fill(struct view *view)
         const struct op *op = &h->ops[i];
         if (op->f != OP_SEND) continue;
         send_note(&view->logs, op->log, op);
-        if (op->node != 0) send_note(&view->fronts, op->node, op);
+        /* An application's appends have no user, and must not hide that chat messages fail. */
+        if (op->node != 0 && op->user != 0) send_note(&view->fronts, op->node, op);
     }
     for (name_t log = 0; log < history_names(h); log++)
         for (size_t s = 0; view->logs.by_name[log] != NULL && s < view->logs.seconds; s++)

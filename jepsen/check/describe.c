@@ -84,6 +84,12 @@ static void describe_op(const struct history *h, const struct op *op, struct buf
         case OP_CHANGE_ROSTER:
             put(out, "change members or devices as request %lu", op->keys.id);
             break;
+        case OP_CONSUME:
+            put(out, "consume page %lu", op->shared.page);
+            break;
+        case OP_COMMIT:
+            put(out, "commit record %lu of page %lu", op->shared.last, op->shared.page);
+            break;
         case OP_SEND_ENCRYPTED:
             put(out, "send an encrypted message for roster %lu", op->keys.value);
             break;
@@ -127,8 +133,9 @@ static void describe_answer(const struct history *h, const struct op *op, struct
     if (op->f == OP_MARK || op->f == OP_MARKS) put_told(out, "at", op->mark.result);
     if (op->f == OP_ADD || op->f == OP_KICK) put(out, "record %lu", op->member.seq);
     if (op->f == OP_ERASE || op->f == OP_UPLOAD || op->f == OP_ENQUEUE ||
-        op->f == OP_CHANGE_ROSTER || op->f == OP_SEND_ENCRYPTED)
+        op->f == OP_CHANGE_ROSTER || op->f == OP_SEND_ENCRYPTED || op->f == OP_COMMIT)
         put(out, "ok");
+    if (op->f == OP_CONSUME) put(out, "records %lu to %lu", op->shared.first, op->shared.last);
     if (op->f == OP_CLAIM) put(out, "key %lu", op->keys.value);
     if (op->f == OP_RECEIVE) put(out, "%u messages", op->hist.entries_count);
     if (op->f == OP_ROSTER) put(out, "version %lu", op->keys.value);

@@ -39,6 +39,7 @@ void check_once(struct verdict *verdict, const struct book *book);
 void check_order(struct verdict *verdict, const struct book *book);
 void check_version(struct verdict *verdict, const struct book *book);
 void check_follow(struct verdict *verdict, const struct book *book);
+void check_shared(struct verdict *verdict, const struct book *book);
 void check_member(struct verdict *verdict, const struct book *book);
 void check_cursor(struct verdict *verdict, const struct book *book);
 void check_inbox(struct verdict *verdict, const struct book *book);

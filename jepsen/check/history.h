@@ -60,6 +60,9 @@ enum op_f {
     OP_ROSTER,         /* Read the version of a chat's members and their devices. */
     OP_CHANGE_ROSTER,  /* Add or remove a member, or a member's device. */
     OP_SEND_ENCRYPTED, /* Send a message on the condition that the roster has this version. */
+    /* Shared consumers. A request is recorded once for each stream that it concerns. */
+    OP_CONSUME, /* Get a page of records under a lease. */
+    OP_COMMIT,  /* Commit a position within such a page. */
     OP_F_COUNT,
 };
 enum op_outcome {
@@ -156,6 +159,12 @@ struct op_keys {
                        OP_ROSTER, OP_SEND_ENCRYPTED: the roster's version. */
 };
 
+struct op_shared {
+    name_t consumer;
+    uint64_t page;        /* Identifies the OP_CONSUME. */
+    uint64_t first, last; /* The page's records, or 0. OP_COMMIT has only `last`, its position. */
+};
+
 /* One request and its answer. All zeroes but for what is said. */
 struct op {
     int64_t invoked_ns; /* Taken before the request leaves. */
@@ -177,6 +186,7 @@ struct op {
         struct op_setting setting; /* OP_SET, OP_GET */
         struct op_erase erase;
         struct op_members members;
+        struct op_shared shared;
         struct op_keys keys; /* The other operations of end-to-end encryption. */
     };
 };

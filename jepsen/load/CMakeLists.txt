@@ -17,6 +17,7 @@ add_library(parley_load STATIC
   rooms.c
   sender.c
   settings.c
+  stream_feeds.c
   streams.c
   txn.c
   visitor.c

@@ -4,17 +4,18 @@
  * Writers append batches with an idempotency key or a producer sequence number, and sometimes with
  * an expected position. They retry each append until its outcome is known. Sometimes they drop the
  * connection before the response, or repeat an append that succeeded. Readers read and follow the
- * streams, and commit the position of a shared consumer. */
+ * streams, and commit the position of one consumer. stream_feeds.h adds readers of a prefix, and
+ * consumers with leases. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "jepsen/load/stream_feeds.h"
 #include "jepsen/load/visitor.h"
 #include "jepsen/load/workload.h"
 #include "log/base/bytes.h"
 
 enum {
-    STREAMS = 2,
     WRITERS = 4,          /* Writers per stream. */
     ACTORS = WRITERS + 2, /* Clients per stream: the writers and two readers. */
     EVERY_MS = 250,
@@ -51,6 +52,7 @@ struct stream {
 struct streams {
     struct load *load;
     struct crowd *crowd;
+    struct stream_feeds *feeds;
     bool stopped;
     struct stream streams[STREAMS];
     struct actor actors[STREAMS * ACTORS];
@@ -238,7 +240,9 @@ static void reader_answered(struct visitor *v, json_t *ok)
     }
     json_t *consumer =
         v->op.f == OP_MARK ? ok : json_array_get(json_object_get(ok, "consumers"), 0);
-    v->op.mark.result = number_of(consumer, "seq");
+    /* The list is sorted, so "c" comes first once it exists. */
+    const char *name = json_string_value(json_object_get(consumer, "name"));
+    v->op.mark.result = name == NULL || strcmp(name, "c") == 0 ? number_of(consumer, "seq") : 0;
     op_succeed(v, ok);
 }
 
@@ -281,7 +285,7 @@ static void *streams_begin(struct load *load, struct rooms *rooms)
         struct visitor *v = &all->crowd->all[i];
         struct stream *stream = &all->streams[i / ACTORS];
         bool writes = i % ACTORS < WRITERS;
-        snprintf(stream->name, sizeof(stream->name), "stream/%u", i / ACTORS);
+        snprintf(stream->name, sizeof(stream->name), STREAMS_PREFIX "%u", i / ACTORS);
         snprintf(user, sizeof(user), "%s-app%u", load->tag, i);
         all->actors[i] = (struct actor){.all = all,
                                         .stream = stream,
@@ -296,16 +300,19 @@ static void *streams_begin(struct load *load, struct rooms *rooms)
         visitor_come(v, load, user, "app", EVERY_MS);
         device_use_token(v->device, load->namespace_token);
     }
+    all->feeds = stream_feeds_begin(load);
     return all;
 }
 
 static void streams_stop(void *work)
 {
-    ((struct streams *)work)->stopped = true;
+    struct streams *all = work;
+    all->stopped = true;
+    stream_feeds_stop(all->feeds);
 }
 
 /* Once the outcome of every append is known, have one reader per stream read the whole stream.
- * Returns true when these final reads are done. */
+ * Returns true when these final reads are done, and the feeds have caught up. */
 static bool streams_settled(void *work)
 {
     struct streams *all = work;
@@ -320,7 +327,7 @@ static bool streams_settled(void *work)
         v->told = final_answered;
         settled &= all->streams[i].final_done;
     }
-    return settled;
+    return settled && stream_feeds_settled(all->feeds);
 }
 
 static void streams_end(void *work)
@@ -332,13 +339,14 @@ static void streams_end(void *work)
             history_final(history, &(struct final){.time_ns = load_now_ns(all->load),
                                                    .log = history_word(history, stream->name),
                                                    .why = WHY_TIMEOUT});
+    stream_feeds_end(all->feeds);
     crowd_end(all->crowd);
     free(all);
 }
 
 const struct workload WORKLOAD_STREAMS = {
     .name = "streams",
-    .help = "a namespace's idempotent and conditional appends, reads and consumers",
+    .help = "a namespace's appends, reads of streams and prefixes, and shared consumers",
     .begin = streams_begin,
     .stop = streams_stop,
     .settled = streams_settled,

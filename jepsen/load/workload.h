@@ -25,9 +25,7 @@ extern const struct workload WORKLOAD_DIRECT, WORKLOAD_FOLLOW, WORKLOAD_HIST, WO
     WORKLOAD_KEYS, WORKLOAD_MARK, WORKLOAD_MEMBER, WORKLOAD_PRESENCE, WORKLOAD_SETTINGS,
     WORKLOAD_STREAMS, WORKLOAD_TXN;
 
-/* The first WORKLOADS_DEFAULT rows run by default. Streams do not, because their appends would hide
- * a front-end that accepts no chat messages from the health check. */
-enum { WORKLOADS = 12, WORKLOADS_DEFAULT = 11 };
+enum { WORKLOADS = 12 };
 extern const struct workload *const WORKLOAD_TABLE[WORKLOADS];
 
 #endif /* JEPSEN_LOAD_WORKLOAD_H_ */

@@ -29,6 +29,9 @@ parley_test(check_small_test unit parley_check
 parley_test(check_keys_test unit parley_check
   check_keys_test.c
   tale.c)
+parley_test(check_shared_test unit parley_check
+  check_shared_test.c
+  tale.c)
 parley_test(check_chat_test unit parley_check
   check_chat_test.c
   tale.c)

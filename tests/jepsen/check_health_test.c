@@ -15,6 +15,7 @@ static void attempt(struct tale *t, const char *log, const char *front, int seco
     struct entry sent = entry(++keys);
     struct op op = {.f = OP_SEND,
                     .log = history_word(t->h, log),
+                    .user = t->ann,
                     .node = history_word(t->h, front),
                     .why = served ? WHY_NONE : WHY_LEADER,
                     .send = {.entries = &sent, .entries_count = 1, .if_last = UNSAID}};

@@ -30,6 +30,7 @@ Test(check, a_true_history_holds)
         cr_expect_eq(verdict_code(verdict), 0, "seed %lu", seed);
         for (int i = 0; i < CHECK_COUNT; i++) {
             if (check_rows[i].guarantees == GUARANTEE(12)) continue; /* See check_keys_test.c. */
+            if (i == CHECK_SHARED) continue;                         /* See check_shared_test.c. */
             cr_expect(verdict->checks[i].judged > 0 || i == CHECK_PROGRESS, "%s",
                       check_rows[i].name);
         }

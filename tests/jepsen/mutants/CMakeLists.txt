@@ -20,7 +20,7 @@ function(by_gate_case rule suite scenario)
   by_case(GATE_${rule} ${suite} ${rule}_ "${scenario}[^&]*$")
 endfunction()
 
-# This check of the history fails in smoke_test, or with `--workload keys` in smoke_keys_test.
+# This check of the history fails in smoke_test, or with `--workload W` in smoke_W_test.
 function(by_harness bug check)
   parley_add_test(mutant_${bug} process NEEDS sanitized parley-jepsen
     COMMAND ${catch} planted ${bug} "^${check} +VIOLATED" ${smoke} ${ARGN})
@@ -117,6 +117,8 @@ by_harness(claimed_revived claim --workload keys)
 by_harness(enqueued_twice queue --workload keys)
 by_harness(fence_skipped roster --workload keys)
 by_harness(roster_unchecked roster --workload keys)
+by_harness(prefix_skips follow --workload streams)
+by_harness(lease_unfenced shared --workload streams)
 by_case(claim_unchecked keys a_one_time_key_is_handed_out_once "taken" sanitized)
 by_case(slow_skipped room a_blocked_subscriber_is_told "dropped silently")
 parley_add_test(mutant_backup_behind process NEEDS sanitized
