@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "log/base/level.h"
+#include "raft/client/client_impl.h"
 #include "tests/raft/grid_rig.h"
 
 static struct {
@@ -100,5 +101,20 @@ Test(grid_level, new_request_types_wait_for_the_cluster_level, .timeout = 60)
     }
     check.value = set.value;
     cr_expect_eq(change(&checks), ERR_REJECTED, "it has that value");
+    grid_tear_down(&grid);
+}
+
+Test(grid_level, a_write_waits_for_a_leader_that_has_not_learned_the_new_level, .timeout = 60)
+{
+    grid_set_up_at(&grid, LEVEL_FIRST, 2, 3, MEMORY);
+    writer_start("s", 2);
+    writer_wait();
+    grid.client->map.level = LEVEL_MAX;
+    ask.txn = (struct client_txn){.txn = &(struct txn){.stream = slice_str("s"), .trim = 2},
+                                  .done = txn_done};
+    client_txn(grid.client, &ask.txn);
+    world_run_for(grid.world, SECOND_US);
+    cr_assert(world_run_until(grid.world, raised, NULL, 60 * SECOND_US));
+    cr_expect_eq(answer(), 0, "%s", err_name(ask.err));
     grid_tear_down(&grid);
 }
