@@ -2,6 +2,9 @@
 target_sources(parley PRIVATE
   namespace.c
   stream_append.c
+  stream_consumers.c
+  stream_follow.c
   stream_info.c
+  stream_output.c
   stream_read.c
   stream_target.c)

@@ -56,7 +56,9 @@ static int run_info(struct cli *cli)
     if (err != 0) return stream_fail(&target, err);
     struct app_info info = app_info_of(cli->link->task, &query);
     print_info(&info);
-    output_json(json_of_info(target.text, &info));
+    json_t *json = json_of_info(target.text, &info);
+    json_object_set_new(json, "epoch", json_of_uint(client_epoch(cli->link->client)));
+    output_json(json);
     return EXIT_FINE;
 }
 
@@ -129,15 +131,11 @@ static int list_namespace(struct stream_listing *listing, const char *namespace,
 
 static int run_list(struct cli *cli)
 {
-    struct slice prefix = slice_str(cli->words[0] != NULL ? cli->words[0] : "");
-    struct slice only = slice_split(&prefix, '/');
-    if (cli->words[0] != NULL &&
-        (!namespace_name_valid(only) || (prefix.len > 0 && !app_name_valid(prefix))))
-        return cli_fail(EXIT_USAGE, "%s: expected NAMESPACE or NAMESPACE/PREFIX, without wildcards",
-                        cli->words[0]);
-    int rv = cli_connect(cli);
-    if (rv == 0 && only.len > 0) rv = stream_namespace_check(cli->link->task, only);
+    struct stream_target target = {.stream.name = slice_str("")};
+    int rv =
+        cli->words[0] != NULL ? stream_prefix_open(cli, cli_connect, &target) : cli_connect(cli);
     if (rv != 0) return rv;
+    struct slice only = target.stream.namespace;
     struct stream_listing listing = {.task = cli->link->task};
     struct namespace *all = NULL;
     size_t count = 0;
@@ -145,7 +143,7 @@ static int run_list(struct cli *cli)
     output_row(&listing.table, NULL, "stream\tfirst\tlast\tsize\tconsumers\tmax lag");
     for (size_t i = 0; i < count && err == 0; i++)
         if (!all[i].removed && (only.len == 0 || slice_is(only, all[i].name)))
-            err = list_namespace(&listing, all[i].name, prefix);
+            err = list_namespace(&listing, all[i].name, target.stream.name);
     json_decref(output_table_finish(&listing.table));
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "the list is incomplete: %s", err_text(err));
 }

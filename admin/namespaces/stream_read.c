@@ -3,28 +3,30 @@
  * Both commands read a page of records, write it to stdout, and only then save the consumer's
  * position. So even if stdout is drained slowly, only one page is held in memory, and no record is
  * skipped. */
-#include <errno.h>
-#include <poll.h>
 #include <unistd.h>
 
 #include "admin/cli/audit.h"
+#include "admin/namespaces/stream_output.h"
 #include "admin/namespaces/stream_target.h"
+#include "chatd/proto/out.h"
 #include "chatd/streams/consumer.h"
+#include "chatd/streams/history.h"
 #include "chatd/streams/record_json.h"
 #include "log/base/bytes.h"
-#include "log/base/escape.h"
 
 enum { TAIL_RECORDS = 10, PIPE_CHECK_MS = 200, COMMIT_TRIES = 3 };
 
 struct stream_read_options {
-    uint64_t from, to, last, limit;
-    const char *consumer;
+    uint64_t to, last, limit;
+    const char *from, *consumer;
     bool raw;
 };
 
 static const struct command_option OPTIONS[] = {
-    {"from", "SEQ", "Start at this record; a consumer's position does not move back",
-     OPTION_NUMBER(stream_read_options, from, 1, INT64_MAX, "records", 0)},
+    {"from", "SEQ",
+     "Start at this record, or at SEQ@EPOCH to detect a restore; a consumer's position does not "
+     "move back",
+     OPTION_NONEMPTY(stream_read_options, from)},
     {"last", "N", "Start with the last N records",
      OPTION_NUMBER(stream_read_options, last, 0, INT64_MAX, "records", OPTION_UNSET)},
     {"to", "SEQ", "Stop after this record",
@@ -44,73 +46,31 @@ struct stream_reader {
     struct cli_link *link;
     struct stream_target target;
     struct stream_head head; /* The stream's head, as of the latest read. */
-    uint64_t epoch;
+    struct stream_position from;
+    seq_t saved;    /* The consumer's stored position, as last seen. */
     seq_t next, to; /* The range to read. A `next` of 0 means the oldest retained record. */
     uint64_t left;
-    struct buf *out;
-    int write_errno, tail_err;
-    bool changed, warned;
+    struct stream_output out;
+    int tail_err;
+    bool changed;
 };
 
-/* ---- output ---- */
-
-static void format_json(const struct record_view *record, struct buf *out)
-{
-    struct buf line = {0};
-    app_record_json(&line, record, false);
-    escape_json(buf_bytes(&line), out);
-    buf_free(&line);
-}
-
-/* Format a record as a line of text. Control characters are escaped even if stdout is a pipe,
- * because piped output often reaches a terminal. Tabs are kept, for cut and awk. */
-static void format_line(struct stream_reader *reader, const struct record_view *record)
-{
-    size_t start = reader->out->len;
-    for (struct slice rest = record->payload; rest.len > 0;) {
-        size_t len = rest.len;
-        struct slice cell = slice_split(&rest, '\t');
-        escape_text(cell, reader->out);
-        if (cell.len < len) buf_u8(reader->out, '\t');
-    }
-    if (reader->warned || reader->out->len - start == record->payload.len) return;
-    reader->warned = true;
-    output_note(
-        "parley: record %" PRIu64
-        " is not a line of text, so it is escaped; use --json or --raw for the exact bytes\n",
-        record->seq);
-}
+/* ---- reading ---- */
 
 static void format_record(struct stream_reader *reader, const struct record_view *record)
 {
     if (reader->options->raw) {
-        buf_append(reader->out, record->payload);
-        return;
+        buf_append(reader->out.bytes, record->payload);
+    } else if (output_is_json()) {
+        struct buf line = {0};
+        out_object(&line);
+        app_record_members(&line, record, false);
+        out_key_uint(&line, "epoch", client_epoch(reader->link->client));
+        stream_output_json(&reader->out, &line);
+    } else {
+        stream_output_line(&reader->out, record->seq, record->payload);
     }
-    if (output_is_json())
-        format_json(record, reader->out);
-    else
-        format_line(reader, record);
-    buf_u8(reader->out, '\n');
 }
-
-/* This runs on another thread, so that a full pipe does not stall the cluster connection. */
-static void write_output(void *arg)
-{
-    struct stream_reader *reader = arg;
-    for (size_t at = 0; at < reader->out->len && reader->write_errno == 0;) {
-        ssize_t count = write(STDOUT_FILENO, reader->out->data + at, reader->out->len - at);
-        if (count >= 0)
-            at += (size_t)count;
-        else if (errno == EAGAIN)
-            (void)poll(&(struct pollfd){.fd = STDOUT_FILENO, .events = POLLOUT}, 1, -1);
-        else if (errno != EINTR)
-            reader->write_errno = errno;
-    }
-    reader->out->len = 0;
-}
-
-/* ---- reading ---- */
 
 static int save_position(struct stream_reader *reader)
 {
@@ -118,10 +78,14 @@ static int save_position(struct stream_reader *reader)
     for (unsigned tries = 0; tries < COMMIT_TRIES && err == ERR_UNKNOWN; tries++) {
         struct app_consumer consumer = {.name = slice_str(reader->options->consumer),
                                         .seq = reader->next - 1};
-        err = app_stream_commit(reader->link->task, reader->target.stream, APP_COMMIT_ADVANCE, 0,
-                                &consumer);
+        err = app_stream_commit(reader->link->task, reader->target.stream, APP_COMMIT_ADVANCE,
+                                reader->saved, &consumer);
+        if (err == 0 || err == ERR_GAP) reader->saved = consumer.seq;
     }
-    return err;
+    if (err != ERR_GAP) return err;
+    output_note("parley: the consumer was reset to %" PRIu64 "\n", reader->saved);
+    reader->next = reader->saved + 1;
+    return 0;
 }
 
 static int copy_page(struct stream_reader *reader)
@@ -136,7 +100,6 @@ static int copy_page(struct stream_reader *reader)
     query.checks_count = 1;
     int err = db_query(task, &query);
     reader->head = query.head;
-    if (client_epoch(task->client) != reader->epoch) return ERR_FOREIGN;
     if (err != 0 && err != ERR_NO_STREAM) return err == ERR_REJECTED ? ERR_PERM : err;
     if (reader->next == 0) reader->next = err == 0 ? query.head.first : 1;
     struct slice rows = buf_bytes(&query.rows);
@@ -145,8 +108,9 @@ static int copy_page(struct stream_reader *reader)
         format_record(reader, &record);
         reader->next = record.seq + 1;
     }
-    task_offload(task, NULL, ENV_CLASS_REMOTE, write_output, reader);
-    return reader->write_errno == 0 ? save_position(reader) : 0;
+    while (!stream_output_flush(task, &reader->out))
+        continue;
+    return reader->out.write_errno == 0 ? save_position(reader) : 0;
 }
 
 static void head_changed(void *arg, const struct stream_head *head)
@@ -172,8 +136,8 @@ static int await_change(struct stream_reader *reader)
     reader->changed = false;
     struct client_tail *tail = client_tail_open(reader->link->client, reader->target.path,
                                                 TAIL_HEADS, from, false, &HANDLERS, reader);
-    while (reader->write_errno == 0 && !cli_run(reader->link, &reader->changed, PIPE_CHECK_MS))
-        if (poll(&(struct pollfd){.fd = STDOUT_FILENO}, 1, 0) > 0) reader->write_errno = EPIPE;
+    while (reader->out.write_errno == 0 && !cli_run(reader->link, &reader->changed, PIPE_CHECK_MS))
+        stream_output_check(&reader->out);
     client_tail_close(tail);
     return reader->tail_err;
 }
@@ -189,13 +153,15 @@ static int choose_range(struct stream_reader *reader, bool follow)
     uint64_t last = options->last;
     if (last == OPTION_UNSET && follow && options->consumer[0] == '\0') last = TAIL_RECORDS;
     if (last <= info.last + 1 - info.first) reader->next = info.last + 1 - last;
-    for (size_t i = 0; i < info.consumers_count; i++)
-        if (slice_is(info.consumers[i].name, options->consumer))
-            reader->next = info.consumers[i].seq + 1;
-    if (options->from > 0) reader->next = options->from;
+    for (size_t i = 0; i < info.consumers_count; i++) {
+        if (!slice_is(info.consumers[i].name, options->consumer)) continue;
+        reader->saved = info.consumers[i].seq;
+        reader->next = reader->saved + 1;
+    }
+    if (reader->from.seq > 0) reader->next = reader->from.seq;
+    if (history_beyond_end(reader->link->client, reader->next, info.last)) return ERR_VERSION;
     reader->to = follow || options->to < info.last ? options->to : info.last;
     reader->left = reader->to == 0 ? 0 : options->limit;
-    reader->epoch = client_epoch(reader->link->client);
     if (options->consumer[0] == '\0' || last == OPTION_UNSET) return 0;
     /* With --consumer and --last, save the starting position now. Otherwise, if this run prints
      * nothing, the next run would apply --last again and could skip records appended in between. */
@@ -206,16 +172,21 @@ static int choose_range(struct stream_reader *reader, bool follow)
 
 static bool wants_more(const struct stream_reader *reader)
 {
-    return reader->left > 0 && reader->next <= reader->to && reader->write_errno == 0;
+    return reader->left > 0 && reader->next <= reader->to && reader->out.write_errno == 0;
 }
 
 /* ---- the commands ---- */
 
-static int check_options(const struct stream_read_options *options)
+static int check_options(const struct stream_read_options *options, struct stream_position *from)
 {
-    if (options->from > 0 && options->last != OPTION_UNSET)
+    if (options->from[0] != '\0') {
+        int rv = stream_position_parse("--from", options->from, from);
+        if (rv != 0) return rv;
+        if (from->seq == 0) return cli_fail(EXIT_USAGE, "--from: records are numbered from 1");
+    }
+    if (from->seq > 0 && options->last != OPTION_UNSET)
         return cli_fail(EXIT_USAGE, "--from cannot be combined with --last");
-    if (options->from > options->to) return cli_fail(EXIT_USAGE, "--to is before --from");
+    if (from->seq > options->to) return cli_fail(EXIT_USAGE, "--to is before --from");
     if (options->consumer[0] != '\0' && !app_name_valid(slice_str(options->consumer)))
         return cli_fail(EXIT_USAGE, "--consumer " APP_NAME_RULE);
     if (options->raw && output_is_json())
@@ -229,16 +200,16 @@ static int check_options(const struct stream_read_options *options)
 static int report(const struct stream_reader *reader, int err)
 {
     const char *name = reader->target.text;
-    if (reader->write_errno == EPIPE) return EXIT_FAILED;
-    if (reader->write_errno != 0)
-        return cli_fail(EXIT_FAILED, "the output is incomplete: %s", strerror(reader->write_errno));
+    if (reader->out.write_errno != 0) return stream_output_fail(&reader->out);
     if (err == ERR_RESET)
         return cli_fail(EXIT_FAILED,
                         "%s: record %" PRIu64
                         " is no longer retained; to skip the deleted records, pass --from %" PRIu64,
                         name, reader->next, reader->head.first);
-    if (err == ERR_FOREIGN)
-        return cli_fail(EXIT_FAILED, "%s: the cluster was restored, so positions may have changed",
+    if (err == ERR_VERSION)
+        return cli_fail(EXIT_FAILED,
+                        "%s: the cluster was restored, and --from is beyond the stream's end; pass "
+                        "SEQ@EPOCH to see where the histories part",
                         name);
     if (err == ERR_TOO_BIG)
         return cli_fail(EXIT_FAILED,
@@ -252,16 +223,20 @@ static int run(struct cli *cli, bool follow)
     struct stream_reader reader = {.options = cli->options};
     struct audit *audit;
     bool saves = reader.options->consumer[0] != '\0';
-    int rv = check_options(reader.options);
+    int rv = check_options(reader.options, &reader.from);
     if (rv == 0)
         rv = stream_target_open(cli, saves ? cli_connect_to_change : cli_connect, &reader.target);
+    if (rv == 0 && reader.from.seq > 0)
+        rv =
+            stream_position_check(cli->link->task, &reader.target,
+                                  (struct stream_position){reader.from.seq - 1, reader.from.epoch});
     if (rv == 0)
         rv = record_begin_copy(cli, cli->link, "stream.read", reader.target.path.data,
                                reader.options->consumer, &audit);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
     reader.link = cli->link;
-    reader.out = task_buf(task);
+    reader.out.bytes = task_buf(task);
     int err = choose_range(&reader, follow);
     if (audit != NULL) record_end(cli->link, audit, err);
     task->deadline_ms = STREAM_DEADLINE_MS;
@@ -290,7 +265,8 @@ const struct command COMMAND_STREAM_READ = {
     .arguments = "NAMESPACE/STREAM",
     .summary = "Print a stream's records, one per line",
     .details =
-        "Control characters other than tabs are escaped. With --json, each line has seq, ts, and "
+        "Control characters other than tabs are escaped. With --json, each line has seq, ts, "
+        "epoch, and "
         "the exact record as data or base64. A consumer advances once its records are written to "
         "the output, even if the next program in a pipe never handles them. The audit log records "
         "that the stream was read.",

@@ -1,6 +1,7 @@
 /* admin/namespaces/stream_target.c -- see stream_target.h. */
 #include "admin/namespaces/stream_target.h"
 
+#include "chatd/streams/follower.h"
 #include "chatd/streams/history.h"
 #include "log/base/bytes.h"
 
@@ -48,18 +49,38 @@ int stream_position_check(struct task *task, const struct stream_target *target,
         target->text, common, client_epoch(task->client));
 }
 
-int stream_target_open(struct cli *cli, int (*connect)(struct cli *cli), struct stream_target *out)
+int stream_prefix_open(struct cli *cli, int (*connect)(struct cli *cli), struct stream_target *out)
 {
     char path[STREAM_NAME_BYTES_MAX];
     *out = (struct stream_target){.text = cli->words[0], .stream.name = slice_str(cli->words[0])};
     out->stream.namespace = slice_split(&out->stream.name, '/');
-    if (!namespace_name_valid(out->stream.namespace) || out->stream.name.len == 0)
-        return cli_fail(EXIT_USAGE, "%s: expected NAMESPACE/STREAM, such as shop/orders",
+    if (!namespace_name_valid(out->stream.namespace) ||
+        (out->stream.name.len > 0 && !app_name_valid(out->stream.name)))
+        return cli_fail(EXIT_USAGE, "%s: expected NAMESPACE or NAMESPACE/PREFIX, without wildcards",
                         out->text);
-    if (!app_name_valid(out->stream.name))
-        return cli_fail(EXIT_USAGE, "%s: a stream's name " APP_NAME_RULE, out->text);
     int rv = connect(cli);
     if (rv != 0) return rv;
     out->path = task_copy(cli->link->task, app_stream_path(out->stream, path));
     return stream_namespace_check(cli->link->task, out->stream.namespace);
+}
+
+int stream_target_open(struct cli *cli, int (*connect)(struct cli *cli), struct stream_target *out)
+{
+    const char *text = cli->words[0];
+    struct slice name = slice_str(text);
+    if (!namespace_name_valid(slice_split(&name, '/')) || name.len == 0)
+        return cli_fail(EXIT_USAGE, "%s: expected NAMESPACE/STREAM, such as shop/orders", text);
+    if (!app_name_valid(name))
+        return cli_fail(EXIT_USAGE, "%s: a stream's name " APP_NAME_RULE, text);
+    return stream_prefix_open(cli, connect, out);
+}
+
+int stream_follower_fail(const struct stream_target *target, int err, struct slice position)
+{
+    const char *text = follower_error_text(err);
+    if (text == NULL) return stream_fail(target, err);
+    if (err != ERR_VERSION) return cli_fail(EXIT_FAILED, "%s: %s", target->text, text);
+    int rv = cli_fail(EXIT_FAILED, "%s: %s; the histories part at:", target->text, text);
+    fprintf(stderr, "%.*s\n", (int)position.len, (const char *)position.data);
+    return rv;
 }

@@ -20,6 +20,9 @@ struct stream_target {
 /* Parse the first argument, connect, and check that the namespace exists. */
 MUST_CHECK int stream_target_open(struct cli *cli, int (*connect)(struct cli *cli),
                                   struct stream_target *out);
+/* The same for NAMESPACE or NAMESPACE/PREFIX. */
+MUST_CHECK int stream_prefix_open(struct cli *cli, int (*connect)(struct cli *cli),
+                                  struct stream_target *out);
 MUST_CHECK int stream_namespace_check(struct task *task, struct slice name);
 
 /* A seq, and the epoch that it is from. The epoch is 0 if the operator gave none. */
@@ -37,5 +40,7 @@ MUST_CHECK int stream_position_check(struct task *task, const struct stream_targ
 /* Like err_text, for the errors of chatd/streams/app_stream.h. */
 const char *stream_error_text(int err);
 int stream_fail(const struct stream_target *target, int err);
+/* The same for the errors of follower.h, of which ERR_VERSION comes with a position. */
+int stream_follower_fail(const struct stream_target *target, int err, struct slice position);
 
 #endif /* ADMIN_NAMESPACES_STREAM_TARGET_H_ */

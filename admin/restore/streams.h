@@ -1,7 +1,7 @@
 /* admin/restore/streams.h -- marks where the restored history of the applications' streams ends;
  * see chatd/streams/history.h.
  *
- * Thread: blocks while it runs the CLI's event loop. Tests: stream_restore_test. */
+ * Thread: blocks while it runs the CLI's event loop. Tests: stream_follow_test. */
 #ifndef ADMIN_RESTORE_STREAMS_H_
 #define ADMIN_RESTORE_STREAMS_H_
 

@@ -67,6 +67,7 @@ static const struct line {
     {"chat.unarchive", NULL, "unarchived {on} {how}"},
     {"chat.delete", NULL, "deleted the channel {on} {how}"},
     {"chat.restore", NULL, "restored {on} {how}"},
+    {"stream.reset", NULL, "changed the consumer {how} of {on}"},
     {"stream.read", NULL, "read {on}"},
     {"stream.append", NULL, "appended to {on}"},
     {"chat.tail", NULL, "read {on}"},

@@ -3,7 +3,7 @@
  * A lease is an attribute. Its holder rewrites it with every commit, on the condition that it is
  * still there, and that is what fences the commits. It stores no time: it expires when a front-end
  * has seen it unchanged for LEASE_MS. So neither a wrong clock nor an outage ends a lease early.
- * Errors: those of chatd/db/db.h. Tests: shared_test. */
+ * Errors: those of chatd/db/db.h. Tests: stream_follow_test. */
 #ifndef CHATD_STREAMS_LEASE_H_
 #define CHATD_STREAMS_LEASE_H_
 

@@ -131,8 +131,11 @@ static void answer(struct read *read)
     out_object(&ok);
     out_key(&ok, "records");
     out_array(&ok);
-    for (struct record_view record; next_record(&rows, &record); read->next = record.seq + 1)
-        app_record_json(&ok, &record, read->base64);
+    for (struct record_view record; next_record(&rows, &record); read->next = record.seq + 1) {
+        out_object(&ok);
+        app_record_members(&ok, &record, read->base64);
+        out_object_end(&ok);
+    }
     out_array_end(&ok);
     out_key_uint(&ok, "next", read->next);
     out_key_uint(&ok, "first", query->head.first);

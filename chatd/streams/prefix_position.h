@@ -3,7 +3,7 @@
  *
  * The size of a position does not depend on the number of streams. log/store/feed.h explains
  * passes. Borrows: a position and the names in it live in a task's memory. Format: log/FORMAT.md,
- * chapter "Application streams". Tests: prefix_test, prefix_position_fuzz. */
+ * chapter "Application streams". Tests: stream_follow_test, prefix_position_fuzz. */
 #ifndef CHATD_STREAMS_PREFIX_POSITION_H_
 #define CHATD_STREAMS_PREFIX_POSITION_H_
 

@@ -1,7 +1,8 @@
 /* chatd/streams/prefix_read.h -- reads a page of the records of all streams with a prefix.
  *
  * The partitions take turns, each for one pass (log/store/feed.h). A partition without a leader is
- * passed over while the others have records. Errors: those of chatd/db/db.h. Tests: prefix_test. */
+ * passed over while the others have records. Errors: those of chatd/db/db.h. Tests:
+ * stream_follow_test. */
 #ifndef CHATD_STREAMS_PREFIX_READ_H_
 #define CHATD_STREAMS_PREFIX_READ_H_
 

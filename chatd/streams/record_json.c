@@ -15,7 +15,7 @@ static bool is_text(struct slice payload)
     return utf8_valid_bytes(payload) == payload.len;
 }
 
-static void put_members(struct buf *out, const struct record_view *record, bool base64)
+void app_record_members(struct buf *out, const struct record_view *record, bool base64)
 {
     out_key_uint(out, "seq", record->seq);
     out_key_uint(out, "ts", (uint64_t)record->time_ms);
@@ -29,17 +29,10 @@ static void put_members(struct buf *out, const struct record_view *record, bool 
     }
 }
 
-void app_record_json(struct buf *out, const struct record_view *record, bool base64)
-{
-    out_object(out);
-    put_members(out, record, base64);
-    out_object_end(out);
-}
-
 void app_row_members(struct buf *out, const struct feed_row *row, bool base64)
 {
     out_key_string(out, "stream", row->stream);
-    put_members(
+    app_record_members(
         out,
         &(struct record_view){.seq = row->seq, .time_ms = row->time_ms, .payload = row->payload},
         base64);

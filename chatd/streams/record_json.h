@@ -5,10 +5,10 @@
 #include "chatd/db/rows.h"
 #include "log/store/feed.h"
 
-/* Append the protocol's `record` object. If `base64` is true, even a text payload is
+/* Append the members of the protocol's `record` object. If `base64` is true, even a text payload is
  * base64-encoded. */
-void app_record_json(struct buf *out, const struct record_view *record, bool base64);
-/* The same with `stream`, but without the braces, for a record from prefix_read. */
+void app_record_members(struct buf *out, const struct record_view *record, bool base64);
+/* The same with `stream`, for a record from prefix_read. */
 void app_row_members(struct buf *out, const struct feed_row *row, bool base64);
 
 #endif /* CHATD_STREAMS_RECORD_JSON_H_ */

@@ -5,7 +5,7 @@
  * place: in a slot, or among the unassigned ones. Nobody takes a partition from an instance that
  * has a lease. Instead, each one gives up what exceeds its share when it has finished a page.
  * Errors: those of catalog.h. Format: log/FORMAT.md, chapter "Application streams". Tests:
- * shared_test. */
+ * stream_follow_test. */
 #ifndef CHATD_STREAMS_SHARED_H_
 #define CHATD_STREAMS_SHARED_H_
 

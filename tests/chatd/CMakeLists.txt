@@ -457,6 +457,13 @@ virtual_test(group_mentions_test parley_chat
   timing/group_mentions_test.c
   timing/scene.c)
 target_link_options(group_mentions_test PRIVATE LINKER:--wrap=client_level)
+virtual_test(stream_follow_test parley_chat
+  lib/browser.c
+  lib/people.c
+  streams/follow_test.c)
+target_link_options(stream_follow_test PRIVATE LINKER:--wrap=client_query)
+parley_fuzz(prefix_position_fuzz parley_chat 10000
+  streams/position_fuzz.c)
 virtual_test(streams_test parley_chat
   lib/browser.c
   lib/people.c

@@ -2,6 +2,7 @@
 import { times } from './rig.mjs';
 
 const LARGE = ['x'.repeat(32000), 'y'.repeat(32000)];
+const INSTANCE = { consumer: 'c', instance: 'i' };
 
 /* Repeats an operation on the stream `s`, which has a full page. `more` returns further fields. */
 const onStream = (op, more = () => ({}), prepare = () => {}) => ({
@@ -45,6 +46,29 @@ export const STREAMS = {
         records: [''],
     })),
     'stream.read': onStream('stream.read', () => ({ encoding: 'base64' })),
+    'stream.feed': onStream('stream.feed', () => ({ limit: 1000, wait_ms: 0 }), addStreams),
+    'stream.consume': onStream('stream.consume', (_, lane) => ({
+        stream: undefined,
+        consumer: `c${lane % 64}`,
+        instance: 'i',
+        wait_ms: 0,
+    })),
+    'stream.renew': onStream(
+        'stream.renew',
+        (f) => ({ ...INSTANCE, lease: f.lease }),
+        async (connection, f) => {
+            f.lease = (await connection.ask('stream.consume', { stream: 's', ...INSTANCE })).lease;
+        },
+    ),
+    'stream.reset': onStream('stream.reset', (_, lane) => ({
+        consumer: `c${lane % 64}`,
+        position: 'end',
+    })),
+    'stream.consumers': onStream('stream.consumers', undefined, async (connection) => {
+        await addStreams(connection);
+        for (let i = 0; i < 64; i++)
+            await connection.ask('stream.reset', { consumer: `c${i}`, position: 'start' });
+    }),
     'stream.follow': onStream('stream.follow', undefined, addWaitingFollows),
     'stream.commit': onStream('stream.commit', (_, lane) => ({
         consumer: `c${lane % 8}`,

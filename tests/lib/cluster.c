@@ -75,23 +75,38 @@ static const char *web_folder(void)
     return cluster_is_virtual() ? PARLEY_WEB "-blank" : PARLEY_WEB;
 }
 
-void cluster_set_up(struct cluster *cluster, unsigned nodes, unsigned fronts)
+static void start_all(const struct cluster *cluster, const char *options)
 {
     char *text = NULL;
-    dir_set_up(&cluster->dir);
-    cluster->port = ports_take();
-    cluster->nodes = nodes;
-    cluster->fronts = fronts;
-    if (cluster_is_virtual()) VIRTUAL.begin();
-    int rv = cluster_parley(
-        cluster, &text, "dev --detach --port %u --nodes %u --fronts %u --web '%s'%s", cluster->port,
-        nodes, fronts, web_folder(), cluster->search ? "" : " --no-search");
+    int rv = cluster_parley(cluster, &text,
+                            "dev --detach --port %u --nodes %u --fronts %u --web '%s'%s%s",
+                            cluster->port, cluster->nodes, cluster->fronts, web_folder(),
+                            cluster->search ? "" : " --no-search", options);
     if (rv != 0) {
         fputs(text, stderr);
         print_logs(cluster);
     }
     CHECK(rv == 0);
     free(text);
+}
+
+void cluster_set_up(struct cluster *cluster, unsigned nodes, unsigned fronts)
+{
+    dir_set_up(&cluster->dir);
+    cluster->port = ports_take();
+    cluster->nodes = nodes;
+    cluster->fronts = fronts;
+    if (cluster_is_virtual()) VIRTUAL.begin();
+    start_all(cluster, "");
+}
+
+void cluster_restore(const struct cluster *cluster, const char *backups, unsigned partitions)
+{
+    char options[COMMAND_BYTES];
+    snprintf(options, sizeof(options), " --fresh --restore '%s' --partitions %u", backups,
+             partitions);
+    CHECK(cluster_parley(cluster, NULL, "dev --stop") == 0);
+    start_all(cluster, options);
 }
 
 void cluster_settle(const struct cluster *cluster)

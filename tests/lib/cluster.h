@@ -24,6 +24,8 @@ struct cluster {
  * when one of them left a sanitizer's report or a failed CHECK in its log. */
 void cluster_set_up(struct cluster *cluster, unsigned nodes, unsigned fronts);
 void cluster_tear_down(struct cluster *cluster);
+/* Replace the cluster with one of this many partitions, restored from the folder `backups`. */
+void cluster_restore(const struct cluster *cluster, const char *backups, unsigned partitions);
 
 static inline uint16_t cluster_front(const struct cluster *cluster, unsigned j)
 {

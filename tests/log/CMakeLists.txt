@@ -71,6 +71,9 @@ parley_test(salt_test unit parley_sim
 parley_test(changed_test unit parley_sim
   store_rig.c
   changed_test.c)
+parley_test(feed_test unit parley_sim
+  store_rig.c
+  feed_test.c)
 parley_test(wal_crash_test simulation parley_sim
   wal_crash_test.c
   wal_rig.c

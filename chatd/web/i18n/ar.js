@@ -105,6 +105,7 @@ export default {
     'Archived {on}': 'أرشف {on}',
     'as administrators': 'كمسؤولين',
     'as guests': 'كضيوف',
+    'Changed a consumer of {on}': 'غيّر مستهلكًا في {on}',
     'Changed the limits of the namespace {on}': 'غيّر حدود مساحة الأسماء {on}',
     'Clear after': 'المسح تلقائيًا',
     'Created the namespace {on}': 'أنشأ مساحة الأسماء {on}',

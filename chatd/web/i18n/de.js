@@ -108,6 +108,7 @@ export default {
     'Archived {on}': 'Hat {on} archiviert',
     'as administrators': 'als Administratoren',
     'as guests': 'als Gäste',
+    'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
     'Clear after': 'Automatisch löschen',
     'Created the namespace {on}': 'Hat den Namespace {on} erstellt',

@@ -107,6 +107,7 @@ export default {
     'Archived {on}': 'Archivó {on}',
     'as administrators': 'como administradores',
     'as guests': 'como invitados',
+    'Changed a consumer of {on}': 'Cambió un consumidor de {on}',
     'Changed the limits of the namespace {on}': 'Cambió los límites del espacio de nombres {on}',
     'Clear after': 'Borrar automáticamente',
     'Created the namespace {on}': 'Creó el espacio de nombres {on}',

@@ -109,6 +109,7 @@ export default {
     'Archived {on}': 'A archivé {on}',
     'as administrators': 'en tant qu’administrateurs',
     'as guests': 'en tant qu’invités',
+    'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
     'Clear after': 'Effacer automatiquement',
     'Created the namespace {on}': 'A créé l’espace de noms {on}',

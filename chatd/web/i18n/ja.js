@@ -106,6 +106,7 @@ export default {
     'Archived {on}': '{on}をアーカイブしました',
     'as administrators': '管理者として',
     'as guests': 'ゲストとして',
+    'Changed a consumer of {on}': '{on}のコンシューマーを変更しました',
     'Changed the limits of the namespace {on}': '名前空間{on}の制限を変更しました',
     'Clear after': '削除するタイミング',
     'Created the namespace {on}': '名前空間{on}を作成しました',

@@ -138,6 +138,38 @@ class Streams(unittest.TestCase):
         self.http("append", records=["10"])
         self.assertEqual(self.read("--consumer", "new", "--last", 0), "10\n")
 
+    def test_follow_reads_a_prefix_from_a_position_or_as_a_consumer(self):
+        def follow(*words, **how):
+            return parley("stream", "follow", self.stream, "--no-wait", *words, **how)
+
+        for name in "s", "s2", "t":
+            self.http("append", stream=name, records=["1", "2"])
+        first = json.loads(follow("--limit", 1, "--json"))
+        lines = follow().splitlines()
+        self.assertEqual(sorted(lines), ["s\t1", "s\t2", "s2\t1", "s2\t2"])
+        self.assertEqual(follow("--from", first["position"]).splitlines(), lines[1:])
+        self.assertIn("damaged", follow("--from", "17", code=1))
+        self.assertEqual(follow("--consumer", "c", "--limit", 1).splitlines(), lines[:1])
+        with open("/dev/full", "w") as full:
+            self.assertIn("incomplete", follow("--consumer", "c", stdout=full, code=1))
+        self.assertRegex(parley("stream", "consumers", self.namespace), r"\nc +s\* +0 +3 ")
+        self.assertEqual(follow("--consumer", "c").splitlines(), lines[1:])
+        self.assertIn("--create", parley("stream", "reset", self.namespace, "typo", "--to", "start", code=1))
+        parley("stream", "reset", self.namespace, "c", "--to", "start")
+        self.assertEqual(follow("--consumer", "c").splitlines(), lines)
+        parley("stream", "reset", self.stream, "c", "--exact", "--create", "--to", "1@1")
+        self.assertEqual(follow("--consumer", "c", "--exact"), "s\t2\n")
+        self.assertIn("differs after record 0@1", self.read("--from", "2@6", code=1))
+
+    def test_follow_takes_over_from_a_killed_instance(self):
+        follower = self.start("follow", "--consumer", "c", stdout=PIPE)
+        self.http("append", records=["1"])
+        self.assertEqual(follower.child.stdout.readline(), b"s\t1\n")
+        until(lambda: self.http("consumers")["consumers"][0]["lag"] == 0)
+        follower.kill()
+        self.http("append", records=["2"])
+        self.assertEqual(parley("stream", "follow", self.stream, "--consumer", "c", "--limit", 1), "s\t2\n")
+
     def test_a_live_pipeline_outlasts_a_crash_of_its_node(self):
         cluster, there = self.enterContext(Cluster()), ["--nodes", at(7)]
         cluster.node(7, node=1)

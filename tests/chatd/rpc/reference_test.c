@@ -910,11 +910,17 @@ static void hear_timers(void)
 
 static void hear_streams(void)
 {
+    const char *consume = "{\"stream\":\"orders\",\"consumer\":\"c\",\"instance\":\"i\"}";
+    json_decref(ask_ok(&shop, "stream.consume", fill(consume)));
+    json_decref(ask(&shop, "stream.commit",
+                    fill("{\"stream\":\"orders\",\"consumer\":\"c\",\"seq\":2,\"previous\":1}")));
+    json_decref(ask(&shop, "stream.read", fill("{\"stream\":\"orders\",\"from\":2,\"epoch\":2}")));
     json_decref(ask_ok(&shop, "stream.append", fill(op_row_find("stream.append")->example)));
     json_decref(ask(&shop, "stream.append",
                     fill("{\"stream\":\"orders\",\"records\":[\"\"],\"expect\":0}")));
     json_decref(ask_ok(&shop, "stream.retention", fill("{\"stream\":\"orders\",\"trim\":2}")));
     json_decref(ask(&shop, "stream.read", fill("{\"stream\":\"orders\",\"from\":1}")));
+    json_decref(ask(&shop, "stream.consume", fill(consume)));
     json_decref(
         ask_ok(&shop, "stream.read", fill("{\"stream\":\"orders\",\"encoding\":\"base64\"}")));
 }

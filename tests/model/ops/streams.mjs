@@ -104,7 +104,73 @@ function retain({ random }, stream) {
 const byName = (map, describe) =>
     [...map.keys()].sort().map((name) => ({ name, ...describe(name) }));
 
+/** Reads a whole namespace with `op`, and returns the last page. */
+async function readAll(t, { token, streams }, op, fields) {
+    const got = new Map([...streams.keys()].map((name) => [name, []]));
+    let page = { more: true };
+    while (page.more) {
+        const { lease, position } = page;
+        page = await ask(t, token, op, {
+            ...fields,
+            lease,
+            position,
+            wait_ms: 0,
+            encoding: 'base64',
+        });
+        if (page.t === 'LEASE') return page; // A kill can delay the next request for that long.
+        expectEqual(page.t, undefined, `${op} differs`, 'its error');
+        for (const { stream, base64 } of page.records) got.get(stream).push(base64);
+    }
+    for (const [name, { records, first }] of streams)
+        expectEqual(got.get(name), records.slice(first - 1), `${op} differs`, name);
+    return page;
+}
+
+/** A step on a random namespace. */
+const onNamespace = (op, run) => ({
+    [op]: { readOnly: true, run: (t) => run(t, t.random.pick(t.world.namespaces)) },
+});
+
+const INSTANCE = { consumer: 'all', instance: 'model' };
+
+async function expectLag(t, { token }, lag) {
+    const { consumers } = await ask(t, token, 'stream.consumers', {});
+    expectEqual(
+        consumers.map((one) => [one.name, one.lag]),
+        [['all', lag]],
+        'stream.consumers differs',
+        'lag',
+    );
+}
+
+const reset = (t, { token }, position) =>
+    ask(t, token, 'stream.reset', { consumer: 'all', position });
+
+async function consume(t, namespace) {
+    await reset(t, namespace, 'start');
+    return readAll(t, namespace, 'stream.consume', INSTANCE);
+}
+
 const OPERATIONS = {
+    ...onNamespace('stream.feed', (t, namespace) => readAll(t, namespace, 'stream.feed')),
+    ...onNamespace('stream.consume', consume),
+    ...onNamespace('stream.renew', async (t, namespace) => {
+        const { lease, position } = await consume(t, namespace);
+        if (lease === undefined) return;
+        const got = await ask(t, namespace.token, 'stream.renew', { ...INSTANCE, lease, position });
+        if (got.t !== 'LEASE') await expectLag(t, namespace, 0);
+    }),
+    ...onNamespace('stream.reset', async (t, namespace) => {
+        await reset(t, namespace, 'end');
+        await expectLag(t, namespace, 0);
+    }),
+    ...onNamespace('stream.consumers', async (t, namespace) => {
+        await reset(t, namespace, 'start');
+        const retained = [...namespace.streams.values()].flatMap(({ records, first }) =>
+            records.slice(first - 1),
+        );
+        await expectLag(t, namespace, retained.length);
+    }),
     ...onStream('stream.append', append, { writes: true }),
     ...onStream('stream.commit', commit, { writes: true }),
     ...onStream('stream.retention', retain, { writes: true }),
