@@ -19,6 +19,7 @@ add_library(parley_chat STATIC
   metrics.c
   operations.c
   routes.c
+  sweeps.c
   worker.c
   proto/args.c
   proto/error.c

@@ -2,7 +2,6 @@
 #include "chatd/front.h"
 
 #include "chatd/bots/relay.h"
-#include "chatd/files/job.h"
 #include "chatd/groups/repair.h"
 #include "chatd/health/job.h"
 #include "chatd/limits/ledger.h"
@@ -10,13 +9,14 @@
 #include "chatd/operations.h"
 #include "chatd/provision/job.h"
 #include "chatd/search/directory_backfill.h"
+#include "chatd/sweeps.h"
 #include "chatd/timers/job.h"
 #include "chatd/worker.h"
 
 enum { LOCKSTEP_CONNS_MAX = 1000 };
 
 static const struct job *const JOBS[] = {
-    &REPAIR_JOB, &FILES_JOB,     &PUSH_JOB,  &RELAY_JOB, &DIRECTORY_BACKFILL_JOB,
+    &REPAIR_JOB, &SWEEPS_JOB,    &PUSH_JOB,  &RELAY_JOB, &DIRECTORY_BACKFILL_JOB,
     &HEALTH_JOB, &LDAP_SYNC_JOB, &TIMERS_JOB};
 
 int front_worker_create(const struct front *front, bool first, struct worker **out)

@@ -80,7 +80,8 @@
     X(STREAM_APPEND_OPS) /* streams/ */    \
     X(STREAM_READ_OPS)   /* streams/ */    \
     X(STREAM_FEED_OPS)                     \
-    X(STREAM_MANAGE_OPS) /* streams/ */
+    X(STREAM_MANAGE_OPS)                   \
+    X(STREAM_DELETE_OPS)
 
 #define DECLARE(table) extern const struct op_row table[];
 #define LIST(table) table,

@@ -3,6 +3,7 @@ target_sources(parley PRIVATE
   namespace.c
   stream_append.c
   stream_consumers.c
+  stream_delete.c
   stream_follow.c
   stream_info.c
   stream_output.c

@@ -28,16 +28,16 @@ _Static_assert(APP_RECORD_BYTES_MAX == 32 * 1024 && APP_BATCH_MAX == 1000,
                "the messages name them");
 
 struct stream_append_options {
-    const char *key;
-    uint64_t expect;
+    const char *key, *expect;
     bool raw, records;
 };
 
 static const struct command_option OPTIONS[] = {
     {"key", "KEY", "Use an idempotency key, so that repeating the command appends nothing",
      OPTION_NONEMPTY(stream_append_options, key)},
-    {"expect", "SEQ", "Append only if this is the stream's last record; 0 for a new stream",
-     OPTION_NUMBER(stream_append_options, expect, 0, INT64_MAX, "records", OPTION_UNSET)},
+    {"expect", "POSITION",
+     "Append only if the stream ends at SEQ or SEQ@EPOCH; 0 if it is new or deleted",
+     OPTION_NONEMPTY(stream_append_options, expect)},
     {"raw", NULL, "Append the whole input as one record, byte for byte",
      OPTION_FLAG(stream_append_options, raw)},
     {"records", NULL, "Decode the JSON lines that `parley stream read --json` prints",
@@ -49,6 +49,7 @@ struct appender {
     const struct stream_append_options *options;
     struct task *task;
     struct stream_target target;
+    struct stream_position expect;
     bool atomic; /* All input must be appended as a single batch. */
 
     struct buf *input, *decoded;
@@ -58,6 +59,7 @@ struct appender {
     const char *bad_input; /* Why the current line cannot be appended, or NULL. */
 
     struct app_append batch;
+    char producer[32];
     struct buf *payloads;
     int err;
     uint64_t measured_ms;
@@ -84,23 +86,33 @@ static void measure(struct appender *a)
  * because the store remembers its key or producer. */
 static int count_rejected(struct appender *a)
 {
-    struct catalog_batch *batch = catalog_batch(a->task, a->target.stream.namespace);
-    batch->names[batch->count++] = a->target.stream.name;
-    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        int skipped = 0;
-        int err =
-            usage_measure(a->task, batch, &(struct usage_added){.rejected_count = 1}, &skipped);
-        if (err != 0 || skipped == 0) return err;
-    }
-    return ERR_BUSY;
+    return usage_measure_added(a->task, a->target.stream,
+                               (struct usage_added){.rejected_count = 1});
+}
+
+static void new_producer(struct appender *a)
+{
+    snprintf(a->producer, sizeof(a->producer), "parley/%016" PRIx64, env_random(a->task->env));
+    a->batch.producer = slice_str(a->producer);
+    a->batch.n = 0;
+}
+
+static int open_stream(struct appender *a)
+{
+    int err = app_stream_create(a->task, a->target.stream);
+    if (err != 0 || !a->batch.conditional || a->expect.seq > 0) return err;
+    struct store_query query = app_deleted_query(a->task, a->target.stream);
+    err = db_query(a->task, &query);
+    a->batch.expect = app_deleted_of(&query).last;
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
 static int commit_batch(struct appender *a)
 {
-    int err = a->batch.n++ == 0 ? app_stream_create(a->task, a->target.stream) : 0;
+    int err = a->batch.n++ == 0 ? open_stream(a) : 0;
     if (err != 0) return err == ERR_UNKNOWN ? ERR_NO_LEADER : err;
     struct db_txn *txn = db_txn(a->task, a->target.path);
-    txn->txn = app_append_txn(&a->batch);
+    txn->txn = app_append_txn(a->task->client, &a->batch);
     err = db_commit(txn);
     for (unsigned tries = 1; app_append_needs_retry(&txn->txn, &txn->outcome); tries++) {
         if (tries == CATALOG_TRIES) return ERR_BUSY;
@@ -123,6 +135,10 @@ static void flush(struct appender *a)
 {
     const struct task_block *mark = task_mark(a->task);
     if (a->err == 0 && a->batch.records_count > 0) a->err = commit_batch(a);
+    if (a->err == ERR_GAP) { /* The producer has expired, or the stream was deleted. */
+        new_producer(a);
+        a->err = commit_batch(a);
+    }
     task_free_since(a->task, mark);
     a->batch.records_count = 0;
     a->payloads->len = 0;
@@ -231,7 +247,7 @@ static const char *failure_text(const struct appender *a)
     if (a->err == ERR_REJECTED && db_head(a->task, a->target.path, &head) == 0)
         return task_format(a->task,
                            "expected the last record to be %" PRIu64 ", but it is now %" PRIu64,
-                           a->options->expect, head.last)
+                           a->expect.seq, head.last)
             .data;
     if (a->err == ERR_UNKNOWN)
         return "the last batch was not acknowledged, and may or may not be stored";
@@ -251,9 +267,9 @@ static int report(const struct appender *a)
         return cli_fail(EXIT_FAILED, "%s: --key and --expect need a record, but the input has none",
                         a->target.text);
     if (a->count == 0) return output_result(json_pack("{s:i}", "count", 0), "appended 0 records\n");
-    json_t *json =
-        json_pack("{s:o, s:o, s:o, s:b}", "count", json_of_uint(a->count), "first",
-                  json_of_uint(a->first), "last", json_of_uint(a->last), "duplicate", a->duplicate);
+    json_t *json = json_pack("{s:o, s:o, s:o, s:b, s:o}", "count", json_of_uint(a->count), "first",
+                             json_of_uint(a->first), "last", json_of_uint(a->last), "duplicate",
+                             a->duplicate, "epoch", json_of_uint(client_epoch(a->task->client)));
     return output_result(json, "%sappended %" PRIu64 " record%s, up to %" PRIu64 "\n",
                          a->duplicate ? "already " : "", PLURAL(a->count), a->last);
 }
@@ -267,7 +283,10 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "--raw cannot be combined with --records");
     if (strlen(options->key) > APP_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "--key can be at most %d bytes long", APP_NAME_BYTES_MAX);
-    int rv = stream_target_open(cli, cli_connect_to_change, &a.target);
+    bool conditional = options->expect[0] != '\0';
+    int rv = conditional ? stream_position_parse("--expect", options->expect, &a.expect) : 0;
+    if (rv == 0) rv = stream_target_open(cli, cli_connect_to_change, &a.target);
+    if (rv == 0) rv = stream_position_check(cli->link->task, &a.target, a.expect);
     if (rv == 0) rv = record_begin(cli, cli->link, "stream.append", a.target.path.data, "", &audit);
     if (rv != 0) return rv;
     struct task *task = a.task = cli->link->task;
@@ -276,13 +295,13 @@ static int run(struct cli *cli)
     a.decoded = task_buf(task);
     a.payloads = task_buf(task);
     buf_reserve(a.payloads, BATCH_BYTES);
-    a.batch = (struct app_append){
-        .stream = a.target.stream,
-        .records = task_alloc(task, APP_BATCH_MAX * sizeof(struct txn_record)),
-        .key = slice_str(options->key),
-        .producer = task_format(task, "parley/%016" PRIx64, env_random(task->env)),
-        .conditional = options->expect != OPTION_UNSET,
-        .expect = options->expect};
+    a.batch =
+        (struct app_append){.stream = a.target.stream,
+                            .records = task_alloc(task, APP_BATCH_MAX * sizeof(struct txn_record)),
+                            .key = slice_str(options->key),
+                            .conditional = conditional,
+                            .expect = a.expect.seq};
+    new_producer(&a);
     a.atomic = a.batch.conditional || a.batch.key.len > 0;
     a.measured_ms = env_now_ms(task->env);
     if (isatty(STDIN_FILENO)) output_note("Type the records, and finish with Ctrl-D.\n");

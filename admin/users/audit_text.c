@@ -70,6 +70,7 @@ static const struct line {
     {"stream.reset", NULL, "changed the consumer {how} of {on}"},
     {"stream.read", NULL, "read {on}"},
     {"stream.append", NULL, "appended to {on}"},
+    {"stream.delete", NULL, "deleted the stream {on}"},
     {"chat.tail", NULL, "read {on}"},
     {"chat.post", NULL, "posted in {on}"},
     {"chat.export", NULL, "exported {on} {how}"},

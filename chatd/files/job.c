@@ -10,7 +10,6 @@
 #include "log/base/bytes.h"
 
 enum {
-    FIRST_MS = 1000,
     PAUSE_MS = 60 * 1000,
     /* A front-end claims an entry of the garbage collector's queue by rescheduling it this far into
      * the future, so that other front-ends skip it. If the work fails, the entry is retried at that
@@ -85,12 +84,13 @@ static bool collect_next(struct task *task, struct worker *worker, int64_t *lag_
     return err == 0 || err == ERR_REJECTED;
 }
 
-static void collect_due_files(struct task *task, struct worker *worker)
+uint64_t files_collect_due(struct task *task, struct worker *worker)
 {
     const struct task_block *mark = task_mark(task);
     int64_t lag_ms = -1;
     while (collect_next(task, worker, &lag_ms))
         task_free_since(task, mark);
+    return PAUSE_MS;
 }
 
 /* ---- deleting objects from the bucket ---- */
@@ -112,7 +112,7 @@ static int delete_object(struct task *task, struct s3_session *session,
 /* Delete the objects listed in FILE_TRASH_STREAM from the bucket. An object stays listed until S3
  * confirms the deletion. This queue allows a file to be removed while S3 is down, or by a program
  * that has no S3 credentials. */
-static void empty_trash(struct task *task, struct worker *worker)
+uint64_t files_empty_trash(struct task *task, struct worker *worker)
 {
     struct db_scan *trash =
         db_scan(task, query_attributes(slice_str(FILE_TRASH_STREAM), slice_str(""), 1));
@@ -121,54 +121,8 @@ static void empty_trash(struct task *task, struct worker *worker)
         struct s3_session *session = s3_session(task, &worker->jobs.s3);
         int err = delete_object(task, session, &item);
         /* Continue after an HTTP 4xx error, which may affect only this object. */
-        if (err != 0 && !(err == ERR_IO && session->status / 100 == 4)) return;
+        if (err != 0 && !(err == ERR_IO && session->status / 100 == 4)) break;
         task_free_since(task, mark);
     }
+    return PAUSE_MS;
 }
-
-/* ---- the schedule ---- */
-
-/* The sweeps run independently. Each run has its own task, which ends before the pause. */
-static void (*const SWEEPS[])(struct task *, struct worker *) = {collect_due_files, empty_trash};
-
-struct sweep {
-    void (*run)(struct task *task, struct worker *worker);
-    struct worker *worker;
-    struct env_timer timer;
-    bool stopped;
-};
-
-static void sweep_main(struct task *task, void *arg)
-{
-    struct sweep *sweep = arg;
-    sweep->run(task, sweep->worker);
-    if (!sweep->stopped) env_timer_start(task->env, &sweep->timer, PAUSE_MS);
-}
-
-static void sweep_start(struct env_timer *timer)
-{
-    struct sweep *sweep = CONTAINER_OF(timer, struct sweep, timer);
-    task_start(task_create(&sweep->worker->scheduler), sweep_main, sweep);
-}
-
-static void *job_begin(struct worker *worker)
-{
-    struct sweep *sweeps = mem_zero(ARRAY_COUNT(SWEEPS) * sizeof(*sweeps));
-    for (size_t i = 0; i < ARRAY_COUNT(SWEEPS); i++) {
-        sweeps[i] = (struct sweep){.run = SWEEPS[i], .worker = worker};
-        env_timer_init(&sweeps[i].timer, sweep_start);
-        env_timer_start(worker->env, &sweeps[i].timer, FIRST_MS);
-    }
-    return sweeps;
-}
-
-static void job_stop(void *state)
-{
-    struct sweep *sweeps = state;
-    for (size_t i = 0; i < ARRAY_COUNT(SWEEPS); i++) {
-        sweeps[i].stopped = true;
-        env_timer_stop(sweeps[i].worker->env, &sweeps[i].timer);
-    }
-}
-
-const struct job FILES_JOB = {job_begin, job_stop, free};

@@ -8,6 +8,8 @@
 
 #include "chatd/worker.h"
 
-extern const struct job FILES_JOB;
+/* The job's two sweeps; see chatd/sweeps.h. */
+uint64_t files_collect_due(struct task *task, struct worker *worker);
+uint64_t files_empty_trash(struct task *task, struct worker *worker);
 
 #endif /* CHATD_FILES_JOB_H_ */

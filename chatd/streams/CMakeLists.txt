@@ -2,11 +2,15 @@ target_sources(parley_chat PRIVATE
   app_stream.c
   catalog.c
   consumer.c
+  deletion.c
   follower.c
   history.c
+  job.c
+  key_expiry.c
   lease.c
   namespace.c
   op_append.c
+  op_delete.c
   op_feed.c
   op_history.c
   op_manage.c

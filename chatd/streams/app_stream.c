@@ -48,7 +48,27 @@ int app_stream_create(struct task *task, struct app_stream stream)
     return err != 0 ? err : catalog_add(task, batch);
 }
 
-struct txn app_append_txn(struct app_append *append)
+struct store_query app_deleted_query(struct task *task, struct app_stream stream)
+{
+    return query_attributes(path_of(task, stream), slice_str(APP_DELETED), 1);
+}
+
+struct app_deleted app_deleted_of(const struct store_query *query)
+{
+    struct item_view item = find_item(buf_bytes(&query->rows), slice_str(APP_DELETED));
+    const uint8_t *stamp = item.value.data;
+    if (item.value.len != TXN_STAMP_BYTES) return (struct app_deleted){0};
+    return (struct app_deleted){item.version, get_u64(stamp), get_u64(stamp + 8)};
+}
+
+struct slice app_key_producer(struct slice key, char out[APP_KEY_PRODUCER_BYTES])
+{
+    out[0] = KEY_PRODUCER[0];
+    secret_hash(key, out + 1);
+    return slice_str(out);
+}
+
+struct txn app_append_txn(const struct client *client, struct app_append *append)
 {
     append->checks[APP_FAILED_REMOVED] =
         (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(APP_REMOVED)};
@@ -62,12 +82,11 @@ struct txn app_append_txn(struct app_append *append)
                       .records = append->records,
                       .records_count = append->records_count};
     if (append->key.len > 0) {
-        append->key_producer[0] = KEY_PRODUCER[0];
-        secret_hash(append->key, append->key_producer + 1);
-        txn.producer = slice_str(append->key_producer);
+        txn.producer = app_key_producer(append->key, append->key_producer);
         txn.n = 1;
     }
-    /* Producers count toward the quota, because the store keeps them forever. To count them, flag
+    txn.keep_digest = txn.n > 0 && client_level(client) >= LEVEL_KEY_EXPIRY;
+    /* Producers count toward the quota, because they outlast their records. To count them, flag
      * each producer's first record. The store reports the number of flagged records as the stream's
      * `ordinal`. */
     append->records[0].flags = txn.n == 1 ? RECORD_COUNTED : 0;

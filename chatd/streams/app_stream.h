@@ -32,7 +32,22 @@ struct slice app_stream_path(struct app_stream stream, char out[STREAM_NAME_BYTE
 /* Add the stream to its namespace's catalog if it is missing. Call this before any write. */
 MUST_CHECK int app_stream_create(struct task *task, struct app_stream stream);
 
+/* The attribute that a deletion leaves in a stream (deletion.h). It is stamped. */
+#define APP_DELETED "deleted"
+struct app_deleted {
+    uint64_t version; /* 0 if the stream was never deleted. */
+    seq_t last;       /* The stream's last seq and ordinal at its latest deletion. */
+    uint64_t ordinal;
+};
+struct store_query app_deleted_query(struct task *task, struct app_stream stream);
+/* Decode the result of app_deleted_query or app_info_query. */
+struct app_deleted app_deleted_of(const struct store_query *query);
+
 /* ---- appending ---- */
+
+enum { APP_KEY_PRODUCER_BYTES = SECRET_HASH_BYTES + 2 };
+/* Write the name of the producer that stands for an idempotency key to `out`, and return it. */
+struct slice app_key_producer(struct slice key, char out[APP_KEY_PRODUCER_BYTES]);
 
 struct app_append {
     struct app_stream stream;
@@ -42,15 +57,15 @@ struct app_append {
     struct slice producer; /* A producer name, used with the append number `n` instead of `key`. */
     uint64_t n;
     bool conditional; /* Append only if the stream's last seq is `expect`. */
-    seq_t expect;
+    seq_t expect;     /* The caller replaces 0 with app_deleted.last, to accept a deleted stream. */
     struct txn_check checks[2]; /* The fields from here on are private. */
-    char path[STREAM_NAME_BYTES_MAX], key_producer[SECRET_HASH_BYTES + 2];
+    char path[STREAM_NAME_BYTES_MAX], key_producer[APP_KEY_PRODUCER_BYTES];
 };
 /* The values of outcome.failed when the transaction is rejected. */
 enum { APP_FAILED_REMOVED, APP_FAILED_EXPECT };
 /* Build the append's transaction, for client_txn or `struct db_txn`. The result borrows from
  * `append`. */
-struct txn app_append_txn(struct app_append *append);
+struct txn app_append_txn(const struct client *client, struct app_append *append);
 /* If `outcome` only repeats an earlier rejection of the same idempotency key, advance txn->n and
  * return true. The caller must then send `txn` again.
  *

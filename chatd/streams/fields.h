@@ -47,8 +47,8 @@ static inline struct fault quota_fault(const struct tenant *tenant)
     struct fault fault;
     (void)fault_set(&fault, FAULT_QUOTA,
                     "the namespace has reached its quota of %llu bytes: delete records with "
-                    "stream.retention (keys, producers and streams still count), or ask an "
-                    "operator to raise it",
+                    "stream.retention or stream.delete, or ask an "
+                    "operator to raise it or to let keys expire",
                     (unsigned long long)tenant->namespace.quota);
     return fault;
 }

@@ -3,7 +3,10 @@
  * An append waits until its stream is in the catalog, and then commits one transaction. Only two
  * error paths need a read:
  * - For a HEAD error, the handler reads the stream's last seq and reports it.
- * - Over the quota, the handler reads the producer's last number to recognize a retry. */
+ * - Over the quota, the handler reads the producer's last number to recognize a retry.
+ *
+ * With `keys`, the request holds many appends, and the response may cover only the leading ones.
+ * Whatever the store cannot decide for several keys is handled as an append of just the first. */
 #include <stdlib.h>
 
 #include "chatd/proto/base64.h"
@@ -11,6 +14,7 @@
 #include "chatd/rpc/ignored.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/streams/fields.h"
+#include "chatd/streams/op_history.h"
 #include "chatd/streams/tenant_streams.h"
 #include "log/base/bytes.h"
 
@@ -25,7 +29,8 @@ struct append {
     struct client_txn request;
     struct app_append parts;
     struct txn txn;
-    struct buf bytes; /* The producer's name, then the payloads. */
+    struct buf bytes;     /* The producer's name, then the payloads. */
+    struct txn_key *keys; /* NULL, or the keys followed by their producer names. */
     size_t held_bytes;
     unsigned tries;
     struct txn_record records[];
@@ -35,6 +40,7 @@ static void append_free(struct append *append)
 {
     buf_free(&append->bytes);
     buf_free(&append->ignored);
+    free(append->keys);
     free(append);
 }
 
@@ -107,18 +113,35 @@ static void refuse_unless_repeat(struct append *append, const struct store_query
 
 static void acknowledge(struct append *append, const struct outcome *outcome)
 {
-    struct usage_range range = {outcome->first, outcome->last,
-                                append->bytes.len - append->parts.producer.len +
-                                    (uint64_t)append->txn.records_count * USAGE_RECORD_BYTES};
+    struct usage_range range = {outcome->first, outcome->last, 0};
+    for (unsigned i = 0; i < append->txn.records_count && i <= range.last - range.first; i++)
+        range.bytes += append->records[i].payload.len + USAGE_RECORD_BYTES;
     struct buf ok = {0};
     out_object(&ok);
     out_key_uint(&ok, "first", outcome->first);
     out_key_uint(&ok, "last", outcome->last);
     if (outcome->duplicate) out_key_bool(&ok, "duplicate", true);
     ignored_write(&append->ignored, &ok);
+    out_key_uint(&ok, "epoch", client_epoch(append->call.worker->client));
     out_object_end(&ok);
     call_ok(&append->call, &ok);
     finish(append, range);
+}
+
+/* Limit the transaction to the first `count` keys, but at least one. */
+static void take_keys(struct append *append, unsigned count)
+{
+    struct txn *txn = &append->txn;
+    bool several = count > 1;
+    txn->producer = several ? slice_str("") : append->keys[0].producer;
+    txn->n = several ? 0 : 1;
+    txn->keys = append->keys;
+    txn->keys_count = several ? count : 0;
+    txn->records_count = append->keys[0].records_count;
+    for (unsigned i = 1; i < count; i++) {
+        append->records[txn->records_count].flags = RECORD_COUNTED;
+        txn->records_count += append->keys[i].records_count;
+    }
 }
 
 static void stream_ready(struct stream_use *use, int err);
@@ -131,11 +154,14 @@ static void committed(struct client_txn *request, int err, const struct outcome 
     if (err != 0) {
         fault = stream_fault(err);
         if (after_ms > 0) fault.after_ms = after_ms;
-        if (fault.kind == FAULT_UNKNOWN && append->txn.n == 0)
+        if (fault.kind == FAULT_UNKNOWN && append->txn.n == 0 && append->keys == NULL)
             (void)fault_set(&fault, FAULT_UNKNOWN,
                             "the outcome is unknown, and without key or producer a retry may "
                             "append the records twice");
         refuse(append, fault, NULL, 0);
+    } else if (outcome->status == ERR_EXISTS && outcome->failed < append->txn.keys_count) {
+        take_keys(append, append->tries++ == 0 ? outcome->failed : 1);
+        stream_ready(&append->use, 0);
     } else if (app_append_needs_retry(&append->txn, outcome)) {
         /* An earlier, rejected append already charged this idempotency key to the quota. Clear
          * RECORD_COUNTED to avoid charging it twice. */
@@ -164,9 +190,12 @@ static void stream_ready(struct stream_use *use, int err)
     const struct session *session = append->call.session;
     /* Cancel if the connection closed during the wait, because its token may have been revoked. */
     if (session == NULL || !conn_is_open(session->conn)) err = ERR_CANCELED;
+    bool has_space = err == 0 && use->stream->listed && !tenant_full(use->tenant);
+    if (!has_space && append->txn.keys_count > 0) take_keys(append, 1);
+    if (use->wants_deleted) append->parts.checks[APP_FAILED_EXPECT].number = use->deleted_last;
     if (err != 0)
         refuse(append, stream_fault(err), NULL, 0);
-    else if (use->stream->listed && !tenant_full(use->tenant))
+    else if (has_space)
         client_txn(session->worker->client, &append->request);
     else if (append->txn.n == 0)
         refuse(append, quota_fault(use->tenant), NULL, 0);
@@ -177,10 +206,70 @@ static void stream_ready(struct stream_use *use, int err)
                 refuse_unless_repeat);
 }
 
+static void position_checked(struct call *call, bool valid)
+{
+    struct append *append = CONTAINER_OF(call, struct append, call);
+    struct tenant *tenant = append->use.tenant;
+    struct slice path = append->txn.stream; /* The request's copy of the name may be gone. */
+    if (!valid) {
+        finish(append, (struct usage_range){0});
+        return;
+    }
+    stream_use_begin(&append->use, tenant,
+                     slice_from(path, path.len - append->parts.stream.name.len));
+    tenant_release(tenant);
+}
+
 /* ---- parsing the request ---- */
 
 #define RECORDS_RULE "must be an array of 1 to 1000 strings"
 _Static_assert(APP_BATCH_MAX == 1000, "RECORDS_RULE names it");
+
+static int64_t count_of(const struct value *count)
+{
+    return count == NULL ? 1 : value_integer(count);
+}
+
+/* Validate `keys` and `counts`, and return the first key. */
+static struct slice check_keys(struct args *args, unsigned records_count)
+{
+    const struct value *keys = arg_value(args, "keys"), *counts = arg_value(args, "counts");
+    int64_t left = records_count;
+    if (value_given(counts) &&
+        (!value_is(counts, VALUE_ARRAY) || value_count(counts) != value_count(keys)))
+        args_refuse(args, "counts", "must be an array with one number for each key");
+    if (arg_given(args, "key") || arg_given(args, "producer") || arg_given(args, "expect"))
+        args_refuse(args, "keys", "cannot be combined with key, producer or expect");
+    for (const struct value *key = NULL, *count = NULL; (key = value_next(keys, key)) != NULL;) {
+        count = value_next(counts, count);
+        if (value_string(key).len == 0 || value_string(key).len > APP_NAME_BYTES_MAX)
+            args_refuse(args, "keys", "must be strings of 1 to 128 bytes");
+        left = count_of(count) < 1 || count_of(count) > left ? -1 : left - count_of(count);
+    }
+    if (!value_is(keys, VALUE_ARRAY) || left != 0)
+        args_refuse(args, "keys",
+                    "must be an array with a key for each record, or for each of the counts that "
+                    "add up to them");
+    return value_string(value_next(keys, NULL));
+}
+
+static void copy_keys(struct append *append, const struct value *keys, const struct value *counts)
+{
+    /* Like keep_digest, a transaction with several keys needs LEVEL_KEY_EXPIRY. */
+    unsigned keys_count = append->txn.keep_digest ? (unsigned)value_count(keys) : 1;
+    size_t size = keys_count * (sizeof(struct txn_key) + APP_KEY_PRODUCER_BYTES);
+    const struct value *key = NULL, *count = NULL;
+    append->keys = mem_alloc(size);
+    append->held_bytes += size;
+    char *name = (char *)(append->keys + keys_count);
+    for (unsigned i = 0; i < keys_count; i++, name += APP_KEY_PRODUCER_BYTES) {
+        key = value_next(keys, key);
+        count = value_next(counts, count);
+        append->keys[i] =
+            (struct txn_key){app_key_producer(value_string(key), name), (unsigned)count_of(count)};
+    }
+    take_keys(append, keys_count);
+}
 
 static struct app_append read_fields(const struct tenant *tenant, struct args *args)
 {
@@ -198,6 +287,8 @@ static struct app_append read_fields(const struct tenant *tenant, struct args *a
         args_refuse(args, "key", "cannot be empty, or be combined with producer");
     if ((parts.n > 0) != (parts.producer.len > 0))
         args_refuse(args, "n", "and producer must be given together");
+    if (arg_given(args, "keys") || arg_given(args, "counts"))
+        parts.key = check_keys(args, parts.records_count);
     return parts;
 }
 
@@ -237,6 +328,7 @@ static void op_append(struct session *session, struct op *op, struct args *args)
     struct tenant *tenant = session->who.tenant;
     struct app_append parts = read_fields(tenant, args);
     bool base64 = arg_choice(args, "encoding") == ENCODING_BASE64;
+    uint64_t epoch = (uint64_t)arg_number(args, "epoch");
     struct fault fault;
     if (args_failed(args) || tenant->appending_bytes >= APPENDING_BYTES_MAX) {
         (void)fault_set(&fault, FAULT_RATE, "too many appends are in flight: wait for responses");
@@ -253,13 +345,17 @@ static void op_append(struct session *session, struct op *op, struct args *args)
         append_free(append);
         return;
     }
-    append->txn = app_append_txn(&append->parts);
+    append->txn = app_append_txn(session->worker->client, &append->parts);
     append->held_bytes = size + append->bytes.len;
+    if (arg_given(args, "keys"))
+        copy_keys(append, arg_value(args, "keys"), arg_value(args, "counts"));
+    append->use.wants_deleted = parts.conditional && parts.expect == 0;
+    append->use.tenant = tenant_retain(tenant);
     tenant->appending_bytes += append->held_bytes;
     call_begin(&append->call, session, op->id);
     ignored_find(args, &append->ignored);
     call_holds(&append->call, append->held_bytes);
-    stream_use_begin(&append->use, tenant, parts.stream.name);
+    call_check_history(&append->call, parts.stream, epoch, parts.expect, position_checked);
 }
 
 const struct op_row STREAM_APPEND_OPS[] = {
@@ -283,11 +379,19 @@ const struct op_row STREAM_APPEND_OPS[] = {
                   .max = APP_NAME_BYTES_MAX),
          OPTIONAL("n", INT, "with `producer`: its previous number in this stream + 1", .min = 1),
          OPTIONAL("expect", SEQ,
-                  "fail with `HEAD` unless this is the stream's last record; 0 for a new stream")),
+                  "fail with `HEAD` unless this is the stream's last record; 0 for a new or "
+                  "deleted stream"),
+         EPOCH_FIELD("expect"),
+         OPTIONAL("keys", CUSTOM("string[]"),
+                  "instead of `key`: one key for each record, which makes each a separate append. "
+                  "The response may cover only the leading ones; send the rest again"),
+         OPTIONAL("counts", CUSTOM("int[]"),
+                  "with `keys`: the number of records for each key; default 1")),
      .answers = FIELDS(ALWAYS("first", "seq", "the first of the appended records"),
                        ALWAYS("last", "seq", "the last of them"),
-                       MAYBE("duplicate", "bool", "`true` if an earlier attempt appended them")),
+                       MAYBE("duplicate", "bool", "`true` if an earlier attempt appended them"),
+                       EPOCH_ANSWER),
      .example = "{\"stream\":\"orders\",\"records\":[\"placed\",\"paid\"],\"key\":\"order-17\"}",
-     .answer = "{\"first\":1,\"last\":2}"},
+     .answer = "{\"first\":1,\"last\":2,\"epoch\":1}"},
     {0},
 };

@@ -36,7 +36,7 @@ struct read {
     struct env_timer timer;
     uint64_t until_ms;
     seq_t next; /* The seq of the next record to return. */
-    bool base64;
+    bool base64, deletion_checked;
     char path[STREAM_NAME_BYTES_MAX];
 };
 
@@ -168,6 +168,24 @@ static void refuse(struct read *read, int err)
     read_free(read);
 }
 
+/* A reader at record 1 has seen nothing of a deleted stream, so it starts with the new records
+ * instead of failing. Returns true if this has changed the query, which must then run again. */
+static bool skip_deleted(struct read *read, int err)
+{
+    struct store_query *query = &read->request.query;
+    if (err == ERR_RESET && query->from == 1 && !read->deletion_checked) {
+        read->deletion_checked = true;
+        query->kind = STORE_ATTRIBUTES;
+        query->prefix = slice_str(APP_DELETED);
+        return true;
+    }
+    if (err != 0 || query->kind != STORE_ATTRIBUTES) return false;
+    query->from = app_deleted_of(query).last + 1;
+    query->kind = STORE_RECORDS;
+    query->prefix = slice_str("");
+    return true;
+}
+
 static void read_done(struct client_query *request, int err)
 {
     struct read *read = CONTAINER_OF(request, struct read, request);
@@ -175,6 +193,10 @@ static void read_done(struct client_query *request, int err)
     struct store_query *query = &request->query;
     if (session == NULL || !conn_is_open(session->conn)) {
         read_drop(&read->queued);
+        return;
+    }
+    if (skip_deleted(read, err)) {
+        client_query(session->worker->client, request);
         return;
     }
     if (conn_blocked(session->conn)) {

@@ -22,6 +22,7 @@ struct tenant_stream {
     struct tenant_stream *opening_prev, *opening_next, *dirty_prev, *dirty_next;
     unsigned uses_count;
     bool listed;              /* The stream is known to be in the catalog. */
+    uint64_t listed_until_ms; /* After this time, `listed` must be checked again. */
     bool dirty;               /* The stream's size needs to be measured again. */
     struct usage_added added; /* What this worker has added since the last measurement. */
     char name[];

@@ -75,15 +75,17 @@ static void measure_batch(struct task *task, struct tenant *tenant, size_t count
         added[i] = stream->added;
         stream->added = (struct usage_added){0};
         stream->dirty = false;
+        stream->listed_until_ms = env_now_ms(task->env) + TENANT_LISTED_MS;
         stream->uses_count++;
     }
     int err = usage_measure(task, batch, added, errs);
     if (err == 0) tenant->used_bytes = batch->used_bytes;
     for (size_t i = 0; i < count; i++) {
         bool again = err != ERR_PERM && (err != 0 || errs[i] != 0);
+        if (err == 0 && batch->entries[i].version == 0) streams[i]->listed_until_ms = 0;
         if (again) mark_dirty(tenant, streams[i]);
         /* Keep `rejected_count` for the retry, unless this attempt may have stored it. The charge
-         * to the quota is permanent, so undercounting is better than counting twice. */
+         * to the quota may be permanent, so undercounting is better than counting twice. */
         if (again && err != ERR_UNKNOWN)
             streams[i]->added.rejected_count += added[i].rejected_count;
         stream_release(tenant, streams[i]);
@@ -153,13 +155,65 @@ static int sweep(struct task *task, struct tenant *tenant)
     return err;
 }
 
+/* A stream in a batch that is being opened. */
+struct opening {
+    struct tenant_stream *stream;
+    size_t uses_count; /* The uses that were waiting when read_deletions began. */
+    int err;
+    seq_t deleted_last;
+};
+
+static void read_deletions(struct task *task, const struct catalog_batch *batch,
+                           struct opening all[])
+{
+    struct store_query *queries = task_alloc(task, batch->count * sizeof(*queries));
+    struct opening *askers[CATALOG_BATCH_MAX];
+    int errs[CATALOG_BATCH_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < batch->count; i++) {
+        bool wanted = false;
+        for (const struct stream_use *use = all[i].stream->waiting; use != NULL; use = use->next) {
+            wanted |= use->wants_deleted;
+            all[i].uses_count++;
+        }
+        if (!wanted) continue;
+        askers[count] = &all[i];
+        queries[count++] =
+            app_deleted_query(task, (struct app_stream){batch->namespace, batch->names[i]});
+    }
+    task->deadline_ms = MEASURE_DEADLINE_MS;
+    if (count > 0) db_query_all(task, queries, errs, count);
+    task->deadline_ms = 0;
+    for (size_t i = 0; i < count; i++) {
+        askers[i]->err = errs[i] == 0 || errs[i] == ERR_NO_STREAM ? 0 : ERR_NO_LEADER;
+        askers[i]->deleted_last = app_deleted_of(&queries[i]).last;
+    }
+}
+
+/* Let the waiting uses proceed. Those that arrived too late for read_deletions queue again. */
+static void opening_end(struct tenant *tenant, const struct opening *opening, int err)
+{
+    struct tenant_stream *stream = opening->stream;
+    struct stream_use *use, *next, *ready = NULL;
+    for (size_t i = 0; (use = stream->waiting) != NULL; i++) {
+        if (err == 0 && use->wants_deleted && i >= opening->uses_count) {
+            DL_APPEND2(tenant->streams.opening, stream, opening_prev, opening_next);
+            break;
+        }
+        use->deleted_last = opening->deleted_last;
+        DL_DELETE(stream->waiting, use);
+        DL_APPEND(ready, use);
+    }
+    DL_FOREACH_SAFE(ready, use, next) use->ready(use, err != 0 ? err : opening->err);
+}
+
 static void open_batch(struct task *task, struct tenant *tenant)
 {
     struct catalog_batch *batch = catalog_batch(task, tenant->name);
-    struct tenant_stream *streams[CATALOG_BATCH_MAX];
+    struct opening *all = task_alloc(task, CATALOG_BATCH_MAX * sizeof(*all));
     size_t count = 0;
     while (count < CATALOG_BATCH_MAX && tenant->streams.opening != NULL) {
-        struct tenant_stream *stream = streams[count++] = tenant->streams.opening;
+        struct tenant_stream *stream = all[count++].stream = tenant->streams.opening;
         DL_DELETE2(tenant->streams.opening, stream, opening_prev, opening_next);
         batch->names[batch->count++] = slice_str(stream->name);
     }
@@ -171,12 +225,13 @@ static void open_batch(struct task *task, struct tenant *tenant)
     /* Even if the catalog write has an unknown outcome, the waiting requests have written nothing,
      * so give them an error that is safe to retry. */
     if (err == ERR_UNKNOWN || err == ERR_TIMEOUT) err = ERR_NO_LEADER;
-    for (size_t i = 0; i < count; i++) {
-        struct stream_use *use, *next, *waiting = streams[i]->waiting;
-        streams[i]->waiting = NULL;
-        streams[i]->listed |= err == 0 && (adds || batch->entries[i].version != 0);
-        DL_FOREACH_SAFE(waiting, use, next) use->ready(use, err);
+    for (size_t i = 0; i < count && err == 0; i++) {
+        all[i].stream->listed = adds || batch->entries[i].version != 0;
+        all[i].stream->listed_until_ms = env_now_ms(task->env) + TENANT_LISTED_MS;
     }
+    if (err == 0) read_deletions(task, batch, all);
+    for (size_t i = 0; i < count; i++)
+        opening_end(tenant, &all[i], err);
 }
 
 static void run_opener(struct task *task, void *arg)
@@ -190,6 +245,13 @@ static void run_opener(struct task *task, void *arg)
     tenant->streams.opener_running = false;
 }
 
+void tenant_recheck_stream(struct tenant *tenant, struct slice name)
+{
+    struct tenant_stream *stream;
+    HASH_FIND(hh, tenant->streams.by_name, name.data, name.len, stream);
+    if (stream != NULL) stream->listed_until_ms = 0;
+}
+
 void stream_use_begin(struct stream_use *use, struct tenant *tenant, struct slice name)
 {
     struct tenant_stream *stream = use->stream = stream_get(tenant, name);
@@ -199,7 +261,8 @@ void stream_use_begin(struct stream_use *use, struct tenant *tenant, struct slic
         return;
     }
     stream->uses_count++;
-    if (stream->waiting == NULL && stream->listed && !sweep_due(tenant)) {
+    bool listed = stream->listed && env_now_ms(tenant->worker->env) < stream->listed_until_ms;
+    if (stream->waiting == NULL && listed && !use->wants_deleted && !sweep_due(tenant)) {
         use->ready(use, 0);
         return;
     }

@@ -8,7 +8,10 @@
 
 #include "chatd/streams/tenant.h"
 
-enum { TENANT_STREAMS_MAX = 32 * 1024 };
+enum {
+    TENANT_STREAMS_MAX = 32 * 1024,
+    TENANT_LISTED_MS = 60 * 1000, /* How long a worker assumes that a stream is not deleted. */
+};
 
 /* One request's use of a stream. It holds a reference to the tenant. */
 struct stream_use {
@@ -20,6 +23,10 @@ struct stream_use {
     /* The caller sets this if a rejected append used a new idempotency key or producer name. The
      * store keeps that key or name anyway, so it counts toward the quota. */
     bool name_rejected;
+    /* If the caller sets wants_deleted, deleted_last is the stream's last seq at its latest
+     * deletion, or 0, when `ready` runs. This costs a read. */
+    bool wants_deleted;
+    seq_t deleted_last;
     struct stream_use *prev, *next; /* Private. */
 };
 
@@ -31,6 +38,8 @@ void stream_use_begin(struct stream_use *use, struct tenant *tenant, struct slic
 void stream_use_end(struct stream_use *use, struct usage_range appended);
 /* Schedule a measurement of a stream that is in the catalog. */
 void tenant_measure_later(struct tenant *tenant, struct slice name);
+/* Make the stream's next use read the catalog again. */
+void tenant_recheck_stream(struct tenant *tenant, struct slice name);
 
 static inline bool tenant_full(const struct tenant *tenant)
 {

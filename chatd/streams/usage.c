@@ -5,6 +5,7 @@
  * as the entries, so it always equals their sum. */
 #include "chatd/streams/usage.h"
 
+#include "chatd/streams/key_expiry.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -87,7 +88,7 @@ static int measure(struct task *task, const struct store_query *query, struct us
     if (entry->first > info.first || catalog_entry_next(entry) > info.last + 1)
         *entry = (struct catalog_entry){.rejected_count = entry->rejected_count};
     entry->rejected_count += added.rejected_count;
-    uint64_t names_count = query->head.ordinal + entry->rejected_count + info.consumers_count;
+    uint64_t names_count = key_expiry_charged(query, entry->rejected_count) + info.consumers_count;
     entry->overhead_bytes = USAGE_STREAM_BYTES + names_count * USAGE_NAME_BYTES;
     int err = subtract_deleted(task, query->stream, info.first, entry);
     seq_t next = catalog_entry_next(entry);
@@ -103,10 +104,22 @@ static int measure(struct task *task, const struct store_query *query, struct us
     return 0;
 }
 
+/* Whether the stream belongs in the catalog. `listed` says whether it is there now. */
+static bool belongs_in_catalog(struct task *task, const struct store_query *query,
+                               struct usage_added added, bool listed)
+{
+    struct app_deleted deleted = app_deleted_of(query);
+    if (deleted.version == 0) return listed;
+    struct app_info info = app_info_of(task, query);
+    bool used_again = info.last > deleted.last || info.consumers_count > 0 || info.max_age_ms > 0 ||
+                      info.max_bytes > 0 || added.rejected_count > 0;
+    return used_again || (listed && !added.deleted);
+}
+
 struct measurement {
     uint64_t version; /* The version of the catalog entry that this measurement started from. */
     uint64_t bytes_before, bytes;
-    struct buf *value;
+    struct buf *value; /* Empty if the stream does not belong in the catalog. */
 };
 
 /* Write the measurements to the catalog. Returns ERR_REJECTED if it has changed since it was
@@ -118,14 +131,16 @@ static int try_store(struct task *task, struct catalog_batch *batch,
     uint64_t used_bytes = batch->used_bytes;
     for (size_t i = 0; i < batch->count; i++) {
         struct slice value = buf_bytes(results[i].value);
-        if (errs[i] != 0 || results[i].version == 0 || slice_equal(value, batch->entries[i].value))
-            continue;
+        bool unchanged =
+            value.len == 0 ? results[i].version == 0 : slice_equal(value, batch->entries[i].value);
+        if (errs[i] != 0 || unchanged) continue;
         if (results[i].version != batch->entries[i].version) {
             errs[i] = ERR_REJECTED;
             continue;
         }
         used_bytes = used_bytes + results[i].bytes - results[i].bytes_before;
-        db_set(txn, db_name(task, CATALOG_ENTRY, batch->names[i]), value);
+        db_set_or_drop(txn, db_name(task, CATALOG_ENTRY, batch->names[i]), value);
+        if (value.len == 0) db_drop(txn, db_name(task, CATALOG_SHRINKS, batch->names[i]));
     }
     if (txn->txn.sets_count == 0) return 0;
     db_if_version(txn, slice_str(CATALOG_USED), batch->used_version);
@@ -151,8 +166,10 @@ int usage_measure(struct task *task, struct catalog_batch *batch, const struct u
                                           .bytes_before = catalog_entry_bytes(&entry),
                                           .value = task_buf(task)};
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) continue;
-        errs[i] =
-            measure(task, &queries[i], added != NULL ? added[i] : (struct usage_added){0}, &entry);
+        struct usage_added own = added != NULL ? added[i] : (struct usage_added){0};
+        errs[i] = 0;
+        if (!belongs_in_catalog(task, &queries[i], own, results[i].version != 0)) continue;
+        errs[i] = measure(task, &queries[i], own, &entry);
         results[i].bytes = catalog_entry_bytes(&entry);
         catalog_entry_encode(&entry, results[i].value);
     }
@@ -166,14 +183,36 @@ int usage_measure(struct task *task, struct catalog_batch *batch, const struct u
 
 int usage_measure_stream(struct task *task, struct app_stream stream)
 {
+    return usage_measure_added(task, stream, (struct usage_added){0});
+}
+
+int usage_measure_added(struct task *task, struct app_stream stream, struct usage_added added)
+{
     struct catalog_batch *batch = catalog_batch(task, stream.namespace);
     batch->names[batch->count++] = stream.name;
     for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        int skipped[1] = {0}, err = usage_measure(task, batch, NULL, skipped);
+        int skipped[1] = {0}, err = usage_measure(task, batch, &added, skipped);
         if (err == 0) err = skipped[0];
         if (err != ERR_REJECTED && err != ERR_RESET) return err;
     }
     return ERR_BUSY;
+}
+
+int usage_page(struct task *task, struct catalog_batch *batch, const char *prefix,
+               struct buf *cursor)
+{
+    struct store_query page = query_attributes(db_name(task, APP_STREAM, batch->namespace),
+                                               slice_str(prefix), DB_PARALLEL_MAX);
+    page.after = buf_bytes(cursor);
+    int err = db_query(task, &page);
+    struct slice rows = buf_bytes(&page.rows), name;
+    for (struct item_view item; next_item(&rows, &item); buf_keep(cursor, item.key)) {
+        if (!key_strip(item.key, prefix, &name) || !app_name_valid(name)) continue;
+        batch->entries[batch->count] = item;
+        batch->names[batch->count++] = name;
+    }
+    if (!page.more) cursor->len = 0;
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
 int usage_sweep(struct task *task, struct slice namespace, const char *prefix, struct buf *cursor,
@@ -181,17 +220,9 @@ int usage_sweep(struct task *task, struct slice namespace, const char *prefix, s
 {
     const struct task_block *mark = task_mark(task);
     struct catalog_batch *batch = catalog_batch(task, namespace);
-    struct store_query page =
-        query_attributes(db_name(task, APP_STREAM, namespace), slice_str(prefix), DB_PARALLEL_MAX);
     int skipped[DB_PARALLEL_MAX];
-    page.after = buf_bytes(cursor);
-    int err = db_query(task, &page);
-    struct slice rows = buf_bytes(&page.rows), name;
-    for (struct item_view item; next_item(&rows, &item); buf_keep(cursor, item.key))
-        if (key_strip(item.key, prefix, &name) && app_name_valid(name))
-            batch->names[batch->count++] = name;
-    if (!page.more) cursor->len = 0;
-    if (err == 0 || err == ERR_NO_STREAM) err = usage_measure(task, batch, NULL, skipped);
+    int err = usage_page(task, batch, prefix, cursor);
+    if (err == 0) err = usage_measure(task, batch, NULL, skipped);
     if (err == 0) *used_bytes = batch->used_bytes;
     task_free_since(task, mark);
     return err;

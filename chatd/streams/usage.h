@@ -31,6 +31,8 @@ struct usage_added {
      * space, but have no record in the stream. If this count is lost, a later measurement cannot
      * recover it. */
     uint64_t rejected_count;
+    /* Remove the stream from the catalog if it has not been used since its deletion. */
+    bool deleted;
 };
 
 /* Measure the batch's streams, and update batch->used_bytes. `added` is NULL, or has one item per
@@ -38,7 +40,13 @@ struct usage_added {
 MUST_CHECK int usage_measure(struct task *task, struct catalog_batch *batch,
                              const struct usage_added added[], int errs[]);
 MUST_CHECK int usage_measure_stream(struct task *task, struct app_stream stream);
+MUST_CHECK int usage_measure_added(struct task *task, struct app_stream stream,
+                                   struct usage_added added);
 
+/* Fill an empty batch with the next DB_PARALLEL_MAX streams that have an attribute under `prefix`,
+ * and set `entries` to those attributes. `cursor` starts empty, and is empty again at the end. */
+MUST_CHECK int usage_page(struct task *task, struct catalog_batch *batch, const char *prefix,
+                          struct buf *cursor);
 /* Measure the next page of the streams that the catalog lists under `prefix`, which is
  * CATALOG_SHRINKS or CATALOG_ENTRY. `cursor` starts empty, and is empty again after the last page.
  * *used_bytes is set to the namespace's total. */

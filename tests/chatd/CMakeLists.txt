@@ -464,6 +464,11 @@ virtual_test(stream_follow_test parley_chat
 target_link_options(stream_follow_test PRIVATE LINKER:--wrap=client_query)
 parley_fuzz(prefix_position_fuzz parley_chat 10000
   streams/position_fuzz.c)
+virtual_test(stream_lifetime_test parley_chat
+  lib/browser.c
+  lib/people.c
+  streams/stream_lifetime_test.c)
+target_link_options(stream_lifetime_test PRIVATE LINKER:--wrap=client_level,--wrap=db_expiry_ms)
 virtual_test(streams_test parley_chat
   lib/browser.c
   lib/people.c

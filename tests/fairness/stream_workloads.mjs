@@ -45,6 +45,11 @@ export const STREAMS = {
         key: 'k',
         records: [''],
     })),
+    'stream.append: many keys': onStream('stream.append', (f) => ({
+        keys: times(1000, () => f.unique()),
+        records: Array(1000).fill(''),
+    })),
+    'stream.delete': onStream('stream.delete'),
     'stream.read': onStream('stream.read', () => ({ encoding: 'base64' })),
     'stream.feed': onStream('stream.feed', () => ({ limit: 1000, wait_ms: 0 }), addStreams),
     'stream.consume': onStream('stream.consume', (_, lane) => ({

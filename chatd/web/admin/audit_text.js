@@ -128,6 +128,7 @@ const WORDS = new Map([
     ['stream.reset', ({ on }) => t('Changed a consumer of {on}', { on })],
     ['stream.read', ({ on }) => t('Read {on}', { on })],
     ['stream.append', ({ on }) => t('Posted in {on}', { on })],
+    ['stream.delete', ({ on }) => t('Deleted the stream {on}', { on })],
     ['chat.tail', ({ on }) => t('Read {on}', { on })],
     ['chat.post', ({ on }) => t('Posted in {on}', { on })],
     ['keep', ({ on, how }) => t('Set the retention policy for {on}: {how}', { on, how })],

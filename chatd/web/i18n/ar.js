@@ -1081,6 +1081,7 @@ export default {
     'read by {n} of {all}': 'قرأها {n} من {all}',
     'Read by {n} of {all}.': 'قرأها {n} من {all}.',
     'Read by {n} of the first {all} members.': 'قرأها {n} من أول {all} من الأعضاء.',
+    'Deleted the stream {on}': 'حذف التدفق {on}',
     'Read {on}': 'قرأ {on}',
     'Read receipts': 'مؤشرات القراءة',
     'read-only': 'قراءة فقط',

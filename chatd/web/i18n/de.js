@@ -994,6 +994,7 @@ export default {
     'read by {n} of {all}': 'gelesen: {n} von {all}',
     'Read by {n} of {all}.': 'Gelesen: {n} von {all}.',
     'Read by {n} of the first {all} members.': 'Von {n} der ersten {all} Mitglieder gelesen.',
+    'Deleted the stream {on}': 'Hat den Stream {on} gelöscht',
     'Read {on}': 'Hat {on} gelesen',
     'Read receipts': 'Lesebestätigungen',
     'read-only': 'nur Lesezugriff',

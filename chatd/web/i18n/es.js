@@ -986,6 +986,7 @@ export default {
     'read by {n} of {all}': 'leído por {n} de {all}',
     'Read by {n} of {all}.': 'Leído por {n} de {all}.',
     'Read by {n} of the first {all} members.': 'Leído por {n} de los primeros {all} miembros.',
+    'Deleted the stream {on}': 'Eliminó el flujo {on}',
     'Read {on}': 'Leyó {on}',
     'Read receipts': 'Confirmaciones de lectura',
     'read-only': 'solo lectura',

@@ -1011,6 +1011,7 @@ export default {
     'read by {n} of {all}': 'lu par {n} sur {all}',
     'Read by {n} of {all}.': 'Lu par {n} sur {all}.',
     'Read by {n} of the first {all} members.': 'Lu par {n} des {all} premiers membres.',
+    'Deleted the stream {on}': 'A supprimé le flux {on}',
     'Read {on}': 'A lu {on}',
     'Read receipts': 'Confirmations de lecture',
     'read-only': 'lecture seule',

@@ -966,6 +966,7 @@ export default {
     'read by {n} of {all}': '既読{n}/{all}',
     'Read by {n} of {all}.': '{all}人中{n}人が既読です。',
     'Read by {n} of the first {all} members.': '最初の{all}人のうち{n}人が既読です。',
+    'Deleted the stream {on}': 'ストリーム{on}を削除しました',
     'Read {on}': '{on}を閲覧しました',
     'Read receipts': '既読の状況',
     'read-only': '閲覧のみ',

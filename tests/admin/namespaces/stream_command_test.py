@@ -55,6 +55,19 @@ class Streams(unittest.TestCase):
         self.assertIn("UTF-16", self.append("one\n".encode("utf-16"), code=1))
         self.assertEqual(json.loads(self.append("", "--json")), {"count": 0})
 
+    def test_a_stream_is_deleted_under_a_running_append(self):
+        writer = self.start("append", stdin=PIPE)
+        writer.child.stdin.write(b"a\n")
+        until(self.stored, "the first record is stored")
+        self.assertIn("--yes", parley("stream", "delete", self.stream, code=2))
+        self.assertIn("it is now 1", parley("stream", "delete", self.stream, "--yes", "--expect", 0, code=1))
+        parley("stream", "delete", self.stream, "--yes", "--expect", "1@1")
+        self.assertEqual(self.http("list")["streams"], [])
+        self.assertIn("up to 2", self.append("b", "--expect", 0))
+        self.assertIn("restored", self.append("x", "--expect", "2@7", code=1))
+        writer.child.communicate(b"c\n")
+        self.assertEqual(self.stored(), [b"b", b"c"])
+
     def test_a_record_as_an_argument_is_refused_with_advice(self):
         self.assertIn("from standard input", self.append("", "hello", code=2))
 
@@ -92,7 +105,7 @@ class Streams(unittest.TestCase):
     def test_a_key_is_shared_with_applications(self):
         self.http("append", records=["a", "b"], key="k")
         self.assertEqual(json.loads(self.append("a\nb\n", "--key", "k", "--json")),
-                         {"count": 2, "first": 1, "last": 2, "duplicate": True})
+                         {"count": 2, "first": 1, "last": 2, "duplicate": True, "epoch": 1})
         self.assertIn("different records", self.append("c\n", "--key", "k", code=1))
         self.assertIn("it is now 2", self.append("c\n", "--key", "c", "--expect", 0, code=1))
         self.append("c\n", "--key", "c", "--expect", 2)

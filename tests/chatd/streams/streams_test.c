@@ -12,14 +12,7 @@
 #include "chatd/streams/usage.h"
 #include "log/base/bytes.h"
 #include "tests/chatd/lib/browser.h"
-#include "tests/chatd/streams/requests.h"
-
-enum { MEASURED_MS = 4000 }; /* Long enough for the front-ends to measure quota usage. */
-
-static struct cluster cluster = {.search = true};
-/* Two connections to the same namespace, on different front-ends. */
-static struct talker shop, second;
-static char *token;
+#include "tests/chatd/streams/shop.h"
 
 /* Counts the log store requests for application streams and their catalogs, from all programs in
  * the test cluster. */
@@ -46,42 +39,7 @@ void __wrap_client_txn(struct client *client, struct client_txn *request)
     __real_client_txn(client, request);
 }
 
-static void set_up(void)
-{
-    cluster_set_up(&cluster, 1, 2);
-    token = namespace_token(&cluster, "create shop");
-    connect_with(&shop, &cluster, token, 1);
-    connect_with(&second, &cluster, token, 2);
-}
-
-static void tear_down(void)
-{
-    ws_close(&shop.ws);
-    ws_close(&second.ws);
-    json_decref(reply);
-    free(token);
-    cluster_tear_down(&cluster);
-}
 TestSuite(streams, .init = set_up, .fini = tear_down, .timeout = 240);
-
-#define PARLEY(code, ...) cr_assert_eq(cluster_parley(&cluster, NULL, __VA_ARGS__), code)
-
-/* Append records that each count as `bytes` toward the quota. */
-static void fill(struct talker *who, const char *stream, int count, int bytes)
-{
-    for (int i = 0; i < count; i++)
-        receive(who,
-                SEND(who, "append", "'stream':'%s','records':['%*s']", stream,
-                     bytes - USAGE_RECORD_BYTES, ""),
-                "");
-}
-
-static json_int_t used(void)
-{
-    cluster_advance(MEASURED_MS);
-    ASK(&shop, "list", "", "");
-    return number("used");
-}
 
 static void http_send(struct ws *http, const char *bearer, const char *path, const char *body)
 {

@@ -101,6 +101,18 @@ function retain({ random }, stream) {
     return [{ trim }, stream.range];
 }
 
+/** Uses a stream of its own, because a stream that is written again is listed with a delay. */
+async function writeAndDelete(t) {
+    const { token } = t.random.pick(t.world.namespaces);
+    const stream = t.name('draft');
+    const call = (op, fields) => ask(t, token, op, { stream, ...fields });
+    const check = (got, expected) => expectEqual(got, expected, 'stream.delete differs', stream);
+    await call('stream.append', { records: ['a'], key: 'k' });
+    check((await call('stream.delete', { expect: 0 })).t, 'HEAD');
+    check((await call('stream.delete', { expect: 1 })).last, 1);
+    check((await call('stream.read', { from: 1 })).records, []);
+}
+
 const byName = (map, describe) =>
     [...map.keys()].sort().map((name) => ({ name, ...describe(name) }));
 
@@ -174,6 +186,7 @@ const OPERATIONS = {
     ...onStream('stream.append', append, { writes: true }),
     ...onStream('stream.commit', commit, { writes: true }),
     ...onStream('stream.retention', retain, { writes: true }),
+    'stream.delete': { readOnly: true, run: writeAndDelete },
     ...onStream('stream.read', read),
     ...onStream('stream.follow', read),
     ...onStream('stream.info', (_, stream) => [

@@ -141,6 +141,34 @@ print(streams.append("forked", ["+1"]))`;
     assert.equal(stdout, '2\n3\n');
 });
 
+test('keyed appends share requests, and are stored once and in order', LIMIT, async (t) => {
+    // A front-end of 0.4 refuses a request with several keys in this way.
+    const faults = { 1: 'lose', 3: 'reset', 5: { err: { code: 400, t: 'FIELD', msg: 'keys' } } };
+    let requests = 0;
+    const url = await faultyProxy(t, cluster.origin(), (op) =>
+        op === 'stream.append' ? faults[++requests] : undefined,
+    );
+    const streams = new Streams(url, token);
+    t.after(() => streams.close());
+    const append = (n, key = `é${n}`) => streams.append('keyed', [2 * n - 1, 2 * n], { key });
+    const calls = [...numbers(1500), 7, 1501, 1501, ...numbers(1000, 1001)];
+    const results = calls.map((n) => append(n));
+    const failed = [
+        assert.rejects(append(0, 'é1'), { t: 'REUSED' }),
+        assert.rejects(append(0, ''), { t: 'FIELD' }),
+    ];
+    assert.equal(await append(2001), 4002);
+    assert.deepEqual(
+        await Promise.all(results),
+        calls.map((n) => 2 * n),
+    );
+    await Promise.all(failed);
+    assert.ok(requests < 100, `${requests} requests`);
+    const stored = [];
+    for await (const record of streams.read('keyed')) stored.push(record.json());
+    assert.deepEqual(stored, numbers(4002));
+});
+
 test('a listing has all pages', LIMIT, async (t) => {
     const streams = new Streams(cluster.origin(), token);
     t.after(() => streams.close());

@@ -1,0 +1,46 @@
+import { Wire } from './wire.js';
+export declare class Session {
+    identity: any;
+    deactivated: boolean;
+    own: any;
+    store: any;
+    on: any;
+    state: string;
+    why: string;
+    retryAt: number;
+    lostAt: number;
+    offline: boolean;
+    tries: number;
+    askedAt: number;
+    refused: boolean;
+    backMs: number;
+    url: any;
+    wire: Wire;
+    timer: number;
+    constructor(identity: any, own: any, store: any, on: any);
+    start(): void;
+    stop(): void;
+    hurry(): void;
+    network(offline: any): void;
+    get online(): boolean;
+    request(op: any, fields: any, options?: {}): Promise<any>;
+    get stuck(): boolean;
+    get trouble(): "" | "busy" | "offline" | "over" | "unreachable";
+    tell(op: any, fields: any): void;
+    renew(tok: any): void;
+    addresses(): any[];
+    remember(alt: any): void;
+    usable(url: any): any;
+    connect(): void;
+    hello(wire: any): Promise<void>;
+    greeted(wire: any, reply: any, tok: any): void;
+    push(object: any): void;
+    drain({ spread_ms: spreadMs }: {
+        spread_ms?: number;
+    }): void;
+    lost(wire: any, code: any, reason?: string): void;
+    pause(): number;
+    turn(): void;
+    leave(): void;
+    change(state: any, before?: () => void): void;
+}
