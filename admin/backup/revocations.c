@@ -7,6 +7,7 @@
 #include "admin/backup/lineage.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/user_codec.h"
+#include "chatd/streams/namespace.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
@@ -71,6 +72,8 @@ static const struct {
     {HOOKS_STREAM, HOOKS_TARGET, ACCESS_GRANT},
     {HOOKS_STREAM, HOOKS_COMMAND, ACCESS_SECRET},
     {NAMESPACES_STREAM, NAMESPACE_TOKEN, ACCESS_SECRET},
+    /* Going back to a shorter lifetime would expire keys that an application relies on. */
+    {NAMESPACES_STREAM, NAMESPACE_KEY_TTL, ACCESS_SECRET},
     {NAMESPACES_STREAM, NAMESPACE_REMOVED, ACCESS_RESTRICTION},
 };
 

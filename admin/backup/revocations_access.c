@@ -14,6 +14,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
 #include "chatd/live/block.h"
+#include "chatd/streams/namespace.h"
 #include "log/base/bytes.h"
 
 struct merge {
@@ -203,6 +204,25 @@ static int attributes_merge(struct merge *merge)
     return err;
 }
 
+/* Add the tokens and the key lifetime that a restored namespace got after the backup, so that an
+ * application that has switched to a new token keeps working. */
+static int namespaces_merge(struct merge *merge)
+{
+    const struct revocation *one = merge->one;
+    struct reader r = reader_of(buf_bytes(&one->bytes));
+    int err = 0;
+    if (!slice_is(one->stream, NAMESPACES_STREAM) || merge->unordered) return 0;
+    for (struct txn_set now; err == 0 && pair_next(&r, &now);) {
+        struct namespace namespace;
+        if (rule_for(merge, now.key) != ACCESS_SECRET || pair_has(merge->restored, now.key))
+            continue;
+        err = namespace_get(merge->task, namespace_of_key(now.key), &namespace);
+        if (err == 0) err = merge_write(merge, &now);
+        if (err == ERR_NOT_FOUND) err = 0;
+    }
+    return err;
+}
+
 /* If a bot got a new owner after the backup, repeat what bot.adopt did: restrict the bot to the
  * history that its new owner can read. Do this before writing the new owner, or a rerun of an
  * interrupted restore would see no change of owner.
@@ -249,6 +269,7 @@ int access_redo(struct cli_link *link, const struct revocation *one, struct hist
     if (err == 0 && !merge.foreign && !history.stale)
         err = adoption_redo(task, one, merge.restored, merge.user);
     if (err == 0) err = attributes_merge(&merge);
+    if (err == 0) err = namespaces_merge(&merge);
     *changed = merge.changed && slice_starts(one->stream, USER_STREAM);
     return err == 0 && *changed ? profile_publish(task, one->stream) : err;
 }

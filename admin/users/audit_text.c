@@ -55,6 +55,8 @@ static const struct line {
     {"namespace.create", NULL, "created the namespace {on}: {how}"},
     {"namespace.set", NULL, "changed the namespace {on}: {how}"},
     {"namespace.rotate", NULL, "issued a new token for the namespace {on}"},
+    {"namespace.token", NULL, "added a token to the namespace {on}: {how}"},
+    {"namespace.revoke", NULL, "revoked a token of the namespace {on}: {how}"},
     {"namespace.remove", NULL, "removed the namespace {on} and its streams"},
     {"invite.new", NULL, "created an invitation to {on}: {how}"},
     {"invite.new", NULL, "created an invitation: {how}"},

@@ -8,6 +8,7 @@
 #include "chatd/health/announce.h"
 #include "chatd/net/https.h"
 #include "chatd/proto/json.h"
+#include "log/base/level.h"
 #include "raft/tls/tls_keys.h"
 
 enum {
@@ -43,11 +44,11 @@ static void publish(struct health_job *job)
     (void)gethostname(host, HOST_NAME_MAX);
     (void)https_validity(front->https, &from_ms, &until_ms);
     json_t *facts =
-        json_pack("{s:o*, s:I, s:b, s:I, s:I, s:I}", "name",
+        json_pack("{s:o*, s:I, s:b, s:I, s:I, s:I, s:i}", "name",
                   json_sprintf("%s:%u", host, (unsigned)front->config->listen.port), "id",
                   (json_int_t)job->id, "mail", front->config->mail.server != NULL,
                   "cluster_until_ms", (json_int_t)tls_keys_until_ms(front->keys), "tls_from_ms",
-                  (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms);
+                  (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms, "level", LEVEL_MAX);
     char *text = json_dumps(facts, JSON_COMPACT);
     json_decref(facts);
     CHECK(text != NULL);

@@ -64,10 +64,15 @@ static bool check_namespace(const struct session *session, const struct op_row *
                             struct fault *fault)
 {
     bool needed = row->flags & OP_NAMESPACE;
-    if (needed == (session->who.tenant != NULL)) return true;
-    (void)fault_set(fault, FAULT_DENIED, "%s",
-                    needed ? "this needs a namespace's token: see `parley namespace create`"
-                           : WHY_ONLY_STREAMS);
+    bool writes = !(row->guards & GUARD_READ_ONLY) && !(row->flags & OP_CONSUMER);
+    const char *why = NULL;
+    if (needed != (session->who.tenant != NULL))
+        why = needed ? "this needs a namespace's token: see `parley namespace create`"
+                     : WHY_ONLY_STREAMS;
+    else if (writes && session->who.read_only)
+        why = "this token is read-only";
+    if (why == NULL) return true;
+    (void)fault_set(fault, FAULT_DENIED, "%s", why);
     return false;
 }
 

@@ -1,11 +1,14 @@
 /* chatd/streams/namespace.c -- see namespace.h. */
 #include "chatd/streams/namespace.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+
 #include "chatd/db/cluster.h"
 #include "chatd/streams/catalog.h"
 #include "log/base/bytes.h"
 
-enum { PAGE_ROWS = 1000 };
+enum { PAGE_ROWS = 1000, TOKEN_KEY_BYTES = NAMESPACE_BYTES_MAX + 16 };
 
 bool namespace_name_valid(struct slice name)
 {
@@ -16,28 +19,71 @@ bool namespace_name_valid(struct slice name)
     return true;
 }
 
+/* Set the name and the defaults. Returns false if the name is invalid. */
+static bool namespace_init(struct namespace *out, struct slice name)
+{
+    *out = (struct namespace){.lag_warning_ms = NAMESPACE_LAG_WARNING_MS};
+    if (!namespace_name_valid(name)) return false;
+    memcpy(out->name, name.data, name.len);
+    return true;
+}
+
 bool namespace_parse_token(struct slice token, struct namespace *out)
 {
     struct slice secret;
     if (!slice_after(token, NAMESPACE_TOKEN_START, &secret)) return false;
     struct slice name = slice_split(&secret, '.');
-    if (!namespace_name_valid(name) || secret.len != SECRET_BYTES) return false;
-    *out = (struct namespace){0};
-    memcpy(out->name, name.data, name.len);
-    secret_hash(secret, out->token_hash);
+    if (secret.len != SECRET_BYTES || !namespace_init(out, name)) return false;
+    secret_hash(secret, out->tokens[0].hash);
     return true;
+}
+
+const struct namespace_token *namespace_find_token(const struct namespace *namespace,
+                                                   const char *hash)
+{
+    CHECK(hash[0] != '\0');
+    for (size_t slot = 0; slot < ARRAY_COUNT(namespace->tokens) && !namespace->removed; slot++)
+        if (strcmp(namespace->tokens[slot].hash, hash) == 0) return &namespace->tokens[slot];
+    return NULL;
+}
+
+static struct slice token_key(struct slice name, unsigned slot, char out[TOKEN_KEY_BYTES])
+{
+    int len = snprintf(out, TOKEN_KEY_BYTES, NAMESPACE_TOKEN "%.*s/%u", (int)name.len,
+                       (const char *)name.data, slot);
+    CHECK(len < TOKEN_KEY_BYTES);
+    return (struct slice){out, slot == 0 ? strlen(NAMESPACE_TOKEN) + name.len : (size_t)len};
+}
+#define TOKEN_KEY(name, slot) token_key(name, slot, (char[TOKEN_KEY_BYTES]){0})
+
+/* Decode a token's attribute. A dropped or malformed attribute gives an unused slot. */
+static struct namespace_token token_decode(const struct item_view *item, unsigned slot)
+{
+    struct namespace_token token = {.version = item->version};
+    if (item->value.len < SECRET_HASH_BYTES) return token;
+    struct reader r = reader_of(slice_from(item->value, SECRET_HASH_BYTES));
+    if (slot > 0) {
+        token.read_only = read_u8(&r) != 0;
+        token.created_ms = (int64_t)read_u64(&r);
+        struct slice label = read_slice(&r, NAMESPACE_LABEL_BYTES_MAX);
+        if (label.len > 0) memcpy(token.label, label.data, label.len);
+    }
+    if (reader_done(&r)) memcpy(token.hash, item->value.data, SECRET_HASH_BYTES);
+    return token;
 }
 
 /* ---- reading ---- */
 
 struct store_query namespace_query(struct slice name, struct buf *picks)
 {
-    static const char *const KEYS[] = {NAMESPACE_QUOTA, NAMESPACE_TOKEN, NAMESPACE_UNTHROTTLED,
-                                       NAMESPACE_REMOVED, NAMESPACE_KEY_TTL};
+    static const char *const KEYS[] = {NAMESPACE_QUOTA, NAMESPACE_LAG_WARNING,
+                                       NAMESPACE_UNTHROTTLED, NAMESPACE_REMOVED, NAMESPACE_KEY_TTL};
     for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++)
         pick_attribute(picks, KEY(KEYS[i], name));
-    struct store_query query =
-        query_page(STORE_ITEMS, slice_str(NAMESPACES_STREAM), ARRAY_COUNT(KEYS));
+    for (unsigned slot = 0; slot <= NAMESPACE_ADDED_TOKENS_MAX; slot++)
+        pick_attribute(picks, TOKEN_KEY(name, slot));
+    struct store_query query = query_page(STORE_ITEMS, slice_str(NAMESPACES_STREAM),
+                                          ARRAY_COUNT(KEYS) + 1 + NAMESPACE_ADDED_TOKENS_MAX);
     query.picks = buf_bytes(picks);
     return query;
 }
@@ -45,10 +91,13 @@ struct store_query namespace_query(struct slice name, struct buf *picks)
 bool namespace_apply(struct namespace *namespace, const struct item_view *item)
 {
     struct slice name = slice_str(namespace->name);
-    if (slice_equal(item->key, KEY(NAMESPACE_TOKEN, name))) {
-        namespace->token_hash[0] = '\0';
-        if (item->value.len == SECRET_HASH_BYTES)
-            memcpy(namespace->token_hash, item->value.data, SECRET_HASH_BYTES);
+    for (unsigned slot = 0; slot <= NAMESPACE_ADDED_TOKENS_MAX; slot++) {
+        if (!slice_equal(item->key, TOKEN_KEY(name, slot))) continue;
+        namespace->tokens[slot] = token_decode(item, slot);
+        return true;
+    }
+    if (slice_equal(item->key, KEY(NAMESPACE_LAG_WARNING, name))) {
+        namespace->lag_warning_ms = keep_number(item->value);
     } else if (slice_equal(item->key, KEY(NAMESPACE_QUOTA, name))) {
         namespace->quota = keep_number(item->value);
     } else if (slice_equal(item->key, KEY(NAMESPACE_KEY_TTL, name))) {
@@ -65,9 +114,7 @@ bool namespace_apply(struct namespace *namespace, const struct item_view *item)
 
 int namespace_get(struct task *task, struct slice name, struct namespace *out)
 {
-    *out = (struct namespace){0};
-    if (!namespace_name_valid(name)) return ERR_NOT_FOUND;
-    memcpy(out->name, name.data, name.len);
+    if (!namespace_init(out, name)) return ERR_NOT_FOUND;
     struct store_query query = namespace_query(name, task_buf(task));
     int err = db_query(task, &query);
     if (err != 0) return err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
@@ -77,33 +124,66 @@ int namespace_get(struct task *task, struct slice name, struct namespace *out)
     return out->quota == 0 || out->removed ? ERR_NOT_FOUND : 0;
 }
 
+struct slice namespace_of_key(struct slice key)
+{
+    (void)slice_split(&key, '/');
+    return slice_split(&key, '/');
+}
+
+static int compare_name(const void *name, const void *namespace)
+{
+    return strcmp(name, ((const struct namespace *)namespace)->name);
+}
+
 int namespace_list(struct task *task, struct namespace **out, size_t *count)
 {
     struct buf *all = task_buf(task);
-    struct db_scan *scan = db_scan(task, query_attributes(slice_str(NAMESPACES_STREAM),
-                                                          slice_str(NAMESPACE_QUOTA), PAGE_ROWS));
+    struct store_query page =
+        query_attributes(slice_str(NAMESPACES_STREAM), slice_str(NAMESPACE_QUOTA), PAGE_ROWS);
+    struct db_scan *scan = db_scan(task, page);
     for (struct item_view item; db_next_item(scan, &item);) {
         struct namespace one;
-        int err = namespace_get(task, slice_from(item.key, strlen(NAMESPACE_QUOTA)), &one);
-        if (err != 0 && err != ERR_NOT_FOUND) return err;
-        buf_put(all, &one, sizeof(one));
+        if (namespace_init(&one, namespace_of_key(item.key))) buf_put(all, &one, sizeof(one));
     }
     *out = (void *)all->data;
     *count = all->len / sizeof(**out);
+    if (scan->err != 0 || *count == 0) return scan->err;
+    page.prefix = slice_str("");
+    scan = db_scan(task, page);
+    for (struct item_view item; db_next_item(scan, &item);) {
+        struct namespace wanted;
+        if (!namespace_init(&wanted, namespace_of_key(item.key))) continue;
+        struct namespace *one = bsearch(wanted.name, *out, *count, sizeof(**out), compare_name);
+        if (one != NULL) (void)namespace_apply(one, &item);
+    }
     return scan->err;
 }
 
 /* ---- changing ---- */
 
+struct slice namespace_make_token(struct task *task, struct slice name,
+                                  struct namespace_token *token)
+{
+    char secret[SECRET_BYTES + 1];
+    secret_make(secret);
+    secret_hash(slice_str(secret), token->hash);
+    token->created_ms = env_wall_ms(task->env);
+    return task_format(task, NAMESPACE_TOKEN_START "%.*s.%s", (int)name.len,
+                       (const char *)name.data, secret);
+}
+
+static void drop_added_tokens(struct db_txn *txn, struct slice name)
+{
+    for (unsigned slot = 1; slot <= NAMESPACE_ADDED_TOKENS_MAX; slot++)
+        db_drop(txn, task_copy(txn->task, TOKEN_KEY(name, slot)));
+}
+
 static void put_new_token(struct db_txn *txn, struct namespace_change *change)
 {
-    char secret[SECRET_BYTES + 1], hash[SECRET_HASH_BYTES + 1];
-    secret_make(secret);
-    secret_hash(slice_str(secret), hash);
-    change->token = task_format(txn->task, NAMESPACE_TOKEN_START "%.*s.%s", (int)change->name.len,
-                                (const char *)change->name.data, secret);
-    db_set(txn, db_name(txn->task, NAMESPACE_TOKEN, change->name),
-           task_copy(txn->task, slice_str(hash)));
+    struct namespace_token *token = task_alloc(txn->task, sizeof(*token));
+    change->token = namespace_make_token(txn->task, change->name, token);
+    db_set(txn, db_name(txn->task, NAMESPACE_TOKEN, change->name), slice_str(token->hash));
+    drop_added_tokens(txn, change->name);
 }
 
 static void put_duration(struct db_txn *txn, struct slice key, int64_t ms)
@@ -114,7 +194,8 @@ static void put_duration(struct db_txn *txn, struct slice key, int64_t ms)
 int namespace_change(struct task *task, struct namespace_change *change)
 {
     CHECK(!change->create || change->quota > 0);
-    unsigned level = change->key_ttl_ms != 0 ? LEVEL_KEY_EXPIRY : LEVEL_NAMESPACES;
+    unsigned level = change->key_ttl_ms != 0 || change->lag_warning_ms != 0 ? LEVEL_APPLICATIONS
+                                                                            : LEVEL_NAMESPACES;
     if (client_level(task->client) < level) return ERR_LEVEL;
     struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
     struct slice quota = db_name(task, NAMESPACE_QUOTA, change->name);
@@ -123,12 +204,46 @@ int namespace_change(struct task *task, struct namespace_change *change)
     if (change->new_token) put_new_token(txn, change);
     if (change->quota > 0) db_set(txn, quota, decimal_value(task, change->quota));
     put_duration(txn, db_name(task, NAMESPACE_KEY_TTL, change->name), change->key_ttl_ms);
+    put_duration(txn, db_name(task, NAMESPACE_LAG_WARNING, change->name), change->lag_warning_ms);
     if (change->throttle != THROTTLE_UNCHANGED)
         db_set_or_drop(txn, db_name(task, NAMESPACE_UNTHROTTLED, change->name),
                        slice_str(change->throttle == THROTTLE_OFF ? VALUE_SET : ""));
     int err = db_commit(txn);
     if (err != ERR_REJECTED) return err;
     return change->create ? ERR_EXISTS : ERR_NOT_FOUND;
+}
+
+int namespace_add_token(struct task *task, struct slice name, const struct namespace_token *token)
+{
+    if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
+    struct buf *value = task_buf(task);
+    buf_str(value, token->hash);
+    buf_u8(value, token->read_only);
+    buf_u64(value, (uint64_t)token->created_ms);
+    buf_slice(value, slice_str(token->label));
+    for (unsigned slot = 1; slot <= NAMESPACE_ADDED_TOKENS_MAX; slot++) {
+        struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
+        struct slice key = TOKEN_KEY(name, slot);
+        db_if_absent(txn, key);
+        db_if_absent(txn, db_name(task, NAMESPACE_REMOVED, name));
+        db_if_present(txn, db_name(task, NAMESPACE_QUOTA, name));
+        db_set(txn, key, buf_bytes(value));
+        int err = db_commit(txn);
+        if (err != ERR_REJECTED) return err;
+        if (txn->outcome.failed != 0) return ERR_NOT_FOUND;
+    }
+    return ERR_TOO_BIG;
+}
+
+int namespace_revoke_token(struct task *task, const struct namespace *namespace,
+                           const struct namespace_token *token)
+{
+    struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
+    struct slice key = TOKEN_KEY(slice_str(namespace->name), (unsigned)(token - namespace->tokens));
+    db_if_version(txn, key, token->version);
+    db_drop(txn, key);
+    int err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
 }
 
 /* ---- removing ---- */
@@ -185,6 +300,7 @@ int namespace_remove(struct task *task, struct slice name)
     purge.prefix = task_format(task, "%s/", (const char *)purge.catalog.data).data;
     struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
     db_drop(txn, db_name(task, NAMESPACE_TOKEN, name));
+    drop_added_tokens(txn, name);
     db_set(txn, db_name(task, NAMESPACE_REMOVED, name), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err == 0) err = db_commit(seal_txn(task, purge.catalog, false));

@@ -47,21 +47,23 @@ void tenant_release(void *arg)
 
 /* ---- watching the namespace registry for changes ---- */
 
-static bool accepts(const struct namespace *namespace, const char *token_hash)
-{
-    return !namespace->removed && strcmp(namespace->token_hash, token_hash) == 0;
-}
-
-static void close_sessions(struct tenant *tenant, enum close_code code, const char *why)
+/* Close the sessions that use one of `slots`, a bitmask of the namespace's token slots. */
+static void close_sessions(struct tenant *tenant, uint64_t slots, enum close_code code,
+                           const char *why)
 {
     for (struct session *s = tenant->worker->sessions; s != NULL; s = s->next)
-        if (s->who.tenant == tenant) conn_close(s->conn, code, why);
+        if (s->who.tenant == tenant && (slots >> s->who.tenant_token & 1))
+            conn_close(s->conn, code, why);
 }
 
 static void update(struct tenant *tenant, const struct namespace *now)
 {
-    if (!accepts(now, tenant->namespace.token_hash))
-        close_sessions(tenant, CLOSE_TOKEN, WHY_NAMESPACE_TOKEN);
+    uint64_t revoked = 0;
+    for (size_t slot = 0; slot < ARRAY_COUNT(now->tokens); slot++) {
+        const char *hash = tenant->namespace.tokens[slot].hash;
+        if (hash[0] != '\0' && namespace_find_token(now, hash) == NULL) revoked |= 1u << slot;
+    }
+    if (revoked != 0) close_sessions(tenant, revoked, CLOSE_TOKEN, WHY_NAMESPACE_TOKEN);
     tenant->namespace = *now;
     budget_exempt(tenant->budget, now->unthrottled);
 }
@@ -84,7 +86,7 @@ static void stop_following(struct tenant *tenant)
 static void registry_lost(void *tenant, int err)
 {
     stop_following(tenant);
-    close_sessions(tenant, CLOSE_AWAY, err_text(err));
+    close_sessions(tenant, UINT64_MAX, CLOSE_AWAY, err_text(err));
 }
 
 static void leave(struct tenant *tenant)
@@ -131,12 +133,16 @@ static bool admit(struct login *login, int err, struct fault *fault)
     if (err != 0 && err != ERR_NO_STREAM) *fault = fault_from_err(ERR_NO_LEADER);
     if (err == ERR_LEVEL) *fault = fault_from_err(err);
     if (err != 0) return false;
-    read.token_hash[0] = '\0';
+    read.tokens[0].hash[0] = '\0';
     for (struct item_view item; next_item(&rows, &item);)
         (void)namespace_apply(&read, &item);
-    if (!accepts(&read, login->claimed.token_hash)) return false;
+    const struct namespace_token *token =
+        namespace_find_token(&read, login->claimed.tokens[0].hash);
+    if (token == NULL) return false;
+    session->who.tenant_token = (uint64_t)(token - read.tokens);
+    session->who.read_only = token->read_only;
     join(session, &read, login->request.query.head.version);
-    if (!accepts(&session->who.tenant->namespace, read.token_hash)) return false;
+    if (namespace_find_token(&session->who.tenant->namespace, token->hash) == NULL) return false;
     if (!session_authenticate(session, session_user(session), fault)) return false;
     session->admitted = true;
     session_accept(session, INT64_MAX / 2);

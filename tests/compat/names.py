@@ -31,6 +31,7 @@ CLUSTER_COMMANDS = (
     "user export alice {scratch}/alice", "backup {scratch}/backup", "backup revocations {scratch}/backup",
     "hold add {chat}", "hold list", "hold lift {chat}", "user logout Ann", "search status",
     "namespace create shop", "namespace set shop --quota 2GiB", "namespace rotate shop", "namespace list",
+    "namespace add-token shop", "namespace tokens shop",
     "stream append shop/orders", "stream read shop/orders --consumer billing", "stream info shop/orders",
     "stream list shop", "namespace remove shop --yes", "audit",
 )

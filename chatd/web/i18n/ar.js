@@ -132,6 +132,7 @@ export default {
     'Remind me…': 'تذكيري…',
     'Reminder: {chat}': 'تذكير: {chat}',
     'Reminder': 'تذكير',
+    'Revoked a token of the namespace {on}': 'ألغى رمزًا لمساحة الأسماء {on}',
     'Removed the namespace {on}': 'أزال مساحة الأسماء {on}',
     'Reply in {chat}': 'رد في {chat}',
     'Schedule': 'جدولة',

@@ -135,6 +135,7 @@ export default {
     'Remind me…': 'Erinnern…',
     'Reminder: {chat}': 'Erinnerung: {chat}',
     'Reminder': 'Erinnerung',
+    'Revoked a token of the namespace {on}': 'Hat ein Token des Namespace {on} widerrufen',
     'Removed the namespace {on}': 'Hat den Namespace {on} entfernt',
     'Reply in {chat}': 'Antwort in {chat}',
     'Schedule': 'Planen',

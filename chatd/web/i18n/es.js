@@ -134,6 +134,7 @@ export default {
     'Remind me…': 'Recordármelo…',
     'Reminder: {chat}': 'Recordatorio: {chat}',
     'Reminder': 'Recordatorio',
+    'Revoked a token of the namespace {on}': 'Revocó un token del espacio de nombres {on}',
     'Removed the namespace {on}': 'Eliminó el espacio de nombres {on}',
     'Reply in {chat}': 'Respuesta en {chat}',
     'Schedule': 'Programar',

@@ -137,6 +137,7 @@ export default {
     'Remind me…': 'Me le rappeler…',
     'Reminder: {chat}': 'Rappel : {chat}',
     'Reminder': 'Rappel',
+    'Revoked a token of the namespace {on}': 'A révoqué un jeton de l’espace de noms {on}',
     'Removed the namespace {on}': 'A supprimé l’espace de noms {on}',
     'Reply in {chat}': 'Réponse dans {chat}',
     'Schedule': 'Programmer',

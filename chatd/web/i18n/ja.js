@@ -133,6 +133,7 @@ export default {
     'Remind me…': 'リマインド…',
     'Reminder: {chat}': 'リマインダー：{chat}',
     'Reminder': 'リマインダー',
+    'Revoked a token of the namespace {on}': '名前空間{on}のトークンを失効させました',
     'Removed the namespace {on}': '名前空間{on}を削除しました',
     'Reply in {chat}': '{chat}での返信',
     'Schedule': '予約',

@@ -237,6 +237,9 @@ class WithAChat(unittest.TestCase):
                     ["search", "rebuild", "--no-wait"], ["cluster", "regions", "--round-trip", 0]]
         stream = f"{new}-streams/s"
         changing += [["namespace", "create", f"{new}-streams"], ["stream", "append", stream, "--raw"]]
+        token = run("namespace", "create", f"{new}-keys", *HERE).stdout.strip()
+        looking += [["namespace", "tokens", f"{new}-keys"]]
+        changing += [["namespace", "add-token", f"{new}-keys"], ["namespace", "revoke", f"{new}-keys", token]]
         afterward = [["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
                      ["stream", "tail", stream, "--limit", 1]]
         return [(words, words in changing) for words in looking + changing + afterward]
