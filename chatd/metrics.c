@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/health/conditions.h"
+#include "chatd/health/job.h"
 #include "chatd/search/index.h"
 #include "log/base/bytes.h"
 #include "raft/program/ops.h"
@@ -272,6 +273,7 @@ static void metrics_report(void *arg, struct report_texts *texts)
     dropped_write(&page);
     times_write(&page);
     conditions_write(&page);
+    health_job_metrics(metrics->workers[0], &texts->metrics);
     const struct front *front = metrics->workers[0]->front;
     if (front != NULL) index_write(front->index, &texts->metrics);
     if (front != NULL && front->group != NULL) connections_write(front, &texts->metrics);

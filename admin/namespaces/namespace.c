@@ -3,7 +3,7 @@
 #include "admin/cli/dates.h"
 #include "admin/cli/prompt.h"
 #include "admin/cli/size_text.h"
-#include "chatd/health/facts.h"
+#include "chatd/health/conditions.h"
 #include "chatd/proto/json.h"
 #include "chatd/streams/usage.h"
 

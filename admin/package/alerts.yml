@@ -253,3 +253,24 @@ groups:
         annotations:
           summary: A clock is wrong, or was wrong earlier
           description: Run `parley status` for details and advice.
+      - alert: ParleyNamespaceFull
+        expr: max by (name) (chatd_health_condition{alert="ParleyNamespaceFull"}) == 1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: A namespace has reached its quota and refuses appends
+          description: Run `parley status` for details and advice.
+      - alert: ParleyNamespaceFilling
+        expr: max by (name) (chatd_health_condition{alert="ParleyNamespaceFilling"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A namespace has used 90% of its quota
+          description: Run `parley status` for details and advice.
+      - alert: ParleyConsumerLag
+        expr: max by (name) (chatd_health_condition{alert="ParleyConsumerLag"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A consumer of application streams is behind
+          description: Run `parley status` for details and advice.

@@ -9,4 +9,5 @@ target_sources(parley_chat PRIVATE
   announce.c
   facts.c
   job.c
+  namespaces.c
   op_health.c)

@@ -15,6 +15,8 @@ enum {
     BACKUP_AGE_MS_MAX = 36 * HOUR_MS,
     CLOCK_ERROR_MS_MAX = 60 * 1000,
     HELD_MS_MAX = 24 * HOUR_MS,
+    QUOTA_WARNING_PERCENT = 90,
+    NAMESPACE_LINES_MAX = 10, /* For each condition. */
 };
 
 static bool is_set(const struct health_node *node, const char *flag)
@@ -347,6 +349,75 @@ static void search_leftover(const struct health_facts *facts, struct buf *lines)
     }
 }
 
+/* ---- namespaces ---- */
+
+/* Call `check` for each namespace. It appends one line if there is a problem. */
+static void each_namespace(const struct health_facts *facts, struct buf *lines,
+                           void (*check)(const char *name, const json_t *one, struct buf *lines))
+{
+    const char *name;
+    const json_t *one;
+    unsigned count = 0;
+    json_object_foreach(facts->namespaces, name, one)
+    {
+        size_t before = lines->len;
+        check(name, one, lines);
+        if (lines->len > before && ++count > NAMESPACE_LINES_MAX) lines->len = before;
+    }
+    if (count > NAMESPACE_LINES_MAX)
+        buf_printf(lines, "in total, %u namespaces have this problem\n", count);
+}
+
+#define QUOTA_ADVICE "delete data, or run `parley namespace set %s` with --quota or --key-ttl\n"
+
+static void check_full(const char *name, const json_t *one, struct buf *lines)
+{
+    if (health_number(one, "used") >= health_number(one, "quota"))
+        buf_printf(lines, "namespace %s is full, and refuses appends: " QUOTA_ADVICE, name, name);
+}
+
+static void check_filling(const char *name, const json_t *one, struct buf *lines)
+{
+    int64_t used = health_number(one, "used"), quota = health_number(one, "quota");
+    if (used > 0 && used < quota && used * 100 / quota >= QUOTA_WARNING_PERCENT)
+        buf_printf(lines, "namespace %s uses %" PRId64 "%% of its quota: " QUOTA_ADVICE, name,
+                   used * 100 / quota, name);
+}
+
+static void check_lag(const char *name, const json_t *one, struct buf *lines)
+{
+    const json_t *lag = json_object_get(one, "lag");
+    bool missed = health_number(json_object_get(lag, "missed"), "value") > 0;
+    const json_t *worst = json_object_get(lag, missed ? "missed" : "ms");
+    int64_t limit_ms = health_number(one, "lag_warning_ms"), lag_ms = health_number(worst, "value");
+    const char *stream = json_member_text(worst, "stream");
+    if (limit_ms == 0 || (!missed && lag_ms <= limit_ms)) return;
+    buf_printf(lines, "consumer %s of %s%s%s ", json_member_text(worst, "consumer"), name,
+               stream[0] != '\0' ? "/" : "", stream);
+    if (missed)
+        buf_str(lines, "has missed records that are now deleted: reset or remove the consumer\n");
+    else
+        buf_printf(lines,
+                   "is %s behind: check its application, remove the consumer, or run `parley "
+                   "namespace set %s` with --lag-warning\n",
+                   DURATION_TEXT(lag_ms), name);
+}
+
+static void namespace_full(const struct health_facts *facts, struct buf *lines)
+{
+    each_namespace(facts, lines, check_full);
+}
+
+static void namespace_filling(const struct health_facts *facts, struct buf *lines)
+{
+    each_namespace(facts, lines, check_filling);
+}
+
+static void consumer_lag(const struct health_facts *facts, struct buf *lines)
+{
+    each_namespace(facts, lines, check_lag);
+}
+
 /* ---- the table of conditions ---- */
 
 #define FAULT CONDITION_FAULT
@@ -379,6 +450,8 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                                   FAULT, .of_cluster = backup_damaged},
     [CONDITION_ROLLBACK] = {"rolled_back", "ParleyCheckFailed", "The cluster was rolled back",
                             FAULT, .of_cluster = rollback},
+    [CONDITION_NAMESPACE_FULL] = {"namespace_full", "ParleyNamespaceFull", "A namespace is full",
+                                  FAULT, .of_cluster = namespace_full},
     [CONDITION_BACKUP_FAILED] = {"backup_failed", "ParleyBackupFails", "A backup job has failed",
                                  .of_cluster = backup_failed},
     [CONDITION_BACKUP_OLD] = {"backup_old", "ParleyBackupOld", "There is no recent backup",
@@ -401,6 +474,10 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                                   .of_cluster = search_failing},
     [CONDITION_SEARCH_LEFTOVER] = {"search_leftover", "ParleySearchFails",
                                    "An old search index remains", .of_cluster = search_leftover},
+    [CONDITION_NAMESPACE_FILLING] = {"namespace_filling", "ParleyNamespaceFilling",
+                                     "A namespace is nearly full", .of_cluster = namespace_filling},
+    [CONDITION_CONSUMER_LAG] = {"consumer_lag", "ParleyConsumerLag", "A consumer is behind",
+                                .of_cluster = consumer_lag},
 };
 
 void conditions_check(const struct health_facts *facts, finding_cb *each, void *arg)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/health/namespaces.h"
 #include "chatd/proto/json.h"
 #include "log/base/pack.h"
 
@@ -78,6 +79,7 @@ void health_read_stored(struct task *task, struct health_facts *facts)
     }
     facts->front_ends = db_sessions(task, slice_str(HEALTH_STREAM));
     facts->search = db_sessions(task, slice_str(SEARCH_STREAM));
+    facts->namespaces = health_namespaces(task);
 }
 
 /* Shrink a node's status by removing the partitions that the node does not host. In a large

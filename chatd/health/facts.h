@@ -24,6 +24,7 @@ struct health_facts {
     /* An array with the search status that front-ends publish in SEARCH_STREAM, or NULL on
      * error. */
     const json_t *search;
+    json_t *namespaces;  /* See namespaces.h. NULL on error. */
     json_t *reports;     /* An object keyed by report kind, or NULL on error. */
     int64_t verified_ms; /* The time of the newest verified backup, or 0 if none. */
 };

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "chatd/health/announce.h"
+#include "chatd/health/namespaces.h"
 #include "chatd/net/https.h"
 #include "chatd/proto/json.h"
 #include "log/base/level.h"
@@ -34,6 +35,10 @@ struct health_job {
     /* When each condition began to differ from its bit in `settled`, or 0 if it does not differ. */
     uint64_t differs_ms[CONDITIONS_COUNT];
     struct announcer announcer;
+    struct buf metrics; /* Guarded by worker->told.mutex. */
+    struct lag_monitor lag;
+    json_t *scanning; /* The namespaces of the running lag scan, or NULL. Owned. */
+    bool measures;    /* This front-end measures the lag. */
 };
 
 static void publish(struct health_job *job)
@@ -72,6 +77,41 @@ static bool should_announce(const struct health_job *job, const json_t *front_en
     return true;
 }
 
+/* Return whether this front-end has the lowest id of those that can measure consumer lag. */
+static bool should_measure(const struct health_job *job, const json_t *front_ends)
+{
+    for (size_t i = 0; i < json_array_size(front_ends); i++) {
+        const json_t *other = json_array_get(front_ends, i);
+        if (health_number(other, "level") >= LEVEL_APPLICATIONS &&
+            health_number(other, "id") < job->id)
+            return false;
+    }
+    return true;
+}
+
+static void scan_lag(struct task *task, void *arg)
+{
+    struct health_job *job = arg;
+    lag_monitor_run(task, &job->lag, job->scanning, job->measures);
+    json_decref(job->scanning);
+    job->scanning = NULL;
+}
+
+/* The lag scan gets its own task, so that a slow one cannot delay the other conditions. */
+static void watch_namespaces(struct health_job *job, const struct health_facts *facts)
+{
+    uv_mutex_lock(&job->worker->told.mutex);
+    job->metrics.len = 0;
+    health_namespaces_metrics(facts->namespaces, &job->metrics);
+    uv_mutex_unlock(&job->worker->told.mutex);
+    if (job->scanning != NULL || facts->namespaces == NULL || facts->front_ends == NULL ||
+        job->worker->scheduler.stopped)
+        return;
+    job->scanning = json_incref(facts->namespaces);
+    job->measures = should_measure(job, facts->front_ends);
+    task_start(task_create(&job->worker->scheduler), scan_lag, job);
+}
+
 static void add_finding(void *set, enum condition_id id, unsigned node, const char *text)
 {
     (void)node;
@@ -106,13 +146,15 @@ static void check(struct task *task, void *arg)
     condition_set found = 0;
     conditions_check(facts, add_finding, &found);
     job->worker->stats.health.conditions = found;
+    watch_namespaces(job, facts);
 
     bool first = !announcer->loaded;
     bool loaded = facts->reports != NULL && announcer_load(task, announcer) == 0;
     if (facts->front_ends != NULL) job->announces = should_announce(job, facts->front_ends);
     if (loaded && (first || !job->announces)) job->settled = announcer->posted;
     if (job->announces && announcer->loaded) {
-        debounce(job, found, loaded && !(found >> CONDITION_NODE_DOWN & 1));
+        debounce(job, found,
+                 loaded && facts->namespaces != NULL && !(found >> CONDITION_NODE_DOWN & 1));
         announcer_update(task, announcer, facts, job->settled);
     }
     job->checking = false;
@@ -147,10 +189,35 @@ static void job_stop(void *state)
     env_timer_stop(job->worker->env, &job->timer);
 }
 
+/* Return where the worker keeps this job's state, or NULL if it does not run the job. */
+static void **state_of(struct worker *worker)
+{
+    for (unsigned i = 0; i < worker->jobs.count; i++)
+        if (worker->jobs.list[i] == &HEALTH_JOB) return &worker->jobs.states[i];
+    return NULL;
+}
+
 static void job_end(void *state)
 {
-    free(((struct health_job *)state)->published);
-    free(state);
+    struct health_job *job = state;
+    void **shared = state_of(job->worker);
+    CHECK(shared != NULL);
+    uv_mutex_lock(&job->worker->told.mutex);
+    *shared = NULL; /* Another thread may still call health_job_metrics. */
+    uv_mutex_unlock(&job->worker->told.mutex);
+    lag_monitor_close(&job->lag);
+    buf_free(&job->metrics);
+    free(job->published);
+    free(job);
+}
+
+void health_job_metrics(struct worker *worker, struct buf *text)
+{
+    void **shared = state_of(worker);
+    uv_mutex_lock(&worker->told.mutex);
+    const struct health_job *job = shared != NULL ? *shared : NULL;
+    if (job != NULL) buf_append(text, buf_bytes(&job->metrics));
+    uv_mutex_unlock(&worker->told.mutex);
 }
 
 const struct job HEALTH_JOB = {job_begin, job_stop, job_end};

@@ -9,4 +9,7 @@
 
 extern const struct job HEALTH_JOB;
 
+/* Append the metrics of the namespaces, as of the worker's last check. Any thread may call this. */
+void health_job_metrics(struct worker *worker, struct buf *text);
+
 #endif /* CHATD_HEALTH_JOB_H_ */

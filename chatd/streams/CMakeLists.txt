@@ -8,6 +8,7 @@ target_sources(parley_chat PRIVATE
   job.c
   key_expiry.c
   lease.c
+  lag.c
   namespace.c
   op_append.c
   op_delete.c

@@ -6,6 +6,7 @@
 
 #include "chatd/db/cluster.h"
 #include "chatd/streams/catalog.h"
+#include "chatd/streams/shared.h"
 #include "log/base/bytes.h"
 
 enum { PAGE_ROWS = 1000, TOKEN_KEY_BYTES = NAMESPACE_BYTES_MAX + 16 };
@@ -256,6 +257,8 @@ static struct db_txn *seal_txn(struct task *task, struct slice stream, bool purg
     struct db_txn *txn = db_txn(task, stream);
     db_set(txn, slice_str(APP_REMOVED), slice_str(VALUE_SET));
     if (purge) txn->txn.trim = txn->txn.forget = INT64_MAX;
+    if (purge && client_level(task->client) >= LEVEL_KEY_EXPIRY)
+        txn->txn.forget_producers = INT64_MAX;
     return txn;
 }
 
@@ -263,40 +266,60 @@ struct purge {
     struct task *task;
     struct slice catalog;
     const char *prefix; /* The name prefix of the namespace's streams in the log store. */
+    bool listed_any;
+    struct buf *pending; /* The names of the streams to purge next, as slices. */
+    size_t pending_count;
 };
 
-static int purge_listed(const struct purge *purge)
+static int purge_pending(struct purge *purge)
+{
+    const struct task_block *mark = task_mark(purge->task);
+    struct db_txn *txns[DB_PARALLEL_MAX];
+    struct reader r = reader_of(buf_bytes(purge->pending));
+    if (purge->pending_count == 0) return 0;
+    for (size_t i = 0; i < purge->pending_count; i++)
+        txns[i] = seal_txn(purge->task, read_slice(&r, STREAM_NAME_BYTES_MAX), true);
+    int err = db_commit_all(txns, NULL, purge->pending_count);
+    purge->pending->len = purge->pending_count = 0;
+    task_free_since(purge->task, mark);
+    return err;
+}
+
+static int purge_stream(struct purge *purge, struct slice stream)
+{
+    buf_slice(purge->pending, stream);
+    return ++purge->pending_count == DB_PARALLEL_MAX ? purge_pending(purge) : 0;
+}
+
+static int purge_listed(struct purge *purge)
 {
     struct task *task = purge->task;
     struct db_scan *scan =
         db_scan(task, query_attributes(purge->catalog, slice_str(CATALOG_ENTRY), PAGE_ROWS));
     const struct task_block *mark = task_mark(task);
-    int err = 0;
-    for (size_t count = DB_PARALLEL_MAX; count == DB_PARALLEL_MAX && err == 0;) {
-        struct db_txn *txns[DB_PARALLEL_MAX];
-        struct item_view item;
-        for (count = 0; count < DB_PARALLEL_MAX && db_next_item(scan, &item); count++) {
-            struct slice name = slice_from(item.key, strlen(CATALOG_ENTRY));
-            txns[count] = seal_txn(task, db_name(task, purge->prefix, name), true);
-        }
-        err = db_commit_all(txns, NULL, count);
-        task_free_since(task, mark);
+    for (struct item_view item; db_next_item(scan, &item); task_free_since(task, mark)) {
+        struct slice name = slice_from(item.key, strlen(CATALOG_ENTRY));
+        int err = purge_stream(purge, db_name(task, purge->prefix, name));
+        if (err != 0) return err;
+        purge->listed_any = true;
     }
-    return err != 0 ? err : scan->err;
+    return scan->err != 0 ? scan->err : purge_pending(purge);
 }
 
 /* Purge a stream that the catalog does not list. This happens if a C program wrote the stream
- * directly to the log store, or if it was among the newest streams in a restored backup. */
+ * directly to the log store, or if it was among the newest streams in a restored backup. Also, a
+ * removal below LEVEL_KEY_EXPIRY emptied the catalog, but left the keys and producers. */
 static int purge_unlisted(void *arg, struct slice stream, const struct stream_head *head)
 {
-    const struct purge *purge = arg;
-    if (!slice_starts(stream, purge->prefix) || head->first > head->last) return 0;
-    return db_commit(seal_txn(purge->task, stream, true));
+    struct purge *purge = arg;
+    bool has_data = head->first <= head->last || (!purge->listed_any && head->ordinal > 0);
+    return has_data && slice_starts(stream, purge->prefix) ? purge_stream(purge, stream) : 0;
 }
 
 int namespace_remove(struct task *task, struct slice name)
 {
-    struct purge purge = {.task = task, .catalog = db_name(task, APP_STREAM, name)};
+    struct purge purge = {
+        .task = task, .catalog = db_name(task, APP_STREAM, name), .pending = task_buf(task)};
     purge.prefix = task_format(task, "%s/", (const char *)purge.catalog.data).data;
     struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
     db_drop(txn, db_name(task, NAMESPACE_TOKEN, name));
@@ -304,8 +327,11 @@ int namespace_remove(struct task *task, struct slice name)
     db_set(txn, db_name(task, NAMESPACE_REMOVED, name), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err == 0) err = db_commit(seal_txn(task, purge.catalog, false));
+    if (err == 0 && client_level(task->client) >= LEVEL_APPLICATIONS)
+        err = db_commit(seal_txn(task, db_name(task, SHARED_STREAM, name), true));
     if (err == 0) err = purge_listed(&purge);
     for (unsigned i = 0; i < client_partitions(task->client) && err == 0; i++)
         err = db_changed(task, &(struct client_changed){.part = (part_t)i}, purge_unlisted, &purge);
+    if (err == 0) err = purge_pending(&purge);
     return err != 0 ? err : db_commit(seal_txn(task, purge.catalog, true));
 }

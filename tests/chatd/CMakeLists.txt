@@ -416,6 +416,11 @@ virtual_test(health_test parley_chat
   timing/health_test.c
   timing/scene.c)
 target_link_options(health_test PRIVATE LINKER:--wrap=db_commit)
+virtual_test(namespaces_test parley_chat
+  lib/browser.c
+  lib/people.c
+  streams/namespaces_test.c)
+target_link_options(namespaces_test PRIVATE LINKER:--wrap=client_query,--wrap=worker_create)
 virtual_test(oidc_refresh_test "parley_chat;PkgConfig::CJOSE"
   lib/browser.c
   lib/people.c

@@ -1,9 +1,11 @@
-"""Backups, restores and encryption at rest cover namespaces."""
+"""Backups, restores and encryption at rest cover namespaces, and the manual's commands for them work."""
 import base64
+import os
 import random
+import re
 from pathlib import Path
 
-from kit import OneNodeCase, User, at, cli, main
+from kit import TOP, OneNodeCase, User, at, cli, main, run
 
 PAYLOAD = random.Random(1).randbytes(200)  # Compression leaves it as it is.
 
@@ -13,8 +15,8 @@ def files_with(folder, content):
 
 
 class Namespaces(OneNodeCase):
-    def application(self, command, name):
-        return User(name, self.parley("namespace", command, name).ok().stdout.strip())
+    def application(self, command, name, *options):
+        return User(name, self.parley("namespace", command, name, *options).ok().stdout.strip())
 
     def append(self, application, payload=PAYLOAD):
         return application.ask("stream.append", stream="s", key=payload[:8].hex(), encoding="base64",
@@ -43,6 +45,46 @@ class Namespaces(OneNodeCase):
         self.assertEqual(new.ask("stream.read", stream="s", if_epoch=1)["t"], "GONE")
         self.assertEqual([one["namespace"] for one in self.parley("namespace", "list", "--json").json], ["shop"])
         self.assertEqual(cli("retention", "app/gone/s", "--json").ok().json["first"], 2)
+
+    def test_every_command_prints_what_the_manual_shows(self):
+        """In the manual, `...` stands for any text."""
+        session = "".join(re.findall(r"```console\n(.*?)```", (TOP / "admin/docs/namespaces.md").read_text(), re.S))
+        steps = re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", session, re.M)
+        self.assertGreater(len(steps), 10)
+        script = "exec 2>&1\n" + "\necho ====\n".join(line for line, _ in steps)
+        printed = run("bash", "-c", script, env={**os.environ, "PATH": f"{self.tested}:{os.environ['PATH']}"}).stdout
+        outputs = re.sub(r".*using cluster .*\n", "", printed).split("====\n")
+        for (line, shown), output in zip(steps, outputs, strict=True):
+            parts = re.split(r"\.{3,}", " ".join(shown.split()))
+            self.assertRegex(" ".join(output.split()), f"^{'.+'.join(map(re.escape, parts))}$", line)
+
+    def access(self, *applications):
+        return [self.append(one).get("t", "write") for one in applications]
+
+    def test_a_restore_gives_tokens_their_latest_state(self):
+        first, replaced = self.application("create", "shop", "--key-ttl", "1h"), self.application("add-token", "shop")
+        cli("backup", "backups").ok()
+        added = self.application("add-token", "shop")
+        for one in first, replaced:
+            self.parley("namespace", "revoke", "shop", one.token).ok()
+        reader = self.application("add-token", "shop", "--read-only")  # This reuses the slot of `replaced`.
+        self.parley("namespace", "set", "shop", "--key-ttl", "never").ok()
+        lost = self.application("create", "later")
+        cli("backup", "revocations", "backups").ok()
+        self.restore("backups")
+        self.assertEqual(self.access(first, replaced, lost, added, reader), ["AUTH"] * 3 + ["write", "DENIED"])
+        self.assertEqual([one["key_ttl_ms"] for one in self.parley("namespace", "list", "--json").json], [0])
+
+    def test_a_cluster_that_missed_a_revocation_does_not_bring_the_token_back(self):
+        kept, revoked = self.application("create", "shop"), self.application("add-token", "shop")
+        cli("backup", "backups").ok()
+        self.parley("namespace", "revoke", "shop", revoked.token).ok()
+        cli("backup", "revocations", "backups").ok()
+        self.restore("backups", "--revocations", "none")
+        self.parley("namespace", "set", "shop", "--quota", "2GB").ok()
+        cli("backup", "second").ok()
+        self.restore("backups", "--revocations", "second")
+        self.assertEqual(self.access(kept, revoked), ["write", "AUTH"])
 
     def test_a_node_with_a_data_key_writes_no_payload_in_the_clear(self):
         shop, folder = self.application("create", "shop"), self.cluster.folder(1)

@@ -483,6 +483,12 @@ tests:
         values: 0x9 1x20
       - series: chatd_health_condition{instance="a", name="search_failing", alert="ParleySearchFails"}
         values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="namespace_full", alert="ParleyNamespaceFull"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="namespace_filling", alert="ParleyNamespaceFilling"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="consumer_lag", alert="ParleyConsumerLag"}
+        values: 0x9 1x20
       - series: chatd_health_condition{instance="a", name="ldap_sync_failed", alert="ParleyLdapSyncFails"}
         values: 0x9 1x20
       - series: chatd_health_condition{instance="a", name="disk_low", alert="ParleyDiskLow"}
@@ -520,6 +526,33 @@ tests:
           - exp_labels: { severity: ticket, name: search_failing }
             exp_annotations:
               summary: A search index is failing or is not being updated
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyNamespaceFull
+      - eval_time: 20m
+        alertname: ParleyNamespaceFull
+        exp_alerts:
+          - exp_labels: { severity: page, name: namespace_full }
+            exp_annotations:
+              summary: A namespace has reached its quota and refuses appends
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyNamespaceFilling
+      - eval_time: 20m
+        alertname: ParleyNamespaceFilling
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: namespace_filling }
+            exp_annotations:
+              summary: A namespace has used 90% of its quota
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyConsumerLag
+      - eval_time: 20m
+        alertname: ParleyConsumerLag
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: consumer_lag }
+            exp_annotations:
+              summary: A consumer of application streams is behind
               description: Run `parley status` for details and advice.
       - eval_time: 10m
         alertname: ParleyLdapSyncFails
