@@ -709,8 +709,9 @@ class Record(_RecordTuple):
     @property
     def cursor(self) -> str:
         """The place just after this record. Store it instead of `position`, which a restore can give to another
-        record. A cursor from read_prefix() or follow_prefix() is valid only for the same prefix."""
-        return f"{self.position}@{self.epoch}" if self._partial is None else _feed_position(self._partial, self)
+        record. A cursor from read_prefix() or follow_prefix() can also resume that prefix."""
+        own = f"{self.position}@{self.epoch}"
+        return own if self._partial is None else f"{own}:{_feed_position(self._partial, self)}"
 
     def done(self) -> None:
         """Let the consumer commit this record even if the loop ends now. Call it before `break`."""
@@ -728,10 +729,10 @@ class Record(_RecordTuple):
 
 class Appended(NamedTuple):
     """The position and cursor of the last record of an append, and whether its key had been stored before.
-    A front-end of version 0.4 gives no cursor."""
+    With a front-end of version 0.4, the cursor is only the position."""
 
     position: int
-    cursor: str | None
+    cursor: str | int
     duplicate: bool
 
 
@@ -743,6 +744,11 @@ def _encode_record(value: object) -> str:
 
 def _feed_position(partial: str, record: Record) -> str:
     return f"{partial}~{record.position}~{record.stream}"
+
+
+def _prefix_part(cursor: str | None) -> str | None:
+    """Return the server's position in a prefix, given a record's cursor or that position itself."""
+    return cursor and re.sub(r"^\d+@\d+:", "", cursor)
 
 
 def _saved_position(info: _Json, consumer: str) -> int:
@@ -775,8 +781,9 @@ class _Epochs:
         """Return the request fields for a position or a cursor."""
         after = int(name in ("from", "trim"))  # These name the record after the one that the program has seen.
         if isinstance(value, str):
-            if not (cursor := re.fullmatch(r"(\d+)@(\d+)", value)):
-                raise TypeError(f"{value!r} is neither an integer nor a cursor of a single stream")
+            cursor = re.fullmatch(r"(\d+)@(\d+)(?::.*~(.*))?", value)
+            if not cursor or cursor[3] not in (None, stream):
+                raise TypeError(f"{value!r} is neither an integer nor a cursor of the stream {stream!r}")
             return {name: int(cursor[1]) + after, "epoch": int(cursor[2])}
         epoch, highest, _ = self._streams.get(stream, (0, 0, False))
         return {name: value, "epoch": epoch} if value and 0 < value - after <= highest else {name: value}
@@ -1020,7 +1027,7 @@ class Streams(_Link):
         reply = self._append_numbered(fields) if key is None else self.request("stream.append", key=key, **fields)
         last, epoch = reply["last"], reply.get("epoch")
         self._epochs.note(stream, last, epoch)
-        return Appended(last, f"{last}@{epoch}" if epoch else None, key is not None and reply.get("duplicate", False))
+        return Appended(last, f"{last}@{epoch}" if epoch else last, key is not None and reply.get("duplicate", False))
 
     def read(self, stream: str, start: int | str | None = 0, end: int | None = None) -> Iterator[Record]:
         """Yield the records from start to end, inclusive: by default, all that the stream has now. If start is a
@@ -1088,7 +1095,7 @@ class Streams(_Link):
 
     def reset_consumer(self, consumer: str, position: str, prefix: str | None = None) -> None:
         """Move a consumer of a prefix to "start", "end" or a cursor, even while it runs. A new one needs prefix."""
-        self.request("stream.reset", consumer=consumer, position=position, prefix=prefix)
+        self.request("stream.reset", consumer=consumer, position=_prefix_part(position), prefix=prefix)
 
     def remove_consumer(self, consumer: str) -> None:
         """Remove a consumer of a prefix. Stop its instances first, or they create it again."""
@@ -1188,7 +1195,8 @@ class Streams(_Link):
             yield page
             at = {"from": page["next"], "epoch": page["epoch"]}
 
-    def _feed_pages(self, prefix: str, position: str | None, skip_trimmed: bool, wait_s: int) -> Iterator[_Json]:
+    def _feed_pages(self, prefix: str, start: str | None, skip_trimmed: bool, wait_s: int) -> Iterator[_Json]:
+        position = _prefix_part(start)
         while True:
             page = self._poll("stream.feed", dict(prefix=prefix, position=position, skip_trimmed=skip_trimmed), wait_s)
             yield page

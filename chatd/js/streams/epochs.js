@@ -79,11 +79,14 @@ export class Epochs {
         if (value === undefined) return {};
         // These name the record after the one that the program has seen.
         const after = Number(name === 'from' || name === 'trim');
-        const cursor = typeof value === 'string' && /^(\d+)@(\d+)$/.exec(value);
-        if (cursor) return { [name]: Number(cursor[1]) + after, epoch: Number(cursor[2]) };
+        const cursor = typeof value === 'string' && /^(\d+)@(\d+)(?::.*~(.*))?$/.exec(value);
+        if (cursor && (cursor[3] ?? stream) === stream)
+            return { [name]: Number(cursor[1]) + after, epoch: Number(cursor[2]) };
         // JSON would drop a NaN.
         if (typeof value !== 'number' || !Number.isInteger(value))
-            throw new TypeError(`"${value}" is neither an integer nor a cursor of a single stream`);
+            throw new TypeError(
+                `"${value}" is neither an integer nor a cursor of the stream "${stream}"`,
+            );
         const known = this.get(stream);
         const isKnown = known && value > after && value - after <= known.highest;
         return isKnown ? { [name]: value, epoch: known.epoch } : { [name]: value };

@@ -39,6 +39,12 @@ function fromBase64(base64) {
 /** @param {string} partial - from the record's page @param {StreamRecord} record */
 export const feedPosition = (partial, { position, stream }) => `${partial}~${position}~${stream}`;
 
+/**
+ * Returns the server's position in a prefix.
+ * @param {string} [cursor] - a record's cursor, or that position itself
+ */
+export const prefixPart = (cursor) => cursor?.replace(/^\d+@\d+:/, '');
+
 /** The records whose done() was called. @type {WeakSet<StreamRecord>} */
 export const doneRecords = new WeakSet();
 
@@ -66,12 +72,12 @@ export class StreamRecord {
 
     /**
      * The place just after this record. Store it instead of `position`, which a restore can give to
-     * another record. A cursor from readPrefix() or followPrefix() is valid only for the same prefix.
+     * another record. A cursor from readPrefix() or followPrefix() can also resume that prefix.
      * @returns {string}
      */
     get cursor() {
-        if (this.#partial === undefined) return `${this.position}@${this.epoch}`;
-        return feedPosition(this.#partial, this);
+        const own = `${this.position}@${this.epoch}`;
+        return this.#partial === undefined ? own : `${own}:${feedPosition(this.#partial, this)}`;
     }
 
     /** Lets the consumer commit this record even if the loop ends now. Call it before `break`. */

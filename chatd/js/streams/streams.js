@@ -10,7 +10,7 @@ import { savedPosition, SharedConsumer, SoleConsumer } from './consumer.js';
 import { Epochs, isRestore, requestWithEpoch } from './epochs.js';
 import { feedPages, followPages, readPages } from './pages.js';
 import { Producer } from './producer.js';
-import { encodeRecord, StreamRecord } from './record.js';
+import { encodeRecord, prefixPart, StreamRecord } from './record.js';
 
 /** @import { CallOptions, LinkOptions } from '../connection/link.js' */
 /** @import { Fields, Result } from '../base/operations.js' */
@@ -82,11 +82,11 @@ export class Streams extends Link {
 
     /**
      * Like append(), but also returns the cursor, and whether an earlier call or attempt had stored
-     * the key. A front-end of version 0.4 gives no cursor.
+     * the key. With a front-end of version 0.4, the cursor is only the position.
      * @param {string} stream
      * @param {unknown[]} records
      * @param {CallOptions & {key?: string, expect?: Position}} [options]
-     * @returns {Promise<{position: number, cursor: string | null, duplicate: boolean}>}
+     * @returns {Promise<{position: number, cursor: Position, duplicate: boolean}>}
      */
     async appendWithResult(stream, records, { key, expect, signal, ...others } = {}) {
         rejectUnknown(others);
@@ -104,7 +104,7 @@ export class Streams extends Link {
                 producer.add({ records: encoded, key: key ?? undefined, signal: ended, ...at }),
             );
             this.epochs.note(stream, last, epoch);
-            const cursor = epoch ? `${last}@${epoch}` : null;
+            const cursor = epoch ? `${last}@${epoch}` : last;
             return { position: last, cursor, duplicate: Boolean(key && duplicate) };
         } finally {
             this.waiting--;
@@ -152,7 +152,7 @@ export class Streams extends Link {
      */
     readPrefix(prefix = '', { start, skipTrimmed, signal, ...others } = {}) {
         rejectUnknown(others);
-        const fields = { prefix, position: start, skip_trimmed: skipTrimmed };
+        const fields = { prefix, position: prefixPart(start), skip_trimmed: skipTrimmed };
         return this.records(feedPages(this, fields, signal, 0), { signal });
     }
 
@@ -166,7 +166,7 @@ export class Streams extends Link {
         rejectUnknown(others);
         if (name && start)
             throw new TypeError('consumer cannot be combined with start; use resetConsumer()');
-        const fields = { prefix, position: start, skip_trimmed: skipTrimmed };
+        const fields = { prefix, position: prefixPart(start), skip_trimmed: skipTrimmed };
         const how = { signal, follows: true };
         if (!name) return this.records(feedPages(this, fields, signal), how);
         const consumer = new SharedConsumer(this, { prefix, consumer: name }, signal);
@@ -218,7 +218,11 @@ export class Streams extends Link {
      */
     async resetConsumer(consumer, position, { prefix, signal, ...others } = {}) {
         rejectUnknown(others);
-        await this.call('stream.reset', { consumer, position, prefix }, signal);
+        await this.call(
+            'stream.reset',
+            { consumer, position: prefixPart(position), prefix },
+            signal,
+        );
     }
 
     /**
