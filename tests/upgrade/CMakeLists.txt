@@ -20,6 +20,12 @@ rolling_upgrade(upgrade_0_4_test upgrade 4)
 rolling_upgrade(upgrade_0_3_soak soak 3)
 kit_test(old_group_dm_soak soak old_group_dm_test FIXTURES release_0_3)
 
+# The libraries against 0.4, and the tutorial's application from 0.4 on.
+web_test(sdk_streams_0_4_test upgrade ../web/sdk/stream_recovery release env OLD_RELEASE=0.4)
+set_tests_properties(sdk_streams_0_4_test PROPERTIES FIXTURES_REQUIRED release_0_4)
+kit_test(order_service_test upgrade order_service_test FIXTURES release_0_4)
+kit_test(order_service_soak soak order_service_test FIXTURES release_0_4)
+
 # CI raises the cluster level from that of 0.1, which is the quickest to build.
 kit_test(levels_test upgrade levels_test FIXTURES release_0_1)
 foreach(minor 1 2)
