@@ -84,7 +84,7 @@ class Streams(unittest.TestCase):
         for text in plain.stdout, exact:
             self.assertEqual(text.count("\n"), len(records))
             self.assertNotRegex(text, "[\0-\x08\x0b-\x1f\x7f-\x9f\u202e\ufffd]")
-        self.assertEqual(objects(exact), self.http("read")["records"])
+        self.assertEqual(objects(exact), [{**one, "epoch": 1} for one in self.http("read")["records"]])
         self.append(exact, "--records")
         self.assertEqual(self.stored(), records * 2)
         terminal = pty.openpty()
