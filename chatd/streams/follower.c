@@ -24,8 +24,8 @@ int follower_read(struct task *task, const struct lease_request *request, struct
 {
     struct prefix_position *position = NULL;
     if (request->one_stream) return consumer_read(task, request, page);
-    if (request->consumer.len > 0)
-        position = prefix_position_parse(task, request->target, request->position);
+    page->leased = request->consumer.len > 0;
+    if (page->leased) position = prefix_position_parse(task, request->target, request->position);
     int err =
         position != NULL ? 0 : prefix_seek(task, request->target, request->position, &position);
     if (err == ERR_VERSION) page->position = prefix_tell(task, request->target, position);

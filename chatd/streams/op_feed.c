@@ -206,6 +206,8 @@ static int sync_lease(struct rpc *rpc, struct tenant *tenant, struct lease_reque
     /* The lease on one stream needs to expire only if another instance waits for it. */
     if (err == 0 && !(request->one_stream && request->alone))
         err = tenant_monitor_leases(rpc->task, tenant, request);
+    if (err == ERR_TOO_BIG)
+        (void)!tenant_monitor_leases(rpc->task, tenant, request); /* All instances may be dead. */
     return err == 0 ? 0 : refuse(rpc, err, request->position);
 }
 

@@ -114,10 +114,16 @@ static int read_partitions(struct prefix_reader *reader, const part_t parts[], u
         queries[i] = query_of(reader, parts[i], count > 1);
     db_query_all(reader->task, queries, errs, count);
     for (unsigned i = 0; i < count && err == 0 && !reader->ended; i++) {
-        if (errs[i] != 0)
+        if (errs[i] == ERR_INVAL || errs[i] == ERR_CANCELED)
+            err = errs[i];
+        else if (errs[i] != 0)
             reader->err = errs[i];
         else
             err = read_partition(reader, parts[i], queries[i]);
+    }
+    if (reader->err != 0 && reader->page->leased && !reader->ended) {
+        reader->position->next = (part_t)((parts[count - 1] + 1U) % reader->position->parts_count);
+        reader->ended = true;
     }
     return err;
 }

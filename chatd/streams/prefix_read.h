@@ -16,6 +16,7 @@ enum { PREFIX_PAGE_BYTES = 128 * 1024 };
 struct prefix_page {
     uint32_t limit;
     bool skip_trimmed;
+    bool leased;     /* Return an empty page rather than outlast a lease. */
     bool times_only; /* Leave out the payloads. */
     /* Optional. The page may then lack the newest records, until the watch reports them. */
     struct prefix_watch *watch;

@@ -229,7 +229,12 @@ int shared_try_sync(struct task *task, struct lease_request *request)
     lease_write(txn, key_of(task, state, KIND_LEASE, member.slot), lease->version, request);
     struct slice stored = encode_stored(member.own, task_buf(task));
     db_set(txn, key_of(task, state, KIND_POSITION, member.slot), stored);
-    request->position = prefix_position_text(task, request->target, stored);
+    /* The consumer may have seen any record up to here, should this position meet a restore. */
+    for (unsigned i = 0; i < member.own->parts_count; i++) {
+        struct prefix_cursor *cursor = &member.own->cursors[i];
+        cursor->seen = cursor->to != 0 ? cursor->to : cursor->done;
+    }
+    request->position = prefix_tell(task, request->target, member.own);
     return err != 0 ? err : app_txn_commit(txn);
 }
 

@@ -122,8 +122,7 @@ static int scan_stream(struct scan *scan, seq_t until)
     if (head.cold_ever) return ERR_INVAL;
     if (scan->copy != NULL) (void)memtable_put(scan->copy, &scan->merge.row, NULL);
     if (scan->place.seq + 1 < head.first) {
-        bool missed = head.trimmed > page->from && head.trimmed <= page->to &&
-                      (page->from > 0 || scan->place.seq > 0);
+        bool missed = head.trimmed > page->from && (page->from > 0 || scan->place.seq > 0);
         if (missed && !give(scan, (struct feed_row){.kind = FEED_ROW_GAP, .seq = head.first - 1}))
             return 0;
         scan->place.seq = head.first - 1;

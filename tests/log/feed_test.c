@@ -53,6 +53,7 @@ struct follower {
     index_t done, to;
     struct buf after;
     seq_t seqs[STREAMS_MAX];
+    seq_t passed[STREAMS_MAX]; /* The same without gaps. */
 };
 
 static seq_t next_of(const struct follower *f, unsigned stream)
@@ -71,10 +72,11 @@ static void check_row(struct follower *f, const struct feed_row *row)
     if (row->kind == FEED_ROW_PASSED) return;
     if (row->kind == FEED_ROW_GAP) {
         gaps_count++;
-        CHECK(row->seq == trimmed[stream] && row->seq > f->seqs[stream]);
+        CHECK(row->seq == trimmed[stream] && row->seq > f->passed[stream]);
     } else {
         CHECK(row->seq == next_of(f, stream) && row->seq > trimmed[stream]);
         CHECK(slice_equal(row->payload, row->stream));
+        f->passed[stream] = row->seq;
     }
     f->seqs[stream] = row->seq;
 }
@@ -138,6 +140,18 @@ Test(feed, every_record_comes_once_or_is_reported_as_trimmed)
     expect_complete(&fast);
     expect_complete(&slow);
     cr_expect_gt(gaps_count, 0);
+}
+
+Test(feed, retention_that_outruns_a_pass_is_reported_in_it)
+{
+    static struct follower slow = {.done = 1};
+    change(0, 1, (struct txn){0});
+    change(1, 3, (struct txn){0});
+    read_page(&slow, 1);
+    change(1, 3, (struct txn){.trim = 6});
+    trimmed[1] = 5;
+    read_page(&slow, 9);
+    cr_expect_eq(gaps_count, 1);
 }
 
 Test(feed, a_page_looks_at_a_bounded_number_of_streams)

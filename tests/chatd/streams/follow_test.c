@@ -8,7 +8,7 @@
 #include <time.h>
 
 #include "log/base/bytes.h"
-#include "raft/client/client.h"
+#include "raft/client/client_impl.h"
 #include "tests/chatd/streams/requests.h"
 
 enum { STREAMS = 40, TEXT_BYTES = 2048 };
@@ -18,13 +18,35 @@ static struct talker shop, second; /* On different front-ends. */
 static char *token;
 static json_int_t appended[STREAMS], handled[STREAMS];
 static unsigned feed_queries;
+static int leaderless = -1; /* The feed queries for this partition run into their deadline. */
+
+struct lost_query {
+    struct env_timer timer;
+    struct client_query *request;
+};
+
+static void deadline_passed(struct env_timer *timer)
+{
+    struct lost_query *lost = CONTAINER_OF(timer, struct lost_query, timer);
+    lost->request->done(lost->request, ERR_NO_LEADER);
+    free(lost);
+}
 
 void __real_client_query(struct client *client, struct client_query *request);
 void __wrap_client_query(struct client *client, struct client_query *request);
 void __wrap_client_query(struct client *client, struct client_query *request)
 {
     feed_queries += request->query.kind == STORE_FEED;
-    __real_client_query(client, request);
+    if (request->query.kind != STORE_FEED ||
+        client_partition_of(client, request->query.stream) != leaderless) {
+        __real_client_query(client, request);
+        return;
+    }
+    struct lost_query *lost = mem_alloc(sizeof(*lost));
+    lost->request = request;
+    env_timer_init(&lost->timer, deadline_passed);
+    env_timer_start(client->env, &lost->timer,
+                    request->deadline_ms != 0 ? request->deadline_ms : CLIENT_DEADLINE_MS);
 }
 
 static void set_up(void)
@@ -266,6 +288,21 @@ Test(follow, a_dead_instance_loses_its_one_stream_within_5_seconds)
     ASK(&second, "info", "'stream':'o/0'", "'consumers':[{'name':'c','seq':1}]");
 }
 
+Test(follow, a_partition_without_a_leader_costs_neither_the_lease_nor_other_records)
+{
+    struct follower f = {&shop, "a", .target = PREFIX};
+    append_all();
+    leaderless = 3;
+    for (int i = 0; i < 3; i++)
+        cr_expect(step(&f, SIZE_MAX));
+    cr_expect(f.count > STREAMS && !all_handled());
+    ASK(&shop, "feed", "'prefix':'none','wait_ms':0", "'t':'NOLEADER'");
+    leaderless = -1;
+    f = (struct follower){&shop, "a", .target = PREFIX};
+    drain(&f);
+    cr_expect(all_handled());
+}
+
 Test(follow, a_reset_is_not_overwritten_and_a_late_commit_moves_nothing_back)
 {
     struct follower all = {&shop, "a", .target = PREFIX},
@@ -302,6 +339,10 @@ Test(follow, consumers_instances_and_waiting_requests_are_limited)
         (void)SEND(&shop, "feed", "'prefix':'p%d'", i % 3);
     ASK(&shop, "feed", "", "'t':'RATE'");
     ASK(&shop, "read", "'stream':'s'", "");
+    cluster_kill(&cluster, "chatd", 1, SIGKILL);
+    ASK(&second, "consume", "'consumer':'c0','instance':'new'", "'t':'QUOTA'");
+    cluster_advance(4000);
+    ASK(&second, "consume", "'consumer':'c0','instance':'new'", "");
 }
 
 /* ---- restores ---- */
