@@ -151,9 +151,13 @@ static void publish(struct client *client, const struct watched *watched)
 
 static void remember(struct watched *watched, const json_t *lag)
 {
-    for (size_t kind = 0; kind < LAG_KINDS && lag != NULL; kind++)
-        snprintf(watched->scan.worst[kind].stream, APP_NAME_BYTES_MAX + 1, "%s",
-                 json_member_text(json_object_get(lag, LAG_KEYS[kind]), "stream"));
+    for (size_t kind = 0; kind < LAG_KINDS && lag != NULL; kind++) {
+        struct lag_worst *worst = &watched->scan.worst[kind];
+        const json_t *one = json_object_get(lag, LAG_KEYS[kind]);
+        worst->value = (uint64_t)json_integer_value(json_object_get(one, "value"));
+        snprintf(worst->consumer, sizeof(worst->consumer), "%s", json_member_text(one, "consumer"));
+        snprintf(worst->stream, sizeof(worst->stream), "%s", json_member_text(one, "stream"));
+    }
 }
 
 static bool causes_warning(const struct lag_scan *scan, const json_t *namespace)

@@ -12,6 +12,8 @@ struct round {
     struct task *task;
     struct slice namespace;
     struct lag_worst worst[LAG_KINDS];
+    const struct lag_worst *previous_gap;
+    struct lag_worst gap;
     size_t records_bytes; /* The size of the records that were read for their timestamps. */
 };
 
@@ -37,6 +39,21 @@ static void note(struct lag_worst *worst, uint64_t value, struct slice consumer,
     name_copy(worst->stream, stream);
 }
 
+/* Note a consumer whose next record has been deleted. A running consumer can be in that state
+ * briefly, so it counts only if the previous round found it at the same `place`, which is not 0. */
+static void note_gap(struct round *round, uint64_t place, struct slice consumer,
+                     struct slice stream)
+{
+    const struct lag_worst *before = round->previous_gap;
+    if (place == before->value && slice_is(consumer, before->consumer) &&
+        slice_is(stream, before->stream))
+        round->worst[LAG_MISSED] = *before;
+    /* Prefer the lowest place, because a running consumer's keeps rising. */
+    if (round->gap.value != 0 && round->gap.value <= place) return;
+    round->gap.value = 0;
+    note(&round->gap, place, consumer, stream);
+}
+
 /* Return the consumer with the lowest position, or NULL if the stream has none. */
 static const struct app_consumer *slowest(const struct app_info *info)
 {
@@ -46,28 +63,16 @@ static const struct app_consumer *slowest(const struct app_info *info)
     return found;
 }
 
-static struct store_query hot_record_query(struct slice path, seq_t seq)
-{
-    struct store_query query = query_records(path, seq, 1);
-    query.hot_only = true;
-    return query;
-}
-
-/* Return the age of the record that `query` has read. If that record is in cold history, or was
- * deleted meanwhile, use a later one. That understates the age, but never needs the bucket. */
-static uint64_t age_ms(struct round *round, struct store_query query, int err,
-                       const struct app_info *info)
+/* Return the age of the record that `query` has read, or 0 if it was deleted meanwhile. */
+static uint64_t age_ms(struct round *round, const struct store_query *query)
 {
     struct record_view record;
-    if (err == ERR_COLD) {
-        query = hot_record_query(query.stream, query.number + 1);
-        err = db_query(round->task, &query);
-    }
-    struct slice rows = buf_bytes(&query.rows);
-    round->records_bytes += rows.len;
-    int64_t time_ms = err == 0 && next_record(&rows, &record) ? record.time_ms : info->time_ms;
+    struct slice rows = buf_bytes(&query->rows);
     int64_t now_ms = env_wall_ms(round->task->env);
-    return now_ms > time_ms ? (uint64_t)(now_ms - time_ms) : 0;
+    round->records_bytes += rows.len;
+    return next_record(&rows, &record) && now_ms > record.time_ms
+               ? (uint64_t)(now_ms - record.time_ms)
+               : 0;
 }
 
 /* Read the streams in page->names, set page->infos, and note their slowest consumers. */
@@ -85,21 +90,21 @@ static int check_streams(struct round *round, struct page *page)
         page->infos[i] = app_info_of(task, &page->queries[i]);
         const struct app_consumer *consumer = slowest(info);
         if (consumer == NULL) continue;
-        if (consumer->seq + 1 < info->first)
-            note(&round->worst[LAG_MISSED], info->first - 1 - consumer->seq, consumer->name,
-                 page->names[i]);
+        seq_t next =
+            1 + (consumer->seq > 0 ? consumer->seq : app_deleted_of(&page->queries[i]).last);
+        if (next < info->first) note_gap(round, next, consumer->name, page->names[i]);
         if (consumer->lag == 0) continue;
         note(&round->worst[LAG_RECORDS], consumer->lag, consumer->name, page->names[i]);
         page->queries[behind_count] =
-            hot_record_query(page->queries[i].stream, info->last + 1 - consumer->lag);
+            query_records(page->queries[i].stream, info->last + 1 - consumer->lag, 1);
         behind[behind_count++] = i;
     }
     db_query_all(task, page->queries, page->errs, behind_count);
     for (size_t i = 0; i < behind_count; i++) {
         const struct app_info *info = &page->infos[behind[i]];
         int err = page->errs[i];
-        if (err != 0 && err != ERR_COLD && err != ERR_RESET) return err;
-        note(&round->worst[LAG_MS], age_ms(round, page->queries[i], err, info), slowest(info)->name,
+        if (err != 0 && err != ERR_RESET) return err;
+        note(&round->worst[LAG_MS], age_ms(round, &page->queries[i]), slowest(info)->name,
              page->names[behind[i]]);
     }
     return 0;
@@ -109,7 +114,8 @@ static int check_previous_worst(struct round *round, const struct lag_scan *scan
 {
     struct page *page = task_alloc(round->task, sizeof(*page));
     for (size_t kind = 0; kind < LAG_KINDS; kind++) {
-        struct slice name = slice_str(scan->worst[kind].stream);
+        struct slice name =
+            slice_str(kind == LAG_MISSED ? scan->gap.stream : scan->worst[kind].stream);
         if (app_name_valid(name) && !slice_in(name, page->names, page->count))
             page->names[page->count++] = name;
     }
@@ -124,6 +130,7 @@ static int check_prefix_consumers(struct round *round)
     for (size_t i = 0; i < count && err == 0; i++) {
         note(&round->worst[LAG_MS], all[i].lag_ms, all[i].name, slice_str(""));
         note(&round->worst[LAG_RECORDS], all[i].lag, all[i].name, slice_str(""));
+        if (all[i].gap != 0) note_gap(round, all[i].gap, all[i].name, slice_str(""));
     }
     return err;
 }
@@ -163,7 +170,8 @@ int lag_scan_continue(struct task *task, struct slice namespace, size_t pages,
                       struct lag_scan *scan)
 {
     const struct task_block *mark = task_mark(task);
-    struct round round = {.task = task, .namespace = namespace};
+    struct round round = {.task = task, .namespace = namespace, .previous_gap = &scan->gap};
+    if (scan->worst[LAG_MISSED].value != 0) scan->gap = scan->worst[LAG_MISSED];
     int err = check_previous_worst(&round, scan);
     /* Large records count as further pages. */
     for (size_t done = 0; err == 0 && done + round.records_bytes / DB_PAGE_BYTES < pages; done++) {
@@ -172,6 +180,7 @@ int lag_scan_continue(struct task *task, struct slice namespace, size_t pages,
         if (scan->after[0] == '\0') break;
     }
     if (err == 0) err = check_prefix_consumers(&round);
+    if (err == 0) scan->gap = round.gap;
     if (err == 0) memcpy(scan->worst, round.worst, sizeof(round.worst));
     task_free_since(task, mark);
     return err;

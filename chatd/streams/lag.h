@@ -17,7 +17,7 @@ enum { LAG_PAGE_STREAMS = DB_PARALLEL_MAX };
 enum lag_kind {
     LAG_MS,      /* The age of the oldest record that a consumer has not processed. */
     LAG_RECORDS, /* The number of retained records that it has not processed. */
-    LAG_MISSED,  /* The number of records that were deleted before it processed them. */
+    LAG_MISSED,  /* Not 0 if it has stopped before records that are now deleted. */
     LAG_KINDS
 };
 
@@ -29,6 +29,7 @@ struct lag_scan {
         char stream[APP_NAME_BYTES_MAX + 1]; /* Empty for a consumer of a prefix. */
     } worst[LAG_KINDS];
     bool large;                         /* The catalog has more than one page. */
+    struct lag_worst gap;               /* Private: the candidate for LAG_MISSED. */
     char after[APP_NAME_BYTES_MAX + 1]; /* Private: the last stream that was read. */
 };
 

@@ -13,11 +13,18 @@ static int measure_lag(struct task *task, struct slice namespace, const struct s
     int err = shared_collect(task, state->unassigned, position);
     for (unsigned i = 0; i < SHARED_INSTANCES_MAX && err == 0; i++)
         err = shared_collect(task, state->slots[i].position, position);
+    uint64_t progress = 1;
+    for (unsigned i = 0; i < position->parts_count; i++)
+        progress += position->cursors[i].done + position->cursors[i].seq;
     for (unsigned i = 0; i < LAG_PAGES_MAX && info->lag < SHARED_LAG_MAX && err == 0; i++) {
         struct prefix_page page = {.limit = (uint32_t)(SHARED_LAG_MAX - info->lag),
-                                   .skip_trimmed = true,
+                                   .skip_trimmed = info->gap != 0,
                                    .times_only = true};
         err = prefix_read(task, (struct app_stream){namespace, state->prefix}, position, &page);
+        if (err == ERR_RESET) {
+            info->gap = progress;
+            err = 0;
+        }
         struct reader rows = reader_of(buf_bytes(page.rows));
         int64_t now_ms = env_wall_ms(task->env);
         for (struct feed_row row; feed_row_next(&rows, &row); info->lag++)

@@ -15,6 +15,8 @@ struct shared_info {
     unsigned instances_count;
     uint64_t lag;    /* The number of records that wait, up to SHARED_LAG_MAX. */
     uint64_t lag_ms; /* The age of the oldest of those. */
+    uint64_t
+        gap; /* 0, unless unread records were deleted. Then it changes as the consumer advances. */
 };
 MUST_CHECK int shared_list(struct task *task, struct slice namespace, struct shared_info **out,
                            size_t *count);

@@ -165,6 +165,7 @@ Test(namespaces, a_read_only_token_can_only_read_and_advance_consumers)
     cr_expect_eq(status_of(reader, "commit", "'stream':'s','consumer':'c','seq':1,'reset':true"),
                  403);
     cr_expect_eq(status_of(reader, "commit", "'stream':'s','consumer':'c','remove':true"), 403);
+    cr_expect_eq(status_of(reader, "delete", "'stream':'s'"), 403);
     cr_expect_eq(status_of(reader, "feed", ""), 200);
     cr_expect_eq(status_of(reader, "consume", "'consumer':'all','instance':'a'"), 200);
     cr_expect_eq(status_of(reader, "reset", "'consumer':'all','position':'end'"), 403);
@@ -264,15 +265,15 @@ Test(namespaces, lag_is_the_age_of_the_oldest_unprocessed_record)
     status_after(2);
     OMITS("consumer");
     cr_expect_eq(metric("consumer_lag_records"), 2);
-    cluster_set_clock_forward(3 * 60 * MINUTE);
+    PARLEY(0, "namespace set shop --lag-warning 2m");
     DO("append", APPEND);
-    status_after(2);
-    SHOWS("warning: consumer mailer of shop/s is 3 hours behind");
-    cr_expect_eq(metric("consumer_lag_seconds") / 3600, 3);
+    status_after(1);
+    SHOWS("warning: consumer mailer of shop/s is 2 minutes behind");
+    cr_expect_eq(metric("consumer_lag_seconds") / 60, 1, "the metric is one check behind");
     PARLEY(0, "namespace set shop --lag-warning never");
     status_after(0);
     OMITS("consumer");
-    PARLEY(0, "namespace set shop --lag-warning 2h");
+    PARLEY(0, "namespace set shop --lag-warning 2m");
     DO("commit", "'stream':'s','consumer':'mailer','seq':3");
     status_after(1);
     OMITS("consumer");
@@ -301,12 +302,21 @@ Test(namespaces, short_retention_does_not_hide_a_stopped_consumer)
 {
     DO("append", APPEND);
     DO("commit", "'stream':'s','consumer':'mailer','seq':1");
-    DO("retention", "'stream':'s','trim':2");
-    status_after(1);
-    OMITS("consumer");
     DO("retention", "'stream':'s','trim':3");
     status_after(1);
+    OMITS("consumer"); /* It may have processed the record, and be about to commit. */
+    DO("commit", "'stream':'s','consumer':'mailer','seq':2");
+    status_after(2);
+    OMITS("consumer");
+    DO("retention", "'stream':'s','trim':4");
+    status_after(2);
     SHOWS("consumer mailer of shop/s has missed records");
+
+    DO("reset", "'consumer':'billing','position':'end'");
+    DO("append", APPEND);
+    DO("delete", "'stream':'s'");
+    status_after(2);
+    SHOWS("consumer billing of shop has missed records");
 }
 
 /* Add empty streams to the catalog, whose names sort before "s". */
