@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/level.h"
 #include "raft/client/client_impl.h"
 #include "raft/wire/wire.h"
 #include "tests/raft/served.h"
@@ -346,6 +347,22 @@ Test(client, a_gap_that_an_open_transaction_closes_is_not_told)
     cr_expect_eq(two.outcome.status, 0);
     cr_expect_eq(one.outcome.status, 0);
     cr_expect(fake_in_order(served.fake));
+}
+
+Test(client, a_producer_that_is_forgotten_within_a_pipeline_gets_a_gap)
+{
+    struct one one, two;
+    const char *stream = stream_of(0);
+    struct txn txn = {.stream = slice_str(stream), .forget_producers = INT64_MAX};
+    struct one forget = {.req = {.txn = &txn, .done = one_done}};
+    served.client->map.level = LEVEL_KEY_EXPIRY;
+    send(&one, stream, "alice/1", 1, "one", 0);
+    wait_for(&one);
+    send(&one, stream, "alice/1", 1, "one", 0);
+    client_txn(served.client, &forget.req);
+    send(&two, stream, "alice/1", 2, "two", 0);
+    wait_for(&two);
+    cr_expect_eq(two.outcome.status, ERR_GAP, "%s", err_name(two.err));
 }
 
 Test(client, a_transaction_that_breaks_a_limit_is_refused)
