@@ -603,6 +603,12 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define NAMESPACE_TOKEN "t/"       /* t/<namespace> holds the hash of the token's secret. */
 #define NAMESPACE_UNTHROTTLED "u/" /* u/<namespace> is present if rate limits do not apply. */
 #define NAMESPACE_REMOVED "x/"     /* x/<namespace> marks a removed namespace. */
+#define NAMESPACE_KEY_TTL "k/"     /* k/<namespace> holds the lifetime of keys in ms. */
+#define NAMESPACE_LAG_WARNING "l/" /* l/<namespace> holds the lag in ms that causes a warning. */
+/* The queue of chatd/streams/deletion.h. Each record is NAMESPACE/STREAM. */
+#define DELETIONS_STREAM "sys/namespaces/deletions"
+#define LAG_STREAM "sys/lag"                   /* Front-ends report the consumers' lag here. */
+#define RESTORE_ENDS_STREAM "sys/restore/ends" /* See chatd/streams/history.h. */
 
 /* app/<namespace> is a namespace's catalog, and app/<namespace>/<stream> is one of its streams. */
 #define APP_STREAM "app/"
@@ -612,10 +618,22 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* Rewritten with every new consumer, so that concurrent additions conflict and cannot exceed the
  * limit. */
 #define APP_CONSUMERS_FENCE "fence"
-#define CATALOG_ENTRY "s/" /* s/<stream> is empty, or holds a struct catalog_entry. */
+#define APP_LEASE "lease/"       /* lease/<consumer> is present while an instance has the stream. */
+#define APP_DELETED "deleted"    /* Stamped by the stream's latest deletion. */
+#define APP_EXPIRY "expiry"      /* The marks of chatd/streams/key_expiry.h. */
+#define APP_RESTORED "restored/" /* restored/<epoch> holds the last seq that a restore kept. */
+#define CATALOG_ENTRY "s/"       /* s/<stream> is empty, or holds a struct catalog_entry. */
 /* r/<stream> is present if the stream has ever been trimmed or had a retention policy. */
 #define CATALOG_SHRINKS "r/"
 #define CATALOG_USED "used" /* The total size of the catalog's streams, in bytes. */
+/* When the latest round of key expiry began, and the last key that it has reached. The key is empty
+ * once the round is complete. */
+#define CATALOG_ROUND "round"
+
+/* consumers/<namespace> has the namespace's prefix consumers (chatd/streams/shared.h). */
+#define SHARED_STREAM "consumers/"
+#define SHARED_NAME "n/"  /* n/<consumer> lists one. */
+#define SHARED_STATE "s/" /* The attributes that start with s/<consumer> hold its state. */
 
 /* Each indexing front-end reports its status in a log store session on this stream
  * (chatd/db/search_control.h). */

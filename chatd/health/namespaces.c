@@ -10,8 +10,6 @@
 #include "chatd/streams/lag.h"
 #include "raft/program/ops.h"
 
-#define LAG_STREAM "sys/lag"
-
 enum {
     /* The pages that the large namespaces share in one run. Every namespace gets at least one. */
     RUN_PAGES = 8192 / LAG_PAGE_STREAMS,

@@ -32,8 +32,6 @@ struct slice app_stream_path(struct app_stream stream, char out[STREAM_NAME_BYTE
 /* Add the stream to its namespace's catalog if it is missing. Call this before any write. */
 MUST_CHECK int app_stream_create(struct task *task, struct app_stream stream);
 
-/* The attribute that a deletion leaves in a stream (deletion.h). It is stamped. */
-#define APP_DELETED "deleted"
 struct app_deleted {
     uint64_t version; /* 0 if the stream was never deleted. */
     seq_t last;       /* The stream's last seq and ordinal at its latest deletion. */

@@ -7,8 +7,6 @@
 #include "chatd/streams/lease.h"
 #include "chatd/streams/prefix_read.h"
 
-#define APP_LEASE "lease/" /* lease/<consumer> is present while an instance has the stream. */
-
 enum app_commit { APP_COMMIT_ADVANCE, APP_COMMIT_RESET, APP_COMMIT_REMOVE };
 /* Store consumer->seq as the consumer's position, and update *consumer to the result.
  * APP_COMMIT_ADVANCE never moves the position back, and the others end any lease. Returns:

@@ -19,7 +19,7 @@ static int empty_stream(struct task *task, struct slice path, const seq_t *expec
     struct db_txn *txn = app_txn(task, path);
     struct slice marks;
     /* Keep the marks of history.h, because positions from before a restore stay valid. */
-    int err = db_list(task, path, slice_str("restored/"), RESTORES_MAX, &marks);
+    int err = db_list(task, path, slice_str(APP_RESTORED), RESTORES_MAX, &marks);
     if (err != 0) return err;
     for (struct item_view mark; next_item(&marks, &mark);)
         db_set(txn, mark.key, mark.value);

@@ -12,8 +12,6 @@
 
 #include "chatd/streams/app_stream.h"
 
-#define DELETIONS_STREAM "sys/namespaces/deletions" /* Each record is NAMESPACE/STREAM. */
-
 /* Delete the stream, and set *last to its last seq. A missing stream is not an error. Returns
  * ERR_REJECTED if `expect` is not NULL and the stream does not end there; 0 matches a stream that
  * has had no records since its deletion. Returns ERR_LEVEL below LEVEL_APPLICATIONS. */

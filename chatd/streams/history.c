@@ -5,13 +5,11 @@
 
 #include "chatd/streams/catalog.h"
 
-#define ENDS_STREAM "sys/restore/ends"
-
 enum { FIRST_EPOCH = 1 };
 
 static struct slice mark_key(struct task *task, uint64_t epoch)
 {
-    return task_format(task, "restored/%" PRIu64, epoch);
+    return task_format(task, APP_RESTORED "%" PRIu64, epoch);
 }
 
 bool history_in_doubt(const struct client *client, uint64_t epoch, seq_t seq)
@@ -40,7 +38,8 @@ int history_check(struct task *task, struct app_stream stream, uint64_t epoch, s
 int history_ends_read(struct task *task, struct history_ends *ends)
 {
     struct item_view item;
-    int err = db_get(task, slice_str(ENDS_STREAM), decimal_value(task, ends->cluster), &item);
+    int err =
+        db_get(task, slice_str(RESTORE_ENDS_STREAM), decimal_value(task, ends->cluster), &item);
     if (err != 0 || item.version == 0) return err;
     struct reader r = reader_of(item.value);
     ends->rolled_back = read_u8(&r) != 0;
@@ -52,7 +51,7 @@ int history_ends_read(struct task *task, struct history_ends *ends)
 
 struct db_txn *history_ends_txn(struct task *task, const struct history_ends *ends)
 {
-    struct db_txn *txn = db_txn(task, slice_str(ENDS_STREAM));
+    struct db_txn *txn = db_txn(task, slice_str(RESTORE_ENDS_STREAM));
     struct buf *value = task_buf(task);
     buf_u8(value, ends->rolled_back);
     buf_varint(value, ends->parts_count);

@@ -9,10 +9,6 @@
 #include "chatd/streams/tenant_streams.h"
 #include "log/base/bytes.h"
 
-/* The time at which the latest round over the catalog began, and the last key that it has reached.
- * The key is empty once the round is complete. */
-#define CATALOG_ROUND "round"
-
 enum {
     IDLE_PAUSE_MS = 60 * 1000,
     BUSY_PAUSE_MS = 1000,

@@ -3,8 +3,6 @@
 
 #include "chatd/streams/catalog.h"
 
-#define APP_EXPIRY "expiry"
-
 struct mark {
     index_t index;
     int64_t time_ms;

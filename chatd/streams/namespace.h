@@ -20,8 +20,6 @@ enum {
 };
 
 #define NAMESPACE_TOKEN_START "ns:"
-#define NAMESPACE_KEY_TTL "k/"     /* k/<namespace> in the registry holds key_ttl_ms. */
-#define NAMESPACE_LAG_WARNING "l/" /* l/<namespace> holds lag_warning_ms. */
 
 struct namespace_token {
     char hash[SECRET_HASH_BYTES + 1]; /* Empty if this slot is unused. */

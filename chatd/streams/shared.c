@@ -10,7 +10,7 @@ enum { KIND_ASSIGNMENT = 'a', KIND_LEASE = 'l', KIND_POSITION = 'p' };
 
 static struct slice keys_of(struct task *task, struct slice consumer)
 {
-    return task_format(task, "s/%.*s ", (int)consumer.len, (const char *)consumer.data);
+    return task_format(task, SHARED_STATE "%.*s ", (int)consumer.len, (const char *)consumer.data);
 }
 
 static struct slice key_of(struct task *task, const struct shared_state *state, char kind,

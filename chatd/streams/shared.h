@@ -12,9 +12,6 @@
 #include "chatd/streams/lease.h"
 #include "chatd/streams/prefix_read.h"
 
-#define SHARED_STREAM "consumers/" /* consumers/<namespace> has all its prefix consumers. */
-#define SHARED_NAME "n/"           /* n/<consumer> lists one. */
-
 enum { SHARED_CONSUMERS_MAX = 64, SHARED_INSTANCES_MAX = 64 };
 
 struct shared_state {
