@@ -79,8 +79,10 @@ class Orders(ClusterCase):
         self.start("instance")
         self.customer, self.streams = Customer(seed), connect()
         actions = [(self.restart, *order) for order in itertools.permutations(MEMBERS)]
-        actions += [(self.retention,), (self.rotate,), (self.overlap_tokens,), (self.restore,), (self.restore,)]
+        actions += [(self.retention,), (self.rotate,), (self.overlap_tokens,), (self.restore,)]
         self.random.shuffle(actions)
+        # A second restore of one backup rebuilds the read models, which needs all records.
+        actions.insert(self.random.randint(0, actions.index((self.retention,))), (self.restore, 2))
         with Repeating(self.customer.step, pause=0.05), contextlib.closing(self.customer.streams):
             for action, *arguments in [(self.restart, "front", "node"), (self.upgrade,), *actions]:
                 self.work()
@@ -175,9 +177,13 @@ class Orders(ClusterCase):
                 self.streams.retention(order, trim=self.streams.info(order)["last"])
         self.wait(lambda: self.streams.info(limited)["first"] > 1, "the retention policy is applied")
 
-    def restore(self):
+    def restore(self, times=1):
         self.backups += 1
         self.parley("backup", f"backup-{self.backups}")
+        for _ in range(times):
+            self.lose_records()
+
+    def lose_records(self):
         self.work()
         with self.customer.lock:
             self.verify()  # So both read models have records that will be lost.
