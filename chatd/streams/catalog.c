@@ -122,3 +122,66 @@ int catalog_add(struct task *task, struct catalog_batch *batch)
     }
     return ERR_BUSY;
 }
+
+/* ---- removing tombstones ---- */
+
+/* The number of deletions that are left until the next rewrite. */
+#define CATALOG_COUNTDOWN "countdown"
+
+/* Read `page`, and set those of its attributes again that date from `version` or earlier. */
+static int rewrite_page(struct task *task, struct store_query *page, uint64_t version)
+{
+    const struct store_query request = *page;
+    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
+        *page = request;
+        int err = db_query(task, page);
+        if (err != 0) return err;
+        struct db_txn *txn = app_txn(task, page->stream);
+        struct slice rows = buf_bytes(&page->rows);
+        for (struct item_view item; next_item(&rows, &item); page->after = item.key) {
+            if (item.version > version) continue;
+            db_if_version(txn, item.key, item.version);
+            db_set(txn, item.key, item.value);
+        }
+        err = app_txn_commit(txn);
+        if (err != ERR_REJECTED) return err;
+    }
+    return ERR_BUSY;
+}
+
+/* Afterwards, only tombstones date from `version` or earlier. Adds the attributes to *count. */
+static int rewrite_all(struct task *task, struct slice catalog, uint64_t version, uint64_t *count)
+{
+    struct buf *cursor = task_buf(task);
+    const struct task_block *mark = task_mark(task);
+    for (bool more = true; more; task_free_since(task, mark)) {
+        struct store_query page = query_attributes(catalog, slice_str(""), CATALOG_BATCH_MAX);
+        page.after = task_copy(task, buf_bytes(cursor));
+        int err = rewrite_page(task, &page, version);
+        if (err != 0) return err;
+        buf_keep(cursor, page.after);
+        *count += page.rows_count;
+        more = page.more;
+    }
+    return 0;
+}
+
+int catalog_count_deletions(struct task *task, struct slice namespace, size_t count)
+{
+    struct slice catalog = db_name(task, APP_STREAM, namespace), key = slice_str(CATALOG_COUNTDOWN);
+    struct store_query query = query_attributes(catalog, key, 1);
+    int err = db_query(task, &query);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    struct item_view stored = find_item(buf_bytes(&query.rows), key);
+    uint64_t left = stored.version == 0 ? CATALOG_DELETIONS_MIN : keep_number(stored.value);
+    struct db_txn *txn = app_txn(task, catalog);
+    if (left > count) {
+        left -= count;
+    } else {
+        left = CATALOG_DELETIONS_MIN;
+        txn->txn.forget = query.head.version;
+        err = rewrite_all(task, catalog, txn->txn.forget, &left);
+    }
+    db_set(txn, key, decimal_value(task, left));
+    return err != 0 ? err : app_txn_commit(txn);
+}

@@ -14,6 +14,7 @@ enum {
     CATALOG_BATCH_MAX = 240, /* Streams in one read or write of the catalog. */
     CATALOG_TRIES = 16,      /* Attempts at a conditional write before failing with ERR_BUSY. */
     CATALOG_SPANS_MAX = 16,
+    CATALOG_DELETIONS_MIN = 256, /* Fewer deletions are not worth rewriting the catalog. */
 };
 
 /* The latest measurement of a stream's size. All zeroes if the stream was never measured. */
@@ -51,6 +52,10 @@ struct catalog_batch *catalog_batch(struct task *task, struct slice namespace);
 MUST_CHECK int catalog_read(struct task *task, struct catalog_batch *batch);
 /* Add the batch's streams that are missing from the catalog. Call catalog_read first. */
 MUST_CHECK int catalog_add(struct task *task, struct catalog_batch *batch);
+
+/* Note that `count` streams were deleted. Each leaves tombstones, which every scan of the catalog
+ * has to skip. Once they outnumber the other attributes, this rewrites the catalog without them. */
+MUST_CHECK int catalog_count_deletions(struct task *task, struct slice namespace, size_t count);
 
 /* A transaction on a catalog or an application's stream. Its first check fails if the namespace
  * has been removed, and app_txn_commit then returns ERR_PERM. */

@@ -11,7 +11,7 @@ struct stored_consumer {
     struct app_info info;
     struct slice key, rows;
     uint64_t version, stream_version; /* The version is 0 for a new consumer. */
-    seq_t seq;
+    seq_t seq, deleted_last;
     struct db_txn *txn;
 };
 
@@ -29,6 +29,7 @@ static int consumer_load(struct task *task, struct app_stream stream, struct sli
                                     .version = item.version,
                                     .stream_version = query.head.version,
                                     .seq = keep_number(item.value),
+                                    .deleted_last = app_deleted_of(&query).last,
                                     .txn = app_txn(task, query.stream)};
     return 0;
 }
@@ -77,6 +78,9 @@ static int try_commit(struct task *task, void *arg)
     if (moved_back || stays) consumer->seq = stored.seq;
     consumer->lag = app_lag(&stored.info, consumer->seq);
     if (moved_back) return ERR_GAP;
+    /* A late commit for deleted records must not bring the stream back. */
+    stays |= commit->how == APP_COMMIT_ADVANCE && stored.version == 0 && consumer->seq > 0 &&
+             consumer->seq <= stored.deleted_last;
     return stays ? 0 : consumer_store(&stored, consumer->seq);
 }
 
@@ -121,6 +125,7 @@ int consumer_try_sync(struct task *task, struct lease_request *request)
     if (!request->alone) return 0;
     if (request->lease == 0) request->lease = stored.stream_version + 1;
     if (stored.version == 0) stored.seq = stored.info.first - 1;
+    if (stored.seq == 0) stored.seq = stored.deleted_last;
     if (seq < stored.seq) seq = stored.seq;
     request->position = position_text(task, request->target.name, seq);
     lease_write(stored.txn, key, lease.version, request);

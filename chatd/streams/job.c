@@ -121,13 +121,15 @@ uint64_t streams_expire_keys(struct task *task, struct worker *worker)
 /* Correct the batch's catalog entries, and empty the batch. */
 static int settle_batch(struct task *task, struct catalog_batch *batch)
 {
+    if (batch->count == 0) return 0;
     struct usage_added *added = task_alloc(task, batch->count * sizeof(*added));
     int errs[CATALOG_BATCH_MAX];
     for (size_t i = 0; i < batch->count; i++)
         added[i].deleted = true;
-    int err = batch->count == 0 ? 0 : usage_measure(task, batch, added, errs);
+    int err = usage_measure(task, batch, added, errs);
     for (size_t i = 0; i < batch->count && err == 0; i++)
         if (errs[i] != ERR_REJECTED) err = errs[i]; /* Otherwise a writer has just measured it. */
+    if (err == 0) err = catalog_count_deletions(task, batch->namespace, batch->count);
     batch->count = 0;
     return err == ERR_PERM ? 0 : err;
 }

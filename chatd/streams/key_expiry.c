@@ -64,21 +64,31 @@ uint64_t key_expiry_charged(const struct store_query *query, uint64_t rejected_c
            excess(rejected_count, expired.rejected_count);
 }
 
-/* Remove the marks that are due, and return the index up to which to forget producers, or 0. */
+static void remove_mark(struct expiry *expiry, unsigned at)
+{
+    expiry->marks_count--;
+    memmove(expiry->marks + at, expiry->marks + at + 1,
+            (expiry->marks_count - at) * sizeof(struct mark));
+}
+
+/* Remove the marks that are due, and return the index up to which to forget producers, or 0.
+ *
+ * After a restore or a long downtime, expiry_ms is far behind. Old keys then stay, but they must
+ * not fill the quota meanwhile, so that follows the nodes' time. */
 static index_t expire_marks(struct expiry *expiry, struct key_clock clock)
 {
-    /* After a restore, nothing may be deleted for a day. The keys then stay, and so does their last
-     * mark, but they must not fill the quota meanwhile. */
-    bool paused = clock.expiry_ms == 0;
-    int64_t now_ms = paused || clock.nodes_ms < clock.expiry_ms ? clock.nodes_ms : clock.expiry_ms;
-    unsigned due = 0;
-    while (due < expiry->marks_count && expiry->marks[due].time_ms < now_ms - clock.ttl_ms)
-        expiry->expired = expiry->marks[due++];
-    if (due == 0) return 0;
-    if (paused) due--;
-    expiry->marks_count -= due;
-    memmove(expiry->marks, expiry->marks + due, expiry->marks_count * sizeof(struct mark));
-    return paused ? 0 : expiry->expired.index;
+    const struct mark *marks = expiry->marks;
+    index_t forget = 0;
+    unsigned old = 0;
+    while (old < expiry->marks_count && marks[old].time_ms < clock.nodes_ms - clock.ttl_ms)
+        expiry->expired = marks[old++];
+    for (; old > 0 && marks[0].time_ms < clock.expiry_ms - clock.ttl_ms; old--) {
+        forget = marks[0].index;
+        remove_mark(expiry, 0);
+    }
+    for (; old > 2; old--) /* Make space for new marks. The next one covers this one's keys. */
+        remove_mark(expiry, 1);
+    return forget;
 }
 
 static void add_mark(struct expiry *expiry, const struct stream_head *head, int64_t now_ms)

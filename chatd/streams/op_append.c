@@ -225,6 +225,14 @@ static void position_checked(struct call *call, bool valid)
 #define RECORDS_RULE "must be an array of 1 to 1000 strings"
 _Static_assert(APP_BATCH_MAX == 1000, "RECORDS_RULE names it");
 
+/* Some generated clients send an array that is not set as []. */
+static const struct value *arg_array(struct args *args, const char *field)
+{
+    const struct value *value = arg_value(args, field);
+    bool empty = value_is(value, VALUE_ARRAY) && value_count(value) == 0;
+    return value_given(value) && !empty ? value : NULL;
+}
+
 static int64_t count_of(const struct value *count)
 {
     return count == NULL ? 1 : value_integer(count);
@@ -233,7 +241,7 @@ static int64_t count_of(const struct value *count)
 /* Validate `keys` and `counts`, and return the first key. */
 static struct slice check_keys(struct args *args, unsigned records_count)
 {
-    const struct value *keys = arg_value(args, "keys"), *counts = arg_value(args, "counts");
+    const struct value *keys = arg_array(args, "keys"), *counts = arg_array(args, "counts");
     int64_t left = records_count;
     if (value_given(counts) &&
         (!value_is(counts, VALUE_ARRAY) || value_count(counts) != value_count(keys)))
@@ -287,7 +295,7 @@ static struct app_append read_fields(const struct tenant *tenant, struct args *a
         args_refuse(args, "key", "cannot be empty, or be combined with producer");
     if ((parts.n > 0) != (parts.producer.len > 0))
         args_refuse(args, "n", "and producer must be given together");
-    if (arg_given(args, "keys") || arg_given(args, "counts"))
+    if (arg_array(args, "keys") != NULL || arg_array(args, "counts") != NULL)
         parts.key = check_keys(args, parts.records_count);
     return parts;
 }
@@ -347,8 +355,8 @@ static void op_append(struct session *session, struct op *op, struct args *args)
     }
     append->txn = app_append_txn(session->worker->client, &append->parts);
     append->held_bytes = size + append->bytes.len;
-    if (arg_given(args, "keys"))
-        copy_keys(append, arg_value(args, "keys"), arg_value(args, "counts"));
+    if (arg_array(args, "keys") != NULL)
+        copy_keys(append, arg_array(args, "keys"), arg_array(args, "counts"));
     append->use.wants_deleted = parts.conditional && parts.expect == 0;
     append->use.tenant = tenant_retain(tenant);
     tenant->appending_bytes += append->held_bytes;

@@ -10,6 +10,7 @@
 
 enum {
     PAGE_RECORDS = 4096,
+    CONFLICT_STEP_MS = 32,
     RECOUNT_BYTES_MAX = 1024 * 1024,
 };
 
@@ -104,16 +105,16 @@ static int measure(struct task *task, const struct store_query *query, struct us
     return 0;
 }
 
-/* Whether the stream belongs in the catalog. `listed` says whether it is there now. */
+/* Whether the stream belongs in the catalog. `entry` is its current one, if any. */
 static bool belongs_in_catalog(struct task *task, const struct store_query *query,
-                               struct usage_added added, bool listed)
+                               struct usage_added added, struct item_view entry)
 {
     struct app_deleted deleted = app_deleted_of(query);
-    if (deleted.version == 0) return listed;
+    if (deleted.version == 0) return entry.version != 0;
     struct app_info info = app_info_of(task, query);
     bool used_again = info.last > deleted.last || info.consumers_count > 0 || info.max_age_ms > 0 ||
                       info.max_bytes > 0 || added.rejected_count > 0;
-    return used_again || (listed && !added.deleted);
+    return used_again || (!added.deleted && catalog_entry_decode(entry.value).rejected_count > 0);
 }
 
 struct measurement {
@@ -147,6 +148,8 @@ static int try_store(struct task *task, struct catalog_batch *batch,
     db_set(txn, slice_str(CATALOG_USED), decimal_value(task, used_bytes));
     int err = app_txn_commit(txn);
     if (err == 0) batch->used_bytes = used_bytes;
+    for (size_t i = 0; i < batch->count && err == 0; i++)
+        if (errs[i] == 0 && results[i].value->len == 0) batch->entries[i] = (struct item_view){0};
     return err;
 }
 
@@ -168,7 +171,7 @@ int usage_measure(struct task *task, struct catalog_batch *batch, const struct u
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) continue;
         struct usage_added own = added != NULL ? added[i] : (struct usage_added){0};
         errs[i] = 0;
-        if (!belongs_in_catalog(task, &queries[i], own, results[i].version != 0)) continue;
+        if (!belongs_in_catalog(task, &queries[i], own, batch->entries[i])) continue;
         errs[i] = measure(task, &queries[i], own, &entry);
         results[i].bytes = catalog_entry_bytes(&entry);
         catalog_entry_encode(&entry, results[i].value);
@@ -176,7 +179,9 @@ int usage_measure(struct task *task, struct catalog_batch *batch, const struct u
     for (unsigned tries = 0; tries < CATALOG_TRIES && err == 0; tries++) {
         err = try_store(task, batch, results, errs);
         if (err != ERR_REJECTED) return err;
-        err = catalog_read(task, batch);
+        /* Only one of several concurrent measurements succeeds, so back off for a random time. */
+        err = task_sleep(task, env_random(task->env) % (1 + tries * CONFLICT_STEP_MS));
+        if (err == 0) err = catalog_read(task, batch);
     }
     return err != 0 ? err : ERR_BUSY;
 }

@@ -31,12 +31,13 @@ struct usage_added {
      * space, but have no record in the stream. If this count is lost, a later measurement cannot
      * recover it. */
     uint64_t rejected_count;
-    /* Remove the stream from the catalog if it has not been used since its deletion. */
+    /* The stream was deleted, so its earlier rejected keys do not keep it in the catalog. */
     bool deleted;
 };
 
 /* Measure the batch's streams, and update batch->used_bytes. `added` is NULL, or has one item per
- * stream. errs[i] is set to an error if stream i was skipped and must be measured again. */
+ * stream. errs[i] is set to an error if stream i was skipped and must be measured again. A deleted
+ * stream leaves the catalog, and returns once it is used again. */
 MUST_CHECK int usage_measure(struct task *task, struct catalog_batch *batch,
                              const struct usage_added added[], int errs[]);
 MUST_CHECK int usage_measure_stream(struct task *task, struct app_stream stream);

@@ -14,8 +14,11 @@ import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
+import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { Streams } from '../../../chatd/js/node.js';
 import { Cluster } from '../../lib/cluster.mjs';
+
+globalThis.WebSocket = WebSocket;
 
 const RECORDS = Array.from({ length: 1024 }, () => randomBytes(256));
 const TRIM_EVERY = 20000;

@@ -5,11 +5,12 @@
 #include "chatd/db/cluster.h"
 #include "chatd/streams/deletion.h"
 #include "chatd/streams/usage.h"
+#include "log/base/bytes.h"
 #include "tests/chatd/streams/shop.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND };
 
-static bool before_upgrade, just_restored;
+static bool before_upgrade, after_downtime;
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(client_level) __real_client_level, __wrap_client_level;
@@ -22,7 +23,7 @@ unsigned __wrap_client_level(const struct client *client)
 
 int64_t __wrap_db_expiry_ms(struct task *task)
 {
-    return just_restored ? 0 : __real_db_expiry_ms(task);
+    return __real_db_expiry_ms(task) - (after_downtime ? 600 * MINUTE : 0);
 }
 // NOLINTEND(bugprone-reserved-identifier)
 
@@ -51,7 +52,7 @@ static bool has_rows(struct store_query query)
 
 Test(lifetime, reuse_is_detected_after_the_records_are_trimmed)
 {
-    APPEND(&shop, "'records':['a'],'key':'k'", "'last':1,'epoch':1");
+    APPEND(&shop, "'records':['a'],'key':'k','keys':[],'counts':[]", "'last':1,'epoch':1");
     APPEND(&shop, "'records':['a'],'producer':'p','n':1", "'last':2");
     ASK(&shop, "retention", "'stream':'s','trim':3", "");
     APPEND(&shop, "'records':['b'],'key':'k'", "'t':'REUSED'");
@@ -144,16 +145,20 @@ Test(lifetime, a_clock_that_jumps_ahead_expires_nothing)
     APPEND(&shop, "'records':['a'],'key':'k'", "'duplicate':true");
 }
 
-Test(lifetime, while_deletion_is_paused_old_keys_stay_but_use_no_quota)
+Test(lifetime, while_the_trusted_time_lags_old_keys_stay_but_use_no_quota)
 {
-    just_restored = true;
+    after_downtime = true;
     APPEND(&shop, "'records':['a'],'key':'k'", "");
     set_key_ttl("1s");
-    cr_expect_eq(used(), 1024 + 65);
+    for (int i = 0; i < 20; i++) { /* More rounds than there are marks. */
+        receive(&shop, SEND(&shop, "append", "'stream':'s','records':['a'],'key':'%d'", i), "");
+        cluster_advance(1100);
+    }
+    cr_expect_eq(used(), 1024 + 21 * 65);
     APPEND(&shop, "'records':['a'],'key':'k'", "'duplicate':true");
-    just_restored = false;
+    after_downtime = false;
     cluster_advance(2 * SECOND);
-    APPEND(&shop, "'records':['a'],'key':'k'", "'last':2");
+    APPEND(&shop, "'records':['a'],'key':'19'", "'last':22");
 }
 
 /* ---- deletion ---- */
@@ -173,6 +178,8 @@ Test(lifetime, a_deleted_stream_frees_everything_and_its_numbering_continues)
         ASK(&shop, "delete", "'stream':'s','expect':2", "'last':2");
     ASK(&shop, "delete", "'stream':'missing'", "'last':0");
     ASK(&second, "list", "", "'streams':[],'used':0");
+    ASK(&second, "commit", "'stream':'s','consumer':'late','seq':2", "");
+    cr_expect_eq(used(), 0);
     ASK(&shop, "info", "'stream':'s','epoch':7", "'consumers':[],'max_bytes':0,'common':1");
     ASK(&shop, "read", "'stream':'s','from':1", "'records':[],'next':3");
     ASK(&shop, "read", "'stream':'s','from':2", "'t':'TRIM','first':3");
@@ -183,6 +190,8 @@ Test(lifetime, a_deleted_stream_frees_everything_and_its_numbering_continues)
     ASK(&shop, "delete", "'stream':'s','expect':2", "'t':'HEAD','last':3");
     ASK(&shop, "follow", "'stream':'s','from':1", "'records':[{'seq':3}]");
     cr_expect_eq(used(), 1024 + 128 + 65);
+    ASK(&shop, "commit", "'stream':'s','consumer':'c','seq':0", "");
+    ASK(&shop, "consume", "'stream':'s','consumer':'c','instance':'i'", "'records':[{'seq':3}]");
     ASK(&shop, "retention", "'stream':'s','trim':4", "");
     ASK(&shop, "read", "'stream':'s','from':1", "'t':'TRIM','first':4");
     APPEND(&shop, "'records':['d'],'expect':0", "'t':'HEAD','last':3");
@@ -248,4 +257,30 @@ Test(lifetime, the_catalog_recovers_from_crashes_around_a_deletion)
     cr_expect_eq(used(), 2 * (json_int_t)(1024 + 100));
     ASK(&shop, "list", "", "'streams':[{'name':'kept'},{'name':'s'}]");
     cr_expect_not(has_rows(query_records(slice_str(DELETIONS_STREAM), 0, 1)));
+}
+
+Test(lifetime, many_deletions_leave_no_tombstones_in_the_catalog)
+{
+    PARLEY(0, "namespace set shop --throttle off");
+    for (int i = 0; i < 2 * CATALOG_DELETIONS_MIN; i++)
+        (void)SEND(&shop, "append", "'stream':'%d','records':['']", i);
+    for (int i = 0; i < 2 * CATALOG_DELETIONS_MIN; i++)
+        receive(&shop, 0, "");
+    for (int i = 0; i < CATALOG_DELETIONS_MIN; i++)
+        (void)SEND(&shop, "delete", "'stream':'%d'", 2 * i);
+    for (int i = 0; i < CATALOG_DELETIONS_MIN; i++)
+        receive(&shop, 0, "'last':1");
+    ASK(&shop, "list", "'limit':1000", "");
+    cr_expect_eq(json_array_size(json_object_get(result, "streams")), CATALOG_DELETIONS_MIN);
+    cluster_kill(&cluster, "chatd", 2, SIGKILL);
+    cluster_set_clock_forward((uint64_t)2 * MINUTE);
+    cluster_restart_chatd(&cluster, 2);
+    cr_expect_eq(used(), CATALOG_DELETIONS_MIN * (json_int_t)(1024 + 64));
+    struct buf all = read_rows(&cluster, query_page(STORE_CHANGES, slice_str("app/shop"), 1000));
+    struct slice rows = buf_bytes(&all);
+    unsigned entries_count = 0; /* Including tombstones. */
+    for (struct item_view item; next_item(&rows, &item);)
+        entries_count += slice_starts(item.key, CATALOG_ENTRY);
+    cr_expect_eq(entries_count, CATALOG_DELETIONS_MIN);
+    buf_free(&all);
 }
