@@ -35,6 +35,7 @@ struct fetch_row {
     struct buf value;
     index_t index;
     index_t forgotten; /* A row up to this index counts as absent, so older runs are skipped. */
+    bool expect_absent;
     bool present;
     uint8_t flags;
     uint16_t key_len;
@@ -211,10 +212,6 @@ static bool name_key(struct naming *naming, const struct row_key *key, struct ro
         bool attribute = key->bytes[1 + naming->stream.len] == ROW_ATTRIBUTE;
         naming->job->bytes_max += attribute ? VALUE_BYTES_MAX : FETCH_ROW_BYTES;
         row_miss(naming->job, key);
-        struct stream_head head;
-        if (key->bytes[1 + naming->stream.len] == ROW_PRODUCER &&
-            query_head(naming->reading, naming->stream, &head) == 0)
-            naming->job->rows[naming->job->rows_count - 1]->forgotten = head.producers_forgotten;
     } else {
         pin_take(naming->job, rowcache_add(store->rows, &(struct row){.key = bytes}, false));
     }
@@ -370,6 +367,27 @@ static void name_lacking(struct naming *naming, struct seqs expected)
         name_record(naming, seq);
 }
 
+/* The rows that were missed from place `first` on belong to producers that are probably new. */
+static void expect_new_producers(struct naming *naming, unsigned first)
+{
+    struct fetch_job *job = naming->job;
+    struct stream_head head;
+    if (first == job->rows_count) return;
+    bool known = query_head(naming->reading, naming->stream, &head) == 0;
+    for (unsigned i = first; i < job->rows_count; i++) {
+        job->rows[i]->forgotten = known ? head.producers_forgotten : 0;
+        job->rows[i]->expect_absent = true;
+    }
+}
+
+static void name_keys(struct naming *naming, const struct txn *txn)
+{
+    unsigned missed = naming->job->rows_count;
+    for (unsigned i = 0; i < txn->keys_count; i++)
+        name_row(naming, ROW_PRODUCER, txn->keys[i].producer);
+    expect_new_producers(naming, missed);
+}
+
 /* A producer's row that is not in memory yet tells apply.c first. When records are missing then, it
  * stops at this step and the entry is named anew from here on. */
 static void name_producer(struct naming *naming, const struct txn *txn)
@@ -378,7 +396,9 @@ static void name_producer(struct naming *naming, const struct txn *txn)
     struct row row;
     struct seqs repeated = {0, 0};
     row_key_make(&key, naming->stream, ROW_PRODUCER, txn->producer);
+    unsigned missed = naming->job->rows_count;
     if (name_key(naming, &key, &row)) repeated = repeated_find(txn, row.value);
+    if (txn->keep_digest && txn->n == 1) expect_new_producers(naming, missed);
     name_lacking(naming, repeated);
 }
 
@@ -389,8 +409,7 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
         case STEP_BEGIN:
             name_row(naming, ROW_HEAD, (struct slice){NULL, 0});
             if (txn->producer.len != 0) name_producer(naming, txn);
-            for (unsigned i = 0; i < txn->keys_count; i++)
-                name_row(naming, ROW_PRODUCER, txn->keys[i].producer);
+            if (txn->keys_count > 0) name_keys(naming, txn);
             break;
         case STEP_JUDGE_CHECK:
             name_check(naming, &txn->checks[step.i]);
@@ -539,6 +558,7 @@ static int row_read(struct fetch_work *work, struct lookup *lookup, struct fetch
 {
     struct row found;
     lookup->since = row->forgotten;
+    lookup->expect_absent = row->expect_absent;
     int answer = lookup_row(lookup, fetch_row_key(row), &found);
     if (answer < 0) return answer;
     row->present = answer == 1;

@@ -15,6 +15,8 @@ void lookup_begin(struct lookup *lookup, const struct reading *reading)
     lookup->reading = reading;
     lookup->stream.len = 0;
     lookup->since = 0;
+    lookup->expect_absent = false;
+    lookup->probes = NULL;
     lookup->answers = mem_alloc(runs_count);
     lookup->iters = mem_zero(runs_count * sizeof(*lookup->iters));
 }
@@ -24,7 +26,10 @@ void lookup_end(struct lookup *lookup)
     for (unsigned i = 0; i < lookup->reading->view->runs_count; i++) {
         if (lookup->iters[i] != NULL) run_iter_close(lookup->iters[i]);
         free(lookup->iters[i]);
+        if (lookup->probes != NULL && lookup->probes[i].run != NULL)
+            run_iter_close(&lookup->probes[i]);
     }
+    free(lookup->probes);
     free(lookup->iters);
     free(lookup->answers);
 }
@@ -48,6 +53,14 @@ static int may_have(struct lookup *lookup, unsigned i)
     return answer;
 }
 
+static int probe(struct lookup *lookup, unsigned i, struct slice key)
+{
+    const struct view *view = lookup->reading->view;
+    if (lookup->probes == NULL)
+        lookup->probes = mem_zero(view->runs_count * sizeof(*lookup->probes));
+    return run_probe(&lookup->probes[i], view->runs[i], key);
+}
+
 static int run_row(struct lookup *lookup, unsigned i, struct slice key, struct row *out)
 {
     struct run_iter *iter = lookup->iters[i];
@@ -69,6 +82,7 @@ int lookup_row(struct lookup *lookup, struct slice key, struct row *out)
     for (unsigned i = 0; i < lookup->reading->view->runs_count; i++) {
         if (run_facts(lookup->reading->view->runs[i])->to <= lookup->since) continue;
         int answer = may_have(lookup, i);
+        if (answer == RUN_MAYBE && lookup->expect_absent) answer = probe(lookup, i, key);
         if (answer == RUN_MAYBE) answer = run_row(lookup, i, key, out);
         if (answer != 0) return answer;
     }

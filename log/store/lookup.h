@@ -16,6 +16,9 @@ struct lookup {
     int8_t *answers;         /* Whether each run has rows of that stream; -1: not asked. */
     struct run_iter **iters; /* One for each run; NULL: not opened. */
     index_t since;           /* The caller may set this to skip the runs that have no later rows. */
+
+    bool expect_absent;      /* The caller may set this to try run_probe first. */
+    struct run_iter *probes; /* One for each run, or NULL. */
 };
 void lookup_begin(struct lookup *lookup, const struct reading *reading);
 /* key is not below the last one. 1: *out is the newest row, borrowed until the next call; 0: there

@@ -111,6 +111,11 @@ void run_iter_next(struct run_iter *iter);
 void run_iter_skip(struct run_iter *iter, struct slice key);
 void run_iter_close(struct run_iter *iter);
 
+/* Rules out absent keys by fingerprints of each block's keys. These are computed on first use, and
+ * take two bytes per row in the block cache. Start with a zeroed `probe`, pass keys in ascending
+ * order, and finish with run_iter_close. Returns RUN_ABSENT, RUN_MAYBE or an error. */
+MUST_CHECK int run_probe(struct run_iter *probe, struct run *run, struct slice key);
+
 /* Reads the whole file and checks all of it, in steps: order, counts, filter, indexes within (from,
  * to] and not above what the index says, what is erased. */
 struct run_check {

@@ -401,6 +401,64 @@ void run_iter_skip(struct run_iter *iter, struct slice key)
     iter_settle(iter, key);
 }
 
+/* Make probe->block the fingerprints for the block that the index row probe->row names. */
+static void fingerprints_load(struct run_iter *probe)
+{
+    struct run *run = probe->run;
+    struct run_link link;
+    struct block *rows = NULL;
+    struct buf prints = {0};
+    if (!run_link_get(probe->row.value, &link)) {
+        iter_damaged(probe);
+        return;
+    }
+    uint64_t place = link.offset + 1; /* No real block starts there. */
+    cache_release(run->cache, probe->block);
+    probe->block = cache_find(run->cache, run->footer.id, place);
+    if (probe->block != NULL) return;
+    probe->err = block_load(run, &link, RUN_BLOCK_ROWS, false, &rows);
+    if (probe->err != 0) return;
+    rows_open(&probe->rows, rows->bytes);
+    for (struct row row; rows_next(&probe->rows, &row);)
+        buf_u16(&prints, (uint16_t)hash64(row.key));
+    if (probe->rows.r.failed)
+        iter_damaged(probe);
+    else
+        probe->block = cache_add(run->cache, run->footer.id, place, &prints, CACHE_ROWS);
+    cache_release(run->cache, rows);
+    buf_free(&prints);
+}
+
+/* Move to the index row of the block that would have `key`. Returns false if there is none. */
+static bool probe_advance(struct run_iter *probe, struct slice key)
+{
+    struct row up;
+    while (probe->index_block == NULL || !rows_find(probe, &probe->index, key, &probe->row))
+        if (probe->err != 0 || !rows_find(probe, &probe->top, key, &up) ||
+            !iter_descend(probe, &up, RUN_BLOCK_INDEX, &probe->index_block, &probe->index))
+            return false;
+    fingerprints_load(probe);
+    return probe->err == 0;
+}
+
+int run_probe(struct run_iter *probe, struct run *run, struct slice key)
+{
+    if (run->lost) return ERR_CORRUPT;
+    if (probe->run == NULL) {
+        probe->run = run;
+        probe->keep = probe->valid = true;
+        rows_open(&probe->top, buf_bytes(&run->top));
+    }
+    if (probe->valid && slice_compare(probe->row.key, key) < 0)
+        probe->valid = probe_advance(probe, key);
+    if (!probe->valid) return probe->err != 0 ? probe->err : RUN_ABSENT;
+    struct slice prints = probe->block->bytes;
+    uint16_t wanted = (uint16_t)hash64(key);
+    for (size_t at = 0; at < prints.len; at += sizeof(wanted))
+        if (get_u16((const uint8_t *)prints.data + at) == wanted) return RUN_MAYBE;
+    return RUN_ABSENT;
+}
+
 void run_iter_close(struct run_iter *iter)
 {
     cache_release(iter->run->cache, iter->block);

@@ -103,6 +103,7 @@ Test(lookup, finds_the_newest_row_of_each_key_or_that_there_is_none)
         for (unsigned i = 0; i < STREAMS * RECORDS;
              i += 1 + (unsigned)(splitmix_next(&chance) % (1U << seed / 2))) {
             key_make(&key, i);
+            lookup.expect_absent = seed % 2 == 0 && i % 5 != 0;
             row_expect(lookup_row(&lookup, row_key_bytes(&key), &row), &row, i);
         }
         lookup_end(&lookup);
@@ -122,4 +123,19 @@ Test(lookup, reads_each_block_once_though_the_cache_keeps_none)
     }
     lookup_end(&lookup);
     cr_expect_leq(cost_now().steps - before, 20 * STREAMS * RECORDS);
+}
+
+Test(lookup, a_probe_rules_out_most_absent_keys_and_no_present_one)
+{
+    struct run_iter probe = {0};
+    struct row_key key;
+    unsigned wrong = 0;
+    for (unsigned i = 0; i < STREAMS * RECORDS; i++) {
+        key_make(&key, i);
+        int answer = run_probe(&probe, runs[0], row_key_bytes(&key));
+        if (has_row(0, i)) cr_assert_eq(answer, RUN_MAYBE);
+        wrong += !has_row(0, i) && answer != RUN_ABSENT;
+    }
+    run_iter_close(&probe);
+    cr_expect_lt(wrong, STREAMS * RECORDS / 25);
 }
