@@ -292,11 +292,13 @@ static void stop_asked(uv_async_t *async)
 static void jobs_begin(struct worker *worker, unsigned count)
 {
     CHECK(count <= JOBS_MAX);
-    worker->jobs.count = count;
     worker->jobs.assignment = assignment_open(worker->client, slice_str(JOBS_STREAM));
     announce_skills(worker);
     for (unsigned i = 0; i < count; i++)
         worker->jobs.states[i] = worker->jobs.list[i]->begin(worker);
+    uv_mutex_lock(&worker->told.mutex); /* Another thread may be serving metrics already. */
+    worker->jobs.count = count;
+    uv_mutex_unlock(&worker->told.mutex);
 }
 
 struct pending_jobs {

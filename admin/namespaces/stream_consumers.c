@@ -70,7 +70,7 @@ static int reset_prefix(struct task *task, const struct stream_target *target, c
 {
     struct shared_state *state;
     struct shared_reset reset = {.prefix = target->stream,
-                                 .any_prefix = target->stream.name.len == 0,
+                                 .any_prefix = target->stream.name.len == 0 && !options->create,
                                  .consumer = slice_str(name),
                                  .position = slice_str(options->to),
                                  .remove = options->remove};
@@ -133,7 +133,8 @@ static int run_reset(struct cli *cli)
     record_end(cli->link, audit, rv == 0 ? 0 : ERR_REJECTED);
     if (rv != 0) return rv;
     return output_result(json_pack("{s:s, s:b}", "consumer", name, "removed", options->remove),
-                         "%s the consumer %s\n", options->remove ? "removed" : "reset", name);
+                         "%s the consumer %s\n",
+                         options->remove ? "removed" : "set the position of", name);
 }
 
 const struct command COMMAND_STREAM_RESET = {

@@ -44,7 +44,9 @@ static int run(struct cli *cli)
                         name, expect.seq, last);
     if (err != 0) return stream_fail(&target, err);
     json_t *json = json_pack("{s:o}", "last", json_of_uint(last));
-    if (last == 0) return output_result(json, "deleted %s, which never had a record\n", name);
+    if (last == 0)
+        return output_result(
+            json, "no records were deleted: no stream named exactly %s ever had one\n", name);
     return output_result(json, "deleted %s, up to record %" PRIu64 "\n", name, last);
 }
 

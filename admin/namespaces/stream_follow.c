@@ -61,6 +61,7 @@ static void format_row(struct stream_follower *follower, const struct feed_row *
     buf_append(&position, follower->page.partial);
     buf_printf(&position, "~%" PRIu64 "~", row->seq);
     buf_append(&position, row->stream);
+    buf_u8(&position, '~');
     if (!follower->shared) out_key_string(&line, "position", buf_bytes(&position));
     buf_free(&position);
     stream_output_json(&follower->out, &line);
@@ -217,6 +218,7 @@ static int run(struct cli *cli)
     if (audit != NULL) record_end(cli->link, audit, err);
     task->deadline_ms = STREAM_DEADLINE_MS;
     if (err == 0) err = follow(&follower);
+    if (err != 0 && stream_cluster_replaced(task)) err = ERR_FOREIGN;
     prefix_watch_stop(follower.watch);
     return report(&follower, &target, err);
 }

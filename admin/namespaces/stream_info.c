@@ -154,7 +154,7 @@ const struct command COMMAND_STREAM_LIST = {
     .summary = "List the streams of one namespace or of all",
     .details =
         "NAMESPACE/PREFIX lists only the streams whose names start with PREFIX. With --json, each "
-        "stream is one line.",
+        "stream is one line. `parley stream consumers` shows the consumers of prefixes.",
     .example = "parley stream list shop",
     .shared = CLI_CLUSTER,
     .run = run_list,

@@ -24,8 +24,8 @@ struct stream_read_options {
 
 static const struct command_option OPTIONS[] = {
     {"from", "SEQ",
-     "Start at this record, or at SEQ@EPOCH to detect a restore; a consumer's position does not "
-     "move back",
+     "Start at this record, or after the cursor SEQ@EPOCH, which detects a restore; a consumer's "
+     "position does not move back",
      OPTION_NONEMPTY(stream_read_options, from)},
     {"last", "N", "Start with the last N records",
      OPTION_NUMBER(stream_read_options, last, 0, INT64_MAX, "records", OPTION_UNSET)},
@@ -136,8 +136,11 @@ static int await_change(struct stream_reader *reader)
     reader->changed = false;
     struct client_tail *tail = client_tail_open(reader->link->client, reader->target.path,
                                                 TAIL_HEADS, from, false, &HANDLERS, reader);
-    while (reader->out.write_errno == 0 && !cli_run(reader->link, &reader->changed, PIPE_CHECK_MS))
+    while (reader->out.write_errno == 0 &&
+           !cli_run(reader->link, &reader->changed, PIPE_CHECK_MS)) {
         stream_output_check(&reader->out);
+        if (stream_cluster_replaced(reader->link->task)) tail_ended(reader, ERR_FOREIGN);
+    }
     client_tail_close(tail);
     return reader->tail_err;
 }
@@ -159,6 +162,7 @@ static int choose_range(struct stream_reader *reader, bool follow)
         reader->next = reader->saved + 1;
     }
     if (reader->from.seq > 0) reader->next = reader->from.seq;
+    if (reader->next == 1) reader->next += app_deleted_of(&query).last;
     if (history_beyond_end(reader->link->client, reader->next, info.last)) return ERR_VERSION;
     reader->to = follow || options->to < info.last ? options->to : info.last;
     reader->left = reader->to == 0 ? 0 : options->limit;
@@ -182,6 +186,7 @@ static int check_options(const struct stream_read_options *options, struct strea
     if (options->from[0] != '\0') {
         int rv = stream_position_parse("--from", options->from, from);
         if (rv != 0) return rv;
+        if (from->epoch != 0) from->seq++;
         if (from->seq == 0) return cli_fail(EXIT_USAGE, "--from: records are numbered from 1");
     }
     if (from->seq > 0 && options->last != OPTION_UNSET)
@@ -247,7 +252,7 @@ static int run(struct cli *cli, bool follow)
         if (err == 0 && wants_more(&reader) && reader.next > reader.head.last)
             err = await_change(&reader);
     }
-    return report(&reader, err);
+    return report(&reader, err != 0 && stream_cluster_replaced(task) ? ERR_FOREIGN : err);
 }
 
 static int run_read(struct cli *cli)

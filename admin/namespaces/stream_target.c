@@ -5,8 +5,36 @@
 #include "chatd/streams/history.h"
 #include "log/base/bytes.h"
 
+enum { PROBE_MS = 1000 };
+
+struct node_probe {
+    struct client_status request;
+    struct task *task;
+};
+
+static void probed(struct client_status *request, int err, struct slice text)
+{
+    (void)text;
+    task_wake(CONTAINER_OF(request, struct node_probe, request)->task, err);
+}
+
+bool stream_cluster_replaced(struct task *task)
+{
+    int err = 0; /* ERR_INVAL marks the end of the list of nodes. */
+    for (unsigned i = 0; i < NODES_MAX && err != ERR_INVAL && !client_is_serving(task->client);
+         i++) {
+        struct node_probe probe = {{.node = i, .deadline_ms = PROBE_MS, .done = probed}, task};
+        client_status(task->client, &probe.request);
+        err = task_wait(task);
+        if (err == ERR_FOREIGN) return !client_is_serving(task->client);
+    }
+    return false;
+}
+
 const char *stream_error_text(int err)
 {
+    if (err == ERR_FOREIGN)
+        return "the cluster was restored or replaced, so positions may have changed";
     if (err == ERR_NOT_FOUND) return "no such namespace; see `parley namespace list`";
     if (err == ERR_NO_STREAM) return "nothing was ever written there; see `parley stream list`";
     return err == ERR_PERM ? "the namespace has been removed" : err_text(err);

@@ -37,6 +37,9 @@ MUST_CHECK int stream_position_parse(const char *flag, const char *text,
 MUST_CHECK int stream_position_check(struct task *task, const struct stream_target *target,
                                      struct stream_position position);
 
+/* Whether the nodes now belong to another cluster, as they do after a restore. */
+bool stream_cluster_replaced(struct task *task);
+
 /* Like err_text, for the errors of chatd/streams/app_stream.h. */
 const char *stream_error_text(int err);
 int stream_fail(const struct stream_target *target, int err);

@@ -213,8 +213,8 @@ static void job_end(void *state)
 
 void health_job_metrics(struct worker *worker, struct buf *text)
 {
-    void **shared = state_of(worker);
     uv_mutex_lock(&worker->told.mutex);
+    void **shared = state_of(worker);
     const struct health_job *job = shared != NULL ? *shared : NULL;
     if (job != NULL) buf_append(text, buf_bytes(&job->metrics));
     uv_mutex_unlock(&worker->told.mutex);

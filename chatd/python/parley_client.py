@@ -743,11 +743,13 @@ def _encode_record(value: object) -> str:
 
 
 def _feed_position(partial: str, record: Record) -> str:
-    return f"{partial}~{record.position}~{record.stream}"
+    return f"{partial}~{record.position}~{record.stream}~"
 
 
 def _prefix_part(cursor: str | None) -> str | None:
     """Return the server's position in a prefix, given a record's cursor or that position itself."""
+    if not isinstance(cursor, (str, type(None))):
+        raise TypeError("a position in a prefix is 'start', 'end' or a record's cursor")
     return cursor and re.sub(r"^\d+@\d+:", "", cursor)
 
 
@@ -781,7 +783,7 @@ class _Epochs:
         """Return the request fields for a position or a cursor."""
         after = int(name in ("from", "trim"))  # These name the record after the one that the program has seen.
         if isinstance(value, str):
-            cursor = re.fullmatch(r"(\d+)@(\d+)(?::.*~(.*))?", value)
+            cursor = re.fullmatch(r"(\d+)@(\d+)(?::.*~(.*)~)?", value)
             if not cursor or cursor[3] not in (None, stream):
                 raise TypeError(f"{value!r} is neither an integer nor a cursor of the stream {stream!r}")
             return {name: int(cursor[1]) + after, "epoch": int(cursor[2])}
@@ -1080,7 +1082,9 @@ class Streams(_Link):
         target = {"stream": stream, "consumer": consumer}
         for running in tuple(self._consumers):
             record = running.current
-            if not reset and running.target == target and record and position in (record.position, record.cursor):
+            if reset or not record or (record.stream, running.target["consumer"]) != (stream, consumer):
+                continue
+            if position in (record.position, record.cursor):
                 record.done()
                 return running.save(self)  # Unlike a plain commit, this cannot overwrite a reset.
         self.request("stream.commit", **target, reset=reset, **self._epochs.fields(stream, "seq", position))
@@ -1196,11 +1200,20 @@ class Streams(_Link):
             at = {"from": page["next"], "epoch": page["epoch"]}
 
     def _feed_pages(self, prefix: str, start: str | None, skip_trimmed: bool, wait_s: int) -> Iterator[_Json]:
-        position = _prefix_part(start)
+        position = delivered = _prefix_part(start)  # `delivered` is after the last page that had records.
         while True:
-            page = self._poll("stream.feed", dict(prefix=prefix, position=position, skip_trimmed=skip_trimmed), wait_s)
+            try:
+                fields = dict(prefix=prefix, position=position, skip_trimmed=skip_trimmed)
+                page = self._poll("stream.feed", fields, wait_s)
+            except Refused as refused:
+                if not _is_restore(refused) or position == delivered:
+                    raise
+                position = delivered  # Empty pages may have led into an epoch that the program has never seen.
+                continue
             yield page
             position = page["position"]
+            if page["records"] or delivered == "end":
+                delivered = position
             if not wait_s and not page["more"]:
                 return
 

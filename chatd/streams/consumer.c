@@ -11,7 +11,8 @@ struct stored_consumer {
     struct app_info info;
     struct slice key, rows;
     uint64_t version, stream_version; /* The version is 0 for a new consumer. */
-    seq_t seq, deleted_last;
+    seq_t seq;
+    struct app_deleted deleted;
     struct db_txn *txn;
 };
 
@@ -29,7 +30,7 @@ static int consumer_load(struct task *task, struct app_stream stream, struct sli
                                     .version = item.version,
                                     .stream_version = query.head.version,
                                     .seq = keep_number(item.value),
-                                    .deleted_last = app_deleted_of(&query).last,
+                                    .deleted = app_deleted_of(&query),
                                     .txn = app_txn(task, query.stream)};
     return 0;
 }
@@ -72,15 +73,19 @@ static int try_commit(struct task *task, void *arg)
         db_drop(stored.txn, stored.key);
         return stored.version == 0 ? 0 : app_txn_commit(stored.txn);
     }
+    /* A commit for deleted records must not bring the stream back. Nor was the consumer reset: its
+     * next read reports any records that it has missed. */
+    if (commit->how == APP_COMMIT_ADVANCE && stored.version == 0 && consumer->seq > 0 &&
+        consumer->seq <= stored.deleted.last) {
+        consumer->lag = app_lag(&stored.info, consumer->seq);
+        return 0;
+    }
     bool moved_back = stored.seq < commit->previous;
     bool stays =
         commit->how == APP_COMMIT_ADVANCE && stored.version != 0 && consumer->seq <= stored.seq;
     if (moved_back || stays) consumer->seq = stored.seq;
     consumer->lag = app_lag(&stored.info, consumer->seq);
     if (moved_back) return ERR_GAP;
-    /* A late commit for deleted records must not bring the stream back. */
-    stays |= commit->how == APP_COMMIT_ADVANCE && stored.version == 0 && consumer->seq > 0 &&
-             consumer->seq <= stored.deleted_last;
     return stays ? 0 : consumer_store(&stored, consumer->seq);
 }
 
@@ -91,11 +96,11 @@ int app_stream_commit(struct task *task, struct app_stream stream, enum app_comm
                            &(struct plain_commit){stream, how, previous, consumer});
 }
 
-/* ---- instances with a lease; their positions are "EPOCH~SEQ~STREAM" ---- */
+/* ---- instances with a lease; their positions are "EPOCH~SEQ~STREAM~" ---- */
 
 static struct slice position_text(struct task *task, struct slice stream, seq_t seq)
 {
-    return task_format(task, "%" PRIu64 "~%" PRIu64 "~%.*s", client_epoch(task->client), seq,
+    return task_format(task, "%" PRIu64 "~%" PRIu64 "~%.*s~", client_epoch(task->client), seq,
                        (int)stream.len, (const char *)stream.data);
 }
 
@@ -104,7 +109,8 @@ static int position_parse(struct task *task, const struct lease_request *request
     struct slice text = request->position;
     uint64_t epoch;
     if (!slice_number(slice_split(&text, '~'), &epoch) ||
-        !slice_number(slice_split(&text, '~'), seq) || !slice_equal(text, request->target.name))
+        !slice_number(slice_split(&text, '~'), seq) ||
+        !slice_equal(slice_split(&text, '~'), request->target.name))
         return ERR_INVAL;
     return epoch == client_epoch(task->client) ? 0 : ERR_LOCKED;
 }
@@ -119,13 +125,18 @@ int consumer_try_sync(struct task *task, struct lease_request *request)
     if (err == 0) err = consumer_load(task, request->target, request->consumer, &stored);
     if (err == 0) err = db_get(task, stored.txn->txn.stream, key, &lease);
     if (err != 0) return err;
-    if (request->lease != 0 && !lease_is_held(task, request, lease.value)) return ERR_LOCKED;
+    /* The stream was deleted under this lease. The instance goes on, and learns what it missed. */
+    bool outlived = stored.version == 0 && request->lease != 0 &&
+                    request->lease < stored.deleted.version && seq < stored.deleted.last;
+    if (outlived && request->action != LEASE_REBALANCE) return 0;
+    if (request->lease != 0 && !outlived && !lease_is_held(task, request, lease.value))
+        return ERR_LOCKED;
     request->alone = request->lease != 0 || lease.version == 0 ||
                      slice_equal(lease_decode(lease.value).instance, request->instance);
     if (!request->alone) return 0;
     if (request->lease == 0) request->lease = stored.stream_version + 1;
-    if (stored.version == 0) stored.seq = stored.info.first - 1;
-    if (stored.seq == 0) stored.seq = stored.deleted_last;
+    if (stored.version == 0) stored.seq = outlived ? seq : stored.info.first - 1;
+    if (stored.seq == 0) stored.seq = stored.deleted.last;
     if (seq < stored.seq) seq = stored.seq;
     request->position = position_text(task, request->target.name, seq);
     lease_write(stored.txn, key, lease.version, request);

@@ -50,7 +50,8 @@ const char *follower_error_text(int err)
         "the text names them");
     switch (err) {
         case ERR_INVAL:
-            return "position is damaged, or belongs to another prefix, stream or consumer";
+            return "position is damaged, or belongs to another prefix or consumer: use start, end "
+                   "or an unchanged position";
         case ERR_VERSION:
             return "the cluster was restored, and has lost records that came before this position";
         case ERR_LOCKED:

@@ -249,6 +249,10 @@ static int op_reset(struct rpc *rpc)
         args_refuse(args, "position", "or remove is required, but not both");
     if (args_failed(args)) return rpc_refuse(rpc, args->fault);
     int err = shared_reset(rpc->task, &reset);
+    if (err == ERR_NOT_FOUND)
+        return rpc_bad_field(rpc, "consumer",
+                             "is not a prefix consumer: pass prefix to create one, or reset a "
+                             "consumer of one stream with stream.commit");
     return err == 0 ? 0 : refuse(rpc, err, reset.position);
 }
 
@@ -287,7 +291,7 @@ static int op_consumers(struct rpc *rpc)
     ALWAYS("records", "record[]", "the next records, in order within each stream"),               \
         ALWAYS("position", "string", "the position after this page"),                             \
         ALWAYS("partial", "string",                                                               \
-               "append `~SEQ~STREAM` for the position after one of its records"),                 \
+               "append `~SEQ~STREAM~` for the position after one of its records"),                \
         ALWAYS("more", "bool", "whether more records may be waiting, even if the page is empty"), \
         ALWAYS("epoch", "int", "changes when the cluster is restored; positions contain it")
 #define FEED_EXAMPLE                                                                            \
@@ -361,11 +365,12 @@ const struct op_row STREAM_FEED_OPS[] = {
      .flags = OP_NAMESPACE,
      .does = "Creates, moves or removes a prefix consumer. Its instances lose their leases, and "
              "continue from the new position.",
-     .fields = FIELDS(CONSUMER_FIELD,
-                      OPTIONAL("prefix", STRING, "for a new consumer; default: all streams",
-                               .max = APP_NAME_BYTES_MAX),
-                      POSITION_FIELD("`start`, `end`, or a position from `stream.feed`"),
-                      OPTIONAL("remove", BOOL, "`true` deletes the consumer")),
+     .fields =
+         FIELDS(CONSUMER_FIELD,
+                OPTIONAL("prefix", STRING, "required for a new consumer; empty for all streams",
+                         .max = APP_NAME_BYTES_MAX),
+                POSITION_FIELD("`start`, `end`, or a position from `stream.feed`"),
+                OPTIONAL("remove", BOOL, "`true` deletes the consumer")),
      .answers = NO_FIELDS,
      .example = "{\"consumer\":\"mailer\",\"position\":\"start\"}",
      .answer = "{}"},

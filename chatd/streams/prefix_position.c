@@ -137,13 +137,17 @@ struct prefix_position *prefix_position_parse(struct task *task, struct app_stre
                                               struct slice text)
 {
     struct buf *bytes = task_buf(task);
+    /* The final tilde shows that the stream's name has not been cut short. */
+    bool terminated = text.len > 0 && ((const char *)text.data)[text.len - 1] == '~';
+    text.len -= terminated;
     if (!base64_decode(BASE64_URL, slice_split(&text, '~'), bytes) || bytes->len < sizeof(uint32_t))
         return NULL;
     bytes->len -= sizeof(uint32_t);
     if (get_u32(bytes->data + bytes->len) != checksum(prefix, buf_bytes(bytes))) return NULL;
     struct reader r = reader_of(buf_bytes(bytes));
     struct prefix_position *position = prefix_position_decode(task, &r);
-    if (position == NULL || text.len == 0) return position;
+    if (position == NULL) return NULL;
+    if (!terminated) return text.len == 0 && reader_done(&r) ? position : NULL;
     seq_t seq;
     if (!slice_number(slice_split(&text, '~'), &seq) || !app_name_valid(text) ||
         !slice_begins(text, prefix.name))

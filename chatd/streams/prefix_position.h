@@ -39,7 +39,7 @@ struct prefix_position *prefix_position_decode(struct task *task, struct reader 
 void prefix_step_encode(part_t part, index_t to, index_t seen, struct buf *out);
 
 /* Return the text that clients get for an encoded position, which is valid only for `prefix`. If it
- * has steps, the client appends "~SEQ~STREAM" for the record that it has reached. */
+ * has steps, the client appends "~SEQ~STREAM~" for the record that it has reached. */
 struct slice prefix_position_text(struct task *task, struct app_stream prefix,
                                   struct slice encoded);
 /* Returns NULL if `text` is not a position in this prefix. */

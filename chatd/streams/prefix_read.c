@@ -144,7 +144,7 @@ static int read_round(struct prefix_reader *reader)
         if (!cursor->included) continue;
         if (watch == NULL || prefix_watch_has_news(watch, part, cursor->done) || cursor->to != 0)
             parts[count++] = part;
-        if (count < PROBES_MAX && cursor->to == 0) continue;
+        if (count < PROBES_MAX && (cursor->to == 0 || cursor->seq == 0)) continue;
         err = read_partitions(reader, parts, count);
         count = 0;
     }
@@ -179,7 +179,9 @@ int prefix_read(struct task *task, struct app_stream prefix, struct prefix_posit
     return page->gap.kind == FEED_ROW_GAP ? ERR_RESET : 0;
 }
 
-static int seek_end(struct task *task, struct prefix_position *position)
+/* Tie the partitions that were never read to their current entries. Unless that skips their
+ * records, it begins their first passes, so that no later trim goes unnoticed. */
+static int anchor(struct task *task, struct prefix_position *position, bool skip)
 {
     const struct slice *routes = prefix_watch_names(task, slice_str(""));
     struct store_query *queries = task_alloc(task, position->parts_count * sizeof(*queries));
@@ -189,8 +191,11 @@ static int seek_end(struct task *task, struct prefix_position *position)
             .kind = STORE_FEED, .stream = routes[i], .from = INT64_MAX, .limit_count = 1};
     db_query_all(task, queries, errs, position->parts_count);
     for (unsigned i = 0; i < position->parts_count; i++) {
+        struct prefix_cursor *cursor = &position->cursors[i];
         if (errs[i] != 0) return errs[i];
-        position->cursors[i].done = queries[i].number;
+        if (cursor->done != 0 || cursor->to != 0) continue;
+        *(skip ? &cursor->done : &cursor->to) = queries[i].number;
+        cursor->stream = slice_str(APP_STREAM); /* It is shorter than any stream's name. */
     }
     return 0;
 }
@@ -200,14 +205,19 @@ int prefix_seek(struct task *task, struct app_stream prefix, struct slice text,
 {
     if (text.len == 0 || slice_is(text, "start") || slice_is(text, "end")) {
         *out = prefix_position_start(task, true);
-        return slice_is(text, "end") ? seek_end(task, *out) : 0;
+        return anchor(task, *out, slice_is(text, "end"));
     }
+    /* The libraries put "SEQ@EPOCH:" before a position, which never starts with a digit itself. */
+    if (is_digit(*(const char *)text.data)) (void)slice_split(&text, ':');
     *out = prefix_position_parse(task, prefix, text);
     if (*out == NULL) return ERR_INVAL;
     /* The position of one instance of a consumer would silently leave out the other streams. */
     for (unsigned i = 0; i < (*out)->parts_count; i++)
         if (!(*out)->cursors[i].included) return ERR_INVAL;
-    return prefix_position_adopt(task, out, false);
+    int err = prefix_position_adopt(task, out, false);
+    if (err != ERR_VERSION) return err;
+    err = anchor(task, *out, false);
+    return err != 0 ? err : ERR_VERSION;
 }
 
 struct slice prefix_tell(struct task *task, struct app_stream prefix,

@@ -138,8 +138,10 @@ static int member_load(struct task *task, struct lease_request *request,
     const struct shared_state *state = member->state;
     unsigned others_count = 0, rank = 0, parts_count = client_partitions(task->client);
     member->own = prefix_position_start(task, false);
-    member->unassigned = prefix_position_start(task, state->version == 0);
-    int err = shared_collect(task, state->unassigned, member->unassigned);
+    member->unassigned = prefix_position_start(task, false);
+    int err = state->version == 0
+                  ? prefix_seek(task, request->target, slice_str("start"), &member->unassigned)
+                  : shared_collect(task, state->unassigned, member->unassigned);
     for (unsigned i = 0; i < SHARED_INSTANCES_MAX && err == 0; i++) {
         if (i == member->slot) {
             rank = others_count;
@@ -248,6 +250,7 @@ static int try_reset(struct task *task, void *arg)
     struct app_stream prefix = reset->prefix;
     int err = shared_read(task, prefix.namespace, reset->consumer, &state);
     if (err != 0) return err;
+    if (state->version == 0 && reset->any_prefix && !reset->remove) return ERR_NOT_FOUND;
     if (state->version != 0 && reset->any_prefix) prefix.name = state->prefix;
     if (state->version != 0 && !slice_equal(state->prefix, prefix.name)) return ERR_EXISTS;
     struct db_txn *txn = app_txn(task, state->stream);

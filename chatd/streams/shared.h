@@ -39,7 +39,7 @@ struct lease_monitor shared_monitor(struct task *task, struct slice namespace,
 
 struct shared_reset {
     struct app_stream prefix;
-    bool any_prefix; /* An existing consumer keeps its own. */
+    bool any_prefix; /* The consumer keeps its own, so a new one is ERR_NOT_FOUND. */
     struct slice consumer;
     struct slice position; /* For prefix_seek. With ERR_VERSION, it is where the histories part. */
     bool remove;

@@ -208,7 +208,7 @@ static void request_send(struct feed_client *c, const char *op, struct buf *fiel
 {
     if (c->handled_count < records_count(c)) {
         json_t *record = record_at(c, c->handled_count - 1);
-        buf_printf(fields, ",\"position\":\"%s~%" PRIu64 "~%s\"", text_of(c->page, "partial"),
+        buf_printf(fields, ",\"position\":\"%s~%" PRIu64 "~%s~\"", text_of(c->page, "partial"),
                    number_of(record, "seq"), text_of(record, "stream"));
     } else if (c->page != NULL) {
         buf_printf(fields, ",\"position\":\"%s\"", text_of(c->page, "position"));

@@ -113,6 +113,18 @@ static int scan_records(struct scan *scan, seq_t last)
     return 0;
 }
 
+/* Whether the current stream was trimmed after the pass began. Every trim writes TXN_TRIMMED. */
+static bool trimmed_during_pass(struct scan *scan)
+{
+    struct merge *merge = &scan->merge;
+    struct row_key key;
+    row_key_make(&key, buf_bytes(&scan->place.stream), ROW_ATTRIBUTE, slice_str(TXN_TRIMMED));
+    skip_to(merge, &key);
+    if (!merge->valid || !slice_equal(merge->row.key, row_key_bytes(&key))) return false;
+    if (scan->copy != NULL) (void)memtable_put(scan->copy, &merge->row, NULL);
+    return merge->row.index > scan->page.to;
+}
+
 /* The merge is at the head of the current stream. Scan its records up to `until`. */
 static int scan_stream(struct scan *scan, seq_t until)
 {
@@ -122,7 +134,7 @@ static int scan_stream(struct scan *scan, seq_t until)
     if (head.cold_ever) return ERR_INVAL;
     if (scan->copy != NULL) (void)memtable_put(scan->copy, &scan->merge.row, NULL);
     if (scan->place.seq + 1 < head.first) {
-        bool missed = head.trimmed > page->from && (page->from > 0 || scan->place.seq > 0);
+        bool missed = page->from > 0 ? head.trimmed > page->from : trimmed_during_pass(scan);
         if (missed && !give(scan, (struct feed_row){.kind = FEED_ROW_GAP, .seq = head.first - 1}))
             return 0;
         scan->place.seq = head.first - 1;

@@ -24,8 +24,7 @@ enum { FEED_WATCH_BYTES = sizeof(FEED_WATCH) - 1 + sizeof(uint32_t) };
 enum feed_row_kind {
     FEED_ROW_RECORD,
     /* Records after entry `from`, up to `seq`, have been trimmed. If some were written after `to`,
-       the next pass says so again. A pass from entry 0 starts each stream at its oldest record
-       instead. */
+       the next pass says so again. A pass from entry 0 ignores the trims up to entry `to`. */
     FEED_ROW_GAP,
     FEED_ROW_PASSED, /* The pass has nothing more up to here. It ends a page that took long. */
 };

@@ -155,9 +155,9 @@ struct call *call_take(struct client *client, enum call_kind kind, enum wire_kin
 static void call_free(struct call *call)
 {
     struct client_calls *calls = &call->client->calls;
-    lane_leave(call);
     deadline_remove(&calls->deadlines, &call->deadline);
     call_move(call, CALL_FREE, NULL);
+    lane_leave(call);
     if (call->body.capacity > CALL_KEEP_BYTES) buf_free(&call->body);
     call->next = calls->free;
     calls->free = call;

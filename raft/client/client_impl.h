@@ -85,6 +85,7 @@ struct call_lane {
     struct lane *lane;
     struct call *next, *prev;
     uint64_t n;
+    bool late;         /* It was submitted after a higher number. */
     unsigned rechecks; /* How often it met a gap where the lane had seen an outcome. */
 };
 
@@ -92,7 +93,7 @@ struct call_lane {
 struct client_lanes {
     struct table table;
     struct lane *free;
-    struct call_list held; /* Calls that are beyond their lane's window. */
+    struct table holds; /* By stream: the calls that wait for a window. */
 };
 
 /* ---- client_answer.c: how calls end ---- */
@@ -141,7 +142,8 @@ struct call {
     struct deadline deadline;
     struct call_result result; /* ENDED. */
 
-    struct route *route; /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
+    struct route *route;  /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
+    uint64_t stream_hash; /* Of a transaction. */
     struct call_lane lane;
     struct call_share share;
     struct call_answers answers;
@@ -181,8 +183,8 @@ void lane_used(struct call *call); /* The call's n has its outcome now. */
 /* A node that knows of last_n met a gap before call: is it one that calls sent earlier close, or
  * have closed already? */
 bool lane_closes_gap(struct call *call, uint64_t last_n);
-/* If the call is beyond its lane's window, take it out of its route's queue until the window
- * reaches it, and return true. */
+/* If the call is beyond its lane's window, or follows such a call in its stream, take it out of its
+ * route's queue until its turn comes, and return true. */
 bool lane_hold(struct call *call);
 void lanes_free(struct client *client);
 

@@ -6,7 +6,8 @@
  *
  * The store remembers the outcomes of only a producer's last PRODUCER_OUTCOMES_MAX numbers. A call
  * is therefore sent only within that window from the lane's lowest open number, so that every open
- * call can still get its outcome after a failover.
+ * call can still get its outcome after a failover. The stream's later transactions wait behind it,
+ * because callers chain those of several producers.
  *
  * A lane is found by its hash alone. Two that share one would only have some gaps sent again that
  * need not be, until their calls end. */
@@ -22,7 +23,12 @@ struct lane {
     struct lane *next_free;
     struct call *first, *last; /* Open calls, by n, then by order. */
     uint64_t used_n;           /* The largest n known to have its outcome. */
-    struct call *held;         /* No earlier call is held. NULL: none is. */
+};
+
+/* The transactions of one stream that wait for a window, in order of submission. */
+struct hold {
+    struct table_link link;
+    struct call_list calls;
 };
 
 static struct lane *lane_get(struct client *client, uint64_t hash)
@@ -48,6 +54,7 @@ void lane_join(struct call *call, struct slice stream, struct slice producer, ui
         after = after->lane.prev;
     call->lane = (struct call_lane){.lane = lane,
                                     .n = n,
+                                    .late = after != lane->last,
                                     .prev = after,
                                     .next = after == NULL ? lane->first : after->lane.next};
     *(after == NULL ? &lane->first : &after->lane.next) = call;
@@ -56,39 +63,61 @@ void lane_join(struct call *call, struct slice stream, struct slice producer, ui
 
 static bool in_window(const struct call *call)
 {
-    return call->lane.n - call->lane.lane->first->lane.n < PRODUCER_OUTCOMES_MAX;
+    const struct lane *lane = call->lane.lane;
+    return lane == NULL || call->lane.n - lane->first->lane.n < PRODUCER_OUTCOMES_MAX;
 }
 
-static bool precedes(const struct call *a, const struct call *b)
+static struct hold *hold_find(const struct call *call)
 {
-    return a->lane.n != b->lane.n ? a->lane.n < b->lane.n : a->order < b->order;
+    const struct table *holds = &call->client->lanes.holds;
+    struct table_link *link =
+        holds->count > 0 && call->kind == CALL_TXN ? table_find(holds, call->stream_hash) : NULL;
+    return link != NULL ? CONTAINER_OF(link, struct hold, link) : NULL;
 }
 
 bool lane_hold(struct call *call)
 {
-    struct lane *lane = call->lane.lane;
-    if (lane == NULL || in_window(call)) return false;
-    if (lane->held == NULL || precedes(call, lane->held)) lane->held = call;
-    call_wait(call, &call->client->lanes.held);
+    struct hold *hold = hold_find(call);
+    bool behind =
+        hold != NULL && hold->calls.first != NULL && hold->calls.first->order < call->order;
+    /* A late call may pass, because the held ones may be waiting for it. */
+    if (in_window(call) && (!behind || call->lane.late)) return false;
+    if (hold == NULL) {
+        hold = mem_zero(sizeof(*hold));
+        table_add(&call->client->lanes.holds, &hold->link, call->stream_hash);
+    }
+    call_wait(call, &hold->calls);
     return true;
 }
 
-void lane_leave(struct call *call)
+/* Take the call out of its lane, and return the lane's lowest remaining one, or NULL. */
+static struct call *lane_remove(struct call *call)
 {
     struct lane *lane = call->lane.lane;
     struct client_lanes *lanes = &call->client->lanes;
     struct call *prev = call->lane.prev, *next = call->lane.next;
-    if (lane == NULL) return;
+    if (lane == NULL) return NULL;
     *(prev == NULL ? &lane->first : &prev->lane.next) = next;
     *(next == NULL ? &lane->last : &next->lane.prev) = prev;
     call->lane.lane = NULL;
-    if (lane->held == call) lane->held = next;
-    for (; lane->held != NULL && in_window(lane->held); lane->held = lane->held->lane.next)
-        if (lane->held->list == &lanes->held) route_again(lane->held);
-    if (lane->first != NULL) return;
+    if (lane->first != NULL) return lane->first;
     table_remove(&lanes->table, &lane->link);
     lane->next_free = lanes->free;
     lanes->free = lane;
+    return NULL;
+}
+
+void lane_leave(struct call *call)
+{
+    struct call *lowest = lane_remove(call);
+    struct hold *hold = hold_find(call);
+    if (hold == NULL) return;
+    if (lowest != NULL && lowest->lane.late && lowest->list == &hold->calls) route_again(lowest);
+    while (hold->calls.first != NULL && in_window(hold->calls.first))
+        route_again(hold->calls.first);
+    if (hold->calls.first != NULL) return;
+    table_remove(&call->client->lanes.holds, &hold->link);
+    free(hold);
 }
 
 void lane_used(struct call *call)
@@ -111,7 +140,9 @@ void lanes_free(struct client *client)
 {
     struct client_lanes *lanes = &client->lanes;
     CHECK(lanes->table.count == 0);
+    CHECK(lanes->holds.count == 0);
     table_free(&lanes->table);
+    table_free(&lanes->holds);
     while (lanes->free != NULL) {
         struct lane *next = lanes->free->next_free;
         free(lanes->free);

@@ -9,8 +9,8 @@
  * to the old one is sent to the new one: the old one may never answer.
  *
  * Invariants: calls of one partition are sent in order of submission, but for those sent again.
- * Then a node may see n before n - 1; it answers a gap, and the lane decides. Other calls may
- * also overtake a transaction that waits for its lane's window (client_lane.c). */
+ * Then a node may see n before n - 1; it answers a gap, and the lane decides. Reads and other
+ * streams may also overtake a transaction that waits for its lane's window (client_lane.c). */
 #include "log/base/pack.h"
 #include "raft/client/client_impl.h"
 

@@ -67,12 +67,17 @@ export const STREAMS = {
     ),
     'stream.reset': onStream('stream.reset', (_, lane) => ({
         consumer: `c${lane % 64}`,
+        prefix: '',
         position: 'end',
     })),
     'stream.consumers': onStream('stream.consumers', undefined, async (connection) => {
         await addStreams(connection);
         for (let i = 0; i < 64; i++)
-            await connection.ask('stream.reset', { consumer: `c${i}`, position: 'start' });
+            await connection.ask('stream.reset', {
+                consumer: `c${i}`,
+                prefix: '',
+                position: 'start',
+            });
     }),
     'stream.follow': onStream('stream.follow', undefined, addWaitingFollows),
     'stream.commit': onStream('stream.commit', (_, lane) => ({

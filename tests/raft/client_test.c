@@ -565,14 +565,37 @@ Test(client, an_old_number_that_was_resent_has_an_unknown_outcome)
     cr_expect_eq(next.outcome.last, 41);
 }
 
-Test(client, a_full_window_delays_no_other_producer_and_keeps_deadlines)
+Test(client, a_full_window_keeps_the_order_of_a_stream_across_producers)
+{
+    static struct one ones[300];
+    uint64_t numbers[2] = {0};
+    for (unsigned i = 0; i < ARRAY_COUNT(ones); i++) {
+        bool bob = i % 5 == 0;
+        send(&ones[i], stream_of(0), bob ? "bob/1" : "alice/1", ++numbers[bob], "x", 0);
+    }
+    for (unsigned i = 0; i < ARRAY_COUNT(ones); i++) {
+        wait_for(&ones[i]);
+        cr_assert_eq(ones[i].outcome.last, i + 1);
+    }
+}
+
+Test(client, numbers_that_come_late_pass_those_that_wait_for_them)
+{
+    static struct one ones[70];
+    for (unsigned i = 0; i < ARRAY_COUNT(ones); i++)
+        send(&ones[i], stream_of(0), "alice/1", i == 0 ? ARRAY_COUNT(ones) : i, "x", 0);
+    wait_for(&ones[0]);
+    cr_expect_eq(ones[0].outcome.last, ARRAY_COUNT(ones));
+}
+
+Test(client, a_full_window_delays_no_other_stream_and_keeps_deadlines)
 {
     static struct one ones[PRODUCER_OUTCOMES_MAX + 2], other;
     const char *stream = stream_of(0);
     fake_commit_us(served.fake, 500000);
     for (unsigned i = 0; i < ARRAY_COUNT(ones); i++)
         send(&ones[i], stream, "alice/1", i + 1, "x", i == PRODUCER_OUTCOMES_MAX ? 100 : 0);
-    send(&other, stream, "bob/1", 1, "x", 0);
+    send(&other, stream_of(1), "bob/1", 1, "x", 0);
     cr_expect_eq(served.client->calls.sends, PRODUCER_OUTCOMES_MAX + 1);
     wait_for(&ones[PRODUCER_OUTCOMES_MAX + 1]);
     cr_expect_eq(ones[PRODUCER_OUTCOMES_MAX].err, ERR_BUSY);

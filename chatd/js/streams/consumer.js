@@ -84,6 +84,23 @@ class Consumer {
         return this.flush();
     }
 
+    /** @param {string} stream @param {string} consumer @param {number | string} position */
+    isAt(stream, consumer, position) {
+        const { current, target } = this;
+        if (current?.stream !== stream || target.consumer !== consumer) return false;
+        return position === current.position || position === current.cursor;
+    }
+
+    /**
+     * Unlike a plain commit, this cannot overwrite a reset.
+     * @this {SoleConsumer | SharedConsumer}
+     * @param {AbortSignal} [signal]
+     */
+    commitCurrent(signal) {
+        this.current?.done();
+        return this.inTurn(() => this.save((op, fields) => this.link.call(op, fields, signal)));
+    }
+
     /** A failure only repeats records, so it is not thrown. @this {SoleConsumer | SharedConsumer} */
     async flush() {
         const { link, stopped, target } = this;
@@ -128,19 +145,6 @@ export class SoleConsumer extends Consumer {
             await this.inTurn(() => this.save(this.call));
         if (this.restored) throw this.restored;
         return !this.fenced;
-    }
-
-    /** @param {string} stream @param {string} consumer @param {number | string} position */
-    isAt(stream, consumer, position) {
-        const { current, target } = this;
-        if (current?.stream !== stream || target.consumer !== consumer) return false;
-        return position === current.position || position === current.cursor;
-    }
-
-    /** Unlike a plain commit, this cannot overwrite a reset. @param {AbortSignal} [signal] */
-    commitCurrent(signal) {
-        this.current?.done();
-        return this.inTurn(() => this.save((op, fields) => this.link.call(op, fields, signal)));
     }
 
     /** @param {Call} call */

@@ -79,7 +79,7 @@ export class Epochs {
         if (value === undefined) return {};
         // These name the record after the one that the program has seen.
         const after = Number(name === 'from' || name === 'trim');
-        const cursor = typeof value === 'string' && /^(\d+)@(\d+)(?::.*~(.*))?$/.exec(value);
+        const cursor = typeof value === 'string' && /^(\d+)@(\d+)(?::.*~(.*)~)?$/.exec(value);
         if (cursor && (cursor[3] ?? stream) === stream)
             return { [name]: Number(cursor[1]) + after, epoch: Number(cursor[2]) };
         // JSON would drop a NaN.

@@ -1,6 +1,7 @@
 /* pages.js -- fetches consecutive pages of a stream or a prefix. */
 
 import { PAUSE_FIRST_MS } from '../connection/link.js';
+import { isRestore } from './epochs.js';
 
 /** @import { Streams } from './streams.js' */
 
@@ -74,9 +75,19 @@ export async function* followPages(link, stream, { from, epoch }, signal) {
  * @returns {AsyncGenerator<Page>}
  */
 export async function* feedPages(link, fields, signal, waitMs = WAIT_MS) {
-    for (let [position, more] = [fields.position, true]; more || waitMs > 0;) {
-        const page = await poll(link, 'stream.feed', { ...fields, position }, signal, waitMs);
+    let delivered = fields.position; // After the last page that had records.
+    for (let [position, more] = [delivered, true]; more || waitMs > 0;) {
+        let page;
+        try {
+            page = await poll(link, 'stream.feed', { ...fields, position }, signal, waitMs);
+        } catch (error) {
+            // Empty pages may have led into an epoch that the program has never seen.
+            if (!isRestore(error) || position === delivered) throw error;
+            position = delivered;
+            continue;
+        }
         yield page;
+        if (page.records.length > 0 || delivered === 'end') delivered = page.position;
         ({ position, more } = page);
     }
 }

@@ -37,13 +37,17 @@ function fromBase64(base64) {
 }
 
 /** @param {string} partial - from the record's page @param {StreamRecord} record */
-export const feedPosition = (partial, { position, stream }) => `${partial}~${position}~${stream}`;
+export const feedPosition = (partial, { position, stream }) => `${partial}~${position}~${stream}~`;
 
 /**
  * Returns the server's position in a prefix.
  * @param {string} [cursor] - a record's cursor, or that position itself
  */
-export const prefixPart = (cursor) => cursor?.replace(/^\d+@\d+:/, '');
+export function prefixPart(cursor) {
+    if (typeof (cursor ?? '') !== 'string')
+        throw new TypeError("a position in a prefix is 'start', 'end' or a record's cursor");
+    return cursor?.replace(/^\d+@\d+:/, '');
+}
 
 /** The records whose done() was called. @type {WeakSet<StreamRecord>} */
 export const doneRecords = new WeakSet();

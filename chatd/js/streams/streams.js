@@ -184,8 +184,7 @@ export class Streams extends Link {
     async commit(stream, consumer, position, { reset, signal, ...others } = {}) {
         rejectUnknown(others);
         for (const one of reset ? [] : this.running)
-            if (one instanceof SoleConsumer && one.isAt(stream, consumer, position))
-                return one.commitCurrent(signal);
+            if (one.isAt(stream, consumer, position)) return one.commitCurrent(signal);
         const at = this.epochs.fields(stream, 'seq', position);
         await this.call('stream.commit', { stream, consumer, reset, ...at }, signal);
     }

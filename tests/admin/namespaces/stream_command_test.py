@@ -160,7 +160,7 @@ class Streams(unittest.TestCase):
         first = json.loads(follow("--limit", 1, "--json"))
         lines = follow().splitlines()
         self.assertEqual(sorted(lines), ["s\t1", "s\t2", "s2\t1", "s2\t2"])
-        self.assertEqual(follow("--from", first["position"]).splitlines(), lines[1:])
+        self.assertEqual(follow("--from", "1@1:" + first["position"]).splitlines(), lines[1:])
         self.assertIn("damaged", follow("--from", "17", code=1))
         self.assertEqual(follow("--consumer", "c", "--limit", 1).splitlines(), lines[:1])
         with open("/dev/full", "w") as full:
@@ -173,6 +173,7 @@ class Streams(unittest.TestCase):
         parley("stream", "reset", self.stream, "c", "--exact", "--create", "--to", "1@1")
         self.assertEqual(follow("--consumer", "c", "--exact"), "s\t2\n")
         self.assertIn("differs after record 0@1", self.read("--from", "2@6", code=1))
+        self.assertEqual(self.read("--from", "1@1"), "2\n")
 
     def test_follow_takes_over_from_a_killed_instance(self):
         follower = self.start("follow", "--consumer", "c", stdout=PIPE)
@@ -199,6 +200,12 @@ class Streams(unittest.TestCase):
         cluster.node(7, node=1)
         append.wait().want("append", 0, "3 records, up to 3")
         tail.wait().want("tail", 0, "\none\ntwo\nthree\n")
+        tail = cluster.spawn("replaced", TESTED / "parley", "stream", "tail", "live/s", *there)
+        tail.says("three\n")
+        cluster.wipe(7)
+        cluster.node(7, node=1)
+        cluster.init(at(7), "--partitions", 2)
+        tail.wait().want("tail", 1, "restored or replaced")
 
     def test_tail_ends_when_its_reader_or_its_namespace_is_gone(self):
         self.append(numbers(1, 12))

@@ -138,7 +138,7 @@ static bool handle(struct follower *f, size_t max)
         cr_assert(starts_with(name, "o/"), "%s", name);
         cr_assert_eq(seq, ++handled[slice_integer(slice_str(name + 2))], "%s: %lld", name, seq);
         f->count++;
-        snprintf(f->position, TEXT_BYTES, "%s~%lld~%s", text_of(result, "partial"), seq, name);
+        snprintf(f->position, TEXT_BYTES, "%s~%lld~%s~", text_of(result, "partial"), seq, name);
         if (i + 1 == max) return true;
     }
     snprintf(f->position, TEXT_BYTES, "%s", text_of(result, "position"));
@@ -173,6 +173,10 @@ Test(follow, a_prefix_resumes_after_any_record_and_has_nothing_else)
         f.who = i % 2 ? &shop : &second;
         (void)step(&f, 1 + (size_t)i % 5);
     }
+    append(11);
+    (void)step(&f, 1);
+    for (int len = (int)strlen(f.position) - 1; len > 0; len--)
+        CALL(&shop, "feed", "'t':'FIELD'", PREFIX ",'position':'%.*s'", len, f.position);
     drain(&f);
     cr_expect(all_handled());
     CALL(&other, "feed", "'t':'FIELD'", PREFIX ",'position':'%s'", f.position);
@@ -222,6 +226,20 @@ Test(follow, only_unread_records_that_were_trimmed_are_an_error)
     ask_page(&f, "'t':'TRIM','stream':'o/1','first':4");
     (void)handle(&f, 0);
     ask_page(&f, "'records':[{'seq':4}]");
+}
+
+Test(follow, a_first_page_already_notices_later_trims_in_every_partition)
+{
+    struct follower f = {&shop, .target = PREFIX};
+    append_all();
+    receive(&shop, send_as(&f, "feed", "'limit':1"), "");
+    (void)handle(&f, 1);
+    for (int i = 0; i < STREAMS; i++)
+        CALL(&shop, "retention", "", "'stream':'o/%d','trim':3", i);
+    for (int i = 0; i < STREAMS; i++) {
+        ask_page(&f, "'t':'TRIM'");
+        (void)handle(&f, 0);
+    }
 }
 
 /* ---- shared consumers ---- */
@@ -292,11 +310,13 @@ Test(follow, a_partition_without_a_leader_costs_neither_the_lease_nor_other_reco
 {
     struct follower f = {&shop, "a", .target = PREFIX};
     append_all();
+    ASK(&shop, "reset", PREFIX ",'consumer':'c','position':'start'", "");
     leaderless = 3;
     for (int i = 0; i < 3; i++)
         cr_expect(step(&f, SIZE_MAX));
     cr_expect(f.count > STREAMS && !all_handled());
-    ASK(&shop, "feed", "'prefix':'none','wait_ms':0", "'t':'NOLEADER'");
+    f.instance = NULL;
+    ask_page(&f, "'t':'NOLEADER'");
     leaderless = -1;
     f = (struct follower){&shop, "a", .target = PREFIX};
     drain(&f);
@@ -325,14 +345,30 @@ Test(follow, a_reset_is_not_overwritten_and_a_late_commit_moves_nothing_back)
     }
     ASK(&shop, "commit", "'stream':'o/0','consumer':'c','seq':2,'previous':1", "'t':'VER','seq':0");
     ASK(&shop, "reset", "'consumer':'c','remove':true", "");
+    ASK(&shop, "reset", "'consumer':'typo','position':'start'", "'t':'FIELD'");
     ASK(&shop, "consumers", "", "'consumers':[]");
+}
+
+Test(follow, a_running_consumer_learns_that_a_deletion_took_unread_records)
+{
+    struct follower f = {&shop, "a", .target = "'stream':'o/0'"};
+    append(0);
+    drain(&f);
+    ASK(&shop, "commit", "'stream':'o/0','consumer':'plain','seq':1", "");
+    append(0);
+    ASK(&shop, "delete", "'stream':'o/0'", "");
+    append(0);
+    renew(&f, "");
+    ask_page(&f, "'t':'TRIM','first':5");
+    ASK(&shop, "commit", "'stream':'o/0','consumer':'plain','seq':2,'previous':1", "'seq':2");
+    ASK(&shop, "follow", "'stream':'o/0','from':3", "'t':'TRIM'");
 }
 
 Test(follow, consumers_instances_and_waiting_requests_are_limited)
 {
     for (int i = 0; i <= 64; i++) {
         const char *members = i < 64 ? "" : "'t':'QUOTA'";
-        CALL(&shop, "reset", members, "'consumer':'c%d','position':'start'", i);
+        CALL(&shop, "reset", members, "'consumer':'c%d','prefix':'','position':'start'", i);
         CALL(&shop, "consume", members, "'consumer':'c0','instance':'i%d','wait_ms':0", i);
     }
     for (int i = 0; i < 96; i++)

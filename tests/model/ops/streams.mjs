@@ -156,7 +156,7 @@ async function expectLag(t, { token }, lag) {
 }
 
 const reset = (t, { token }, position) =>
-    ask(t, token, 'stream.reset', { consumer: 'all', position });
+    ask(t, token, 'stream.reset', { consumer: 'all', prefix: '', position });
 
 async function consume(t, namespace) {
     await reset(t, namespace, 'start');

@@ -113,6 +113,16 @@ describe('consumers', { concurrency: 4 }, () => {
         assert.deepEqual(await client.take(4), ['2', '3', '4', '5']);
     });
 
+    both('commit() in the loop of a shared consumer does not undo a reset', async (open, name) => {
+        const client = await open();
+        await admin.append(name, numbers(5));
+        await client.call('follow', [name], { consumer: name, shared: true });
+        await client.take(1);
+        await admin.commit(name, name, 0, { reset: true });
+        await client.call('commit', [name, name, 1]);
+        assert.deepEqual(await client.take(1), ['1']);
+    });
+
     both('a reset reaches an idle consumer', async (open, name) => {
         const client = await open();
         await admin.append(name, numbers(2));
@@ -157,6 +167,19 @@ describe('consumers', { concurrency: 4 }, () => {
         await assert.rejects(client.take(ALL), { t: 'TRIM' });
         await client.call('readPrefix', [name], { start, skipTrimmed: true });
         assert.deepEqual(await client.take(ALL, fields), [`${name}new 2`]);
+    });
+
+    both('a restore that lost only empty pages does not stop a follower', async (open, name) => {
+        let requests = 0;
+        const gone = { err: { code: 409, t: 'GONE', reason: 'restored', retry: false } };
+        const client = await open((op) =>
+            op === 'stream.feed' && ++requests === 2 ? gone : undefined,
+        );
+        await client.call('followPrefix', [name]);
+        const next = client.take(1).catch((error) => error);
+        await until('the position of an empty page is refused', () => requests >= 2);
+        await admin.append(name, [1]);
+        assert.deepEqual(await next, ['1']);
     });
 
     both('an instance renews its lease, and starts no record without it', async (open, name) => {
