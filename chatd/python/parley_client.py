@@ -897,8 +897,10 @@ class _SoleConsumer(_Consumer):
                 yield page
                 if page["records"]:
                     self.save(self.streams)
-                elif self._saved > _saved_position(self.streams.request("stream.info", stream=stream), name):
-                    break
+                else:  # In another epoch, a lower position is no reset. The next page checks it.
+                    info = self.streams.request("stream.info", stream=stream)
+                    if info.get("epoch") == page["epoch"] and self._saved > _saved_position(info, name):
+                        break
                 if self.fenced:
                     break
 

@@ -125,12 +125,9 @@ int consumer_try_sync(struct task *task, struct lease_request *request)
     if (err == 0) err = consumer_load(task, request->target, request->consumer, &stored);
     if (err == 0) err = db_get(task, stored.txn->txn.stream, key, &lease);
     if (err != 0) return err;
-    /* The stream was deleted under this lease. The instance goes on, and learns what it missed. */
-    bool outlived = stored.version == 0 && request->lease != 0 &&
-                    request->lease < stored.deleted.version && seq < stored.deleted.last;
-    if (outlived && request->action != LEASE_REBALANCE) return 0;
-    if (request->lease != 0 && !outlived && !lease_is_held(task, request, lease.value))
-        return ERR_LOCKED;
+    if (request->lease != 0 && !lease_is_held(task, request, lease.value)) return ERR_LOCKED;
+    /* The stream was deleted under this lease. The next page reports what the instance missed. */
+    bool outlived = stored.version == 0 && request->lease != 0 && seq <= stored.deleted.last;
     request->alone = request->lease != 0 || lease.version == 0 ||
                      slice_equal(lease_decode(lease.value).instance, request->instance);
     if (!request->alone) return 0;
@@ -140,6 +137,7 @@ int consumer_try_sync(struct task *task, struct lease_request *request)
     if (seq < stored.seq) seq = stored.seq;
     request->position = position_text(task, request->target.name, seq);
     lease_write(stored.txn, key, lease.version, request);
+    if (outlived && request->action != LEASE_REBALANCE) return app_txn_commit(stored.txn);
     return consumer_store(&stored, seq);
 }
 

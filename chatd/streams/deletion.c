@@ -17,16 +17,24 @@ static int enqueue(struct task *task, struct slice path)
 static int empty_stream(struct task *task, struct slice path, const seq_t *expect)
 {
     struct db_txn *txn = app_txn(task, path);
-    struct slice marks;
+    struct slice marks, leases;
     /* Keep the marks of history.h, because positions from before a restore stay valid. */
     int err = db_list(task, path, slice_str(APP_RESTORED), RESTORES_MAX, &marks);
+    if (err == 0) err = db_list(task, path, slice_str(APP_LEASE), APP_CONSUMERS_MAX, &leases);
     if (err != 0) return err;
     for (struct item_view mark; next_item(&marks, &mark);)
         db_set(txn, mark.key, mark.value);
     if (expect != NULL) db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = *expect});
+    /* Running instances keep their leases, so that they learn which records they have missed. */
+    unsigned lease_checks = txn->txn.checks_count;
+    for (struct item_view lease; next_item(&leases, &lease);) {
+        db_if_equals(txn, lease.key, lease.value);
+        db_set(txn, lease.key, lease.value);
+    }
     db_put(txn, (struct txn_set){.key = slice_str(APP_DELETED), .flags = TXN_SET_STAMP});
     txn->txn.trim = txn->txn.forget = txn->txn.forget_producers = INT64_MAX;
-    return app_txn_commit(txn);
+    err = app_txn_commit(txn);
+    return err == ERR_REJECTED && txn->outcome.failed >= lease_checks ? ERR_BUSY : err;
 }
 
 int app_stream_delete(struct task *task, struct app_stream stream, const seq_t *expect, seq_t *last)

@@ -36,7 +36,7 @@ void lease_write(struct db_txn *txn, struct slice key, uint64_t version,
     db_set_or_drop(txn, key, buf_bytes(value));
 }
 
-/* No transaction writes two leases, so the version identifies one. */
+/* Leases with the same version have been silent equally long. */
 static uint64_t silent_ms_of(const struct buf *seen, uint64_t version, uint64_t passed_ms)
 {
     for (struct reader r = reader_of(buf_bytes(seen)); reader_left(&r) > 0;) {

@@ -114,10 +114,10 @@ static int read_partitions(struct prefix_reader *reader, const part_t parts[], u
         queries[i] = query_of(reader, parts[i], count > 1);
     db_query_all(reader->task, queries, errs, count);
     for (unsigned i = 0; i < count && err == 0 && !reader->ended; i++) {
-        if (errs[i] == ERR_INVAL || errs[i] == ERR_CANCELED)
-            err = errs[i];
-        else if (errs[i] != 0)
+        if (errs[i] == ERR_NO_LEADER || errs[i] == ERR_TIMEOUT || errs[i] == ERR_BUSY)
             reader->err = errs[i];
+        else if (errs[i] != 0)
+            err = errs[i];
         else
             err = read_partition(reader, parts[i], queries[i]);
     }

@@ -35,7 +35,7 @@ void client_txn(struct client *client, struct client_txn *req)
                                                            txn->erases_count * TXN_ERASE_ROWS +
                                                            txn->records_count});
     if (txn->producer.len > 0) lane_join(call, txn->stream, txn->producer, txn->n);
-    call->stream_hash = hash64(txn->stream) >> 16; /* The low bits choose the partition. */
+    call->lane.stream_hash = hash64(txn->stream) >> 16; /* The low bits choose the partition. */
     call->bulk = bulk_is(txn->stream);
     route_submit(call, txn->stream);
 }

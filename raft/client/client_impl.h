@@ -85,8 +85,9 @@ struct call_lane {
     struct lane *lane;
     struct call *next, *prev;
     uint64_t n;
-    bool late;         /* It was submitted after a higher number. */
-    unsigned rechecks; /* How often it met a gap where the lane had seen an outcome. */
+    uint64_t stream_hash; /* Set for every transaction, also without a producer. */
+    bool late;            /* It was submitted after a higher number. */
+    unsigned rechecks;    /* How often it met a gap where the lane had seen an outcome. */
 };
 
 /* Of a client. */
@@ -142,8 +143,7 @@ struct call {
     struct deadline deadline;
     struct call_result result; /* ENDED. */
 
-    struct route *route;  /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
-    uint64_t stream_hash; /* Of a transaction. */
+    struct route *route; /* client_route.c's. Not for CALL_ASK. NULL before the map is known. */
     struct call_lane lane;
     struct call_share share;
     struct call_answers answers;

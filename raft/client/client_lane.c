@@ -70,8 +70,9 @@ static bool in_window(const struct call *call)
 static struct hold *hold_find(const struct call *call)
 {
     const struct table *holds = &call->client->lanes.holds;
-    struct table_link *link =
-        holds->count > 0 && call->kind == CALL_TXN ? table_find(holds, call->stream_hash) : NULL;
+    struct table_link *link = holds->count > 0 && call->kind == CALL_TXN
+                                  ? table_find(holds, call->lane.stream_hash)
+                                  : NULL;
     return link != NULL ? CONTAINER_OF(link, struct hold, link) : NULL;
 }
 
@@ -84,7 +85,7 @@ bool lane_hold(struct call *call)
     if (in_window(call) && (!behind || call->lane.late)) return false;
     if (hold == NULL) {
         hold = mem_zero(sizeof(*hold));
-        table_add(&call->client->lanes.holds, &hold->link, call->stream_hash);
+        table_add(&call->client->lanes.holds, &hold->link, call->lane.stream_hash);
     }
     call_wait(call, &hold->calls);
     return true;

@@ -132,7 +132,12 @@ export class SoleConsumer extends Consumer {
                 this.savedAt = performance.now();
                 yield page;
                 if (page.records.length > 0) await this.inTurn(() => this.save(this.call));
-                else if (this.saved > savedPosition(await getInfo(), consumer)) break;
+                else {
+                    // In another epoch, a lower position is no reset. The next page checks it.
+                    const now = await getInfo();
+                    if (now.epoch === page.epoch && this.saved > savedPosition(now, consumer))
+                        break;
+                }
                 if (this.fenced) break;
             }
         }

@@ -353,11 +353,15 @@ Test(follow, a_running_consumer_learns_that_a_deletion_took_unread_records)
 {
     struct follower f = {&shop, "a", .target = "'stream':'o/0'"};
     append(0);
+    struct follower superseded = f;
+    (void)step(&superseded, 1);
+    handled[0] = 0;
     drain(&f);
     ASK(&shop, "commit", "'stream':'o/0','consumer':'plain','seq':1", "");
     append(0);
     ASK(&shop, "delete", "'stream':'o/0'", "");
     append(0);
+    renew(&superseded, "'t':'LEASE'");
     renew(&f, "");
     ask_page(&f, "'t':'TRIM','first':5");
     ASK(&shop, "commit", "'stream':'o/0','consumer':'plain','seq':2,'previous':1", "'seq':2");

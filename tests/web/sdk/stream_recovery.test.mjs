@@ -124,6 +124,18 @@ const RESTORES = {
         await lost(client.take(1));
         assert.deepEqual(await client.first('follow', [stream], { consumer: 'mailer' }), ['kept']);
     },
+    async *'a waiting consumer does not take the restore for a reset'(client, stream) {
+        await client.call('follow', [stream], { consumer: 'idle' });
+        const taken = client.take(3);
+        taken.catch(() => {});
+        const admin = new User(cluster.origin(), { token });
+        await until(
+            'both records are committed',
+            async () => (await admin.ask('stream.info', { stream })).consumers[0]?.seq === 2,
+        );
+        yield;
+        await lost(taken);
+    },
     async *'a stored cursor is checked by another instance'(client, stream) {
         await client.call('read', [stream]);
         const [kept, gone] = await client.take(2, 'cursor');
@@ -155,6 +167,7 @@ test('positions across a restore', OPTIONS, async (t) => {
         one.steps = RESTORES[one.title](await open(t, one.Driver), one.stream);
         await one.steps.next();
     }
+    await cluster.end('chatd-1', 'SIGTERM'); // Waiting requests then get an empty page.
     await cluster.replaceNodes(1);
     await cluster.parley('restore', cluster.path('backup'));
     await cluster.startFront(1);
