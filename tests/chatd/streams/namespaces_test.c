@@ -312,7 +312,7 @@ Test(namespaces, short_retention_does_not_hide_a_stopped_consumer)
     status_after(2);
     SHOWS("consumer mailer of shop/s has missed records");
 
-    DO("reset", "'consumer':'billing','position':'end'");
+    DO("reset", "'consumer':'billing','prefix':'','position':'end'");
     DO("append", APPEND);
     DO("delete", "'stream':'s'");
     status_after(2);
