@@ -540,6 +540,10 @@ export class App {
         withScreens(({ newChatDialog }) => newChatDialog(this.client, (c) => this.go(c), kind));
     }
 
+    turnOnEncryption() {
+        withScreens(({ turnOnFromMenu }) => turnOnFromMenu(this));
+    }
+
     jumpToDate(c) {
         withScreens(({ dateDialog }) => dateDialog(this, c));
     }

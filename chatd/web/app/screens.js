@@ -6,6 +6,7 @@ export { SavedView } from '../activity/saved_view.js';
 export { dateDialog } from '../chat/jump_to_date.js';
 export { DetailsView } from '../details/details.js';
 export { PersonView } from '../details/person.js';
+export { turnOnFromMenu } from '../encryption/chat_switch.js';
 export { SearchView } from '../search/search_view.js';
 export { newChatDialog } from '../sidebar/new_chat.js';
 export { ThreadsView } from '../threads/threads_view.js';

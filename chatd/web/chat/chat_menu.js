@@ -1,7 +1,7 @@
 /* chat_menu.js -- the menu of a chat: the user's own settings for it, its side panels, and leaving it. */
 
 import { isDirect } from '../../js/base/ids.js';
-import { mayTurnOn, turnOnFromMenu } from '../encryption/chat_switch.js';
+import { mayTurnOn } from '../encryption/chat_offer.js';
 import { t } from '../i18n/i18n.js';
 import { attempt, confirmDialog, loaded, textDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
@@ -81,7 +81,7 @@ export function chatMenu(app, c, event) {
         ...(client.uploads.able ? [{ label: t('Photos and files'), act: files }] : []),
         ...(encrypted ? [{ label: t('Export chat\u2026'), act: save }] : []),
         ...(mayTurnOn(app, c)
-            ? [{ label: t('Turn on encryption\u2026'), act: () => turnOnFromMenu(app) }]
+            ? [{ label: t('Turn on encryption\u2026'), act: () => app.turnOnEncryption() }]
             : []),
         { label: t('Hide until the next message'), act: away({ hide: true }) },
         mayArchive(client, c) && {

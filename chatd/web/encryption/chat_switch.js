@@ -9,33 +9,12 @@ import { busy, chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { glyph } from '../ui/kit.js';
 import { labeledName, listNames } from '../users/names.js';
+import { isOffered, MEMBERS_MAX, tooLargeText, whyNotOffered } from './chat_offer.js';
 import { ensureRecovery } from './keys.js';
 
 /** @import { App } from '../app/app.js' */
 /** @import { Client } from '../../js/client.js' */
 /** @import { Conversation } from '../../js/chats/conversation.js' */
-
-const MEMBERS_MAX = 256;
-
-const tooLargeText = () =>
-    t('An encrypted channel can have at most {most} members.', { most: MEMBERS_MAX });
-
-/** Whether the organization lets users encrypt chats. @param {Client} client */
-export const mayEncrypt = ({ encryption }) =>
-    ['allowed', 'default'].includes(encryption.policy ?? '');
-
-/** A public channel can never be encrypted, so it has no switch. @param {Client} client @param {Conversation} one */
-const isOffered = (client, { direct, members, info, phase }) =>
-    mayEncrypt(client) &&
-    phase !== 'gone' &&
-    Boolean(direct || (members && info && info.settings.join !== 'open'));
-
-/** Why the user cannot encrypt this chat, or '' if they can. @param {Conversation} one */
-function whyNotOffered({ direct, manages, members, info }) {
-    if (direct || info?.direct) return '';
-    if (members?.length > MEMBERS_MAX) return tooLargeText();
-    return manages ? '' : t('Only the channel\u2019s admins can turn on encryption.');
-}
 
 /**
  * Throws an error that names those who cannot be in an encrypted chat. The server checks this too,
@@ -81,12 +60,6 @@ async function turnOn(app, { c, direct, members }) {
     );
     if (!(await chooseDialog(question, t('Turn on'), t('Cancel')))) return;
     if (await ensureRecovery(app)) await client.encryption.enable(c);
-}
-
-/** Whether the chat's menu offers it. Only the open chat's members are known. @param {App} app @param {string} c */
-export function mayTurnOn({ client, active }, c) {
-    if (active?.c !== c || client.encryption.isEncrypted(c)) return false;
-    return isOffered(client, active) && whyNotOffered(active) === '';
 }
 
 /** @param {App} app */

@@ -2,7 +2,8 @@
 
 import { html, nothing } from 'lit-html';
 
-import { checkMembers, mayEncrypt } from '../encryption/chat_switch.js';
+import { mayEncrypt } from '../encryption/chat_offer.js';
+import { checkMembers } from '../encryption/chat_switch.js';
 import { ensureRecovery, isRecoverable } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { busy, inPlaceOf } from '../ui/dialogs.js';
