@@ -227,6 +227,9 @@ test('the switch names who has no keys yet, and then turns encryption on', async
 
     bob = await visit('bob', { serviceWorkers: 'allow' });
     await hasIdentity('bob');
+    await useChatMenu(alice, 'Turn on encryption');
+    await press(dialog(alice), 'Cancel');
+    await dialog(alice).waitFor({ state: 'hidden' });
     await encryptionSwitch(alice).press('Space');
     await scene(alice, 'switch-confirm', 'It cannot be turned off');
     await press(dialog(alice), 'Turn on');
