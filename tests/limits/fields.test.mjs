@@ -43,7 +43,7 @@ const VALUES = {
 /* Filler is not valid in these fields, or the operation needs more than this test sets up. So the
  * largest value may be refused, but not for the same reason as the next one. */
 const MAY_FAIL = [
-    / (tok|id|from|next|iv|master_key)$/,
+    / (tok|id|from|position|next|iv|master_key)$/,
     /^(keys\.secret proof|me\.passkey\.drop old|user\.login login|push\.set tz)$/,
     /^keys\.\w+ (device\w*|one_time_keys|secrets|signed|users|type|messages)$/,
     /^(command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
@@ -92,6 +92,10 @@ test('fields at their limit and beyond', async (t) => {
         if (op === 'stream.append')
             Object.assign(fields, { key: undefined }, field === 'producer' && { n: 1 });
         if (op === 'stream.follow') delete fields.from;
+        if (op === 'stream.delete') delete fields.expect;
+        if (op === 'stream.consume' || op === 'stream.reset') fields.consumer = randomUUID();
+        if (op === 'stream.reset') fields.prefix = '';
+        if (op === 'stream.renew') fields.lease = 0; // As an instance that stands by.
         delete fields.avatar; // It would need HTTPS.
         fields[field] = (VALUES[field] ?? VALUES[type])(size, fields[field], cluster.url());
         const caller = op.startsWith('stream.') ? shop : alice;
