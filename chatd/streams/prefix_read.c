@@ -25,7 +25,7 @@ struct prefix_reader {
     struct buf *partial;
     uint64_t mark; /* The watch's. */
     bool ended;    /* The page takes nothing more. */
-    int err;       /* Of a partition that was passed over. */
+    int err;       /* The error of a partition that was skipped. */
 };
 
 static struct store_query query_of(const struct prefix_reader *reader, part_t part, bool probe)

@@ -17,8 +17,8 @@ enum { SHARED_CONSUMERS_MAX = 64, SHARED_INSTANCES_MAX = 64 };
 struct shared_state {
     struct slice stream, consumer;
     uint64_t stream_version;
-    /* Of the attribute with `prefix` and `unassigned`, or 0 if there is no such consumer. Every
-     * change of the assignment rewrites it. */
+    /* The version of the attribute with `prefix` and `unassigned`, or 0 if there is no such
+     * consumer. Every change of the assignment rewrites it. */
     uint64_t version;
     struct slice prefix, unassigned;
     struct shared_slot {
