@@ -50,7 +50,8 @@ enum {
     LEVEL_KEY_EXPIRY = 11,   /* Transactions may have several keys, and may forget producers. */
     LEVEL_RECORD_FEEDS = 11, /* STORE_FEED, and heads with `trimmed`. */
     LEVEL_APPLICATIONS = 11, /* Shared consumers, deleted streams, and further tokens. */
-    LEVEL_MAX = 11,          /* Of this build. */
+    LEVEL_PACKED = 12,       /* Packed records (log/stream/packed.h). */
+    LEVEL_MAX = 12,          /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

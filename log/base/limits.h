@@ -41,7 +41,7 @@ enum {
     LEGACY_PARTITIONS_MAX = 256,
     LEGACY_NODES_MAX = 7,
 
-    WAL_FILE_BYTES = 64 * 1024 * 1024,     /* One write-ahead log file, zero-filled ahead. */
+    WAL_FILE_BYTES = 64 * 1024 * 1024,     /* One write-ahead log file, allocated ahead. */
     WAL_SMALL_BYTES = 4 * 1024 * 1024,     /* One made of the last room on a full disk: the largest
                                               batch fits, and what votes take in days. */
     WAL_BATCH_BYTES_MAX = 8 * 1024 * 1024, /* One write: bounds what recovery has to hold. */

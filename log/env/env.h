@@ -164,6 +164,7 @@ struct env_ops {
     void (*conn_close)(struct env *, struct env_conn *);
     /* NULL: nothing here is encrypted. */
     bool (*conn_certificate)(struct env *, struct env_conn *, const struct x509_st **out);
+    int (*file_allocate)(struct env *, struct env_file *, uint64_t bytes);
 };
 
 /* The head of every implementation. */
@@ -309,6 +310,14 @@ MUST_CHECK static inline int env_file_truncate(struct env *env, struct env_file 
                                                uint64_t bytes)
 {
     return env->ops->file_truncate(env, file, bytes);
+}
+/* Extend an empty file to this size and reserve its disk space, without writing to it. It reads as
+ * zeros, and is durable after env_file_sync. ERR_INVAL: the file system cannot do this. After any
+ * other error, a part may be reserved. */
+MUST_CHECK static inline int env_file_allocate(struct env *env, struct env_file *file,
+                                               uint64_t bytes)
+{
+    return env->ops->file_allocate(env, file, bytes);
 }
 /* Replaces to when present. Durable only after env_dir_sync of the folder. */
 MUST_CHECK static inline int env_rename(struct env *env, const char *from, const char *to)

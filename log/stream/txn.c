@@ -27,10 +27,12 @@ enum {
     TXN_PARTS = TXN_KEEPS | TXN_DIFFERS | TXN_LISTS,
 };
 
+enum { OPTION_KEEP_DIGEST = 1, OPTION_PACKED = 2 };
+
 /* The first byte has no flag left for these fields, so a dependents_max of 0 announces them. */
 static bool is_extended(const struct txn *txn)
 {
-    return txn->forget_producers != 0 || txn->keep_digest || txn->keys_count != 0;
+    return txn->forget_producers != 0 || txn->keep_digest || txn->keys_count != 0 || txn->packed;
 }
 
 /* ---- limits ---- */
@@ -64,8 +66,9 @@ static int advance_limits(const struct txn_advance *advance)
     return 0;
 }
 
-static int record_limits(const struct txn_record *record)
+static int record_limits(const struct txn_record *record, bool packed)
 {
+    if (packed && (record->ref != 0 || record->tags_count != 0)) return ERR_INVAL;
     uint8_t about = record->flags & (RECORD_DEPENDENT | RECORD_LISTED);
     if (record->flags & ~(RECORD_COUNTED | RECORD_DEPENDENT | RECORD_LISTED)) return ERR_INVAL;
     if (about != 0 && record->ref == 0) return ERR_INVAL;
@@ -140,7 +143,7 @@ static int txn_limits(const struct txn *txn)
     for (unsigned i = 0; i < txn->erases_count && err == 0; i++)
         err = txn->erases[i] == 0 ? ERR_INVAL : 0;
     for (unsigned i = 0; i < txn->records_count && err == 0; i++)
-        err = record_limits(&txn->records[i]);
+        err = record_limits(&txn->records[i], txn->packed);
     return err == 0 && txn->keys_count > 0 ? keys_limits(txn) : err;
 }
 
@@ -232,7 +235,8 @@ int txn_encode(const struct txn *txn, struct buf *out)
     if (is_extended(txn)) {
         buf_varint(out, 0);
         buf_varint(out, txn->forget_producers);
-        buf_varint(out, txn->keep_digest);
+        buf_u8(out,
+               (txn->keep_digest ? OPTION_KEEP_DIGEST : 0) | (txn->packed ? OPTION_PACKED : 0));
         buf_varint(out, txn->keys_count);
     }
     if (numbers & TXN_BOUNDS) buf_varint(out, txn->dependents_max);
@@ -337,7 +341,9 @@ static void bounds_decode(struct reader *r, struct txn *txn)
     uint64_t dependents_max = read_varint(r);
     if (dependents_max == 0) {
         txn->forget_producers = read_varint(r);
-        txn->keep_digest = read_bounded(r, 1) != 0;
+        uint64_t options = read_bounded(r, OPTION_KEEP_DIGEST | OPTION_PACKED);
+        txn->keep_digest = (options & OPTION_KEEP_DIGEST) != 0;
+        txn->packed = (options & OPTION_PACKED) != 0;
         txn->keys_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
         if (!is_extended(txn)) r->failed = true;
         dependents_max = read_varint(r);
@@ -503,12 +509,18 @@ bool txn_peek_cold(struct slice bytes)
     return bytes.len > 0 && (*(const uint8_t *)bytes.data & TXN_MOVES) != 0;
 }
 
+bool txn_peek_packed(struct slice bytes)
+{
+    return txn_peek_level(bytes) == LEVEL_PACKED;
+}
+
 unsigned txn_peek_level(struct slice bytes)
 {
     uint8_t flags = bytes.len > 0 ? *(const uint8_t *)bytes.data : 0;
     if (flags & TXN_BOUNDS) {
         struct txn txn;
         (void)numbers_peek(bytes, &txn);
+        if (txn.packed) return LEVEL_PACKED;
         return is_extended(&txn) ? LEVEL_KEY_EXPIRY : LEVEL_DEPENDENTS;
     }
     if (flags & TXN_MOVES) return LEVEL_COLD;

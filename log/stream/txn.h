@@ -94,6 +94,7 @@ enum {
                              number of them, counted, and read in pages. Not with RECORD_DEPENDENT.
                              From LEVEL_LISTS on. */
     RECORD_COLD = 32,     /* Never stored: a placeholder in the answer to a hot_only query. */
+    RECORD_PACKED = 64,   /* Set by the state machine: the transaction was `packed`. */
 };
 struct txn_record {
     uint16_t kind; /* The application's. */
@@ -159,6 +160,11 @@ struct txn {
     bool keep_digest;         /* Recognize a reused number even after its records are trimmed. */
     const struct txn_key *keys;
     unsigned keys_count;
+
+    /* From LEVEL_PACKED on: store the records in shared rows, which is several times cheaper. They
+     * get an XXH3 checksum instead of a salt and a SHA-256 chain hash. They can be trimmed but not
+     * erased, and have no ref, tags or dependents. */
+    bool packed;
 };
 
 /* Check all limits and append the encoding. 0, ERR_INVAL or ERR_TOO_BIG; out untouched then. */
@@ -184,6 +190,9 @@ uint64_t txn_peek_rows(struct slice bytes);
 
 /* Whether bytes, a transaction, moves records to or from the bucket. */
 bool txn_peek_cold(struct slice bytes);
+
+/* Whether bytes, a transaction, is `packed`. */
+bool txn_peek_packed(struct slice bytes);
 
 /* The lowest level at which bytes, a transaction, may be proposed (log/base/level.h). */
 unsigned txn_peek_level(struct slice bytes);
