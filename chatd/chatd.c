@@ -20,6 +20,7 @@
 #include "chatd/search/index.h"
 #include "chatd/sso/oidc.h"
 #include "chatd/worker.h"
+#include "log/env/heap.h"
 #include "raft/program/data_key_file.h"
 #include "raft/program/start.h"
 #include "raft/program/version.h"
@@ -44,6 +45,7 @@ struct daemon {
     char **argv;
     struct settings *settings; /* The newest. */
     struct env_uv *uv;         /* Main's loop: signals, the operators' port. */
+    struct heap_trimmer trimmer;
     struct diag diag;
     struct webroot *files;
     struct cert_keeper keeper;
@@ -367,6 +369,7 @@ int main(int argc, char **argv)
     if (rv == 0) rv = open_workers(&d);
     if (rv == 0) rv = open_ports(&d);
     if (rv != 0) return rv;
+    heap_trimmer_start(&d.trimmer, env_uv_env(d.uv), d.settings->config.limits.memory_bytes);
     run(&d);
     close_all(&d);
     return 0;

@@ -24,6 +24,7 @@ add_library(parley_log STATIC
   env/env_uv_name.c
   env/env_uv_peer_uid.c
   env/env_uv_work.c
+  env/heap.c
   env/job.c
   env/lockstep.c
   env/timer_heap.c

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "log/env/env_uv.h"
+#include "log/env/heap.h"
 #include "raft/config.h"
 #include "raft/node/folder_keys.h"
 #include "raft/node/node.h"
@@ -30,6 +31,7 @@ struct daemon {
     char **argv;
     struct config config;
     struct env_uv *uv;
+    struct heap_trimmer trimmer;
     struct diag diag;
     struct tls_keys *keys; /* NULL, as tls: nothing is encrypted. */
     struct tls *tls;
@@ -219,6 +221,7 @@ static int daemon_run(struct daemon *daemon)
 {
     raise_files_limit();
     if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
+    heap_trimmer_start(&daemon->trimmer, env_uv_env(daemon->uv), daemon->config.memory_bytes);
     logging_open(&daemon->config.logging, env_uv_env(daemon->uv), &daemon->diag);
     (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.listen_client);
     (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.listen_peer);

@@ -79,6 +79,10 @@
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \
     X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")    \
+    X(heap_unmapped, "large buffers are mapped and unmapped instead of reused")        \
+    X(heap_unlimited, "a busy process keeps free memory beyond its limit")             \
+    X(heap_hoarded, "free memory piles up under a large limit")                        \
+    X(heap_never_calm, "a process with little to do keeps its free memory")            \
     X(copy_unnoticed, "a copied data directory starts as if it were the original")     \
     X(dead_source_awaited, "a follower waits 30 s for a snapshot from a dead node")    \
     X(apply_unscaled, "a slow event loop applies no more per turn than a fast one")    \

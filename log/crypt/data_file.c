@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/aligned.h"
 #include "log/base/bytes.h"
 
 enum { STORED_PIECE_BYTES = DATA_PIECE_BYTES + CIPHER_TRAILER_BYTES };
@@ -221,7 +222,7 @@ int data_reader_read(struct data_reader *reader, void *out, size_t bytes, uint64
         KEY_HEADER_BYTES + divide_up(offset + bytes, DATA_PIECE_BYTES) * STORED_PIECE_BYTES;
     uint64_t from = first / unit * unit;
     size_t want = divide_up(end - from, unit) * unit, have = 0, lead = first - from;
-    uint8_t *memory = reader->direct ? mem_aligned(ENV_DIRECT_BYTES, want) : mem_alloc(want + 1);
+    uint8_t *memory = aligned_create(unit, want);
     struct buf content = {.data = out, .capacity = bytes};
     int err = env_file_read(reader->env, reader->file, memory, want, from, &have);
     if (err == 0 && from == 0 &&
@@ -230,7 +231,7 @@ int data_reader_read(struct data_reader *reader, void *out, size_t bytes, uint64
     if (err == 0 && have > lead)
         err = pieces_open(reader->cipher, (struct buf){.data = memory + lead, .len = have - lead},
                           offset, &content);
-    free(memory);
+    aligned_destroy(memory);
     if (err == 0) *got = content.len;
     return err;
 }

@@ -6,24 +6,13 @@
  * handle is started while tasks are queued: libuv then does not wait, whoever deferred them. */
 #include "log/env/env_uv.h"
 
-#include <malloc.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "log/env/env_uv_impl.h"
 #include "log/env/env_uv_step.h"
-
-/* One for the loop, one for all workers: with one for each thread a node kept 37 MiB more. */
-enum { ARENAS = 2 };
-/* From here on memory has a mapping of its own, as the pieces of memtables do: freed, it goes back
- * to the system, also from below what is still in use. Left to itself malloc raises this with each
- * such free, and a node kept up to 100 MiB of holes. */
-enum { MAPPED_BYTES = 128 * 1024 };
-
-/* Free memory at the end of the heap that stays: a busy turn takes as much again, and each page
- * that the system gives anew is a fault. */
-enum { KEPT_BYTES = 4 * 1024 * 1024 };
+#include "log/env/heap.h"
 
 enum { LATE_US = 20 * 1000 }; /* Less than a heartbeat, more than most turns take. */
 
@@ -260,9 +249,7 @@ int env_uv_create(uv_loop_t *loop, struct env_uv **out)
         return ERR_IO;
     }
     signal(SIGPIPE, SIG_IGN); /* Writing to a closed connection is an error, not a death. */
-    (void)mallopt(M_ARENA_MAX, ARENAS);
-    (void)mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
-    (void)mallopt(M_TRIM_THRESHOLD, KEPT_BYTES);
+    heap_configure();
     uv->clock.timer_due_us = UINT64_MAX;
     CHECK(uv_timer_init(uv->loop, &uv->clock.timer) == 0);
     CHECK(uv_prepare_init(uv->loop, &uv->turns.prepare) == 0);

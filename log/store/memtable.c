@@ -9,17 +9,16 @@
 #include "log/store/memtable.h"
 
 #include <stdlib.h>
-#include <sys/mman.h>
 
 #include "log/base/pack.h"
 
 enum {
-    HEIGHT_MAX = 12,          /* At 1 in 4 a level: 16 million nodes. */
-    CHUNK_BYTES = 128 * 1024, /* Values larger than a quarter of it get a chunk of their own. */
-    CHUNK_BYTES_MIN = 4096,   /* The first ones are as large as the table: many stay small. */
+    HEIGHT_MAX = 12, /* At 1 in 4 a level: 16 million nodes. */
+    CHUNK_BYTES = 64 * 1024,
+    SHARED_BYTES_MAX = 4096, /* A larger value gets a chunk of exactly its size. */
+    CHUNK_BYTES_MIN = 4096,  /* The first ones are as large as the table: many stay small. */
     SLOTS_FIRST = 128,
     LINE_BYTES = 64, /* Of the processor's cache. */
-    PAGE_BYTES = 4096,
 };
 
 struct memtable_node {
@@ -48,7 +47,7 @@ struct __attribute__((packed)) slot {
 /* The rows of one kind. */
 struct memtable_shelf {
     struct chunk *chunks; /* The first one is being filled. */
-    size_t chunks_bytes;
+    size_t chunks_bytes;  /* Counts only the chunks that values share. */
     struct slot *slots;
     size_t slots_count; /* A power of two. */
     size_t rows_count;
@@ -121,20 +120,10 @@ static unsigned shelf_of(struct slice key)
 
 /* ---- memory ---- */
 
-/* A large chunk is a fresh mapping: one call for all its pages costs less than a fault for each. A
- * system that cannot is a little slower. */
-static void pages_take(struct chunk *chunk)
-{
-    size_t before = -(uintptr_t)chunk->bytes % PAGE_BYTES;
-    (void)madvise(chunk->bytes + before, chunk->room - before, MADV_POPULATE_WRITE);
-}
-
-static struct chunk *chunk_add(struct memtable *table, struct memtable_shelf *shelf, size_t room)
+static struct chunk *chunk_add(struct memtable *table, size_t room)
 {
     struct chunk *chunk = mem_alloc(sizeof(*chunk) + room);
     *chunk = (struct chunk){.room = room};
-    if (room >= CHUNK_BYTES) pages_take(chunk);
-    shelf->chunks_bytes += room;
     table_grew(table, sizeof(*chunk) + room);
     return chunk;
 }
@@ -151,8 +140,8 @@ static void *shelf_alloc(struct memtable *table, struct memtable_shelf *shelf, s
 {
     bytes = (bytes + 7) & ~(size_t)7;
     struct chunk *chunk = shelf->chunks;
-    if (bytes > CHUNK_BYTES / 4) {
-        struct chunk *own = chunk_add(table, shelf, bytes);
+    if (bytes > SHARED_BYTES_MAX) {
+        struct chunk *own = chunk_add(table, bytes);
         own->used = bytes;
         if (chunk == NULL) {
             shelf->chunks = own;
@@ -163,8 +152,9 @@ static void *shelf_alloc(struct memtable *table, struct memtable_shelf *shelf, s
         return own->bytes;
     }
     if (chunk == NULL || chunk->room - chunk->used < bytes) {
-        struct chunk *fresh = chunk_add(table, shelf, chunk_room(shelf, bytes));
+        struct chunk *fresh = chunk_add(table, chunk_room(shelf, bytes));
         fresh->next = chunk;
+        shelf->chunks_bytes += fresh->room;
         shelf->chunks = chunk = fresh;
     }
     void *at = chunk->bytes + chunk->used;

@@ -9,6 +9,7 @@
  * Invariant: one step is under way at most; between two nothing is held, and runs may go. */
 #include <stdlib.h>
 
+#include "log/base/aligned.h"
 #include "log/store/store_impl.h"
 
 enum {
@@ -43,7 +44,7 @@ static int piece_read(struct scrub_job *job, size_t bytes_max, struct piece *pie
     int err = data_reader_open(job->store->env, path, run_key(job->run), true, &file);
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
     piece->at = job->offset / ENV_DIRECT_BYTES * ENV_DIRECT_BYTES;
-    piece->data = mem_aligned(ENV_DIRECT_BYTES, bytes_max);
+    piece->data = aligned_create(ENV_DIRECT_BYTES, bytes_max);
     err = data_reader_read(file, piece->data, bytes_max, piece->at, &piece->bytes);
     data_reader_close(file);
     return err;
@@ -81,7 +82,7 @@ static int piece_check(struct scrub_job *job, size_t bytes_max)
     int answer = piece_read(job, bytes_max, &piece);
     bool short_read = piece.bytes < bytes_max && piece.at + piece.bytes < run_file_bytes(job->run);
     if (answer == 0) answer = short_read ? ERR_CORRUPT : frames_check(job, &piece);
-    free(piece.data);
+    aligned_destroy(piece.data);
     return answer;
 }
 

@@ -1,7 +1,7 @@
 /* log/wal/wal_pages.c -- see wal_pages.h. */
 #include "log/wal/wal_pages.h"
 
-#include <stdlib.h>
+#include "log/base/aligned.h"
 
 enum { KEEP_BYTES = 1024 * 1024 }; /* A buffer beyond this is for bursts. */
 
@@ -13,9 +13,9 @@ static void pages_fit(struct wal_pages *pages, size_t bytes)
     size_t capacity = ENV_DIRECT_BYTES;
     while (capacity < bytes)
         capacity *= 2;
-    uint8_t *more = mem_aligned(ENV_DIRECT_BYTES, capacity);
+    uint8_t *more = aligned_create(ENV_DIRECT_BYTES, capacity);
     if (pages->end > 0) memcpy(more, pages->bytes, pages->end);
-    free(pages->bytes);
+    aligned_destroy(pages->bytes);
     pages->bytes = more;
     pages->capacity = capacity;
 }
@@ -39,6 +39,6 @@ int wal_pages_write(struct wal_pages *pages, struct env *env, struct env_file *f
 
 void wal_pages_free(struct wal_pages *pages)
 {
-    free(pages->bytes);
+    aligned_destroy(pages->bytes);
     *pages = (struct wal_pages){0};
 }

@@ -12,6 +12,15 @@ parley_test(diag_test unit parley_log
   diag_test.c)
 parley_test(timer_heap_test unit parley_log
   timer_heap_test.c)
+# This tests glibc's allocator, which a sanitizer would replace, so it does not use parley_flags.
+set(heap_sources base/base.c base/cost.c base/mutant.c env/env_uv_cpu.c env/heap.c)
+list(TRANSFORM heap_sources PREPEND ${PROJECT_SOURCE_DIR}/log/)
+add_executable(heap_test ${heap_sources}
+  heap_test.c)
+target_compile_options(heap_test PRIVATE -Wall -Wextra -iquote ${PROJECT_SOURCE_DIR})
+target_compile_definitions(heap_test PRIVATE _GNU_SOURCE PARLEY_MUTANTS)
+target_link_libraries(heap_test PRIVATE PkgConfig::CRITERION PkgConfig::UV)
+parley_add_test(heap_test unit COMMAND heap_test -j1 NEEDS heap_test)
 parley_test(txn_test unit parley_log
   txn_test.c)
 parley_test(entry_test unit parley_log

@@ -109,3 +109,19 @@ Test(memtable, large_values_and_references_are_counted)
     cr_expect(memtable_get(table, row_key_bytes(&key), &row));
     free(large);
 }
+
+Test(memtable, values_of_any_size_waste_little_memory)
+{
+    static const char value[64 * 1024];
+    unsigned key = 0;
+    for (size_t len = 3000; len <= sizeof(value); len += len / 5) {
+        size_t before = memtable_bytes(table), stored = 0;
+        for (; stored < 2 * 1024 * 1024; stored += len) {
+            struct row_key name;
+            row_key_record(&name, slice_str("s"), ++key);
+            (void)memtable_put(table, &(struct row){row_key_bytes(&name), {value, len}, 1, 0},
+                               NULL);
+        }
+        cr_expect_leq(memtable_bytes(table) - before, stored + stored / 8, "%zu bytes", len);
+    }
+}

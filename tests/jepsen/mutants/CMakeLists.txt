@@ -60,6 +60,12 @@ by_case(members_walked tails a_message_costs_the_same "steps instead of")
 by_case(tails_unpaced tails turns_during_a_leader_change "steps, after")
 by_case(cost_unsettled sim_load a_cost_includes "ended before the follower applied")
 
+# Memory.
+by_case(heap_unmapped heap a_busy_process_reuses "fresh pages")
+by_case(heap_unlimited heap a_busy_process_returns "MiB resident")
+by_case(heap_hoarded heap free_memory_does_not_pile_up "MiB resident")
+by_case(heap_never_calm heap a_calm_process_returns "MiB resident")
+
 # Reads, subscriptions and sessions.
 by_simulator(round_skipped deaf 4 "order: stale read")
 by_simulator(read_early kill,transfer 4 "(stale read|a subscription .* was rejected)")
