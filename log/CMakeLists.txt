@@ -30,6 +30,7 @@ add_library(parley_log STATIC
   env/timer_heap.c
   env/turn.c
   stream/entry.c
+  stream/packed.c
   stream/piece.c
   stream/record.c
   stream/row.c
@@ -45,6 +46,7 @@ add_library(parley_log STATIC
   wal/wal_state.c
   store/apply.c
   store/apply_keys.c
+  store/apply_packed.c
   store/backup.c
   store/cache.c
   store/changed.c
@@ -72,6 +74,7 @@ add_library(parley_log STATIC
   store/query_about.c
   store/query_answer.c
   store/recent.c
+  store/record_scan.c
   store/remover.c
   store/repartition.c
   store/rowcache.c

@@ -7,6 +7,7 @@
 #include "admin/cold/reader.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
+#include "log/stream/packed.h"
 #include "log/stream/row.h"
 
 struct extraction {
@@ -43,10 +44,14 @@ static void save_row(void *arg, const struct row *row)
     if (class == ROW_HEAD || class == ROW_ATTRIBUTE || class == ROW_PIECE)
         stage_do(stage, "INSERT OR IGNORE INTO saved_rows VALUES(?, ?, ?, ?, ?)", "bibib", stream,
                  (int64_t) class, key, (int64_t)(row->flags & ROW_DELETED), row->value);
-    else if (class == ROW_RECORD && record_row_get(row_key_seq(row->key), row->value, &record))
+    if (class != ROW_RECORD) return;
+    for (seq_t seq = row_first_seq(row); seq <= row_key_seq(row->key); seq++) {
+        if (!record_row_get(seq, row->value, &record)) {
+            extraction->damaged = true;
+            return;
+        }
         save_record(extraction->restore, stream, &record);
-    else if (class == ROW_RECORD)
-        extraction->damaged = true;
+    }
 }
 
 void extract_request(struct chat_restore *restore, struct slice stream)

@@ -86,6 +86,7 @@ struct txn app_append_txn(const struct client *client, struct app_append *append
         txn.n = 1;
     }
     txn.keep_digest = txn.n > 0 && client_level(client) >= LEVEL_KEY_EXPIRY;
+    txn.packed = client_level(client) >= LEVEL_PACKED;
     /* Producers count toward the quota, because they outlast their records. To count them, flag
      * each producer's first record. The store reports the number of flagged records as the stream's
      * `ordinal`. */

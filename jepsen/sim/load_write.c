@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "jepsen/sim/load_impl.h"
+#include "log/base/level.h"
 
 enum {
     DEADLINE_MS = 1500,
@@ -37,6 +38,12 @@ static void again_fired(struct env_timer *timer)
     writer_pump(CONTAINER_OF(timer, struct writer, again));
 }
 
+/* Every stream gets both kinds of records. Packed ones are not offered for erasure. */
+static bool wants_packing(const struct attempt *a)
+{
+    return a->n % 3 == 0;
+}
+
 /* What an outcome says of an attempt; true when it settles the number. */
 static bool outcome_note(struct attempt *a, const struct outcome *outcome)
 {
@@ -59,7 +66,7 @@ static bool outcome_note(struct attempt *a, const struct outcome *outcome)
         op->send.ordinal = outcome->duplicate ? 0 : (uint32_t)outcome->ordinal;
         load->counts.acks++;
         load_saw(w->stream, op->send.seq);
-        if (op->send.seq != 0 && splitmix_below(&w->chance, 4) == 0) {
+        if (op->send.seq != 0 && splitmix_below(&w->chance, 4) == 0 && !wants_packing(a)) {
             w->stream->sent = op->send.seq;
             w->stream->older[w->stream->older_count++ % LOAD_SENT_MAX] = op->send.seq;
         }
@@ -146,6 +153,7 @@ static void attempt_send(struct attempt *a, struct load_client *client,
                       .checks_count = w->user[0] != '\0' ? 1 : 0,
                       .records = records,
                       .records_count = records_make(a, records, a->entries, &payloads)};
+    txn.packed = wants_packing(a) && client_level(client->client) >= LEVEL_PACKED;
     a->op = (struct op){.f = OP_SEND,
                         .invoked_ns = load_now_ns(load),
                         .log = w->stream->log,

@@ -26,6 +26,7 @@
     X(delta_short, "a catch-up delta omits the rows of its first entry")                    \
     X(duplicate_admitted, "a producer's sequence number is accepted twice")                 \
     X(checks_skipped, "a transaction is applied without checking its preconditions")        \
+    X(packed_unsought, "a run finds only the last record of each packed row")               \
     X(cursor_last_wins, "a cursor follows the latest advance, even backward")               \
     X(apply_unstable, "the applied state depends on when checkpoints were taken")           \
     X(dependents_again, "each erase of a record rereads its dependents")                    \
@@ -76,6 +77,9 @@
 /* Bugs that need a history or a load that random seeds do not produce. Each has a scripted test. */
 #define MUTANTS_OF_TESTS(X)                                                            \
     X(erased_by_age, "the search for erased payloads assumes that runs never overlap") \
+    X(packed_trim_kept, "the trimmed records of a packed row stay on disk")              \
+    X(packed_absent_kept, "the row cache still reports a new packed record as absent")   \
+    X(merge_overruns, "a merge stays with one source although another has the same key") \
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \
     X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")    \

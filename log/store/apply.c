@@ -180,7 +180,7 @@ static void producer_note(struct change *c)
     struct row_key key;
     bool hashed = c->seed == NULL || c->txn->keep_digest;
     struct producer_outcome outcome = {
-        .content = hashed ? txn_content_hash(c->txn) : 0,
+        .content = hashed ? content_hash(c) : 0,
         .first = c->outcome.first,
         .last = c->outcome.last,
         .version = c->outcome.version,
@@ -336,6 +336,13 @@ static bool dependent_fits(struct change *c, const struct txn_record *record)
         return dependents_find(c, record->ref)->len / DEPENDENT_BYTES < ERASE_DEPENDENTS_MAX;
     const struct dependents_count *count = dependents_count(c, record->ref, record->kind);
     return count->all < DEPENDENTS_MAX && count->same_kind < c->txn->dependents_max;
+}
+
+static bool erase_holds(struct change *c, seq_t seq)
+{
+    struct record_view record;
+    if (seq > c->head.last) return false;
+    return !record_load(c, seq, &record) || (record.flags & RECORD_PACKED) == 0;
 }
 
 static bool record_holds(struct change *c, const struct txn_record *record)
@@ -650,6 +657,7 @@ static bool txn_begin(struct change *c, const struct txn *txn)
 {
     c->txn = txn;
     c->changed = false;
+    c->content = 0;
     c->producer = (struct slice){NULL, 0};
     c->repeated = (struct seqs){0, 0};
     head_load(c);
@@ -694,7 +702,7 @@ static bool step_holds(struct change *c, struct step step)
     const struct txn *txn = c->txn;
     if (step.kind == STEP_JUDGE_CHECK) return check_holds(c, &txn->checks[step.i]);
     if (step.kind == STEP_JUDGE_ADVANCE) return advance_holds(c, &txn->advances[step.i]);
-    if (step.kind == STEP_JUDGE_ERASE) return txn->erases[step.i] <= c->head.last;
+    if (step.kind == STEP_JUDGE_ERASE) return erase_holds(c, txn->erases[step.i]);
     return record_holds(c, &txn->records[step.i]);
 }
 
@@ -726,7 +734,10 @@ static enum went step_do(struct change *c, const struct txn *txn, unsigned numbe
         case STEP_ERASE:
             return erase_do(c, txn->erases[step.i]) ? WENT_ON : WENT_PARTLY;
         case STEP_RECORD:
-            record_do(c, &txn->records[step.i]);
+            if (txn->packed)
+                apply_packed(c);
+            else
+                record_do(c, &txn->records[step.i]);
             return WENT_ON;
         case STEP_END:
         case STEP_KINDS:

@@ -1,4 +1,4 @@
-/* log/store/apply_impl.h -- the state and row access that apply.c shares with apply_keys.c and
+/* log/store/apply_impl.h -- the state and row access that apply.c shares with apply_*.c and
  * cold/apply.c. */
 #ifndef LOG_STORE_APPLY_IMPL_H_
 #define LOG_STORE_APPLY_IMPL_H_
@@ -30,6 +30,7 @@ struct change {
      * transaction if this one is a retry, or the last one that it trims. See apply_repeated. */
     struct seqs repeated;
     struct outcome outcome;
+    uint64_t content; /* See content_hash; 0 until it is computed. */
     /* While a record is being erased, this counts its dependents (such as edits) erased so far. */
     size_t erased_count;
     /* Units of work since applying last resumed. Applying pauses when this reaches store->pace. */
@@ -42,6 +43,18 @@ struct change {
 bool apply_keys_admit(struct change *c);
 /* Write the keys' rows. c->outcome must be complete. */
 void apply_keys_store(struct change *c);
+
+/* ---- apply_packed.c ---- */
+
+/* Write all records of a packed transaction, which has at least one. */
+void apply_packed(struct change *c);
+
+/* Return the transaction's txn_content_hash, which its records and its producer may both need. */
+static inline uint64_t content_hash(struct change *c)
+{
+    if (c->content == 0) c->content = txn_content_hash(c->txn);
+    return c->content;
+}
 
 /* ---- cold/apply.c ---- */
 

@@ -24,6 +24,7 @@
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "log/store/store_impl.h"
+#include "log/stream/packed.h"
 #include "log/stream/piece.h"
 
 enum {
@@ -282,6 +283,12 @@ static int payload_find(struct erased_search *search, struct slice key, int64_t 
     return 0;
 }
 
+static bool starts_before(const struct row *row, struct slice key)
+{
+    return slice_compare(row->key, key) < 0 ||
+           (row_key_seq(key) != 0 && row_covers(row, key) && row_first_seq(row) < row_key_seq(key));
+}
+
 /* Whether the run has a row of this stream from `from` on and before `end`: 0 or 1. */
 static int run_look_between(struct run *run, struct slice stream, const struct row_key *from,
                             const struct row_key *end)
@@ -290,7 +297,7 @@ static int run_look_between(struct run *run, struct slice stream, const struct r
     int answer = run_may_have(run, run_stream_of(stream), true);
     if (answer != RUN_MAYBE) return answer;
     run_iter_open(&iter, run, row_key_bytes(from), false);
-    bool found = iter.valid && slice_compare(iter.row.key, row_key_bytes(end)) < 0;
+    bool found = iter.valid && starts_before(&iter.row, row_key_bytes(end));
     int err = iter.err;
     run_iter_close(&iter);
     return err != 0 ? err : found;

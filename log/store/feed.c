@@ -10,6 +10,7 @@
 #include "log/base/bytes.h"
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
+#include "log/stream/packed.h"
 
 enum {
     LOOKS_MAX = 2048, /* Streams and erased records in one page: a few milliseconds. */
@@ -78,6 +79,27 @@ static seq_t last_old_record(const struct scan *scan, seq_t old, seq_t last)
     return old;
 }
 
+/* Add the row's records from `seq` up to `last`, or until the page is full. */
+static int scan_row(struct scan *scan, const struct row *row, seq_t seq, seq_t last)
+{
+    struct row_records records;
+    const struct record_view *record = &records.record;
+    if (!row_records_open(&records, row->value, seq)) return ERR_CORRUPT;
+    if (record->flags & RECORD_ERASED) {
+        scan->place.seq = seq;
+        if (++scan->looks >= LOOKS_MAX) stop_early(scan);
+        return 0;
+    }
+    if (row->index > scan->page.to) return 0;
+    while (give(scan, (struct feed_row){.seq = record->seq,
+                                        .index = row->index,
+                                        .time_ms = record->time_ms,
+                                        .payload = record->payload}) &&
+           record->seq < last)
+        if (!row_records_next(&records)) return ERR_CORRUPT;
+    return 0;
+}
+
 static int scan_records(struct scan *scan, seq_t last)
 {
     struct merge *merge = &scan->merge;
@@ -85,27 +107,18 @@ static int scan_records(struct scan *scan, seq_t last)
     row_key_record(&key, buf_bytes(&scan->place.stream), scan->place.seq + 1);
     struct slice records = {key.bytes, key.len - sizeof(seq_t)};
     for (skip_to(merge, &key); merge->valid && slice_begins(merge->row.key, records);) {
-        struct record_view record;
         const struct row *row = &merge->row;
-        seq_t seq = row_key_seq(row->key);
+        seq_t seq = row_first_seq(row), end = row_key_seq(row->key);
+        if (seq <= scan->place.seq) seq = scan->place.seq + 1;
         if (seq > last) break;
         if (row->index <= scan->page.from) {
             row_key_record(&key, buf_bytes(&scan->place.stream),
-                           last_old_record(scan, seq, last) + 1);
+                           last_old_record(scan, end, last) + 1);
             skip_to(merge, &key);
             continue;
         }
-        if (!record_row_get(seq, row->value, &record)) return ERR_CORRUPT;
-        if (record.flags & RECORD_ERASED) {
-            scan->place.seq = seq;
-            if (++scan->looks >= LOOKS_MAX) stop_early(scan);
-        } else if (row->index > scan->page.to ||
-                   !give(scan, (struct feed_row){.seq = seq,
-                                                 .index = row->index,
-                                                 .time_ms = record.time_ms,
-                                                 .payload = record.payload})) {
-            break;
-        }
+        int err = scan_row(scan, row, seq, end < last ? end : last);
+        if (err != 0 || scan->place.seq < seq) return err;
         if (scan->copy != NULL) (void)memtable_put(scan->copy, row, NULL);
         if (scan->page.more) break;
         merge_next(merge);

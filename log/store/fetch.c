@@ -418,6 +418,9 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
         case STEP_ADVANCE:
             name_advance(naming, &txn->advances[step.i], step.kind == STEP_JUDGE_ADVANCE);
             break;
+        case STEP_JUDGE_ERASE:
+            name_record(naming, txn->erases[step.i]);
+            break;
         case STEP_JUDGE_RECORD:
             name_ref(naming, &txn->records[step.i]);
             break;
@@ -439,7 +442,6 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
             if (txn->trim > 1) name_lacking(naming, (struct seqs){0, 0});
             if (txn->cold_kind != TXN_COLD_NONE) name_cold(naming, txn);
             break;
-        case STEP_JUDGE_ERASE:
         case STEP_KINDS:
             break;
     }
@@ -542,14 +544,14 @@ static bool record_digest(struct fetch_work *work, const struct row *found, stru
 {
     struct record_view record;
     uint8_t digest[SHA_BYTES];
-    if (!record_row_get(row_key_seq(found->key), found->value, &record)) return false;
+    if (!record_row_get(row_key_seq(fetch_row_key(row)), found->value, &record)) return false;
     if (record.flags & RECORD_ERASED) {
         buf_put(&row->value, found->value.data, found->value.len);
         return true;
     }
     record_row_digest(&work->sha, &record, digest);
-    buf_put(&row->value, found->value.data, found->value.len - record.payload.len);
-    buf_put(&row->value, digest, sizeof(digest));
+    record.payload = (struct slice){digest, sizeof(digest)};
+    record_row_put(&row->value, &record);
     row->flags |= ROW_DIGESTED;
     return true;
 }

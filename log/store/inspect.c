@@ -7,6 +7,7 @@
 #include "log/store/manifest.h"
 #include "log/store/merge.h"
 #include "log/store/query.h"
+#include "log/stream/packed.h"
 
 enum { CACHE_BYTES = 16 * 1024 * 1024 }; /* Small, since each block is read once. */
 
@@ -103,6 +104,17 @@ int store_inspect(struct env *env, const char *dir, const struct data_keys *keys
 
 /* ---- rows ---- */
 
+static int records_visit(const struct row *row, struct slice stream, seq_t first,
+                         const struct store_rows *rows)
+{
+    struct record_view record;
+    for (seq_t seq = row_first_seq(row); seq <= row_key_seq(row->key); seq++) {
+        if (!record_row_get(seq, row->value, &record)) return ERR_CORRUPT;
+        if (seq >= first && !rows->record(rows->arg, stream, &record)) return ERR_CANCELED;
+    }
+    return 0;
+}
+
 /* Pass a row to the matching callback, unless the row is obsolete. A stream's head row comes first,
  * and is saved in *head. The head determines which of the stream's other rows are obsolete. */
 static int row_visit(const struct row *row, struct stream_head *head, const struct store_rows *rows)
@@ -110,7 +122,6 @@ static int row_visit(const struct row *row, struct stream_head *head, const stru
     struct slice stream, rest;
     enum row_class class;
     struct item_view item;
-    struct record_view record;
     struct cold_piece piece;
     bool wanted = true;
     if (!row_key_split(row->key, &stream, &class, &rest)) return ERR_CORRUPT;
@@ -121,9 +132,8 @@ static int row_visit(const struct row *row, struct stream_head *head, const stru
         if (query_item_of(row, &item) != 0) return ERR_CORRUPT;
         if (item.cursor || (!item.dropped && item.version > head->forgotten))
             wanted = rows->item(rows->arg, stream, &item);
-    } else if (class == ROW_RECORD && row_key_seq(row->key) >= cold_first_hot(head)) {
-        if (!record_row_get(row_key_seq(row->key), row->value, &record)) return ERR_CORRUPT;
-        wanted = rows->record(rows->arg, stream, &record);
+    } else if (class == ROW_RECORD) {
+        return records_visit(row, stream, cold_first_hot(head), rows);
     } else if (class == ROW_PIECE && rows->piece != NULL) {
         if (!cold_piece_get(row->value, &piece)) return ERR_CORRUPT;
         if (cold_piece_live(head, piece.last)) wanted = rows->piece(rows->arg, stream, &piece);

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "log/base/mutant.h"
 #include "log/base/pack.h"
+#include "log/stream/packed.h"
 
 enum { NOT_ASKED = -1 };
 
@@ -70,7 +72,8 @@ static int run_row(struct lookup *lookup, unsigned i, struct slice key, struct r
     } else if (iter->valid && slice_compare(iter->row.key, key) < 0) {
         run_iter_skip(iter, key);
     }
-    if (!iter->valid || !slice_equal(iter->row.key, key)) return iter->err;
+    if (!iter->valid || !row_covers(&iter->row, key)) return iter->err;
+    if (MUTANT(packed_unsought) && !slice_equal(iter->row.key, key)) return 0;
     *out = iter->row;
     return 1;
 }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "log/base/pack.h"
+#include "log/stream/packed.h"
 
 enum {
     HEIGHT_MAX = 12, /* At 1 in 4 a level: 16 million nodes. */
@@ -61,6 +62,7 @@ struct memtable {
     uint64_t chance; /* Heights need no secret, and the same rows give the same table. */
     unsigned refs;
     bool frozen;
+    bool has_packed; /* Then the hash table does not know the key of every record. */
     struct memtable_node *first[HEIGHT_MAX];
 };
 
@@ -348,6 +350,7 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
     node_set(table, node, row);
     node_link(table, node, before);
     *slot = (struct slot){node, hash};
+    if (class_of(row->key) == ROW_RECORD && packed_is(row->value)) table->has_packed = true;
     if (++shelf->rows_count * 2 > shelf->slots_count) slots_double(table, shelf);
     return true;
 }
@@ -357,10 +360,29 @@ static void node_row(const struct memtable_node *node, struct row *out)
     *out = (struct row){node_key(node), {node->value, node->value_len}, node->index, node->flags};
 }
 
+static const struct memtable_node *node_seek(const struct memtable *table, struct slice key)
+{
+    struct memtable_node *const *next = table->first;
+    for (int level = HEIGHT_MAX - 1; level >= 0; level--)
+        while (next[level] != NULL && slice_compare(node_key(next[level]), key) < 0)
+            next = next[level]->next;
+    return next[0];
+}
+
+static bool packed_get(const struct memtable *table, struct slice key, struct row *out)
+{
+    struct row row;
+    struct memtable_iter iter = {node_seek(table, key)};
+    if (!memtable_row(&iter, &row) || !row_covers(&row, key)) return false;
+    *out = row;
+    return true;
+}
+
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out)
 {
     const struct memtable_node *node = node_find(table, key);
-    if (node == NULL) return false;
+    if (node == NULL)
+        return table->has_packed && class_of(key) == ROW_RECORD && packed_get(table, key, out);
     node_row(node, out);
     return true;
 }
@@ -382,13 +404,8 @@ size_t memtable_rows(const struct memtable *table)
 
 void memtable_seek(const struct memtable *table, struct slice key, struct memtable_iter *iter)
 {
-    struct memtable_node *const *next = table->first;
     iter->node = node_find(table, key);
-    if (iter->node != NULL) return;
-    for (int level = HEIGHT_MAX - 1; level >= 0; level--)
-        while (next[level] != NULL && slice_compare(node_key(next[level]), key) < 0)
-            next = next[level]->next;
-    iter->node = next[0];
+    if (iter->node == NULL) iter->node = node_seek(table, key);
 }
 
 bool memtable_row(const struct memtable_iter *iter, struct row *out)

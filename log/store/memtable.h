@@ -22,7 +22,8 @@ void memtable_unref(struct memtable *table);
 /* Put a row (copied) in the place of an older one with its key. True when the key is new here.
  * before: NULL, or a key that may well be the next smaller one in the table: it saves a search. */
 bool memtable_put(struct memtable *table, const struct row *row, const struct row_key *before);
-/* The row of key, borrowed until the next put or the table's end; false when there is none. */
+/* The row of key, borrowed until the next put or the table's end; false when there is none. For a
+ * packed record, this is the row that contains it (log/stream/packed.h). */
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out);
 
 /* A key will be looked for or put soon: have the processor fetch its slot. A little later, and

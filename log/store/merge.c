@@ -1,8 +1,11 @@
-/* log/store/merge.c -- see merge.h. The smallest key is searched among the sources one by one:
- * there are few, and comparing keys costs little beside unpacking blocks. */
+/* log/store/merge.c -- see merge.h. The smallest key is searched among the sources one by one.
+ * A stream's records mostly follow each other in one source, and then each is compared only with
+ * the runner-up. */
 #include "log/store/merge.h"
 
 #include <stdlib.h>
+
+#include "log/base/mutant.h"
 
 enum source_kind { SOURCE_TABLE, SOURCE_RUN };
 
@@ -94,14 +97,21 @@ static void source_step(struct merge *merge, struct merge_source *source)
 /* Choose the smallest key; of equal ones the first source, which is the newest. */
 static void merge_settle(struct merge *merge)
 {
-    const struct merge_source *best = NULL;
+    const struct merge_source *best = NULL, *second = NULL;
     for (unsigned i = 0; i < merge->count && merge->err == 0; i++) {
         const struct merge_source *source = &merge->sources[i];
         if (!source->valid) continue;
-        if (best == NULL || slice_compare(source->row.key, best->row.key) < 0) best = source;
+        if (best == NULL || slice_compare(source->row.key, best->row.key) < 0) {
+            second = best;
+            best = source;
+        } else if (second == NULL || slice_compare(source->row.key, second->row.key) < 0) {
+            second = source;
+        }
     }
     merge->valid = merge->err == 0 && best != NULL;
     if (!merge->valid) return;
+    merge->second = second;
+    merge->unique = second == NULL || !slice_equal(second->row.key, best->row.key);
     merge->row = best->row;
     merge->source = (unsigned)(best - merge->sources);
 }
@@ -114,9 +124,25 @@ void merge_seek(struct merge *merge, struct slice key)
     merge_settle(merge);
 }
 
+static bool still_leads(const struct merge *merge, const struct merge_source *best)
+{
+    if (merge->err != 0 || !best->valid) return false;
+    int order = merge->second == NULL ? -1 : slice_compare(best->row.key, merge->second->row.key);
+    return order < 0 || (order == 0 && MUTANT(merge_overruns));
+}
+
 void merge_next(struct merge *merge)
 {
     CHECK(merge->valid);
+    if (merge->unique) {
+        struct merge_source *best = &merge->sources[merge->source];
+        source_step(merge, best);
+        if (still_leads(merge, best))
+            merge->row = best->row;
+        else
+            merge_settle(merge);
+        return;
+    }
     /* The row's key belongs to one of the sources that step: keep it until all have. */
     struct row_key key = {.len = merge->row.key.len};
     memcpy(key.bytes, merge->row.key.data, key.len);

@@ -13,12 +13,14 @@
 struct merge_source; /* Opaque. */
 
 struct merge {
-    bool valid;                   /* row is one. */
-    int err;                      /* 0 at the end. */
-    index_t since;                /* Of runs that are added from now on, only later rows. */
-    struct row row;               /* Borrowed until the next call. */
-    unsigned source;              /* Where it is from: the first one that was added is 0. */
-    struct merge_source *sources; /* Private, as the rest. */
+    bool valid;                        /* row is one. */
+    int err;                           /* 0 at the end. */
+    index_t since;                     /* Of runs that are added from now on, only later rows. */
+    struct row row;                    /* Borrowed until the next call. */
+    unsigned source;                   /* Where it is from: the first one that was added is 0. */
+    struct merge_source *sources;      /* Private, as the rest. */
+    const struct merge_source *second; /* The other source with the smallest key, or NULL. */
+    bool unique;                       /* No other source has the key of `row`. */
     unsigned count, room;
 };
 

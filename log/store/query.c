@@ -17,6 +17,7 @@
 #include "log/store/feed.h"
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
+#include "log/stream/packed.h"
 #include "log/stream/times.h"
 
 /* An answer from memory, waiting for the end of the turn; or a question, for that of an entry. */
@@ -258,7 +259,7 @@ static bool unseen_from(const struct memtable *active, const struct store_query 
     for (memtable_seek(active, row_key_bytes(&key), &iter);
          memtable_row(&iter, &row) && slice_begins(row.key, row_key_bytes(&begins));
          memtable_step(&iter)) {
-        seq_t seq = row_key_seq(row.key);
+        seq_t seq = row_first_seq(&row);
         COST(1);
         if (++passed > pace) return false;
         CHECK(record_row_get(seq, row.value, &record));

@@ -36,8 +36,8 @@ bool query_fits(struct store_query *ask, size_t bytes);
 bool query_add(struct store_query *ask, struct slice row);
 bool query_add_item(struct store_query *ask, const struct item_view *item);
 
-/* The first record from seq on that the table has; UINT64_MAX: none. So whoever reads old ones need
- * not look for each of them there. */
+/* Where the table's first row with a record from seq on begins; UINT64_MAX: none. So whoever reads
+ * old ones need not look for each of them there. */
 seq_t query_first_in(const struct memtable *table, struct slice stream, seq_t seq);
 
 /* query_about.c: as query_answer, once ask->head is there and the checks hold. */

@@ -12,6 +12,7 @@
 #include "log/store/cold/read.h"
 #include "log/store/lookup.h"
 #include "log/store/query.h"
+#include "log/stream/packed.h"
 
 /* ---- STORE_ABOUT: the dependents of selected records ---- */
 
@@ -319,7 +320,7 @@ static bool picks_copy(const struct memtable *active, const struct store_query *
                        const struct stream_head *head, bool all, struct memtable *copy)
 {
     const uint8_t *at = ask->picks.data;
-    size_t bytes = 0;
+    size_t bytes = 0, packed_bytes = 0; /* A packed row has more than the answer will. */
     if (ask->picks.len == 0) return true;
     seq_t first = query_first_in(active, ask->stream, get_u64(at));
     if (first < cold_first_hot(head)) first = cold_first_hot(head);
@@ -327,12 +328,13 @@ static bool picks_copy(const struct memtable *active, const struct store_query *
         struct row_key key;
         struct row row;
         if (bytes > ask->limit_bytes && ask->skip_listed == 0) break;
-        if (bytes > ask->limit_bytes && !all) return false;
+        if (bytes + packed_bytes > ask->limit_bytes && !all) return false;
         if (get_u64(at + i) < first) continue;
         row_key_record(&key, ask->stream, get_u64(at + i));
         if (!memtable_get(active, row_key_bytes(&key), &row)) continue;
         (void)memtable_put(copy, &row, NULL);
-        bytes += row.value.len;
+        *(packed_is(row.value) ? &packed_bytes : &bytes) += row.value.len;
+        first = row_key_seq(row.key) + 1;
     }
     return true;
 }

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "log/store/cold/read.h"
+#include "log/store/record_scan.h"
 
 enum {
     PIECE_RECORDS = 32,
@@ -89,15 +90,6 @@ static void piece_put(struct piece *piece, const struct store_query *ask,
     piece->ends[piece->count++] = piece->bytes.len;
 }
 
-static int piece_add(struct piece *piece, const struct store_query *ask, seq_t seq,
-                     struct slice value)
-{
-    struct record_view record;
-    if (!record_row_get(seq, value, &record)) return ERR_CORRUPT;
-    piece_put(piece, ask, &record);
-    return 0;
-}
-
 /* Read records lo to hi of one cold piece. cold_cursor_open explains `until`. */
 static int piece_from_cold(struct reading *reading, const struct store_query *ask, seq_t lo,
                            seq_t hi, seq_t until, struct piece *piece)
@@ -112,38 +104,34 @@ static int piece_from_cold(struct reading *reading, const struct store_query *as
     return err;
 }
 
-/* From memory, one by one. */
-static int piece_get(struct reading *reading, const struct store_query *ask, seq_t lo, seq_t hi,
-                     struct piece *piece)
+static int piece_from_scan(struct record_scan *scan, const struct store_query *ask, seq_t lo,
+                           seq_t hi, struct piece *piece)
 {
     for (seq_t seq = lo; seq <= hi; seq++) {
-        struct row_key key;
-        struct row row;
-        row_key_record(&key, ask->stream, seq);
-        int found = reading_get(reading, row_key_bytes(&key), &row);
-        if (found == 0) found = ERR_CORRUPT; /* Seqs are dense. */
-        if (found > 0) found = piece_add(piece, ask, seq, row.value);
-        if (found < 0) return found;
+        const struct record_view *record;
+        int err = record_scan_get(scan, seq, &record);
+        if (err != 0) return err;
+        piece_put(piece, ask, record);
     }
     return 0;
 }
 
-/* From everything, in one sweep. */
-static int piece_sweep(struct merge *merge, const struct store_query *ask, seq_t lo, seq_t hi,
-                       struct piece *piece)
+/* Encode local records straight into the answer, until it is full. */
+static int give_forward(struct record_scan *scan, struct store_query *ask, seq_t lo, seq_t hi)
 {
-    struct row_key key;
-    row_key_record(&key, ask->stream, lo);
-    merge_seek(merge, row_key_bytes(&key));
-    for (seq_t seq = lo; seq <= hi; seq++) {
-        row_key_record(&key, ask->stream, seq);
-        if (merge->err != 0) return merge->err;
-        if (!merge->valid || !slice_equal(merge->row.key, row_key_bytes(&key))) return ERR_CORRUPT;
-        int err = piece_add(piece, ask, seq, merge->row.value);
+    for (seq_t seq = lo; seq <= hi && query_fits(ask, 0); seq++) {
+        const struct record_view *record;
+        size_t len_before = ask->rows.len;
+        int err = record_scan_get(scan, seq, &record);
         if (err != 0) return err;
-        merge_next(merge);
+        record_encode(record, &ask->rows);
+        if (!query_fits(ask, 0)) {
+            ask->rows.len = len_before;
+            break;
+        }
+        ask->rows_count++;
     }
-    return merge->err;
+    return 0;
 }
 
 /* Give the piece's records; how many it came by before a limit was met. */
@@ -167,14 +155,18 @@ static seq_t stored_together(const struct store_query *ask, seq_t seq)
     return (cold_piece_last(seq) < head->cold ? cold_piece_last(seq) : head->cold) - seq + 1;
 }
 
-/* The records lo .. hi, from the end that comes first. merge: NULL for memory alone. */
-static int records_give(struct reading *reading, struct merge *merge, struct store_query *ask,
+/* The records lo .. hi, from the end that comes first. */
+static int records_give(struct reading *reading, struct record_scan *scan, struct store_query *ask,
                         seq_t lo, seq_t hi)
 {
     int err = 0;
     bool room = true;
     struct piece piece = {0};
     while (lo <= hi && room && err == 0) {
+        if (!ask->backwards && ask->prefix.len == 0 && !cold_has(&ask->head, lo)) {
+            err = give_forward(scan, ask, lo, hi);
+            break;
+        }
         seq_t count = hi - lo + 1;
         if (count > ask->limit_count - ask->rows_count) count = ask->limit_count - ask->rows_count;
         seq_t until = ask->backwards ? hi - count + 1 : lo + count - 1;
@@ -186,10 +178,8 @@ static int records_give(struct reading *reading, struct merge *merge, struct sto
         piece.bytes.len = 0;
         if (cold_has(&ask->head, from))
             err = piece_from_cold(reading, ask, from, from + count - 1, until, &piece);
-        else if (merge == NULL)
-            err = piece_get(reading, ask, from, from + count - 1, &piece);
         else
-            err = piece_sweep(merge, ask, from, from + count - 1, &piece);
+            err = piece_from_scan(scan, ask, from, from + count - 1, &piece);
         if (err != 0) break;
         unsigned given = piece_give(ask, &piece);
         room = given == count;
@@ -235,12 +225,11 @@ static int answer_records(struct reading *reading, struct store_query *ask)
         ask->more = true;
     }
     range_cut(ask, &lo, &hi);
-    if (!reading->wait) return records_give(reading, NULL, ask, lo, hi);
-    struct merge merge;
-    int err = reading_merge(reading, ask->stream, &merge);
+    struct record_scan scan;
+    int err = record_scan_open(&scan, reading, ask->stream);
     if (err != 0) return err;
-    err = records_give(reading, &merge, ask, lo, hi);
-    merge_close(&merge);
+    err = records_give(reading, &scan, ask, lo, hi);
+    record_scan_close(&scan);
     return err;
 }
 
@@ -563,21 +552,18 @@ int query_answer(struct reading *reading, struct store_query *ask)
 /* ---- what a worker needs of the growing memtable ---- */
 
 static void copy_key(const struct memtable *active, const struct row_key *key,
-                     struct memtable *copy, size_t *bytes)
+                     struct memtable *copy)
 {
     struct row row;
-    if (!memtable_get(active, row_key_bytes(key), &row)) return;
-    (void)memtable_put(copy, &row, NULL);
-    *bytes += row.value.len;
+    if (memtable_get(active, row_key_bytes(key), &row)) (void)memtable_put(copy, &row, NULL);
 }
 
 static void copy_row(const struct memtable *active, struct slice stream, enum row_class class,
                      struct slice rest, struct memtable *copy)
 {
     struct row_key key;
-    size_t bytes = 0;
     row_key_make(&key, stream, class, rest);
-    copy_key(active, &key, copy, &bytes);
+    copy_key(active, &key, copy);
 }
 
 seq_t query_first_in(const struct memtable *table, struct slice stream, seq_t seq)
@@ -589,7 +575,7 @@ seq_t query_first_in(const struct memtable *table, struct slice stream, seq_t se
     row_key_make(&begins, stream, ROW_RECORD, (struct slice){NULL, 0});
     memtable_seek(table, row_key_bytes(&from), &iter);
     bool there = memtable_row(&iter, &row) && slice_begins(row.key, row_key_bytes(&begins));
-    return there ? row_key_seq(row.key) : UINT64_MAX;
+    return there ? row_first_seq(&row) : UINT64_MAX;
 }
 
 /* The first limit_count seqs asked for: no others are read. Nor is what lies behind a piece with
@@ -606,17 +592,25 @@ static bool copy_records(const struct memtable *active, const struct store_query
         lo = hi > ask->limit_count ? hi - ask->limit_count + 1 : 1;
     }
     seq_t first = query_first_in(active, ask->stream, lo);
-    unsigned beyond = 0;
+    seq_t beyond = 0;
     if (first < cold_first_hot(head)) first = cold_first_hot(head);
-    for (uint32_t i = 0; i < ask->limit_count && lo + i <= hi; i++) {
+    for (seq_t i = 0; i < ask->limit_count && lo + i <= hi; i++) {
         struct row_key key;
+        struct row row;
         seq_t seq = ask->backwards ? hi - i : lo + i;
         if (first > (ask->backwards ? seq : hi)) break;
         if (seq < first) continue;
         row_key_record(&key, ask->stream, seq);
-        copy_key(active, &key, copy, &bytes);
+        if (!memtable_get(active, row_key_bytes(&key), &row)) continue;
+        (void)memtable_put(copy, &row, NULL);
+        seq_t begin = row_first_seq(&row), end = row_key_seq(row.key);
+        seq_t further = ask->backwards ? seq - begin : end - seq;
+        i += further;
+        if (bytes > ask->limit_bytes) beyond += 1 + further;
+        /* A packed row that the range enters halfway has more bytes than it adds to the answer. */
+        if (further == end - begin) bytes += row.value.len;
         if (ask->prefix.len != 0 && bytes > COPY_BYTES_MAX && !all) return false;
-        if (ask->prefix.len == 0 && bytes > ask->limit_bytes && ++beyond == PIECE_RECORDS) break;
+        if (ask->prefix.len == 0 && beyond >= (ask->backwards ? PIECE_RECORDS : 1)) break;
     }
     return true;
 }
@@ -651,11 +645,10 @@ static void copy_check(const struct memtable *active, struct slice stream,
                        const struct txn_check *check, struct memtable *copy)
 {
     struct row_key key;
-    size_t bytes = 0;
     if (txn_check_keyed(check->kind)) copy_row(active, stream, ROW_ATTRIBUTE, check->key, copy);
     if (check->kind != TXN_IF_NOT_ERASED) return;
     row_key_record(&key, stream, check->number);
-    copy_key(active, &key, copy, &bytes);
+    copy_key(active, &key, copy);
 }
 
 /* The stream's head when anything of it changed in the table; zeroes: no record or item of it is
@@ -677,9 +670,8 @@ static void copy_marks(const struct memtable *active, const struct store_query *
     struct reader r = reader_of(marks_of(ask));
     while (reader_left(&r) > 0) {
         struct row_key key;
-        size_t bytes = 0;
         mark_key(&key, ask->stream, read_slice(&r, KEY_BYTES_MAX + 1));
-        copy_key(active, &key, copy, &bytes);
+        copy_key(active, &key, copy);
     }
 }
 

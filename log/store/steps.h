@@ -18,8 +18,8 @@ enum step_kind {
     STEP_SET, /* From here on the stream changes. */
     STEP_ADVANCE,
     STEP_ERASE,
-    STEP_RECORD,
-    STEP_END, /* The head and the producer's row are written, the outcome is complete. */
+    STEP_RECORD, /* Packed records need no validation, and are all written in one step. */
+    STEP_END,    /* The head and the producer's row are written, the outcome is complete. */
     STEP_KINDS
 };
 struct step {
@@ -35,11 +35,11 @@ static inline struct step step_of(const struct txn *txn, unsigned number)
         txn->checks_count,
         txn->advances_count,
         txn->erases_count,
-        txn->records_count,
+        txn->packed ? 0 : txn->records_count,
         txn->sets_count,
         txn->advances_count,
         txn->erases_count,
-        txn->records_count,
+        txn->packed ? txn->records_count > 0 : txn->records_count,
         1,
     };
     unsigned kind = STEP_BEGIN;

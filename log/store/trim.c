@@ -12,7 +12,15 @@ static bool tag_passed(struct slice value, seq_t first)
     return tag_row_get(value, &tag) && (tag.count == 0 || tag.seqs[tag.count - 1] < first);
 }
 
-bool trim_drops(struct trim_walk *walk, const struct row *row)
+static bool records_drop(struct trim_walk *walk, struct row *row)
+{
+    seq_t first = cold_first_hot(&walk->head);
+    if (row_key_seq(row->key) < first) return true;
+    packed_row_trim(row, first, walk->shortened);
+    return false;
+}
+
+bool trim_drops(struct trim_walk *walk, struct row *row)
 {
     struct slice stream, rest;
     enum row_class class;
@@ -31,7 +39,7 @@ bool trim_drops(struct trim_walk *walk, const struct row *row)
     if (!row_key_split(row->key, &stream, &class, &rest)) return false;
     if (class == ROW_ATTRIBUTE) return attribute_row_forgotten(row->value, walk->head.forgotten);
     if (class == ROW_PRODUCER) return row->index <= walk->head.producers_forgotten;
-    if (class == ROW_RECORD) return row_key_seq(row->key) < cold_first_hot(&walk->head);
+    if (class == ROW_RECORD) return records_drop(walk, row);
     if (class == ROW_PIECE) return !cold_piece_live(&walk->head, row_key_piece_last(row->key));
     if (class == ROW_XREF || class == ROW_LIST) return row_key_ref(row->key) < walk->head.first;
     return class == ROW_TAG && tag_passed(row->value, walk->head.first);

@@ -9,16 +9,18 @@
 #ifndef LOG_STORE_TRIM_H_
 #define LOG_STORE_TRIM_H_
 
-#include "log/stream/row.h"
+#include "log/stream/packed.h"
 
 /* A walk over rows in key order; all zeroes at its beginning. */
 struct trim_walk {
     struct row_key front; /* Length and name of the stream whose head told of losses; or empty. */
     struct stream_head head;
+    uint8_t shortened[PACKED_ROW_BYTES];
 };
 /* To be shown every row of the walk. True: it is a record below its stream's first one, or about
  * one, or a tag that only such records have; or a forgotten attribute or producer; or a cold
- * record, or a piece without one. */
-bool trim_drops(struct trim_walk *walk, const struct row *row);
+ * record, or a piece without one. If only a part of a packed row is trimmed, row->value is
+ * replaced with the rest, which is valid until the next call. */
+bool trim_drops(struct trim_walk *walk, struct row *row);
 
 #endif /* LOG_STORE_TRIM_H_ */

@@ -5,6 +5,7 @@
 
 #include "log/base/pack.h"
 #include "log/store/cold/read.h"
+#include "log/stream/packed.h"
 
 struct view *view_create(const struct view_table *tables, unsigned tables_count,
                          struct run *const *runs, unsigned runs_count)
@@ -67,10 +68,10 @@ static int run_get(struct reading *reading, struct run *run, struct slice key, s
     struct run_iter iter;
     run_iter_open(&iter, run, key, true);
     int found = iter.err;
-    if (iter.valid && slice_equal(iter.row.key, key)) {
+    if (iter.valid && row_covers(&iter.row, key)) {
         struct buf *scratch = &reading->scratch;
         scratch->len = 0;
-        buf_put(scratch, key.data, key.len);
+        buf_put(scratch, iter.row.key.data, key.len);
         buf_put(scratch, iter.row.value.data, iter.row.value.len);
         *out = (struct row){{scratch->data, key.len},
                             {scratch->data + key.len, iter.row.value.len},

@@ -67,13 +67,14 @@ bool cold_piece_get(struct slice value, struct cold_piece *out)
 {
     struct reader r = reader_of(value);
     cold_piece_decode(&r, out);
+    if (reader_left(&r) > 0 && (out->packed = read_u64(&r)) == 0) return false;
     return reader_done(&r);
 }
 
 void cold_record_decode(struct reader *r, struct record_view *out)
 {
-    const uint8_t stored =
-        RECORD_COUNTED | RECORD_DEPENDENT | RECORD_ERASED | RECORD_SALTED | RECORD_LISTED;
+    const uint8_t stored = RECORD_COUNTED | RECORD_DEPENDENT | RECORD_ERASED | RECORD_SALTED |
+                           RECORD_LISTED | RECORD_PACKED;
     record_decode(r, out);
     bool body = out->flags & RECORD_ERASED
                     ? out->digest.len == sizeof(out->chain) && out->payload.len == 0

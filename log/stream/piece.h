@@ -46,11 +46,14 @@ struct cold_piece {
     uint64_t dependent; /* Bitmap of the records with RECORD_DEPENDENT. */
     uint64_t wiped;     /* Bitmap of the records whose payload is not in the object. */
 
-    /* The store sets `erased` and `due_ms` itself, and ignores the values in a transaction. */
+    /* The store sets these fields itself, and ignores the values in a transaction. */
     uint64_t erased; /* Bitmap of the erased or trimmed records; a superset of `wiped`. */
     /* When the piece became due for a rewrite, or 0. The key of such a piece may still decrypt an
      * erased payload, so the piece must be rewritten with a new key, or moved back to the nodes. */
     int64_t due_ms;
+    /* Bitmap of the records with RECORD_PACKED. Only the piece's row has it, as a u64 after the
+     * encoding unless it is 0, so that older clients can still decode STORE_PIECES. */
+    uint64_t packed;
 };
 
 /* These three functions locate record `seq` in its piece. They return the piece's last seq, the

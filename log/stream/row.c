@@ -5,6 +5,7 @@
  * front, and dropping the oldest moves the base. */
 #include "log/stream/row.h"
 
+#include "log/stream/packed.h"
 #include "log/stream/piece.h"
 
 /* ---- keys ---- */
@@ -23,16 +24,12 @@ void row_key_make(struct row_key *key, struct slice stream, enum row_class class
 
 static void put_big(uint8_t *at, uint64_t value)
 {
-    for (int i = 0; i < 8; i++)
-        at[i] = (uint8_t)(value >> (56 - 8 * i));
+    put_u64(at, __builtin_bswap64(value));
 }
 
 static uint64_t get_big(const uint8_t *at)
 {
-    uint64_t value = 0;
-    for (int i = 0; i < 8; i++)
-        value = value << 8 | at[i];
-    return value;
+    return __builtin_bswap64(get_u64(at));
 }
 
 void row_key_record(struct row_key *key, struct slice stream, seq_t seq)
@@ -269,8 +266,8 @@ void tag_row_trim(struct tag_row *row, seq_t first)
 /* ---- record ---- */
 
 enum {
-    RECORD_FLAGS =
-        RECORD_COUNTED | RECORD_DEPENDENT | RECORD_ERASED | RECORD_SALTED | RECORD_LISTED,
+    RECORD_FLAGS = RECORD_COUNTED | RECORD_DEPENDENT | RECORD_ERASED | RECORD_SALTED |
+                   RECORD_LISTED | RECORD_PACKED,
 };
 
 /* All of a value up to the chain. */
@@ -336,6 +333,12 @@ void record_row_put(struct buf *out, const struct record_view *record)
 
 bool record_row_get(seq_t seq, struct slice value, struct record_view *out)
 {
+    if (packed_is(value)) {
+        struct row_records records;
+        bool found = row_records_open(&records, value, seq);
+        *out = records.record;
+        return found;
+    }
     struct reader r = reader_of(value);
     *out = (struct record_view){.seq = seq, .flags = read_u8(&r)};
     out->kind = (uint16_t)read_bounded(&r, UINT16_MAX);

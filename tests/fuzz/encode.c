@@ -9,6 +9,7 @@
 #include "log/store/manifest.h"
 #include "log/store/run_block.h"
 #include "log/stream/entry.h"
+#include "log/stream/packed.h"
 #include "raft/gate/gate_msg.h"
 #include "raft/wire/links_msg.h"
 #include "raft/wire/seed.h"
@@ -79,6 +80,7 @@ static void emit_txns(void)
                               .records_count = 1,
                               .forget_producers = 1,
                               .keep_digest = true,
+                              .packed = true,
                               .keys = &(struct txn_key){KEY, 1},
                               .keys_count = 1};
     CHECK(txn_encode(&keyed, &out) == 0);
@@ -146,6 +148,9 @@ static void emit_store(void)
                            &(struct producer_outcome){.first = 1, .last = 1}, true));
     emit("store", 0);
     head_row_put(&out, &(struct stream_head){.first = 2, .trimmed = 1, .producers_forgotten = 1});
+    emit("store", 0);
+    const struct txn_record batch[4] = {{.payload = VALUE}, {.flags = RECORD_COUNTED}};
+    (void)packed_row_put(&out, &(struct record_view){.producer = KEY}, batch, ARRAY_COUNT(batch));
     emit("store", 0);
     record_row_put(&out, &RECORD);
     for (seq_t seq = 1; seq <= 2; seq++) {

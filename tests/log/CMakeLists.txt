@@ -71,6 +71,9 @@ parley_test(bulk_test unit parley_sim
 parley_test(repartition_test unit parley_sim
   repartition_test.c
   store_rig.c)
+parley_test(packed_test unit parley_sim
+  packed_test.c
+  store_rig.c)
 parley_test(trim_test unit parley_sim
   store_rig.c
   trim_test.c)

@@ -44,6 +44,7 @@ static void change(unsigned stream, unsigned records_count, struct txn txn)
     struct txn_record record = {.payload = slice_str(name)}, records[] = {record, record, record};
     txn.stream = record.payload;
     txn.records = records;
+    txn.packed = stream % 2 == 0 && lasts[stream] % 4 != 0; /* Odd streams have erasures. */
     txn.records_count = records_count;
     cr_assert_eq(rig_txn(&rig, &txn, 1000).status, 0);
     lasts[stream] += records_count;

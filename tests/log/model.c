@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "log/base/pack.h"
 #include "log/stream/row.h"
 
 void model_init(struct model *model)
@@ -190,8 +191,11 @@ static int part_failing(struct model_stream *s, const struct txn *txn, uint64_t 
         if (a->only_if.len != 0 && !present_after_sets(s, txn, a->only_if)) continue;
         if (a->seq > s->head.last || a->ordinal > s->head.ordinal) return place;
     }
-    for (unsigned i = 0; i < txn->erases_count; i++, place++)
-        if (txn->erases[i] > s->head.last) return place;
+    for (unsigned i = 0; i < txn->erases_count; i++, place++) {
+        seq_t seq = txn->erases[i];
+        if (seq > s->head.last) return place;
+        if (seq >= s->head.first && (record(s, seq)->flags & RECORD_PACKED)) return place;
+    }
     for (unsigned i = 0; i < txn->records_count; i++, place++)
         if (!record_fits(s, txn, &txn->records[i])) return place;
     return -1;
@@ -309,11 +313,30 @@ static void do_salt(struct model *model, struct record_view *r)
     r->salt = copy_of((struct slice){digest, model->seed != NULL ? SALT_BYTES : 0});
 }
 
+static void do_chain(struct model *model, struct model_stream *s, struct record_view *r)
+{
+    struct buf link = {0};
+    uint8_t digest[SHA_BYTES];
+    do_salt(model, r);
+    digest_of(model, r, digest);
+    buf_put(&link, s->head.chain, SHA_BYTES);
+    record_row_header(&link, r);
+    buf_put(&link, digest, SHA_BYTES);
+    sha_256(&model->sha, buf_bytes(&link), s->head.chain);
+    buf_free(&link);
+}
+
+static void do_checksum(struct model_stream *s, const struct txn *txn)
+{
+    uint64_t sum = hash64_seed((struct slice){s->head.chain, SHA_BYTES}, txn_content_hash(txn));
+    memset(s->head.chain, 0, SHA_BYTES);
+    put_u64(s->head.chain, sum);
+}
+
 static void do_record(struct model *model, struct model_stream *s, const struct txn *txn,
                       const struct txn_record *part, int64_t time_ms)
 {
-    struct buf tags = {0}, link = {0};
-    uint8_t digest[SHA_BYTES];
+    struct buf tags = {0};
     buf_varint(&tags, part->tags_count);
     for (unsigned i = 0; i < part->tags_count; i++)
         buf_slice(&tags, part->tags[i]);
@@ -333,17 +356,15 @@ static void do_record(struct model *model, struct model_stream *s, const struct 
                               .digest = copy_of((struct slice){"", 0}),
                               .tags = copy_of(buf_bytes(&tags))};
     s->records[s->head.last - 1].index = model->index;
-    do_salt(model, r);
-    digest_of(model, r, digest);
-    buf_put(&link, s->head.chain, SHA_BYTES);
-    record_row_header(&link, r);
-    buf_put(&link, digest, SHA_BYTES);
-    sha_256(&model->sha, buf_bytes(&link), s->head.chain);
+    if (txn->packed) r->flags |= RECORD_PACKED;
+    if (!txn->packed)
+        do_chain(model, s, r);
+    else if (part == txn->records)
+        do_checksum(s, txn);
     memcpy(r->chain, s->head.chain, SHA_BYTES);
     for (unsigned i = 0; i < part->tags_count; i++)
         do_tag(s, part->tags[i], s->head.last);
     buf_free(&tags);
-    buf_free(&link);
 }
 
 static bool do_trim(const struct model *model, struct model_stream *s, seq_t first,

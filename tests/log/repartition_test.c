@@ -64,6 +64,7 @@ static void fill(void)
             struct txn txn = {.stream = slice_str(names[i]),
                               .records = records,
                               .records_count = 2,
+                              .packed = i % 3 != 0 && i % 2 == 0,
                               .sets = &set,
                               .sets_count = 1,
                               .erases = &first,

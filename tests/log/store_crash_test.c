@@ -35,9 +35,11 @@ static void append(struct rig *to, unsigned count)
     char text[32];
     for (unsigned i = 0; i < count; i++) {
         int len = snprintf(text, sizeof(text), "record %u", to->entries_count);
-        struct txn_record record = {.payload = {text, (size_t)len}};
-        struct txn txn = {
-            .stream = slice_str(i % 2 ? "a" : "b"), .records = &record, .records_count = 1};
+        struct txn_record record = {.payload = {text, (size_t)len}}, both[] = {record, record};
+        struct txn txn = {.stream = slice_str(i % 2 ? "a" : "b"),
+                          .records = both,
+                          .records_count = 2,
+                          .packed = i % 3 == 0};
         cr_assert_eq(rig_txn(to, &txn, 1000).status, 0);
     }
 }
@@ -47,7 +49,7 @@ static uint64_t history_of(const struct rig *of)
     return store_facts(of->store)->history;
 }
 
-/* Both streams can be read to their end, and hold a record for each entry applied. */
+/* Both streams can be read to their end, and hold two records for each entry applied. */
 static void expect_whole(struct rig *of)
 {
     seq_t records = 0;
@@ -61,7 +63,7 @@ static void expect_whole(struct rig *of)
         records += query.rows_count;
         buf_free(&query.rows);
     }
-    cr_assert_eq(records, store_facts(of->store)->index);
+    cr_assert_eq(records, 2 * store_facts(of->store)->index);
 }
 
 struct asked {

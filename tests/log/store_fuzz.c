@@ -9,6 +9,7 @@
 #include "log/store/backup.h"
 #include "log/store/manifest.h"
 #include "log/store/run_stream.h"
+#include "log/stream/packed.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -26,6 +27,25 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
         }                                                            \
         buf_free(&again);                                            \
     } while (0)
+
+/* Trimming a packed row removes the earlier records, and leaves the others as they were. */
+static void try_trim(struct slice value)
+{
+    static uint8_t room[PACKED_ROW_BYTES];
+    struct row row = {.value = value};
+    struct record_view record;
+    struct buf before = {0}, after = {0};
+    seq_t first = row_first_seq(&row) + 2;
+    packed_row_trim(&row, first, room);
+    if (value.len > sizeof(room) || !record_row_get(first, value, &record)) return;
+    if (first > INT64_MAX || record.ordinal > INT64_MAX) return;
+    record_encode(&record, &before);
+    CHECK(row_first_seq(&row) == first && record_row_get(first, row.value, &record));
+    record_encode(&record, &after);
+    CHECK(slice_equal(buf_bytes(&before), buf_bytes(&after)));
+    buf_free(&before);
+    buf_free(&after);
+}
 
 static void try_values(struct slice value)
 {
@@ -47,6 +67,7 @@ static void try_values(struct slice value)
     if (cursor_row_get(value, &cursor)) cursor_row_put(&out, &cursor);
     if (xref_row_get(value, &xref)) xref_row_put(&out, &xref);
     if (tag_row_get(value, &tag)) tag_row_put(&out, &tag);
+    if (packed_is(value)) try_trim(value);
     if (record_row_get(3, value, &record)) record_row_put(&out, &record);
     out.len = 0;
     if (producer_row_get(value, &producer) && producer_row_last(value, &last_n)) {

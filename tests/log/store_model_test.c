@@ -120,6 +120,7 @@ static void draw_records(struct play *p, struct parts *t, const struct model_str
         struct txn_record *r = &t->records[i];
         *r = (struct txn_record){.kind = (uint16_t)draw(p, 9), .payload = payload(p)};
         r->flags = (uint8_t)draw(p, 2);
+        if (t->txn.packed) continue;
         if (draw(p, 3) == 0) r->ref = some_seq(p, s);
         if (r->ref != 0 && draw(p, 3)) r->flags |= draw(p, 2) ? RECORD_DEPENDENT : RECORD_LISTED;
         if (r->flags & RECORD_DEPENDENT) t->txn.dependents_max = (uint32_t)(r->payload.len % 3);
@@ -163,7 +164,8 @@ static void draw_txn(struct play *p, struct parts *t)
     t->txn.sets_count = plain ? 0 : (unsigned)draw(p, 3);
     t->txn.advances_count = (unsigned)draw(p, 2 + !plain);
     t->txn.erases_count = draw(p, 6) == 0 ? (unsigned)draw(p, 3) : 0;
-    t->txn.records_count = (unsigned)draw(p, 3);
+    t->txn.packed = draw(p, 4) == 0;
+    t->txn.records_count = (unsigned)draw(p, t->txn.packed ? PARTS_MAX + 1 : 3);
     t->txn.checks = t->checks;
     t->txn.sets = t->sets;
     t->txn.advances = t->advances;
@@ -198,11 +200,13 @@ static void burst_add(struct play *p, struct entry *entry)
 {
     struct txn_record records[BURST_RECORDS];
     struct txn txn = {.stream = long_stream_name(p), .records = records};
+    txn.packed = draw(p, 2);
+    size_t len = txn.packed && draw(p, 4) == 0 ? 1500 : 9; /* Too much for one row. */
     struct buf bytes = {0};
     for (; txn.records_count < BURST_RECORDS; txn.records_count++)
         records[txn.records_count] = (struct txn_record){.kind = (uint16_t)draw(p, 9),
                                                          .flags = (uint8_t)draw(p, 2),
-                                                         .payload = {noise + draw(p, 999), 9}};
+                                                         .payload = {noise + draw(p, 999), len}};
     CHECK(txn_encode(&txn, &bytes) == 0);
     entry_add(entry, buf_bytes(&bytes));
     buf_free(&bytes);

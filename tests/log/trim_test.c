@@ -142,6 +142,27 @@ Test(trim, records_leave_the_disk_within_half_a_day)
     expect_read(&rig, 0, 0, 2, 3);
 }
 
+Test(trim, a_part_of_a_packed_batch_leaves_the_disk)
+{
+    struct txn_record records[RECORDS];
+    struct txn txn = {
+        .stream = slice_str("s"), .records = records, .records_count = RECORDS, .packed = true};
+    for (unsigned i = 0; i < RECORDS; i++)
+        records[i] = (struct txn_record){.payload = {noise[i + 1], NOISE_BYTES}};
+    cr_assert_eq(rig_txn(&rig, &txn, env_wall_ms(rig.env)).status, 0);
+    for (seq_t first = 2; first <= RECORDS; first++) {
+        trim(first);
+        cr_assert_eq(rig_checkpoint(&rig), 0);
+        cr_assert_eq(rig_seed(&other, &rig, 0), 0);
+        world_run_for(world, (uint64_t)13 * HOUR_MS * 1000);
+        compact();
+        cr_expect(!on_disk(&rig, first - 1) && !on_disk(&other, first - 1), "trimmed but on disk");
+        rig_crash(&rig, SIM_POWER);
+        expect_read(&rig, 0, 0, (uint32_t)(RECORDS + 1 - first), first);
+        expect_read(&other, 0, 0, (uint32_t)(RECORDS + 1 - first), first);
+    }
+}
+
 /* Neither a checkpoint nor what another node is given. */
 Test(trim, records_that_are_gone_are_not_written_again)
 {

@@ -126,6 +126,7 @@ Test(txn, peeking_tells_the_level_that_it_needs)
         {{.stream = {"s", 1}, .dependents_max = 1}, LEVEL_DEPENDENTS},
         {{.stream = {"s", 1}, .trim = 5, .forget_producers = 7}, LEVEL_KEY_EXPIRY},
         {{.stream = {"s", 1}, .dependents_max = 1, .keep_digest = true}, LEVEL_KEY_EXPIRY},
+        {{.stream = {"s", 1}, .keep_digest = true, .packed = true}, LEVEL_PACKED},
         {{.stream = {"s", 1}, .sets = &keeps, .sets_count = 1}, LEVEL_STAMPS},
         {{.stream = {"s", 1}, .checks = &differs, .checks_count = 1}, LEVEL_DIFFERS},
         {{.stream = {"s", 1}, .records = &listed, .records_count = 1}, LEVEL_LISTS},

@@ -89,6 +89,9 @@ async function streams({ cluster, json }) {
             assertHas(await ask('append', byKey), { last: 2, duplicate: true });
             assertHas(await ask('append', byProducer), { last: 3, duplicate: true });
             assertHas(await ask('append', { ...byProducer, n: 2, expect: 3 }), { last: 4 });
+            await ask('append', { records: ['packed', 'shipped'] });
+            const texts = (await ask('read')).records.map(({ data }) => data);
+            assert.deepEqual(texts, ['zanzibar', 'paid', 'paid', 'packed', 'shipped']);
         },
     };
 }

@@ -29,6 +29,7 @@ static void piece_store(struct change *c, struct cold_piece *piece)
         c->head.cold_due = c->index;
     }
     cold_piece_encode(piece, value_begin(c));
+    if (piece->packed != 0) buf_u64(&c->store->applier.value, piece->packed);
     row_key_piece(&key, c->txn->stream, piece->last);
     put(c, &key);
 }
@@ -37,8 +38,10 @@ struct record_view cold_placeholder(struct change *c, seq_t seq)
 {
     struct cold_piece piece;
     piece_load(c, seq, &piece);
-    return (struct record_view){
-        .seq = seq, .flags = cold_flags(&piece, seq), .ordinal = cold_ordinal(&piece, seq)};
+    uint8_t packed = piece.packed & cold_bit(seq) ? RECORD_PACKED : 0;
+    return (struct record_view){.seq = seq,
+                                .flags = cold_flags(&piece, seq) | packed,
+                                .ordinal = cold_ordinal(&piece, seq)};
 }
 
 void cold_erase(struct change *c, seq_t seq, uint64_t bits)
@@ -64,11 +67,12 @@ static bool piece_fits(struct change *c, struct cold_piece *piece)
     if (first > cold_first_hot(&c->head)) return false;
     if (first + piece->omitted > cold_read_from(&c->head, first)) return false;
     if (cold_piece_live(&c->head, piece->last)) piece_load(c, first, &old);
-    piece->erased = 0;
+    piece->erased = piece->packed = 0;
     for (seq_t seq = first; seq <= piece->last; seq++) {
         bool kept = record_load(c, seq, &record);
         uint8_t differs = record.flags ^ cold_flags(piece, seq);
         if (kept && (differs & (RECORD_COUNTED | RECORD_DEPENDENT)) != 0) return false;
+        if (kept && (record.flags & RECORD_PACKED)) piece->packed |= cold_bit(seq);
         if (!kept || (record.flags & RECORD_ERASED)) piece->erased |= cold_bit(seq);
     }
     if (MUTANT(cold_erase_lost)) piece->erased = piece->wiped | old.erased;

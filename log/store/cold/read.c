@@ -218,7 +218,9 @@ int cold_pieces(struct reading *reading, struct store_query *ask)
         if (!reading->wait && ++passed > reading->pace) err = ERR_BUSY;
         if (!cold_piece_get(merge.row.value, &piece)) err = ERR_CORRUPT;
         if (err != 0) break;
-        if ((ask->to != 1 || piece.due_ms != 0) && !query_add(ask, merge.row.value)) break;
+        struct slice encoded = merge.row.value;
+        if (piece.packed != 0) encoded.len -= sizeof(piece.packed);
+        if ((ask->to != 1 || piece.due_ms != 0) && !query_add(ask, encoded)) break;
     }
     if (merge.err != 0) err = merge.err;
     merge_close(&merge);

@@ -37,6 +37,10 @@ by_simulator(duplicate_admitted lossy 2 "(once: |reused a sequence number)")
 by_simulator(checks_skipped none 1 "version: lost update")
 by_simulator(cursor_last_wins none 1 "cursor: .* moved backward")
 by_simulator(apply_unstable kill 2 "replicas diverged")
+by_simulator(packed_unsought kill 3 "found == 1")
+by_case(packed_absent_kept packed a_record_that_was_asked_for "still absent")
+by_case(packed_trim_kept trim a_part_of_a_packed "trimmed but on disk")
+by_case(merge_overruns store_model the_store_says "kind [0-9]")
 
 # Erasure, encryption at rest and cold history.
 by_simulator(erased_stays repair 1 "erased over a day ago is still in")

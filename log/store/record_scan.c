@@ -1,0 +1,44 @@
+/* log/store/record_scan.c -- see record_scan.h. */
+#include "log/store/record_scan.h"
+
+int record_scan_open(struct record_scan *scan, struct reading *reading, struct slice stream)
+{
+    scan->reading = reading;
+    scan->stream = stream;
+    scan->next = 0;
+    return reading->wait ? reading_merge(reading, stream, &scan->merge) : 0;
+}
+
+/* Find the row of a record. Returns 1, 0 if there is none, or an error. */
+static int row_find(struct record_scan *scan, seq_t seq, struct row *out)
+{
+    struct merge *merge = &scan->merge;
+    struct row_key key;
+    row_key_record(&key, scan->stream, seq);
+    if (!scan->reading->wait) return reading_get(scan->reading, row_key_bytes(&key), out);
+    if (seq == scan->next)
+        merge_next(merge);
+    else
+        merge_seek(merge, row_key_bytes(&key));
+    *out = merge->row;
+    return merge->valid ? row_covers(out, row_key_bytes(&key)) : merge->err;
+}
+
+int record_scan_get(struct record_scan *scan, seq_t seq, const struct record_view **out)
+{
+    CHECK(seq > 0);
+    if (seq != scan->next || !row_records_next(&scan->records)) {
+        struct row row;
+        int found = row_find(scan, seq, &row);
+        if (found < 0) return found;
+        if (found == 0 || !row_records_open(&scan->records, row.value, seq)) return ERR_CORRUPT;
+    }
+    scan->next = seq + 1;
+    *out = &scan->records.record;
+    return 0;
+}
+
+void record_scan_close(struct record_scan *scan)
+{
+    if (scan->reading->wait) merge_close(&scan->merge);
+}
