@@ -75,23 +75,23 @@
     X(roster_unchecked, "an encrypted message is accepted whatever its roster")
 
 /* Bugs that need a history or a load that random seeds do not produce. Each has a scripted test. */
-#define MUTANTS_OF_TESTS(X)                                                            \
-    X(erased_by_age, "the search for erased payloads assumes that runs never overlap") \
+#define MUTANTS_OF_TESTS(X)                                                              \
+    X(erased_by_age, "the search for erased payloads assumes that runs never overlap")   \
     X(packed_trim_kept, "the trimmed records of a packed row stay on disk")              \
     X(packed_absent_kept, "the row cache still reports a new packed record as absent")   \
     X(merge_overruns, "a merge stays with one source although another has the same key") \
-    X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")     \
-    X(erasure_first, "erasure takes both compaction slots, however many runs wait")    \
-    X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")    \
-    X(heap_unmapped, "large buffers are mapped and unmapped instead of reused")        \
-    X(heap_unlimited, "a busy process keeps free memory beyond its limit")             \
-    X(heap_hoarded, "free memory piles up under a large limit")                        \
-    X(heap_never_calm, "a process with little to do keeps its free memory")            \
-    X(copy_unnoticed, "a copied data directory starts as if it were the original")     \
-    X(dead_source_awaited, "a follower waits 30 s for a snapshot from a dead node")    \
-    X(apply_unscaled, "a slow event loop applies no more per turn than a fast one")    \
-    X(tie_unbroken, "two candidates whose pre-vote requests cross split the vote")     \
-    X(cost_unsettled, "the simulator measures a request before followers apply it")    \
+    X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")       \
+    X(erasure_first, "erasure takes both compaction slots, however many runs wait")      \
+    X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")      \
+    X(heap_unmapped, "large buffers are mapped and unmapped instead of reused")          \
+    X(heap_unlimited, "a busy process keeps free memory beyond its limit")               \
+    X(heap_hoarded, "free memory piles up under a large limit")                          \
+    X(heap_never_calm, "a process with little to do keeps its free memory")              \
+    X(copy_unnoticed, "a copied data directory starts as if it were the original")       \
+    X(dead_source_awaited, "a follower waits 30 s for a snapshot from a dead node")      \
+    X(apply_unscaled, "a slow event loop applies no more per turn than a fast one")      \
+    X(tie_unbroken, "two candidates whose pre-vote requests cross split the vote")       \
+    X(cost_unsettled, "the simulator measures a request before followers apply it")      \
     X(overwritten_dropped, "entries that a restored node caused to be lost are not kept")
 
 #ifdef PARLEY_MUTANTS
