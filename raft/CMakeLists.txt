@@ -90,6 +90,8 @@ add_library(parley_raft STATIC
   part/part_propose.c
   part/part_read.c
   part/part_stop.c
+  part/rotation.c
+  part/scheduler.c
   cold/monitor.c
   cold/mover.c
   cold/mover_commit.c

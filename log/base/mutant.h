@@ -90,6 +90,13 @@
     X(copy_unnoticed, "a copied data directory starts as if it were the original")       \
     X(dead_source_awaited, "a follower waits 30 s for a snapshot from a dead node")      \
     X(apply_unscaled, "a slow event loop applies no more per turn than a fast one")      \
+    X(turn_unbounded, "the work of a turn is not added up over the partitions")          \
+    X(rotation_unfair, "the partition that began to wait last is served first")          \
+    X(throttle_off, "background writes are not throttled for chat messages")             \
+    X(throttle_held, "a stuck partition blocks the background writes of others")         \
+    X(small_write_passes, "a small write passes a large one of the same stream")         \
+    X(large_write_passes, "a large write passes a small one of the same stream")         \
+    X(client_one_queue, "a client queues chat messages behind application writes")       \
     X(tie_unbroken, "two candidates whose pre-vote requests cross split the vote")       \
     X(cost_unsettled, "the simulator measures a request before followers apply it")      \
     X(overwritten_dropped, "entries that a restored node caused to be lost are not kept")

@@ -8,8 +8,10 @@
 
 #include "log/base/bulk.h"
 #include "log/base/level.h"
+#include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "raft/client/client_impl.h"
+#include "raft/wire/background.h"
 #include "raft/wire/epoch.h"
 #include "raft/wire/identity.h"
 
@@ -37,6 +39,7 @@ void client_txn(struct client *client, struct client_txn *req)
     if (txn->producer.len > 0) lane_join(call, txn->stream, txn->producer, txn->n);
     call->lane.stream_hash = hash64(txn->stream) >> 16; /* The low bits choose the partition. */
     call->bulk = bulk_is(txn->stream);
+    call->background = is_background_stream(txn->stream) && !MUTANT(client_one_queue);
     route_submit(call, txn->stream);
 }
 

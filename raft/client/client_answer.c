@@ -28,7 +28,8 @@ static void call_turned_away(struct call *call, const struct wire_end *end)
     route_again(call);
     /* A leader that met damage hands over soon, if another node can lead. */
     if (end->err == ERR_BUSY || (end->err == ERR_CORRUPT && end->leader == speaker)) {
-        route_pause(route, end->after_ms == 0 ? CLIENT_BACKOFF_MS_MIN : end->after_ms);
+        route_pause(route_queue_of(call),
+                    end->after_ms == 0 ? CLIENT_BACKOFF_MS_MIN : end->after_ms);
         return;
     }
     route_disown(route, speaker);
@@ -80,7 +81,8 @@ static void answer_gap(struct call *call, const struct outcome *outcome)
         call_finish(call, 0, outcome, 0, no_text);
         return;
     }
-    if (++call->answers.gaps > GAPS_AT_ONCE) route_pause(call->route, CLIENT_BACKOFF_MS_MIN);
+    if (++call->answers.gaps > GAPS_AT_ONCE)
+        route_pause(route_queue_of(call), CLIENT_BACKOFF_MS_MIN);
     route_again(call);
 }
 
@@ -97,7 +99,7 @@ void answer_txn(struct call *call, const struct wire_txn_done *m)
         answer_doubtful(call, end);
     } else if (end->err != 0 && call->answers.maybe) {
         /* Not done this time, but perhaps before: only an outcome can tell. */
-        route_pause(call->route, FULL_PAUSE_MS);
+        route_pause(route_queue_of(call), FULL_PAUSE_MS);
         route_again(call);
     } else if (end->err != 0) {
         call_finish(call, end->err, NULL, end->after_ms, no_text);

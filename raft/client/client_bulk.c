@@ -18,7 +18,7 @@ bool client_bulk_has_room(struct client *client, struct slice stream,
     /* Return false while requests wait in the partition's queue, because the flow control windows
      * do not count those requests yet. */
     struct client_node *node =
-        route == NULL || route->queue.first != NULL ? NULL : route_node(route);
+        route == NULL || route->prompt.calls.first != NULL ? NULL : route_node(route);
     if (node == NULL) return false;
     struct window *windows = node->calls.bulk;
     size_t both_bytes =

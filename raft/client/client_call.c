@@ -81,6 +81,7 @@ static void account(struct call *call, enum call_state state, bool enter)
     if (state == CALL_SENT) {
         sum = &call->node->calls.inflight_bytes;
         bytes = call->cost;
+        if (call->background) call->node->calls.background_count += enter ? 1 : -1;
         if (call->bulk) (enter ? bulk_call_sent : bulk_call_returned)(call);
     }
     if (sum == NULL) return;

@@ -71,7 +71,7 @@ void hold_mapped(struct client *client)
 void hold_flush(struct route *route)
 {
     struct client *client = route->client;
-    struct call *call = route->queue.first;
+    struct call *call = route->prompt.calls.first;
     struct client_node *node =
         route->leader == 0 ? NULL : client_node_by_number(client, route->leader);
     while (call != NULL && call->owner != &client->hold.query)

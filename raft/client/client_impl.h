@@ -54,6 +54,7 @@ struct node_calls {
     struct call_list sent;
     struct call_list asks;                      /* CALL_ASK: until the node is UP. */
     size_t inflight_bytes;                      /* Of sent. */
+    int background_count;                       /* The background calls in sent. */
     struct window bulk[CLIENT_BULK_DIRECTIONS]; /* client_bulk.c writes them. */
 };
 
@@ -134,6 +135,7 @@ struct call {
     size_t cost;                 /* Bytes it counts for on a connection, its answer's included. */
     void *payer;                 /* Retained; see meter.h. */
     size_t answer_bytes;         /* Charged in advance. */
+    bool background;             /* It writes to a background stream (raft/wire/background.h). */
     bool bulk;                   /* It reads or writes a bulk stream, */
     struct window_ticket ticket; /* and has this while it is SENT. */
 
@@ -216,14 +218,19 @@ void call_expired(struct call *call);
 
 /* ---- client_route.c: partitions, their leaders, what waits for them ---- */
 
+struct route_queue {
+    struct client *client;
+    struct call_list calls;
+    struct env_timer pause; /* Started: nothing is sent until it fires. */
+};
+
 /* One partition. */
 struct route {
     struct client *client;
     part_t part;
-    uint8_t leader; /* Node number; 0: unknown. */
-    term_t term;    /* Of the last leader known. */
-    struct call_list queue;
-    struct env_timer pause; /* Started: nothing is sent until it fires. */
+    uint8_t leader;                        /* Node number; 0: unknown. */
+    term_t term;                           /* Of the last leader known. */
+    struct route_queue prompt, background; /* Chosen by call->background. */
 };
 
 struct client_routes {
@@ -241,9 +248,11 @@ void routes_close(struct client *client);
 void routes_mapped(struct client *client); /* Calls from before the map find their routes. */
 struct route *route_of(struct client *client, struct slice stream); /* NULL before the map. */
 void route_submit(struct call *call, struct slice stream);
-void route_put(struct call *call, struct route *route);   /* NULL: until the map is there. */
-void route_again(struct call *call);                      /* Back into its queue, by its order. */
-void route_pause(struct route *route, uint64_t pause_ms); /* Send nothing for so long; 0: go on. */
+void route_put(struct call *call, struct route *route); /* NULL: until the map is there. */
+void route_again(struct call *call);                    /* Back into its queue, by its order. */
+struct route_queue *route_queue_of(const struct call *call); /* The call must have a route. */
+void route_pause(struct route_queue *queue,
+                 uint64_t pause_ms); /* Send nothing for so long; 0: go on. */
 /* The leader, when its connection is UP; or NULL. */
 struct client_node *route_node(const struct route *route);
 /* Why a call waited there for too long: ERR_BUSY, or ERR_NO_LEADER. NULL: the map is not known. */

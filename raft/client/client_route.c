@@ -2,23 +2,28 @@
  *
  * Happy path: a call is sent at once to the leader's connection. It waits in its route's queue, by
  * order of submission, while no leader is known or UP, while the leader said that it is busy, or
- * while too much is in flight to it.
+ * while too much is in flight to it. Writes to application streams have a separate queue, so that
+ * their backlog does not hold up chat.
  *
  * Failure: nodes tell who leads, each with the term of its knowledge; a larger term wins. While a
  * leader is missed, its replicas are asked, again and again. When another node leads, what was sent
  * to the old one is sent to the new one: the old one may never answer.
  *
- * Invariants: calls of one partition are sent in order of submission, but for those sent again.
+ * Invariants: calls of one queue are sent in order of submission, but for those sent again.
  * Then a node may see n before n - 1; it answers a gap, and the lane decides. Reads and other
  * streams may also overtake a transaction that waits for its lane's window (client_lane.c). */
 #include "log/base/pack.h"
 #include "raft/client/client_impl.h"
 
-enum { PAUSE_MS_MAX = 1000 }; /* However long a node wants us to wait. */
+enum {
+    PAUSE_MS_MAX = 1000, /* However long a node wants us to wait. */
+    /* Background writes leave this much of a connection's limit to other calls. */
+    RESERVED_BYTES = CLIENT_INFLIGHT_BYTES_MAX / 8,
+};
 
 static void pause_fired(struct env_timer *timer)
 {
-    client_flush(CONTAINER_OF(timer, struct route, pause)->client);
+    client_flush(CONTAINER_OF(timer, struct route_queue, pause)->client);
 }
 
 struct client_node *route_node(const struct route *route)
@@ -44,21 +49,30 @@ static bool has_room(const struct client_node *node, const struct call *call)
 {
     size_t inflight_bytes = node->calls.inflight_bytes;
     if (relay_draining(node)) return false;
+    /* One background write always fits, so that the other calls cannot starve it. */
+    if (call->background)
+        return node->calls.background_count == 0 ||
+               inflight_bytes + call->cost + RESERVED_BYTES <= CLIENT_INFLIGHT_BYTES_MAX;
     return inflight_bytes == 0 || inflight_bytes + call->cost <= CLIENT_INFLIGHT_BYTES_MAX;
 }
 
-static void route_flush(struct route *route)
+struct route_queue *route_queue_of(const struct call *call)
+{
+    return call->background ? &call->route->background : &call->route->prompt;
+}
+
+static void route_flush(struct route *route, const struct route_queue *queue)
 {
     struct client *client = route->client;
-    if (route->queue.first == NULL || env_timer_started(&route->pause)) return;
+    if (queue->calls.first == NULL || env_timer_started(&queue->pause)) return;
     struct client_node *node = route_node(route);
     if (node == NULL) {
-        if (client->hold.on) hold_flush(route);
+        if (client->hold.on && queue == &route->prompt) hold_flush(route);
         client_seek(client);
         return;
     }
-    while (route->queue.first != NULL) {
-        struct call *call = route->queue.first;
+    while (queue->calls.first != NULL) {
+        struct call *call = queue->calls.first;
         if (lane_hold(call)) continue;
         if (!has_room(node, call)) {
             client->routes.stuck = true; /* An answer on that connection flushes again. */
@@ -75,8 +89,11 @@ static void flush_run(struct env_task *task)
     /* Routes take turns at a full connection, or the first one would get all room. */
     client->routes.turn += client->routes.stuck;
     client->routes.stuck = false;
-    for (unsigned i = 0, count = client_partitions(client); i < count; i++)
-        route_flush(&client->routes.all[(client->routes.turn % count + i) % count]);
+    for (unsigned i = 0, count = client_partitions(client); i < count; i++) {
+        struct route *route = &client->routes.all[(client->routes.turn % count + i) % count];
+        route_flush(route, &route->prompt);
+        route_flush(route, &route->background);
+    }
 }
 
 void client_flush(struct client *client)
@@ -89,10 +106,16 @@ void routes_room(struct client *client)
     if (client->routes.stuck) client_flush(client);
 }
 
-void route_pause(struct route *route, uint64_t pause_ms)
+void route_pause(struct route_queue *queue, uint64_t pause_ms)
 {
     if (pause_ms > PAUSE_MS_MAX) pause_ms = PAUSE_MS_MAX;
-    if (pause_ms > 0) env_timer_start(route->client->env, &route->pause, pause_ms);
+    if (pause_ms > 0) env_timer_start(queue->client->env, &queue->pause, pause_ms);
+}
+
+static void pauses_stop(struct route *route)
+{
+    env_timer_stop(route->client->env, &route->prompt.pause);
+    env_timer_stop(route->client->env, &route->background.pause);
 }
 
 /* Calls from before the map have their streams in their bodies. */
@@ -123,7 +146,7 @@ static void unrouted_route(struct client *client)
         if (call_exceeds_level(call))
             call_end_later(call, ERR_LEVEL, 0);
         else
-            call_wait(call, &call->route->queue);
+            call_wait(call, &route_queue_of(call)->calls);
     }
 }
 
@@ -136,14 +159,14 @@ void route_put(struct call *call, struct route *route)
 {
     struct client *client = call->client;
     call->route = route;
-    call_wait(call, route == NULL ? &client->routes.unrouted : &route->queue);
+    call_wait(call, route == NULL ? &client->routes.unrouted : &route_queue_of(call)->calls);
     /* Alone in the queue: it is its turn. Otherwise whatever the first waits for flushes. */
-    if (route != NULL && route->queue.first == call) route_flush(route);
+    if (route != NULL && call->list->first == call) route_flush(route, route_queue_of(call));
 }
 
 void route_again(struct call *call)
 {
-    call_wait(call, &call->route->queue);
+    call_wait(call, &route_queue_of(call)->calls);
     client_flush(call->client);
 }
 
@@ -190,7 +213,7 @@ void route_learn(struct route *route, uint8_t leader, term_t term, uint8_t speak
     if (term == route->term && leader == route->leader) return;
     route->leader = leader;
     route->term = term;
-    env_timer_stop(client->env, &route->pause); /* That was about the one before. */
+    pauses_stop(route); /* That was about the one before. */
     for (unsigned i = 0; i < client->nodes.count; i++)
         if (client->nodes.all[i]->number != leader) recall(route, client->nodes.all[i]);
     client_tails_moved(client, route);
@@ -246,9 +269,10 @@ void routes_init(struct client *client)
     env_timer_init(&client->routes.seek, seek_fired);
     for (unsigned i = 0; i < PARTITIONS_MAX; i++) {
         struct route *route = &client->routes.all[i];
-        route->client = client;
+        route->client = route->prompt.client = route->background.client = client;
         route->part = (part_t)i;
-        env_timer_init(&route->pause, pause_fired);
+        env_timer_init(&route->prompt.pause, pause_fired);
+        env_timer_init(&route->background.pause, pause_fired);
     }
 }
 
@@ -263,5 +287,5 @@ void routes_close(struct client *client)
 {
     env_timer_stop(client->env, &client->routes.seek);
     for (unsigned i = 0; i < PARTITIONS_MAX; i++)
-        env_timer_stop(client->env, &client->routes.all[i].pause);
+        pauses_stop(&client->routes.all[i]);
 }

@@ -15,6 +15,7 @@
 #include "raft/node/seen.h"
 #include "raft/node/timing.h"
 #include "raft/part/confirm.h"
+#include "raft/part/scheduler.h"
 
 /* Items on the message links. On the bulk link: enum install_item. */
 enum node_item {
@@ -57,6 +58,7 @@ struct node_clock {
 
 /* All zeroes while it is none. */
 struct member {
+    struct scheduler scheduler;
     struct node_clock clock;
     uint64_t raft_id;
     batch_t boot;        /* Which batch the log went on with at this start. */

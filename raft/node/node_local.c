@@ -123,6 +123,7 @@ static int open_store(struct node *node, const struct store_config *store, struc
         .diag = node->diag,
         .election_log = &node->election_log,
         .bulk_window = &node->local.bulk_window,
+        .scheduler = &node->member.scheduler,
         .host = node_part_host(node)};
     return part_open(node->env, &config, out, why, why_bytes);
 }

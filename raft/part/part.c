@@ -11,8 +11,6 @@
 
 #include "raft/part/part_impl.h"
 
-static void part_work(struct env_task *task);
-
 static uint8_t node_of(uint64_t raft_id)
 {
     return (uint8_t)(raft_id & 0xff);
@@ -25,9 +23,8 @@ void part_defer(struct part *part)
 
 /* ---- the turn ---- */
 
-static void part_work(struct env_task *task)
+void part_run(struct part *part)
 {
-    struct part *part = CONTAINER_OF(task, struct part, work);
     lead_settle(part);
     apply_run(part);
     if (part->gate != NULL) {
@@ -40,6 +37,11 @@ static void part_work(struct env_task *task)
     reads_finish(part);
     propose_finish(part);
     lead_tell(part);
+}
+
+static void part_work(struct env_task *task)
+{
+    part_run(CONTAINER_OF(task, struct part, work));
 }
 
 /* ---- the gate's host ---- */

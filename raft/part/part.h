@@ -21,9 +21,11 @@
 #include "raft/gate/gate.h"
 #include "raft/part/confirm.h"
 #include "raft/part/election_log.h"
+#include "raft/program/table.h"
 #include "raft/wire/window.h"
 
 struct part;
+struct scheduler;
 
 enum part_role { PART_FOLLOWER, PART_CANDIDATE, PART_LEADER };
 
@@ -33,8 +35,10 @@ struct part_txn {
     /* err 0: *outcome tells what became of it (rejected and duplicate ones too). Otherwise outcome
      * is NULL. after_ms: with ERR_BUSY, when to try again. */
     void (*done)(struct part_txn *req, int err, const struct outcome *outcome, uint32_t after_ms);
-    struct part_txn *next; /* Private. */
-    int err;               /* Private. */
+    struct part_txn *next;  /* Private. */
+    int err;                /* Private. */
+    bool linked;            /* Private. */
+    struct table_link link; /* Private. */
 };
 void part_txn(struct part *part, struct part_txn *req);
 
@@ -153,6 +157,7 @@ struct part_config {
     struct diag *diag;                 /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
     struct window *bulk_window;        /* Borrowed. For the files of all partitions. */
+    struct scheduler *scheduler;       /* Borrowed. Shared by all partitions. */
     struct part_host host;
 };
 

@@ -2,7 +2,8 @@
  *
  * libraft's apply only queues here. Rows that an entry names are fetched ahead, so that a cold row
  * delays its entry and not the loop; entries are applied strictly in order. One that takes long is
- * applied in pieces, over several turns, and so are many entries that come at once.
+ * applied in pieces, over several turns, and so are many entries that come at once. All
+ * partitions of the node share the budget of a turn (scheduler.h).
  *
  * No request waits for a follower's rows. So a follower applies small entries later, several in a
  * row, which misses the processor's caches less often.
@@ -20,13 +21,14 @@
 
 enum {
     FETCH_AHEAD_MAX = 8, /* Entries whose rows are pinned before their turn. */
-    TURN_WORK = 8192,    /* Of store_work: what applying takes from a turn at most. */
+    TURN_WORK = 4096,    /* Of store_work: the limit for each half of the turn budget. */
     /* Both limits are for this election timeout. */
     TURN_ELECTION_MS = 300,
     /* A follower applies its queue at this size, or at the next tick. A new leader has to apply it
      * first, and `parley upgrade-check` reports a lag above 32 entries. */
     GATHER_COUNT = 16,
     GATHER_BYTES = 16 * 1024,
+    SHORT_QUEUE_BYTES = 8 * 1024, /* A few chat messages. See struct scheduler. */
     /* More than a replica that keeps up has waiting, and about 100 ms of applying at most. */
     BEHIND_COUNT = 4 * GATHER_COUNT,
     BEHIND_BYTES = 2 * 1024 * 1024,
@@ -221,23 +223,26 @@ static unsigned turn_scale(const struct part *part)
     return scale > 1 && !MUTANT(apply_unscaled) ? scale : 1;
 }
 
-/* Whether a turn that began with store_work at `before` has done its share. */
-static bool turn_over(const struct part *part, uint64_t before)
+/* Charge the budget for the store's work since store_work returned `before`. */
+static void charge(const struct part *part, struct turn_budget *budget, uint64_t before)
 {
-    return store_work(part->store) - before >= (uint64_t)TURN_WORK * turn_scale(part);
+    turn_budget_spend(budget, store_work(part->store) - before,
+                      (uint64_t)TURN_WORK * turn_scale(part));
 }
 
-static void fetch_ahead(struct part *part, uint64_t before)
+static void fetch_ahead(struct part *part, struct turn_budget *budget)
 {
     unsigned ahead = 0, ahead_max = FETCH_AHEAD_MAX * turn_scale(part);
     for (struct apply_item *item = part->applying.first; item != NULL && ahead < ahead_max;
          item = item->next) {
         if (item->type != GATE_NORMAL) continue;
-        if (ahead > 0 && turn_over(part, before)) return;
+        if (ahead > 0 && turn_budget_exhausted(budget)) return;
         ahead++;
         if (item->state != APPLY_NEW) continue;
+        uint64_t before = store_work(part->store);
         item->fetch = (struct store_fetch){.entry = item->data, .done = fetch_done};
         item_move(item, store_fetch(part->store, &item->fetch) ? APPLY_READY : APPLY_FETCHING);
+        charge(part, budget, before);
         if (ahead == 1 && item->state == APPLY_READY) return; /* No read to overlap with. */
     }
 }
@@ -253,6 +258,7 @@ static void applied_one(void *arg, const struct applied_txn *applied)
     struct answering *to = arg;
     struct part *part = to->part;
     part->applying.txns_count++;
+    throttle_observe(&part->config.scheduler->throttle, applied->txn);
     keep_applied(part->keep, applied);
     if (part->observer.applied != NULL) part->observer.applied(part->observer.arg, applied);
     if (to->batch != NULL) inflight_answer(to->batch, applied->outcome);
@@ -289,9 +295,17 @@ static void item_pause(struct apply_item *item)
     item_move(item, APPLY_FETCHING);
 }
 
+static struct turn_budget *budget_of(const struct part *part)
+{
+    struct scheduler *scheduler = part->config.scheduler;
+    return part->applying.waiting_bytes <= SHORT_QUEUE_BYTES ? &scheduler->short_queues
+                                                             : &scheduler->long_queues;
+}
+
 void apply_run(struct part *part)
 {
-    uint64_t before = store_work(part->store);
+    struct turn_budget *budget = budget_of(part);
+    bool admitted = false;
     part->applying.gathers = false;
     if (installing_replaces(part)) return;
     while (part_stopped(part) == 0 && part->applying.first != NULL) {
@@ -305,17 +319,16 @@ void apply_run(struct part *part)
         }
         CHECK(item->index == applied + 1);
         if (env_timer_started(&item->again)) break; /* It goes on in the next turn. */
-        if (turn_over(part, before)) {
-            env_timer_start(part->env, &item->again, 0);
-            break;
-        }
-        if (item->type == GATE_NORMAL) fetch_ahead(part, before);
+        if (!admitted || turn_budget_exhausted(budget))
+            admitted = rotation_admit(&budget->rotation, &part->applying.waiter);
+        if (!admitted) break;
+        if (item->type == GATE_NORMAL) fetch_ahead(part, budget);
         if (item->type == GATE_NORMAL && item->state != APPLY_READY) break;
+        uint64_t before = store_work(part->store);
         int err = apply_item(part, item);
-        if (err == 1) {
-            item_pause(item);
-            break;
-        }
+        if (err == 1) item_pause(item);
+        charge(part, budget, before);
+        if (err == 1) break;
         item_pop(part);
         if (err != 0) {
             part_stop(part, err);
@@ -356,13 +369,20 @@ void apply_stats(const struct part *part, struct part_stats *out)
 
 /* ---- life ---- */
 
+static void budget_granted(struct rotation_member *waiter)
+{
+    part_run(CONTAINER_OF(waiter, struct part, applying.waiter));
+}
+
 void apply_init(struct part *part)
 {
+    part->applying.waiter.resume = budget_granted;
     part->applying.committed = store_facts(part->store)->index;
 }
 
 void apply_free(struct part *part)
 {
+    rotation_leave(&part->applying.waiter);
     while (part->applying.first != NULL)
         item_pop(part);
 }

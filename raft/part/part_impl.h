@@ -9,6 +9,7 @@
 #include "raft/part/history.h"
 #include "raft/part/part.h"
 #include "raft/part/part_boot.h"
+#include "raft/part/scheduler.h"
 #include "raft/wire/links_msg.h"
 #include "raft/wire/placement.h"
 
@@ -84,8 +85,8 @@ struct part_queue {
     size_t bytes;
 };
 
-/* Those of bulk streams (log/base/bulk.h) wait for all others. */
-enum part_queue_kind { QUEUE_PROMPT, QUEUE_BULK, QUEUES };
+/* Prompt writes may pass files (log/base/bulk.h) and background writes (raft/wire/background.h). */
+enum part_queue_kind { QUEUE_PROMPT, QUEUE_BULK, QUEUE_BACKGROUND, QUEUES };
 
 struct proposals {
     struct part_batches inflight; /* In the log, oldest first. */
@@ -94,10 +95,12 @@ struct proposals {
     size_t queue_bytes_max;                  /* With more in a queue ERR_BUSY. */
     size_t bulk_bytes_max;                   /* Of bulk streams, proposed and not committed. */
     struct window *bulk_window;              /* The node's, for what goes beyond that. */
-    unsigned extras_count;                   /* Such entries in inflight. */
     size_t taken_bytes, take_bytes_max;      /* Since the last tick; with more ERR_BUSY. */
     bool slowed;                             /* take_bytes_max is set, for merging is behind. */
     uint64_t busy_count;                     /* Refused with ERR_BUSY. */
+    uint64_t arrivals_count;                 /* Transactions queued so far. */
+    struct table background_streams;  /* Each stream's last transaction in QUEUE_BACKGROUND. */
+    struct rotation_member throttled; /* Waits for the node's throttle. */
     struct part_times times;
     uint64_t commit_us;         /* How long the last entry took from its proposal to its answers. */
     struct env_timer pace;      /* Between regions: runs for a moment after each proposal. */
@@ -148,6 +151,7 @@ struct applying {
     unsigned fetching_count;            /* Items whose rows a worker reads. */
     index_t unread_index;               /* The one whose rows could not be read, as logged last. */
     uint64_t txns_count, entries_count; /* Applied. */
+    struct rotation_member waiter;      /* Waits for the node's turn budget. */
 };
 
 void apply_init(struct part *part);
@@ -357,6 +361,7 @@ struct part {
 MUST_CHECK int part_gate_open(struct part *part, const struct gate_boot *boot);
 void part_gate_close(struct part *part);
 void part_defer(struct part *part); /* Its turn comes at the end of this one of the loop. */
+void part_run(struct part *part);   /* Take that turn now. Call it only from a task. */
 /* The node's disk does not keep up: entries that came now would only wait in memory. */
 bool part_disk_lags(const struct part *part);
 

@@ -4,15 +4,24 @@
  * entry before it is committed, the entry is encoded and proposed -> the gate reports it committed
  * -> part_apply.c applies it, and each transaction is answered in order.
  * Files (log/base/bulk.h) have entries of their own, small ones, of which few are under way at
- * once: what people write passes all others, and waits for little on links and disks. Failure
- * modes: leadership lost: see propose_leadership_lost. Overload: ERR_BUSY before anything is kept.
+ * once: what people write passes all others, and waits for little on links and disks.
+ * Background writes (raft/wire/background.h) also have their own entries, which wait for the node's
+ * throttle (scheduler.h). Two rules keep a stream's transactions in order: they join the background
+ * queue while it holds one of them, and a background write never passes a prompt one.
+ *
+ * Failure modes: leadership lost: see propose_leadership_lost. Overload: ERR_BUSY before anything
+ * is kept.
+ *
  * Invariants: inflight is ordered by index; an entry is answered only if it was committed at the
  * index and in the term that it was proposed with. */
 #include <stdlib.h>
 
 #include "log/base/bulk.h"
 #include "log/base/level.h"
+#include "log/base/mutant.h"
+#include "log/base/pack.h"
 #include "raft/part/part_impl.h"
+#include "raft/wire/background.h"
 
 enum {
     /* Entries proposed and not committed. With one, what arrives meanwhile waits for a whole
@@ -39,10 +48,11 @@ struct part_batch {
     size_t bytes;  /* Of transactions. */
     uint64_t rows; /* That they may touch: txn_peek_rows. */
     uint64_t txns_count;
+    uint64_t first_arrival, last_arrival; /* Of its transactions, by arrivals_count. */
     uint64_t since_us; /* When the first one came; once proposed, when that was. */
     index_t index;     /* Once proposed. */
     term_t term;
-    struct window_ticket ticket; /* Set once an entry of a bulk stream is proposed. */
+    struct window_ticket ticket; /* Once proposed: from the files' window, or the throttle. */
     bool extra; /* The window admitted it, so it does not count toward the entry limits. */
     struct part_batch *next;
 };
@@ -108,21 +118,51 @@ static void txn_end(struct part_txn *req, int err)
     req->done(req, err, NULL, err == ERR_BUSY ? PART_BUSY_MS : 0);
 }
 
+static struct throttle *throttle_of(const struct part *part)
+{
+    return &part->config.scheduler->throttle;
+}
+
+/* A collision only makes a prompt write wait. The low bits are the same in a whole partition. */
+static uint64_t stream_hash(struct slice stream)
+{
+    return hash64(stream) >> 16;
+}
+
+static void background_unlink(struct proposals *p, struct part_txn *req)
+{
+    if (req->linked) table_remove(&p->background_streams, &req->link);
+    req->linked = false;
+}
+
+static void background_link(struct proposals *p, struct part_txn *req, struct slice stream)
+{
+    uint64_t hash = stream_hash(stream);
+    struct table_link *last = table_find(&p->background_streams, hash);
+    if (last != NULL) background_unlink(p, CONTAINER_OF(last, struct part_txn, link));
+    table_add(&p->background_streams, &req->link, hash);
+    req->linked = true;
+}
+
 /* It is proposed, or ends before that. */
 static void queue_leave(struct proposals *p, const struct part_batch *batch)
 {
     struct part_queue *queue = &p->queues[batch->kind];
     CHECK(queue->bytes >= batch->bytes);
     queue->bytes -= batch->bytes;
+    if (batch->kind != QUEUE_BACKGROUND || p->background_streams.count == 0) return;
+    for (struct part_txn *req = batch->first; req != NULL; req = req->next)
+        background_unlink(p, req);
 }
 
 /* Its transactions that are not answered yet end with err; frees batch. */
-static void batch_fail(struct proposals *p, struct part_batch *batch, int err)
+static void batch_fail(struct part *part, struct part_batch *batch, int err)
 {
+    struct proposals *p = &part->proposals;
     struct part_txn *req = batch->first;
     if (batch->index == 0) queue_leave(p, batch);
-    if (batch->ticket.bytes > 0) window_release(p->bulk_window, &batch->ticket);
-    p->extras_count -= batch->extra;
+    if (batch->kind == QUEUE_BACKGROUND) throttle_release(throttle_of(part), &batch->ticket);
+    if (batch->kind == QUEUE_BULK) window_release(p->bulk_window, &batch->ticket);
     batch_free(batch);
     while (req != NULL) {
         struct part_txn *next = req->next;
@@ -132,11 +172,11 @@ static void batch_fail(struct proposals *p, struct part_batch *batch, int err)
 }
 
 /* batch and those behind it. */
-static void batches_fail(struct proposals *p, struct part_batch *batch, int err)
+static void batches_fail(struct part *part, struct part_batch *batch, int err)
 {
     while (batch != NULL) {
         struct part_batch *next = batch->next;
-        batch_fail(p, batch, err);
+        batch_fail(part, batch, err);
         batch = next;
     }
 }
@@ -150,22 +190,25 @@ static bool log_is_full(const struct part *part)
            gate_uncovered_bytes(part->gate) > PART_LOG_FACTOR * part->config.log_bytes;
 }
 
-static enum part_queue_kind kind_of(struct slice txn)
+static enum part_queue_kind kind_of(const struct proposals *p, struct slice stream,
+                                    struct slice txn)
 {
-    struct slice stream;
-    return txn_peek_stream(txn, &stream) == 0 && bulk_is(stream) ? QUEUE_BULK : QUEUE_PROMPT;
+    if (bulk_is(stream)) return QUEUE_BULK;
+    if (is_background_write(stream, txn)) return QUEUE_BACKGROUND;
+    if (p->background_streams.count == 0 || MUTANT(small_write_passes)) return QUEUE_PROMPT;
+    return table_find(&p->background_streams, stream_hash(stream)) != NULL ? QUEUE_BACKGROUND
+                                                                           : QUEUE_PROMPT;
 }
 
 /* No room for one more of its kind. Where little is taken, files leave half of it to others. */
-static bool queue_is_full(const struct proposals *p, struct slice txn)
+static bool queue_is_full(const struct proposals *p, enum part_queue_kind kind, struct slice txn)
 {
-    enum part_queue_kind kind = kind_of(txn);
     size_t bytes = p->queues[kind].bytes;
     return bytes + txn.len > PART_QUEUE_BYTES_MAX || bytes > p->queue_bytes_max ||
            p->taken_bytes > (kind == QUEUE_BULK ? p->take_bytes_max / 2 : p->take_bytes_max);
 }
 
-static int txn_refusal(const struct part *part, struct slice txn)
+static int txn_refusal(const struct part *part, enum part_queue_kind kind, struct slice txn)
 {
     if (part->ended) return ERR_CANCELED;
     if (part_stopped(part) != 0) return part_stopped(part);
@@ -175,24 +218,31 @@ static int txn_refusal(const struct part *part, struct slice txn)
         return part_leader_node(part) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
     if (txn_peek_level(txn) > level_of(part->config.store.level)) return ERR_LEVEL;
     if (lead_no_space(part)) return ERR_NO_SPACE;
-    if (part->proposals.bulk_bytes_max == 0 && kind_of(txn) == QUEUE_BULK) return ERR_NO_SPACE;
-    return queue_is_full(&part->proposals, txn) || log_is_full(part) ? ERR_BUSY : 0;
+    if (part->proposals.bulk_bytes_max == 0 && kind == QUEUE_BULK) return ERR_NO_SPACE;
+    return queue_is_full(&part->proposals, kind, txn) || log_is_full(part) ? ERR_BUSY : 0;
 }
 
 /* Whether the entry that gathers takes one more transaction. Two of files fit into what there may
  * be of them in the log. */
-static bool batch_fits(const struct proposals *p, const struct part_batch *batch, size_t txn_bytes,
+static bool batch_fits(const struct part *part, const struct part_batch *batch, size_t txn_bytes,
                        uint64_t rows)
 {
-    if (batch->kind == QUEUE_BULK && batch->bytes + txn_bytes > p->bulk_bytes_max / 2) return false;
+    size_t bytes = batch->bytes + txn_bytes;
+    if (batch->kind == QUEUE_BULK && bytes > part->proposals.bulk_bytes_max / 2) return false;
+    if (batch->kind == QUEUE_BACKGROUND && bytes > throttle_entry_bytes(throttle_of(part)))
+        return false;
     return entry_fits(&batch->entry, txn_bytes) && batch->rows + rows <= ENTRY_ROWS_MAX;
 }
 
 void part_txn(struct part *part, struct part_txn *req)
 {
     struct proposals *p = &part->proposals;
+    struct slice stream = {0};
+    enum part_queue_kind kind =
+        txn_peek_stream(req->txn, &stream) == 0 ? kind_of(p, stream, req->txn) : QUEUE_PROMPT;
     req->next = NULL;
-    req->err = txn_refusal(part, req->txn);
+    req->linked = false;
+    req->err = txn_refusal(part, kind, req->txn);
     part_defer(part);
     if (req->err != 0) {
         if (req->err == ERR_BUSY) p->busy_count++;
@@ -200,16 +250,20 @@ void part_txn(struct part *part, struct part_txn *req)
         p->refused_end = &req->next;
         return;
     }
-    enum part_queue_kind kind = kind_of(req->txn);
+    if (kind == QUEUE_BACKGROUND && !is_background_stream(stream)) background_link(p, req, stream);
     struct part_queue *queue = &p->queues[kind];
     struct part_batch *batch = queue->gathering;
     uint64_t rows = txn_peek_rows(req->txn);
-    if (batch != NULL && !batch_fits(p, batch, req->txn.len, rows)) {
+    if (batch != NULL && !batch_fits(part, batch, req->txn.len, rows)) {
         batches_push(&queue->waiting, batch);
         batch = NULL;
     }
     if (batch == NULL) batch = batch_create(p, kind);
-    if (batch->txns_count++ == 0) batch->since_us = env_now_us(part->env);
+    batch->last_arrival = ++p->arrivals_count;
+    if (batch->txns_count++ == 0) {
+        batch->since_us = env_now_us(part->env);
+        batch->first_arrival = batch->last_arrival;
+    }
     queue->gathering = batch;
     entry_add(&batch->entry, req->txn);
     *batch->end = req;
@@ -226,12 +280,25 @@ void propose_share(struct part *part, size_t queue_bytes, size_t bulk_bytes)
     part->proposals.bulk_bytes_max = bulk_bytes;
 }
 
+/* A partition that cannot commit or apply must not use up the throttle of the whole node. */
+static void overdue_release(struct part *part)
+{
+    uint64_t now_us = env_now_us(part->env), limit_us = (uint64_t)part->config.election_ms * 1000;
+    for (struct part_batch *b = part->proposals.inflight.first; b != NULL; b = b->next) {
+        if (b->kind != QUEUE_BACKGROUND || now_us - b->since_us < limit_us) continue;
+        throttle_measure(throttle_of(part), &b->ticket, lead_is_far(part));
+        throttle_release(throttle_of(part), &b->ticket);
+    }
+}
+
 void propose_tick(struct part *part)
 {
     struct proposals *p = &part->proposals;
     uint64_t runs = store_runs_count(part->store), few = PART_RUNS_SLOW;
     bool slowed = runs > few;
     spares_free(p);
+    if (!MUTANT(throttle_held)) overdue_release(part);
+    if (p->background_streams.count == 0) table_free(&p->background_streams);
     p->taken_bytes = 0;
     uint64_t take = part->config.log_bytes;
     if (take > PART_TAKE_BYTES) take = PART_TAKE_BYTES;
@@ -255,24 +322,21 @@ static void batch_encode(struct part *part, struct part_batch *batch)
     entry_close(entry, clock_next(part), &batch->encoded);
 }
 
-static unsigned uncommitted_count(const struct part *part)
-{
-    unsigned count = 0;
-    for (const struct part_batch *b = part->proposals.inflight.first; b != NULL; b = b->next)
-        if (!b->extra && b->index > apply_committed(part)) count++;
-    return count;
-}
-
-/* Pacing raises the limit on entries in flight, but not the limit on their bytes. */
-static bool entries_have_room(const struct part *part)
+/* Background entries are counted separately, so that they leave room for the others. Pacing raises
+ * the limit on entries in flight, but not the limit on their bytes. */
+static bool entries_have_room(const struct part *part, bool background)
 {
     const struct proposals *p = &part->proposals;
-    unsigned uncommitted = uncommitted_count(part), unapplied = p->inflight.count - p->extras_count;
+    unsigned uncommitted = 0, unapplied = 0;
+    size_t bytes = 0;
+    for (const struct part_batch *b = p->inflight.first; b != NULL; b = b->next) {
+        if (b->extra || (b->kind == QUEUE_BACKGROUND) != background) continue;
+        uncommitted += b->index > apply_committed(part);
+        unapplied++;
+        bytes += b->bytes;
+    }
     if (uncommitted < UNCOMMITTED_MAX) return unapplied < UNAPPLIED_MAX;
     if (!lead_is_far(part) || env_timer_started(&p->pace) || uncommitted >= PACED_MAX) return false;
-    size_t bytes = 0;
-    for (const struct part_batch *b = p->inflight.first; b != NULL; b = b->next)
-        if (!b->extra) bytes += b->bytes;
     return unapplied - uncommitted < UNAPPLIED_MAX - UNCOMMITTED_MAX &&
            bytes < (UNCOMMITTED_MAX - 1) * (size_t)ENTRY_BYTES_MAX;
 }
@@ -302,6 +366,12 @@ static size_t bulk_bytes(const struct part *part)
     return bytes;
 }
 
+static const struct part_batch *queue_peek(const struct part_queue *queue)
+{
+    return queue->waiting.first != NULL ? queue->waiting.first : queue->gathering;
+}
+
+/* Return the oldest batch, which takes no more transactions from now on. */
 static struct part_batch *queue_next(struct part_queue *queue)
 {
     if (queue->waiting.first == NULL && queue->gathering != NULL) {
@@ -335,15 +405,27 @@ static bool extra_is_allowed(struct part *part)
     struct proposals *p = &part->proposals;
     const struct part_queue *files = &p->queues[QUEUE_BULK];
     if (files->bytes == 0 || p->queues[QUEUE_PROMPT].bytes > 0 || !lead_is_far(part)) return false;
-    const struct part_batch *next =
-        files->waiting.first != NULL ? files->waiting.first : files->gathering;
-    return window_has_room(p->bulk_window, part->env, bulk_cost(next));
+    return window_has_room(p->bulk_window, part->env, bulk_cost(queue_peek(files)));
+}
+
+static bool background_is_allowed(struct part *part)
+{
+    struct proposals *p = &part->proposals;
+    struct part_queue *queue = &p->queues[QUEUE_BACKGROUND];
+    if (queue_peek(queue) == NULL || !entries_have_room(part, true)) return false;
+    /* queue_next closes the batch, so that later prompt writes cannot hold it back forever. */
+    const struct part_batch *prompt = queue_peek(&p->queues[QUEUE_PROMPT]);
+    if (prompt != NULL && prompt->first_arrival < queue_next(queue)->last_arrival &&
+        !MUTANT(large_write_passes))
+        return false;
+    return rotation_admit(&throttle_of(part)->rotation, &p->throttled);
 }
 
 /* The entry that is proposed next; NULL: there is none. */
 static struct part_batch *waiting_next(struct part *part, bool *extra)
 {
-    enum part_queue_kind kind = entries_have_room(part) ? kind_next(part) : QUEUES;
+    enum part_queue_kind kind = entries_have_room(part, false) ? kind_next(part) : QUEUES;
+    if (kind == QUEUES && background_is_allowed(part)) kind = QUEUE_BACKGROUND;
     *extra = kind == QUEUES;
     if (*extra && !extra_is_allowed(part)) return NULL;
     struct part_batch *batch = queue_next(&part->proposals.queues[*extra ? QUEUE_BULK : kind]);
@@ -373,15 +455,16 @@ void propose_run(struct part *part)
         batch->index = index;
         batch->term = gate_term(part->gate);
         uint64_t now_us = env_now_us(part->env);
-        if (batch->kind == QUEUE_PROMPT)
+        if (batch->kind != QUEUE_BULK)
             histogram_add(&p->times.queued, now_us - batch->since_us, batch->txns_count);
         batch->since_us = now_us;
         batch_spare(p, batch);
         inflight_push(p, batch);
         batch->extra = extra;
-        p->extras_count += extra;
         if (batch->kind == QUEUE_BULK)
             batch->ticket = window_send(p->bulk_window, part->env, bulk_cost(batch));
+        if (batch->kind == QUEUE_BACKGROUND)
+            batch->ticket = throttle_send(throttle_of(part), batch->bytes);
         if (lead_is_far(part) && !extra) pace_start(part);
     }
 }
@@ -396,7 +479,7 @@ struct part_batch *inflight_find(struct part *part, index_t index, term_t term)
     if (batch == NULL || batch->index > index) return NULL;
     CHECK(batch->index == index); /* Each one before it was answered, or failed. */
     if (batch->term == term) return batch;
-    batch_fail(p, batches_pop(&p->inflight), ERR_UNKNOWN);
+    batch_fail(part, batches_pop(&p->inflight), ERR_UNKNOWN);
     return NULL;
 }
 
@@ -413,13 +496,15 @@ void inflight_end(struct part *part, struct part_batch *batch, int err)
     struct proposals *p = &part->proposals;
     uint64_t took_us = env_now_us(part->env) - batch->since_us;
     p->commit_us = took_us;
-    if (err == 0 && batch->kind == QUEUE_PROMPT)
+    if (err == 0 && batch->kind != QUEUE_BULK)
         histogram_add(&p->times.committed, took_us, batch->txns_count);
     if (err == 0 && batch->kind == QUEUE_BULK)
         window_measure(p->bulk_window, part->env, &batch->ticket, WINDOW_SLACK_PERCENT);
+    if (err == 0 && batch->kind == QUEUE_BACKGROUND)
+        throttle_measure(throttle_of(part), &batch->ticket, lead_is_far(part));
     CHECK(batches_pop(&p->inflight) == batch);
     CHECK(err != 0 || batch->first == NULL); /* Each transaction of the entry was answered. */
-    batch_fail(p, batch, ERR_UNKNOWN);
+    batch_fail(part, batch, ERR_UNKNOWN);
 }
 
 void inflight_fail(struct part *part)
@@ -427,7 +512,7 @@ void inflight_fail(struct part *part)
     struct proposals *p = &part->proposals;
     struct part_batch *batch;
     while ((batch = batches_pop(&p->inflight)) != NULL)
-        batch_fail(p, batch, ERR_UNKNOWN);
+        batch_fail(part, batch, ERR_UNKNOWN);
 }
 
 /* What is not proposed yet, oldest first of each kind. */
@@ -446,7 +531,7 @@ static struct part_batch *waiting_take(struct proposals *p)
 
 void waiting_fail(struct part *part, int err)
 {
-    batches_fail(&part->proposals, waiting_take(&part->proposals), err);
+    batches_fail(part, waiting_take(&part->proposals), err);
 }
 
 void propose_await_successor(struct part *part)
@@ -465,7 +550,7 @@ void uncommitted_fail(struct part *part)
         batches_push(&p->inflight, open);
         open = next;
     }
-    batches_fail(p, open, ERR_UNKNOWN);
+    batches_fail(part, open, ERR_UNKNOWN);
 }
 
 static void successor_is_late(struct env_timer *timer)
@@ -484,7 +569,7 @@ void propose_leadership_lost(struct part *part)
     struct part_batch *waiting = waiting_take(p);
     if (!part_awaits_successor(part) || part->ended || part_stopped(part) != 0)
         uncommitted_fail(part);
-    batches_fail(p, waiting, part_stopped(part) != 0 ? part_stopped(part) : ERR_NOT_LEADER);
+    batches_fail(part, waiting, part_stopped(part) != 0 ? part_stopped(part) : ERR_NOT_LEADER);
 }
 
 void propose_finish(struct part *part)
@@ -504,7 +589,8 @@ void propose_finish(struct part *part)
 
 static size_t queued_bytes(const struct proposals *p)
 {
-    return p->queues[QUEUE_PROMPT].bytes + p->queues[QUEUE_BULK].bytes;
+    return p->queues[QUEUE_PROMPT].bytes + p->queues[QUEUE_BULK].bytes +
+           p->queues[QUEUE_BACKGROUND].bytes;
 }
 
 void propose_durable(struct part *part)
@@ -539,6 +625,11 @@ static void pace_fired(struct env_timer *timer)
     if (queued_bytes(&part->proposals) > 0) part_defer(part);
 }
 
+static void throttle_granted(struct rotation_member *member)
+{
+    part_run(CONTAINER_OF(member, struct part, proposals.throttled));
+}
+
 void propose_init(struct part *part)
 {
     struct proposals *p = &part->proposals;
@@ -546,6 +637,7 @@ void propose_init(struct part *part)
     env_timer_init(&p->successor, successor_is_late);
     p->queue_bytes_max = PART_QUEUE_BYTES_MAX;
     p->take_bytes_max = SIZE_MAX;
+    p->throttled.resume = throttle_granted;
     batches_init(&p->inflight);
     p->bulk_bytes_max = PART_BULK_BYTES;
     p->bulk_window = part->config.bulk_window;
@@ -567,6 +659,8 @@ void propose_free(struct part *part)
     env_timer_stop(part->env, &p->pace);
     env_timer_stop(part->env, &p->successor);
     spares_free(p);
+    rotation_leave(&p->throttled);
+    table_free(&p->background_streams);
     batches_free(&p->inflight);
     for (unsigned i = 0; i < QUEUES; i++) {
         batches_free(&p->queues[i].waiting);

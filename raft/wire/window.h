@@ -25,8 +25,9 @@ enum {
     WINDOW_SLACK_PERCENT = 25,
 };
 
+/* Callers may read the fields, but not change them. */
 struct window {
-    size_t in_flight_bytes; /* Read-only. The other fields are private. */
+    size_t in_flight_bytes;
     size_t size_bytes;
     size_t peak_bytes; /* The highest in_flight_bytes in this period. */
     uint64_t base_us;  /* The response time without queuing, or 0 if unknown. */

@@ -186,6 +186,9 @@ parley_test(grid_merge_test compute parley_sim_grid
 parley_test(grid_load_test compute parley_sim_grid
   grid_load_test.c
   grid_rig.c)
+parley_test(grid_schedule_test compute parley_sim_grid
+  grid_schedule_test.c
+  grid_rig.c)
 parley_test(grid_handover_test simulation parley_sim_grid
   grid_handover_test.c
   grid_rig.c)

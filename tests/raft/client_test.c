@@ -868,7 +868,7 @@ Test(client, requeuing_refused_calls_before_a_newer_one_takes_linear_time)
     fake_odds(served.fake, (struct fake_odds){.busy = 1000});
     for (unsigned i = 0; i < ARRAY_COUNT(backlog); i++)
         send(&backlog[i], stream, "", 0, "hello", 0);
-    route_pause(route_of(served.client, slice_str(stream)), 1000);
+    route_pause(&route_of(served.client, slice_str(stream))->prompt, 1000);
     send(&newer, stream, "", 0, "hello", 0);
     world_run_for(served.world, 50000);
     cr_assert_gt(served.client->calls.sends, ARRAY_COUNT(backlog));

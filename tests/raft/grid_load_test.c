@@ -265,7 +265,7 @@ Test(grid_load, a_file_comes_through_whatever_others_write)
     grid_tear_down(&grid);
     grid_set_up(&grid, 3, NODES, 64 * MEMORY);
     links_narrow(20 * 1000);
-    flood_begin(256, 16000, 1);
+    flood_begin(512, 8000, 1); /* Larger ones would be background writes. */
     flood_name = "f/";
     world_run_for(grid.world, SECOND_US / 4);
     message_send();

@@ -100,6 +100,15 @@ by_case(dead_source_awaited sim_stall a_follower_gives_up "still waits for the s
 by_case(apply_unscaled sim_stall a_follower_with_a_slow_event_loop "the backlog took")
 by_case(tie_unbroken sim_stall crossing_pre_votes "the vote was split")
 
+# Scheduling.
+by_case(turn_unbounded grid_schedule a_restarted_node_applies "one turn applied")
+by_case(rotation_unfair grid_schedule partitions_catch_up "is starved")
+by_case(throttle_off grid_schedule a_message_passes_packed "a message took")
+by_case(throttle_held grid_schedule a_stuck_partition "the other partition")
+by_case(small_write_passes grid_schedule writes_of_one_stream "out of order")
+by_case(large_write_passes grid_schedule writes_of_one_stream "out of order")
+by_case(client_one_queue grid_schedule a_message_passes_an_application "a message took")
+
 # The gate.
 by_gate_case(F1 gate_safety figure_8_overwrites)
 by_gate_case(F2 gate_safety unseen_tail_counts)
