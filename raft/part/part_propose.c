@@ -286,7 +286,7 @@ static void overdue_release(struct part *part)
     uint64_t now_us = env_now_us(part->env), limit_us = (uint64_t)part->config.election_ms * 1000;
     for (struct part_batch *b = part->proposals.inflight.first; b != NULL; b = b->next) {
         if (b->kind != QUEUE_BACKGROUND || now_us - b->since_us < limit_us) continue;
-        throttle_measure(throttle_of(part), &b->ticket, lead_is_far(part));
+        throttle_measure(throttle_of(part), &b->ticket);
         throttle_release(throttle_of(part), &b->ticket);
     }
 }
@@ -501,7 +501,7 @@ void inflight_end(struct part *part, struct part_batch *batch, int err)
     if (err == 0 && batch->kind == QUEUE_BULK)
         window_measure(p->bulk_window, part->env, &batch->ticket, WINDOW_SLACK_PERCENT);
     if (err == 0 && batch->kind == QUEUE_BACKGROUND)
-        throttle_measure(throttle_of(part), &batch->ticket, lead_is_far(part));
+        throttle_measure(throttle_of(part), &batch->ticket);
     CHECK(batches_pop(&p->inflight) == batch);
     CHECK(err != 0 || batch->first == NULL); /* Each transaction of the entry was answered. */
     batch_fail(part, batch, ERR_UNKNOWN);

@@ -9,12 +9,12 @@
 
 enum {
     THROTTLE_HOLD_MS = 2000, /* The throttle stays on for this long after an interactive write. */
-    /* With less than this in flight, another entry may follow however slow commits are. */
-    THROTTLE_BYTES_MIN = 48 * 1024,
-    /* Beyond that, commits may take this much longer than the fastest one, plus a percentage. */
-    THROTTLE_DELAY_US = 2000,
-    /* Even under a light load, a commit may have to wait for the sync that is in progress. */
-    NEAR_SLACK_PERCENT = 100,
+    /* The window grows while commits are faster than this, or nearly as fast as the fastest. */
+    FAST_COMMIT_US = 2000,
+    /* See floor_bytes. The minimum takes a node about a millisecond to process. */
+    FLOOR_BYTES_MIN = 24 * 1024,
+    FLOOR_BYTES_MAX = 256 * 1024,
+    FLOOR_BYTES_PER_US = 8,
 };
 
 /* ---- the turn budget ---- */
@@ -70,18 +70,27 @@ bool throttle_is_on(const struct throttle *throttle)
     return env_now_ms(throttle->rotation.env) < throttle->until_ms;
 }
 
+/* With less than this in flight, another entry may follow even if the window is closed. It grows
+ * with the time of the fastest commit, because the jitter of slow disks keeps the window closed. */
+static size_t floor_bytes(const struct throttle *throttle)
+{
+    uint64_t bytes = throttle->window.base_us * FLOOR_BYTES_PER_US;
+    if (bytes > FLOOR_BYTES_MAX) return FLOOR_BYTES_MAX;
+    return bytes > FLOOR_BYTES_MIN ? bytes : FLOOR_BYTES_MIN;
+}
+
 static bool throttle_has_room(struct rotation *rotation)
 {
     struct throttle *throttle = CONTAINER_OF(rotation, struct throttle, rotation);
-    return throttle->window.in_flight_bytes < THROTTLE_BYTES_MIN || !throttle_is_on(throttle) ||
-           window_has_room(&throttle->window, rotation->env, 1);
+    return throttle->window.in_flight_bytes < floor_bytes(throttle) || !throttle_is_on(throttle) ||
+           window_has_room(&throttle->window, rotation->env, FLOOR_BYTES_MIN);
 }
 
 size_t throttle_entry_bytes(const struct throttle *throttle)
 {
     if (!throttle_is_on(throttle)) return ENTRY_BYTES_MAX;
     size_t bytes = throttle->window.size_bytes / 2;
-    return bytes > THROTTLE_BYTES_MIN ? bytes : THROTTLE_BYTES_MIN;
+    return bytes > floor_bytes(throttle) ? bytes : floor_bytes(throttle);
 }
 
 struct window_ticket throttle_send(struct throttle *throttle, size_t bytes)
@@ -90,13 +99,14 @@ struct window_ticket throttle_send(struct throttle *throttle, size_t bytes)
     return window_send(&throttle->window, throttle->rotation.env, bytes);
 }
 
-void throttle_measure(struct throttle *throttle, const struct window_ticket *ticket, bool far)
+void throttle_measure(struct throttle *throttle, const struct window_ticket *ticket)
 {
     if (ticket->bytes == 0) return;
     uint64_t base_us = throttle->window.base_us;
-    unsigned percent = far ? WINDOW_SLACK_PERCENT : NEAR_SLACK_PERCENT;
-    if (base_us != 0) percent += (unsigned)(100 * (uint64_t)THROTTLE_DELAY_US / base_us);
-    window_measure(&throttle->window, throttle->rotation.env, ticket, percent);
+    uint64_t fast_percent = base_us == 0 ? 0 : 100 * (uint64_t)FAST_COMMIT_US / base_us;
+    unsigned slack_percent = WINDOW_SLACK_PERCENT;
+    if (fast_percent > 100 + slack_percent) slack_percent = (unsigned)fast_percent - 100;
+    window_measure(&throttle->window, throttle->rotation.env, ticket, slack_percent);
 }
 
 void throttle_release(struct throttle *throttle, struct window_ticket *ticket)

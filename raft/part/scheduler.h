@@ -51,8 +51,8 @@ bool throttle_is_on(const struct throttle *throttle);
 size_t throttle_entry_bytes(const struct throttle *throttle);
 /* Count a proposed entry. The ticket is empty while the throttle is off. */
 struct window_ticket throttle_send(struct throttle *throttle, size_t bytes);
-/* Adapt the limit to how long the entry has taken. far: some replica is in another region. */
-void throttle_measure(struct throttle *throttle, const struct window_ticket *ticket, bool far);
+/* Adapt the limit to how long the entry has taken. */
+void throttle_measure(struct throttle *throttle, const struct window_ticket *ticket);
 /* Stop counting the entry, and empty its ticket. */
 void throttle_release(struct throttle *throttle, struct window_ticket *ticket);
 

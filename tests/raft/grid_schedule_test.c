@@ -303,10 +303,10 @@ Test(grid_schedule, messages_do_not_starve_background_writes)
     cr_expect_gt(bulk->measured, chat->measured / 2);
 }
 
-/* A fixed small limit would allow only one or two batches in each round trip. */
+/* A fixed small limit would allow only a few batches in each round trip. */
 Test(grid_schedule, the_throttle_lets_background_writes_fill_a_long_link)
 {
-    enum { TRIP_MS = 60, IN_FLIGHT = 16 };
+    enum { TRIP_MS = 60, IN_FLIGHT = 32 };
     start(GRID_PARTS);
     links_set(NET_BYTES_PER_MS, TRIP_MS * MS_US / 2);
     run_ms(3000);
@@ -315,6 +315,20 @@ Test(grid_schedule, the_throttle_lets_background_writes_fill_a_long_link)
     run_ms(10 * (uint64_t)TRIP_MS);
     measure(5 * TRIP_MS);
     cr_expect_lt(mean_ms(bulk), 2 * TRIP_MS, "a batch took %u ms", mean_ms(bulk));
+}
+
+Test(grid_schedule, slow_disks_commit_several_batches_at_a_time)
+{
+    enum { IN_FLIGHT = 24 };
+    start(GRID_PARTS);
+    for (unsigned i = 0; i < NODES; i++)
+        sim_node_slow_syncs(grid.nodes[i].sim, 10 * (uint64_t)MS_US, 30 * (uint64_t)MS_US);
+    const struct flow *chat = chat_start(1);
+    const struct flow *bulk = flow_start((struct load){"s", 1, IN_FLIGHT, .bytes = BATCH_BYTES});
+    run_ms(500);
+    measure(1000);
+    unsigned commits = 1000 / mean_ms(chat);
+    cr_expect_geq(bulk->measured, 3 * commits, "%u batches in %u commits", bulk->measured, commits);
 }
 
 /* A burst then needs one round trip, where the throttle would start slowly. */
