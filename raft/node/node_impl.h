@@ -58,7 +58,7 @@ struct node_clock {
 
 /* All zeroes while it is none. */
 struct member {
-    struct scheduler scheduler;
+    struct part_scheduler scheduler;
     struct node_clock clock;
     uint64_t raft_id;
     batch_t boot;        /* Which batch the log went on with at this start. */

@@ -142,7 +142,7 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     CHECK(node->member.wal == NULL);
     node->member.raft_id = identity_raft_id(node->identity.incarnation, node->identity.node);
     node->timing = (struct timing){0};
-    scheduler_init(&node->member.scheduler, node->env);
+    part_scheduler_init(&node->member.scheduler, node->env);
     local_follow_map(node);
     node->election_log = (struct election_log){.env = node->env, .diag = node->diag};
     struct confirm_host confirm_host = node_confirm_host(node);
@@ -178,7 +178,7 @@ void member_shut(struct node *node)
     if (member->links != NULL) links_abandon(member->links);
     for (unsigned i = 0; member->parts != NULL && i < node->identity.parts_count; i++)
         if (member->parts[i] != NULL) part_close(member->parts[i]);
-    scheduler_close(&member->scheduler);
+    part_scheduler_close(&member->scheduler);
     if (mover != NULL) mover_destroy(mover);
     cold_scrub_destroy(member->scrub);
     if (member->monitor != NULL) monitor_destroy(member->monitor);

@@ -25,7 +25,7 @@
 #include "raft/wire/window.h"
 
 struct part;
-struct scheduler;
+struct part_scheduler;
 
 enum part_role { PART_FOLLOWER, PART_CANDIDATE, PART_LEADER };
 
@@ -157,7 +157,7 @@ struct part_config {
     struct diag *diag;                 /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
     struct window *bulk_window;        /* Borrowed. For the files of all partitions. */
-    struct scheduler *scheduler;       /* Borrowed. Shared by all partitions. */
+    struct part_scheduler *scheduler;  /* Borrowed. Shared by all partitions. */
     struct part_host host;
 };
 

@@ -28,7 +28,7 @@ enum {
      * first, and `parley upgrade-check` reports a lag above 32 entries. */
     GATHER_COUNT = 16,
     GATHER_BYTES = 16 * 1024,
-    SHORT_QUEUE_BYTES = 8 * 1024, /* A few chat messages. See struct scheduler. */
+    SHORT_QUEUE_BYTES = 8 * 1024, /* A few chat messages. See struct part_scheduler. */
     /* More than a replica that keeps up has waiting, and about 100 ms of applying at most. */
     BEHIND_COUNT = 4 * GATHER_COUNT,
     BEHIND_BYTES = 2 * 1024 * 1024,
@@ -297,7 +297,7 @@ static void item_pause(struct apply_item *item)
 
 static struct turn_budget *budget_of(const struct part *part)
 {
-    struct scheduler *scheduler = part->config.scheduler;
+    struct part_scheduler *scheduler = part->config.scheduler;
     return part->applying.waiting_bytes <= SHORT_QUEUE_BYTES ? &scheduler->short_queues
                                                              : &scheduler->long_queues;
 }

@@ -117,15 +117,15 @@ void throttle_release(struct throttle *throttle, struct window_ticket *ticket)
 
 /* ---- setup ---- */
 
-void scheduler_init(struct scheduler *scheduler, struct env *env)
+void part_scheduler_init(struct part_scheduler *scheduler, struct env *env)
 {
-    *scheduler = (struct scheduler){0};
+    *scheduler = (struct part_scheduler){0};
     budget_init(&scheduler->short_queues, env);
     budget_init(&scheduler->long_queues, env);
     rotation_init(&scheduler->throttle.rotation, env, throttle_has_room);
 }
 
-void scheduler_close(struct scheduler *scheduler)
+void part_scheduler_close(struct part_scheduler *scheduler)
 {
     budget_close(&scheduler->short_queues);
     budget_close(&scheduler->long_queues);

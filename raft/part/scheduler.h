@@ -28,16 +28,16 @@ struct throttle {
     uint64_t until_ms; /* When it turns off. */
 };
 
-struct scheduler {
+struct part_scheduler {
     /* The turn budget has two halves, so that a partition with little to apply does not wait for
      * hundreds that are catching up. */
     struct turn_budget short_queues, long_queues;
     struct throttle throttle;
 };
 
-void scheduler_init(struct scheduler *scheduler, struct env *env);
+void part_scheduler_init(struct part_scheduler *scheduler, struct env *env);
 /* Call this after closing the partitions. It also accepts a zeroed struct. */
-void scheduler_close(struct scheduler *scheduler);
+void part_scheduler_close(struct part_scheduler *scheduler);
 
 /* Record work. When the turn's total reaches the limit, the budget is exhausted for this turn. */
 void turn_budget_spend(struct turn_budget *budget, uint64_t work, uint64_t limit);
