@@ -10,6 +10,8 @@ target_sources(parley PRIVATE
   failover.c
   fan.c
   files.c
+  floor.c
+  free_space.c
   kill_target.c
   load_clients.c
   login.c

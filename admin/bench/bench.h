@@ -11,7 +11,8 @@
 /* The parameters of the workload. Each benchmark's option table sets only the fields that the
  * benchmark uses. */
 struct bench_options {
-    uint64_t users, rate, inflight, size, seconds, streams, rounds, records, per_chat;
+    uint64_t users, rate, inflight, size, seconds, streams, rounds, records, per_chat, batch;
+    bool packed, keep, floor;
     const char *fill_for;
     struct front_options front;
 };

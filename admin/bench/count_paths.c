@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "admin/bench/load_clients.h"
+#include "admin/bench/measure.h"
 #include "chatd/front.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
@@ -19,6 +20,7 @@ enum {
     NODES = 3,
     STREAMS = 1024,
     PAYLOAD_BYTES = 256,
+    BATCH_MAX = 100,
     TEXT_BYTES = 100,
     USERS = 100,
     /* In the login path, this many users log in, and each user has this many chats. */
@@ -35,6 +37,12 @@ enum {
     /* How long to wait for responses or leaders, by the clock of the lockstep scheduler. */
     WAIT_MS = 60000,
     REQUEST = CROWD_HELLO + 1,
+};
+
+struct append_path {
+    const char *name;
+    unsigned inflight, appends, batch;
+    bool packed;
 };
 
 struct writer {
@@ -60,8 +68,9 @@ struct count {
     bool done, failed;
 
     struct writer writers[STREAMS];
-    uint64_t numbers[STREAMS];
-    unsigned inflight, appends_left;
+    uint64_t numbers[2][STREAMS]; /* For the chained streams and the packed ones. */
+    struct append_path path;
+    unsigned appends_left;
 
     struct crowd crowd;
     struct user users[USERS];
@@ -106,40 +115,47 @@ static void append_done(struct client_txn *request, int err, const struct outcom
     (void)after_ms;
     if (err != 0 || outcome->status != 0) count->failed = true;
     count_arrival(count);
-    writer->stream = (writer->stream + count->inflight) % STREAMS;
+    writer->stream = (writer->stream + count->path.inflight) % STREAMS;
     writer_send(writer);
 }
 
 static void writer_send(struct writer *writer)
 {
     struct count *count = writer->count;
-    char name[] = "bench/0123456789abcdef/....";
-    uint64_t payload[PAYLOAD_BYTES / 8];
+    bool packed = count->path.packed;
+    char name[32];
+    uint8_t payloads[BATCH_MAX][PAYLOAD_BYTES];
+    struct txn_record records[BATCH_MAX];
     if (count->appends_left == 0) return;
     count->appends_left--;
-    snprintf(strchr(name, '.'), 5, "%u", writer->stream % STREAMS);
-    payload[0] = env_random(count->link.env);
-    for (size_t i = 1; i < ARRAY_COUNT(payload); i++)
-        payload[i] = payload[i - 1] * 6364136223846793005u + 1;
-    struct txn_record record = {.flags = RECORD_COUNTED, .payload = {payload, sizeof(payload)}};
+    snprintf(name, sizeof(name), packed ? "bench/fedcba9876543210/%u" : "bench/0123456789abcdef/%u",
+             writer->stream % STREAMS);
+    uint64_t seed = env_random(count->link.env);
+    for (unsigned i = 0; i < count->path.batch; i++) {
+        payload_fill(seed, i, payloads[i], PAYLOAD_BYTES);
+        records[i] =
+            (struct txn_record){.flags = RECORD_COUNTED, .payload = {payloads[i], PAYLOAD_BYTES}};
+    }
     struct txn txn = {.stream = slice_str(name),
                       .producer = slice_str("bench/append"),
-                      .n = ++count->numbers[writer->stream],
-                      .records = &record,
-                      .records_count = 1};
+                      .n = ++count->numbers[packed][writer->stream],
+                      .records = records,
+                      .records_count = count->path.batch,
+                      .keep_digest = packed,
+                      .packed = packed};
     writer->request = (struct client_txn){.txn = &txn, .done = append_done};
     client_txn(count->link.client, &writer->request);
 }
 
-static void appends(struct count *count, unsigned inflight, unsigned how_many)
+static void appends(struct count *count, struct append_path path)
 {
-    count->inflight = inflight;
-    count->appends_left = how_many;
-    for (unsigned i = 0; i < inflight; i++) {
+    count->path = path;
+    count->appends_left = path.appends;
+    for (unsigned i = 0; i < path.inflight; i++) {
         count->writers[i] = (struct writer){.count = count, .stream = i};
         writer_send(&count->writers[i]);
     }
-    await(count, how_many);
+    await(count, path.appends);
 }
 
 static void checkpoints(struct count *count)
@@ -152,24 +168,37 @@ static void checkpoints(struct count *count)
     }
 }
 
+/* Returns the number of records written. */
+static unsigned path_append(struct count *count, struct append_path path)
+{
+    lockstep_count_begin(count->lockstep);
+    appends(count, path);
+    path_end(count, path.name, path.appends * path.batch);
+    return path.appends * path.batch;
+}
+
+static void streams_create(struct count *count, bool packed)
+{
+    appends(count, (struct append_path){NULL, STREAMS, STREAMS, 1, packed});
+    run_for(count, SETTLE_MS);
+}
+
 static void run_store_paths(struct count *count)
 {
-    static const struct {
-        const char *name;
-        unsigned inflight, how_many;
-    } PATHS[] = {{"append_1", 1, 128}, {"append_64", 64, 640}, {"append_1024", 1024, 2048}};
     unsigned all = STREAMS;
-    appends(count, STREAMS, STREAMS);
-    run_for(count, SETTLE_MS);
-    for (size_t i = 0; i < ARRAY_COUNT(PATHS); i++) {
-        lockstep_count_begin(count->lockstep);
-        appends(count, PATHS[i].inflight, PATHS[i].how_many);
-        path_end(count, PATHS[i].name, PATHS[i].how_many);
-        all += PATHS[i].how_many;
-    }
+    streams_create(count, false);
+    all += path_append(count, (struct append_path){"append_1", 1, 128, 1, false});
+    all += path_append(count, (struct append_path){"append_64", 64, 640, 1, false});
+    all += path_append(count, (struct append_path){"append_1024", 1024, 2048, 1, false});
     lockstep_count_begin(count->lockstep);
     checkpoints(count);
     path_end(count, "checkpoint", all);
+
+    streams_create(count, true);
+    run_for(count, CATCH_UP_MS); /* Bulk writes yield to recent chained ones. */
+    (void)path_append(count, (struct append_path){"packed_1024", 1024, 2048, 1, true});
+    (void)path_append(count, (struct append_path){"packed_batch", 16, 32, BATCH_MAX, true});
+    checkpoints(count);
 }
 
 /* ---- users ---- */

@@ -2,12 +2,13 @@
 #include "admin/bench/measure.h"
 
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "admin/dev/process.h"
 #include "raft/program/small_file.h"
 
-enum { SUB_BITS = 6, SUB = 1 << SUB_BITS, SYNCS = 200, SYNC_BYTES = 4096 };
+enum { SUB_BITS = 6, SUB = 1 << SUB_BITS, SYNCS = 200, SYNC_BYTES = 4096, PROC_BYTES = 1024 };
 
 /* Values below 64 have a bucket each; above, 64 buckets per power of two. */
 static size_t bucket_of(uint64_t us)
@@ -50,20 +51,32 @@ uint64_t latency_at(const struct latency *latency, double part)
     return latency->max_us;
 }
 
-/* utime and stime are the 14th and 15th word; the 2nd may hold spaces, in brackets. */
-static double process_cpu_s(long pid)
+/* Read /proc/PID/NAME as a string, which is empty on failure. */
+static const char *proc_read(long pid, const char *name, char text[PROC_BYTES])
 {
-    char path[64], text[1024];
-    unsigned long long user = 0, kernel = 0;
-    snprintf(path, sizeof(path), "/proc/%ld/stat", pid);
-    struct slice stat;
-    if (!small_file_read(path, text, sizeof(text) - 1, &stat)) return 0;
-    text[stat.len] = '\0';
-    const char *at = strrchr(text, ')');
-    if (at == NULL || sscanf(at + 1, " %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %llu %llu",
-                             &user, &kernel) != 2)
-        return 0;
-    return (double)(user + kernel) / (double)sysconf(_SC_CLK_TCK);
+    char path[64];
+    struct slice content;
+    snprintf(path, sizeof(path), "/proc/%ld/%s", pid, name);
+    text[small_file_read(path, text, PROC_BYTES - 1, &content) ? content.len : 0] = '\0';
+    return text;
+}
+
+static struct usage process_usage(long pid)
+{
+    char text[PROC_BYTES];
+    struct usage usage = {0};
+    struct timespec used;
+    clockid_t clock;
+    double minor, major;
+    if (clock_getcpuclockid((pid_t)pid, &clock) == 0 && clock_gettime(clock, &used) == 0)
+        usage.cpu_s = (double)used.tv_sec + (double)used.tv_nsec / 1e9;
+    /* The program's name, in parentheses, may contain spaces. */
+    const char *at = strrchr(proc_read(pid, "stat", text), ')');
+    if (at != NULL && sscanf(at, ") %*c %*d %*d %*d %*d %*d %*u %lf %*u %lf", &minor, &major) == 2)
+        usage.page_faults = minor + major;
+    at = strstr(proc_read(pid, "io", text), "\nwrite_bytes: ");
+    if (at != NULL) usage.disk_bytes = strtod(strchr(at, ' '), NULL);
+    return usage;
 }
 
 void cpu_add(struct cpu *cpu, const char *name, long pid)
@@ -71,7 +84,7 @@ void cpu_add(struct cpu *cpu, const char *name, long pid)
     struct cpu_process *process = &cpu->all[cpu->count++];
     snprintf(process->name, sizeof(process->name), "%s", name);
     process->pid = pid;
-    process->begin_s = process_cpu_s(pid);
+    process->begin = process_usage(pid);
 }
 
 static void cpu_add_files(struct cpu *cpu, const char *dir, const char *name, uint64_t count)
@@ -96,8 +109,39 @@ void cpu_begin(const char *dir, struct cpu *cpu)
 
 void cpu_end(struct cpu *cpu)
 {
-    for (unsigned i = 0; i < cpu->count; i++)
-        cpu->all[i].used_s = process_cpu_s(cpu->all[i].pid) - cpu->all[i].begin_s;
+    for (struct cpu_process *one = cpu->all; one < cpu->all + cpu->count; one++) {
+        struct usage now = process_usage(one->pid);
+        if (now.cpu_s == 0) continue; /* The process has exited. */
+        one->used =
+            (struct usage){now.cpu_s - one->begin.cpu_s, now.page_faults - one->begin.page_faults,
+                           now.disk_bytes - one->begin.disk_bytes};
+    }
+}
+
+struct usage cpu_of_nodes(const struct cpu *cpu)
+{
+    struct usage sum = {0};
+    for (const struct cpu_process *one = cpu->all + 1; one < cpu->all + cpu->count; one++) {
+        if (strstr(one->name, "chatd") != NULL) continue;
+        sum.cpu_s += one->used.cpu_s;
+        sum.page_faults += one->used.page_faults;
+        sum.disk_bytes += one->used.disk_bytes;
+    }
+    return sum;
+}
+
+/* Each word is a hash of its position, so the CPU can compute several at once. */
+void payload_fill(uint64_t seed, uint64_t number, uint8_t *out, size_t bytes)
+{
+    const uint64_t step = 0x9e3779b97f4a7c15u;
+    uint64_t position = seed + number * PAYLOAD_BYTES_MAX * step;
+    for (size_t at = 0; at < bytes; at += sizeof(uint64_t), position += step) {
+        uint64_t word = (position ^ position >> 32) * 0xd6e8feb86659fd93u;
+        if (bytes - at >= sizeof(word))
+            memcpy(out + at, &word, sizeof(word));
+        else
+            memcpy(out + at, &word, bytes - at);
+    }
 }
 
 /* The second number in statm counts the resident pages. */
@@ -105,12 +149,9 @@ static uint64_t resident_sum(const char *dir, const char *name, uint64_t count)
 {
     uint64_t pages = 0;
     for (uint64_t i = 1; i <= count; i++) {
-        char path[64], text[256];
-        struct slice statm;
-        snprintf(path, sizeof(path), "/proc/%ld/statm", process_pid(dir, name, i));
-        if (!small_file_read(path, text, sizeof(text) - 1, &statm)) continue;
-        text[statm.len] = '\0';
-        pages += strtoull(text + strcspn(text, " "), NULL, 10);
+        char text[PROC_BYTES];
+        const char *statm = proc_read(process_pid(dir, name, i), "statm", text);
+        pages += strtoull(statm + strcspn(statm, " "), NULL, 10);
     }
     return pages * (uint64_t)sysconf(_SC_PAGESIZE);
 }
@@ -176,9 +217,9 @@ static json_t *print_cpu(const struct cpu *cpu, uint64_t done)
     double all_s = 0;
     output_text("cpu      ");
     for (const struct cpu_process *one = cpu->all; one < cpu->all + cpu->count; one++) {
-        output_text(" %s %.2f s", one->name, one->used_s);
-        json_object_set_new(json, one->name, json_of_real(one->used_s, 2));
-        all_s += one->used_s;
+        output_text(" %s %.2f s", one->name, one->used.cpu_s);
+        json_object_set_new(json, one->name, json_of_real(one->used.cpu_s, 2));
+        all_s += one->used.cpu_s;
     }
     output_text("; %.1f us each\n", done == 0 ? 0 : all_s * 1e6 / (double)done);
     return json;
@@ -194,6 +235,45 @@ static json_t *print_memory(const char *name, uint64_t idle, uint64_t loaded, ui
                 (double)added / 1024);
     return json_pack("{s:I, s:I, s:I}", "bytes", (json_int_t)loaded, "before_bytes",
                      (json_int_t)idle, "per_user_bytes", (json_int_t)added);
+}
+
+/* Print nothing if the servers' processes are unknown. */
+static void print_per_record(json_t *json, struct usage usage, uint64_t records)
+{
+    if (usage.cpu_s == 0 || records == 0) return;
+    double cpu_us = usage.cpu_s * 1e6 / (double)records;
+    double faults = usage.page_faults / (double)records, bytes = usage.disk_bytes / (double)records;
+    output_text(
+        "          per record, on all nodes: %.2f us of CPU, %.3f page faults, %.0f bytes "
+        "written\n",
+        cpu_us, faults, bytes);
+    json_object_set_new(
+        json, "per_record",
+        json_pack("{s:o, s:o, s:o}", "cpu_us", json_of_real(cpu_us, 3), "page_faults",
+                  json_of_real(faults, 4), "disk_bytes", json_of_real(bytes, 0)));
+}
+
+static void print_log_costs(json_t *json, const struct result *result, const struct cpu *cpu)
+{
+    const struct log_costs *log = result->log;
+    if (log->write.cpu_s > 0) {
+        double bytes_per_s = cpu_of_nodes(cpu).disk_bytes / log->write_s;
+        output_text("writes    %.1f MB/s to all disks; merges %s %.1f s after the load\n",
+                    bytes_per_s / 1e6, log->still_merging ? "were still running" : "ended",
+                    log->merges_s);
+        json_object_update_new(
+            json, json_pack("{s:o, s:o, s:b}", "disk_bytes_per_s", json_of_real(bytes_per_s, 0),
+                            "merges_s", json_of_real(log->merges_s, 1), "still_merging",
+                            log->still_merging));
+        print_per_record(json, log->write, result->done);
+    }
+    if (result->verified > 0) {
+        double rate = (double)result->verified / log->read_s;
+        json_t *read = json_pack("{s:o}", "rate_per_s", json_of_real(rate, 0));
+        output_text("catch-up  %.0f records/s\n", rate);
+        print_per_record(read, log->read, result->verified);
+        json_object_set_new(json, "catch_up", read);
+    }
 }
 
 void result_print(const struct result *r, const struct cpu *cpu)
@@ -217,6 +297,7 @@ void result_print(const struct result *r, const struct cpu *cpu)
         json_object_set_new(json, key, json_of_real(r->beside_per_s, 0));
     }
     json_object_set_new(json, "cpu_s", print_cpu(cpu, r->done));
+    if (r->log != NULL) print_log_costs(json, r, cpu);
     if (r->loaded.chatd_bytes > 0) {
         json_t *chatd = print_memory("chatd", r->idle.chatd_bytes, r->loaded.chatd_bytes, r->users);
         json_t *logd = print_memory("logd", r->idle.logd_bytes, r->loaded.logd_bytes, r->users);

@@ -20,18 +20,27 @@ void latency_add(struct latency *latency, uint64_t us);
 void latency_merge(struct latency *into, const struct latency *other);
 uint64_t latency_at(const struct latency *latency, double part); /* 0.99: p99. 0 when empty. */
 
-/* CPU seconds that the cluster's processes and this one used since cpu_begin. */
+/* The kernel's counters for a process. Those that cannot be read are 0. */
+struct usage {
+    double cpu_s, page_faults, disk_bytes;
+};
+
+/* What this process, which comes first, and the servers used between cpu_begin and cpu_end. */
 struct cpu {
     struct cpu_process {
         char name[16];
         long pid;
-        double begin_s, used_s;
+        struct usage begin, used;
     } all[NODES_MAX + CLI_FRONTS_MAX + BENCH_PROCESSES_MAX];
     unsigned count;
 };
 void cpu_begin(const char *dir, struct cpu *cpu);          /* dir: of `parley dev`, or empty. */
 void cpu_add(struct cpu *cpu, const char *name, long pid); /* One more, from now on. */
-void cpu_end(struct cpu *cpu);
+void cpu_end(struct cpu *cpu);                    /* Calling it again extends the period. */
+struct usage cpu_of_nodes(const struct cpu *cpu); /* Sums the servers other than front-ends. */
+
+/* Fill `out` with incompressible bytes that depend only on `seed` and `number`. */
+void payload_fill(uint64_t seed, uint64_t number, uint8_t *out, size_t bytes);
 
 /* The resident memory of all nodes and of all front-ends. */
 struct resident {
@@ -47,6 +56,13 @@ uint64_t disk_sync_us(struct env *env, const char *dir);
 
 enum { RESULT_LATENCIES_MAX = 8 };
 
+/* What a log's servers used to write the records, and to read them back. */
+struct log_costs {
+    struct usage write, read; /* `write` includes the merges that followed the load. */
+    double write_s, merges_s, read_s;
+    bool still_merging; /* The wait for merges timed out. */
+};
+
 struct result {
     const char *what; /* "append: 1024 in flight, 256 bytes, 1024 streams, 10 s". */
     double rate_per_s;
@@ -60,6 +76,7 @@ struct result {
     double beside_per_s;
     uint64_t users;               /* Memory is reported per user, if `loaded` is known. */
     struct resident idle, loaded; /* Before they connected, and at the end. */
+    const struct log_costs *log;  /* Set only by append benchmarks. */
 };
 void result_print(const struct result *result, const struct cpu *cpu);
 

@@ -181,6 +181,7 @@ static bool record_print(void *arg, struct slice stream, const struct record_vie
     if (record->ref != 0) number_put(dump, "ref", record->ref);
     producer_put(dump, record->producer, record->n);
     flag_put(dump, "erased", (record->flags & RECORD_ERASED) != 0);
+    flag_put(dump, "packed", (record->flags & RECORD_PACKED) != 0);
     bytes_put(dump, "payload", record->payload);
     return line_end(dump);
 }

@@ -4,7 +4,7 @@ if(YARDSTICK)
   target_link_libraries(rocksdb-age PRIVATE parley_log rocksdb)
 endif()
 
-# Built by `others`, where librabbitmq-dev is installed.
+# Built by `table`. It needs librabbitmq-dev.
 add_executable(other-append EXCLUDE_FROM_ALL
   ${PROJECT_SOURCE_DIR}/admin/cli/cli.c
   ${PROJECT_SOURCE_DIR}/admin/cli/output.c
@@ -13,7 +13,7 @@ add_executable(other-append EXCLUDE_FROM_ALL
   other_append.c)
 target_link_libraries(other-append PRIVATE parley_raft rabbitmq)
 
-# Built by `tails`.
+# Built by `tails`. `table` also uses turn-times.
 add_executable(tail-load EXCLUDE_FROM_ALL
   tail_load.c)
 target_link_libraries(tail-load PRIVATE parley_raft)

@@ -35,7 +35,7 @@ def empty_cluster(folder: Path, disk: Path | str) -> Iterator[Cluster]:
 def start_plain(cluster: Cluster, fronts: int = 2, tls_cert: Path | None = None) -> Path:
     """Start three nodes and the front-ends without cluster TLS or search. Return their folder."""
     # With this file, `parley bench --dir` finds the processes.
-    (cluster.dir / "dev.json").write_text(json.dumps({"port": PORT, "nodes": 3, "fronts": fronts}))
+    (cluster.dir / "dev.json").write_text(json.dumps({"port": PORT, "nodes": 3, "fronts": max(fronts, 1)}))
     cluster.start(1, 2, 3)
     cluster.init(at(1, 2, 3))
     for number in range(1, fronts + 1):

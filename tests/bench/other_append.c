@@ -1,12 +1,15 @@
 /* tests/bench/other_append.c -- runs the workload of `parley bench append` against NATS JetStream
  * or RabbitMQ.
  *
- * Usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID
+ * Usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS BYTES RECORDS PID PID PID
  *
  * Three servers listen on 127.0.0.1, on ports PORT + 1 to PORT + 3. Each of the 16 logs is written
  * through its leader. The NATS library either waits a millisecond before writing, or writes each
  * message separately. This program therefore speaks the NATS protocol directly. Like Parley's
- * client, it writes once per loop iteration. */
+ * client, it writes once per loop iteration.
+ *
+ * If RECORDS is not 0, it stops after that many. It then reads them back from NATS with one pull
+ * consumer per log, and verifies them. */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
 #include <arpa/inet.h>
@@ -21,7 +24,7 @@
 enum {
     SERVERS = 3,
     LOGS = 16,
-    PAYLOAD_BYTES = 256,
+    PAGE_RECORDS = 2048,
     READ_BYTES = 256 * 1024,
     ANSWER_MS = 30000,
     /* Creating a stream fails until JetStream has a leader, so try up to this many times. */
@@ -39,15 +42,23 @@ struct server {
     size_t confirmed_count; /* How many leading entries of `tags` are confirmed. */
 };
 
+struct log {
+    unsigned leader;
+    uint64_t first_seq; /* The position of this run's first record. */
+    uint64_t sent, requested, read;
+};
+
 struct bench {
     void (*send)(struct bench *bench, unsigned writer, struct slice payload);
     void (*receive)(struct bench *bench, struct server *server);
     struct server servers[SERVERS];
-    unsigned leaders[LOGS];
-    uint64_t *begin_us; /* Each writer's send time. NULL while logs are created. */
-    uint64_t until_us, random_state;
+    struct log logs[LOGS];
+    uint8_t payload[PAYLOAD_BYTES_MAX];
+    size_t payload_bytes;
+    uint64_t *begin_us; /* Each writer's send time. NULL except during the load. */
+    uint64_t until_us, records_left, verified;
     unsigned open_count;
-    int leader; /* The leader of the most recently created NATS stream, or -1 if unknown. */
+    int leader; /* The leader of the most recently created stream or consumer, or -1. */
     struct latency latency;
 };
 
@@ -56,15 +67,20 @@ static uint64_t now_us(void)
     return uv_hrtime() / 1000;
 }
 
+static struct slice payload_of(struct bench *bench, unsigned log, uint64_t number)
+{
+    payload_fill(log, number, bench->payload, bench->payload_bytes);
+    return (struct slice){bench->payload, bench->payload_bytes};
+}
+
 static void writer_go(struct bench *bench, unsigned writer)
 {
-    uint64_t payload[PAYLOAD_BYTES / 8];
+    unsigned log = writer % LOGS;
     bench->begin_us[writer] = now_us();
-    if (bench->begin_us[writer] >= bench->until_us) return;
-    for (size_t i = 0; i < ARRAY_COUNT(payload); i++)
-        payload[i] = bench->random_state = bench->random_state * 6364136223846793005u + 1;
+    if (bench->begin_us[writer] >= bench->until_us || bench->records_left == 0) return;
+    bench->records_left--;
     bench->open_count++;
-    bench->send(bench, writer, (struct slice){payload, sizeof(payload)});
+    bench->send(bench, writer, payload_of(bench, log, ++bench->logs[log].sent));
 }
 
 static void acknowledged(struct bench *bench, unsigned writer)
@@ -113,7 +129,7 @@ static void nats_send(struct bench *bench, unsigned writer, struct slice payload
 {
     char subject[16];
     snprintf(subject, sizeof(subject), "log.%u", writer % LOGS);
-    nats_request(bench, bench->leaders[writer % LOGS], subject, writer, payload);
+    nats_request(bench, bench->logs[writer % LOGS].leader, subject, writer, payload);
 }
 
 /* Handle a reply. `head` is "MSG to.SERVER.NUMBER ...", and `body` is JSON. */
@@ -121,14 +137,38 @@ static void nats_answered(struct bench *bench, const char *head, const char *bod
 {
     static const char LEADER[] = "\"leader\":\"n";
     if (bench->begin_us != NULL) {
+        unsigned writer = (unsigned)strtoul(head + strlen("MSG to.0."), NULL, 10);
+        struct log *log = &bench->logs[writer % LOGS];
         CHECK(strstr(body, "\"error\"") == NULL);
-        acknowledged(bench, (unsigned)strtoul(head + strlen("MSG to.0."), NULL, 10));
+        if (log->first_seq == 0) log->first_seq = strtoull(strrchr(body, ':') + 1, NULL, 10);
+        acknowledged(bench, writer);
     } else if (strstr(body, LEADER) != NULL) {
         bench->leader = strstr(body, LEADER)[strlen(LEADER)] - '1';
     }
 }
 
-/* The input is line-based. A response has two lines, and the second is JSON. */
+static void nats_pull(struct bench *bench, unsigned number)
+{
+    char subject[64], count[24];
+    struct log *log = &bench->logs[number];
+    uint64_t page = log->sent - log->read < PAGE_RECORDS ? log->sent - log->read : PAGE_RECORDS;
+    if (page == 0) return;
+    log->requested += page;
+    snprintf(subject, sizeof(subject), "$JS.API.CONSUMER.MSG.NEXT.log%u.reader", number);
+    snprintf(count, sizeof(count), "%" PRIu64, page);
+    nats_request(bench, log->leader, subject, 0, slice_str(count));
+}
+
+static void nats_delivered(struct bench *bench, unsigned number, struct slice payload)
+{
+    CHECK(number < LOGS);
+    struct log *log = &bench->logs[number];
+    CHECK(slice_equal(payload, payload_of(bench, number, ++log->read)));
+    bench->verified++;
+    if (log->read == log->requested) nats_pull(bench, number);
+}
+
+/* A message is a line that ends in the size of the body, then the body, and then CRLF. */
 static void nats_receive(struct bench *bench, struct server *server)
 {
     struct buf *in = &server->in;
@@ -142,9 +182,15 @@ static void nats_receive(struct bench *bench, struct server *server)
         if (strncmp(line, "PING", 4) == 0) nats_write(server, "PONG\r\n");
         if (strncmp(line, "MSG ", 4) != 0) continue;
         char *body = end + 1;
-        if ((end = strchr(body, '\n')) == NULL) break;
+        size_t bytes = strtoul(memrchr(line, ' ', (size_t)(end - line)), NULL, 10);
+        if (bytes + 2 > in->len - (size_t)(body - (char *)in->data)) break;
+        end = body + bytes + 1;
         *end = '\0';
-        nats_answered(bench, line, body);
+        if (strncmp(line, "MSG log.", 8) == 0)
+            nats_delivered(bench, (unsigned)strtoul(line + 8, NULL, 10),
+                           (struct slice){body, bytes});
+        else
+            nats_answered(bench, line, body);
     }
     in->len -= (size_t)(line - (char *)in->data);
     memmove(in->data, line, in->len);
@@ -163,6 +209,19 @@ static void nats_connect(struct server *server, unsigned at, uint16_t port)
     nats_write(server, hello);
 }
 
+/* Create a stream or a consumer, and return its leader. */
+static unsigned nats_create(struct bench *bench, const char *subject, const char *config)
+{
+    bench->leader = -1;
+    for (unsigned tries = 0; bench->leader < 0; tries++) {
+        CHECK(tries < TRIES_MAX);
+        nats_request(bench, 0, subject, 0, slice_str(config));
+        while (bench->leader < 0 && turn(bench, TRY_MS))
+            continue;
+    }
+    return (unsigned)bench->leader;
+}
+
 static void nats_open(struct bench *bench, uint16_t port)
 {
     char subject[64], config[128];
@@ -176,17 +235,36 @@ static void nats_open(struct bench *bench, uint16_t port)
                  "{\"name\":\"log%u\",\"subjects\":[\"log.%u\"],\"storage\":\"file\","
                  "\"num_replicas\":3}",
                  log, log);
-        bench->leader = -1;
-        for (unsigned tries = 0; bench->leader < 0; tries++) {
-            CHECK(tries < TRIES_MAX);
-            nats_request(bench, 0, subject, 0, slice_str(config));
-            while (bench->leader < 0 && turn(bench, TRY_MS))
-                continue;
-        }
-        bench->leaders[log] = (unsigned)bench->leader;
+        bench->logs[log].leader = nats_create(bench, subject, config);
     }
     while (turn(bench, TRY_MS)) /* Drain responses to abandoned attempts. */
         continue;
+}
+
+/* These are NATS's cheapest consumers: in memory, with one replica and no acknowledgments. */
+static void nats_catch_up(struct bench *bench, const struct cpu *cpu, struct log_costs *costs)
+{
+    char subject[64], config[256];
+    for (unsigned log = 0; log < LOGS && bench->logs[log].sent > 0; log++) {
+        snprintf(subject, sizeof(subject), "$JS.API.CONSUMER.DURABLE.CREATE.log%u.reader", log);
+        snprintf(config, sizeof(config),
+                 "{\"stream_name\":\"log%u\",\"config\":{\"durable_name\":\"reader\","
+                 "\"ack_policy\":\"none\",\"num_replicas\":1,\"mem_storage\":true,"
+                 "\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%" PRIu64 "}}",
+                 log, bench->logs[log].first_seq);
+        bench->logs[log].leader = nats_create(bench, subject, config);
+    }
+    struct cpu reading = {0};
+    for (unsigned i = 0; i < cpu->count; i++)
+        cpu_add(&reading, cpu->all[i].name, cpu->all[i].pid);
+    uint64_t begin_us = now_us();
+    for (unsigned log = 0; log < LOGS; log++)
+        nats_pull(bench, log);
+    while (bench->verified < bench->latency.count)
+        CHECK(turn(bench, ANSWER_MS));
+    costs->read_s = (double)(now_us() - begin_us) / 1e6;
+    cpu_end(&reading);
+    costs->read = cpu_of_nodes(&reading);
 }
 
 /* ---- RabbitMQ ---- */
@@ -200,7 +278,7 @@ static amqp_bytes_t queue_name(unsigned log, char name[16])
 static void rabbit_send(struct bench *bench, unsigned writer, struct slice payload)
 {
     char name[16];
-    struct server *server = &bench->servers[bench->leaders[writer % LOGS]];
+    struct server *server = &bench->servers[bench->logs[writer % LOGS].leader];
     amqp_basic_properties_t persistent = {._flags = AMQP_BASIC_DELIVERY_MODE_FLAG,
                                           .delivery_mode = AMQP_DELIVERY_PERSISTENT};
     buf_u32(&server->tags, writer + 1);
@@ -254,7 +332,7 @@ static void rabbit_open(struct bench *bench, uint16_t port)
         bench->servers[i].fd = amqp_get_sockfd(amqp);
     }
     for (unsigned log = 0; log < LOGS; log++) {
-        bench->leaders[log] = log % SERVERS;
+        bench->logs[log].leader = log % SERVERS;
         CHECK(amqp_queue_declare(bench->servers[log % SERVERS].amqp, 1, queue_name(log, name), 0, 1,
                                  0, 0, (amqp_table_t){1, &quorum}) != NULL);
     }
@@ -265,16 +343,22 @@ int main(int argc, char **argv)
     static struct bench bench;
     struct cpu cpu;
     output_use_json(true);
-    if (argc != 5 + SERVERS) {
-        fprintf(stderr, "usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS PID PID PID\n");
+    if (argc != 7 + SERVERS) {
+        fprintf(
+            stderr,
+            "usage: other-append nats|rabbitmq PORT INFLIGHT SECONDS BYTES RECORDS PID PID PID\n");
         return EXIT_USAGE;
     }
     unsigned inflight = (unsigned)strtoul(argv[3], NULL, 10);
-    (strcmp(argv[1], "nats") == 0 ? nats_open : rabbit_open)(&bench,
-                                                             (uint16_t)strtoul(argv[2], NULL, 10));
+    uint64_t records = strtoull(argv[6], NULL, 10);
+    bool nats = strcmp(argv[1], "nats") == 0;
+    bench.records_left = records == 0 ? UINT64_MAX : records;
+    bench.payload_bytes = strtoul(argv[5], NULL, 10);
+    CHECK(bench.payload_bytes <= sizeof(bench.payload));
+    (nats ? nats_open : rabbit_open)(&bench, (uint16_t)strtoul(argv[2], NULL, 10));
     bench.begin_us = mem_zero(inflight * sizeof(bench.begin_us[0]));
     cpu_begin("", &cpu);
-    for (int i = 5; i < argc; i++)
+    for (int i = 7; i < argc; i++)
         cpu_add(&cpu, argv[i], strtol(argv[i], NULL, 10));
     uint64_t begin_us = now_us();
     bench.until_us = begin_us + strtoul(argv[4], NULL, 10) * 1000000;
@@ -283,11 +367,17 @@ int main(int argc, char **argv)
     while (bench.open_count > 0)
         CHECK(turn(&bench, ANSWER_MS));
     cpu_end(&cpu);
-    struct result result = {
-        .what = argv[1],
-        .rate_per_s = (double)bench.latency.count * 1e6 / (double)(now_us() - begin_us),
-        .latencies = {{"latency", &bench.latency}},
-        .done = bench.latency.count};
+    struct log_costs costs = {.write = cpu_of_nodes(&cpu),
+                              .write_s = (double)(now_us() - begin_us) / 1e6};
+    free(bench.begin_us);
+    bench.begin_us = NULL;
+    if (nats && records > 0) nats_catch_up(&bench, &cpu, &costs);
+    struct result result = {.what = argv[1],
+                            .rate_per_s = (double)bench.latency.count / costs.write_s,
+                            .latencies = {{"latency", &bench.latency}},
+                            .done = bench.latency.count,
+                            .verified = bench.verified,
+                            .log = &costs};
     result_print(&result, &cpu);
     return 0;
 }

@@ -111,6 +111,7 @@ class Upgrade(ClusterCase):
             alice.do("send", c=CHAT, n=1, k="msg", b={"text": "hi"})
         self.cluster.build = BUILD
         self.parley("org", "retention", "--hot-days", 90).want("cold history", 1, "requires cluster level 8")
+        self.parley("bench", "append", "--packed").want("packed records", 1, "level 12", "parley cluster upgrade")
         retention = self.parley("keep", CHAT, "--days", 30)
         if RELEASE == "0.1":
             retention.want("retention needs a higher level", 1, "parley cluster upgrade")

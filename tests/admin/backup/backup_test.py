@@ -48,7 +48,7 @@ class Backup(ClusterCase):
 
     def back_up_under_load(self):
         load = self.cluster.spawn("load", BUILD / "parley", "bench", "append", OLD, "--inflight", 16, "--streams", 64,
-                                  "--seconds", 2)
+                                  "--seconds", 2, "--keep")
         cli("backup", "kept", OLD, KEY).want("a backup while others write", 0, "backup 1 ")
         load.wait().want("appends went on", 0)
         cli("backup", "verify", "kept", KEY).want("it is whole", 0, "backup 1 ")

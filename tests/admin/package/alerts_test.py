@@ -182,8 +182,8 @@ class Alerts(ClusterCase):
             with contextlib.suppress(OSError), open("small/other", "ab") as file:
                 file.write(bytes(32 << 20))
 
-        until(lambda: cli("bench", "append", "--nodes", at(4), "--size", 8000, "--inflight", 1, "--seconds", 1)
-              and has_run(), "the node writes a run")
+        until(lambda: cli("bench", "append", "--nodes", at(4), "--size", 8000, "--inflight", 1, "--seconds", 1,
+                          "--keep") and has_run(), "the node writes a run")
         self.cluster.stop(4)
         for file in Path("small/data/part-000").glob("*.run"):
             overwrite(file, 9, b"rust")

@@ -126,7 +126,7 @@ async function measureParley(cluster) {
     await cluster.startFront(1);
     const settings = ['--quota', 100e9, '--throttle', 'off'];
     const token = (await cluster.parley('namespace', 'create', 'bench', ...settings)).trim();
-    const flags = ['--json', '--inflight', IN_FLIGHT, '--seconds', SECONDS];
+    const flags = ['--json', '--packed', '--keep', '--inflight', IN_FLIGHT, '--seconds', SECONDS];
     const cpu = cpuUs();
     const result = JSON.parse(await cluster.parley('bench', 'append', ...flags));
     const direct = row(

@@ -1,0 +1,60 @@
+"""Starts three servers of NATS JetStream or RabbitMQ on loopback, at the ports that other_append.c expects."""
+import os
+import re
+import shutil
+
+from kit import PORT, TOP, Cluster, at, run
+
+SERVERS = 1, 2, 3
+SEARCH_PATH = f"{TOP}/build-tools/bin:{os.environ['PATH']}:/usr/sbin"
+NATS = shutil.which(os.environ.get("NATS") or "nats-server", path=SEARCH_PATH)
+RABBITMQ = shutil.which("/usr/lib/rabbitmq/bin/rabbitmq-server")  # The one in /usr/sbin switches to another user.
+OTHER_SYSTEMS = "nats", "nats-sync", "rabbitmq"
+
+
+def version(system: str) -> str | None:
+    """Return None unless a suitable version is installed."""
+    if system == "rabbitmq":
+        return RABBITMQ and run("dpkg-query", "-Wf", "${source:Upstream-Version}", "rabbitmq-server").stdout
+    numbers = re.findall(r"\d+", run(NATS, "--version").stdout) if NATS else []
+    return ".".join(numbers) if list(map(int, numbers)) >= [2, 10 if system == "nats-sync" else 9] else None
+
+
+def start_nats(cluster: Cluster, setting: str) -> None:
+    routes = ",".join(f"nats://{at(100 + i)}" for i in SERVERS)
+    for i in SERVERS:
+        config = cluster.dir / f"{i}.conf"
+        config.write_text(f'jetstream {{\nstore_dir: "{cluster.dir}/{i}"\n{setting}\n}}\n')
+        cluster.nodes[i] = cluster.spawn(
+            f"nats-{i}", NATS, "--config", config, "--name", f"n{i}", "--addr", "127.0.0.1", "--port", PORT + i,
+            "--cluster_name", "bench", "--cluster", f"nats://{at(100 + i)}", "--routes", routes)
+        cluster.nodes[i].listens(at(i))
+
+
+def start_rabbitmq(cluster: Cluster) -> None:
+    (cluster.dir / "plugins").write_text("[].\n")
+    cluster.spawn("epmd", "epmd", "-address", "127.0.0.1", "-port", PORT + 100)
+    for i in SERVERS:
+        config = cluster.dir / f"{i}.conf"
+        config.write_text(f"listeners.tcp.default = {at(i)}\n"
+                          "distribution.listener.interface = 127.0.0.1\n"
+                          "cluster_formation.peer_discovery_backend = classic_config\n"
+                          "cluster_formation.classic_config.nodes.1 = n1@localhost\n")
+        settings = {
+            "NODENAME": f"n{i}@localhost", "DIST_PORT": PORT + 100 + i, "CONFIG_FILE": config, "ALLOW_INPUT": 1,
+            "MNESIA_BASE": cluster.dir / str(i), "LOG_BASE": cluster.dir,
+            "ENABLED_PLUGINS_FILE": cluster.dir / "plugins",
+            # The +sbwt options turn off busy waiting, which would count as CPU time.
+            "SERVER_ADDITIONAL_ERL_ARGS": "-noinput -start_epmd false +sbwt none +sbwtdcpu none +sbwtdio none "
+                                          "-kernel inet_dist_use_interface {127,0,0,1}"}
+        cluster.nodes[i] = cluster.spawn(f"rabbitmq-{i}", RABBITMQ, env={
+            **os.environ, "HOME": str(cluster.dir), "ERL_EPMD_PORT": str(PORT + 100),
+            **{f"RABBITMQ_{name}": str(value) for name, value in settings.items()}})
+        cluster.nodes[i].listens(at(i))  # The others join the first.
+
+
+def start(cluster: Cluster, system: str) -> None:
+    if system == "rabbitmq":
+        start_rabbitmq(cluster)
+    else:
+        start_nats(cluster, "sync_interval: always" if system == "nats-sync" else "")
