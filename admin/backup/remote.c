@@ -340,6 +340,15 @@ static int file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
     return 0;
 }
 
+/* A bucket cannot reserve space. */
+static int file_allocate(struct env *env, struct env_file *file, uint64_t bytes)
+{
+    (void)env;
+    (void)file;
+    (void)bytes;
+    return ERR_INVAL;
+}
+
 /* ---- reading ---- */
 
 static void file_close(struct env *env, struct env_file *file)
@@ -461,6 +470,7 @@ int remote_open(const struct folder_options *options, struct cli_link *link, con
     remote->ops.file_sync = file_sync;
     remote->ops.file_size = file_size;
     remote->ops.file_truncate = file_truncate;
+    remote->ops.file_allocate = file_allocate;
     remote->ops.replace = file_replace;
     remote->ops.unlink = file_unlink;
     remote->ops.dir_make = dir_make;

@@ -351,6 +351,11 @@ void disk_fail_writes(struct disk *disk, uint64_t count)
     disk->fail_writes = count;
 }
 
+void disk_refuse_allocation(struct disk *disk)
+{
+    disk->cannot_allocate = true;
+}
+
 void disk_set_capacity(struct disk *disk, uint64_t bytes)
 {
     disk->capacity_bytes = bytes;

@@ -24,7 +24,8 @@ struct disk; /* Opaque. Made with its node by jepsen/sim/world.h. */
 /* Let the power fail just before the count-th call from now that changes the disk (1: the very
  * next): that call and all later ones of the node say 0 and do nothing, and the node crashes when
  * the callback that made it returns, or with the next sim_node_crash. 0 takes it back.
- * Calls that change the disk: write, sync, truncate, create, rename, unlink, mkdir, dir_sync. */
+ * Calls that change the disk: write, sync, truncate, allocate, create, rename, unlink, mkdir,
+ * dir_sync. */
 void disk_cut_before(struct disk *disk, uint64_t count);
 uint64_t disk_changes(
     const struct disk *disk); /* Such calls made so far, those refused included. */
@@ -46,6 +47,8 @@ void disk_fail_writes(struct disk *disk, uint64_t count);  /* The next count wri
 void disk_set_capacity(struct disk *disk, uint64_t bytes); /* Full: ERR_NO_SPACE. */
 uint64_t disk_used(const struct disk *disk);               /* Bytes of what can be reached. */
 void disk_stall(struct disk *disk, uint64_t for_us); /* Calls on workers wait until that is over. */
+/* Behave like a file system without fallocate: env_file_allocate returns ERR_INVAL. */
+void disk_refuse_allocation(struct disk *disk);
 
 /* Damage that a checksum must find: xor one byte of a file, durable or not. ERR_NOT_FOUND. */
 MUST_CHECK int disk_flip(struct disk *disk, const char *path, uint64_t offset, uint8_t mask);

@@ -436,3 +436,26 @@ int disk_file_truncate(struct disk *disk, struct env_file *file, uint64_t bytes)
     file_truncate(disk, file->inode, bytes);
     return 0;
 }
+
+/* As on ext4, an allocation that does not fit takes all the space that is left. An allocation
+ * counts as a write for disk_fail_writes. */
+int disk_file_allocate(struct disk *disk, struct env_file *file, uint64_t bytes)
+{
+    CHECK(file->flags & ENV_WRITE);
+    if (disk->cannot_allocate) return ERR_INVAL;
+    if (!disk_may_change(disk)) return 0;
+    CHECK(file->inode->size == 0);
+    disk_spend(disk, WRITE_US);
+    int err = 0;
+    if (!has_room(disk, file->inode, bytes)) {
+        if (disk->used_bytes >= disk->capacity_bytes) return ERR_NO_SPACE;
+        bytes = (disk->capacity_bytes - disk->used_bytes) / PAGE_BYTES * PAGE_BYTES;
+        err = ERR_NO_SPACE;
+    } else if (disk->fail_writes > 0) {
+        disk->fail_writes--;
+        bytes = splitmix_below(&disk->chance, bytes);
+        err = ERR_IO;
+    }
+    file_truncate(disk, file->inode, bytes);
+    return err;
+}

@@ -102,6 +102,7 @@ struct disk {
     struct env_file *files;
     uint64_t capacity_bytes, used_bytes;
 
+    bool cannot_allocate;
     uint64_t fail_syncs, fail_dir_syncs, fail_writes;
     const struct inode *failed; /* The last one whose sync failed. */
     uint64_t stalled_until_us;
@@ -135,6 +136,7 @@ int disk_file_write(struct disk *disk, struct env_file *file, const void *data, 
                     uint64_t offset);
 int disk_file_sync(struct disk *disk, struct env_file *file);
 int disk_file_truncate(struct disk *disk, struct env_file *file, uint64_t bytes);
+int disk_file_allocate(struct disk *disk, struct env_file *file, uint64_t bytes);
 void file_fold(struct inode *inode, uint64_t now_us); /* Completed syncs make durable. */
 void file_fold_until(struct inode *inode, uint64_t number);
 uint64_t file_pending_sectors(const struct inode *inode);

@@ -38,6 +38,8 @@ static void node_boot(void *arg, struct env *env)
 {
     struct grid_node *node = arg;
     diag_init(&node->diag, DIAG_DEBUG, NULL, line_print, node);
+    /* Cover file systems with and without fallocate. */
+    if (node->number % 3 == 0) disk_refuse_allocation(sim_node_disk(node->sim));
     struct node_config config = {
         .dir = "/data",
         .node = (uint8_t)node->number,

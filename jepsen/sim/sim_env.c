@@ -372,6 +372,11 @@ static int env_sim_file_size(struct env *env, struct env_file *file, uint64_t *b
     return 0;
 }
 
+static int env_sim_file_allocate(struct env *env, struct env_file *file, uint64_t bytes)
+{
+    return disk_file_allocate(disk_blocking(env, "env_file_allocate"), file, bytes);
+}
+
 static int env_sim_file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
 {
     return disk_file_truncate(disk_blocking(env, "env_file_truncate"), file, bytes);
@@ -446,6 +451,7 @@ const struct env_ops sim_env_ops = {
     .file_size = env_sim_file_size,
     .file_identity = env_sim_file_identity,
     .file_truncate = env_sim_file_truncate,
+    .file_allocate = env_sim_file_allocate,
     .rename = env_sim_rename,
     .replace = env_sim_replace,
     .unlink = env_sim_unlink,

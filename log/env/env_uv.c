@@ -217,6 +217,7 @@ static const struct env_ops env_uv_ops = {
     .file_size = env_uv_file_size,
     .file_identity = env_uv_file_identity,
     .file_truncate = env_uv_file_truncate,
+    .file_allocate = env_uv_file_allocate,
     .rename = env_uv_rename,
     .replace = env_uv_replace,
     .unlink = env_uv_unlink,

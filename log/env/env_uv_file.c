@@ -135,6 +135,20 @@ int env_uv_file_truncate(struct env *env, struct env_file *file, uint64_t bytes)
     return rv == 0 ? 0 : err_from_errno(errno);
 }
 
+/* posix_fallocate is avoided: without support from the file system, it writes single bytes, which
+ * direct I/O rejects. A seccomp filter reports ENOSYS or EPERM. */
+int env_uv_file_allocate(struct env *env, struct env_file *file, uint64_t bytes)
+{
+    (void)env;
+    int rv;
+    do
+        rv = fallocate(file->fd, 0, 0, (off_t)bytes);
+    while (rv != 0 && errno == EINTR);
+    if (rv == 0) return 0;
+    bool unsupported = errno == EOPNOTSUPP || errno == ENOSYS || errno == EPERM;
+    return unsupported ? ERR_INVAL : err_from_errno(errno);
+}
+
 int env_uv_rename(struct env *env, const char *from, const char *to)
 {
     (void)env;

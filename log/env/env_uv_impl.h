@@ -188,6 +188,7 @@ int env_uv_file_sync(struct env *env, struct env_file *file);
 int env_uv_file_size(struct env *env, struct env_file *file, uint64_t *bytes);
 uint64_t env_uv_file_identity(struct env *env, struct env_file *file);
 int env_uv_file_truncate(struct env *env, struct env_file *file, uint64_t bytes);
+int env_uv_file_allocate(struct env *env, struct env_file *file, uint64_t bytes);
 int env_uv_rename(struct env *env, const char *from, const char *to);
 int env_uv_replace(struct env *env, const char *dir, const char *from, const char *to);
 int env_uv_unlink(struct env *env, const char *path);

@@ -5,6 +5,10 @@
  * goes when the first is done. A batch that does not fit into the file goes into the next one,
  * which another lane made ahead; its head is written and synced first.
  *
+ * A busy log, one with large batches, allocates that file without writing zeros. If the log turns
+ * quiet in such a file, a batch now and then is padded with zeros, so that the following ones
+ * overwrite written blocks again. The padding is part of the batch's write and cannot race with it.
+ *
  * When it goes wrong: an error of the lane stops the process. When the next file is not there yet,
  * the batch waits; also while too many files are open to make one. When there is no room for a
  * whole one, handlers.space tells, and a small one takes what must be written all the same: terms
@@ -34,6 +38,11 @@ enum {
     /* A batch up to this size is brief work. With larger ones the loop has enough to do meanwhile.
      */
     BRIEF_BYTES = 32 * 1024,
+    /* From this mean batch size on, zeros cost more than the journal commit that they save. */
+    BUSY_BYTES = 16 * 1024,
+    BUSY_FILE_SHARE = 256, /* The threshold is at most this fraction of a file, for tiny files. */
+    MEAN_BATCHES = 8,      /* The span of the moving average. */
+    PADDING_BATCHES = 16,  /* Padding lasts for this many batches at the threshold: 256 KiB. */
 };
 
 /* The batch on its way to the disk. The lane touches nothing but this. */
@@ -48,6 +57,7 @@ struct writing {
     struct wal_batch *batch; /* Owned; NULL: none is under way. */
     wal_number_t number;     /* The file's. */
     uint64_t offset, salt;
+    size_t padding_bytes; /* Zeros to write after the batch. */
     uint64_t begun_us;
     int err;
 };
@@ -61,7 +71,7 @@ struct making {
     const char *dir; /* Borrowed from struct wal. */
     wal_number_t number;
     uint64_t whole_bytes;
-    uint64_t sync_mib;     /* As for wal_file_make. */
+    struct wal_fill fill;
     uint64_t bytes;        /* The size to create, and afterwards the size that it has. */
     struct env_file *file; /* Owned when AHEAD_READY. */
     int err;
@@ -98,6 +108,8 @@ struct wal {
     wal_number_t number;   /* Its number. */
     uint64_t file_bytes;   /* Its size. */
     uint64_t end;          /* Where its next batch goes. */
+    uint64_t written_end;  /* From this offset on, it is only allocated. */
+    uint64_t mean_bytes;   /* The moving average of batch sizes. */
 
     struct env_lane *write_lane, *files_lane;
     struct writing writing;
@@ -128,6 +140,43 @@ static void stop_unless_ok(const struct wal *wal, int err, wal_number_t number, 
     CHECK(err == 0);
 }
 
+/* ---- busy or quiet ---- */
+
+static uint64_t busy_bytes(const struct wal *wal)
+{
+    uint64_t share = wal->making.whole_bytes / BUSY_FILE_SHARE;
+    return share < BUSY_BYTES ? share : BUSY_BYTES;
+}
+
+static bool is_busy(const struct wal *wal)
+{
+    return wal->mean_bytes >= busy_bytes(wal);
+}
+
+/* Sizes are capped, so that the log is quiet again about 16 small batches after any burst. */
+static void mean_add(struct wal *wal, uint64_t bytes)
+{
+    uint64_t most = MEAN_BATCHES * busy_bytes(wal);
+    if (bytes > most) bytes = most;
+    wal->mean_bytes = ((MEAN_BATCHES - 1) * wal->mean_bytes + bytes) / MEAN_BATCHES;
+}
+
+static uint64_t page_end(uint64_t offset)
+{
+    return (offset + ENV_DIRECT_BYTES - 1) / ENV_DIRECT_BYTES * ENV_DIRECT_BYTES;
+}
+
+/* Return the padding for the batch that ends at wal->end, and count both as written. */
+static size_t padding_take(struct wal *wal)
+{
+    uint64_t end = page_end(wal->end), bytes = 0;
+    if (end <= wal->written_end) return 0;
+    if (!is_busy(wal) && !MUTANT(wal_unpadded)) bytes = page_end(PADDING_BATCHES * busy_bytes(wal));
+    if (bytes > wal->file_bytes - end) bytes = wal->file_bytes - end;
+    wal->written_end = end + bytes;
+    return (size_t)bytes;
+}
+
 /* ---- the next file ---- */
 
 /* What is made of the last room on the disk; it takes any batch. */
@@ -151,12 +200,12 @@ static void make_work(struct env_work *work)
     struct env *env = making->env;
     making->err = wal_files_room(env, making->dir, making->whole_bytes);
     if (making->err == 0)
-        making->err = wal_file_make(env, making->dir, making->number, making->bytes,
-                                    making->sync_mib, &making->file);
+        making->err = wal_file_make(env, making->dir, making->number, making->bytes, &making->fill,
+                                    &making->file);
     making->low = making->err == ERR_NO_SPACE;
     if (!making->low) return;
     making->bytes = small_bytes(making->whole_bytes);
-    making->err = wal_file_make(env, making->dir, making->number, making->bytes, making->sync_mib,
+    making->err = wal_file_make(env, making->dir, making->number, making->bytes, &making->fill,
                                 &making->file);
 }
 
@@ -165,7 +214,8 @@ static void make_work(struct env_work *work)
  * synced only once: the log can write nothing until it exists. */
 static void make_begin(struct wal *wal)
 {
-    wal->making.sync_mib =
+    wal->making.fill.allocate = is_busy(wal) && !MUTANT(wal_always_filled);
+    wal->making.fill.sync_mib =
         wal->file == NULL ? UINT64_MAX : 1 + wal->stats.sync_us_last / FILL_US_PER_MIB;
     wal->making.bytes = next_file_bytes(wal);
     wal->making.number = wal->number + 1;
@@ -246,6 +296,7 @@ static void file_switch(struct wal *wal, batch_t first)
     wal->writing.finished = wal->file;
     wal->file = wal->making.file;
     wal->file_bytes = wal->making.bytes;
+    wal->written_end = wal->making.fill.allocate ? 0 : wal->file_bytes;
     wal->number = wal->making.number;
     wal->end = wal->writing.head.len;
     wal_state_begin_file(&wal->state, wal->number, key.id, wal->end);
@@ -304,12 +355,12 @@ static void write_work(struct env_work *work)
         wal_batch_encrypt(buf_bytes(bytes), writing->batch->number, writing->cipher);
     wal_batch_seal(buf_bytes(bytes), writing->number, writing->batch->number, writing->salt);
     if (head->len > 0) {
-        err = wal_pages_write(&writing->pages, writing->env, writing->file, buf_bytes(head), 0);
+        err = wal_pages_write(&writing->pages, writing->env, writing->file, buf_bytes(head), 0, 0);
         if (err == 0) err = env_file_sync(writing->env, writing->file);
     }
     if (err == 0)
         err = wal_pages_write(&writing->pages, writing->env, writing->file, buf_bytes(bytes),
-                              writing->offset);
+                              writing->offset, writing->padding_bytes);
     if (err == 0 && !MUTANT(sync_skipped)) err = env_file_sync(writing->env, writing->file);
     if (writing->finished != NULL) env_file_close(writing->env, writing->finished);
     writing->err = err;
@@ -369,6 +420,8 @@ static void write_begin(struct wal *wal, struct wal_batch *batch)
     writing->begun_us = env_now_us(wal->env);
     wal->waits = false;
     wal->end += batch->bytes.len;
+    mean_add(wal, batch->bytes.len);
+    writing->padding_bytes = padding_take(wal);
     wal_state_last_file(&wal->state)->bytes = wal->end;
 }
 
@@ -431,7 +484,8 @@ static void commit(struct wal *wal)
     struct wal_batch *batch = batch_next(wal);
     if (batch != NULL) {
         write_begin(wal, batch);
-        wal->writing.work.brief = batch->bytes.len <= BRIEF_BYTES && wal->writing.head.len == 0;
+        wal->writing.work.brief = batch->bytes.len + wal->writing.padding_bytes <= BRIEF_BYTES &&
+                                  wal->writing.head.len == 0;
         env_work_submit(wal->env, wal->write_lane, &wal->writing.work);
     } else if (wal->queue.first != NULL && !wal->waits) {
         wal->waits = true;

@@ -7,7 +7,8 @@
  *
  * Small batches are brief work (log/env/env.h): while the disk is quick, the loop's thread writes
  * them. Files are filled with zeroes ahead and written past the page cache: a sync waits for its
- * own bytes, and for nothing else that the file system has to do.
+ * own bytes, and for nothing else that the file system has to do. While batches are large,
+ * the zeros would double what is written, so files are only allocated.
  *
  * Owns:   the files *.wal of its folder. Borrows: env.
  * Thread: the loop's. wal_open and wal_close block.

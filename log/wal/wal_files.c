@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#include "log/base/mutant.h"
+
 enum { FILL_BYTES = 1024 * 1024 }; /* Written at once. */
 
 static int fill_zeroes(struct env *env, struct env_file *file, uint64_t bytes, uint64_t sync_mib)
@@ -24,6 +26,17 @@ static int fill_zeroes(struct env *env, struct env_file *file, uint64_t bytes, u
     return err;
 }
 
+static int reserve(struct env *env, struct env_file *file, uint64_t bytes, struct wal_fill *fill)
+{
+    if (fill->allocate) {
+        int err = env_file_allocate(env, file, bytes);
+        if (err == 0 || MUTANT(wal_unreserved)) return env_file_sync(env, file);
+        if (err != ERR_INVAL) return err;
+        fill->allocate = false;
+    }
+    return fill_zeroes(env, file, bytes, fill->sync_mib);
+}
+
 int wal_files_room(struct env *env, const char *dir, uint64_t bytes)
 {
     uint64_t free_bytes;
@@ -33,7 +46,7 @@ int wal_files_room(struct env *env, const char *dir, uint64_t bytes)
 }
 
 int wal_file_make(struct env *env, const char *dir, wal_number_t number, uint64_t bytes,
-                  uint64_t sync_mib, struct env_file **out)
+                  struct wal_fill *fill, struct env_file **out)
 {
     char aside[WAL_PATH_BYTES], path[WAL_PATH_BYTES];
     struct env_file *file;
@@ -42,7 +55,7 @@ int wal_file_make(struct env *env, const char *dir, wal_number_t number, uint64_
     int err = env_file_open(env, aside, ENV_WRITE | ENV_CREATE | ENV_DIRECT, &file);
     if (err != 0) return err;
     const char *name = aside;
-    err = fill_zeroes(env, file, bytes, sync_mib);
+    err = reserve(env, file, bytes, fill);
     if (err == 0) err = env_rename(env, aside, path);
     if (err == 0) name = path;
     if (err == 0) err = env_dir_sync(env, dir);

@@ -3,6 +3,8 @@
 
 #include "log/base/aligned.h"
 
+#include "log/base/mutant.h"
+
 enum { KEEP_BYTES = 1024 * 1024 }; /* A buffer beyond this is for bursts. */
 
 /* Room for `bytes`, the first page kept. */
@@ -21,17 +23,18 @@ static void pages_fit(struct wal_pages *pages, size_t bytes)
 }
 
 int wal_pages_write(struct wal_pages *pages, struct env *env, struct env_file *file,
-                    struct slice bytes, uint64_t offset)
+                    struct slice bytes, uint64_t offset, size_t padding_bytes)
 {
     size_t before = (size_t)(offset % ENV_DIRECT_BYTES);
     CHECK(before == 0 || before == pages->end);
     size_t end = before + bytes.len;
     size_t whole = (end + ENV_DIRECT_BYTES - 1) / ENV_DIRECT_BYTES * ENV_DIRECT_BYTES;
     pages->end = before;
-    pages_fit(pages, whole);
+    pages_fit(pages, whole + padding_bytes);
     memcpy(pages->bytes + before, bytes.data, bytes.len);
-    memset(pages->bytes + end, 0, whole - end);
-    int err = env_file_write(env, file, pages->bytes, whole, offset - before);
+    memset(pages->bytes + end, 0, whole + padding_bytes - end);
+    if (padding_bytes > 0 && MUTANT(wal_padding_early)) memset(pages->bytes + end - 16, 0, 16);
+    int err = env_file_write(env, file, pages->bytes, whole + padding_bytes, offset - before);
     pages->end = end % ENV_DIRECT_BYTES;
     if (pages->end > 0) memmove(pages->bytes, pages->bytes + whole - ENV_DIRECT_BYTES, pages->end);
     return err;

@@ -16,9 +16,10 @@ struct wal_pages {
 };
 
 /* Write bytes at offset: a page's beginning, or where the last write to the same file ended.
+ * The same write adds padding_bytes of zeros, a whole number of pages, after the last page.
  * Errors: as env_file_write. */
 MUST_CHECK int wal_pages_write(struct wal_pages *pages, struct env *env, struct env_file *file,
-                               struct slice bytes, uint64_t offset);
+                               struct slice bytes, uint64_t offset, size_t padding_bytes);
 void wal_pages_free(struct wal_pages *pages);
 
 #endif /* LOG_WAL_WAL_PAGES_H_ */

@@ -86,6 +86,10 @@ parley_test(changed_test unit parley_sim
 parley_test(feed_test unit parley_sim
   store_rig.c
   feed_test.c)
+parley_test(wal_busy_test simulation parley_sim
+  wal_busy_test.c
+  wal_rig.c
+  wal_scene.c)
 parley_test(wal_crash_test simulation parley_sim
   wal_crash_test.c
   wal_rig.c

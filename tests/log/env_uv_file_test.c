@@ -48,6 +48,21 @@ Test(env_uv_file, what_is_written_is_read)
     env_file_close(env, file);
 }
 
+Test(env_uv_file, allocated_space_reads_as_zeros)
+{
+    enum { BYTES = 1 << 20 };
+    struct env_file *file;
+    char text[8] = "1234567";
+    size_t got = 0;
+    cr_assert_eq(env_file_open(env, path, ENV_READ | ENV_WRITE | ENV_CREATE, &file), 0);
+    int err = env_file_allocate(env, file, BYTES);
+    cr_expect(err == 0 || err == ERR_INVAL);
+    cr_expect_eq(env_file_read(env, file, text, sizeof(text), BYTES - 4, &got), 0);
+    cr_expect_eq(got, err == 0 ? 4 : 0);
+    cr_expect_eq(memcmp(text, "\0\0\0", got), 0);
+    env_file_close(env, file);
+}
+
 Test(env_uv_file, opening_tells_absent_from_present)
 {
     struct env_file *file;
