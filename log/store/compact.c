@@ -16,7 +16,12 @@
  * the store as it was; the file is deleted, at the latest at the next start, and another attempt
  * waits. Invariants: one manifest is written at a time. Checkpoints put runs in front of the chosen
  * ones meanwhile, and an install or a repair may replace some: then the work was in vain. Runs are
- * in the order of their last entries, newest first: a merged one is where its newest part was. */
+ * in the order of their last entries, newest first: a merged one is where its newest part was.
+ *
+ * Runs of large appended records are left alone until the store has COMPACT_RUNS_TOLERATED runs.
+ * Merging them frees no space, and a reader needs as many blocks afterward. It only saves seeks. */
+#include "log/store/compact.h"
+
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
@@ -31,9 +36,11 @@ enum {
     RUNS_COUNT_MAX = 16,                /* At once: each takes two blocks of memory. */
     RUN_BYTES_MIN = 1024 * 1024,        /* Smaller ones count as this: a file costs a seek. */
     STEP_BYTES = 2 * 1024 * 1024,       /* Some 10 ms of a core, then a sync. */
-    STEP_RUNS = 16,       /* With each call one such step, and another for so many runs, */
-    STEPS_MAX = 8,        /* up to this. */
-    AGAIN_MS = 10 * 1000, /* After one that failed; */
+    STEP_RUNS = 16,         /* With each call one such step, and another for so many runs, */
+    STEPS_MAX = 8,          /* up to this. */
+    ALLOWED_STEPS_MAX = 16, /* The limit for store_compact_allow. */
+    LARGE_ROW_BYTES = 1024, /* Compressed. Messages, keys and state rows average far less. */
+    AGAIN_MS = 10 * 1000,   /* After one that failed; */
     DAMAGE_AGAIN_MS = 10 * 60 * 1000, /* and when a run is damaged: that does not mend itself. */
 };
 /* Neighbours that would be larger together stay as they are: each merge of theirs takes hours. */
@@ -84,6 +91,7 @@ struct group {
     unsigned holds;  /* Bits of enum run_holds: of them, */
     unsigned passed; /* and of those between them that stay where they are. */
     uint64_t bytes, largest, file_bytes;
+    uint64_t appended_bytes; /* The part of `bytes` in runs for which is_appended holds. */
 };
 
 static uint64_t weight(const struct run *run)
@@ -97,6 +105,25 @@ static bool stays(const struct view *view, const struct run *run)
 {
     return run_holds(run) == RUN_BULK &&
            run_file_bytes(run) >= BULK_BYTES_MIN << view->runs_count / BULK_COUNT;
+}
+
+/* Whether the run consists mostly of large rows, and erases or trims nothing in older runs. */
+static bool is_appended(const struct run *run)
+{
+    const struct run_footer *facts = run_facts(run);
+    uint64_t bytes = run_file_bytes(run);
+    return run_holds(run) == RUN_OTHERS && bytes >= RUN_BYTES_MIN &&
+           bytes / LARGE_ROW_BYTES >= facts->rows_count &&
+           (facts->erased_ms == INT64_MAX || MUTANT(trims_deferred));
+}
+
+/* The number of runs, without bulk runs and those that are left unmerged on purpose. */
+static unsigned backlog_count(const struct view *view)
+{
+    unsigned tolerated = 0;
+    for (unsigned i = 0; i < view->runs_count && tolerated < COMPACT_RUNS_TOLERATED; i++)
+        tolerated += is_appended(view->runs[i]);
+    return view->runs_count - view->bulk_count - tolerated;
 }
 
 /* Take the run to the group, or pass it over, since it shares no stream with them. False: neither
@@ -114,6 +141,7 @@ static bool group_add(struct group *group, const struct view *view, unsigned pla
     group->choice.places[group->choice.count++] = place;
     group->holds |= holds;
     group->bytes += weight(run);
+    if (is_appended(run)) group->appended_bytes += weight(run);
     group->file_bytes += run_file_bytes(run);
     if (weight(run) > group->largest) group->largest = weight(run);
     return group->bytes <= MERGED_BYTES_MAX;
@@ -121,10 +149,13 @@ static bool group_add(struct group *group, const struct view *view, unsigned pla
 
 /* Whether they should become one. The more of their kind there are, the less similar they have to
  * be. */
-static bool worth_it(const struct group *group, const struct view *view)
+static bool worth_it(const struct group *group, const struct view *view, unsigned backlog)
 {
     bool bulk = group->holds == RUN_BULK, small = group->bytes <= RUNS_SMALL_BYTES && !bulk;
-    unsigned unlike = bulk ? view->bulk_count / 64 : (view->runs_count - view->bulk_count) / 4;
+    unsigned unlike = bulk ? view->bulk_count / 64 : backlog / 4;
+    bool crowded =
+        view->runs_count - view->bulk_count > COMPACT_RUNS_TOLERATED && !MUTANT(appends_unmerged);
+    if (group->appended_bytes > group->bytes / 2 && !crowded) return false;
     if (unlike < 2) unlike = 2;
     if (group->choice.count < (small ? RUNS_SMALL_MIN : RUNS_COUNT_MIN)) return false;
     return group->largest * group->choice.count <= unlike * group->bytes;
@@ -132,15 +163,15 @@ static bool worth_it(const struct group *group, const struct view *view)
 
 /* Look for a better group among those that begin with run `first`; *least: of the best one so far,
  * bytes for each file that goes. */
-static int choose_from(const struct view *view, unsigned first, uint64_t room_bytes,
-                       uint64_t *least, struct choice *choice)
+static int choose_from(const struct view *view, unsigned backlog, unsigned first,
+                       uint64_t room_bytes, uint64_t *least, struct choice *choice)
 {
     struct group group = {0};
     int err = ERR_NOT_FOUND;
     for (unsigned i = first; i < view->runs_count && group.choice.count < RUNS_COUNT_MAX; i++) {
         unsigned before = group.choice.count;
         if (!group_add(&group, view, i)) break;
-        if (group.choice.count == before || !worth_it(&group, view)) continue;
+        if (group.choice.count == before || !worth_it(&group, view, backlog)) continue;
         if (group.file_bytes > room_bytes && err != 0) err = ERR_NO_SPACE;
         if (group.file_bytes > room_bytes || group.bytes / before >= *least) continue;
         *least = group.bytes / before;
@@ -153,10 +184,11 @@ static int choose_from(const struct view *view, unsigned first, uint64_t room_by
 /* ERR_NO_SPACE: there are some, but they do not fit into room_bytes. ERR_NOT_FOUND: none. */
 static int choose_similar(const struct view *view, uint64_t room_bytes, struct choice *choice)
 {
+    unsigned backlog = backlog_count(view);
     uint64_t least = UINT64_MAX;
     int err = ERR_NOT_FOUND;
     for (unsigned i = 0; i < view->runs_count; i++) {
-        int found = choose_from(view, i, room_bytes, &least, choice);
+        int found = choose_from(view, backlog, i, room_bytes, &least, choice);
         if (found == 0 || (found == ERR_NO_SPACE && err != 0)) err = found;
     }
     return err;
@@ -597,7 +629,7 @@ static int compact(struct store *store, uint64_t room_bytes, bool may_erase)
     }
     if (store->merging.compaction == NULL || (!compaction->busy && waits(compaction))) return 0;
     if (compaction->busy) return 1;
-    compaction->steps_left = 1 + store_runs_count(store) / STEP_RUNS;
+    compaction->steps_left = 1 + backlog_count(store->view) / STEP_RUNS;
     if (compaction->steps_left > STEPS_MAX) compaction->steps_left = STEPS_MAX;
     step_begin(compaction);
     return 1;
@@ -611,6 +643,15 @@ int store_compact(struct store *store, uint64_t room_bytes)
 int store_merge(struct store *store, uint64_t room_bytes)
 {
     return compact(store, room_bytes, false);
+}
+
+void store_compact_allow(struct store *store, uint64_t bytes)
+{
+    struct compaction *compaction = store->merging.compaction;
+    CHECK(compaction != NULL);
+    uint64_t steps = bytes / STEP_BYTES;
+    if (steps > ALLOWED_STEPS_MAX) steps = ALLOWED_STEPS_MAX;
+    if (compaction->steps_left < steps) compaction->steps_left = (unsigned)steps;
 }
 
 bool compaction_cancel(struct store *store)

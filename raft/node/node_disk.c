@@ -5,7 +5,13 @@
  * notified so that one of them takes over. If checkpoints fail to shrink the WAL, writes are
  * delayed, and a stopped replica discards its log. */
 #include "log/base/mutant.h"
+#include "log/store/compact.h"
 #include "raft/node/node_impl.h"
+
+enum {
+    DEBT_PER_BYTE = 4, /* Merges copy a byte about this often on its way into the largest runs. */
+    DEBT_TICKS = 100,  /* Each tick pays this fraction of the debt, which spreads it over 5 s. */
+};
 
 uint8_t node_flags(const struct node *node)
 {
@@ -93,7 +99,9 @@ static void checkpoints_tick(struct node *node)
     unsigned most = NODE_CHECKPOINTS_MAX + node->local.parts_count / 64;
     while (running++ < most) {
         struct part *part = checkpoint_due(node);
-        if (part != NULL) part_checkpoint(part);
+        if (part == NULL) return;
+        node->disk.debt_bytes += DEBT_PER_BYTE * store_dirty_bytes(part_store(part));
+        part_checkpoint(part);
     }
 }
 
@@ -102,10 +110,20 @@ static void checkpoints_tick(struct node *node)
 /* The compactions of one tick. */
 struct compactions {
     uint64_t room_bytes;
+    uint64_t allowed_bytes; /* For each compaction, beyond its first step. */
     /* Each active partition's run count plus 1, or 0 once the partition has had its turn. */
     unsigned runs[PARTITIONS_MAX];
     unsigned erasing, merging;
 };
+
+/* Return this tick's installment of the merge debt. It lapses if no merge is due, so a merge
+ * on a quiet node stays slow and does not disturb requests. */
+static uint64_t debt_take(struct node_disk *disk)
+{
+    uint64_t bytes = disk->debt_bytes / DEBT_TICKS;
+    disk->debt_bytes -= bytes;
+    return MUTANT(merges_unpaced) ? 0 : bytes;
+}
 
 static bool has_slot(const struct compactions *tick)
 {
@@ -117,6 +135,7 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
     struct part *part = node->local.parts[i];
     tick->runs[i] = 0;
     if (!part_compact(part, tick->room_bytes, may_erase)) return;
+    store_compact_allow(part_store(part), tick->allowed_bytes);
     node->disk.compacting = true;
     if (store_compaction(part_store(part)) == STORE_ERASING)
         tick->erasing++;
@@ -124,8 +143,8 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
         tick->merging++;
 }
 
-/* Advance each compaction by one step. A compaction uses only a fraction of a core and of the
- * disk's bandwidth. At most NODE_COMPACTIONS_MAX compactions run at once, chosen in this order:
+/* Advance each compaction by one step, or by more if the node has merge debt.
+ * At most NODE_COMPACTIONS_MAX compactions run at once, chosen in this order:
  * 1. Compactions that are already running.
  * 2. An erasure that is due. Erasures can take hours, so only one runs at a time.
  * 3. Merges, starting with the partition that has the most runs.
@@ -134,7 +153,8 @@ static void compact_step(struct node *node, struct compactions *tick, unsigned i
  * runs. */
 static void compact_tick(struct node *node)
 {
-    struct compactions tick = {.room_bytes = node_disk_room(node)};
+    struct compactions tick = {.room_bytes = node_disk_room(node),
+                               .allowed_bytes = debt_take(&node->disk)};
     enum store_compaction states[PARTITIONS_MAX];
     unsigned count = node->local.parts_count;
     node->disk.compacting = false;

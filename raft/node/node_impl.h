@@ -258,6 +258,7 @@ bool past_clear(struct node *node); /* True when no file of the past is left; el
 
 struct node_disk {
     bool compacting;      /* The last tick made a step of a compaction. */
+    uint64_t debt_bytes;  /* The merging that recent checkpoints are expected to cause. */
     int64_t hour_wall_ms; /* Partitions that changed write a checkpoint after each hour, */
     uint64_t hour_ms;     /* which began then. */
     int64_t log_wall_ms;  /* When the WAL went on in another file because of the old one's age. */

@@ -5,12 +5,14 @@
 #include <stdlib.h>
 
 #include "jepsen/sim/splitmix.h"
+#include "log/store/compact.h"
 #include "tests/log/store_rig.h"
 
 enum { HOUR_MS = 3600 * 1000, NOISE_BYTES = 40000 };
 
 static struct world *world;
 static struct rig rig, source;
+static seq_t extra_records;        /* Those beyond the first of each entry. */
 static uint8_t noise[NOISE_BYTES]; /* Nothing packs it: it lies in the files as it is. */
 
 static void set_up(void)
@@ -75,7 +77,7 @@ static uint64_t runs_count(const struct rig *of)
     return stats.runs_count;
 }
 
-/* Every record can be read, and there are as many as entries. */
+/* Every record can be read, and none is missing. */
 static void expect_whole(struct rig *of)
 {
     seq_t next = 1, last;
@@ -90,7 +92,7 @@ static void expect_whole(struct rig *of)
         last = query.head.last;
         buf_free(&query.rows);
     } while (next <= last);
-    cr_assert_eq(last, store_facts(of->store)->index);
+    cr_assert_eq(last, store_facts(of->store)->index + extra_records);
 }
 
 Test(compact, a_thousand_checkpoints_leave_few_runs_and_the_same_state)
@@ -108,10 +110,18 @@ Test(compact, a_thousand_checkpoints_leave_few_runs_and_the_same_state)
     expect_whole(&rig);
 }
 
+/* A large run of small records, as chats produce. */
 static void append_large(struct rig *to)
 {
-    for (unsigned i = 0; i < 100; i++)
-        append(to, (struct slice){noise, NOISE_BYTES});
+    enum { BYTES = 730, RECORDS = 50 };
+    struct txn_record records[RECORDS];
+    struct txn txn = {.stream = slice_str("s"), .records = records, .records_count = RECORDS};
+    for (size_t i = 0; i < RECORDS; i++)
+        records[i] = (struct txn_record){.payload = {noise + i * BYTES, BYTES}};
+    for (unsigned i = 0; i < 100; i++) {
+        cr_assert_eq(rig_txn(to, &txn, env_wall_ms(to->env)).status, 0);
+        extra_records += RECORDS - 1;
+    }
     checkpoint(to); /* 3.8 MiB. */
 }
 
@@ -154,6 +164,55 @@ Test(compact, what_gathered_is_merged_at_little_cost)
     cr_expect_lt(runs_count(&rig), 20);
     cr_expect_lt(compacted_bytes(), 4 * RUNS * BYTES, "%u MB", (unsigned)(compacted_bytes() >> 20));
     expect_whole(&rig);
+}
+
+/* ---- runs of large records ---- */
+
+enum { BATCHES = 27, APPENDED_BYTES = BATCHES * NOISE_BYTES }; /* Just over 1 MiB. */
+
+static void append_batches(void)
+{
+    for (unsigned i = 0; i < BATCHES; i++)
+        append(&rig, (struct slice){noise, NOISE_BYTES});
+    checkpoint(&rig);
+    cr_assert_eq(compact(&rig), 0);
+}
+
+Test(compact, appended_runs_are_merged_only_to_bound_their_number)
+{
+    enum { RUNS = 70 };
+    for (unsigned i = 1; i <= RUNS; i++) {
+        append_batches();
+        cr_assert_leq(runs_count(&rig), COMPACT_RUNS_TOLERATED, "too many runs");
+        if (i <= COMPACT_RUNS_TOLERATED) cr_assert_eq(compacted_bytes(), 0);
+    }
+    cr_expect_lt(compacted_bytes(), RUNS * APPENDED_BYTES / 2);
+    expect_whole(&rig);
+}
+
+Test(compact, trimmed_appends_are_merged_as_usual)
+{
+    struct store_stats stats;
+    for (seq_t i = 1; i <= 20; i++) {
+        append_batches();
+        struct txn trim = {.stream = slice_str("s"), .trim = i * BATCHES};
+        cr_assert_eq(rig_txn(&rig, &trim, env_wall_ms(rig.env)).status, 0);
+        store_stats(rig.store, &stats);
+        cr_assert_lt(stats.runs_bytes, 8 * APPENDED_BYTES, "trimmed records pile up");
+    }
+}
+
+Test(compact, unmerged_appends_leave_the_disk_within_half_a_day_of_a_trim)
+{
+    enum { RUNS = 10 };
+    for (unsigned i = 0; i < RUNS; i++)
+        append_batches();
+    struct txn trim = {.stream = slice_str("s"), .trim = RUNS * BATCHES + 1};
+    cr_assert_eq(rig_txn(&rig, &trim, env_wall_ms(rig.env)).status, 0);
+    checkpoint(&rig);
+    sim_node_wall_shift(rig.node, 12 * HOUR_MS);
+    cr_assert_eq(compact(&rig), 0);
+    cr_expect_not(rig_holds(&rig, (struct slice){noise + 500, 64}));
 }
 
 /* ---- what was erased ---- */

@@ -107,6 +107,61 @@ Test(grid_merge, writers_are_slowed_until_it_caught_up)
     world_run_for(grid.world, SECOND_US);
 }
 
+/* ---- the pace of merges ---- */
+
+enum { BATCH_RECORDS = 6, BATCHES = 900 };
+
+static void batch_done(struct client_txn *req, int err, const struct outcome *outcome,
+                       uint32_t after_ms)
+{
+    (void)req;
+    (void)after_ms;
+    cr_assert(err == 0 && outcome->status == 0, "%s", err_text(err));
+    written_count++;
+}
+
+/* Write about 80 MB/s to all partitions. The trim keeps merges from being deferred. */
+static void write_batches(void)
+{
+    static struct client_txn reqs[BATCHES];
+    struct txn_record records[BATCH_RECORDS];
+    for (size_t i = 0; i < sizeof(payload); i++)
+        payload[i] = (uint8_t)env_random(grid.env);
+    for (size_t i = 0; i < BATCH_RECORDS; i++)
+        records[i] = (struct txn_record){.payload = {payload, sizeof(payload)}};
+    for (unsigned i = 0; i < BATCHES; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "s%u", i % 64);
+        struct txn txn = {.stream = slice_str(name),
+                          .records = records,
+                          .records_count = BATCH_RECORDS,
+                          .trim = 2,
+                          .packed = true};
+        reqs[i] = (struct client_txn){.txn = &txn, .deadline_ms = 60000, .done = batch_done};
+        client_txn(grid.client, &reqs[i]);
+        world_run_for(grid.world, 2200);
+    }
+}
+
+static bool is_merging(void *arg)
+{
+    (void)arg;
+    for (part_t p = 0; p < GRID_PARTS; p++)
+        if (store_compaction(part_store(grid_part(&grid, 0, p))) != STORE_IDLE) return true;
+    return false;
+}
+
+Test(grid_merge, merges_keep_up_with_fast_writes)
+{
+    grid_tear_down(&grid);
+    grid_set_up(&grid, 3, 1, 32 * 1024 * 1024);
+    write_batches();
+    cr_expect(world_run_until(grid.world, is_merging, NULL, SECOND_US));
+    world_run_for(grid.world, SECOND_US);
+    cr_expect_eq(written_count, BATCHES);
+    cr_expect_not(world_run_until(grid.world, is_merging, NULL, SECOND_US), "merges are behind");
+}
+
 /* ---- erasure beside merges ---- */
 
 static void txn_done(struct client_txn *req, int err, const struct outcome *outcome,
