@@ -391,7 +391,7 @@ static void set_do(struct change *c, const struct txn_set *set)
     }
     attribute_row_put(value, &row);
     if (stamp) buf_put(value, set->value.data, set->value.len);
-    put_flagged(c, &key, drop ? ROW_DELETED : 0, NULL);
+    put_flagged(c, &key, drop ? ROW_DELETED : 0);
     c->changed = true;
 }
 
@@ -528,7 +528,7 @@ static void chain_step(struct change *c, struct record_view *record)
 
 static void record_do(struct change *c, const struct txn_record *record)
 {
-    struct row_key key, before;
+    struct row_key key;
     uint8_t salt[SHA_BYTES]; /* Its first bytes. */
     struct buf *tags = &c->store->applier.scratch;
     tags->len = 0;
@@ -550,20 +550,15 @@ static void record_do(struct change *c, const struct txn_record *record)
         .payload = record->payload,
         .tags = buf_bytes(tags),
     };
-    /* Hashing takes as long as memory does to bring what the put will touch. */
     row_key_record(&key, c->txn->stream, view.seq);
-    row_key_record(&before, c->txn->stream, view.seq - 1);
-    struct memtable_expected last = memtable_expect(c->store->active, row_key_bytes(&before));
-    (void)memtable_expect(c->store->active, row_key_bytes(&key));
     if (c->seed != NULL) {
         salt_draw(c, salt);
         view.salt = (struct slice){salt, SALT_BYTES};
         view.flags |= RECORD_SALTED;
     }
-    memtable_expect_row(&last);
     chain_step(c, &view);
     record_row_put(value_begin(c), &view);
-    put_flagged(c, &key, 0, &before);
+    put(c, &key);
     xref_note(c, record, view.seq);
     tags_note(c, record, view.seq);
     c->changed = true;

@@ -77,19 +77,18 @@ static inline bool get(struct change *c, const struct row_key *key, struct row *
     return found == 1;
 }
 
-/* Write a row with the value gathered in store->applier.value. For `before`, see memtable_put. */
-static inline void put_flagged(struct change *c, const struct row_key *key, uint8_t flags,
-                               const struct row_key *before)
+/* Write a row with the value gathered in store->applier.value. */
+static inline void put_flagged(struct change *c, const struct row_key *key, uint8_t flags)
 {
     struct store *store = c->store;
     struct row row = {row_key_bytes(key), buf_bytes(&store->applier.value), c->index, flags};
     c->work += 2;
-    if (memtable_put(store->active, &row, before)) rowcache_forget(store->rows, row.key);
+    if (memtable_put(store->active, &row, NULL)) rowcache_forget(store->rows, row.key);
 }
 
 static inline void put(struct change *c, const struct row_key *key)
 {
-    put_flagged(c, key, 0, NULL);
+    put_flagged(c, key, 0);
 }
 
 /* Clear and return the value buffer for the next put. */

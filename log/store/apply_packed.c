@@ -26,12 +26,11 @@ void apply_packed(struct change *c)
     packed_chain_step(c->head.chain, content_hash(c));
     memcpy(last.chain, c->head.chain, sizeof(last.chain));
     for (unsigned i = 0, count; i < txn->records_count; i += count) {
-        struct row_key key, before;
+        struct row_key key;
         struct buf *value = value_begin(c);
         count = packed_row_put(value, &last, txn->records + i, txn->records_count - i);
-        row_key_record(&before, txn->stream, c->head.last);
         row_key_record(&key, txn->stream, last.seq);
-        put_flagged(c, &key, 0, &before);
+        put(c, &key);
         forget_absence(c, c->head.last + 1, last.seq);
         c->work += value->len / BYTES_PER_WORK + count / 8;
         c->head.last = last.seq;

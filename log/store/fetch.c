@@ -52,7 +52,7 @@ enum {
     /* Transactions that take more are decoded again when their turn comes, and not held so long. */
     DECODED_BYTES_MAX = 64 * 1024,
     EXPECT_TXNS = 16, /* Whose rows are on their way from memory at the same time: */
-    EXPECT_EACH = 2,  /* head, producer, and so many attributes and cursors of each. */
+    EXPECT_EACH = 2,  /* head, producer, last record, and so many attributes and cursors of each. */
 };
 
 struct fetch_job {
@@ -479,11 +479,13 @@ static struct memtable_expected row_expect(const struct memtable *table, const s
  * they take as long as one. */
 static void rows_expect(const struct memtable *table, const struct entry_txn *txns, unsigned count)
 {
-    struct memtable_expected expected[(2 + 2 * EXPECT_EACH) * EXPECT_TXNS];
+    struct memtable_expected expected[(3 + 2 * EXPECT_EACH) * EXPECT_TXNS];
     unsigned rows_count = 0;
     for (unsigned i = 0; i < count && i < EXPECT_TXNS; i++) {
         const struct txn *txn = &txns[i].txn;
         expected[rows_count++] = row_expect(table, txn, ROW_HEAD, (struct slice){NULL, 0});
+        if (txn->records_count > 0)
+            expected[rows_count++] = row_expect(table, txn, ROW_RECORD, (struct slice){NULL, 0});
         if (txn->producer.len != 0)
             expected[rows_count++] = row_expect(table, txn, ROW_PRODUCER, txn->producer);
         for (unsigned k = 0; k < txn->checks_count && k < EXPECT_EACH; k++)

@@ -1,11 +1,11 @@
 /* log/store/memtable.c -- see memtable.h.
  *
  * Happy path: put finds the key in the hash table and overwrites the value in place, or links a new
- * node. A record's key follows that of the record before it in the same stream, so with that one
- * as the hint nearly all new nodes (those of height 1 and 2) are linked without a search.
- * State rows, which every transaction reads again, and records, which are written once, have a hash
- * table and chunks each: so the few that are used often lie close together.
- * Invariant: a node is in the list and in the hash table, or in neither. */
+ * node. All record rows of a stream share one slot, which has the last of them. So the hash table
+ * stays small, and nearly all new records (those of height 1 and 2) are linked without a search.
+ * Earlier records are found in the list. State rows, which every transaction reads again, and
+ * records, which are written once, have a hash table and chunks each: so the few that are used
+ * often lie close together. */
 #include "log/store/memtable.h"
 
 #include <stdlib.h>
@@ -51,7 +51,7 @@ struct memtable_shelf {
     size_t chunks_bytes;  /* Counts only the chunks that values share. */
     struct slot *slots;
     size_t slots_count; /* A power of two. */
-    size_t rows_count;
+    size_t used_count;
 };
 enum { SHELF_STATES, SHELF_RECORDS, SHELVES };
 
@@ -62,7 +62,7 @@ struct memtable {
     uint64_t chance; /* Heights need no secret, and the same rows give the same table. */
     unsigned refs;
     bool frozen;
-    bool has_packed; /* Then the hash table does not know the key of every record. */
+    size_t rows_count;
     struct memtable_node *first[HEIGHT_MAX];
 };
 
@@ -187,24 +187,47 @@ static void node_set(struct memtable *table, struct memtable_node *node, const s
 
 /* ---- the hash table ---- */
 
+/* The part of a key that selects its slot. */
+static struct slice slot_key(struct slice key)
+{
+    if (class_of(key) == ROW_RECORD) key.len = (size_t)2 + *(const uint8_t *)key.data;
+    return key;
+}
+
 static uint32_t hash_of(struct slice key)
 {
-    return (uint32_t)hash64(key);
+    return (uint32_t)hash64(slot_key(key));
 }
 
 /* The key's slot, or the free one that it belongs in. */
-static struct slot *slot_of(const struct memtable_shelf *shelf, struct slice key, uint32_t hash)
+static inline struct slot *slot_of(const struct memtable_shelf *shelf, struct slice key,
+                                   uint32_t hash)
 {
     for (size_t at = hash;; at++) {
         struct slot *slot = &shelf->slots[at & (shelf->slots_count - 1)];
         if (slot->node == NULL) return slot;
-        if (slot->hash == hash && slice_equal(node_key(slot->node), key)) return slot;
+        if (slot->hash == hash && slice_equal(slot_key(node_key(slot->node)), slot_key(key)))
+            return slot;
     }
 }
 
+/* The first node whose key is at least `key`, or NULL. */
+static struct memtable_node *node_seek(const struct memtable *table, struct slice key)
+{
+    struct memtable_node *const *next = table->first;
+    for (int level = HEIGHT_MAX - 1; level >= 0; level--)
+        while (next[level] != NULL && slice_compare(node_key(next[level]), key) < 0)
+            next = next[level]->next;
+    return next[0];
+}
+
+/* The node with this key, or NULL. For a record, the stream's first record node from the key on. */
 static struct memtable_node *node_find(const struct memtable *table, struct slice key)
 {
-    return slot_of(&table->shelves[shelf_of(key)], key, hash_of(key))->node;
+    struct memtable_node *node = slot_of(&table->shelves[shelf_of(key)], key, hash_of(key))->node;
+    if (node == NULL || class_of(key) != ROW_RECORD) return node;
+    int order = slice_compare(key, node_key(node));
+    return order < 0 ? node_seek(table, key) : order == 0 ? node : NULL;
 }
 
 static void slots_double(struct memtable *table, struct memtable_shelf *shelf)
@@ -253,7 +276,8 @@ void memtable_expect_row(struct memtable_expected *expected)
 
 void memtable_expect_value(const struct memtable_expected *expected)
 {
-    if (expected->node != NULL) lines_expect(expected->node->value, 3);
+    if (expected->node != NULL && class_of(node_key(expected->node)) != ROW_RECORD)
+        lines_expect(expected->node->value, 3);
 }
 
 /* ---- the list ---- */
@@ -288,34 +312,22 @@ static void links_find(struct memtable *table, struct slice key, int lowest,
     }
 }
 
-/* Whether key is that of the record after hint's, by its last byte: no key lies between them. */
-static bool record_follows(struct slice hint, struct slice key)
-{
-    const uint8_t *a = hint.data, *b = key.data;
-    size_t last = key.len - 1;
-    return class_of(key) == ROW_RECORD && hint.len == key.len && a[last] + 1 == b[last] &&
-           memcmp(a, b, last) == 0;
-}
-
 /* The hinted node when the key belongs right behind it; otherwise NULL. */
 static struct memtable_node *node_hinted(struct memtable *table, struct slice key,
                                          const struct row_key *before)
 {
-    struct slice hint = row_key_bytes(before);
-    struct memtable_node *node = node_find(table, hint);
-    if (node == NULL) return NULL;
-    if (record_follows(hint, key)) return node;
-    if (slice_compare(hint, key) >= 0) return NULL;
+    struct memtable_node *node = node_find(table, row_key_bytes(before));
+    if (node == NULL || slice_compare(node_key(node), key) >= 0) return NULL;
     if (node->next[0] != NULL && slice_compare(node_key(node->next[0]), key) < 0) return NULL;
     return node;
 }
 
+/* `hint` is the node's predecessor, or NULL if that is unknown. */
 static void node_link(struct memtable *table, struct memtable_node *node,
-                      const struct row_key *before)
+                      struct memtable_node *hint)
 {
     struct memtable_node **links[HEIGHT_MAX];
     struct slice key = node_key(node);
-    struct memtable_node *hint = before == NULL ? NULL : node_hinted(table, key, before);
     struct memtable_node *tall = hint == NULL ? NULL : hint->tall;
     int known = 0; /* Levels whose link needs no search. */
     if (hint != NULL) links[known++] = &hint->next[0];
@@ -336,22 +348,29 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
     struct memtable_shelf *shelf = &table->shelves[shelf_of(row->key)];
     uint32_t hash = hash_of(row->key);
     struct slot *slot = slot_of(shelf, row->key, hash);
-    struct memtable_node *node = slot->node;
+    struct memtable_node *node = slot->node, *last = NULL;
+    bool record = class_of(row->key) == ROW_RECORD;
+    if (record && node != NULL) {
+        if (slice_compare(row->key, node_key(node)) > 0) last = node;
+        node = last != NULL ? NULL : node_find(table, row->key);
+        if (node != NULL && !slice_equal(node_key(node), row->key)) node = NULL;
+    }
     if (node != NULL) {
         CHECK(node->index <= row->index);
         node_set(table, node, row);
         return false;
     }
     CHECK(row->key.len >= 3 && row->key.len <= ROW_KEY_BYTES_MAX);
-    unsigned height = height_draw(table, before != NULL);
+    unsigned height = height_draw(table, record || before != NULL);
     node = shelf_alloc(table, shelf, sizeof(*node) + height * sizeof(node->next[0]) + row->key.len);
     *node = (struct memtable_node){.key_len = (uint16_t)row->key.len, .height = (uint8_t)height};
     memcpy(node->next + height, row->key.data, row->key.len);
     node_set(table, node, row);
-    node_link(table, node, before);
-    *slot = (struct slot){node, hash};
-    if (class_of(row->key) == ROW_RECORD && packed_is(row->value)) table->has_packed = true;
-    if (++shelf->rows_count * 2 > shelf->slots_count) slots_double(table, shelf);
+    node_link(table, node, before != NULL ? node_hinted(table, row->key, before) : last);
+    table->rows_count++;
+    shelf->used_count += slot->node == NULL;
+    if (slot->node == last) *slot = (struct slot){node, hash};
+    if (shelf->used_count * 2 > shelf->slots_count) slots_double(table, shelf);
     return true;
 }
 
@@ -360,20 +379,11 @@ static void node_row(const struct memtable_node *node, struct row *out)
     *out = (struct row){node_key(node), {node->value, node->value_len}, node->index, node->flags};
 }
 
-static const struct memtable_node *node_seek(const struct memtable *table, struct slice key)
-{
-    struct memtable_node *const *next = table->first;
-    for (int level = HEIGHT_MAX - 1; level >= 0; level--)
-        while (next[level] != NULL && slice_compare(node_key(next[level]), key) < 0)
-            next = next[level]->next;
-    return next[0];
-}
-
-static bool packed_get(const struct memtable *table, struct slice key, struct row *out)
+static bool record_row(const struct memtable_node *node, struct slice key, struct row *out)
 {
     struct row row;
-    struct memtable_iter iter = {node_seek(table, key)};
-    if (!memtable_row(&iter, &row) || !row_covers(&row, key)) return false;
+    node_row(node, &row);
+    if (!row_covers(&row, key)) return false;
     *out = row;
     return true;
 }
@@ -381,10 +391,21 @@ static bool packed_get(const struct memtable *table, struct slice key, struct ro
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out)
 {
     const struct memtable_node *node = node_find(table, key);
-    if (node == NULL)
-        return table->has_packed && class_of(key) == ROW_RECORD && packed_get(table, key, out);
+    if (node == NULL) return false;
+    if (class_of(key) == ROW_RECORD) return record_row(node, key, out);
     node_row(node, out);
     return true;
+}
+
+bool memtable_get_next(const struct memtable *table, struct slice key, struct memtable_iter *iter,
+                       struct row *out)
+{
+    if (iter->node == NULL) iter->node = node_find(table, key);
+    while (iter->node != NULL && slice_compare(node_key(iter->node), key) < 0)
+        iter->node = iter->node->next[0];
+    if (iter->node == NULL) return false;
+    if (iter->node->next[0] != NULL) lines_expect(iter->node->next[0], 6); /* With a small value. */
+    return record_row(iter->node, key, out);
 }
 
 void memtable_freeze(struct memtable *table)
@@ -399,7 +420,7 @@ size_t memtable_bytes(const struct memtable *table)
 
 size_t memtable_rows(const struct memtable *table)
 {
-    return table->shelves[SHELF_STATES].rows_count + table->shelves[SHELF_RECORDS].rows_count;
+    return table->rows_count;
 }
 
 void memtable_seek(const struct memtable *table, struct slice key, struct memtable_iter *iter)

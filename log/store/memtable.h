@@ -20,7 +20,8 @@ void memtable_ref(struct memtable *table);
 void memtable_unref(struct memtable *table);
 
 /* Put a row (copied) in the place of an older one with its key. True when the key is new here.
- * before: NULL, or a key that may well be the next smaller one in the table: it saves a search. */
+ * before: NULL, or a key that may well be the next smaller one in the table: it saves a search.
+ * A stream's next record needs no such hint. */
 bool memtable_put(struct memtable *table, const struct row *row, const struct row_key *before);
 /* The row of key, borrowed until the next put or the table's end; false when there is none. For a
  * packed record, this is the row that contains it (log/stream/packed.h). */
@@ -49,5 +50,9 @@ struct memtable_iter {
 void memtable_seek(const struct memtable *table, struct slice key, struct memtable_iter *iter);
 bool memtable_row(const struct memtable_iter *iter, struct row *out); /* False at the end. */
 void memtable_step(struct memtable_iter *iter);                       /* Not at the end. */
+/* memtable_get for consecutive records of a stream, which searches only once. Start with a zeroed
+ * `iter`, and pass it again with each key. */
+bool memtable_get_next(const struct memtable *table, struct slice key, struct memtable_iter *iter,
+                       struct row *out);
 
 #endif /* LOG_STORE_MEMTABLE_H_ */

@@ -9,13 +9,23 @@ int record_scan_open(struct record_scan *scan, struct reading *reading, struct s
     return reading->wait ? reading_merge(reading, stream, &scan->merge) : 0;
 }
 
+static int memory_find(struct record_scan *scan, bool jump, struct slice key, struct row *out)
+{
+    const struct view *view = scan->reading->view;
+    if (jump) memset(scan->tables, 0, sizeof(scan->tables));
+    if (memtable_get_next(scan->reading->active, key, &scan->tables[0], out)) return 1;
+    for (unsigned i = 0; i < view->tables_count; i++)
+        if (memtable_get_next(view->tables[i].table, key, &scan->tables[1 + i], out)) return 1;
+    return reading_get(scan->reading, key, out);
+}
+
 /* Find the row of a record. Returns 1, 0 if there is none, or an error. */
 static int row_find(struct record_scan *scan, seq_t seq, struct row *out)
 {
     struct merge *merge = &scan->merge;
     struct row_key key;
     row_key_record(&key, scan->stream, seq);
-    if (!scan->reading->wait) return reading_get(scan->reading, row_key_bytes(&key), out);
+    if (!scan->reading->wait) return memory_find(scan, seq != scan->next, row_key_bytes(&key), out);
     if (seq == scan->next)
         merge_next(merge);
     else

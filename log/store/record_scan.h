@@ -18,6 +18,7 @@ struct record_scan {
     struct reading *reading;
     struct slice stream;
     struct merge merge; /* Used only if the reading may wait for runs. */
+    struct memtable_iter tables[1 + STORE_TABLES_MAX]; /* Used otherwise. */
     struct row_records records;
     seq_t next; /* The seq after the last one that was read, or 0. */
 };
