@@ -550,7 +550,9 @@ static void record_do(struct change *c, const struct txn_record *record)
         .payload = record->payload,
         .tags = buf_bytes(tags),
     };
+    /* Hashing takes as long as memory does to bring what the put will touch. */
     row_key_record(&key, c->txn->stream, view.seq);
+    (void)memtable_expect(c->store->active, row_key_bytes(&key));
     if (c->seed != NULL) {
         salt_draw(c, salt);
         view.salt = (struct slice){salt, SALT_BYTES};

@@ -1,11 +1,11 @@
 /* log/store/memtable.c -- see memtable.h.
  *
  * Happy path: put finds the key in the hash table and overwrites the value in place, or links a new
- * node. All record rows of a stream share one slot, which has the last of them. So the hash table
- * stays small, and nearly all new records (those of height 1 and 2) are linked without a search.
- * Earlier records are found in the list. State rows, which every transaction reads again, and
- * records, which are written once, have a hash table and chunks each: so the few that are used
- * often lie close together. */
+ * node. Each stream has a slot with its last record, so nearly all new records (those of height 1
+ * and 2) are linked without a search. Packed rows have no slots of their own, because they are
+ * mostly read in order. State rows, which every transaction reads again, and records, which are
+ * written once, have a hash table and chunks each: so the few that are used often lie close
+ * together. */
 #include "log/store/memtable.h"
 
 #include <stdlib.h>
@@ -63,6 +63,7 @@ struct memtable {
     unsigned refs;
     bool frozen;
     size_t rows_count;
+    bool has_packed;
     struct memtable_node *first[HEIGHT_MAX];
 };
 
@@ -173,6 +174,7 @@ static void node_set(struct memtable *table, struct memtable_node *node, const s
 {
     size_t len = row->value.len;
     CHECK(len <= ROW_VALUE_BYTES_MAX);
+    CHECK(node->index <= row->index);
     if (len > node->value_room) {
         /* A value that was outgrown once will be again: producers and tags fill up. */
         size_t room = node->value_room == 0 ? len : len + len / 2;
@@ -187,28 +189,30 @@ static void node_set(struct memtable *table, struct memtable_node *node, const s
 
 /* ---- the hash table ---- */
 
-/* The part of a key that selects its slot. */
-static struct slice slot_key(struct slice key)
-{
-    if (class_of(key) == ROW_RECORD) key.len = (size_t)2 + *(const uint8_t *)key.data;
-    return key;
-}
-
 static uint32_t hash_of(struct slice key)
 {
-    return (uint32_t)hash64(slot_key(key));
+    return (uint32_t)hash64(key);
 }
 
-/* The key's slot, or the free one that it belongs in. */
+/* The key's slot, or the free one that it belongs in. Its node's key has `more` further bytes. */
 static inline struct slot *slot_of(const struct memtable_shelf *shelf, struct slice key,
-                                   uint32_t hash)
+                                   size_t more, uint32_t hash)
 {
     for (size_t at = hash;; at++) {
         struct slot *slot = &shelf->slots[at & (shelf->slots_count - 1)];
         if (slot->node == NULL) return slot;
-        if (slot->hash == hash && slice_equal(slot_key(node_key(slot->node)), slot_key(key)))
-            return slot;
+        if (slot->hash != hash || slot->node->key_len != key.len + more) continue;
+        if (slice_equal((struct slice){node_key(slot->node).data, key.len}, key)) return slot;
     }
+}
+
+/* The slot with the last record of a record's stream. It is among the state rows, under the
+ * record's key without the seq. */
+static struct slot *last_slot(const struct memtable *table, struct slice key, uint32_t *hash)
+{
+    key.len = (size_t)2 + *(const uint8_t *)key.data;
+    *hash = hash_of(key);
+    return slot_of(&table->shelves[SHELF_STATES], key, sizeof(seq_t), *hash);
 }
 
 /* The first node whose key is at least `key`, or NULL. */
@@ -221,13 +225,23 @@ static struct memtable_node *node_seek(const struct memtable *table, struct slic
     return next[0];
 }
 
-/* The node with this key, or NULL. For a record, the stream's first record node from the key on. */
+/* The first record node of the key's stream from that key on, or NULL. */
+static struct memtable_node *record_seek(const struct memtable *table, struct slice key)
+{
+    uint32_t hash;
+    struct memtable_node *last = last_slot(table, key, &hash)->node;
+    int order = last == NULL ? 1 : slice_compare(key, node_key(last));
+    return order < 0 ? node_seek(table, key) : order == 0 ? last : NULL;
+}
+
+/* The node with this key, or NULL. For a record, it may also be the next node, which is where a
+ * packed record is. */
 static struct memtable_node *node_find(const struct memtable *table, struct slice key)
 {
-    struct memtable_node *node = slot_of(&table->shelves[shelf_of(key)], key, hash_of(key))->node;
-    if (node == NULL || class_of(key) != ROW_RECORD) return node;
-    int order = slice_compare(key, node_key(node));
-    return order < 0 ? node_seek(table, key) : order == 0 ? node : NULL;
+    struct memtable_node *node =
+        slot_of(&table->shelves[shelf_of(key)], key, 0, hash_of(key))->node;
+    if (node != NULL || !table->has_packed || class_of(key) != ROW_RECORD) return node;
+    return record_seek(table, key);
 }
 
 static void slots_double(struct memtable *table, struct memtable_shelf *shelf)
@@ -249,7 +263,8 @@ static void slots_double(struct memtable *table, struct memtable_shelf *shelf)
 
 struct memtable_expected memtable_expect(const struct memtable *table, struct slice key)
 {
-    const struct memtable_shelf *shelf = &table->shelves[shelf_of(key)];
+    bool bare = key.len == (size_t)2 + *(const uint8_t *)key.data;
+    const struct memtable_shelf *shelf = &table->shelves[bare ? SHELF_STATES : shelf_of(key)];
     uint32_t hash = hash_of(key);
     __builtin_prefetch(&shelf->slots[hash & (shelf->slots_count - 1)]);
     return (struct memtable_expected){shelf, hash, NULL};
@@ -342,35 +357,63 @@ static void node_link(struct memtable *table, struct memtable_node *node,
     }
 }
 
-bool memtable_put(struct memtable *table, const struct row *row, const struct row_key *before)
+static struct memtable_node *node_add(struct memtable *table, const struct row *row,
+                                      unsigned height, struct memtable_node *hint)
 {
-    CHECK(!table->frozen);
-    struct memtable_shelf *shelf = &table->shelves[shelf_of(row->key)];
-    uint32_t hash = hash_of(row->key);
-    struct slot *slot = slot_of(shelf, row->key, hash);
-    struct memtable_node *node = slot->node, *last = NULL;
-    bool record = class_of(row->key) == ROW_RECORD;
-    if (record && node != NULL) {
-        if (slice_compare(row->key, node_key(node)) > 0) last = node;
-        node = last != NULL ? NULL : node_find(table, row->key);
-        if (node != NULL && !slice_equal(node_key(node), row->key)) node = NULL;
-    }
-    if (node != NULL) {
-        CHECK(node->index <= row->index);
-        node_set(table, node, row);
-        return false;
-    }
     CHECK(row->key.len >= 3 && row->key.len <= ROW_KEY_BYTES_MAX);
-    unsigned height = height_draw(table, record || before != NULL);
-    node = shelf_alloc(table, shelf, sizeof(*node) + height * sizeof(node->next[0]) + row->key.len);
+    struct memtable_shelf *shelf = &table->shelves[shelf_of(row->key)];
+    struct memtable_node *node =
+        shelf_alloc(table, shelf, sizeof(*node) + height * sizeof(node->next[0]) + row->key.len);
     *node = (struct memtable_node){.key_len = (uint16_t)row->key.len, .height = (uint8_t)height};
     memcpy(node->next + height, row->key.data, row->key.len);
     node_set(table, node, row);
-    node_link(table, node, before != NULL ? node_hinted(table, row->key, before) : last);
+    node_link(table, node, hint);
     table->rows_count++;
+    return node;
+}
+
+static void slot_set(struct memtable *table, struct memtable_shelf *shelf, struct slot *slot,
+                     struct slot to)
+{
     shelf->used_count += slot->node == NULL;
-    if (slot->node == last) *slot = (struct slot){node, hash};
+    *slot = to;
     if (shelf->used_count * 2 > shelf->slots_count) slots_double(table, shelf);
+}
+
+static bool record_put(struct memtable *table, const struct row *row)
+{
+    uint32_t hash;
+    struct memtable_shelf *shelf = &table->shelves[SHELF_RECORDS];
+    struct slot *last = last_slot(table, row->key, &hash);
+    bool appends = last->node == NULL || slice_compare(row->key, node_key(last->node)) > 0;
+    struct memtable_node *node = appends ? NULL : node_find(table, row->key);
+    table->has_packed |= packed_is(row->value);
+    if (node != NULL && slice_equal(node_key(node), row->key)) {
+        node_set(table, node, row);
+        return false;
+    }
+    node = node_add(table, row, height_draw(table, appends), appends ? last->node : NULL);
+    if (appends) slot_set(table, &table->shelves[SHELF_STATES], last, (struct slot){node, hash});
+    if (packed_is(row->value)) return true;
+    hash = hash_of(row->key);
+    slot_set(table, shelf, slot_of(shelf, row->key, 0, hash), (struct slot){node, hash});
+    return true;
+}
+
+bool memtable_put(struct memtable *table, const struct row *row, const struct row_key *before)
+{
+    CHECK(!table->frozen);
+    if (class_of(row->key) == ROW_RECORD) return record_put(table, row);
+    struct memtable_shelf *shelf = &table->shelves[shelf_of(row->key)];
+    uint32_t hash = hash_of(row->key);
+    struct slot *slot = slot_of(shelf, row->key, 0, hash);
+    if (slot->node != NULL) {
+        node_set(table, slot->node, row);
+        return false;
+    }
+    struct memtable_node *hint = before == NULL ? NULL : node_hinted(table, row->key, before);
+    struct memtable_node *node = node_add(table, row, height_draw(table, before != NULL), hint);
+    slot_set(table, shelf, slot, (struct slot){node, hash});
     return true;
 }
 
@@ -392,7 +435,7 @@ bool memtable_get(const struct memtable *table, struct slice key, struct row *ou
 {
     const struct memtable_node *node = node_find(table, key);
     if (node == NULL) return false;
-    if (class_of(key) == ROW_RECORD) return record_row(node, key, out);
+    if (table->has_packed && class_of(key) == ROW_RECORD) return record_row(node, key, out);
     node_row(node, out);
     return true;
 }
@@ -402,10 +445,8 @@ bool memtable_get_next(const struct memtable *table, struct slice key, struct me
 {
     if (iter->node == NULL) iter->node = node_find(table, key);
     while (iter->node != NULL && slice_compare(node_key(iter->node), key) < 0)
-        iter->node = iter->node->next[0];
-    if (iter->node == NULL) return false;
-    if (iter->node->next[0] != NULL) lines_expect(iter->node->next[0], 6); /* With a small value. */
-    return record_row(iter->node, key, out);
+        memtable_step(iter);
+    return iter->node != NULL && record_row(iter->node, key, out);
 }
 
 void memtable_freeze(struct memtable *table)
@@ -440,4 +481,6 @@ void memtable_step(struct memtable_iter *iter)
 {
     CHECK(iter->node != NULL);
     iter->node = iter->node->next[0];
+    /* The records of a stream are scattered, so fetch the next one with a small value early. */
+    if (iter->node != NULL && iter->node->next[0] != NULL) lines_expect(iter->node->next[0], 7);
 }

@@ -28,7 +28,8 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out);
 
 /* A key will be looked for or put soon: have the processor fetch its slot. A little later, and
- * before the next put, it can fetch the row, and later yet its value. None changes anything. */
+ * before the next put, it can fetch the row, and later yet its value. None changes anything.
+ * A record key without a seq stands for the stream's last record. */
 struct memtable_expected {
     const struct memtable_shelf *shelf; /* Private, as the rest. */
     uint32_t hash;
