@@ -61,16 +61,19 @@ void buf_slice(struct buf *b, struct slice s)
 uint64_t read_varint_long(struct reader *r)
 {
     uint64_t value = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-        uint8_t byte = read_u8(r);
-        if (r->failed) return 0;
+    const uint8_t *at = r->at;
+    if (r->failed) return 0;
+    for (unsigned shift = 0; shift < 64 && at != r->end; shift += 7) {
+        uint8_t byte = *at++;
         value |= (uint64_t)(byte & 0x7f) << shift;
         if (byte & 0x80) continue;
         bool longer_than_needed = byte == 0 && shift > 0;
         bool overflows = shift == 63 && byte > 1;
-        if (!longer_than_needed && !overflows) return value;
-        break;
+        if (longer_than_needed || overflows) break;
+        r->at = at;
+        return value;
     }
+    r->at = at;
     r->failed = true;
     return 0;
 }

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "log/stream/packed.h"
 
@@ -73,7 +72,6 @@ static int run_row(struct lookup *lookup, unsigned i, struct slice key, struct r
         run_iter_skip(iter, key);
     }
     if (!iter->valid || !row_covers(&iter->row, key)) return iter->err;
-    if (MUTANT(packed_unsought) && !slice_equal(iter->row.key, key)) return 0;
     *out = iter->row;
     return 1;
 }

@@ -169,6 +169,12 @@ void merge_skip(struct merge *merge, struct slice key)
     merge_settle(merge);
 }
 
+void merge_bypass_cache(struct merge *merge)
+{
+    for (unsigned i = 0; i < merge->count; i++)
+        if (merge->sources[i].run_iter != NULL) merge->sources[i].run_iter->keep = false;
+}
+
 void merge_close(struct merge *merge)
 {
     for (unsigned i = 0; i < merge->count; i++) {

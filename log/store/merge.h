@@ -33,6 +33,8 @@ void merge_seek(struct merge *merge, struct slice key);
 void merge_next(struct merge *merge); /* From a valid row. */
 /* On to the first row whose key is at least key; from a valid row with a smaller one. */
 void merge_skip(struct merge *merge, struct slice key);
+/* Keep no further blocks in the cache, until the next merge_seek. */
+void merge_bypass_cache(struct merge *merge);
 void merge_close(struct merge *merge);
 
 #endif /* LOG_STORE_MERGE_H_ */

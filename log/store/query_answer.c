@@ -13,6 +13,7 @@
 
 enum {
     PIECE_RECORDS = 32,
+    SAMPLE_RECORDS = 4,           /* The size of a page is estimated from this many. */
     COPY_BYTES_MAX = 1024 * 1024, /* Some 0.1 ms of the loop. */
 };
 
@@ -116,6 +117,16 @@ static int piece_from_scan(struct record_scan *scan, const struct store_query *a
     return 0;
 }
 
+/* Make room for `count` more records like those so far. Growing a large page copies it repeatedly.
+ */
+static void page_reserve(struct store_query *ask, seq_t count)
+{
+    size_t each = ask->rows.len / ask->rows_count;
+    size_t most = ask->limit_bytes < FRAME_BYTES_MAX ? ask->limit_bytes : FRAME_BYTES_MAX;
+    if (count > ask->limit_count) count = ask->limit_count;
+    buf_reserve(&ask->rows, count * each < most ? count * each : most);
+}
+
 /* Encode local records straight into the answer, until it is full. */
 static int give_forward(struct record_scan *scan, struct store_query *ask, seq_t lo, seq_t hi)
 {
@@ -129,7 +140,7 @@ static int give_forward(struct record_scan *scan, struct store_query *ask, seq_t
             ask->rows.len = len_before;
             break;
         }
-        ask->rows_count++;
+        if (++ask->rows_count == SAMPLE_RECORDS) page_reserve(ask, hi - seq);
     }
     return 0;
 }

@@ -1,6 +1,11 @@
 /* log/store/record_scan.c -- see record_scan.h. */
 #include "log/store/record_scan.h"
 
+#include "log/base/mutant.h"
+
+/* A longer scan is catching up, and should not evict the blocks that others read again. */
+enum { CACHED_BYTES_MAX = 64 * 1024 };
+
 int record_scan_open(struct record_scan *scan, struct reading *reading, struct slice stream)
 {
     scan->reading = reading;
@@ -26,11 +31,17 @@ static int row_find(struct record_scan *scan, seq_t seq, struct row *out)
     struct row_key key;
     row_key_record(&key, scan->stream, seq);
     if (!scan->reading->wait) return memory_find(scan, seq != scan->next, row_key_bytes(&key), out);
-    if (seq == scan->next)
+    if (seq == scan->next) {
+        bool cached = scan->bytes < CACHED_BYTES_MAX;
+        scan->bytes += merge->row.value.len;
+        if (cached && scan->bytes >= CACHED_BYTES_MAX) merge_bypass_cache(merge);
         merge_next(merge);
-    else
+    } else {
+        scan->bytes = 0;
         merge_seek(merge, row_key_bytes(&key));
+    }
     *out = merge->row;
+    if (MUTANT(packed_unsought) && merge->valid) return slice_equal(out->key, row_key_bytes(&key));
     return merge->valid ? row_covers(out, row_key_bytes(&key)) : merge->err;
 }
 

@@ -20,7 +20,8 @@ struct record_scan {
     struct merge merge; /* Used only if the reading may wait for runs. */
     struct memtable_iter tables[1 + STORE_TABLES_MAX]; /* Used otherwise. */
     struct row_records records;
-    seq_t next; /* The seq after the last one that was read, or 0. */
+    size_t bytes; /* Read since the last seek. */
+    seq_t next;   /* The seq after the last one that was read, or 0. */
 };
 
 /* On success, the caller must call record_scan_close. */

@@ -32,20 +32,43 @@ void stream_head_decode(struct reader *r, struct stream_head *out)
     read_chain(r, out->chain);
 }
 
+/* These write to reserved space, and return the end of what they wrote. */
+static uint8_t *varint_at(uint8_t *at, uint64_t value)
+{
+    for (; value >= 0x80; value >>= 7)
+        *at++ = (uint8_t)(value | 0x80);
+    *at = (uint8_t)value;
+    return at + 1;
+}
+
+static uint8_t *slice_at(uint8_t *at, struct slice bytes)
+{
+    at = varint_at(at, bytes.len);
+    if (bytes.len == 0) return at;
+    COST(COST_OF_BYTES(bytes.len));
+    return (uint8_t *)memcpy(at, bytes.data, bytes.len) + bytes.len;
+}
+
+/* A long read spends much of its time here, so this reserves space once and not for each field. */
 void record_encode(const struct record_view *record, struct buf *out)
 {
-    buf_varint(out, record->seq);
-    buf_varint(out, record->ordinal);
-    buf_u64(out, (uint64_t)record->time_ms);
-    buf_slice(out, record->producer);
-    buf_varint(out, record->n);
-    buf_u16(out, record->kind);
-    buf_u8(out, record->flags);
-    buf_varint(out, record->ref);
-    buf_slice(out, record->payload);
-    buf_slice(out, record->flags & RECORD_ERASED ? record->digest : record->salt);
-    buf_put(out, record->chain, sizeof(record->chain));
-    buf_slice(out, record->tags);
+    enum { FIELDS_BYTES_MAX = 8 * VARINT_BYTES_MAX + 8 + 2 + 1 + sizeof(record->chain) };
+    struct slice proof = record->flags & RECORD_ERASED ? record->digest : record->salt;
+    buf_reserve(out, FIELDS_BYTES_MAX + record->producer.len + record->payload.len + proof.len +
+                         record->tags.len);
+    uint8_t *at = varint_at(out->data + out->len, record->seq);
+    at = varint_at(at, record->ordinal);
+    put_u64(at, (uint64_t)record->time_ms);
+    at = slice_at(at + 8, record->producer);
+    at = varint_at(at, record->n);
+    put_u16(at, record->kind);
+    at[2] = record->flags;
+    at = varint_at(at + 3, record->ref);
+    at = slice_at(at, record->payload);
+    at = slice_at(at, proof);
+    memcpy(at, record->chain, sizeof(record->chain));
+    at = slice_at(at + sizeof(record->chain), record->tags);
+    out->len = (size_t)(at - out->data);
 }
 
 void record_decode(struct reader *r, struct record_view *out)

@@ -78,6 +78,8 @@ static int held_complete(struct frame_parser *parser, struct slice bytes, size_t
         size_t more = size - held->len;
         if (more > bytes.len - used) more = bytes.len - used;
         if (more == 0) break;
+        /* Grow in one step, once the peer has sent enough to make its length credible. */
+        if (held->len + more >= size / 16) buf_reserve(held, size - held->len);
         buf_put(held, at + used, more);
         used += more;
     }

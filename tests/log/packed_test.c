@@ -129,13 +129,16 @@ Test(packed, a_batch_takes_little_more_space_than_its_payloads)
     cr_expect_lt(stats.runs_bytes, 900 * 256 * 105 / 100);
 }
 
-Test(packed, a_full_page_stops_the_read)
+Test(packed, a_read_stops_at_a_full_page_and_caches_only_its_start)
 {
     struct store_stats stats;
     for (unsigned i = 0; i < 10; i++)
-        cr_assert_eq(apply(batch(4, 32000)).status, 0);
+        cr_assert_eq(apply(batch(7, 32000)).status, 0);
     restart();
-    expect_page(1, 4 * 32 * 1024, 4);
+    struct cost before = cost_now();
+    expect_page(1, 7 * 32 * 1024, 7);
+    cr_expect_lt(cost_now().bytes - before.bytes, 4 * 7 * 32000,
+                 "it allocated many times the page");
     store_stats(rig.store, &stats);
-    cr_expect_lt(stats.cache_bytes, 2 * 4 * 32000, "it loaded more than twice the page");
+    cr_expect_lt(stats.cache_bytes, 7 * 32000 / 2, "it cached most of the page");
 }
