@@ -12,6 +12,7 @@ add_library(parley_raft STATIC
   program/process.c
   program/options.c
   program/report.c
+  program/resources.c
   program/settings.c
   program/small_file.c
   program/start.c

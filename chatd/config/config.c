@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "chatd/config/default_workers.h"
 #include "chatd/config/values.h"
 #include "chatd/net/oauth.h"
 #include "chatd/net/transport.h"
@@ -13,7 +14,6 @@
 #include "raft/program/small_file.h"
 
 enum {
-    WORKERS_DEFAULT = 2,
     OIDC_DAYS_DEFAULT = 7,
     OIDC_DAYS_MAX = 365,          /* As long as any browser is signed in. */
     MEMORY_BYTES_MIN = 128 << 20, /* One password hash takes half of it. */
@@ -626,7 +626,9 @@ static const struct option OPTIONS[] = {
      "limit bytes written per user per day, excluding files; 0: no limit (default: 1073741824)",
      set_limit_message_bytes},
     {.help = "Resources and monitoring"},
-    {"workers", "1-64", "spread connections over this many worker threads (default: 2)",
+    {"workers", "1-64",
+     "spread connections over this many worker threads (default: one per core, as memory allows, "
+     "up to 8)",
      set_workers},
     {"memory", "BYTES",
      "limit memory for connections, caches, transfers and password hashing; at least 128 MiB "
@@ -744,7 +746,6 @@ int front_config_read(int argc, char **argv, struct front_config *config,
 {
     const char *file = options_peek(argc, argv, "config"), *missing = NULL;
     *config = (struct front_config){
-        .workers_count = WORKERS_DEFAULT,
         .logging = LOGGING_DEFAULT,
         .oidc = {.days = OIDC_DAYS_DEFAULT},
         .ldap = {.interval_s = LDAP_INTERVAL_S_DEFAULT},
@@ -762,6 +763,8 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     if (options_environment("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
     if (options_flags(argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
+    if (config->workers_count == 0)
+        config->workers_count = default_workers(resources_available(), config->limits.memory_bytes);
     if (config->help || config->version || config->protocol) return 0;
     if (config->listen.port == 0) missing = "--listen HOST:PORT";
     if (config->nodes_count == 0) missing = "--nodes HOST:PORT,...";
@@ -799,11 +802,11 @@ const char *front_config_fixed(const struct front_config *old, const struct fron
     if (!same_text(old->acme, new->acme)) return "acme";
     if ((old->tls_cert == NULL) != (new->tls_cert == NULL)) return "tls-cert";
     if (old->tls.mode != new->tls.mode) return "cluster-tls";
-    if (old->workers_count != new->workers_count) return "workers";
     if (old->idle_timeout_s != new->idle_timeout_s) return "idle-timeout";
     if (old->limits.memory_bytes != new->limits.memory_bytes ||
         old->limits.memory_is_set != new->limits.memory_is_set)
         return "memory";
+    if (old->workers_count != new->workers_count) return "workers";
     if (old->logging.json != new->logging.json) return "log-format";
     if (!same_text(old->web, new->web)) return "web";
     if (!same_text(old->index.folder, new->index.folder)) return "index";

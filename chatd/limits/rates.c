@@ -1,4 +1,4 @@
-/* chatd/limits/rates.c -- see rates.h. Calls budget and quotas.
+/* chatd/limits/rates.c -- see rates.h. Calls budget, ledger and quotas.
  *
  * Buckets use the generic cell rate algorithm (GCRA). Each stores the time at which it will be full
  * again. A request advances that time by its cost, and is refused if it would overdraw the bucket.
@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <uthash.h>
 
+#include "chatd/limits/ledger.h"
 #include "chatd/worker.h"
 
 enum {
@@ -174,12 +175,42 @@ bool rate_hook(struct worker *worker, struct slice user, struct fault *fault)
     return take(worker, 'h', user, RATE_HOOK_DEFAULT, "too many requests to this webhook", fault);
 }
 
+/* ---- limits on anonymous requests, which must not grow with the number of workers ---- */
+
+static struct ledger_entry *shared_open(struct worker *worker, char kind, struct slice name)
+{
+    char key[2 + CHAT_BYTES_MAX] = {'\x7f', kind}; /* No other ledger key starts with this byte. */
+    CHECK(name.len <= CHAT_BYTES_MAX);
+    memcpy(key + 2, name.data, name.len);
+    return ledger_open(worker->front->ledger, (struct slice){key, 2 + name.len},
+                       env_now_us(worker->env));
+}
+
+/* Like spend, for a bucket that all workers share. */
+static uint32_t shared_spend(struct worker *worker, char kind, struct slice name, uint64_t cost_us,
+                             uint64_t burst_us)
+{
+    struct ledger_entry *entry = shared_open(worker, kind, name);
+    uint64_t wait_us = ledger_take(entry, cost_us, burst_us, env_now_us(worker->env));
+    ledger_close(entry);
+    if (wait_us == 0) return 0;
+    worker->stats.limited++;
+    return (uint32_t)(wait_us / 1000 + 1);
+}
+
+static void shared_refund(struct worker *worker, char kind, struct slice name, int64_t seconds)
+{
+    struct ledger_entry *entry = shared_open(worker, kind, name);
+    ledger_charge(entry, -seconds * SECOND_US, env_now_us(worker->env));
+    ledger_close(entry);
+}
+
 bool rate_mail(struct worker *worker, uint64_t address, struct fault *fault)
 {
     uint64_t minute_us = 60 * (uint64_t)SECOND_US;
     if (address == 0) return true;
-    uint32_t after_ms = spend(worker, 'm', (struct slice){&address, sizeof(address)},
-                              minute_us / RATE_MAILS_PER_MIN, minute_us);
+    uint32_t after_ms = shared_spend(worker, 'm', (struct slice){&address, sizeof(address)},
+                                     minute_us / RATE_MAILS_PER_MIN, minute_us);
     return after_ms == 0 ||
            refuse(fault, after_ms, "too many emails were requested: try again in a minute");
 }
@@ -200,32 +231,27 @@ bool rate_login(struct worker *worker, uint64_t address, struct slice name, stru
     const uint64_t address_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
     char key[LOGIN_KEY_BYTES];
     uint32_t after_ms =
-        spend(worker, 'l', login_key(address, name, key), cost_us, RATE_TRIES * cost_us);
+        shared_spend(worker, 'l', login_key(address, name, key), cost_us, RATE_TRIES * cost_us);
     if (after_ms == 0 && address != 0)
-        after_ms = spend(worker, 'f', (struct slice){&address, sizeof(address)}, address_us,
-                         RATE_ADDRESS_TRIES * address_us);
+        after_ms = shared_spend(worker, 'f', (struct slice){&address, sizeof(address)}, address_us,
+                                RATE_ADDRESS_TRIES * address_us);
     return after_ms == 0 || refuse(fault, after_ms, "too many failed login attempts");
 }
 
 void rate_refund_login(struct worker *worker, uint64_t address, struct slice name)
 {
-    uint64_t now_us = env_now_us(worker->env), cost_us = (uint64_t)RATE_TRY_S * SECOND_US;
     char key[LOGIN_KEY_BYTES];
-    struct rate *rate = rate_find(worker, 'l', login_key(address, name, key), now_us);
-    rate->full_us = rate->full_us > now_us + cost_us ? rate->full_us - cost_us : now_us;
+    shared_refund(worker, 'l', login_key(address, name, key), RATE_TRY_S);
 }
 
 /* Reset the bucket for this address and login name. The address's overall bucket gets only one
  * attempt back, so that a valid login does not allow more guesses at other accounts. */
 void rate_succeeded(struct worker *worker, uint64_t address, struct slice name)
 {
-    uint64_t now_us = env_now_us(worker->env);
     char key[LOGIN_KEY_BYTES];
-    rate_find(worker, 'l', login_key(address, name, key), now_us)->full_us = now_us;
-    if (address == 0) return;
-    const uint64_t cost_us = (uint64_t)RATE_ADDRESS_TRY_S * SECOND_US;
-    struct rate *rate = rate_find(worker, 'f', (struct slice){&address, sizeof(address)}, now_us);
-    rate->full_us = rate->full_us > now_us + cost_us ? rate->full_us - cost_us : now_us;
+    shared_refund(worker, 'l', login_key(address, name, key), (int64_t)RATE_TRIES * RATE_TRY_S);
+    if (address != 0)
+        shared_refund(worker, 'f', (struct slice){&address, sizeof(address)}, RATE_ADDRESS_TRY_S);
 }
 
 void rates_destroy(struct worker *worker)

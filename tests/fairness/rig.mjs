@@ -76,6 +76,7 @@ export class Rig {
             mail: `smtp://127.0.0.1:${this.smtp.address().port}`,
             'mail-from': 'parley@example.org',
             proxy: '127.0.0.1',
+            workers: 2,
             oidc: this.mock,
             'oidc-client': 'parley',
             'oidc-secret': this.cluster.path('secret'),

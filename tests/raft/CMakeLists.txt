@@ -13,6 +13,8 @@ parley_test(encrypted_test unit parley_raft
   encrypted_test.c)
 parley_test(data_key_file_test unit parley_raft
   data_key_file_test.c)
+parley_test(resources_test unit parley_raft
+  resources_test.c)
 parley_test(start_test unit parley_raft
   start_test.c)
 parley_test(settings_test unit parley_raft

@@ -17,7 +17,8 @@ class ConnectionLimit(ClusterCase):
         certificate = self.cluster.web_certificate()
         self.tls = ssl.create_default_context(cafile=certificate)
         self.users = [self.cluster.user(f"user{i}") for i in range(20)]
-        return self.cluster.front(1, nodes=at(1), tls_cert=certificate, under=("prlimit", f"--nofile=256:{hard_limit}"))
+        return self.cluster.front(1, nodes=at(1), tls_cert=certificate, workers=2,
+                                  under=("prlimit", f"--nofile=256:{hard_limit}"))
 
     def connect(self, number: int) -> WebSocket:
         return self.enterContext(WebSocket(self.users[number % len(self.users)], f"d{number}", self.tls))

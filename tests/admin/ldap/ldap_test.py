@@ -62,7 +62,7 @@ class OpenLdap(LdapCase):
         self.assertEqual([attempt(login) for login in (odd, "anna@example.test", "gone")], ["ok", "AUTH", "AUTH"])
 
     def test_guesses_count_for_the_entry_however_it_is_spelled(self):
-        self.begin("anna berg", "ben", workers=1)  # Each worker has its own count for an address.
+        self.begin("anna berg", "ben")
         known = log_in("anna berg")
         known.do("logout")
         self.assertEqual(attempt("anna  berg"), "ok")
@@ -233,7 +233,7 @@ class OpenLdap(LdapCase):
         until(lambda: not self.show("ben")["active"], "the other front-end takes over")
 
     def test_an_outage_neither_reveals_local_accounts_nor_allows_more_guesses(self):
-        directory = self.begin("anna", workers=1)  # Each worker has its own count for an address.
+        directory = self.begin("anna")
         local_account("Olga", "olga")
         directory.process.stop()
         self.assertEqual({attempt("olga", LOCAL) for _ in range(11)}, {"ok"})

@@ -1,5 +1,6 @@
 """Incoming webhooks with real senders: curl, and Prometheus Alertmanager."""
 import json
+import os
 import re
 import subprocess
 import unittest
@@ -10,7 +11,7 @@ from kit import FRONT, HERE, PORT, WORK, User, cli, dev, helper, main, request, 
 MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
 ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
 TRUNCATED = "\n\u2026 (message truncated)"
-dev().ok()
+dev(env={**os.environ, "CHATD_WORKERS": "2"}).ok()
 ALICE = User("alice")
 
 

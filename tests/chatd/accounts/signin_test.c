@@ -284,14 +284,14 @@ static int try_from(const char *address, const char *cookie, const char *passwor
     return post_with(&b, 1, "login", fields, body);
 }
 
-/* Method: use one worker, because each worker counts failed logins per IP address separately. */
+/* Method: the attempts reach several workers, which must count them together. */
 Test(signin, guessing_is_throttled_without_locking_out_the_owner)
 {
     char *code = invite(&b, ""), cookie[256];
     cr_assert_eq(join(&b, code, "Zoë", ZOE), 200);
     snprintf(cookie, sizeof(cookie), "%s", b.cookie);
     cr_assert_eq(post_as(&b, cookie, 1, "logout", "{}"), 200);
-    restart_front(&cluster, 1, "--workers 1 --proxy 127.0.0.1");
+    restart_front(&cluster, 1, "--workers 4 --proxy 127.0.0.1");
     for (int i = 0; i < 10; i++)
         cr_expect_eq(try_from("192.0.2.1", "", "wrong horse"), 401);
     cr_expect_eq(try_from("192.0.2.1", "", "correct horse"), 429);

@@ -3,10 +3,12 @@
 #include "chatd/limits/memory.h"
 
 #include <criterion/criterion.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "chatd/config/default_workers.h"
 #include "log/base/bytes.h"
 #include "tests/lib/dir.h"
 #include "tests/lib/mentions.h"
@@ -85,6 +87,31 @@ Test(front_config, memory_bounds_the_descriptors_and_includes_tls_once_it_is_set
     cr_expect_eq(memory_plan(&config).session_bytes, plan.session_bytes + 15 * 1024);
     cr_assert_eq(read_more("memory = 1024Gi\n"), 0, "%s", why);
     cr_expect_eq(memory_plan(&config).files, 1024 * 1024);
+}
+
+Test(front_config, the_default_is_a_worker_per_core_as_memory_allows)
+{
+    static const struct {
+        uint64_t cores, available_mib, setting_mib, workers;
+    } CASES[] = {{1, 8192, 1024, 1}, {2, 8192, 1024, 2}, {3, 8192, 1024, 3}, {64, 8192, 1024, 4},
+                 {64, 800, 1024, 3}, {64, 8192, 128, 2}, {64, 8192, 4096, 8}};
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        struct resources available = {CASES[i].cores, CASES[i].available_mib << 20};
+        cr_expect_eq(default_workers(available, CASES[i].setting_mib << 20), CASES[i].workers,
+                     "case %zu", i);
+    }
+}
+
+Test(front_config, workers_follow_the_cpu_affinity_unless_they_are_set)
+{
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET((size_t)sched_getcpu(), &one);
+    cr_assert_eq(sched_setaffinity(0, sizeof(one), &one), 0);
+    cr_assert_eq(read_more(""), 0, "%s", why);
+    cr_expect_eq(config.workers_count, 1);
+    cr_assert_eq(read_more("workers = 20\n"), 0, "%s", why);
+    cr_expect_eq(config.workers_count, 20);
 }
 
 Test(front_config, sizes_and_durations_may_have_units)

@@ -137,8 +137,7 @@ Test(rates, a_trusted_proxy_supplies_the_client_address)
     cr_expect_eq(request_from("2001:db8::1"), 401);
 }
 
-/* Each worker has its own counter, so more than RATE_MAILS_PER_MIN requests may succeed. No account
- * has this email address, so no email is sent. */
+/* No account has this email address, so no email is sent. */
 Test(rates, email_requests_are_limited_per_address)
 {
     static const char TEXT[] =

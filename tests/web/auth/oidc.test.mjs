@@ -469,7 +469,7 @@ test('no request to the provider reuses a connection, which may have died silent
 
 /* Method: a front-end has 64 places for each of its two workers; the provider is slow. */
 test('strangers at one address keep nobody else out', async () => {
-    await connect(1, provider.secret, '--proxy', '127.0.0.1');
+    await connect(1, provider.secret, '--proxy', '127.0.0.1', '--workers', 2);
     const go = (path, address, cookie = '') =>
         fetch(`${pages.cluster.url(1)}v1/oidc/${path}`, {
             redirect: 'manual',
