@@ -20,7 +20,7 @@
 #include "chatd/search/index.h"
 #include "chatd/sso/oidc.h"
 #include "chatd/worker.h"
-#include "log/env/heap.h"
+#include "log/env/env_uv_heap.h"
 #include "raft/program/data_key_file.h"
 #include "raft/program/start.h"
 #include "raft/program/version.h"

@@ -21,10 +21,10 @@ add_library(parley_log STATIC
   env/env_uv_conn.c
   env/env_uv_cpu.c
   env/env_uv_file.c
+  env/env_uv_heap.c
   env/env_uv_name.c
   env/env_uv_peer_uid.c
   env/env_uv_work.c
-  env/heap.c
   env/job.c
   env/lockstep.c
   env/timer_heap.c

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "log/env/env_uv.h"
-#include "log/env/heap.h"
+#include "log/env/env_uv_heap.h"
 #include "raft/config.h"
 #include "raft/node/folder_keys.h"
 #include "raft/node/node.h"

@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "log/env/env_uv_heap.h"
 #include "log/env/env_uv_impl.h"
 #include "log/env/env_uv_step.h"
-#include "log/env/heap.h"
 
 enum { LATE_US = 20 * 1000 }; /* Less than a heartbeat, more than most turns take. */
 

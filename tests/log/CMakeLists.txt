@@ -13,7 +13,7 @@ parley_test(diag_test unit parley_log
 parley_test(timer_heap_test unit parley_log
   timer_heap_test.c)
 # This tests glibc's allocator, which a sanitizer would replace, so it does not use parley_flags.
-set(heap_sources base/base.c base/cost.c base/mutant.c env/env_uv_cpu.c env/heap.c)
+set(heap_sources base/base.c base/cost.c base/mutant.c env/env_uv_cpu.c env/env_uv_heap.c)
 list(TRANSFORM heap_sources PREPEND ${PROJECT_SOURCE_DIR}/log/)
 add_executable(heap_test ${heap_sources}
   heap_test.c)

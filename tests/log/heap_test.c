@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "log/base/aligned.h"
-#include "log/env/heap.h"
+#include "log/env/env_uv_heap.h"
 
 enum { MIB = 1024 * 1024, BLOCKS_MAX = 300, BUSY_PERCENT = 50, CALM_PERCENT = 3 };
 

@@ -1,7 +1,7 @@
-/* log/env/heap.c -- see heap.h.
+/* log/env/env_uv_heap.c -- see env_uv_heap.h.
  *
  * Trimming runs on the loop. A worker would gain nothing, because it would hold malloc's lock. */
-#include "log/env/heap.h"
+#include "log/env/env_uv_heap.h"
 
 #include <malloc.h>
 #include <time.h>

@@ -1,4 +1,4 @@
-/* log/env/heap.h -- when the process keeps freed memory, and when it returns it to the system.
+/* log/env/env_uv_heap.h -- when the process keeps freed memory, and when it returns it.
  *
  * A fresh page costs a fault and has to be zeroed, so freed memory stays in malloc's heap, where
  * memtables, caches and buffers can all reuse it. malloc itself returns only the end of the heap. A
@@ -7,8 +7,8 @@
  * allocator.
  *
  * Thread: the loop's. */
-#ifndef LOG_ENV_HEAP_H_
-#define LOG_ENV_HEAP_H_
+#ifndef LOG_ENV_ENV_UV_HEAP_H_
+#define LOG_ENV_ENV_UV_HEAP_H_
 
 #include "log/env/env.h"
 
@@ -30,4 +30,4 @@ struct heap_trimmer {
  * until the env is destroyed. */
 void heap_trimmer_start(struct heap_trimmer *trimmer, struct env *env, size_t limit_bytes);
 
-#endif /* LOG_ENV_HEAP_H_ */
+#endif /* LOG_ENV_ENV_UV_HEAP_H_ */
