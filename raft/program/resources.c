@@ -2,10 +2,12 @@
 #include "raft/program/resources.h"
 
 #include <limits.h>
+#include <sched.h>
 #include <stdio.h>
-#include <uv.h>
+#include <unistd.h>
 
 #include "log/base/bytes.h"
+#include "log/base/mutant.h"
 #include "raft/program/small_file.h"
 
 struct cgroup {
@@ -63,7 +65,7 @@ void resources_apply_cgroups(struct resources *resources, const char *membership
         (void)slice_split(&group.path, ':');
         group.controllers = slice_split(&group.path, ':');
         if (group.path.len > 1) cgroup_apply(&group, resources);
-        while (group.path.len > 0)
+        while (group.path.len > 0 && !MUTANT(cgroup_parents_ignored))
             if (((const char *)group.path.data)[--group.path.len] == '/')
                 cgroup_apply(&group, resources);
     }
@@ -71,8 +73,12 @@ void resources_apply_cgroups(struct resources *resources, const char *membership
 
 struct resources resources_available(void)
 {
-    struct resources resources = {uv_available_parallelism(), UINT64_MAX};
-    lower(&resources.memory_bytes, uv_get_total_memory());
+    struct resources resources = {CPU_SETSIZE,
+                                  (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)getpagesize()};
+    cpu_set_t allowed;
+    lower(&resources.cores, (uint64_t)sysconf(_SC_NPROCESSORS_ONLN));
+    if (sched_getaffinity(0, sizeof(allowed), &allowed) == 0)
+        lower(&resources.cores, (uint64_t)CPU_COUNT(&allowed));
     resources_apply_cgroups(&resources, "/proc/self/cgroup", "/sys/fs/cgroup");
     return resources;
 }

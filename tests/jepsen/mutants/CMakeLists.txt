@@ -72,6 +72,7 @@ by_case(tails_unpaced tails turns_during_a_leader_change "steps, after")
 by_case(cost_unsettled sim_load a_cost_includes "ended before the follower applied")
 
 # Memory.
+by_case(cgroup_parents_ignored resources the_lowest_limit "found.cores")
 by_case(heap_unmapped heap a_busy_process_reuses "fresh pages")
 by_case(heap_unlimited heap a_busy_process_returns "MiB resident")
 by_case(heap_hoarded heap free_memory_does_not_pile_up "MiB resident")
