@@ -84,6 +84,7 @@
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")       \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")      \
     X(tails_unpaced, "a leader change ends and reopens all tails in a single turn")      \
+    X(feed_tick_missed, "a feed pauses after a slow batch, although records wait")       \
     X(cgroup_parents_ignored, "the limits of a parent cgroup are ignored")               \
     X(heap_unmapped, "large buffers are mapped and unmapped instead of reused")          \
     X(heap_unlimited, "a busy process keeps free memory beyond its limit")               \

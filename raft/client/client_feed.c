@@ -122,6 +122,7 @@ struct client_feed {
     struct env_timer ahead_turn; /* Avoids recursion when a page has already arrived. */
     bool awaits_ahead;           /* RECORDS waits for the first of them. */
     seq_t from;                  /* Where RECORDS continues; 0: the first page, in `ahead`. */
+    uint64_t scan_ms;            /* When the scan began. */
     bool first_page;             /* Of the scan. */
     unsigned given_count;        /* Records since the owner dealt with some. */
     bool worth;             /* The cursor as written is behind records, or a page of streams. */
@@ -201,6 +202,16 @@ static void feed_poll(struct client_feed *feed, enum feed_step step, uint64_t ms
 {
     feed_move(feed, step);
     env_timer_start_aligned(feed->client->env, &feed->timer, ms, IDLE_MS);
+}
+
+/* Call after a batch. If it made the feed miss a tick, the next scan is already overdue. */
+static void scan_again(struct client_feed *feed)
+{
+    bool overdue = env_now_ms(feed->client->env) / IDLE_MS > feed->scan_ms / IDLE_MS;
+    if (overdue && !MUTANT(feed_tick_missed))
+        feed_later(feed, FEED_SCAN, 0);
+    else
+        feed_poll(feed, FEED_SCAN, IDLE_MS);
 }
 
 static void timer_fired(struct env_timer *timer)
@@ -355,7 +366,7 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
     if (feed->step == FEED_MOVE) {
         feed->worth = feed->eager = false;
         feed->passed_count = 0;
-        feed_poll(feed, FEED_SCAN, IDLE_MS);
+        scan_again(feed);
         return;
     }
     if (feed_hold(feed, true)) feed_go(feed, feed->step == FEED_BEAT ? feed->resume : FEED_SCAN);
@@ -477,7 +488,7 @@ static void cursor_move(struct client_feed *feed)
     if (allowed && (!is_lazy(feed) || beat_due(feed)))
         feed_write(feed);
     else
-        feed_poll(feed, FEED_SCAN, IDLE_MS);
+        scan_again(feed);
 }
 
 /* from: 0 for the stream's first page, which begins at the cursor's time. */
@@ -588,6 +599,7 @@ static void feed_scan(struct client_feed *feed)
     index_t since = feed->cursor.index;
     if (feed->step == FEED_LOOK && feed->looked > since) since = feed->looked;
     feed->first_page = feed->after.len == 0;
+    if (feed->first_page) feed->scan_ms = env_now_ms(feed->client->env);
     overlap_prune(&feed->overlap, feed->cursor.time_ms);
     feed->changed = (struct client_changed){.part = feed->part,
                                             .since = since,

@@ -164,6 +164,32 @@ Test(grid_feed, each_record_is_delivered_once_while_nothing_fails)
     close_all(0);
 }
 
+static struct work *unfinished;
+
+static void hold_batch(void *arg)
+{
+    unfinished = arg;
+}
+
+Test(grid_feed, a_slow_batch_is_followed_by_the_next_without_a_pause)
+{
+    static const struct feed_handlers SLOW = {
+        .held = on_held, .record = on_record, .batch = hold_batch};
+    part_t part = client_partition_of(grid.client, slice_str("s/0"));
+    struct work *work = &works[0][part];
+    work->feed = client_feed_open(grid.client, slice_str("push"), part, &SLOW, work);
+    write_one(0);
+    cr_assert(world_run_until(grid.world, all_given, NULL, 10 * SECOND_US));
+    for (unsigned i = 1; i <= 5; i++) {
+        write_one(i * STREAMS);
+        world_run_for(grid.world, SECOND_US + i * SECOND_US / 10);
+        client_feed_done(unfinished->feed);
+        cr_assert(world_run_until(grid.world, all_given, NULL, SECOND_US / 10),
+                  "record %u still waits", i);
+    }
+    client_feed_close(work->feed);
+}
+
 static void count_record(void *arg, struct slice stream, const struct record_view *record)
 {
     (void)arg;

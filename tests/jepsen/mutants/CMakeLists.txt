@@ -84,6 +84,7 @@ by_simulator(read_early kill,transfer 4 "(stale read|a subscription .* was rejec
 by_simulator(resume_skips kill 2 "(follow: |a subscription .* was rejected)")
 by_simulator(signal_doubled none 1 "got signal .* twice")
 by_case(feed_skips grid_feed a_later_record "it was skipped")
+by_case(feed_tick_missed grid_feed a_slow_batch "still waits")
 by_case(session_unrenewed tails sessions_outlive_their_leader " at [0-9]+$")
 by_case(session_unsettled tails a_new_leader_says_that_somebody_is_gone "present_count")
 
