@@ -369,7 +369,8 @@ int main(int argc, char **argv)
     if (rv == 0) rv = open_workers(&d);
     if (rv == 0) rv = open_ports(&d);
     if (rv != 0) return rv;
-    heap_trimmer_start(&d.trimmer, env_uv_env(d.uv), d.settings->config.limits.memory_bytes);
+    /* Password hashing may need half of the memory at any moment, outside the heap. */
+    heap_trimmer_start(&d.trimmer, env_uv_env(d.uv), d.settings->config.limits.memory_bytes / 2);
     run(&d);
     close_all(&d);
     return 0;
