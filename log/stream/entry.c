@@ -17,6 +17,7 @@ enum {
     ENTRY_SLICE_BYTES = 3,                      /* The varint of TXN_BYTES_MAX. */
     ENTRY_ROOM_BYTES = 64,                      /* What is left for the packed form's own length. */
     ARRAYS_PER_BYTE = sizeof(struct txn_check), /* At most: a check may be a single byte. */
+    SAMPLE_BYTES = 4096,                        /* Enough for LZ4 to find the repeats in text. */
 };
 _Static_assert(ENTRY_TXNS_MAX < 1 << 14, "the count is a varint of two bytes at most");
 _Static_assert(TXN_BYTES_MAX < 1 << 21, "a length is a varint of three bytes at most");
@@ -51,6 +52,19 @@ static struct slice body_of(struct entry *entry)
     return buf_bytes(&entry->txns);
 }
 
+/* Judge a large body by a sample. Encrypted or compressed records shrink only by their headers,
+ * which is not worth compressing them here and decompressing them on every replica. The space after
+ * the end of `scratch` is overwritten. */
+static bool is_worth_compressing(struct slice body, struct buf *scratch)
+{
+    if (body.len <= ENTRY_PACK_BYTES_MIN) return false;
+    if (body.len < 4 * (size_t)SAMPLE_BYTES) return true;
+    struct slice sample = {(const uint8_t *)body.data + body.len / 2, SAMPLE_BYTES};
+    size_t bytes = lz4_pack(sample, scratch);
+    scratch->len -= bytes;
+    return bytes < SAMPLE_BYTES - SAMPLE_BYTES / 8;
+}
+
 /* Append the packed body; false, and out as it was, when that saves nothing. */
 static bool body_pack(struct slice body, struct buf *out)
 {
@@ -71,7 +85,7 @@ void entry_close(struct entry *entry, int64_t time_ms, struct buf *out)
     buf_u8(out, 0);
     buf_u64(out, (uint64_t)time_ms);
     if (entry->seeded) buf_put(out, entry->seed, sizeof(entry->seed));
-    if (body.len > ENTRY_PACK_BYTES_MIN && body_pack(body, out))
+    if (is_worth_compressing(body, out) && body_pack(body, out))
         out->data[start + 1] = ENTRY_FLAG_LZ4;
     else
         buf_put(out, body.data, body.len);

@@ -60,6 +60,27 @@ Test(entry, small_ones_and_packed_ones_and_noise_survive)
     cr_expect_eq(bytes.data[1], 0, "packing saves nothing");
 }
 
+/* Whether an entry is compressed if each 256 bytes of it are noise after this many zeros. */
+static bool is_compressed(size_t zeros)
+{
+    uint8_t txn[256] = {0};
+    for (unsigned i = 0; i < 100; i++) {
+        for (size_t k = zeros; k < sizeof(txn); k++)
+            txn[k] = (uint8_t)splitmix_next(&chance);
+        entry_add(&entry, (struct slice){txn, sizeof(txn)});
+    }
+    bytes.len = 0;
+    entry_close(&entry, 1, &bytes);
+    return bytes.data[1] != 0;
+}
+
+Test(entry, a_large_one_is_compressed_only_for_a_real_saving)
+{
+    cr_expect_not(is_compressed(16));
+    cr_expect(is_compressed(64));
+    there_and_back(100, 300, false);
+}
+
 /* The count takes one byte up to 127, and two from 128 on. */
 Test(entry, each_count_around_the_second_byte_is_read_back)
 {
