@@ -38,8 +38,8 @@ void client_txn(struct client *client, struct client_txn *req)
                                                            txn->records_count});
     if (txn->producer.len > 0) lane_join(call, txn->stream, txn->producer, txn->n);
     call->lane.stream_hash = hash64(txn->stream) >> 16; /* The low bits choose the partition. */
-    call->bulk = bulk_is(txn->stream);
-    call->background = is_background_stream(txn->stream) && !MUTANT(client_one_queue);
+    call->flow.bulk = bulk_is(txn->stream);
+    call->flow.background = is_background_stream(txn->stream) && !MUTANT(client_one_queue);
     route_submit(call, txn->stream);
 }
 
@@ -56,7 +56,7 @@ void client_query(struct client *client, struct client_query *req)
     int err = wire_query_encode(&m, &call->body);
     if (err == 0) call->level = store_query_level(query);
     if (!call_admit(call, err, rows_bytes, req->deadline_ms)) return;
-    call->bulk = bulk_is(query->stream);
+    call->flow.bulk = bulk_is(query->stream);
     share_submit(call, route_of(client, query->stream));
 }
 

@@ -29,16 +29,16 @@ bool client_bulk_has_room(struct client *client, struct slice stream,
 
 void bulk_call_sent(struct call *call)
 {
-    call->ticket = window_send(window_of(call), call->client->env, call->cost);
+    call->flow.ticket = window_send(window_of(call), call->client->env, call->cost);
 }
 
 void bulk_call_succeeded(struct call *call)
 {
-    window_measure(window_of(call), call->client->env, &call->ticket,
+    window_measure(window_of(call), call->client->env, &call->flow.ticket,
                    call->kind == CALL_TXN ? WINDOW_SLACK_PERCENT : READ_SLACK_PERCENT);
 }
 
 void bulk_call_returned(struct call *call)
 {
-    window_release(window_of(call), &call->ticket);
+    window_release(window_of(call), &call->flow.ticket);
 }

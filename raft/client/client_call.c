@@ -81,8 +81,8 @@ static void account(struct call *call, enum call_state state, bool enter)
     if (state == CALL_SENT) {
         sum = &call->node->calls.inflight_bytes;
         bytes = call->cost;
-        if (call->background) call->node->calls.background_count += enter ? 1 : -1;
-        if (call->bulk) (enter ? bulk_call_sent : bulk_call_returned)(call);
+        if (call->flow.background) call->node->calls.background_count += enter ? 1 : -1;
+        if (call->flow.bulk) (enter ? bulk_call_sent : bulk_call_returned)(call);
     }
     if (sum == NULL) return;
     CHECK(enter || *sum >= bytes);
@@ -247,7 +247,7 @@ void call_finish(struct call *call, int err, const struct outcome *outcome, uint
     if (call->answer_bytes > 0)
         meter_charge(client, payer,
                      (struct client_usage){.reserved_bytes = -(int64_t)call->answer_bytes});
-    if (call->bulk && err == 0) bulk_call_succeeded(call);
+    if (call->flow.bulk && err == 0) bulk_call_succeeded(call);
     call_free(call);
     share_leave(call);
     cold_call_finished(call, err);

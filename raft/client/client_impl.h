@@ -121,23 +121,28 @@ struct call_result {
     uint32_t after_ms;
 };
 
+/* How a call shares its connection with others. */
+struct call_flow {
+    bool background;             /* It writes to a background stream (raft/wire/background.h). */
+    bool bulk;                   /* It reads or writes a bulk stream, */
+    struct window_ticket ticket; /* and has this while it is SENT. */
+};
+
 struct call {
     struct client *client;
     uint32_t slot; /* Its place in client->calls.all, for good. */
     enum call_kind kind;
     enum call_state state;
-    uint8_t frame;               /* WIRE_TXN ... */
-    unsigned level;              /* The cluster level that it needs. */
-    void *owner;                 /* The caller's struct client_txn, client_query ... */
-    struct buf body;             /* Of the frame; its id is set anew for each send. */
-    uint64_t id;                 /* Of the last send. */
-    uint64_t order;              /* Of submission: calls of one partition are sent in this order. */
-    size_t cost;                 /* Bytes it counts for on a connection, its answer's included. */
-    void *payer;                 /* Retained; see meter.h. */
-    size_t answer_bytes;         /* Charged in advance. */
-    bool background;             /* It writes to a background stream (raft/wire/background.h). */
-    bool bulk;                   /* It reads or writes a bulk stream, */
-    struct window_ticket ticket; /* and has this while it is SENT. */
+    uint8_t frame;       /* WIRE_TXN ... */
+    unsigned level;      /* The cluster level that it needs. */
+    void *owner;         /* The caller's struct client_txn, client_query ... */
+    struct buf body;     /* Of the frame; its id is set anew for each send. */
+    uint64_t id;         /* Of the last send. */
+    uint64_t order;      /* Of submission: calls of one partition are sent in this order. */
+    size_t cost;         /* Bytes it counts for on a connection, its answer's included. */
+    void *payer;         /* Retained; see meter.h. */
+    size_t answer_bytes; /* Charged in advance. */
+    struct call_flow flow;
 
     struct call_list *list;   /* Where it is: a queue, sent, ended. */
     struct call *next, *prev; /* In list, by order. */
@@ -230,7 +235,7 @@ struct route {
     part_t part;
     uint8_t leader;                        /* Node number; 0: unknown. */
     term_t term;                           /* Of the last leader known. */
-    struct route_queue prompt, background; /* Chosen by call->background. */
+    struct route_queue prompt, background; /* Chosen by call->flow.background. */
 };
 
 struct client_routes {

@@ -50,7 +50,7 @@ static bool has_room(const struct client_node *node, const struct call *call)
     size_t inflight_bytes = node->calls.inflight_bytes;
     if (relay_draining(node)) return false;
     /* One background write always fits, so that the other calls cannot starve it. */
-    if (call->background)
+    if (call->flow.background)
         return node->calls.background_count == 0 ||
                inflight_bytes + call->cost + RESERVED_BYTES <= CLIENT_INFLIGHT_BYTES_MAX;
     return inflight_bytes == 0 || inflight_bytes + call->cost <= CLIENT_INFLIGHT_BYTES_MAX;
@@ -58,7 +58,7 @@ static bool has_room(const struct client_node *node, const struct call *call)
 
 struct route_queue *route_queue_of(const struct call *call)
 {
-    return call->background ? &call->route->background : &call->route->prompt;
+    return call->flow.background ? &call->route->background : &call->route->prompt;
 }
 
 static void route_flush(struct route *route, const struct route_queue *queue)

@@ -45,7 +45,7 @@ static bool admit(struct share *share, struct call *call)
 void share_submit(struct call *call, struct route *route)
 {
     /* Bulk reads bypass the per-payer limit, because they have their own flow control window. */
-    if (call->payer == NULL || call->bulk || route == NULL) {
+    if (call->payer == NULL || call->flow.bulk || route == NULL) {
         route_put(call, route);
         return;
     }

@@ -11,7 +11,7 @@
 #ifndef RAFT_PART_SCHEDULER_H_
 #define RAFT_PART_SCHEDULER_H_
 
-#include "log/stream/txn.h"
+#include "log/stream/entry.h"
 #include "raft/part/rotation.h"
 #include "raft/wire/window.h"
 

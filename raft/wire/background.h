@@ -9,7 +9,7 @@
 
 #include "log/base/bulk.h"
 #include "log/base/bytes.h"
-#include "log/stream/txn.h"
+#include "log/stream/entry.h"
 
 enum {
     BACKGROUND_BYTES_MIN = 8 * 1024,  /* Few chat messages are this large. */
