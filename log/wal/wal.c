@@ -40,7 +40,7 @@ enum {
     BRIEF_BYTES = 32 * 1024,
     /* From this mean batch size on, zeros cost more than the journal commit that they save. */
     BUSY_BYTES = 16 * 1024,
-    BUSY_FILE_SHARE = 256, /* The threshold is at most this fraction of a file, for tiny files. */
+    BUSY_TINY_BYTES = 256, /* The same for the tiny files of simulations, whose load is light. */
     MEAN_BATCHES = 8,      /* The span of the moving average. */
     PADDING_BATCHES = 16,  /* Padding lasts for this many batches at the threshold: 256 KiB. */
 };
@@ -144,8 +144,7 @@ static void stop_unless_ok(const struct wal *wal, int err, wal_number_t number, 
 
 static uint64_t busy_bytes(const struct wal *wal)
 {
-    uint64_t share = wal->making.whole_bytes / BUSY_FILE_SHARE;
-    return share < BUSY_BYTES ? share : BUSY_BYTES;
+    return wal->making.whole_bytes < WAL_SMALL_BYTES ? BUSY_TINY_BYTES : BUSY_BYTES;
 }
 
 static bool is_busy(const struct wal *wal)

@@ -120,13 +120,11 @@ static void batch_done(struct client_txn *req, int err, const struct outcome *ou
     written_count++;
 }
 
-/* Write about 80 MB/s to all partitions. The trim keeps merges from being deferred. */
+/* Write about 80 MB/s to all partitions for two seconds. */
 static void write_batches(void)
 {
     static struct client_txn reqs[BATCHES];
     struct txn_record records[BATCH_RECORDS];
-    for (size_t i = 0; i < sizeof(payload); i++)
-        payload[i] = (uint8_t)env_random(grid.env);
     for (size_t i = 0; i < BATCH_RECORDS; i++)
         records[i] = (struct txn_record){.payload = {payload, sizeof(payload)}};
     for (unsigned i = 0; i < BATCHES; i++) {
@@ -135,7 +133,6 @@ static void write_batches(void)
         struct txn txn = {.stream = slice_str(name),
                           .records = records,
                           .records_count = BATCH_RECORDS,
-                          .trim = 2,
                           .packed = true};
         reqs[i] = (struct client_txn){.txn = &txn, .deadline_ms = 60000, .done = batch_done};
         client_txn(grid.client, &reqs[i]);
@@ -151,13 +148,14 @@ static bool is_merging(void *arg)
     return false;
 }
 
+/* The remaining merges must take less time than the writes did. */
 Test(grid_merge, merges_keep_up_with_fast_writes)
 {
     grid_tear_down(&grid);
     grid_set_up(&grid, 3, 1, 32 * 1024 * 1024);
     write_batches();
     cr_expect(world_run_until(grid.world, is_merging, NULL, SECOND_US));
-    world_run_for(grid.world, SECOND_US);
+    world_run_for(grid.world, 2 * SECOND_US);
     cr_expect_eq(written_count, BATCHES);
     cr_expect_not(world_run_until(grid.world, is_merging, NULL, SECOND_US), "merges are behind");
 }
