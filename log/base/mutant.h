@@ -20,7 +20,6 @@
     X(sync_error_ignored, "a failed sync of the write-ahead log is treated as successful")  \
     X(dir_unsynced, "a manifest is renamed without syncing its directory")                  \
     X(wal_unchecked, "write-ahead log batches are read without verifying checksums")        \
-    X(wal_padding_early, "the zeros after a small batch overwrite its last bytes")          \
     X(run_unchecked, "blocks of a run are read without verifying checksums")                \
     X(erased_stays, "runs that contain erased payloads are not rewritten")                  \
     X(erased_first_only, "an erased payload is removed from only one of its runs")          \
@@ -90,6 +89,7 @@
     X(heap_unlimited, "a busy process keeps free memory beyond its limit")               \
     X(heap_hoarded, "free memory piles up under a large limit")                          \
     X(heap_never_calm, "a process with little to do keeps its free memory")              \
+    X(wal_padding_early, "the zeros after a small batch overwrite its last bytes")       \
     X(wal_unreserved, "without fallocate, a busy log reserves no disk space")            \
     X(wal_always_filled, "a busy log fills its files with zeros")                        \
     X(wal_unpadded, "after a burst, small batches go to blocks that were never written") \

@@ -76,7 +76,9 @@ static void begin(uint64_t seed, uint64_t file_bytes)
 /* The rig checks that everything durable survives. */
 static void end(void)
 {
-    scene_crash_and_boot(&scene, SIM_POWER);
+    scene_crash(&scene, SIM_POWER);
+    scene_boot(&scene);
+    cr_assert_eq(scene.rig->err, 0, "%s", scene.rig->why);
     scene_end(&scene);
 }
 
