@@ -43,7 +43,7 @@ struct server {
 };
 
 struct log {
-    unsigned leader;
+    unsigned leader;    /* The server that leads its stream, queue or consumer. SERVERS: unknown. */
     uint64_t first_seq; /* The position of this run's first record. */
     uint64_t sent, requested, read;
 };
@@ -58,7 +58,6 @@ struct bench {
     uint64_t *begin_us; /* Each writer's send time. NULL except during the load. */
     uint64_t until_us, records_left, verified;
     unsigned open_count;
-    int leader; /* The leader of the most recently created stream or consumer, or -1. */
     struct latency latency;
 };
 
@@ -136,14 +135,15 @@ static void nats_send(struct bench *bench, unsigned writer, struct slice payload
 static void nats_answered(struct bench *bench, const char *head, const char *body)
 {
     static const char LEADER[] = "\"leader\":\"n";
+    unsigned number = (unsigned)strtoul(head + strlen("MSG to.0."), NULL, 10);
+    struct log *log = &bench->logs[number % LOGS];
     if (bench->begin_us != NULL) {
-        unsigned writer = (unsigned)strtoul(head + strlen("MSG to.0."), NULL, 10);
-        struct log *log = &bench->logs[writer % LOGS];
         CHECK(strstr(body, "\"error\"") == NULL);
         if (log->first_seq == 0) log->first_seq = strtoull(strrchr(body, ':') + 1, NULL, 10);
-        acknowledged(bench, writer);
-    } else if (strstr(body, LEADER) != NULL) {
-        bench->leader = strstr(body, LEADER)[strlen(LEADER)] - '1';
+        acknowledged(bench, number);
+    } else if (log->leader == SERVERS && strstr(body, LEADER) != NULL) {
+        log->leader = (unsigned)(strstr(body, LEADER)[strlen(LEADER)] - '1');
+        bench->open_count--;
     }
 }
 
@@ -209,51 +209,59 @@ static void nats_connect(struct server *server, unsigned at, uint16_t port)
     nats_write(server, hello);
 }
 
-/* Create a stream or a consumer, and return its leader. */
-static unsigned nats_create(struct bench *bench, const char *subject, const char *config)
+static void nats_create_stream(struct bench *bench, unsigned log)
 {
-    bench->leader = -1;
-    for (unsigned tries = 0; bench->leader < 0; tries++) {
+    char subject[64], config[128];
+    snprintf(subject, sizeof(subject), "$JS.API.STREAM.CREATE.log%u", log);
+    snprintf(config, sizeof(config),
+             "{\"name\":\"log%u\",\"subjects\":[\"log.%u\"],\"storage\":\"file\","
+             "\"num_replicas\":3}",
+             log, log);
+    nats_request(bench, 0, subject, log, slice_str(config));
+}
+
+/* To be cheap, the consumer is in memory, with one replica and no acknowledgments. */
+static void nats_create_consumer(struct bench *bench, unsigned log)
+{
+    char subject[64], config[256];
+    snprintf(subject, sizeof(subject), "$JS.API.CONSUMER.DURABLE.CREATE.log%u.reader", log);
+    snprintf(config, sizeof(config),
+             "{\"stream_name\":\"log%u\",\"config\":{\"durable_name\":\"reader\","
+             "\"ack_policy\":\"none\",\"num_replicas\":1,\"mem_storage\":true,"
+             "\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%" PRIu64 "}}",
+             log, bench->logs[log].sent > 0 ? bench->logs[log].first_seq : 1);
+    nats_request(bench, 0, subject, log, slice_str(config));
+}
+
+/* Create a stream or a consumer for every log, and learn its leader. */
+static void nats_create_all(struct bench *bench, void (*create)(struct bench *bench, unsigned log))
+{
+    unsigned tries = 0;
+    for (unsigned log = 0; log < LOGS; log++)
+        bench->logs[log].leader = SERVERS;
+    for (bench->open_count = LOGS; bench->open_count > 0; tries++) {
         CHECK(tries < TRIES_MAX);
-        nats_request(bench, 0, subject, 0, slice_str(config));
-        while (bench->leader < 0 && turn(bench, TRY_MS))
+        for (unsigned log = 0; log < LOGS; log++)
+            if (bench->logs[log].leader == SERVERS) create(bench, log);
+        while (bench->open_count > 0 && turn(bench, TRY_MS))
             continue;
     }
-    return (unsigned)bench->leader;
+    while (tries > 1 && turn(bench, TRY_MS)) /* Drain responses to abandoned attempts. */
+        continue;
 }
 
 static void nats_open(struct bench *bench, uint16_t port)
 {
-    char subject[64], config[128];
     bench->send = nats_send;
     bench->receive = nats_receive;
     for (unsigned i = 0; i < SERVERS; i++)
         nats_connect(&bench->servers[i], i, (uint16_t)(port + 1 + i));
-    for (unsigned log = 0; log < LOGS; log++) {
-        snprintf(subject, sizeof(subject), "$JS.API.STREAM.CREATE.log%u", log);
-        snprintf(config, sizeof(config),
-                 "{\"name\":\"log%u\",\"subjects\":[\"log.%u\"],\"storage\":\"file\","
-                 "\"num_replicas\":3}",
-                 log, log);
-        bench->logs[log].leader = nats_create(bench, subject, config);
-    }
-    while (turn(bench, TRY_MS)) /* Drain responses to abandoned attempts. */
-        continue;
+    nats_create_all(bench, nats_create_stream);
 }
 
-/* These are NATS's cheapest consumers: in memory, with one replica and no acknowledgments. */
 static void nats_catch_up(struct bench *bench, const struct cpu *cpu, struct log_costs *costs)
 {
-    char subject[64], config[256];
-    for (unsigned log = 0; log < LOGS && bench->logs[log].sent > 0; log++) {
-        snprintf(subject, sizeof(subject), "$JS.API.CONSUMER.DURABLE.CREATE.log%u.reader", log);
-        snprintf(config, sizeof(config),
-                 "{\"stream_name\":\"log%u\",\"config\":{\"durable_name\":\"reader\","
-                 "\"ack_policy\":\"none\",\"num_replicas\":1,\"mem_storage\":true,"
-                 "\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%" PRIu64 "}}",
-                 log, bench->logs[log].first_seq);
-        bench->logs[log].leader = nats_create(bench, subject, config);
-    }
+    nats_create_all(bench, nats_create_consumer);
     struct cpu reading = {0};
     for (unsigned i = 0; i < cpu->count; i++)
         cpu_add(&reading, cpu->all[i].name, cpu->all[i].pid);
