@@ -15,7 +15,10 @@ enum {
     ARENAS = 2, /* With one for each thread, a node kept 37 MiB more. */
     /* A block of this size gets its own mapping. Entries, pages and WAL batches are smaller. */
     MAPPED_BYTES = 8 * 1024 * 1024,
-    KEPT_BYTES = 2 * MAPPED_BYTES, /* malloc keeps this much free memory at the end of the heap. */
+    /* malloc keeps this much free memory at the end of each arena. A trim returns it only from the
+     * first, so a front-end with little memory cannot afford more. */
+    KEPT_BYTES = 4 * 1024 * 1024,
+    BULK_KEPT_BYTES = 16 * 1024 * 1024,
     CHECK_MS = 500,
     CALM_CPU_US = CHECK_MS * 1000 / 10, /* A calm process uses less than a tenth of a core. */
     CALM_FIRST_MS = 5 * 1000,
@@ -34,6 +37,11 @@ void heap_configure(void)
     (void)mallopt(M_ARENA_MAX, ARENAS);
     if (!MUTANT(heap_unmapped)) (void)mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_BYTES);
+}
+
+void heap_configure_bulk(void)
+{
+    (void)mallopt(M_TRIM_THRESHOLD, BULK_KEPT_BYTES);
 }
 
 /* Returns 0 if /proc cannot be read. */

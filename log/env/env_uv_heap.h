@@ -13,6 +13,8 @@
 #include "log/env/env.h"
 
 void heap_configure(void); /* Tune malloc for the whole process. env_uv_create calls this. */
+/* Keep enough free memory to serve many reads of 1 MiB at once. Call this after env_uv_create. */
+void heap_configure_bulk(void);
 
 /* All fields are private. */
 struct heap_trimmer {

@@ -105,6 +105,14 @@ Test(heap, a_busy_process_reuses_its_memory)
     expect_reuse(40);
 }
 
+Test(heap, a_node_reuses_the_pages_of_many_reads_at_the_end_of_the_heap)
+{
+    start(64);
+    heap_configure_bulk();
+    pin = mem_alloc(1);
+    expect_reuse(12);
+}
+
 /* Subscriptions, for example, do not count toward a node's limit. */
 Test(heap, buffers_are_reused_even_if_the_memory_in_use_exceeds_the_limit)
 {
