@@ -330,12 +330,12 @@ uint64_t disk_pending_sectors(const struct disk *disk)
 
 void disk_fail_syncs(struct disk *disk, uint64_t count)
 {
-    disk->fail_syncs = count;
+    disk->fail.syncs = count;
 }
 
 void disk_fail_dir_syncs(struct disk *disk, uint64_t count)
 {
-    disk->fail_dir_syncs = count;
+    disk->fail.dir_syncs = count;
 }
 
 bool disk_sync_failed(struct disk *disk, const char *dir)
@@ -348,12 +348,12 @@ bool disk_sync_failed(struct disk *disk, const char *dir)
 
 void disk_fail_writes(struct disk *disk, uint64_t count)
 {
-    disk->fail_writes = count;
+    disk->fail.writes = count;
 }
 
 void disk_refuse_allocation(struct disk *disk)
 {
-    disk->cannot_allocate = true;
+    disk->fail.allocations = true;
 }
 
 void disk_set_capacity(struct disk *disk, uint64_t bytes)

@@ -396,8 +396,8 @@ int disk_file_write(struct disk *disk, struct env_file *file, const void *data, 
     disk_spend(disk, WRITE_US + bytes / COPY_BYTES_PER_US);
     if (!has_room(disk, file->inode, offset + bytes)) return ERR_NO_SPACE;
     int err = 0;
-    if (disk->fail_writes > 0) {
-        disk->fail_writes--;
+    if (disk->fail.writes > 0) {
+        disk->fail.writes--;
         bytes = (size_t)splitmix_below(&disk->chance, bytes);
         err = ERR_IO;
         if (bytes == 0) return err;
@@ -414,8 +414,8 @@ int disk_file_sync(struct disk *disk, struct env_file *file)
 {
     if (!disk_may_change(disk)) return 0;
     file_fold(file->inode, disk->now_us);
-    if (disk->fail_syncs > 0) {
-        disk->fail_syncs--;
+    if (disk->fail.syncs > 0) {
+        disk->fail.syncs--;
         for (struct change *c = file->inode->changes; c != NULL; c = c->next)
             c->lost = true;
         disk->failed = file->inode;
@@ -442,7 +442,7 @@ int disk_file_truncate(struct disk *disk, struct env_file *file, uint64_t bytes)
 int disk_file_allocate(struct disk *disk, struct env_file *file, uint64_t bytes)
 {
     CHECK(file->flags & ENV_WRITE);
-    if (disk->cannot_allocate) return ERR_INVAL;
+    if (disk->fail.allocations) return ERR_INVAL;
     if (!disk_may_change(disk)) return 0;
     CHECK(file->inode->size == 0);
     disk_spend(disk, WRITE_US);
@@ -451,8 +451,8 @@ int disk_file_allocate(struct disk *disk, struct env_file *file, uint64_t bytes)
         if (disk->used_bytes >= disk->capacity_bytes) return ERR_NO_SPACE;
         bytes = (disk->capacity_bytes - disk->used_bytes) / PAGE_BYTES * PAGE_BYTES;
         err = ERR_NO_SPACE;
-    } else if (disk->fail_writes > 0) {
-        disk->fail_writes--;
+    } else if (disk->fail.writes > 0) {
+        disk->fail.writes--;
         bytes = splitmix_below(&disk->chance, bytes);
         err = ERR_IO;
     }

@@ -85,6 +85,12 @@ struct env_file {
     struct env_file *next, **link; /* disk->files. */
 };
 
+/* The calls that are set to fail. */
+struct disk_failures {
+    uint64_t syncs, dir_syncs, writes; /* This many of the next ones. */
+    bool allocations;                  /* All of them, as unsupported. */
+};
+
 struct disk {
     struct splitmix chance;
     uint64_t now_us; /* Of the world. */
@@ -102,8 +108,7 @@ struct disk {
     struct env_file *files;
     uint64_t capacity_bytes, used_bytes;
 
-    bool cannot_allocate;
-    uint64_t fail_syncs, fail_dir_syncs, fail_writes;
+    struct disk_failures fail;
     const struct inode *failed; /* The last one whose sync failed. */
     uint64_t stalled_until_us;
     uint64_t sync_min_us, sync_max_us; /* What a sync takes extra on its current machine. */

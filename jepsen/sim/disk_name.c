@@ -350,8 +350,8 @@ int disk_dir_sync(struct disk *disk, const char *path)
     if (!disk_may_change(disk)) return 0;
     struct inode *dir = disk_find(disk, path);
     if (dir == NULL || !dir->is_dir) return ERR_NOT_FOUND;
-    if (disk->fail_dir_syncs > 0) {
-        disk->fail_dir_syncs--;
+    if (disk->fail.dir_syncs > 0) {
+        disk->fail.dir_syncs--;
         return ERR_NO_SPACE;
     }
     folder_fold(disk, dir, disk->now_us);
