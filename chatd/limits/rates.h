@@ -2,8 +2,8 @@
  *
  * Each user, chat and address has a token bucket that holds RATE_BURST_S seconds' worth of
  * requests. Workers count independently, so a client that connects to several workers gets the full
- * rate from each one. When a limit is exceeded, the functions below return false, and set *fault to
- * an error with the retry delay.
+ * rate from each one. Only logins and emails are counted per front-end. When a limit is exceeded,
+ * the functions below return false, and set *fault to an error with the retry delay.
  * Thread: the worker's. Bounds: buckets are evicted soon after they have refilled. */
 #ifndef CHATD_LIMITS_RATES_H_
 #define CHATD_LIMITS_RATES_H_

@@ -81,7 +81,7 @@ static void account(struct call *call, enum call_state state, bool enter)
     if (state == CALL_SENT) {
         sum = &call->node->calls.inflight_bytes;
         bytes = call->cost;
-        if (call->flow.background) call->node->calls.background_count += enter ? 1 : -1;
+        if (call->flow.background) call->node->calls.background_bytes += enter ? bytes : -bytes;
         if (call->flow.bulk) (enter ? bulk_call_sent : bulk_call_returned)(call);
     }
     if (sum == NULL) return;

@@ -52,9 +52,9 @@ struct call_list {
 /* Of a node. */
 struct node_calls {
     struct call_list sent;
-    struct call_list asks;                      /* CALL_ASK: until the node is UP. */
-    size_t inflight_bytes;                      /* Of sent. */
-    int background_count;                       /* The background calls in sent. */
+    struct call_list asks;   /* CALL_ASK: until the node is UP. */
+    size_t inflight_bytes;   /* Of sent. */
+    size_t background_bytes; /* The part of inflight_bytes that is background writes. */
     struct window bulk[CLIENT_BULK_DIRECTIONS]; /* client_bulk.c writes them. */
 };
 

@@ -49,9 +49,9 @@ static bool has_room(const struct client_node *node, const struct call *call)
 {
     size_t inflight_bytes = node->calls.inflight_bytes;
     if (relay_draining(node)) return false;
-    /* One background write always fits, so that the other calls cannot starve it. */
+    /* Background writes always get that much too, so that readers cannot starve them. */
     if (call->flow.background)
-        return node->calls.background_count == 0 ||
+        return node->calls.background_bytes < RESERVED_BYTES ||
                inflight_bytes + call->cost + RESERVED_BYTES <= CLIENT_INFLIGHT_BYTES_MAX;
     return inflight_bytes == 0 || inflight_bytes + call->cost <= CLIENT_INFLIGHT_BYTES_MAX;
 }

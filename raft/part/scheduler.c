@@ -82,8 +82,11 @@ static size_t floor_bytes(const struct throttle *throttle)
 static bool throttle_has_room(struct rotation *rotation)
 {
     struct throttle *throttle = CONTAINER_OF(rotation, struct throttle, rotation);
-    return throttle->window.in_flight_bytes < floor_bytes(throttle) || !throttle_is_on(throttle) ||
-           window_has_room(&throttle->window, rotation->env, FLOOR_BYTES_MIN);
+    struct window *window = &throttle->window;
+    if (!throttle_is_on(throttle) || window->in_flight_bytes == 0) return true;
+    bool fits = window_has_room(window, rotation->env, FLOOR_BYTES_MIN);
+    /* Once per period, one entry goes by itself, to learn whether commits have become slower. */
+    return !window->base_stale && (fits || window->in_flight_bytes < floor_bytes(throttle));
 }
 
 size_t throttle_entry_bytes(const struct throttle *throttle)

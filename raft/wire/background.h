@@ -12,7 +12,7 @@
 #include "log/stream/entry.h"
 
 enum {
-    BACKGROUND_BYTES_MIN = 8 * 1024,  /* Few chat messages are this large. */
+    BACKGROUND_BYTES_MIN = 8 * 1024,
     INTERACTIVE_BYTES_MAX = 4 * 1024, /* Of payloads. Well below that, so the classes are apart. */
     INTERACTIVE_RECORDS_MAX = 4,
 };
@@ -23,10 +23,16 @@ static inline bool is_background_stream(struct slice stream)
     return slice_starts(stream, "app/");
 }
 
+/* Size does not count in a chat, where the messages after a long one would have to wait with it. */
+static inline bool is_chat_stream(struct slice stream)
+{
+    return slice_starts(stream, "c/") || slice_starts(stream, "d/");
+}
+
 /* txn: an encoded transaction of this stream. */
 static inline bool is_background_write(struct slice stream, struct slice txn)
 {
-    if (bulk_is(stream) || slice_starts(stream, "sys/")) return false;
+    if (bulk_is(stream) || slice_starts(stream, "sys/") || is_chat_stream(stream)) return false;
     return is_background_stream(stream) || txn.len >= BACKGROUND_BYTES_MIN || txn_peek_packed(txn);
 }
 

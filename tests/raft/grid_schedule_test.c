@@ -365,3 +365,65 @@ Test(grid_schedule, a_stuck_partition_does_not_block_the_others)
               "the other partition wrote only %u batches", other->acked);
     cr_expect_eq(stuck->acked, 0);
 }
+
+Test(grid_schedule, a_long_message_does_not_send_its_chat_to_the_background)
+{
+    start(GRID_PARTS);
+    links_set(LINK_BYTES_PER_MS, 50);
+    struct flow *chat = flow_start((struct load){"c/", 1, 8, 100, .pause_ms = 200});
+    run_ms(200);
+    flow_start((struct load){"app/shop/", 1, 64, .bytes = BATCH_BYTES});
+    run_ms(200);
+    chat->load.bytes = 9000;
+    for (unsigned sent = chat->sent; chat->sent == sent;)
+        cr_assert(world_step(grid.world));
+    chat->load.bytes = 100;
+    measure(600);
+    cr_expect_lt(mean_ms(chat), 30, "a message took %u ms", mean_ms(chat));
+}
+
+static void read_again(struct client_query *req, int err)
+{
+    static uint32_t count; /* The client would combine equal queries. */
+    (void)err;
+    buf_free(&req->query.rows);
+    if (stopping) return;
+    *req = (struct client_query){.query = {.kind = STORE_RECORDS,
+                                           .stream = slice_str(flows[0].stream),
+                                           .limit_count = 1 + count++ % 1000,
+                                           .limit_bytes = 128 << 10},
+                                 .deadline_ms = 60000,
+                                 .done = read_again};
+    client_query(grid.client, req);
+}
+
+Test(grid_schedule, readers_do_not_starve_application_appends)
+{
+    static struct client_query reads[80];
+    start(GRID_PARTS);
+    links_set(NET_BYTES_PER_MS, 2000);
+    flow_start((struct load){"app/shop/", 0, 1, 100, .count = 1});
+    const struct flow *app = flow_start((struct load){"app/shop/", 0, 64, .bytes = 100});
+    measure(200);
+    unsigned before = app->measured;
+    for (unsigned i = 0; i < ARRAY_COUNT(reads); i++)
+        read_again(&reads[i], 0);
+    run_ms(50);
+    measure(200);
+    cr_expect_gt(app->measured, before / 4, "%u appends, and %u before", app->measured, before);
+}
+
+Test(grid_schedule, the_throttle_adapts_when_commits_become_slower)
+{
+    enum { ROUND_TRIP_MS = 60 };
+    start(GRID_PARTS);
+    links_set(LINK_BYTES_PER_MS, 50);
+    chat_start(1);
+    struct flow *app = flow_start((struct load){"app/shop/", 0, 64, .bytes = 1000, .pause_ms = 20});
+    flow_start((struct load){"app/shop/", NODES, 64, .bytes = 1000, .pause_ms = 20});
+    run_ms(200);
+    links_set(LINK_BYTES_PER_MS, ROUND_TRIP_MS / 2 * MS_US);
+    run_ms((unsigned)(WINDOW_PERIOD_MS - env_wall_ms(grid.env) % WINDOW_PERIOD_MS) + 1000);
+    measure(1000);
+    cr_expect_lt(mean_ms(app), ROUND_TRIP_MS * 3 / 2, "an append took %u ms", mean_ms(app));
+}
