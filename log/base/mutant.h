@@ -79,6 +79,7 @@
     X(erased_by_age, "the search for erased payloads assumes that runs never overlap")   \
     X(packed_trim_kept, "the trimmed records of a packed row stay on disk")              \
     X(packed_absent_kept, "the row cache still reports a new packed record as absent")   \
+    X(erasure_unread, "a read skips the run in which its record was erased")             \
     X(merge_overruns, "a merge stays with one source although another has the same key") \
     X(erased_mark_kept, "the result of a search below cluster level 7 is trusted")       \
     X(erasure_first, "erasure takes both compaction slots, however many runs wait")      \

@@ -1,7 +1,7 @@
 /* log/store/record_scan.h -- reads a stream's local records by seq.
  *
  * Consecutive records are read sequentially: the scan seeks only when the caller jumps, and loads
- * no row before it is needed.
+ * no row before it is needed. Of a stream with many runs, it opens only those near the record.
  *
  * Borrows: the reading and the stream's name, until record_scan_close.
  * Thread:  that of the reading.
@@ -17,7 +17,12 @@
 struct record_scan {
     struct reading *reading;
     struct slice stream;
-    struct merge merge; /* Used only if the reading may wait for runs. */
+    /* Used if the reading may wait for runs. */
+    struct merge merge;
+    struct run **runs; /* Those that may have the stream, newest first. */
+    unsigned runs_count;
+    unsigned center, reach; /* The merge has the runs this close to runs[center]; 0: unopened. */
+
     struct memtable_iter tables[1 + STORE_TABLES_MAX]; /* Used otherwise. */
     struct row_records records;
     size_t bytes; /* Read since the last seek. */

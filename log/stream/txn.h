@@ -163,7 +163,7 @@ struct txn {
 
     /* From LEVEL_PACKED on: store the records in shared rows, which is several times cheaper. They
      * get an XXH3 checksum instead of a salt and a SHA-256 chain hash. They can be trimmed but not
-     * erased, and have no ref, tags or dependents. */
+     * erased, and have no ref or tags. */
     bool packed;
 };
 
@@ -208,9 +208,9 @@ struct outcome {
     bool details;      /* False for a duplicate older than the last 32: only `duplicate` counts. */
     uint16_t failed;   /* ERR_REJECTED: the part that did not hold, counted from 0 through checks,
                           advances, erases, records in this order. A check: it is not so. An
-                          advance or erase: above the last record before. A record: its ref is,
-                          or it is DEPENDENT on one that is erased, DEPENDENT itself, or has
-                          too many dependents already. */
+                          advance or erase: above the last record before, or an erase of a packed one.
+                          A record: its ref is,   or it is DEPENDENT on one that is erased, DEPENDENT
+                          itself, or has   too many dependents already. */
     seq_t first, last; /* Records written; 0, 0 when none. */
     uint64_t ordinal;  /* The stream's, after it; 0 in a duplicate. */
     uint64_t version;  /* The stream's, after it. A TXN_IF_VERSION did not hold: the

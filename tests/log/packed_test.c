@@ -142,3 +142,32 @@ Test(packed, a_read_stops_at_a_full_page_and_caches_only_its_start)
     store_stats(rig.store, &stats);
     cr_expect_lt(stats.cache_bytes, 7 * 32000 / 2, "it cached most of the page");
 }
+
+Test(packed, a_read_of_many_runs_opens_few_but_sees_erasures)
+{
+    enum { RUNS = 48, COUNT = 64, BYTES = 256 };
+    struct store_stats stats;
+    struct record_view record;
+    for (unsigned i = 0; i < RUNS; i++) {
+        struct txn txn = batch(COUNT, BYTES);
+        txn.packed = i > 0;
+        cr_assert_eq(apply(txn).status, 0);
+        cr_assert_eq(rig_checkpoint(&rig), 0);
+    }
+    cr_assert_eq(apply((struct txn){.erases = &(seq_t){2}, .erases_count = 1}).status, 0);
+    restart();
+    expect_page(1, 1, 1);
+    store_stats(rig.store, &stats);
+    cr_expect_lt(stats.cache_bytes, RUNS * COUNT * BYTES / 2, "it loaded a block of most runs");
+    struct store_query all = {.kind = STORE_RECORDS,
+                              .stream = slice_str("s"),
+                              .from = 2,
+                              .limit_count = RUNS * COUNT,
+                              .limit_bytes = 2 << 20};
+    cr_assert_eq(rig_query(&rig, &all), 0);
+    cr_expect_eq(all.rows_count, RUNS * COUNT - 1);
+    struct reader r = reader_of(buf_bytes(&all.rows));
+    record_decode(&r, &record);
+    cr_expect_eq(record.payload.len, 0, "an erased payload was read");
+    buf_free(&all.rows);
+}

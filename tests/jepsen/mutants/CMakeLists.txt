@@ -47,6 +47,7 @@ by_simulator(apply_unstable kill 2 "replicas diverged")
 by_simulator(packed_unsought kill 3 "data is damaged")
 by_case(packed_absent_kept packed a_record_that_was_asked_for "still absent")
 by_case(packed_trim_kept trim a_part_of_a_packed "trimmed but on disk")
+by_case(erasure_unread packed a_read_of_many_runs "erased payload was read")
 by_case(merge_overruns store_model the_store_says "kind [0-9]")
 
 # Erasure, encryption at rest and cold history.
