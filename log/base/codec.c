@@ -41,7 +41,7 @@ void buf_keep(struct buf *b, struct slice bytes)
     b->len = b->capacity = bytes.len;
 }
 
-void buf_varint(struct buf *b, uint64_t value)
+__attribute__((noinline)) static void buf_varint_long(struct buf *b, uint64_t value)
 {
     buf_reserve(b, VARINT_BYTES_MAX);
     uint8_t *data = b->data;
@@ -50,6 +50,15 @@ void buf_varint(struct buf *b, uint64_t value)
         data[len++] = (uint8_t)(value | 0x80);
     data[len] = (uint8_t)value;
     b->len = len + 1;
+}
+
+/* Most varints have one byte, and that path saves no registers. */
+void buf_varint(struct buf *b, uint64_t value)
+{
+    if (value < 0x80 && b->len < b->capacity)
+        b->data[b->len++] = (uint8_t)value;
+    else
+        buf_varint_long(b, value);
 }
 
 void buf_slice(struct buf *b, struct slice s)

@@ -422,7 +422,9 @@ static void node_row(const struct memtable_node *node, struct row *out)
     *out = (struct row){node_key(node), {node->value, node->value_len}, node->index, node->flags};
 }
 
-static bool record_row(const struct memtable_node *node, struct slice key, struct row *out)
+/* Inlined, its stack frame would slow down every lookup. */
+__attribute__((noinline)) static bool record_row(const struct memtable_node *node, struct slice key,
+                                                 struct row *out)
 {
     struct row row;
     node_row(node, &row);
