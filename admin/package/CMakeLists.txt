@@ -75,7 +75,7 @@ install(TARGETS parley_log parley_raft ARCHIVE DESTINATION lib ${LIBRARY})
 configure_file(parley.pc parley.pc @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/parley.pc DESTINATION lib/pkgconfig ${LIBRARY})
 foreach(header
-    log/base/base log/base/codec log/base/cost log/base/err log/base/limits
+    log/base/base log/base/codec log/base/cost log/base/err log/base/level log/base/limits
     log/crypt/data_keys log/env/diag log/env/env log/env/env_uv
     log/store/store log/stream/entry log/stream/record log/stream/txn
     raft/client/client raft/program/cert raft/program/options raft/tls/tls raft/tls/tls_keys
