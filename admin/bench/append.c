@@ -337,7 +337,7 @@ static int run(struct cli *cli)
 static const struct command_option OPTIONS[] = {
     {"inflight", "K", "Keep K appends in flight", BENCH_INFLIGHT(64)},
     {"size", "BYTES", "Append records of BYTES bytes", BENCH_SIZE(256)},
-    {"batch", "N", "Put N records in each append",
+    {"batch", "N", "Put N records in each append, which holds at most 256 KiB",
      OPTION_NUMBER(bench_options, batch, 1, BATCH_MAX, "records", 1)},
     {"packed", NULL,
      "Write packed records, as application streams do, instead of chained ones, as chats do",
@@ -346,7 +346,7 @@ static const struct command_option OPTIONS[] = {
     {"records", "N", "Stop early once at least N records are written",
      OPTION_NUMBER(bench_options, records, 1, UINT32_MAX, "records", OPTION_UNSET)},
     {"streams", "N",
-     "Spread the appends over N streams; N must be at least the value of --inflight",
+     "Spread the appends over N streams, or over as many as --inflight if that is more",
      BENCH_STREAMS(1024)},
     {"keep", NULL, "Keep the records instead of trimming them at the end",
      OPTION_FLAG(bench_options, keep)},
