@@ -221,7 +221,7 @@ static int daemon_run(struct daemon *daemon)
 {
     raise_files_limit();
     if (env_uv_create(NULL, &daemon->uv) != 0) return fail("cannot create the event loop");
-    heap_configure_bulk();
+    heap_configure_bulk(daemon->config.memory_bytes);
     heap_trimmer_start(&daemon->trimmer, env_uv_env(daemon->uv), daemon->config.memory_bytes);
     logging_open(&daemon->config.logging, env_uv_env(daemon->uv), &daemon->diag);
     (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.listen_client);

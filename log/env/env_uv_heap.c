@@ -19,6 +19,9 @@ enum {
      * first, so a front-end with little memory cannot afford more. */
     KEPT_BYTES = 4 * 1024 * 1024,
     BULK_KEPT_BYTES = 16 * 1024 * 1024,
+    /* Below this limit, a node has no room for free memory. */
+    SMALL_LIMIT_BYTES = 128 * 1024 * 1024,
+    SMALL_MAPPED_BYTES = 128 * 1024,
     CHECK_MS = 500,
     CALM_CPU_US = CHECK_MS * 1000 / 10, /* A calm process uses less than a tenth of a core. */
     CALM_FIRST_MS = 5 * 1000,
@@ -39,9 +42,12 @@ void heap_configure(void)
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_BYTES);
 }
 
-void heap_configure_bulk(void)
+void heap_configure_bulk(size_t limit_bytes)
 {
-    (void)mallopt(M_TRIM_THRESHOLD, BULK_KEPT_BYTES);
+    if (limit_bytes < SMALL_LIMIT_BYTES)
+        (void)mallopt(M_MMAP_THRESHOLD, SMALL_MAPPED_BYTES);
+    else
+        (void)mallopt(M_TRIM_THRESHOLD, BULK_KEPT_BYTES);
 }
 
 /* Returns 0 if /proc cannot be read. */

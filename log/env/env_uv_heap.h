@@ -13,8 +13,9 @@
 #include "log/env/env.h"
 
 void heap_configure(void); /* Tune malloc for the whole process. env_uv_create calls this. */
-/* Keep enough free memory to serve many reads of 1 MiB at once. Call this after env_uv_create. */
-void heap_configure_bulk(void);
+/* Keep enough free memory to serve many reads of 1 MiB at once, unless the limit is too small
+ * for that: then large blocks return to the system when freed. Call this after env_uv_create. */
+void heap_configure_bulk(size_t limit_bytes);
 
 /* All fields are private. */
 struct heap_trimmer {

@@ -108,9 +108,17 @@ Test(heap, a_busy_process_reuses_its_memory)
 Test(heap, a_node_reuses_the_pages_of_many_reads_at_the_end_of_the_heap)
 {
     start(64);
-    heap_configure_bulk();
+    heap_configure_bulk(SIZE_MAX);
     pin = mem_alloc(1);
     expect_reuse(12);
+}
+
+Test(heap, a_node_with_little_memory_keeps_no_large_free_blocks)
+{
+    start(32);
+    heap_configure_bulk(32 * MIB);
+    use_and_free(40);
+    expect_resident_below(32);
 }
 
 /* Subscriptions, for example, do not count toward a node's limit. */
