@@ -1,7 +1,7 @@
 /* log/store/record_scan.h -- reads a stream's local records by seq.
  *
  * Consecutive records are read sequentially: the scan seeks only when the caller jumps, and loads
- * no row before it is needed. Of a stream with many runs, it opens only those near the record.
+ * no row before it is needed. If a stream has many runs, it opens only those near the record.
  *
  * Borrows: the reading and the stream's name, until record_scan_close.
  * Thread:  that of the reading.

@@ -174,7 +174,7 @@ static void restart_with_backlog(unsigned parts_count, unsigned batches_count)
 }
 
 struct progress {
-    unsigned sum, least, most; /* Of the batches that node 0's partitions have applied. */
+    unsigned sum, least, most; /* These count the batches applied by node 0's partitions. */
 };
 
 static struct progress step(void)
