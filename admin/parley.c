@@ -39,6 +39,7 @@ extern const struct command COMMAND_LDAP_SYNC, COMMAND_LDAP_LINK, COMMAND_LDAP_U
 extern const struct command COMMAND_DATA_KEY_ADD, COMMAND_DATA_KEY_LIST, COMMAND_DATA_KEY_REMOVE;
 extern const struct command COMMAND_COLD_STATUS, COMMAND_COLD_VERIFY, COMMAND_COLD_RECALL,
     COMMAND_COLD_SWEEP;
+extern const struct command COMMAND_VAULT;
 
 static const struct command_section SECTIONS[] = {
     {"Set up a cluster",
@@ -95,6 +96,7 @@ static const struct command_section SECTIONS[] = {
      {&COMMAND_BENCH_AGE, &COMMAND_BENCH_APPEND, &COMMAND_BENCH_BACK, &COMMAND_BENCH_CHAT,
       &COMMAND_BENCH_COMPANY, &COMMAND_BENCH_COUNT, &COMMAND_BENCH_FAN, &COMMAND_BENCH_FAILOVER,
       &COMMAND_BENCH_FILES, &COMMAND_BENCH_LOGIN, &COMMAND_BENCH_ONLINE, &COMMAND_BENCH_SEARCH}},
+    {"Internal", {&COMMAND_VAULT}},
     {0},
 };
 

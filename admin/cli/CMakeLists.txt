@@ -10,6 +10,7 @@ target_sources(parley PRIVATE
   link.c
   output.c
   prompt.c
+  replace_file.c
   output_table.c
   survey_ask.c
   sync.c)

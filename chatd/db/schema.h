@@ -667,6 +667,9 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define HEALTH_ANNOUNCED "a/"
 #define HEALTH_BOT "bot" /* The id of the bot that posts alerts, as plain text. */
 
+/* <name>#<letter> holds a part of an encrypted document (admin/config/vault.h, LEVEL_VAULT). */
+#define VAULT_STREAM "sys/config"
+
 /* Written by `parley cold sweep`. */
 #define COLD_STREAM "sys/cold"
 /* unused/<object> holds a time at which the S3 object was found to be unreferenced. */

@@ -51,7 +51,10 @@ enum {
     LEVEL_RECORD_FEEDS = 11, /* STORE_FEED, and heads with `trimmed`. */
     LEVEL_APPLICATIONS = 11, /* Shared consumers, deleted streams, and further tokens. */
     LEVEL_PACKED = 12,       /* Packed records (log/stream/packed.h). */
-    LEVEL_MAX = 12,          /* Of this build. */
+    LEVEL_SUPERSEDE = 13,    /* A recovered cluster stops the one that it replaces. */
+    LEVEL_VAULT = 13,        /* Sealed documents, such as settings (admin/config/vault.h). */
+    LEVEL_JOB_REPORTS = 13,  /* Front-ends and periodic jobs report that they are running. */
+    LEVEL_MAX = 13,          /* Of this build. */
 };
 
 /* The level to write by. level: the cluster's; NULL, as in tests of one disk: the newest. */

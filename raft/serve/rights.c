@@ -10,9 +10,10 @@ enum {
     VIEW_ROLES = DATA_ROLES | 1 << CERT_VIEWER,
 };
 
-/* The roles that may make each request. `map` applies to the streams that hold the cluster map and
- * the restore state. It also applies to reads of the health reports, because `parley status` needs
- * them. `any` applies to all other requests. */
+/* The roles that may make each request. `map` applies to the streams that hold the cluster map, the
+ * restore state and the encrypted settings, which a joining machine reads as a viewer. It also
+ * applies to reads of the health reports, because `parley status` needs them. `any` applies to all
+ * other requests. */
 static const struct right {
     uint8_t any, map;
 } RIGHTS[WIRE_KINDS_END] = {
@@ -36,6 +37,7 @@ bool rights_allow(enum cert_role role, enum wire_kind kind, struct slice stream)
 {
     const struct right *right = &RIGHTS[kind];
     bool map = slice_equal(stream, slice_str("sys/cluster")) ||
+               slice_equal(stream, slice_str("sys/config")) ||
                slice_equal(stream, slice_str(RESTORE_STREAM));
     bool reads = kind == WIRE_QUERY || kind == WIRE_TAIL_OPEN;
     map |= reads && slice_equal(stream, slice_str("sys/health"));
