@@ -7,6 +7,7 @@
 #include <openssl/x509.h>
 #include <unistd.h>
 
+#include "chatd/health/records.h"
 #include "chatd/proto/json.h"
 
 enum { TEXT_BYTES_MAX = 1200, REPORT_MS = 3000, DAY_MS = 24 * 3600 * 1000 };
@@ -51,6 +52,31 @@ void conditions_read_stored(const struct cli *cli, struct cli_link *link,
 }
 
 /* ---- reports ---- */
+
+/* Join the lines of `text`, and shorten it. */
+static json_t *one_line(struct task *task, const char *text)
+{
+    struct buf *line = task_buf(task);
+    for (; *text != '\0' && line->len < TEXT_BYTES_MAX; text++) {
+        if ((uint8_t)*text >= ' ')
+            buf_u8(line, (uint8_t)*text);
+        else if (line->len > 0 && (uint8_t)text[1] >= ' ')
+            buf_str(line, *text == '\n' ? "; " : " ");
+    }
+    if (*text != '\0') buf_str(line, "...");
+    return json_of_text(task_copy(task, buf_bytes(line)));
+}
+
+int conditions_record_run(struct task *task, const char *name, const struct job_run *run)
+{
+    json_int_t time_ms = health_clock_ms(health_read_nodes(task));
+    json_t *record =
+        json_pack("{s:I, s:o, s:o, s:o, s:o}", "time_ms", time_ms, "every_ms",
+                  json_of_uint(run->every_s * 1000), "cluster",
+                  json_of_uint(run->survives_restore ? 0 : client_cluster(task->client)), "advice",
+                  one_line(task, run->advice), "text", one_line(task, run->failure));
+    return record_write(task, RECORD_JOB, name, db_json(task, record));
+}
 
 int conditions_report_failure(struct cli_link *link, const char *kind, const char *where, int rv)
 {

@@ -15,6 +15,19 @@ void conditions_of_survey(const struct survey *survey, struct health_facts *out)
 void conditions_read_stored(const struct cli *cli, struct cli_link *link,
                             struct health_facts *facts);
 
+enum { JOB_EVERY_S_MAX = 366 * 24 * 3600 };
+
+/* One run of a periodic job. Long texts are shortened. */
+struct job_run {
+    uint64_t every_s;
+    const char *advice;
+    const char *failure; /* Empty if the run succeeded. */
+    bool survives_restore;
+};
+/* Record the run in the cluster. Returns the errors of record_write. */
+MUST_CHECK int conditions_record_run(struct task *task, const char *name,
+                                     const struct job_run *run);
+
 /* Record in the cluster the result of a job that may run unattended. `rv` is the job's exit code.
  * If it is 0, the job's failure report is cleared, and otherwise the last error message is stored.
  * Failures at a terminal are not stored, because the operator has already seen them. Returns

@@ -1,7 +1,8 @@
 # Separate, because `parley status` uses the table too, also inside the simulator.
 add_library(parley_conditions STATIC
   certificates.c
-  conditions.c)
+  conditions.c
+  nodes.c)
 target_link_libraries(parley_conditions PUBLIC
   parley_raft)
 
@@ -10,4 +11,5 @@ target_sources(parley_chat PRIVATE
   facts.c
   job.c
   namespaces.c
-  op_health.c)
+  op_health.c
+  records.c)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/health/namespaces.h"
+#include "chatd/health/records.h"
 #include "chatd/proto/json.h"
 #include "log/base/pack.h"
 
@@ -61,6 +62,20 @@ int health_report_clear(struct task *task, const char *kind)
 
 /* ---- collecting struct health_facts ---- */
 
+/* Read the records of one kind, without those that are tied to another cluster. */
+static json_t *read_own(struct task *task, const char *kind)
+{
+    json_t *all = records_read(task, HEALTH_STREAM, kind), *record;
+    const char *name;
+    void *next;
+    json_object_foreach_safe(all, next, name, record)
+    {
+        uint64_t cluster = (uint64_t)health_number(record, "cluster");
+        if (cluster != 0 && cluster != client_cluster(task->client)) json_object_del(all, name);
+    }
+    return all;
+}
+
 void health_read_stored(struct task *task, struct health_facts *facts)
 {
     struct slice rows, kind;
@@ -78,6 +93,7 @@ void health_read_stored(struct task *task, struct health_facts *facts)
             json_object_setn(facts->reports, kind.data, kind.len, report);
     }
     facts->front_ends = db_sessions(task, slice_str(HEALTH_STREAM));
+    facts->jobs = read_own(task, RECORD_JOB);
     facts->search = db_sessions(task, slice_str(SEARCH_STREAM));
     facts->namespaces = health_namespaces(task);
 }
@@ -94,7 +110,7 @@ static json_t *without_vacant_partitions(json_t *status)
     return status;
 }
 
-struct health_facts *health_read(struct task *task)
+struct health_facts *health_read_nodes(struct task *task)
 {
     struct health_facts *facts = task_alloc(task, sizeof(*facts));
     uint8_t numbers[NODES_MAX];
@@ -103,6 +119,12 @@ struct health_facts *health_read(struct task *task)
         facts->nodes[i] = (struct health_node){
             numbers[i], without_vacant_partitions(db_node_status(task, numbers[i]))};
     facts->now_ms = env_wall_ms(task->env);
+    return facts;
+}
+
+struct health_facts *health_read(struct task *task)
+{
+    struct health_facts *facts = health_read_nodes(task);
     health_read_stored(task, facts);
     return facts;
 }

@@ -24,13 +24,16 @@ struct health_facts {
     /* An array with the search status that front-ends publish in SEARCH_STREAM, or NULL on
      * error. */
     const json_t *search;
-    json_t *namespaces;  /* See namespaces.h. NULL on error. */
-    json_t *reports;     /* An object keyed by report kind, or NULL on error. */
+    json_t *namespaces; /* See namespaces.h. NULL on error. */
+    json_t *reports;    /* An object keyed by report kind, or NULL on error. */
+    json_t *jobs;
     int64_t verified_ms; /* The time of the newest verified backup, or 0 if none. */
 };
 
 /* Read all facts except the nodes' status. Facts that cannot be read are left unset. */
 void health_read_stored(struct task *task, struct health_facts *facts);
+/* Read only the nodes' status, into the task's memory. */
+struct health_facts *health_read_nodes(struct task *task);
 /* Read all facts, into the task's memory. */
 struct health_facts *health_read(struct task *task);
 
@@ -39,6 +42,10 @@ static inline int64_t health_number(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
 }
+
+/* Return the median of the nodes' clocks, by which jobs are timed. The times of log entries would
+ * not do, because they stand still after a clock was ahead. */
+int64_t health_clock_ms(const struct health_facts *facts);
 
 /* All certificates, as an array of {holder, setting, until_ms, warn_ms}. The caller frees it. */
 json_t *health_certificates(const struct health_facts *facts);
