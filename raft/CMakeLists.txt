@@ -14,6 +14,7 @@ add_library(parley_raft STATIC
   program/report.c
   program/resources.c
   program/settings.c
+  program/shared_settings.c
   program/small_file.c
   program/start.c
   program/table.c

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "raft/node/node.h"
+#include "raft/program/shared_settings.h"
 #include "raft/wire/identity.h"
 
 static int set_config(void *arg, const char *value, const char **why)
@@ -283,9 +284,7 @@ static int config_whole(struct config *config, char why[OPTIONS_WHY_BYTES])
 int config_read(int argc, char **argv, struct config *out, char why[OPTIONS_WHY_BYTES])
 {
     *out = (struct config){.memory_bytes = NODE_MEMORY_BYTES, .logging = LOGGING_DEFAULT};
-    const char *path = options_peek(argc, argv, "config");
-    if (path != NULL && options_file(path, "logd", rows, ARRAY_COUNT(rows), out, why) != 0)
-        return -1;
+    if (shared_configure("logd", argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
     options_environment_warn("logd", rows, ARRAY_COUNT(rows));
     if (options_environment("logd", argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
     if (options_flags(argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;

@@ -6,6 +6,7 @@ target_sources(parley PRIVATE
   dates.c
   find_chat.c
   installed.c
+  machine.c
   key_option.c
   link.c
   output.c

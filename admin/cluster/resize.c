@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "admin/cli/audit.h"
+#include "admin/cli/machine.h"
 #include "admin/cli/prompt.h"
 #include "admin/cluster/bootstrap.h"
 #include "admin/cluster/conditions.h"
@@ -171,7 +172,10 @@ static int carry_out(struct resize_job *r)
 static void print_resize_result(const struct resize_job *r)
 {
     const struct client_resize *request = &r->request;
-    if (request->kind == RESIZE_ADD || request->kind == RESIZE_REMOVE)
+    bool resized = request->kind == RESIZE_ADD || request->kind == RESIZE_REMOVE;
+    if (resized && machine_has("config.key")) /* The agent updates `nodes`. */
+        printf("the cluster now has %" PRIu64 " node%s\n", PLURAL(request->nodes_count));
+    else if (resized)
         printf(
             "the cluster now has %u node%s: list %s in the `nodes` setting of chatd.ini and "
             "parley.ini\n",

@@ -1,4 +1,14 @@
 # admin/config/: the settings that the cluster stores for all its machines.
 target_sources(parley PRIVATE
+  apply.c
+  files.c
+  get.c
+  import.c
+  ini.c
+  local.c
+  set.c
+  status.c
+  stored.c
+  value.c
   vault.c
   vault_command.c)

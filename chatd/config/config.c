@@ -11,6 +11,7 @@
 #include "chatd/net/transport.h"
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
+#include "raft/program/shared_settings.h"
 #include "raft/program/small_file.h"
 
 enum {
@@ -744,7 +745,7 @@ static const char *judge_files(struct front_files *files)
 int front_config_read(int argc, char **argv, struct front_config *config,
                       char why[OPTIONS_WHY_BYTES])
 {
-    const char *file = options_peek(argc, argv, "config"), *missing = NULL;
+    const char *missing = NULL;
     *config = (struct front_config){
         .logging = LOGGING_DEFAULT,
         .oidc = {.days = OIDC_DAYS_DEFAULT},
@@ -756,8 +757,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         .limit_address = RATE_ADDRESS_DEFAULT};
     config->reach.proxy = config->oidc.proxy = config->files.bucket.proxy = &config->outbound;
     config->mail.oauth.proxy = &config->outbound;
-    if (file != NULL &&
-        options_file(file, "chatd", OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
+    if (shared_configure("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
     options_environment_warn("chatd", OPTIONS, ARRAY_COUNT(OPTIONS));
     if (options_environment("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)

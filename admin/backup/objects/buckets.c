@@ -1,25 +1,22 @@
 /* admin/backup/objects/buckets.c -- see buckets.h. */
 #include "admin/backup/objects/buckets.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <unistd.h>
 
 #include "log/base/bytes.h"
-#include "raft/program/settings.h"
+#include "raft/program/shared_settings.h"
 
 enum { URL, REGION, LOGIN, PROXY, PROXY_LOGIN, SETTINGS_COUNT };
 
 static const struct source {
-    const char *what, *file, *names[SETTINGS_COUNT];
+    const char *what, *daemon, *names[SETTINGS_COUNT];
 } SOURCES[OBJECT_KINDS] = {
     {"cold history",
-     "logd.ini",
+     "logd",
      {"cold-bucket", "cold-bucket-region", "cold-bucket-login", "outbound-proxy",
       "outbound-proxy-login"}},
-    {"uploads",
-     "chatd.ini",
-     {"s3", "s3-region", "s3-login", "outbound-proxy", "outbound-proxy-login"}},
+    {"uploads", "chatd", {"s3", "s3-region", "s3-login", "outbound-proxy", "outbound-proxy-login"}},
 };
 
 /* ---- settings ---- */
@@ -29,21 +26,22 @@ struct found_settings {
     char values[SETTINGS_COUNT][OPTION_TEXT_BYTES];
 };
 
-static int setting_found(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
+static int settings_find(struct found_settings *found, const char *path)
 {
-    struct found_settings *found = arg;
-    /* The normalized name of the setting. For example, the daemons accept S3_LOGIN for s3-login. */
-    char name[32] = "";
-    for (size_t i = 0; i + 1 < sizeof(name) && setting->name[i] != '\0'; i++)
-        name[i] = (char)(setting->name[i] == '_' ? '-' : tolower((unsigned char)setting->name[i]));
-    for (unsigned i = 0; i < SETTINGS_COUNT; i++) {
-        if (strcmp(name, found->source->names[i]) != 0) continue;
-        if (snprintf(found->values[i], OPTION_TEXT_BYTES, "%s", setting->value) < OPTION_TEXT_BYTES)
-            break;
-        snprintf(fault, SETTINGS_FAULT_BYTES, "%s is too long", name);
-        return -1;
+    char why[OPTIONS_WHY_BYTES];
+    json_t *settings = json_object();
+    int rv = shared_read_effective(path, found->source->daemon, settings, why) == 0
+                 ? 0
+                 : cli_fail(EXIT_FAILED, "%s", why);
+    for (unsigned i = 0; i < SETTINGS_COUNT && rv == 0; i++) {
+        const char *name = found->source->names[i];
+        const char *value = json_string_value(json_array_get(json_object_get(settings, name), 0));
+        if (value != NULL &&
+            snprintf(found->values[i], OPTION_TEXT_BYTES, "%s", value) >= OPTION_TEXT_BYTES)
+            rv = cli_fail(EXIT_FAILED, "%s: %s is too long", path, name);
     }
-    return 0;
+    json_decref(settings);
+    return rv;
 }
 
 /* Validate the bucket's URL and login before objects_open does, because its error messages would
@@ -66,15 +64,13 @@ static int settings_check(const struct found_settings *found, const char *path)
 static int open_one(struct buckets *buckets, struct cli_link *link, enum object_kind kind,
                     const char *path)
 {
-    char why[SETTINGS_WHY_BYTES];
     struct found_settings found = {.source = &SOURCES[kind]};
     const struct cold_options options = {found.values[URL], found.values[REGION],
                                          found.values[LOGIN], found.values[PROXY],
                                          found.values[PROXY_LOGIN]};
-    if (settings_read(path, setting_found, &found, why) != 0)
-        return cli_fail(EXIT_FAILED, "%s", why);
-    if (options.url[0] == '\0') return 0;
-    int rv = settings_check(&found, path);
+    int rv = settings_find(&found, path);
+    if (rv != 0 || options.url[0] == '\0') return rv;
+    rv = settings_check(&found, path);
     if (rv == 0) rv = objects_open(&buckets->of[kind], link, &options, NULL);
     buckets->has[kind] = rv == 0;
     return rv;
@@ -87,7 +83,7 @@ int buckets_open(struct buckets *buckets, struct cli_link *link, const char *dir
     int rv = 0;
     *buckets = (struct buckets){.dir = dir};
     for (enum object_kind kind = 0; kind < OBJECT_KINDS && rv == 0; kind++) {
-        snprintf(path, sizeof(path), "%s/%s", dir, SOURCES[kind].file);
+        snprintf(path, sizeof(path), "%s/%s.ini", dir, SOURCES[kind].daemon);
         if (access(path, F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) continue;
         any = true;
         rv = open_one(buckets, link, kind, path);
@@ -109,8 +105,8 @@ int buckets_require(const struct buckets *buckets, enum object_kind kind)
 {
     const struct source *source = &SOURCES[kind];
     if (buckets->has[kind]) return 0;
-    return cli_fail(EXIT_FAILED, "the cluster has %s in S3, but %s/%s has no `%s` setting",
-                    source->what, buckets->dir, source->file, source->names[URL]);
+    return cli_fail(EXIT_FAILED, "the cluster has %s in S3, but %s/%s.ini has no `%s` setting",
+                    source->what, buckets->dir, source->daemon, source->names[URL]);
 }
 
 int buckets_fail(const struct buckets *buckets, enum object_kind kind, int err)

@@ -1,0 +1,1 @@
+kit_test(stored_settings_test process stored_settings_test NEEDS sanitized)
