@@ -49,6 +49,7 @@ install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
 
 install(PROGRAMS server/parley-server TYPE BIN COMPONENT server)
+install(DIRECTORY server/parley_server DESTINATION share/parley COMPONENT server PATTERN __pycache__ EXCLUDE)
 install(FILES server/parley-renew.service server/parley-renew.timer DESTINATION ${UNITS} COMPONENT server)
 install(FILES server/prune.conf DESTINATION ${UNITS}/parley-backup-verify.service.d COMPONENT server)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/parley-server.8)

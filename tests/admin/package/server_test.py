@@ -1,29 +1,49 @@
 """The decisions by which parley-server could destroy data, with the real `parley` and folders of the test's own.
 systemd_test.py runs the whole script."""
 import argparse
-import importlib.machinery
+import importlib
 import os
 import shutil
+import sys
 import tempfile
-import types
 import unittest
 from pathlib import Path
 from unittest import mock
 
 from kit import BUILD, WORK, StrictS3, helper, main
 
-SCRIPT = Path(__file__).resolve().parents[3] / "admin/package/server/parley-server"
+sys.path.append(str(Path(__file__).resolve().parents[3] / "admin/package/server"))
 os.environ["PATH"] = f"{BUILD}:{os.environ['PATH']}"
+
+
+class Package:
+    """A fresh copy of parley_server as one namespace, with its paths under `root`."""
+
+    def __init__(self, root):
+        for name in [name for name in sys.modules if name.startswith("parley_server")]:
+            del sys.modules[name]
+        paths = vars(importlib.import_module("parley_server.paths"))
+        paths.update({name: root / path.relative_to("/") for name, path in paths.items() if isinstance(path, Path)})
+        importlib.import_module("parley_server.main")
+
+    def scopes(self, name):
+        found = [vars(module) for key, module in sys.modules.items()
+                 if key.startswith("parley_server.") and name in vars(module)]
+        assert found, name
+        return found
+
+    def __getattr__(self, name):
+        return self.scopes(name)[0][name]
+
+    def __setattr__(self, name, value):
+        for scope in self.scopes(name):
+            scope[name] = value
 
 
 class Server(unittest.TestCase):
     def setUp(self):
         self.work = Path(tempfile.mkdtemp(dir=WORK))
-        self.server = server = types.ModuleType("server")
-        importlib.machinery.SourceFileLoader("server", str(SCRIPT)).exec_module(server)
-        for name, value in list(vars(server).items()):
-            if isinstance(value, Path):
-                setattr(server, name, self.work / value.relative_to("/"))
+        self.server = server = Package(self.work)
         server.ETC.mkdir(parents=True)
         server.systemctl = mock.Mock()
         server.BACKUP_KEY.write_text("a" * 64)
