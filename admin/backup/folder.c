@@ -8,6 +8,7 @@
 #include "admin/backup/remote.h"
 #include "admin/cli/dates.h"
 #include "log/base/mutant.h"
+#include "log/base/pack.h"
 #include "raft/program/small_file.h"
 
 #define SALVAGE_HINT "restore with --salvage to recover whatever is readable"
@@ -227,6 +228,16 @@ int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool sal
     if (out->number != 0 || (salvage && until_ms == 0)) return 0;
     return cli_fail(EXIT_FAILED, "%s: no complete backup %s", folder->path,
                     until_ms == 0 ? "found" : "found from the --until time or earlier");
+}
+
+uint64_t folder_id(const struct backup_folder *folder)
+{
+    char memory[32];
+    struct slice machine;
+    uint64_t id = hash64(slice_str(folder->path));
+    bool local = folder->remote == NULL &&
+                 small_file_read("/etc/machine-id", memory, sizeof(memory), &machine);
+    return local && machine.len > 0 ? id ^ hash64(machine) : id;
 }
 
 void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,

@@ -36,6 +36,10 @@ void folder_close(struct backup_folder *folder);
 /* Enter a subfolder of the root folder, or return to the root if `subfolder` is NULL. */
 void folder_enter(struct backup_folder *folder, const char *subfolder);
 
+/* Return the id under which the cluster records this folder's backups. It includes the machine's
+ * id, because several machines may each have their own folder at the same path. */
+uint64_t folder_id(const struct backup_folder *folder);
+
 /* Build the path of a numbered auxiliary file, such as dir/00000007.settings. */
 void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,
                       const char *suffix);

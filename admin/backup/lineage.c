@@ -27,7 +27,7 @@ int lineage_advance(const struct backup_folder *folder)
     struct task *task = folder->link->task;
     uint8_t id[FIELD_BYTES], generation[FIELD_BYTES];
     struct item_view old;
-    put_u64(id, hash64(slice_str(folder->path)));
+    put_u64(id, folder_id(folder));
     struct slice key = db_name(task, BACKUPS_GENERATION, (struct slice){id, sizeof(id)});
     int err = db_get(task, slice_str(BACKUPS_STREAM), key, &old);
     if (err != 0) return err;

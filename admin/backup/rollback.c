@@ -5,9 +5,9 @@
 #include "chatd/db/schema.h"
 #include "log/base/pack.h"
 
-static struct slice key_of(const struct backup_folder *folder, uint8_t out[8])
+static struct slice key_of(uint64_t id, uint8_t out[8])
 {
-    put_u64(out, hash64(slice_str(folder->path)));
+    put_u64(out, id);
     return (struct slice){out, 8};
 }
 
@@ -21,7 +21,7 @@ int rollback_mark(const struct backup_folder *folder, uint64_t number, bool copi
     uint8_t key[8], value[8];
     put_u64(value, mark_of(number, copied));
     struct db_txn *txn = db_txn(folder->link->task, slice_str(BACKUPS_STREAM));
-    db_set(txn, key_of(folder, key), (struct slice){value, sizeof(value)});
+    db_set(txn, key_of(folder_id(folder), key), (struct slice){value, sizeof(value)});
     int err = sync_commit(txn);
     /* Continue if the cluster's disks are full. The next backup then finds no record of this
      * backup, and makes a full copy. */
@@ -36,7 +36,11 @@ int rollback_check(const struct backup_folder *folder, bool *suspected)
     struct item_view item;
     int err = backup_numbers(folder->env, folder->path, &numbers);
     if (err != 0) return folder_fail(folder, folder->path, err);
-    err = db_get(folder->link->task, slice_str(BACKUPS_STREAM), key_of(folder, key), &item);
+    err = db_get(folder->link->task, slice_str(BACKUPS_STREAM), key_of(folder_id(folder), key),
+                 &item);
+    if (err == 0 && item.version == 0) /* Up to version 0.4, the id depended only on the path. */
+        err = db_get(folder->link->task, slice_str(BACKUPS_STREAM),
+                     key_of(hash64(slice_str(folder->path)), key), &item);
     uint64_t known = item.value.len == sizeof(known) ? get_u64(item.value.data) : 0;
     *suspected = numbers.any > 0 && known < mark_of(numbers.any, numbers.list == numbers.any);
     if (err == 0) return 0;
