@@ -50,7 +50,11 @@ install(FILES alerts.yml dashboard.json prometheus.yml
 
 install(PROGRAMS server/parley-server TYPE BIN COMPONENT server)
 install(DIRECTORY server/parley_server DESTINATION share/parley COMPONENT server PATTERN __pycache__ EXCLUDE)
-install(FILES server/parley-renew.service server/parley-renew.timer DESTINATION ${UNITS} COMPONENT server)
+install(FILES server/parley-renew.service server/parley-renew.timer server/parley-agent.service
+  server/parley-address.service DESTINATION ${UNITS} COMPONENT server)
+foreach(unit parley-backup parley-backup-revocations parley-backup-verify)
+  install(FILES server/duty.conf DESTINATION ${UNITS}/${unit}.service.d COMPONENT server)
+endforeach()
 install(FILES server/prune.conf DESTINATION ${UNITS}/parley-backup-verify.service.d COMPONENT server)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/parley-server.8)
 configure_file(server/parley-server.8 ${page} COPYONLY)

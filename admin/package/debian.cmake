@@ -62,11 +62,13 @@ debian_package(parley parley
   PATTERNS "'parley-backup*.timer' 'parley-backup*.service'"
   PURGE "rm -f /var/lib/systemd/timers/stamp-parley-backup*.timer")
 set(least "(>= ${PROJECT_VERSION})")
+set(tools "certbot, curl, iproute2, keepalived, openssl, python3, systemd")
 debian_package(server parley-server
-  SUMMARY "complete Parley server on one machine"
+  SUMMARY "complete Parley server on one or more machines"
   DETAILS "This package sets up both daemons, HTTPS and backups with one command."
-  DEPENDS "parley ${least}, parley-chatd ${least}, parley-logd ${least}, certbot, iproute2, openssl, python3, systemd"
-  PATTERNS "parley-renew.timer parley-renew.service"
+  DEPENDS "parley ${least}, parley-chatd ${least}, parley-logd ${least}, ${tools}"
+  DAEMON parley-agent
+  PATTERNS "parley-renew.timer parley-renew.service parley-agent.service parley-address.service"
   PURGE "rm -rf /var/lib/parley-server /var/lib/systemd/timers/stamp-parley-renew.timer")
 
 set(CPACK_DEBIAN_LOGD_PACKAGE_SUGGESTS parley) # It has the manual.

@@ -18,6 +18,7 @@ Test(rights, a_front_end_can_access_streams_but_not_change_the_cluster)
     cr_expect(may(CERT_FRONT_END, WIRE_TAIL_OPEN, "c/42"));
     cr_expect(may(CERT_FRONT_END, WIRE_CHANGED, NULL));
     cr_expect_not(may(CERT_FRONT_END, WIRE_TXN, "sys/cluster"));
+    cr_expect_not(may(CERT_FRONT_END, WIRE_TXN, "sys/config"));
     cr_expect_not(may(CERT_FRONT_END, WIRE_FORM, NULL));
     cr_expect_not(may(CERT_FRONT_END, WIRE_ROWS, NULL));
     cr_expect_not(may(CERT_FRONT_END, WIRE_SEED, NULL));

@@ -1,1 +1,2 @@
 kit_test(stored_settings_test process stored_settings_test NEEDS sanitized)
+kit_tests(vault_test)

@@ -5,6 +5,7 @@ script_test(install_test process build:all)
 script_test(version_test process release)
 script_test(system_test process)
 kit_tests(alerts_test cdn_test samples_test server_test)
+parley_add_test(join_test process COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/join_test.py NEEDS release TIMEOUT 900)
 
 kit_test(arm64_soak soak-system arm64_test)
 script_test(git_url_test soak-system)
@@ -13,6 +14,6 @@ foreach(release 12 13)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test ${release} TIMEOUT 7200)
 endforeach()
 
-# The packages under a real systemd. The upgrade starts from the build of 0.2, where there is one.
+# The packages under a real systemd. The upgrades start from the builds of 0.2 and 0.4, where there are any.
 parley_add_test(systemd_soak soak-system COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd_test.py
-  NEEDS build:all FIXTURES release_0_2)
+  NEEDS build:all FIXTURES release_0_2 release_0_4 TIMEOUT 7200)

@@ -48,6 +48,23 @@ def set_hosts(work, hosts):
     (work / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{at} {name}\n" for name, at in hosts.items()))
 
 
+def connect(machine):
+    """Give a machine its network namespace."""
+    name = machine.name
+    sh(f"ip netns add {name} && ip link add {name} type veth peer eth0 netns {name} && "
+       f"ip link set {name} master internet up && ip -n {name} link set lo up")
+    plug_in(machine)
+
+
+def plug_in(machine):
+    sh(f"ip -n {machine.name} address replace {machine.address}/24 dev eth0 && ip -n {machine.name} link set eth0 up")
+
+
+def unplug(machine):
+    """The network namespace outlives the machine, and would otherwise keep answering."""
+    sh(f"ip -n {machine.name} link set eth0 down && ip -n {machine.name} address flush dev eth0")
+
+
 class Machine:
     def __init__(self, number, work, layers, cgroup):
         """layers: the read-only folders of its root, joined with colons. cgroup: a folder that the test created."""
@@ -55,7 +72,7 @@ class Machine:
         self.folder, self.work = work / self.name, work
         self.root = self.folder / "root"
         self.cgroup = cgroup / self.name
-        self.boots = 0
+        self.boots, self.environment = 0, []
         for name in "upper", "overlay", "root":
             (self.folder / name).mkdir(parents=True)
         sh(["mount", "-t", "overlay", "overlay", "-o",
@@ -66,15 +83,14 @@ class Machine:
         (self.root / "etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
         for timer in "apt-daily", "apt-daily-upgrade":
             (self.root / f"etc/systemd/system/{timer}.timer").symlink_to("/dev/null")
-        sh(f"ip netns add {self.name} && ip link add {self.name} type veth peer eth0 netns {self.name} && "
-           f"ip link set {self.name} master internet up && ip -n {self.name} link set lo up && "
-           f"ip -n {self.name} address add {self.address}/24 dev eth0 && ip -n {self.name} link set eth0 up")
+        connect(self)
         self.boot()
 
     def boot(self):
         # The container sees only its own cgroup, as the root of a pure v2 hierarchy. systemd-nspawn takes
         # that root from process 1, so it needs a process namespace too.
         self.boots += 1
+        plug_in(self)
         cgroup = self.cgroup / str(self.boots)
         cgroup.mkdir(parents=True)
         with open(self.folder / "console", "a") as console:
@@ -84,6 +100,7 @@ class Machine:
                  "sh", "-ec", 'mount -t cgroup2 cgroup2 /sys/fs/cgroup; exec "$@"', "-",
                  "systemd-nspawn", "--boot", "--quiet", "--keep-unit", "--register=no", "--link-journal=no",
                  "--resolv-conf=off", "--timezone=off", "--console=read-only", f"--machine={self.name}",
+                 "--capability=CAP_NET_ADMIN",  # keepalived adds an address in the machine's network namespace.
                  f"--directory={self.root}", f"--network-namespace-path=/run/netns/{self.name}",
                  f"--bind-ro={self.work}/hosts:/etc/hosts", f"--bind-ro={self.work}/debs:/debs"],
                 stdin=subprocess.DEVNULL, stdout=console, stderr=console,
@@ -100,7 +117,7 @@ class Machine:
     def run(self, command, code=0):
         """Run a shell command as the machine's root."""
         return sh(["nsenter", "--all", f"--target={self.init}", "env", "-i", "PATH=/usr/sbin:/usr/bin",
-                   "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive", "bash", "-ec",
+                   "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive", *self.environment, "bash", "-ec",
                    f"export HOME=~root; cd; {command}"], code)
 
     def show(self, unit, name):
@@ -109,3 +126,18 @@ class Machine:
     def shut_down(self):
         os.kill(int(self.init), signal.SIGRTMIN + 4)  # This tells the machine's systemd to power off.
         self.container.wait(180)
+        unplug(self)
+
+    def cut_power(self):
+        unplug(self)
+        os.kill(int(self.init), signal.SIGKILL)
+        self.container.wait(180)
+
+    def advance_clock(self, days):
+        """From the next boot on, Parley's services and the test's commands see a later date."""
+        self.environment = ["LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1", f"FAKETIME=+{days}d",
+                            "FAKETIME_DONT_FAKE_MONOTONIC=0"]
+        for units in "logd", "chatd", "parley-":
+            folder = self.root / f"etc/systemd/system/{units}.service.d"
+            folder.mkdir(exist_ok=True)
+            (folder / "clock.conf").write_text(f"[Service]\nEnvironment={' '.join(self.environment)}\n")

@@ -45,6 +45,7 @@ class Server(unittest.TestCase):
         self.work = Path(tempfile.mkdtemp(dir=WORK))
         self.server = server = Package(self.work)
         server.ETC.mkdir(parents=True)
+        server.STATE.mkdir(parents=True)
         server.systemctl = mock.Mock()
         server.BACKUP_KEY.write_text("a" * 64)
         (server.ETC / "logd.ini").write_text(f"[logd]\nclient = {server.LOCAL_NODE}\n")
@@ -114,7 +115,6 @@ class Server(unittest.TestCase):
         login.write_text("parley:a-secret-word\n")
         options = argparse.Namespace(backup_dir="s3://safe/chat", restore="s3://safe/chat", s3_endpoint=store.url,
                                      s3_region=None, s3_login=str(login))
-        server.STATE.mkdir(parents=True)
         self.enterContext(mock.patch("shutil.chown"))
         server.configure_backups(argparse.Namespace(**vars(options)))
         server.change(server.BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [str(server.ETC)]})
@@ -157,6 +157,47 @@ class Server(unittest.TestCase):
         shutil.copy(self.work / "new/ca.pem", server.ETC)
         self.assertRaisesRegex(server.Failure, "does not trust", server.issue, "operator", ["--role", "operator"])
 
+    def test_tokens_as_people_paste_and_save_them(self):
+        server, file = self.server, self.work / "token"
+        token = server.Token("0" * 16, "192.0.2.1:7001", "authority", "viewer", os.urandom(32).hex(), 1)
+        text = token.encode()
+        for pasted in f"The token:\r\n '{text[:60]}\r\n {text[60:]}'\r\nThanks", f"\u201c{text}\u201d\u00a0":
+            self.assertEqual(server.read_token(pasted), token)
+            for encoding in "utf-8-sig", "utf-16":
+                file.write_text(pasted, encoding)
+                self.assertEqual(server.read_token(str(file)), token)
+        for i in range(len(text) - 6):
+            self.assertIsNone(server.decode_token(text[:i]))
+            self.assertIsNone(server.decode_token(text[:i] + text[i + 1:]))
+
+    def test_a_joining_machine_takes_no_running_or_reserved_number(self):
+        server, members = self.server, {"4": {"joining": "add", "client": "d:7001"}}
+        whole = server.Status("", 13, {1: "a:7001", 2: "b:7001", 3: "c:7001"}, {1, 2, 3})
+        damaged = whole._replace(up={1, 3})
+        for status, host, replace, number in ((whole, "e", None, 5), (whole, "d", None, 4), (whole, "e", 4, 4),
+                                              (damaged, "b", None, 2), (damaged, "e", 2, 2)):
+            self.assertEqual(server.choose_number(members, status, f"{host}:7001", replace), number)
+        for host, replace in ("a", None), ("e", None), ("e", 1), ("e", 0), ("e", 9), ("d", 2):
+            self.assertRaises(server.Failure, server.choose_number, members, damaged, f"{host}:7001", replace)
+
+    def test_a_bucket_changes_its_writer_only_if_that_is_down_or_an_operator_asks(self):
+        server = self.server
+        server.HANDOVER_SECONDS = 0
+        for up, forced, writer in ({1, 2}, False, 2), ({1, 3}, False, 1), ({3}, False, 2), ({1, 2}, True, 1):
+            duty = {"writer": 2}
+            cluster = mock.Mock(get=lambda _: duty, update=lambda _, edit: edit(duty) or duty,
+                                status=lambda: server.Status("", 13, {1: "", 2: "", 3: ""}, up))
+            self.assertEqual((server.claim_backups(cluster, forced=forced), duty["writer"]), (writer, writer))
+
+    def test_shared_files_replace_neither_local_edits_nor_the_only_copy_of_a_key(self):
+        server, files = self.server, {"backup.key": "a" * 64, "backup.login": "", "backup.env": "A=1\n"}
+        self.assertEqual(server.install_files({"files": files}), [])
+        server.BACKUP_SETTINGS.write_text("A=2\n")
+        files |= {"backup.key": bytes(range(256)).decode("latin-1"), "backup.env": "A=3\n"}
+        self.assertEqual(server.install_files({"files": files}), [server.BACKUP_SETTINGS])
+        self.assertEqual(server.BACKUP_SETTINGS.read_text(), "A=2\n")
+        self.assertEqual({path.read_bytes() for path in server.ETC.glob("backup.key*")}, {b"a" * 64, bytes(range(256))})
+
     def test_host_names_as_people_type_them(self):
         for typed, name in (("HTTPS://Chat.Example.org./ ", "chat.example.org"), ("xn--bcher-kva.example",) * 2,
                             ("B\u00fccher.example", "xn--bcher-kva.example"),
@@ -167,7 +208,7 @@ class Server(unittest.TestCase):
 
     def test_arguments_that_would_lose_backups_or_stop_the_node(self):
         self.assertEqual(self.server.backup_folder("/var/chat backups"), "/var/chat backups")
-        for folder in "backups", "/var/lib/parley-server/backups", "//var/lib/parley", "/var/../tmp/backups":
+        for folder in "backups", f"{self.server.STATE}/backups", "//var/cache/parley", "/var/../tmp/backups":
             self.assertRaises(argparse.ArgumentTypeError, self.server.backup_folder, folder)
         self.assertEqual(self.server.machine_address("[2001:DB8::1]"), "2001:db8::1")
         for address in "0.0.0.0", "::", "127.0.0.1", "node1.example.org":

@@ -1,171 +1,38 @@
 #!/usr/bin/env python3
 """tests/admin/package/systemd_test.py [STORY...] -- the Debian packages on machines with a real systemd.
 
-  lint          lintian finds no errors
-  one_machine   parley-server: failures, HTTPS, renewal, backups, memory, reboot, growth to three machines, restore
-  life_cycle    install 0.2, upgrade, reload, logd@N, remove, purge
+  lint            lintian finds no errors
+  one_machine     parley-server: failures, HTTPS, renewal, backups, memory, reboot, growth to three machines, restore
+  life_cycle      install 0.2, upgrade, reload, logd@N, remove, purge
+  three_machines  join, grow to five, settings, failover, 400 days, replacement
+  adoption        parley-server takes over a cluster that 0.4 set up; backups to a bucket, and a rebuild from it
 
 Method: the machines (machines.py) start as a minimal Debian, so a missing dependency fails. The certificate authority
 is pebble. Set PARLEY_DEBS or PARLEY_OLD_DEBS to a folder to use packages that are already built, and PARLEY_DEBIAN to
 the Debian release that they are for.
 """
-import http.client
-import json
 import os
 import platform
 import re
 import shutil
-import socket
-import ssl
-import struct
 import subprocess
 import sys
 import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from http.server import HTTPServer, SimpleHTTPRequestHandler
+from http.server import HTTPServer
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from machines import GATEWAY, Machine, create_network, own_cgroup, set_hosts, sh, until  # noqa: E402
+from cluster_stories import adoption, three_machines  # noqa: E402
+from internet import (ACME, DEBIAN, HOST, HOSTS, INSTALL, MACHINES, THREE_PACKAGES, TOP, WORK, Browser,  # noqa: E402
+                      QuietHandler, assert_nothing_failed, boot, expect, log_in, serial, setup, start_pebble, step,
+                      trust_pebble)
+from machines import GATEWAY, create_network, own_cgroup, set_hosts, sh, until  # noqa: E402
 
-TOP = Path(__file__).resolve().parents[3]
-HOST = "chat.example.org"
-HOSTS = {HOST: "192.0.2.1", "new.example.org": "192.0.2.1", "other.example.org": GATEWAY, "acme.example.org": GATEWAY}
-ACME = "https://acme.example.org:14000/dir"
-DEBIAN = os.environ.get("PARLEY_DEBIAN") or platform.freedesktop_os_release()["VERSION_ID"]
-INSTALL = "apt-get install -y --no-install-recommends"
-THREE_PACKAGES = "/debs/new/parley{,-logd,-chatd}_*.deb"
 IDLE_BYTES_MAX = 60_000_000
 PAGE_BYTES = os.sysconf("SC_PAGESIZE")
-
-
-def step(text):
-    print(time.strftime("%H:%M:%S"), text, flush=True)
-
-
-def expect(output, *texts):
-    for text in texts:
-        assert text in output, f"{text!r} is missing from:\n{output}"
-    return output
-
-
-def boot(number):
-    machine = Machine(number, WORK, (WORK / "layers").read_text(), CGROUP)
-    MACHINES.append(machine)
-    return machine
-
-
-def assert_nothing_failed(machine):
-    failed = machine.run("systemctl list-units --failed --no-legend 'parley*' 'logd*' 'chatd*'")
-    assert not failed.strip(), failed
-
-
-# ---- the internet ----
-
-def start_pebble():
-    """Return a TLS context that trusts the certificates that pebble issues."""
-    sh(f"cd {WORK} && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -keyout pebble.key -out pebble.crt "
-       "-addext subjectAltName=DNS:acme.example.org")
-    (WORK / "pebble.json").write_text(json.dumps({"pebble": {
-        "listenAddress": f"{GATEWAY}:14000", "managementListenAddress": f"{GATEWAY}:15000", "httpPort": 80,
-        "tlsPort": 443, "certificate": "pebble.crt", "privateKey": "pebble.key",
-        "certificateValidityPeriod": 90 * 86400}}))
-    with open(WORK / "pebble.log", "w") as log:
-        subprocess.Popen(["pebble", "-config", "pebble.json"], cwd=WORK, stdout=log, stderr=log,
-                         env={"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0", "PEBBLE_AUTHZREUSE": "0",
-                              "PATH": os.environ["PATH"]})
-    until(lambda: ":15000" in sh("ss -Hltn"))
-    link = http.client.HTTPSConnection("acme.example.org", 15000,
-                                       context=ssl.create_default_context(cafile=WORK / "pebble.crt"))
-    link.request("GET", "/roots/0")
-    return ssl.create_default_context(cadata=link.getresponse().read().decode())
-
-
-def trust_pebble(machine):
-    shutil.copy(WORK / "pebble.crt", machine.root / "usr/local/share/ca-certificates")
-    machine.run("update-ca-certificates")
-
-
-def setup(machine, arguments=HOST, code=0, acme=ACME):
-    return machine.run(f"parley-server setup {arguments} --acme-server {acme}", code)
-
-
-def serial(trust, host=HOST):
-    with trust.wrap_socket(socket.create_connection((host, 443), 60), server_hostname=host) as link:
-        return link.getpeercert()["serialNumber"]
-
-
-def log_in(trust, operation, **fields):
-    """Return the session's cookie."""
-    link = http.client.HTTPSConnection(HOST, context=trust, timeout=60)
-    link.request("POST", f"/v1/{operation}", json.dumps({"login": "alice", "password": "a long password", **fields}),
-                 {"Content-Type": "application/json", "Origin": f"https://{HOST}"})
-    response = link.getresponse()
-    assert response.status == 200, response.read()
-    return response.headers["Set-Cookie"].split(";")[0]
-
-
-class QuietHandler(SimpleHTTPRequestHandler):
-    def log_message(self, *_):
-        pass
-
-
-class Browser:
-    """One WebSocket, which neither reconnects nor retries: any outage raises an error."""
-
-    def __init__(self, trust, cookie):
-        self.link = trust.wrap_socket(socket.create_connection((HOST, 443), 60), server_hostname=HOST)
-        self.link.sendall(f"GET /ws HTTP/1.1\r\nHost: {HOST}\r\nOrigin: https://{HOST}\r\nCookie: {cookie}\r\n"
-                          "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
-                          "Sec-WebSocket-Protocol: parley.v1\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n"
-                          .encode())
-        self.input = self.link.makefile("rb")
-        expect(self.input.readline().decode(), "101")
-        while self.input.readline().strip():
-            pass
-        self.requests = 0
-        self.ask("hello", v=[1, 1], dev=os.urandom(8).hex())
-
-    def write(self, opcode, data):
-        size = bytes([0x80 | len(data)]) if len(data) < 126 else struct.pack(">BH", 0xfe, len(data))
-        self.link.sendall(bytes([0x80 | opcode]) + size + bytes(4) + data)
-
-    def read(self):
-        message = b""
-        while True:
-            head, size = self.input.read(2)
-            if size >= 126:
-                size = int.from_bytes(self.input.read(2 if size == 126 else 8), "big")
-            data = self.input.read(size)
-            assert head & 15 != 8, f"the server closed the WebSocket: {data}"
-            if head & 15 == 9:
-                self.write(10, data)
-            elif head & 15 < 8:
-                message += data
-                if head & 0x80:
-                    return json.loads(message)
-
-    def ask(self, operation, **fields):
-        self.requests += 1
-        self.write(1, json.dumps({"i": self.requests, operation: fields}).encode())
-        while True:
-            frames = self.read()
-            for frame in frames if isinstance(frames, list) else [frames]:
-                if frame.get("i") == self.requests:
-                    assert "ok" in frame, frame
-                    return frame["ok"]
-
-    def send(self, chat, text):
-        self.ask("send", c=chat, key=text, k="msg", b={"text": text})
-
-    def texts(self, chat):
-        events, page = [], {"next": 1, "more": True}
-        while page["more"]:
-            page = self.ask("hist", c=chat, limit=200, **{"from": page["next"]})
-            events += page["ev"]
-        return [event["b"]["text"] for event in events if event["k"] == "msg"]
 
 
 # ---- one machine ----
@@ -219,7 +86,7 @@ def check_renewal(machine, trust, browser, chat):
     before = serial(trust)
     machine.run("systemctl start parley-renew")
     assert serial(trust) == before, "a certificate was renewed before it was due"
-    machine.run("""cd /etc/parley
+    machine.run("""cd /etc/parley; systemctl stop parley-agent
         parley cert new node1 --role node --node 1 --days 20 --dir ca
         parley cert new chat1 --role front-end --days 20 --dir ca
         parley cert new operator --role operator --days 20 --dir ca
@@ -243,6 +110,7 @@ def check_renewal(machine, trust, browser, chat):
     until(lambda: days_left() == {397})
     expect(machine.run("parley cert show /etc/parley/operator.pem"), "397 days")
     machine.run(f"sed -i /^renew_before_expiry/d /etc/parley/certbot/renewal/{HOST}.conf")
+    machine.run("systemctl start parley-agent")
     browser.send(chat, "renewed")
 
 
@@ -544,6 +412,10 @@ def collect_packages(work):
         sh(f"cp {os.environ['PARLEY_OLD_DEBS']}/*.deb {old}")
     elif DEBIAN == "12" and (release / "parley").exists():
         sh(f"cd {old} && cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages", timeout=1800)
+    (work / "debs/0.4").mkdir()
+    release = TOP / "build/a8a4845"
+    if DEBIAN == platform.freedesktop_os_release()["VERSION_ID"] and (release / "parley").exists():
+        sh(f"cd {work}/debs/0.4 && cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages", timeout=1800)
 
 
 def prepare_root(work):
@@ -552,11 +424,26 @@ def prepare_root(work):
     (layer / "work").mkdir(parents=True)
     sh(["cp", "-r", work / "debs", layer / "work"])
     sh([debian_root, DEBIAN, layer, "sh", "-ec", f"""export DEBIAN_FRONTEND=noninteractive
-        apt-get update; {INSTALL} systemd
+        apt-get update; {INSTALL} systemd libfaketime
         {INSTALL} --download-only ./debs/new/*.deb
         {INSTALL} --download-only $(find ./debs/old -name '*.deb')
+        {INSTALL} --download-only $(find ./debs/0.4 -name '*.deb')
         echo 'Binary::apt-get::APT::Keep-Downloaded-Packages "true";' >/etc/apt/apt.conf.d/keep"""], timeout=1800)
     (work / "layers").write_text(f"{layer}/upper:{sh([debian_root, DEBIAN], timeout=1800).strip()}")
+
+
+def run_story(work, story):
+    cgroup = own_cgroup() / f"parley-test-{os.getpid()}"
+    cgroup.mkdir()
+    try:
+        return subprocess.call(["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+                                sys.executable, __file__, "inside", story],
+                               env={**os.environ, "MACHINES_FOLDER": str(work), "MACHINES_CGROUP": str(cgroup)})
+    finally:
+        for path, _, _ in os.walk(cgroup, topdown=False):
+            os.rmdir(path)
+        for machine in work.glob("machine*"):
+            shutil.rmtree(machine)
 
 
 def run_in_namespaces(stories):
@@ -564,33 +451,24 @@ def run_in_namespaces(stories):
         print("this test needs root and cgroup v2")
         return 77
     with tempfile.TemporaryDirectory() as folder:
-        work, cgroup = Path(folder), own_cgroup() / f"parley-test-{os.getpid()}"
+        work = Path(folder)
         work.chmod(0o755)
         collect_packages(work)
         prepare_root(work)
-        cgroup.mkdir()
-        try:
-            return subprocess.call(["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
-                                    sys.executable, __file__, "inside", work, cgroup, *stories])
-        finally:
-            for path, _, _ in os.walk(cgroup, topdown=False):
-                os.rmdir(path)
+        return int(any([run_story(work, story) for story in stories]))
 
 
-STORIES = {story.__name__: story for story in (lint, one_machine, life_cycle)}
-MACHINES = []
+STORIES = {story.__name__: story for story in (lint, one_machine, life_cycle, three_machines, adoption)}
 
 if __name__ == "__main__":
     if sys.argv[1:2] != ["inside"]:
         sys.exit(run_in_namespaces(sys.argv[1:] or STORIES) if set(sys.argv[1:]) <= set(STORIES) else __doc__)
-    WORK, CGROUP = Path(sys.argv[2]), Path(sys.argv[3])
     create_network(WORK, HOSTS)
     try:
-        for name in sys.argv[4:]:
-            STORIES[name]()
+        STORIES[sys.argv[2]]()
     except Exception:
         for running in MACHINES:
             if running.container.poll() is None:
-                print(running.run("journalctl --lines=40", None))
+                print(running.name, running.run("journalctl --lines=25 -u 'parley*' -u 'logd*' -u chatd", None))
         raise
     step("passed")

@@ -59,3 +59,13 @@ def backup_folder(text: str) -> str:
         if Path(os.path.realpath(text)).is_relative_to(unfit):
             raise argparse.ArgumentTypeError(f"backups cannot be kept in {unfit}; choose another folder")
     return text
+
+
+def floating_address(text: str) -> str:
+    return "none" if text.strip().lower() == "none" else machine_address(text)
+
+
+def machine_count(text: str) -> int:
+    if text.strip() not in ("1", "3", "4", "5", "6", "7"):
+        raise argparse.ArgumentTypeError("expected 1, or 3 to 7; a cluster of two would stop if either one failed")
+    return int(text)

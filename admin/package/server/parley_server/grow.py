@@ -1,16 +1,16 @@
 """`parley-server grow`, which prepares two more machines that run without the agent. `join` supersedes it."""
 import argparse
-import contextlib
-import json
 import shlex
 import shutil
 from pathlib import Path
 
 from .certificates import certificates_of, issue
-from .files import change, read, require_setup, saved, values, write
+from .cluster import Cluster
+from .files import change, own_number, read, require_setup, saved, values, write
 from .network import is_own_address, with_port
+from .node import open_node
 from .paths import ETC, MANUAL
-from .system import Failure, attempt, run, systemctl
+from .system import Failure, run
 
 # Nothing can renew the certificates on other machines, and their expiry would stop the whole cluster.
 OTHER_MACHINES_DAYS = 3650  # `parley cert new` shortens this to the lifetime of the certificate authority.
@@ -31,16 +31,6 @@ def prepare_machines(machines: list[str], folder: Path) -> None:
     draft.rename(folder)
 
 
-def count_nodes() -> int:
-    """This also works if the node is unhealthy, as it is after an interrupted `grow` or with a nearly full disk."""
-    done = attempt("parley", "status", "--json")
-    with contextlib.suppress(ValueError, KeyError):
-        for node in json.loads(done.stdout)["nodes"]:
-            if "map" in node.get("status", {}):
-                return len(node["status"]["map"]["nodes"])
-    raise Failure("logd is not running, or has no data; see `parley status`")
-
-
 def grow(options: argparse.Namespace) -> None:
     require_setup()
     machines = [options.this, options.second, options.third]
@@ -48,20 +38,18 @@ def grow(options: argparse.Namespace) -> None:
     folder = Path("parley-grow").absolute()
     if not is_own_address(machines[0]):
         raise Failure(f"this machine has no address {machines[0]}; list its own address first")
-    if count_nodes() > 1:
+    if len(Cluster().status().nodes) > 1:
         raise Failure(f'this cluster already has several nodes; see "Add nodes" in {MANUAL}/scaling.md')
+    if own_number() != 1 or (ETC / "shared.ini").exists() and values(ETC / "shared.ini", r"[^=#;\s]+"):
+        raise Failure("the new machines would lack the settings that this cluster stores. Run "
+                      f"`parley-server setup {saved('host')} --machines 3` instead.")
     if not folder.exists():
         prepare_machines(machines, folder)
     elif (values(folder / "2/parley.ini", "nodes") != [",".join(nodes)]
           or read(folder / "2/ca.pem") != read(ETC / "ca.pem")):
         raise Failure(f"{folder} was written for other addresses or another cluster; move it away first")
 
-    # logd keeps listening on 127.0.0.1 too, so chatd needs no restart, and its users stay connected.
-    anywhere = "::" if ":" in machines[0] else "0.0.0.0"
-    change(ETC / "logd.ini", {"client": [nodes[0]], "peer": [with_port(machines[0], 7101)],
-                              "listen-client": [with_port(anywhere, 7001)], "listen-peer": [with_port(anywhere, 7101)]})
-    systemctl("restart", "logd")
-    run("parley", "cluster", "move", "--nodes", nodes[0])
+    open_node(machines[0])
     change(ETC / "chatd.ini", {"nodes": [",".join(nodes)]})
 
     print(f"This node now accepts other nodes at {machines[0]}. Open TCP ports 7001 and 7101 between the machines.\n"

@@ -4,8 +4,11 @@ import http.client
 import re
 import ssl
 import time
+from pathlib import Path
 
-from .files import read, saved, values, write
+from .certificates import lifetime
+from .cluster import is_clustered
+from .files import content, read, saved, value, write_content
 from .network import address_hints, all_addresses
 from .paths import CERTBOT, CERTBOT_LOG, ETC, RELOAD_PENDING, STATE, WEBROOT, WEB_CERTIFICATE
 from .system import Failure, attempt, run
@@ -36,7 +39,22 @@ def https_settings() -> dict[str, list[str]]:
 
 def manages_https() -> bool:
     """The operator removes the `acme` setting once a load balancer terminates TLS."""
-    return not (ETC / "chatd.ini").exists() or bool(values(ETC / "chatd.ini", "acme"))
+    return not (ETC / "chatd.ini").exists() or Path(value(ETC / "chatd.ini", "acme")) == WEBROOT
+
+
+def is_due(host: str) -> bool:
+    """Certificate authorities recommend renewal in the last third of a certificate's life."""
+    start, end = lifetime(content(WEB_CERTIFICATE), host)
+    return time.time() > end - (end - start) / 3
+
+
+def install_web_certificate(certificate: str, host: str, *, forced: bool = False) -> None:
+    """Install a certificate unless this machine has a newer one."""
+    own = content(WEB_CERTIFICATE)
+    if certificate and certificate != own and (forced or lifetime(certificate, host) >= lifetime(own, host)):
+        RELOAD_PENDING.touch()
+        write_content(WEB_CERTIFICATE, certificate, for_daemons=True)
+        print(f"Installed a new certificate for {host}.")
 
 
 def wait_for_https() -> None:
@@ -70,14 +88,19 @@ def logged_problem() -> str:
     return ""
 
 
-def renew_web_certificate(host: str, server: str, email: str) -> None:
+def renew_web_certificate(host: str, server: str, email: str, *, forced: bool = False) -> None:
     """Get a certificate unless certbot has one that is not due yet, and install it."""
     WEBROOT.mkdir(exist_ok=True)
-    another_authority = saved("acme-server") not in ("", server)
+    forced |= saved("acme-server") not in ("", server)
+    method: list[str | Path] = ["--webroot", "--webroot-path", WEBROOT]
+    if is_clustered():  # certbot does not know of the certificates that other machines got.
+        if not forced and not is_due(host):
+            return
+        method = ["--manual", "--preferred-challenges", "http", "--manual-auth-hook", "parley-server share-challenge"]
     done = attempt("certbot", "certonly", "--non-interactive", "--agree-tos", "--server", server,
                    *(["--email", email, "--no-eff-email"] if email else ["--register-unsafely-without-email"]),
-                   "--webroot", "--webroot-path", WEBROOT, "--cert-name", host, "--domains", host,
-                   "--force-renewal" if another_authority else "--keep-until-expiring",
+                   *method, "--cert-name", host, "--domains", host,
+                   "--force-renewal" if forced or is_clustered() else "--keep-until-expiring",
                    "--config-dir", CERTBOT, "--work-dir", STATE / "work", "--logs-dir", STATE / "logs",
                    "--max-log-backups", "20")
     if done.returncode != 0:
@@ -92,7 +115,4 @@ def renew_web_certificate(host: str, server: str, email: str) -> None:
                                  *(f"  certbot: {line}" for line in details),
                                  f"  The full log is {CERTBOT_LOG}."]))
     issued = read(CERTBOT / "live" / host / "fullchain.pem") + read(CERTBOT / "live" / host / "privkey.pem")
-    if not WEB_CERTIFICATE.exists() or read(WEB_CERTIFICATE) != issued:
-        RELOAD_PENDING.touch()
-        write(WEB_CERTIFICATE, issued, for_daemons=True)
-        print(f"Installed a new certificate for {host}.")
+    install_web_certificate(issued, host, forced=forced)

@@ -1,9 +1,12 @@
 """Inspects this machine's names, addresses and ports."""
 import contextlib
 import errno
+import ipaddress
+import json
 import re
 import socket
 
+from .files import saved
 from .paths import MANUAL
 from .system import Failure, run
 
@@ -57,3 +60,44 @@ def all_addresses() -> str:
 
 def with_port(machine: str, port: int) -> str:
     return f"[{machine}]:{port}" if ":" in machine else f"{machine}:{port}"
+
+
+def without_port(address: str) -> str:
+    return address.rpartition(":")[0].strip("[]")
+
+
+def interfaces() -> dict[ipaddress.IPv4Interface | ipaddress.IPv6Interface, str]:
+    """Return this machine's lasting addresses, each with the name of its device."""
+    return {ipaddress.ip_interface(f"{found['local']}/{found['prefixlen']}"): device["ifname"]
+            for device in json.loads(run("ip", "-json", "address")) for found in device["addr_info"]
+            if found["scope"] == "global" and not found.get("temporary") and "LOWER_UP" in device["flags"]
+            and found["local"] != saved("floating-address")}
+
+
+def own_address(given: str | None, peer: str = "") -> str:
+    """Return the address at which the other machines reach this one. `peer` is an address in their network."""
+    addresses = [interface.ip for interface in interfaces()]
+    if given:
+        if given not in map(str, addresses):
+            raise Failure(f"this machine has no fixed address {given}; it has {', '.join(map(str, addresses))}")
+        return given
+    if peer:
+        family, kind, _, _, target = socket.getaddrinfo(peer, 7001, type=socket.SOCK_DGRAM)[0]
+        with socket.socket(family, kind) as probe:
+            probe.connect(target)  # This sends nothing, and only chooses a route.
+            if (routed := ipaddress.ip_address(probe.getsockname()[0])) in addresses:
+                return str(routed)
+    addresses = [address for address in addresses if address.version == 4] or addresses
+    if len(addresses) != 1:
+        raise Failure("add --address with the address at which the other machines reach this one; it has "
+                      + (", ".join(map(str, addresses)) or "none"))
+    return str(addresses[0])
+
+
+def probe_port(host: str, port: int) -> str:
+    """Return "open", "closed", or "" if no machine responds."""
+    try:
+        socket.create_connection((host, port), 2).close()
+    except OSError as error:
+        return "closed" if isinstance(error, ConnectionRefusedError) else ""
+    return "open"

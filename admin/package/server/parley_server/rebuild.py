@@ -1,42 +1,92 @@
 """Rebuilds a cluster on this machine, from a backup or from its own data."""
 import argparse
+import getpass
 import os
+import secrets
 import shutil
+import sys
+from pathlib import Path
 
-from .backups import bucket_options, is_bucket
-from .files import change, values
+from .backup_duty import BACKUP_SERVICES
+from .backups import BACKUP_TIMERS, backup_setting, bucket_options, is_bucket, without
+from .certificates import certificates_of, renew_internal_certificates
+from .cluster import Cluster, LOCAL_NODE, set_nodes
+from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
+                    write_content)
 from .https import https_settings
-from .node import LOCAL_NODE, LOCAL_PEER
-from .paths import BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, DEFAULT_BACKUPS, ETC, SETTINGS, STATE
-from .system import Failure, run
+from .network import is_own_address, probe_port, without_port
+from .node import has_data, has_grown, set_identity
+from .paths import (AUTHORITY, BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, CONFIG_KEY, DATA, DEFAULT_BACKUPS, ETC,
+                    KEEPALIVED, SETTINGS, STATE, TRUSTED)
+from .system import Failure, attempt, run, show, systemctl
 
 
-def restore_source(options: argparse.Namespace) -> list[str]:
+def restore_key(options: argparse.Namespace, scratch: Path) -> Path:
+    """Return the file with the backup's key. A key that may be mistyped is not installed before it has worked."""
+    if options.backup_key:
+        write_content(scratch / "key", Path(options.backup_key).read_bytes().decode("latin-1"))
+    elif BACKUP_KEY.exists():
+        return BACKUP_KEY
+    elif sys.stdin.isatty():
+        write(scratch / "key", getpass.getpass("Paste the key of the backup (backup.key): ").strip() + "\n")
+    else:
+        raise Failure(f"add --backup-key FILE, or copy the key of the backup to {BACKUP_KEY} first")
+    return scratch / "key"
+
+
+def restore_source(options: argparse.Namespace, key: Path = BACKUP_KEY) -> list[str]:
     """Return the folder to restore from, followed by the options that open it."""
-    if not options.restore:
-        return []
-    if not BACKUP_KEY.exists():
-        raise Failure(f"copy the key of the backup to {BACKUP_KEY} first")
-    return [options.restore, *(bucket_options(options) if is_bucket(options.restore) else ["--key", str(BACKUP_KEY)])]
+    bucket = without(bucket_options(options), "--key") if is_bucket(options.restore) else []
+    return [options.restore, *bucket, "--key", str(key)]
 
 
-def restore_settings(source: list[str], backup_dir: str | None = None) -> None:
-    """Take the settings and secrets from a backup, if it has those of a machine that this script set up."""
+def make_standalone(folder: Path) -> None:
+    """Turn the settings of any machine into those of the first one in a new cluster."""
+    change(folder / SETTINGS.name, {name: [] for name in ("machine", "id", "token", "joining", "retired")})
+    for name in "chatd.ini", "parley.ini":
+        change(folder / name, {"nodes": [LOCAL_NODE]})
+    set_identity(folder, 1, "127.0.0.1")
+
+
+def check_cluster_is_lost(folder: Path) -> None:
+    """Going back to a backup would lose what the surviving machines still have."""
+    for client in filter(None, value(folder / "parley.ini", "nodes").replace(" ", "").split(",")):
+        host = without_port(client)
+        if probe_port(host, int(client.rpartition(":")[2])) == "open" and not is_own_address(host):
+            raise Failure(f"the old cluster's node at {client} is still running, and may have newer data. Nothing was "
+                          "changed. If most machines work, use `parley-server join` to replace the lost ones. To "
+                          "continue without that node, run `systemctl disable --now logd chatd` on its machine.")
+
+
+def restore_settings(source: list[str], backup_dir: str | None = None, *, replaces_cluster: bool = False) -> None:
+    """Take the settings and secrets from a backup, if it has any."""
     draft = STATE / "restored-settings"
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(mode=0o700)
     try:
         run("parley", "backup", "settings", source[0], draft, *source[1:])
-        if not (draft / SETTINGS.name).exists():
-            print("The backup has no settings of parley-server, so this machine gets new ones.")
+        if not all((draft / name).exists() for name in ("logd.ini", "chatd.ini", "parley.ini")):
+            print("Warning: the backup has no settings files, so this machine gets new ones. Check `parley config "
+                  "get` afterward, and set what is missing, such as LDAP and email.")
             return
-        (draft / CLUSTER_ID.name).unlink(missing_ok=True)
+        if replaces_cluster:
+            check_cluster_is_lost(draft)
+        if not (draft / SETTINGS.name).exists():
+            # It was installed step by step, so the backup lacks the authority's key.
+            for name in TRUSTED.name, *(f"{name}.pem" for name in certificates_of(1)):
+                (draft / name).unlink(missing_ok=True)
+            shutil.rmtree(draft / AUTHORITY.name, ignore_errors=True)
+            change(draft / "logd.ini", {"dir": [str(DATA)], "client": []})
+            write(draft / SETTINGS.name, SETTINGS_HEADER)
+        for path in CLUSTER_ID, KEEPALIVED:
+            (draft / path.name).unlink(missing_ok=True)
+        if floating := value(draft / SETTINGS.name, "floating-address"):
+            print(f"The old cluster had a floating address. This one uses it only with --floating-address {floating}.")
+        change(draft / SETTINGS.name, {"floating-address": [], "rebuilding": ["yes"]})
         if values(draft / "logd.ini", "client") != [LOCAL_NODE]:
-            print("The backup is from a larger cluster. It is restored to this machine, which serves HTTPS itself.")
-            change(draft / "logd.ini", {"client": [LOCAL_NODE], "peer": [LOCAL_PEER], "listen-client": [],
-                                        "listen-peer": []})
-            change(draft / "chatd.ini", {"nodes": [LOCAL_NODE], "proxy": [], **https_settings()})
-            change(draft / "parley.ini", {"nodes": [LOCAL_NODE]})
+            print("The backup is restored to this machine alone, which serves HTTPS itself.")
+            change(draft / "chatd.ini", {"proxy": [], "tls-key": [], **https_settings()})
+            make_standalone(draft)
         if (draft / BACKUP_SETTINGS.name).exists():
             moves = not backup_dir and values(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_DIR") != [DEFAULT_BACKUPS]
             if moves and values(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_OBJECTS"):
@@ -55,3 +105,54 @@ def restore_settings(source: list[str], backup_dir: str | None = None) -> None:
         print(f"Restored the settings in {ETC}.")
     finally:
         shutil.rmtree(draft)
+
+
+def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
+    """Return the arguments of `parley restore`."""
+    key = restore_key(options, scratch)
+    source = restore_source(options, key)
+    if not CLUSTER_ID.exists():
+        restore_settings(source, options.backup_dir, replaces_cluster=options.machines is not None)
+        if not BACKUP_KEY.exists():
+            write_content(BACKUP_KEY, content(key))
+        save({"rebuilding": "yes"})
+    elif not has_data() and (options.machines or not has_grown()):
+        run("parley", "backup", "list", *source)
+        check_cluster_is_lost(ETC)
+        if not CONFIG_KEY.exists():  # This machine keeps its own settings, so it must not open the backup's.
+            write(CONFIG_KEY, secrets.token_hex(32) + "\n")
+        save({"rebuilding": "yes"})
+        run("systemctl", "stop", "chatd", "logd")
+        if has_grown():
+            make_standalone(ETC)
+    return source
+
+
+def recover() -> None:
+    """Make this machine's data a new cluster of one. The node keeps its address, where the old ones will find it."""
+    client = value(ETC / "logd.ini", "client")
+    if not saved("recovering-from"):
+        if value(ETC / "parley.ini", "nodes") == client:
+            print("This machine is the only one in its cluster, so there is nothing to recover.")
+            return
+        if not has_data():
+            raise Failure(f"{DATA} has no data; run this command on a machine that has, or use --restore")
+        check_cluster_is_lost(ETC)
+        save({"rebuilding": "yes", "recovering-from": str(old_name(DATA)), "moving-data": "yes", "retired": ""})
+    if saved("moving-data"):
+        run("systemctl", "stop", *BACKUP_TIMERS, *BACKUP_SERVICES, "chatd", "logd")
+        set_aside(DATA, Path(saved("recovering-from")))
+        save({"moving-data": ""})
+    renew_internal_certificates()
+    set_nodes([client])
+    systemctl("enable", "--now", "logd")
+    backup = [backup_setting("DIR"), *backup_setting("OPTIONS").split()]
+    # The backup adds the revocations that did not reach this machine, and any partition that it lacks.
+    usable = attempt("parley", "backup", "list", *backup).returncode == 0
+    if not usable:
+        print(f"Warning: {backup[0]} has no readable backup, so only this machine's data is used.")
+    key = value(ETC / "logd.ini", "data-key")
+    show("parley", "cluster", "recover", saved("recovering-from"), "--nodes", client,
+         *(["--data-key", key] if key else []), *(["--backup", *backup] if usable else []))
+    write(CLUSTER_ID, Cluster().status().cluster + "\n")
+    save({"recovering-from": ""})

@@ -1,58 +1,167 @@
 """`parley-server setup` and `renew`."""
 import argparse
+import contextlib
 import json
 import os
 import shlex
+import socket
+from pathlib import Path
 
 from .backups import backup_setting, configure_backups, start_backups, warn_of_files_without_backup
-from .certificates import renew_internal_certificates
-from .files import change, require_setup, saved, values
-from .https import LETS_ENCRYPT, manages_https, renew_web_certificate, wait_for_https
-from .network import check_name, check_ports
-from .node import check_unused, create_settings, start_node
-from .paths import BACKUP_KEY, CLUSTER_ID, DATA, ETC, RELOAD_PENDING, SETTINGS
-from .rebuild import restore_settings, restore_source
-from .system import reload_if_pending, run, systemctl
+from .certificates import public_key, renew_internal_certificates
+from .cluster import Cluster, LEVEL_VAULT, LOCAL_NODE, Status, has_agent, is_clustered, set_nodes
+from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
+from .floating import ADDRESS_UNIT, check_floating_address, hold_floating_address
+from .https import LETS_ENCRYPT, READY_SECONDS, manages_https, renew_web_certificate, wait_for_https
+from .members import AGENT_UNIT, enroll, require_member
+from .network import check_name, check_ports, own_address, probe_port
+from .node import adoptable_number, check_unused, complete_settings, create_settings, has_data, set_identity, start_node
+from .paths import AUTHORITY, BACKUP_KEY, CLUSTER_ID, DATA, ETC, RELOAD_PENDING, TRUSTED, WEBROOT
+from .rebuild import prepare_restore, recover
+from .sharing import apply_settings, install_options, publish_options
+from .system import Failure, attempt, reload_if_pending, run, systemctl, wait_until
+from .tokens import invite_machines
 
 
-def setup(options: argparse.Namespace) -> None:
-    host = options.host
-    check_unused()
+def adopt(folder: Path) -> None:
+    """Take over a machine that was installed step by step. `folder` has its certificate authority."""
+    number, status = adoptable_number(), Cluster().status()
+    require_level(status)
+    if attempt("openssl", "pkey", "-pubout", "-in", folder / "ca.key").stdout != public_key(content(TRUSTED)):
+        raise Failure(f"nothing was changed: {folder}/ca.key is missing, or is not the key of {TRUSTED}")
+    AUTHORITY.mkdir(mode=0o700, exist_ok=True)
+    write_content(AUTHORITY / "ca.key", content(folder / "ca.key"))
+    write_content(AUTHORITY / "ca.pem", content(TRUSTED))
+    write(CLUSTER_ID, status.cluster + "\n")
+    save({"machine": str(number)})
+    complete_settings()
+    renew_internal_certificates()
+    set_identity(ETC, number)
+    set_nodes(status.nodes.values())
+
+
+def require_level(status: Status) -> None:
+    if status.level < LEVEL_VAULT:
+        raise Failure("finish the upgrade first: install this version on all machines, and run "
+                      "`parley cluster upgrade`")
+
+
+def check_setup(options: argparse.Namespace, host: str, floating: str) -> None:
+    if not options.adopt:
+        check_unused()
+    if not options.recover and (has_data() or not options.restore):
+        require_member()
+    if saved("recovering-from") and not options.recover:
+        raise Failure("a recovery is unfinished; run `parley-server setup --recover` again")
     check_name(host)
     check_ports("chatd", *([80, 443] if manages_https() else []), 8101)
     check_ports("logd", 7001, 7101, 7201)
-    restore = restore_source(options)
+    check_floating_address(floating)
+    if (options.machines or 1) > 1 and value(ETC / "logd.ini", "client") in ("", LOCAL_NODE):
+        own_address(options.address, floating)
 
-    if restore and not CLUSTER_ID.exists():
-        restore_settings(restore, options.backup_dir)
-    server, email = options.acme_server or saved("acme-server") or LETS_ENCRYPT, options.email or saved("email")
-    create_settings()
-    renew_internal_certificates()
+
+def start_cluster(options: argparse.Namespace) -> Status:
+    """Create, adopt or rebuild the cluster, and bring this machine's settings up to date."""
+    cluster = Cluster()
+    with scratch_folder("setup") as scratch:
+        restore = prepare_restore(options, scratch) if options.restore else []
+        if options.adopt:
+            adopt(options.adopt)
+        if options.recover:
+            require_setup()
+            recover()
+        create_settings()
+        renew_internal_certificates()
+        reload_if_pending()
+        start_node(restore)
+    status = cluster.status()
+    if (options.machines or 1) > 1:
+        require_level(status)
+    # Otherwise, this run would undo what another machine has changed.
+    if has_agent() and not saved("rebuilding") and (stored := cluster.get("server")):
+        install_options(cluster, stored)
+        hold_floating_address(stored["floating-address"])
     configure_backups(options)
-    start_node(restore)
-    systemctl("enable", "--now", "chatd")
-    print("Parley is running.")
-    start_backups()
-    backups = backup_setting("DIR")
-    print(f"Backups go to {backups} every hour, and are verified every night.")
+    if status.level >= LEVEL_VAULT:
+        enroll(cluster, status)
+        apply_settings()
+    return status
 
+
+def set_origin(host: str) -> None:
+    origins = values(ETC / "chatd.ini", "origin")
+    stored = [] if origins or not has_agent() else json.loads(
+        run("parley", "config", "get", "origin", "--json"))["values"]
+    if f"https://{host}" in origins + stored:
+        return
+    wanted = [f"https://{host}", *(origin for origin in origins + stored if origin != f"https://{saved('host')}")]
+    RELOAD_PENDING.touch()
+    if stored:
+        run("parley", "config", "set", "origin", *wanted)
+        apply_settings()
+    else:
+        change(ETC / "chatd.ini", {"origin": wanted})
+
+
+def start_https(options: argparse.Namespace, host: str) -> None:
+    server, email = options.acme_server or saved("acme-server") or LETS_ENCRYPT, options.email or saved("email")
+    if options.floating_address:
+        hold_floating_address(options.floating_address.replace("none", ""))
+    if (floating := saved("floating-address")) and not wait_until(lambda: probe_port(floating, 443), READY_SECONDS):
+        raise Failure(f"no machine has taken the address {floating}; see `journalctl -u {ADDRESS_UNIT}`")
     if manages_https():
         print(f"Checking the certificate for {host} with {server} ...")
         renew_web_certificate(host, server, email)
     # Only now, so that a mistyped name or server cannot break a working installation.
-    origins = values(ETC / "chatd.ini", "origin")
-    if f"https://{host}" not in origins:
-        RELOAD_PENDING.touch()
-        others = [origin for origin in origins if origin != f"https://{saved('host')}"]
-        change(ETC / "chatd.ini", {"origin": [f"https://{host}", *others]})
-    change(SETTINGS, {"host": [host], "acme-server": [server], "email": [email] if email else []})
+    set_origin(host)
+    save({"host": host, "acme-server": server, "email": email})
     systemctl("enable", "--now", "parley-renew.timer")
     reload_if_pending()
     if manages_https():
         wait_for_https()
         print(f"https://{host} is ready, and its certificate renews automatically.\n")
     else:
-        print(f"{ETC}/chatd.ini has no `acme` setting, so the certificate for {host} is up to you.\n")
+        print(f"{ETC}/chatd.ini has no `acme` setting for {WEBROOT}, so the certificate for {host} is up to you.\n")
+
+
+def print_tokens(options: argparse.Namespace, status: Status, host: str) -> None:
+    members = Cluster().get("machines")["members"]
+    wanted = options.machines or (len(status.nodes) if options.adopt else 0)
+    if wanted > len(members):
+        tokens = invite_machines(wanted - len(members), options.address)
+        print("Open TCP ports 7001 and 7101 between the machines. On each other machine, run `parley-server join`,\n"
+              "and paste one of these tokens. Each works once, within an hour, and gives full control of the cluster.",
+              *tokens, sep="\n\n", end="\n\n")
+    elif len(status.nodes) > len(members):
+        print(f"To let parley-server manage the other machines too, add --machines {len(status.nodes)}.")
+    floating = saved("floating-address")
+    if floating and floating not in {found[4][0] for found in socket.getaddrinfo(host, None)}:
+        print(f"Point {host} to {floating}, unless its address is forwarded there.")
+    elif wanted > 1 and not floating and manages_https():
+        print(f"Users depend on the machine that {host} points to. Add --floating-address, or use a load balancer.")
+
+
+def setup(options: argparse.Namespace) -> None:
+    if not options.host:
+        require_setup()
+    check_setup(options, options.host or saved("host"), (options.floating_address or "").replace("none", ""))
+    status = start_cluster(options)
+    host = options.host or saved("host")
+    systemctl("enable", "--now", "chatd")
+    print("Parley is running.")
+    start_backups()
+    backups = backup_setting("DIR")
+    print(f"Backups go to {backups} every hour, and are verified every night.")
+    start_https(options, host)
+    if has_agent():
+        publish_options(Cluster())
+    save({"rebuilding": ""})
+    if has_agent():
+        systemctl("enable", "--now", AGENT_UNIT)
+        print_tokens(options, status, host)
+    else:
+        print("To use `parley config` or add machines, run `parley cluster upgrade`, and then this command again.")
 
     warn_of_files_without_backup()
     print(f"Copy {BACKUP_KEY} to a safe place now: you cannot restore a backup without it.")
@@ -67,12 +176,19 @@ def setup(options: argparse.Namespace) -> None:
 
 
 def renew(options: argparse.Namespace) -> None:
+    def exchange() -> None:
+        with contextlib.suppress(Failure):  # The agent tries again, and reports a failure.
+            if is_clustered() and not saved("rebuilding") and (server := Cluster().get("server")):
+                install_options(Cluster(), server)
+
     require_setup()
     try:
         try:
             renew_internal_certificates()
         finally:
             if manages_https():
-                renew_web_certificate(saved("host"), saved("acme-server"), saved("email"))
+                exchange()  # Another machine may have renewed it while this one's agent was stopped.
+                renew_web_certificate(saved("host"), saved("acme-server"), saved("email"), forced=options.force)
+                exchange()
     finally:
         reload_if_pending()

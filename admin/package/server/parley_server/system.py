@@ -1,18 +1,22 @@
 """Runs other programs."""
+import contextlib
+import fcntl
+import os
 import shlex
 import subprocess
 import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from .paths import RELOAD_PENDING
+from .paths import RELOAD_PENDING, STATE
 
 
 class Failure(Exception):
     """A problem that is reported to the operator without a traceback."""
 
 
-def attempt(*words: str | Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace")
+def attempt(*words: str | Path, stdin: str = "") -> subprocess.CompletedProcess[str]:
+    return subprocess.run(words, input=stdin, capture_output=True, text=True, errors="replace")
 
 
 def run(*words: str | Path) -> str:
@@ -45,3 +49,24 @@ def reload_if_pending() -> None:
         for unit in "logd", "chatd":
             systemctl("try-reload-or-restart", unit)
         RELOAD_PENDING.unlink()
+
+
+def is_active(unit: str) -> bool:
+    return attempt("systemctl", "is-active", unit).returncode == 0
+
+
+@contextlib.contextmanager
+def machine_lock(*, wait: bool = True) -> Iterator[None]:
+    """Only one process at a time may change this machine. Without `wait`, this can raise BlockingIOError."""
+    with open(os.open(STATE / "lock", os.O_WRONLY | os.O_CREAT, 0o600), "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
+        yield
+
+
+def wait_until(condition: Callable[[], object], seconds: float) -> bool:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(0.3)
+    return True

@@ -1,0 +1,153 @@
+"""`parley-server agent`, which keeps this machine in line with what the cluster stores.
+
+It makes a round whenever a document changes, and at least once a minute. A step that fails does not hold up the others.
+The problems of each round go into a report, whose absence is a health condition too.
+
+The agent runs as root. It takes file contents only from authenticated documents, and chooses all paths itself, except
+for the backup folder. It never restarts the daemons, and stops them only once this machine is off the list.
+"""
+import argparse
+import contextlib
+import signal
+import sys
+import time
+from collections.abc import Iterator
+
+from .backup_duty import BACKUP_SERVICES, yield_backups
+from .backups import BACKUP_TIMERS
+from .certificates import renew_internal_certificates
+from .challenges import serve_challenges
+from .cluster import Cluster, Document, Status, has_agent, set_nodes
+from .files import own_number, save, saved
+from .floating import ADDRESS_UNIT, ELECTION_SECONDS, hold_floating_address
+from .https import is_due, manages_https
+from .join import MACHINES_MAX
+from .members import AGENT_UNIT, drop_removed_machines, forget_machine, is_listed, stop_machine
+from .network import probe_port
+from .paths import BACKUP_LOGIN
+from .sharing import apply_settings, install_options
+from .system import Failure, attempt, machine_lock, reload_if_pending, systemctl, wait_until
+from .tokens import expire_tokens
+
+REPORT_SECONDS = 60
+RETRY_SECONDS = 5
+ROUND_SECONDS_MAX = 600  # After this, SIGALRM ends a stuck agent, and systemd starts a new one.
+RENEWAL_RETRY_SECONDS = 3600  # Let's Encrypt allows five failures per hour.
+
+
+class Agent:
+    def __init__(self) -> None:
+        self.cluster = Cluster()
+        self.problems: list[str] = []
+        self.next_renewal = 0.0
+
+    @contextlib.contextmanager
+    def step(self) -> Iterator[None]:
+        try:
+            yield
+        except (Failure, OSError) as failure:
+            self.problems.append(str(failure))
+
+    def follow_members(self) -> Status:
+        cluster = self.cluster
+        machines, status = cluster.get("machines"), cluster.status()
+        if not machines:
+            raise Failure("the cluster has no list of machines; run `parley-server setup` again")
+        if not is_listed(machines):
+            print("This machine was replaced or removed, so its services are stopped. Its data stays.")
+            save({"retired": "yes"})
+            if str(own_number()) not in machines["members"]:
+                with self.step():
+                    forget_machine(cluster, str(own_number()))
+            stop_machine()
+            sys.exit()
+        set_nodes(status.nodes.values())
+        drop_removed_machines(cluster, machines, status)
+        if machines["members"][str(own_number())]["joining"]:
+            self.problems.append("it has not finished joining; run `parley-server join` there again" if saved("joining")
+                                 else "it has no copy of the data until a third machine joins")
+        return status
+
+    def follow_options(self, status: Status) -> None:
+        if not (server := self.cluster.get("server")):
+            raise Failure("its setup is unfinished; run `parley-server setup` there again")
+        with self.step():
+            hold_floating_address(server["floating-address"])
+        for path in install_options(self.cluster, server):
+            if len(status.nodes) > 1 and path != BACKUP_LOGIN:  # Another program may renew temporary credentials.
+                self.problems.append(f"its {path} differs from the other machines'; run `parley-server setup` there "
+                                     "to share it, or move it away to get theirs")
+        # Every machine also has a timer for this, in case the first one cannot reach the certificate authority.
+        if (manages_https() and own_number() == min(status.up, default=0) and time.monotonic() > self.next_renewal
+                and is_due(server["host"])):
+            self.next_renewal = time.monotonic() + RENEWAL_RETRY_SECONDS
+            systemctl("start", "--no-block", "parley-renew")
+
+    def check_units(self) -> None:
+        running = ["parley-renew.timer", *BACKUP_TIMERS, *([ADDRESS_UNIT] if saved("floating-address") else [])]
+        units = [*running, "parley-renew", *BACKUP_SERVICES]
+        for unit, state in zip(units, attempt("systemctl", "is-active", *units).stdout.split()):
+            if state == "failed":
+                self.problems.append(f"{unit} failed; see `journalctl -u {unit}` there")
+            elif state != "active" and unit in running:
+                self.problems.append(f"{unit} is not running; run `systemctl start {unit}` there")
+        floating = saved("floating-address")
+        if floating and not wait_until(lambda: probe_port(floating, 443) == "open", 2 * ELECTION_SECONDS):
+            self.problems.append(f"no front-end responds at {floating}; see `journalctl -u {ADDRESS_UNIT}`")
+
+    def maintain(self) -> None:
+        with self.step():
+            renew_internal_certificates()
+        with self.step():
+            reload_if_pending()  # With expired certificates, the cluster is down until this is done.
+        with self.step():
+            status = self.follow_members()
+            with self.step():
+                apply_settings()
+            with self.step():
+                self.follow_options(status)
+            with self.step():
+                expire_tokens(self.cluster)
+            reload_if_pending()
+        self.check_units()
+
+    def round(self, documents: Document) -> bool:
+        """Return False if another command is changing this machine, so that the round must be repeated soon."""
+        earlier, self.problems = self.problems, []
+        # Other machines wait for these two steps, so they do not need the lock.
+        with self.step():
+            names = [name for name in documents if name.startswith("challenge/")][:MACHINES_MAX]
+            serve_challenges(list(filter(None, map(self.cluster.get, names))))
+        with self.step():
+            if "backups" in documents:
+                yield_backups(self.cluster)
+        complete = True
+        try:
+            with machine_lock(wait=False):
+                if saved("rebuilding") or not has_agent():
+                    self.problems.append("`parley-server setup` or `join` was interrupted; run it there again")
+                else:
+                    self.maintain()
+        except BlockingIOError:
+            self.problems, complete = earlier, False
+        self.problems = list(dict.fromkeys(self.problems))
+        for problem in self.problems:
+            if problem not in earlier:
+                print(f"Problem on this machine: {problem}")
+        attempt("parley", "job", "report", f"machine-{own_number()}", "--every", str(REPORT_SECONDS), "--advice",
+                f"see `systemctl status {AGENT_UNIT}` on machine {own_number()}",
+                *(["--failed", "\n".join(self.problems)[:4000]] if self.problems else []))
+        return complete
+
+
+def run_agent(options: argparse.Namespace) -> None:
+    agent, seen = Agent(), None
+    while True:
+        signal.alarm(ROUND_SECONDS_MAX)
+        try:
+            seen = agent.cluster.vault("list", stdin=seen)  # This waits for a change.
+        except Failure:
+            seen = None
+        if not agent.round(seen or {}):
+            seen = None
+        time.sleep(RETRY_SECONDS if seen is None else 1)

@@ -1,0 +1,84 @@
+"""The floating address, which keepalived keeps on one machine whose front-end is ready.
+
+All machines have the same priority, plus a bonus while they are ready. So the address moves only when it has to, and
+some machine holds it even during an outage, or before there is a certificate.
+"""
+import ipaddress
+
+from .files import content, save, saved, value, write
+from .https import manages_https
+from .network import interfaces, probe_port
+from .paths import ETC, KEEPALIVED
+from .system import Failure, systemctl
+
+ADDRESS_UNIT = "parley-address"
+ELECTION_SECONDS = 5  # keepalived takes the address after three missed announcements, which come every second.
+
+# Multicast needs no list of peers, which a returning machine would have wrong. These groups are reserved for
+# experiments (RFC 4727). In VRRP's usual group, a router with the same id would give up its own address.
+TEMPLATE = """# Written by parley-server. Run `parley-server setup --floating-address` to change it.
+global_defs {{
+    vrrp_version 3
+    vrrp_mcast_group4 224.0.0.254
+    vrrp_mcast_group6 ff02::114
+    enable_script_security
+    script_user nobody
+}}
+vrrp_script ready {{
+    script "/usr/bin/curl --silent --fail --insecure --output /dev/null https://127.0.0.1/readyz"
+    interval 2
+    fall 2
+    rise 1
+    weight 50
+    init_fail
+}}
+vrrp_instance parley {{
+    interface {device}
+    virtual_router_id {router}
+    priority 100
+    advert_int 1
+    garp_master_refresh 60
+    virtual_ipaddress {{
+        {address}
+    }}
+    track_script {{
+        ready
+    }}
+}}
+"""
+
+
+def device_for(address: str) -> str:
+    floating, own = ipaddress.ip_address(address), interfaces()
+    for interface, device in own.items():
+        if floating in interface.network:
+            return device
+    raise Failure(f"the floating address {address} is in none of this machine's networks: "
+                  + ", ".join(str(interface.network) for interface in own))
+
+
+def check_floating_address(address: str) -> None:
+    if address in ("", saved("floating-address")):
+        return
+    device_for(address)
+    if probe_port(address, 443):
+        raise Failure(f"{address} is in use. The floating address must be one that no machine has.")
+    if not manages_https() and not value(ETC / "chatd.ini", "listen").endswith(":443"):
+        raise Failure("a floating address needs front-ends that serve HTTPS on port 443 themselves")
+
+
+def hold_floating_address(address: str) -> None:
+    """Compete for this address, or for none if it is empty."""
+    if address:
+        floating = ipaddress.ip_address(address)
+        text = TEMPLATE.format(device=device_for(address), router=floating.packed[-1] or 255, address=floating)
+        if content(KEEPALIVED) != text:
+            save({"floating-address": ""})  # The next run then repeats these steps if they are interrupted.
+            write(KEEPALIVED, text)
+    if saved("floating-address") != address or (KEEPALIVED.exists() and not address):
+        systemctl("disable", "--now", ADDRESS_UNIT)
+        if address:
+            systemctl("enable", "--now", ADDRESS_UNIT)
+        else:
+            KEEPALIVED.unlink(missing_ok=True)
+        save({"floating-address": address})

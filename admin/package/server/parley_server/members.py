@@ -1,0 +1,92 @@
+"""The list of machines, in the document `machines`.
+
+A machine has its node's number. It also has a random id, by which it notices that another one has taken its place.
+"""
+import secrets
+
+from .backup_duty import BACKUP_SERVICES
+from .backups import BACKUP_TIMERS
+from .cluster import Cluster, Document, Status
+from .files import content, own_number, save, saved, scratch_folder, write_content
+from .floating import hold_floating_address
+from .paths import BACKUP_KEY, CONFIG_KEY
+from .system import Failure, run, systemctl
+
+AGENT_UNIT = "parley-agent"
+MACHINE_UNITS = ["parley-renew.timer", *BACKUP_TIMERS, "chatd", "logd", AGENT_UNIT]
+PERMANENT_DOCUMENTS = ["settings", "server", "machines", "backups"]
+
+
+def require_member() -> None:
+    if saved("retired"):
+        raise Failure("this machine was replaced or removed. To add it again, run `parley-server join --reset` with "
+                      "a token from the cluster.")
+    if saved("joining"):
+        raise Failure("this machine has not finished joining; run `parley-server join` again")
+
+
+def discard_foreign_documents(cluster: Cluster) -> None:
+    """A machine that restores another one's data keeps its own settings, which its copies then put back."""
+    for name in PERMANENT_DOCUMENTS:
+        try:
+            cluster.get(name)
+        except Failure as failure:
+            if "does not open" not in str(failure):
+                raise
+            cluster.vault("discard", name)
+            if name == "settings":
+                print(f"Warning: {CONFIG_KEY} does not open the settings in the restored data, so they are not used.")
+
+
+def forget_machine(cluster: Cluster, number: str) -> None:
+    run("parley", "job", "forget", f"machine-{number}")
+    for kind in "machine", "challenge":
+        cluster.vault("discard", f"{kind}/{number}")
+
+
+def enroll(cluster: Cluster, status: Status) -> None:
+    """Put the machine that runs `setup` on the list. After a rebuild, it is the only one."""
+    rebuilt = bool(saved("rebuilding")) and len(status.nodes) == 1
+    if not CONFIG_KEY.exists():
+        # With a copy of the backups' key, that key alone restores the stored settings. Either can change later.
+        with scratch_folder("enroll") as folder:
+            write_content(folder / "key", content(BACKUP_KEY) or secrets.token_hex(32))
+            if not rebuilt and Cluster(key=str(folder / "key")).vault("list", "machines"):
+                raise Failure("parley-server already manages this cluster; run `parley-server join` here instead")
+            write_content(CONFIG_KEY, content(folder / "key"))
+    if rebuilt:
+        discard_foreign_documents(cluster)
+        for name in cluster.vault("list", "machine/"):
+            forget_machine(cluster, name.removeprefix("machine/"))
+    number = own_number()
+    save({"id": saved("id") or secrets.token_hex(16), "machine": str(number)})
+
+    def add(machines: Document) -> None:
+        if rebuilt or not machines:
+            machines.update(members={str(number): {"id": saved("id"), "joining": ""}}, tokens={})
+
+    if not is_listed(cluster.update("machines", add)):
+        raise Failure("this machine is not one of the cluster's; run `parley-server join` to add it")
+
+
+def is_listed(machines: Document) -> bool:
+    return bool(machines["members"].get(str(own_number()), {}).get("id") == saved("id"))
+
+
+def drop_removed_machines(cluster: Cluster, machines: Document, status: Status) -> None:
+    """Follow `parley cluster remove`. `status` must be newer than `machines`, or a new machine would be dropped."""
+    if 2 * len(status.up) <= len(status.nodes):
+        return  # A minority may have an outdated map.
+    for number, machine in machines["members"].items():
+        if int(number) not in status.nodes and not machine["joining"]:
+            forget_machine(cluster, number)
+            cluster.update("machines",
+                           lambda latest: latest["members"].get(number) == machine and latest["members"].pop(number))
+
+
+def stop_machine() -> None:
+    """Stop all services, and keep them from starting at the next boot. The agent may call this, so it goes last."""
+    hold_floating_address("")
+    run("systemctl", "stop", *BACKUP_TIMERS, *BACKUP_SERVICES)
+    for unit in MACHINE_UNITS:
+        systemctl("disable", "--now", unit)

@@ -1,0 +1,88 @@
+"""Keeps the options of `setup`, the HTTPS certificate and the stored settings the same on all machines."""
+import hashlib
+import json
+import sys
+from pathlib import Path
+
+from .backups import backup_setting
+from .certificates import lifetime, public_key
+from .cluster import Cluster, Document
+from .files import content, old_name, own_number, save, saved, write_content
+from .https import install_web_certificate
+from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, ETC, RELOAD_PENDING, WEB_CERTIFICATE
+from .system import Failure, attempt, run
+
+SHARED_OPTIONS = ["host", "acme-server", "email"]
+SHARED_FILES = [BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS]
+
+
+def digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:32]
+
+
+def publish_options(cluster: Cluster) -> None:
+    files = {path.name: content(path) for path in SHARED_FILES}
+    options = {name: saved(name) for name in (*SHARED_OPTIONS, "floating-address")}
+    cluster.update("server", lambda server: server.update(options, files=files, certificate=content(WEB_CERTIFICATE)),
+                   "changed the options of parley-server")
+    save({f"digest-of-{name}": digest(text) for name, text in files.items()})
+
+
+def install_files(server: Document) -> list[Path]:
+    """Return the files that were changed on this machine. Those are left alone."""
+    edited = []
+    for path in SHARED_FILES:
+        own, stored = content(path), server["files"][path.name]
+        if own and own != stored and digest(own) != saved(f"digest-of-{path.name}"):
+            edited.append(path)
+            continue
+        if stored and own != stored:
+            if own and path == BACKUP_KEY:  # Earlier backups still need it.
+                write_content(old_name(path), own)
+            write_content(path, stored)
+        save({f"digest-of-{path.name}": digest(stored)})
+    if backup_setting("DIR").startswith("/") and backup_setting("DIR") != saved("backup-dir"):
+        Path(backup_setting("DIR")).mkdir(mode=0o700, parents=True, exist_ok=True)
+        save({"backup-dir": backup_setting("DIR")})
+    return edited
+
+
+def exchange_certificate(cluster: Cluster, server: Document) -> None:
+    """The newest certificate wins, whichever machine got it."""
+    host, stored = server["host"], server["certificate"]
+    if stored == content(WEB_CERTIFICATE):
+        return
+    # Authorities backdate by different amounts, so the first certificate of a new one may look older.
+    install_web_certificate(stored, host, forced=saved("acme-server") != server["acme-server"])
+    if lifetime(own := content(WEB_CERTIFICATE), host) > lifetime(stored, host):
+        if public_key(own) != attempt("openssl", "pkey", "-pubout", "-passin", "pass:", stdin=own).stdout:
+            raise Failure(f"{WEB_CERTIFICATE} lacks its private key, so the other machines cannot use it")
+        cluster.update("server", lambda latest: latest["certificate"] == stored and latest.update(certificate=own))
+
+
+def install_options(cluster: Cluster, server: Document) -> list[Path]:
+    """Return the same as install_files."""
+    exchange_certificate(cluster, server)
+    save({name: server[name] for name in SHARED_OPTIONS})
+    return install_files(server)
+
+
+def import_settings() -> None:
+    """The messages go to stderr, so that a token can go through a pipe."""
+    result = json.loads(run("parley", "config", "import", "--json"))
+    if result["moved"]:
+        print(f"All machines now share these settings: {', '.join(result['moved'])}. Change them with "
+              "`parley config set`.", file=sys.stderr)
+    for name, reason in result["kept"].items():
+        print(f"Warning: this machine keeps its own `{name}` setting: {reason}", file=sys.stderr)
+
+
+def apply_settings() -> None:
+    """Write the settings of `parley config` to this machine, and schedule a reload if they have changed."""
+    result = json.loads(run("parley", "config", "apply", "--machine", str(own_number()), "--json"))
+    current = digest(content(ETC / "shared.ini"))  # An interrupted run may have missed `changed`.
+    if result["changed"] or current != saved("digest-of-shared.ini"):
+        RELOAD_PENDING.touch()
+        save({"digest-of-shared.ini": current})
+    if result["rejected"]:
+        raise Failure(f"this machine rejects the stored settings: {result['rejected']}; see `parley config status`")

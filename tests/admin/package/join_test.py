@@ -1,0 +1,219 @@
+#!/usr/bin/env python3
+"""parley-server and its agent on several machines, quickly: tokens, interruptions, replacement and rebuilds.
+
+A machine is a set of namespaces with its own /etc and /var. The daemons are real, but systemctl and certbot are
+stand-ins. systemd_test.py uses the real ones.
+"""
+import itertools
+import os
+import random
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+from cluster_stories import join, token_from, tokens_in, wait_until_healthy  # noqa: E402
+from internet import HOST, HOSTS, MACHINES, TOP, WORK, expect, step  # noqa: E402
+from machines import connect, create_network, plug_in, sh, unplug, until  # noqa: E402
+
+BUILD = Path(os.environ.get("PARLEY_BUILD", TOP / "build"))
+SEED = int(os.environ.get("PARLEY_SEED", 1))
+STATE = "find /etc/parley /var/lib/parley /var/lib/units -type f | sort | xargs -r sha256sum"
+
+
+class Machine:
+    def __init__(self, number):
+        self.name, self.address = f"machine{number}", f"192.0.2.{number}"
+        self.root = WORK / self.name
+        sh(f"""set -e; mkdir {self.root}; cd {self.root}; mkdir -p etc var/backups var/lib/units var/home
+            cp -a /etc/hosts /etc/ssl /etc/alternatives /etc/ld.so.cache etc; printf %032x {number} >etc/machine-id
+            printf 'root:x:0:0::/var/home:\nparley:x:900:900::/:\n' >etc/passwd
+            printf 'root:x:0:\nparley:x:900:\n' >etc/group
+            install -d -m 750 -g 900 etc/parley; install -d -m 700 -o 900 var/lib/parley var/cache/parley""")
+        connect(self)
+        MACHINES.append(self)
+        self.boot()
+
+    def boot(self):
+        plug_in(self)
+        self.container = subprocess.Popen(
+            ["nsenter", f"--net=/run/netns/{self.name}", "unshare", "--mount", "--pid", "--fork", "--kill-child",
+             "--mount-proc", "bash", "-ec", """mount -t tmpfs run /run; mkdir -p /run/{systemd/system,build,server,bin}
+                mount --bind "$1" /run/build; mount --bind "$2/admin/package/server" /run/server
+                mount --bind "$2/tests/admin/package/stand_ins" /run/bin
+                mount --bind "$0/etc" /etc; mount --bind "$0/var" /var
+                echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start; echo up; sleep 3600; exit""",
+             self.root, BUILD, TOP], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        expect(self.container.stdout.readline(), "up\n")
+        self.init = sh(f"pgrep -P {self.container.pid}").strip()
+        self.run("systemctl start $(ls /var/lib/units)", None)
+
+    def run(self, command, code=0):
+        return sh(["nsenter", "--mount", "--net", "--pid", f"--target={self.init}", "env", "-i", "LANG=C.UTF-8",
+                   "PATH=/run/bin:/run/build:/usr/sbin:/usr/bin", "bash", "-ec",
+                   f"cd /var/home; {command}"], code, timeout=300)
+
+    def cut_power(self):
+        unplug(self)
+        os.kill(int(self.init), 9)
+        self.container.wait()
+
+    def interrupt(self, command):
+        """Kill a command later and later, until it finishes. Return its last output."""
+        for limit in itertools.accumulate(random.randint(1, 6 + attempt) for attempt in range(100)):
+            output, _, code = self.run(f"KILL_AFTER={limit} {command} && echo =0 || echo =$?").rpartition("=")
+            if int(code) != 137:
+                assert int(code) == 0, output
+                return output
+
+    def embeds(self, origin):
+        return origin in self.run("curl -ksI https://127.0.0.1/frame.html", None)
+
+
+def refused(machine, token, reason, options="", prefix=""):
+    before = machine.run(STATE)
+    expect(machine.run(f"{prefix} parley-server join {options} {token}", 1), reason)
+    assert machine.run(STATE) == before, "a refusal changed something"
+
+
+def form_cluster():
+    step("setup and join can be interrupted anywhere, and the first machine's settings spread")
+    first, second, third = machines = [Machine(number) for number in (1, 2, 3)]
+    first.interrupt(f"parley-server setup {HOST}")
+    first.run("echo 'embed-origin = https://a.example.org' >>/etc/parley/chatd.ini; parley bot add Survivor")
+    tokens = tokens_in(first.run("parley-server setup --machines 3"))
+    refused(second, tokens[0][:-9], "incomplete")
+    refused(second, tokens[0], "expired at", prefix="faketime -f +61m")
+    refused(second, tokens[0], "machine 1 is running", "--replace 1")
+    expect(second.interrupt(f"parley-server join {tokens[0]}"), "when the third machine joins")
+    refused(third, tokens[0], "already used")
+    expect(join(third, tokens[1]), "The cluster has 3 machines")
+    wait_until_healthy(second, 3)
+    for machine in machines:
+        until(lambda: machine.embeds("a.example.org"))
+        until(lambda: machine.run("grep ^nodes /etc/parley/chatd.ini").count(":7001") == 3)
+    for secret in "ca/ca.key", "operator.pem", "backup.key", "config.key":
+        expect(third.run(f"setpriv --reuid parley --regid parley --clear-groups cat /etc/parley/{secret}", 1), "denied")
+    return machines
+
+
+def check_agent(first, second, third):
+    step("the agent renews certificates, shares the options of setup, and reports what it cannot fix")
+    third.run("""cd /etc/parley; systemctl stop parley-backup.timer
+        faketime -f +30d parley cert new node3 --role node --node 3 --dir ca; cat ca/node3.pem >node3.pem
+        openssl x509 -in ca.pem -signkey ca/ca.key -days 100 -out ca/ca.pem; cat ca/ca.pem >ca.pem""")
+    second.run("echo 'PARLEY_BACKUP_KEEP=--keep-last 9' >>/etc/parley/backup.env; parley-server setup")
+    until(lambda: "systemctl start parley-backup.timer" in first.run("parley job list --json", None))
+    until(lambda: "--keep-last 9" in third.run("cat /etc/parley/backup.env"))
+    expect(third.run("parley cert show /etc/parley/ca.pem; parley cert show /etc/parley/node3.pem"),
+           "3650 days", "397 days")
+    third.run("systemctl restart logd parley-backup.timer")
+    wait_until_healthy(first, 3)
+
+    step("another machine's backups to the same path do not make this one's full")
+    first.run("systemctl start parley-backup")
+    third.run("systemctl start parley-backup")
+    assert "full" not in first.run("systemctl start parley-backup")
+
+
+def check_replacement(first, second, third):
+    step("a new machine replaces the first, which stops itself when it returns")
+    new, revoked = Machine(4), token_from(first)
+    first.cut_power()
+    second.run("parley-server token --revoke; parley config set embed-origin https://b.example.org")
+    refused(new, revoked, "revoked")
+    token = token_from(third)
+    refused(new, token, "Add --replace 1")
+    join(new, token, "--replace 1")
+    wait_until_healthy(new, 3)
+    assert new.embeds("b.example.org")
+    first.boot()
+    until(lambda: first.run("ls /var/lib/units") == "")
+
+    step("it can join as a new machine, and be removed")
+    token = token_from(new)
+    refused(first, token, "add --reset")
+    expect(join(first, token, "--reset"), "Machine 4 has joined")
+    first.run("test -e /var/lib/parley.old-*/identity -a -e /etc/parley.old-*/data.key")
+    new.run("parley cluster remove 4; systemctl restart parley-agent")
+    until(lambda: first.run("ls /var/lib/units") == "")
+    return new
+
+
+def check_rebuilds(survivor, others):
+    step("the last machine continues alone")
+    expect(survivor.run("parley-server setup --recover", 1), "is still running")
+    stale = token_from(survivor)
+    for machine in others:
+        machine.cut_power()
+    assert len(tokens_in(survivor.run("parley-server setup --recover --machines 3"))) == 2
+    expect(survivor.run("parley bot list"), "Survivor")
+    new = Machine(5)
+    refused(new, stale, "from another cluster")
+    for machine in others:
+        machine.boot()
+    for machine in others:
+        until(lambda: machine.run("ls /var/lib/units") == "")
+
+    step("its backup and key rebuild the cluster, with the settings")
+    survivor.cut_power()
+    sh(f"cp -a {survivor.root}/var/backups/parley {survivor.root}/etc/parley/backup.key {new.root}/var/home")
+    restore = f"parley-server setup {HOST} --restore parley --machines 3 --backup-key"
+    new.run(f"{restore} <(openssl rand -hex 32)", 1)
+    for machine, token in zip(others, tokens_in(new.run(f"{restore} backup.key")), strict=True):
+        join(machine, token, "--reset")
+    wait_until_healthy(new, 3)
+    expect(others[0].run("parley bot list"), "Survivor")
+    assert all(machine.embeds("b.example.org") for machine in (new, *others))
+    return new
+
+
+def check_adoption(foreign):
+    step("a cluster that was installed step by step is adopted without a restart")
+    machines = [Machine(number) for number in (6, 7, 8)]
+    first = machines[0]
+    output = first.run(f"parley setup {' '.join(machine.address for machine in machines)} --host {HOST}")
+    for number, machine in enumerate(machines, 1):
+        sh(f"cp {first.root}/var/home/parley-setup/{number}/* {machine.root}/etc/parley")
+        machine.run("echo 'limit-members = 7' >>/etc/parley/chatd.ini")
+        machine.run(re.search(r"'(cd /etc/parley.*)'", output)[1])
+    first.run(re.search(r"parley cluster init.*", output)[0])
+    pids = [machine.run("systemctl show logd chatd") for machine in machines]
+    expect(join(first, token_from(foreign), code=1), "from another cluster than this machine")
+    expect(first.run(f"parley-server setup {HOST}", 1), "--adopt")
+    output = first.run(f"parley-server setup {HOST} --adopt parley-setup")
+    for machine, token in zip(machines[1:], tokens_in(output), strict=True):
+        join(machine, token)
+    assert [machine.run("systemctl show logd chatd") for machine in machines] == pids
+    expect(machines[2].run("! grep ^limit-members /etc/parley/chatd.ini && parley config get limit-members"), "7")
+
+
+def main():
+    random.seed(SEED)
+    sh(["mount", "-t", "tmpfs", "work", WORK])
+    sh(f"mkdir -p {WORK}/share/parley && cp -a {BUILD}/web {WORK}/share/parley && "
+       f"mount -t overlay share -o lowerdir={WORK}/share:/usr/share /usr/share")
+    create_network(WORK, HOSTS)
+    try:
+        first, second, third = form_cluster()
+        check_agent(first, second, third)
+        new = check_replacement(first, second, third)
+        check_adoption(check_rebuilds(third, [second, new]))
+    except Exception:
+        for machine in MACHINES:
+            print(machine.name, sh(f"grep -v -i ' info ' {machine.root}/var/lib/journal | tail -n 12", None))
+        raise
+    step("passed")
+
+
+if __name__ == "__main__":
+    if "MACHINES_FOLDER" in os.environ:
+        sys.exit(main())
+    if os.geteuid() != 0:
+        print("this test needs root")
+        sys.exit(77)
+    with tempfile.TemporaryDirectory() as folder:
+        sys.exit(subprocess.call(["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+                                  sys.executable, __file__], env={**os.environ, "MACHINES_FOLDER": folder}))
