@@ -155,6 +155,7 @@ def check_400_days(machines, trust, writer):
         machine.boot()
     for machine in machines:
         until(lambda: "397 days" in machine.run("parley cert show /etc/parley/operator.pem"))
+        until(lambda: machine.show("chatd", "ActiveState") == "active")
     until(lambda: before not in (serials := {serial(trust, address=one.address) for one in machines})
           and len(serials) == 1, 300)
     writer.cookie = log_in(trust, "login")

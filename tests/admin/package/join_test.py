@@ -68,6 +68,10 @@ class Machine:
                 assert int(code) == 0, output
                 return output
 
+    def has_retired(self):
+        """Ending the agent's wait makes it start its next round early."""
+        return self.run("pkill --older 3 -f '^parley vault list --key' || true; ls /var/lib/units") == ""
+
     def embeds(self, origin):
         return origin in self.run("curl -ksI https://127.0.0.1/frame.html", None)
 
@@ -130,15 +134,15 @@ def check_replacement(first, second, third):
     wait_until_healthy(new, 3)
     assert new.embeds("b.example.org")
     first.boot()
-    until(lambda: first.run("ls /var/lib/units") == "")
+    until(first.has_retired)
 
     step("it can join as a new machine, and be removed")
     token = token_from(new)
     refused(first, token, "add --reset")
     expect(join(first, token, "--reset"), "Machine 4 has joined")
     first.run("test -e /var/lib/parley.old-*/identity -a -e /etc/parley.old-*/data.key")
-    new.run("parley cluster remove 4; systemctl restart parley-agent")
-    until(lambda: first.run("ls /var/lib/units") == "")
+    new.run("parley cluster remove 4")
+    until(first.has_retired)
     return new
 
 
@@ -155,7 +159,7 @@ def check_rebuilds(survivor, others):
     for machine in others:
         machine.boot()
     for machine in others:
-        until(lambda: machine.run("ls /var/lib/units") == "")
+        until(machine.has_retired)
 
     step("its backup and key rebuild the cluster, with the settings")
     survivor.cut_power()

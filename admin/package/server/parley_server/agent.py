@@ -4,7 +4,7 @@ It makes a round whenever a document changes, and at least once a minute. A step
 The problems of each round go into a report, whose absence is a health condition too.
 
 The agent runs as root. It takes file contents only from authenticated documents, and chooses all paths itself, except
-for the backup folder. It never restarts the daemons, and stops them only once this machine is off the list.
+for the backup folder. It never restarts a running daemon, and stops one only once this machine is off the list.
 """
 import argparse
 import contextlib

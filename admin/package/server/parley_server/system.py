@@ -48,6 +48,9 @@ def reload_if_pending() -> None:
     if RELOAD_PENDING.exists():
         for unit in "logd", "chatd":
             systemctl("try-reload-or-restart", unit)
+            # With an expired certificate, a daemon refuses to start, and systemd does not try again.
+            if all(attempt("systemctl", test, unit).returncode == 0 for test in ("is-failed", "is-enabled")):
+                attempt("systemctl", "start", "--no-block", unit)
         RELOAD_PENDING.unlink()
 
 
