@@ -21,6 +21,7 @@
 #include "chatd/sso/oidc.h"
 #include "chatd/worker.h"
 #include "log/env/env_uv_heap.h"
+#include "raft/client/choice.h"
 #include "raft/program/data_key_file.h"
 #include "raft/program/start.h"
 #include "raft/program/version.h"
@@ -51,7 +52,8 @@ struct daemon {
     struct cert_keeper keeper;
     struct tls_keys *keys; /* NULL: nothing is encrypted to the nodes. */
     struct cert_watch cluster;
-    struct index *index; /* NULL: it does not index. */
+    struct cluster_choice choice; /* The workers and the index all use the same cluster. */
+    struct index *index;          /* NULL: it does not index. */
     unsigned conns_max;
     struct transport_group group;
     uv_sem_t hashing;
@@ -201,6 +203,7 @@ static int open_index(struct daemon *d)
     if (!front_config_indexes(config)) return 0;
     struct index_config index = {.folder = config->index.folder,
                                  .opensearch = &config->opensearch,
+                                 .choice = &d->choice,
                                  .nodes = config->nodes,
                                  .nodes_count = config->nodes_count,
                                  .keys = d->keys,
@@ -256,7 +259,10 @@ static int open_workers(struct daemon *d)
     (void)start_warn_hidden(&d->diag, "listen", &named);
     for (unsigned i = 0; i < config->workers_count && err == 0; i++) {
         err = front_worker_create(&d->settings->front, i == 0, &d->workers[i]);
-        if (err == 0) d->workers_count++;
+        if (err != 0) break;
+        d->workers_count++;
+        client_share_choice(d->workers[i]->client, &d->choice);
+        client_await_all_nodes(d->workers[i]->client, CHOICE_WAIT_MS_MAX);
     }
     config->listen = named;
     return err == 0 ? 0 : port_failed("listen", &named, err);

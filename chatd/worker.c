@@ -19,10 +19,13 @@
 #include "log/env/lockstep.h"
 #include "log/env/timer_grid.h"
 #include "raft/client/assignment.h"
+#include "raft/client/choice.h"
 #include "raft/client/restored.h"
 #include "raft/tls/tls.h"
 
 #define RESTORING "`parley restore` has not finished: if it was interrupted, run it again"
+#define SUPERSEDED \
+    "the cluster was superseded by a recovery: check `nodes`, and restart this front-end"
 
 enum {
     TICK_MS = 1000,
@@ -42,6 +45,7 @@ enum {
 static bool worker_ready(const struct worker *worker)
 {
     if (worker->stop.announced || worker->stop.under_way) return false;
+    if (client_is_superseded(worker->client)) return false;
     return client_is_serving(worker->client) ||
            env_now_ms(worker->env) < worker->told.ready_until_ms;
 }
@@ -58,6 +62,8 @@ static void worker_request(void *arg, struct request *request, const struct aske
         request_reply(request, 404, "text/plain", slice_str("not found\n"));
     else if (worker_ready(worker))
         request_reply(request, 200, "text/plain", slice_str("ready\n"));
+    else if (client_is_superseded(worker->client))
+        request_reply(request, 503, "text/plain", slice_str(SUPERSEDED "\n"));
     else if (client_restore_pending(worker->client))
         request_reply(request, 503, "text/plain", slice_str(RESTORING "\n"));
     else
@@ -97,7 +103,9 @@ static void say_unled(struct worker *worker, uint64_t now_ms)
     if (led == partitions || worker->stop.under_way) worker->told.unled_ms = now_ms + FOUND_MS;
     if (worker->jobs.list == NULL || now_ms < worker->told.unled_ms) return;
     worker->told.unled_ms = now_ms + SAY_AGAIN_MS;
-    if (client_restore_pending(worker->client))
+    if (client_is_superseded(worker->client))
+        diag_error(&worker->diag, "chatd", SUPERSEDED);
+    else if (client_restore_pending(worker->client))
         diag_warn(&worker->diag, "chatd", RESTORING);
     else
         diag_warn(&worker->diag, "chatd", "no leader known partitions=%u of=%u%s", partitions - led,
@@ -320,7 +328,8 @@ static void worker_found(void *arg, int err)
     const struct front_config *config = worker->front->config;
     diag_warn(&worker->diag, "chatd",
               "cannot reach any node of the cluster node=%s:%u reason=\"%s\"",
-              config->nodes[0].host, config->nodes[0].port, err_text(err));
+              config->nodes[0].host, config->nodes[0].port,
+              client_is_superseded(worker->client) ? SUPERSEDED : err_text(err));
     client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, pending);
 }
 

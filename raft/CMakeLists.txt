@@ -29,6 +29,7 @@ add_library(parley_raft STATIC
   wire/map_txn.c
   wire/placement.c
   wire/seed.c
+  wire/supersedes.c
   wire/window.c
   wire/wire.c
   gate/gate.c
@@ -54,6 +55,7 @@ add_library(parley_raft STATIC
   client/client_backup.c
   client/client_bulk.c
   client/client_call.c
+  client/client_choice.c
   client/client_claim.c
   client/client_cold.c
   client/client_conn.c
@@ -123,6 +125,7 @@ add_library(parley_raft STATIC
   node/node_cold.c
   node/node_disk.c
   node/node_bootstrap.c
+  node/node_fence.c
   node/node_keys.c
   node/node_local.c
   node/node_map.c

@@ -526,11 +526,20 @@ static void backup_print(const struct job *job)
             "cold history is not copied without --objects: a restore needs its bucket too\n");
 }
 
+/* Poll all nodes. Fails if the listed ones belong to several clusters that are not superseded. */
+static int nodes_poll(struct cli *cli, struct survey *survey)
+{
+    int rv = survey_make(cli, survey);
+    if (rv != 0 || !survey->ambiguous) return rv;
+    survey_free(survey);
+    rv = survey_one_cluster(cli, survey);
+    if (rv != 0) return rv;
+    survey_free(survey);
+    return survey_make(cli, survey);
+}
+
 static int nodes_check(const struct job *job)
 {
-    char conflict[SURVEY_CONFLICT_BYTES];
-    if (job->survey.ambiguous && survey_conflict(&job->survey, conflict))
-        return cli_fail(EXIT_UNHEALTHY, "nothing was done: %s", conflict);
     /* Refuse to back up during a restore, because the cluster may still contain messages and
      * accounts that were revoked. */
     if (job->survey.restoring) return cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
@@ -574,7 +583,7 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "--settings requires --key, because they include secrets");
     if (options->new_folder && !options->monthly)
         return cli_fail(EXIT_USAGE, "--new-folder requires --monthly");
-    int rv = survey_make(cli, &job.survey);
+    int rv = nodes_poll(cli, &job.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&job);
     if (rv == 0) rv = disks_check(&job);

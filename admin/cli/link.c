@@ -3,9 +3,12 @@
 
 #include "admin/cli/cli.h"
 #include "log/env/env_uv_step.h"
-#include "raft/client/restored.h"
+#include "raft/client/choice.h"
 
-enum { READY_MS = 5000 };
+enum {
+    READY_MS = 5000,
+    ALL_NODES_MS = 250, /* Every command takes this much longer while a machine is off. */
+};
 
 struct deadline {
     struct env_timer timer;
@@ -65,9 +68,15 @@ static int client_open(struct cli *cli, struct cli_link *link, bool wait)
         return cli_fail(EXIT_FAILED, "cannot create the cluster client: %s", err_text(err));
     link->task->client = link->scheduler.client = link->client;
     client_pin_cluster(link->client, cli->pinned);
+    client_await_all_nodes(link->client, ALL_NODES_MS);
     if (!wait) return 0;
     client_when_ready(link->client, READY_MS, task_wake, link->task);
     err = task_wait(link->task);
+    if (err != 0 && client_is_superseded(link->client))
+        return cli_fail(EXIT_NO_NODE,
+                        "the cluster at %s was superseded by a recovery: list the new cluster's "
+                        "nodes in --nodes",
+                        ADDRESS_TEXT(&cli->nodes[0]));
     return err == 0 ? 0 : cli_no_node(cli, err);
 }
 

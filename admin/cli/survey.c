@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "log/base/level.h"
+#include "raft/wire/supersedes.h"
 
 uint64_t survey_number(const json_t *tree, const char *key)
 {
@@ -120,6 +121,7 @@ void survey_begin(struct survey *survey, struct cli *cli, struct client *client,
 
 uint64_t survey_cluster(const struct survey *survey)
 {
+    struct supersedes superseded = supersedes_of(&survey->map);
     uint64_t best = 0;
     unsigned best_count = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
@@ -127,6 +129,7 @@ uint64_t survey_cluster(const struct survey *survey)
         for (unsigned k = 0; k < survey->cli->nodes_count; k++)
             count += survey->nodes[k].cluster == survey->nodes[i].cluster;
         if (survey->nodes[i].cluster == 0 || count <= best_count) continue;
+        if (supersedes_has(&superseded, survey->nodes[i].cluster)) continue;
         best = survey->nodes[i].cluster;
         best_count = count;
     }

@@ -1,7 +1,9 @@
 /* admin/cli/survey_ask.c -- the blocking functions of survey.h. They request the nodes' status, and
  * run an event loop until the nodes have responded. */
 #include "admin/cli/survey.h"
+#include "raft/client/choice.h"
 #include "raft/client/restored.h"
+#include "raft/wire/supersedes.h"
 
 struct pending {
     struct client_status request;
@@ -36,6 +38,9 @@ int survey_ask(struct cli *cli, struct survey *survey)
         places[i] = i;
     survey_begin(survey, cli, link.client, places, NULL);
     CHECK(cli_run(&link, &survey->done, 10 * SURVEY_ASK_MS));
+    for (unsigned i = 0; i < cli->nodes_count; i++)
+        if (survey->nodes[i].tree == NULL)
+            survey->nodes[i].cluster = client_superseded_at(link.client, i);
     cli_close(&link);
     return 0;
 }
@@ -46,7 +51,7 @@ static int ask_with_foreign(struct cli *cli, struct survey *survey)
 {
     int rv = survey_ask(cli, survey);
     for (unsigned i = 0; rv == 0 && i < cli->nodes_count; i++) {
-        if (survey->nodes[i].err != ERR_FOREIGN) continue;
+        if (survey->nodes[i].err != ERR_FOREIGN || survey->nodes[i].cluster != 0) continue;
         struct cli alone = *cli;
         struct survey answer;
         alone.nodes[0] = cli->nodes[i];
@@ -60,10 +65,28 @@ static int ask_with_foreign(struct cli *cli, struct survey *survey)
     return rv;
 }
 
+/* Remove superseded nodes from cli->nodes, so that they do not block their successor's backups and
+ * repairs. Returns whether there were any. */
+static bool drop_superseded(const struct survey *survey)
+{
+    struct supersedes superseded = supersedes_of(&survey->map);
+    struct cli *cli = survey->cli;
+    unsigned count = cli->nodes_count;
+    cli->nodes_count = 0;
+    for (unsigned i = 0; i < count; i++)
+        if (!supersedes_has(&superseded, survey->nodes[i].cluster))
+            cli->nodes[cli->nodes_count++] = cli->nodes[i];
+    return cli->nodes_count < count;
+}
+
 int survey_one_cluster(struct cli *cli, struct survey *survey)
 {
     char conflict[SURVEY_CONFLICT_BYTES];
     int rv = ask_with_foreign(cli, survey);
+    if (rv == 0 && drop_superseded(survey)) {
+        survey_free(survey);
+        rv = ask_with_foreign(cli, survey);
+    }
     if (rv != 0) return rv;
     if (survey_conflict(survey, conflict)) {
         survey_free(survey);

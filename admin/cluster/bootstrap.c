@@ -96,6 +96,11 @@ static int fresh_ask(struct cli *cli, struct cli_link *link, struct fresh *fresh
         if (said_by(fresh, i) == NULL)
             return cli_fail(EXIT_NO_NODE, "the node at %s is not responding: %s",
                             ADDRESS_TEXT(&cli->nodes[i]), err_text(err));
+        if (json_object_get(said_by(fresh, i), "superseded") != NULL)
+            return cli_fail(EXIT_FAILED,
+                            "the node at %s has the data of a superseded cluster: stop logd, move "
+                            "its data directory aside and start it again",
+                            ADDRESS_TEXT(&cli->nodes[i]));
         if (!is_member(said_by(fresh, i))) continue;
         fresh->formed_count++;
         fresh->member = said_by(fresh, i);
@@ -429,6 +434,7 @@ int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *
     if (rv == 0) rv = numbers_check(cli, &fresh);
     if (rv == 0) rv = filled_check(&fresh, data->level);
     if (rv == 0) rv = map_make(cli, &fresh, holder, map);
+    if (map->level >= LEVEL_SUPERSEDE) supersedes_store(&data->supersedes, map);
     if (rv == 0 && !has_holder) rv = data->choose(data->arg, &fresh.survey, seeding.places);
     if (rv == 0) joiners_mark(&fresh, map, &seeding);
     if (rv == 0) rv = data->fill(data->arg, map->cluster, map->level, seeding.places);

@@ -10,6 +10,7 @@
 
 #include "admin/cli/survey.h"
 #include "raft/client/resize.h"
+#include "raft/wire/supersedes.h"
 
 /* Count the machines that the nodes of --nodes are on. */
 unsigned form_machines_count(const struct cli *cli);
@@ -44,6 +45,7 @@ struct form_data {
     unsigned level; /* The lowest that all nodes must support. */
     struct form_shape shape;
     struct resize_regions regions;
+    struct supersedes supersedes;
     /* Choose the replica of each partition p that receives its data, cli->nodes[places[p]]. The
      * others copy it from there. survey->map is the planned map. */
     int (*choose)(void *arg, const struct survey *survey, uint8_t *places);

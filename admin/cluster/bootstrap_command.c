@@ -238,6 +238,9 @@ static enum step check_list(struct bootstrap *b)
     for (unsigned i = 0; i < b->cli->nodes_count; i++) {
         if (b->survey.nodes[i].err == ERR_FOREIGN)
             return REFUSE(b, "the nodes belong to different clusters: see `parley status`");
+        if (json_object_get(status_of(b, i), "superseded") != NULL)
+            return REFUSE(b, "node %u belongs to a superseded cluster: see `parley status`",
+                          number_of(b, i));
         if (json_is_true(json_object_get(status_of(b, i), "restoring")))
             return WAIT(b, "a restore is in progress");
         /* If two addresses report the same node number, wait rather than fail. A stale DNS record

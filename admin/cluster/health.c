@@ -246,8 +246,13 @@ const char *health_of_node(const struct said *said, char out[HEALTH_TEXT_BYTES])
     uint64_t sync_us = survey_number(json_object_get(said->tree, "wal"), "sync_us_last");
     const json_t *clients = json_object_get(said->tree, "clients");
     const char *relayed_from = json_string_value(json_object_get(clients, "relayed_from"));
+    const json_t *fence = json_object_get(said->tree, "superseded");
+    if (fence == NULL) fence = json_object_get(said->tree, "superseded_running");
+    const char *fence_text = json_string_value(json_object_get(fence, "text"));
     if (said->tree == NULL)
         describe_down_node(said, out);
+    else if (fence_text != NULL)
+        snprintf(out, HEALTH_TEXT_BYTES, "%s", fence_text);
     else if (survey_number(said->tree, "past") != 0 && most_are_rolled_back(said->survey))
         snprintf(
             out, HEALTH_TEXT_BYTES,

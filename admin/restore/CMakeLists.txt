@@ -4,6 +4,7 @@ target_sources(parley PRIVATE
   feeds.c
   layout.c
   recover.c
+  reinstate.c
   repartition.c
   replication.c
   restore.c

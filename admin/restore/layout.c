@@ -1,7 +1,7 @@
-/* admin/restore/layout.c -- gives a restored cluster the replica count and the preferred regions of
- * the old one; see restore.h.
+/* admin/restore/layout.c -- gives a restored cluster the replica count, the preferred regions and
+ * the superseded clusters of the old one; see restore.h.
  *
- * Both settings are in the cluster map, but partition 0 stores the map only once it has been
+ * All of these are in the cluster map, but partition 0 stores the map only once it has been
  * changed. If the map was never changed, the old cluster had no preferred regions, and its replica
  * count is inferred from the members of the Raft groups. */
 #include <stdlib.h>
@@ -11,6 +11,7 @@
 #include "admin/cluster/map.h"
 #include "admin/restore/restore.h"
 #include "chatd/db/schema.h"
+#include "log/base/level.h"
 #include "log/stream/row.h"
 #include "raft/wire/map_txn.h"
 
@@ -162,7 +163,14 @@ static int replicas_choose(const struct restore_job *job, const struct identity 
 int restore_layout_plan(struct restore_job *job, struct form_data *out)
 {
     struct identity *old = mem_zero(sizeof(*old));
-    int rv = job->cli->nodes_count > 1 ? old_map_read(job, old) : 0;
+    bool single = job->cli->nodes_count == 1;
+    bool may_inherit =
+        identity_is_restored(job->backup.cluster) && job->backup.level >= LEVEL_SUPERSEDE;
+    int rv = !single || may_inherit ? old_map_read(job, old) : 0;
+    out->supersedes = supersedes_of(old);
+    /* A plain restore may be a test, so it does not supersede its source. */
+    if (job->nodes_count > 0) supersedes_add(&out->supersedes, job->backup.cluster);
+    if (single) memset(old, 0, sizeof(*old));
     if (rv == 0) rv = replicas_choose(job, old, &out->shape.replicas);
     if (rv == 0) rv = regions_inherit(job->cli, old, &out->regions);
     free(old);
@@ -176,12 +184,14 @@ int restore_layout_save(struct restore_job *job)
     int rv = survey_ask(job->cli, &survey);
     if (rv != 0) return rv;
     bool has_regions = survey.map.lead_zones_count > 0 || survey.map.round_trip_ms > 0;
-    int err = has_regions ? map_read(&job->link, &survey, &map) : 0;
+    bool supersedes = supersedes_of(&survey.map).count > 0;
+    int err = has_regions || supersedes ? map_read(&job->link, &survey, &map) : 0;
     if (err != 0)
         rv = cli_fail(EXIT_FAILED, "cannot read the cluster map: %s; run the same command again",
                       err_text(err));
     else if (survey_version(map) == 1)
-        rv = map_write(job->cli, &job->link, map, "cluster.regions");
+        rv = map_write(job->cli, &job->link, map,
+                       has_regions ? "cluster.regions" : "cluster.supersede");
     json_decref(map);
     survey_free(&survey);
     return rv;

@@ -246,7 +246,8 @@ const struct command COMMAND_CLUSTER_RECOVER = {
     .details =
         "Stop the surviving nodes and move their data directories aside. Then start logd with an "
         "empty data directory on every new node, and list all the new nodes in --nodes. Writes "
-        "that reached only the lost nodes cannot be recovered.",
+        "that reached only the lost nodes cannot be recovered. The new cluster supersedes the old "
+        "one, whose nodes stop when they reach it.",
     .example =
         "parley cluster recover /var/lib/parley.old --nodes "
         "10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",

@@ -306,7 +306,11 @@ static void result_print(const struct restore_job *job)
     if (job->nodes_count > 0)
         printf(
             "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
-            "If a lost machine returns, move its data directory aside before logd starts\n");
+            "%s\n",
+            client_level(job->link.client) >= LEVEL_SUPERSEDE
+                ? "A lost node that returns stops as soon as it reaches a new node at one of the "
+                  "old cluster's addresses"
+                : "If a lost machine returns, move its data directory aside before logd starts");
 }
 
 /* Warn about problems with cold history. The warnings go to stderr, even with --json. */

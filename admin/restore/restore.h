@@ -82,7 +82,7 @@ MUST_CHECK int restore_parse_replicas(void *field, const char *value, const char
 
 /* Set the replicas and regions of the new cluster, from the options and the old cluster. */
 MUST_CHECK int restore_layout_plan(struct restore_job *job, struct form_data *out);
-/* Store the regions in the running cluster, so that its own backups have them. */
+/* Store the regions and the superseded clusters in partition 0, so that backups have them. */
 MUST_CHECK int restore_layout_save(struct restore_job *job);
 
 /* ---- returned.c ---- */

@@ -119,6 +119,7 @@ static const struct line {
     {"cluster.backup", NULL, "created a backup"},
     {"objects.restore", NULL, "restored lost S3 objects from a backup"},
     {"cluster.restore", NULL, "restored the backup of {how}"},
+    {"cluster.supersede", NULL, "recorded which clusters this one supersedes"},
 };
 
 static bool fits(const struct line *line, const char *what, const char *on, const char *how)

@@ -11,6 +11,7 @@
 #include "chatd/search/opensearch_query.h"
 #include "chatd/search/sqlite_job.h"
 #include "log/env/env_uv_cpu.h"
+#include "raft/client/choice.h"
 #include "raft/tls/tls.h"
 
 enum {
@@ -343,6 +344,8 @@ int index_create(const struct index_config *config, struct index **out)
     index->tls = tls_create(index->uv, config->keys, &index->diag);
     err = client_create(tls_env(index->tls, index->uv), &nodes, &index->scheduler.client);
     if (err != 0) goto destroy_env;
+    client_share_choice(index->scheduler.client, config->choice);
+    client_await_all_nodes(index->scheduler.client, CHOICE_WAIT_MS_MAX);
     index->config = *config;
     index->scheduler.env = env;
     index->scheduler.stacks_max = UINT_MAX;

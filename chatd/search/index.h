@@ -24,6 +24,7 @@
 struct tls_keys;
 
 struct index_config {
+    struct cluster_choice *choice; /* Shared with the workers (raft/client/choice.h). */
     /* An absolute path, created if missing. NULL if SQLite is not configured. */
     const char *folder;
     const struct opensearch_settings *opensearch;

@@ -304,6 +304,7 @@ int client_create(struct env *env, const struct client_config *config, struct cl
     client->env = env;
     client->number = env_random(env);
     env_timer_init(&client->ending, ending_fired);
+    choice_init(client);
     calls_init(client);
     routes_init(client);
     relays_init(client);
@@ -321,6 +322,7 @@ void client_destroy(struct client *client, void (*closed)(void *arg), void *arg)
     client->closed = closed;
     client->closed_arg = arg;
     hold_close(client);
+    choice_close(client);
     routes_close(client);
     relays_close(client);
     client_tails_close(client);
@@ -337,6 +339,7 @@ void client_abandon(struct client *client)
 {
     client->closing = true;
     hold_close(client);
+    choice_close(client);
     routes_close(client);
     relays_close(client);
     client_tails_close(client);

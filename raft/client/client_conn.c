@@ -10,7 +10,6 @@
 #include <stdlib.h>
 
 #include "raft/client/client_impl.h"
-#include "raft/client/restored.h"
 
 enum {
     SILENT_MS = 3 * CLIENT_PROBE_MS,     /* Three probes without an answer. */
@@ -80,25 +79,13 @@ static bool is_lone_past(const struct wire_map *map, const struct wire_map *know
            (known->nodes_count > 1 || known->nodes[0].number != map->nodes[0].number);
 }
 
-void client_pin_cluster(struct client *client, uint64_t cluster)
-{
-    CHECK(!client->mapped);
-    client->pinned = cluster;
-}
-
-static bool is_foreign(const struct client *client, uint64_t cluster)
-{
-    if (client->mapped) return cluster != client->map.cluster;
-    return client->pinned != 0 && cluster != client->pinned;
-}
-
 static int take_map(struct client_node *node, struct slice body)
 {
     struct client *client = node->client;
     struct wire_map map;
     int err = wire_map_decode(body, &map);
     if (err != 0) return err;
-    if (is_foreign(client, map.cluster)) return ERR_FOREIGN;
+    if (!choice_accept(node, map.cluster)) return ERR_FOREIGN;
     if (client->mapped) {
         if (map.parts_count != client->map.parts_count) return ERR_CORRUPT;
         if (is_lone_past(&map, &client->map)) return ERR_FOREIGN;
@@ -132,7 +119,7 @@ static int take_welcome(struct client_node *node, struct slice body)
     int err = wire_welcome_decode(body, &m);
     if (err != 0) return err;
     if (m.version < WIRE_VERSION_MIN || m.version > WIRE_VERSION_MAX) return ERR_VERSION;
-    if (m.cluster != 0 && is_foreign(client, m.cluster)) return ERR_FOREIGN;
+    if (!choice_accept(node, m.cluster)) return ERR_FOREIGN;
     if (node->relay.to != 0) err = relay_welcomed(node, m.node);
     if (err != 0) return err;
     node->number = m.node;
@@ -246,11 +233,27 @@ static int take_frame_up(struct client_node *node, uint8_t kind, struct slice bo
 static int take_frame(void *arg, uint8_t kind, struct slice body)
 {
     struct client_node *node = arg;
-    if (kind == WIRE_ERROR) return take_error(node, body);
     if (node->state == NODE_GREETING && kind != WIRE_WELCOME) return ERR_CORRUPT;
     int err = take_frame_up(node, kind, body);
     if (err == 0 && node->state != NODE_UP) err = ERR_CLOSED; /* What it told made us close it. */
     return err;
+}
+
+static int frame_received(void *arg, uint8_t kind, struct slice body)
+{
+    struct client_node *node = arg;
+    if (kind == WIRE_ERROR) return take_error(node, body);
+    if (choice_revoked(node) || node->state == NODE_CLOSING) return ERR_FOREIGN;
+    if (kind == WIRE_SUPERSEDES) return choice_take_supersedes(node->client, body);
+    return choice_defer(node, kind, body) ? 0 : take_frame(node, kind, body);
+}
+
+void client_node_replay(struct client_node *node, struct slice frames)
+{
+    struct frame_parser parser = {0};
+    int err = frame_feed(&parser, frames, FRAME_BYTES_MAX, take_frame, node);
+    frame_parser_free(&parser);
+    if (err != 0) client_node_drop(node, err);
 }
 
 /* ---- the connection ---- */
@@ -261,11 +264,12 @@ static void node_received(struct env_conn *conn, void *arg, struct slice bytes)
     struct client *client = node->client;
     (void)conn;
     node->heard_ms = env_now_ms(client->env);
-    int err = frame_feed(&node->parser, bytes, FRAME_BYTES_MAX, take_frame, node);
+    int err = frame_feed(&node->parser, bytes, FRAME_BYTES_MAX, frame_received, node);
     /* A peer address, or no port of ours. */
     if (node->state == NODE_GREETING && (err == ERR_CORRUPT || err == ERR_TOO_BIG))
         err = ERR_NOT_NODE;
     if (err != 0) client_node_drop(node, err);
+    choice_progress(client);
     relay_answered(node);
     routes_room(client);
 }
@@ -309,11 +313,13 @@ static void node_closed(struct env_conn *conn, void *arg, int err)
     node->conn = NULL;
     node_move(node, NODE_DOWN);
     frame_parser_free(&node->parser);
+    choice_forget(node);
     env_timer_stop(client->env, &node->timer);
     bool relay = node->relay.to != 0;
     if (!client->closing && !(relay && node->number == 0)) node_lose(node);
     if (client->closing || relay) return; /* client.c looks whether all are gone. */
     env_timer_start(client->env, &node->timer, client_backoff_ms(client, node->attempts++));
+    choice_progress(client);
     client_nodes_follow(client);
 }
 

@@ -7,6 +7,7 @@
 #define RAFT_CLIENT_CLIENT_IMPL_H_
 
 #include "raft/client/bulk.h"
+#include "raft/client/choice.h"
 #include "raft/client/client.h"
 #include "raft/client/meter.h"
 #include "raft/client/read_ahead.h"
@@ -14,6 +15,7 @@
 #include "raft/wire/deadline.h"
 #include "raft/wire/frame.h"
 #include "raft/wire/part_set.h"
+#include "raft/wire/supersedes.h"
 #include "raft/wire/window.h"
 #include "raft/wire/wire.h"
 
@@ -294,6 +296,33 @@ MUST_CHECK int relay_welcomed(struct client_node *relay, uint8_t number);
 bool relay_draining(const struct client_node *node); /* It takes no new requests. */
 void relay_answered(struct client_node *node);       /* Closes a relay that has drained. */
 
+/* ---- client_choice.c: which cluster to use ---- */
+
+struct node_choice {
+    uint64_t cluster;    /* From its last greeting. */
+    bool unlisted;       /* It is not configured, so its cluster must not be chosen for its sake. */
+    struct buf deferred; /* The frames that arrived during the wait for all nodes. */
+    bool has_map;        /* They include its map. */
+};
+
+struct client_choice {
+    struct cluster_choice own, *shared; /* `shared` points to `own` by default. */
+    struct supersedes superseded;       /* As reported by any node. */
+    uint32_t wait_ms;
+    struct env_timer timer; /* Runs during the wait. */
+};
+
+void choice_init(struct client *client);
+void choice_close(struct client *client);
+/* Whether this node of `cluster` may be used. The first cluster that is accepted is chosen. */
+MUST_CHECK bool choice_accept(struct client_node *node, uint64_t cluster);
+bool choice_revoked(const struct client_node *node); /* It is UP, but its cluster is superseded. */
+MUST_CHECK int choice_take_supersedes(struct client *client, struct slice body); /* ERR_CORRUPT. */
+/* Return true if the frame was copied for client_node_replay, and must not be handled yet. */
+MUST_CHECK bool choice_defer(struct client_node *node, uint8_t kind, struct slice body);
+void choice_progress(struct client *client);  /* A node has responded or failed. */
+void choice_forget(struct client_node *node); /* Discard its deferred frames. */
+
 /* ---- client_conn.c: nodes ---- */
 
 enum node_state {
@@ -319,6 +348,7 @@ struct client_node {
     int err;                /* Why it is not UP: the last reason met. */
     struct node_calls calls;
     struct node_relay relay;
+    struct node_choice choice;
 };
 
 struct client_nodes {
@@ -339,6 +369,8 @@ struct client_node *client_node_create(struct client *client, const struct env_a
 void client_node_relay(struct client *client, uint8_t to, const struct env_address *via);
 /* Closes its connection, if it has one. err: why, or 0. */
 void client_node_drop(struct client_node *node, int err);
+/* Handle complete frames that the node sent earlier. */
+void client_node_replay(struct client_node *node, struct slice frames);
 /* The direct one with this address, or NULL. */
 struct client_node *client_node_at(const struct client *client, const struct env_address *address);
 /* UP, or NULL. If there are several: the relay, or else the one that the map names. */
@@ -394,7 +426,6 @@ struct client {
     uint64_t number; /* Drawn: names this client in hello. */
     struct wire_map map;
     bool mapped;
-    uint64_t pinned; /* The only cluster whose map is accepted; 0: any. */
     struct ready *ready;
     struct env_timer ending; /* Tells what ENDED, a moment later; frees the client at its end. */
     bool closing;
@@ -408,6 +439,7 @@ struct client {
     struct client_nodes nodes;
     struct client_relays relays;
     struct client_hold hold;
+    struct client_choice choice;
     struct client_tails *tails;
     struct client_claims *claims;
     struct read_ahead_pool *pools[READ_AHEAD_KINDS]; /* read_ahead.c writes them. */

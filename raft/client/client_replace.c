@@ -254,6 +254,10 @@ static void node_said(struct replacing *r, const json_t *said)
     if (number != r->req->node) {
         snprintf(r->why, sizeof(r->why), "the logd at that address is node %d", (int)number);
         end(r, ERR_EXISTS, r->why);
+    } else if (json_object_get(said, "superseded") != NULL) {
+        end(r, ERR_EXISTS,
+            "its data directory belongs to a superseded cluster: stop logd, move the directory "
+            "aside and start it again");
     } else if (owner != NULL && strtoull(owner, NULL, 16) != r->map.cluster) {
         snprintf(r->why, sizeof(r->why), "its data directory belongs to another cluster, %s",
                  owner);

@@ -63,6 +63,11 @@ static int new_node_read(const struct status_poll *polled, struct client_resize 
         *out = *known;
         return 0;
     }
+    if (json_object_get(response, "superseded") != NULL)
+        return resize_refuse(step, ERR_EXISTS,
+                             "the data directory of %s belongs to a superseded cluster: stop logd, "
+                             "move the directory aside and start it again",
+                             at);
     if (status_poll_hex(response, "cluster") != 0 || status_poll_number(response, "past") != 0)
         return resize_refuse(step, ERR_EXISTS,
                              "the data directory of %s is not empty: if you do not need its data, "

@@ -13,11 +13,6 @@
 #define RESTORE_STREAM "sys/restore"
 #define RESTORE_DONE "done"
 
-/* Use only the nodes of the cluster with this id, instead of whichever cluster responds first. This
- * matters after a restore, when nodes of the old cluster may still respond at some addresses. Pass
- * 0 to accept any cluster. Call this right after client_create. */
-void client_pin_cluster(struct client *client, uint64_t cluster);
-
 /* If the cluster was restored from a backup, hold all requests until RESTORE_DONE shows that the
  * restore has finished. Call this right after client_create. */
 void client_await_restore(struct client *client);

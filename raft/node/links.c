@@ -4,7 +4,7 @@
  * accepted ones are links_in.c's. At the end of a turn, what was sent in it is written
  * (links_send.c).
  *
- *     MEETING -> MET, FORGOTTEN        MET -> FORGOTTEN
+ *     MEETING -> MET, FORGOTTEN        MET -> FORGOTTEN        any -> FENCED
  *
  * Failure modes: a connection that ends is made again; a connection to a peer that moved, was
  * replaced or removed, or runs a build that is too old for the cluster's level is closed.
@@ -152,7 +152,7 @@ static void links_move(struct links *links, enum links_state state)
         [LINKS_MEETING] = {[LINKS_MET] = true, [LINKS_FORGOTTEN] = true},
         [LINKS_MET] = {[LINKS_FORGOTTEN] = true},
     };
-    CHECK(allowed[links->state][state]);
+    CHECK(state == LINKS_FENCED || allowed[links->state][state]);
     links->state = state;
 }
 
@@ -210,6 +210,13 @@ bool links_forget(struct links *links)
     if (links->state == LINKS_FORGOTTEN) return false;
     links_move(links, LINKS_FORGOTTEN);
     return true;
+}
+
+void links_fence(struct links *links)
+{
+    links_move(links, LINKS_FENCED);
+    for (struct link_conn *c = links->conns; c != NULL; c = c->next)
+        link_conn_close(c);
 }
 
 bool links_met(const struct links *links)
@@ -305,7 +312,9 @@ int links_create(struct env *env, const struct links_config *config, struct link
         free(links);
         return err;
     }
-    if (seen_is_copy(links->seen) && links->peers_count > 0)
+    if (config->fenced)
+        links_fence(links);
+    else if (seen_is_copy(links->seen) && links->peers_count > 0)
         diag_warn(links->diag, "links",
                   "the data directory is a copy; waiting for all other nodes");
     *out = links;
@@ -326,6 +335,7 @@ void links_tick(struct links *links)
             link_out_tick(c, now_ms);
         else
             link_in_tick(c, now_ms);
+    if (links->state == LINKS_FENCED) return;
     for (unsigned i = 0; i < links->peers_count; i++)
         for (int class = 0; class < LINK_CLASSES; class ++) {
             struct link_out *out = &links->peers[i].out[class];

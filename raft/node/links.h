@@ -79,6 +79,10 @@ struct links_handlers {
     /* That node has forgotten some of its log, and took part before it was found out. May be
      * NULL. */
     void (*forgetful_voted)(void *arg, uint8_t node);
+    /* Return the successor of the connecting node's cluster, if it has one. May be NULL. */
+    struct link_successor (*successor_of)(void *arg, const struct link_hello *hello);
+    /* A node reports that our cluster is superseded. May be NULL. */
+    void (*superseded)(void *arg, struct link_successor successor);
     /* Append this node's cluster map; take another node's, borrowed until return. */
     void (*map_put)(void *arg, struct buf *out);
     void (*map_heard)(void *arg, struct slice map);
@@ -100,11 +104,15 @@ struct links_config {
     unsigned peers_count;           /* At most NODES_MAX. */
     struct diag *diag;              /* Borrowed. */
     struct seen *seen;              /* Borrowed. */
+    bool fenced;                    /* Start as after links_fence. */
     struct links_handlers handlers;
 };
 
 /* Listens and begins to connect. ERR_ADDR_IN_USE and the like: *out is untouched. */
 MUST_CHECK int links_create(struct env *env, const struct links_config *config, struct links **out);
+/* Close all connections, and make no more. The listener stays open, and `successor_of` must refuse
+ * every peer from now on. */
+void links_fence(struct links *links);
 uint16_t links_port(const struct links *links);
 void links_tick(struct links *links); /* Reconnects, time-outs, and the items that waited. */
 /* Our log is durable up to there: told before any item that is sent from now on. */

@@ -130,6 +130,7 @@ enum links_state {
     LINKS_MEETING,   /* Asks the peers whether this node has forgotten (raft/node/seen.h). */
     LINKS_MET,       /* Takes part: sends items, and reads them. */
     LINKS_FORGOTTEN, /* Never will. */
+    LINKS_FENCED,    /* Only tells peers that their cluster is superseded. */
     LINKS_STATES
 };
 

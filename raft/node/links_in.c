@@ -26,7 +26,7 @@ static void caller_move(struct link_caller *caller, enum link_caller_state state
     caller->state = state;
 }
 
-static void in_refuse_for(struct link_conn *c, const char *reason, batch_t beyond)
+static void in_refuse_for(struct link_conn *c, const char *reason, struct link_refused refusal)
 {
     struct links *links = c->links;
     uint64_t now_ms = env_now_ms(links->env);
@@ -39,13 +39,14 @@ static void in_refuse_for(struct link_conn *c, const char *reason, batch_t beyon
     }
     struct buf *out = env_conn_out(links->env, c->conn);
     size_t at = frame_begin(out, LINK_REFUSED);
-    link_refused_encode(&(struct link_refused){slice_str(reason), beyond}, out);
+    refusal.reason = slice_str(reason);
+    link_refused_encode(&refusal, out);
     frame_end(out, at);
 }
 
 static void in_refuse(struct link_conn *c, const char *reason)
 {
-    in_refuse_for(c, reason, 0);
+    in_refuse_for(c, reason, (struct link_refused){0});
 }
 
 /* WELCOME or REPLACED. */
@@ -106,7 +107,23 @@ static bool in_forgotten(struct link_conn *c, const struct link_hello *hello)
         text, sizeof text,
         "restored from an older copy: the log ends before batch %llu, but had reached batch %llu",
         (unsigned long long)hello->boot, (unsigned long long)last.batch);
-    in_refuse_for(c, text, last.batch);
+    in_refuse_for(c, text, (struct link_refused){.beyond = last.batch});
+    return true;
+}
+
+/* Refuse the node if its cluster is superseded, whichever node it expected to reach here. */
+static bool in_superseded(struct link_conn *c, const struct link_hello *hello)
+{
+    const struct links_handlers *handlers = &c->links->handlers;
+    char text[LINK_REASON_BYTES_MAX / 2];
+    if (handlers->successor_of == NULL) return false;
+    struct link_successor successor = handlers->successor_of(handlers->arg, hello);
+    if (successor.cluster == 0) return false;
+    snprintf(text, sizeof text,
+             "node %u belongs to cluster %016llx, which was superseded by %016llx",
+             (unsigned)node_of(hello->from), (unsigned long long)hello->cluster,
+             (unsigned long long)successor.cluster);
+    in_refuse_for(c, text, (struct link_refused){.successor = successor});
     return true;
 }
 
@@ -289,7 +306,7 @@ static int in_hello(struct link_conn *c, struct slice body)
         in_refuse(c, objection);
         return ERR_FOREIGN;
     }
-    if (in_replaced(c, &hello)) return ERR_FOREIGN;
+    if (in_superseded(c, &hello) || in_replaced(c, &hello)) return ERR_FOREIGN;
     if (in_stranger(c, &hello)) return 0;
     struct link_peer *peer = link_peer_find(links, node_of(hello.from));
     if (peer != NULL && hello.cluster == links->self.cluster) {

@@ -176,7 +176,11 @@ static int out_refused(struct link_conn *c, struct slice body)
     struct link_peer *peer = c->out->peer;
     c->out->backoff_ms = LINK_BACKOFF_MS_MAX;
     out_log_refusal(links, peer, "refused by", said.reason);
-    if (said.beyond != 0 && links_forget(links))
+    /* TLS has checked that the sender has a node's certificate. Its number does not matter, because
+     * the successor may use another one at this address. */
+    if (said.successor.cluster != 0 && links->handlers.superseded != NULL)
+        links->handlers.superseded(links->handlers.arg, said.successor);
+    else if (said.beyond != 0 && links_forget(links))
         links->handlers.forgotten(links->handlers.arg, node_of(peer->who.id), said.beyond);
     return ERR_CLOSED;
 }

@@ -6,7 +6,8 @@
  *     ALONE -> CHOSEN -> FORMING -> RUNNING -> LEAVING -> ENDING -> CLOSING -> gone, or ALONE
  *
  * A start goes on where the folder says: from ALONE to CHOSEN, FORMING or RUNNING. A stop goes to
- * LEAVING from anywhere before. A folder of the past (node_past.c) goes all the way to ALONE.
+ * LEAVING from anywhere before. A folder of the past (node_past.c) goes all the way to ALONE, and
+ * so does a superseded node (node_fence.c).
  *
  * Failure modes: whatever is wrong with the folder ends node_create with one line. */
 #include "raft/node/node.h"
@@ -16,6 +17,7 @@
 
 #include "raft/node/node_impl.h"
 #include "raft/node/status.h"
+#include "raft/wire/supersedes.h"
 
 void node_move(struct node *node, enum node_state state)
 {
@@ -48,6 +50,8 @@ void node_identify(struct node *node, const struct identity *identity)
 void node_clients_join(struct node *node)
 {
     struct wire_map map = map_for_clients(&node->identity);
+    struct supersedes list = supersedes_of(&node->identity);
+    serve_set_supersedes(node->serve, &list);
     serve_join(node->serve, &map, node->identity.node, node->member.parts);
 }
 
@@ -105,6 +109,7 @@ static void node_free(struct node *node)
     env_timer_stop(node->env, &node->tick);
     seed_close(node);
     member_shut(node);
+    fence_abandon(node);
     past_free(node);
     buf_free(&node->map.query.rows);
     if (node->lock != NULL) env_file_close(node->env, node->lock);
@@ -180,6 +185,7 @@ static int folder_take(struct node *node, char *why, size_t why_bytes)
     if (err == 0 && map_is_past(node, why, why_bytes)) return ERR_FOREIGN;
     if (err == 0) err = folder_keys_check(node->env, node->dir, &node->keys, why, why_bytes);
     if (err == 0) err = past_load(node, why, why_bytes);
+    if (err == 0 && fence_successor(node) != 0) return fence_open(node, why, why_bytes);
     if (err == 0 && past_is(node)) {
         /* It was not replaced yet; or it crashed meanwhile, and goes on. */
         if (!node->identity.formed) node_move(node, NODE_CHOSEN);
@@ -216,7 +222,7 @@ int node_create(struct env *env, const struct node_config *config, struct diag *
         node_free(node);
         return err;
     }
-    if (node->state == NODE_ALONE && !past_is(node))
+    if (node->state == NODE_ALONE && !past_is(node) && fence_successor(node) == 0)
         diag_info(diag, "node", "started node=%u, waiting to join a cluster",
                   (unsigned)node->config.node);
     env_timer_start(env, &node->tick, NODE_HEARTBEAT_MS);
@@ -233,7 +239,7 @@ void node_abandon(struct node *node)
     if (serve != NULL) serve_abandon(serve); /* Partitions hold its requests: after them. */
 }
 
-/* Everything is closed, but not for node_stop: the folder is of the past. */
+/* Everything is closed, but not for node_stop: the folder is outdated or superseded. */
 static void node_go_on_alone(struct node *node)
 {
     char why[512];
@@ -262,7 +268,8 @@ void node_closed(struct node *node)
 
 void node_view(struct node *node, struct node_view *out)
 {
-    bool member = node->state >= NODE_FORMING && node->member.parts != NULL;
+    bool member =
+        node->state >= NODE_FORMING && node->member.parts != NULL && fence_successor(node) == 0;
     bool alone = node->state == NODE_ALONE;
     *out = (struct node_view){.serve = node->serve,
                               .node = node,
@@ -281,6 +288,7 @@ void node_view(struct node *node, struct node_view *out)
                               .env = node->env};
     if (node->past.overwritten != NULL)
         out->possible_loss = overwritten_reports(node->past.overwritten, &out->overwritten_count);
+    fence_view(node, out);
     if (!member) return;
     out->identity = &node->identity;
     out->raft_id = node->member.raft_id;

@@ -102,6 +102,15 @@ void node_stop(struct node *node, void (*stopped)(void *arg), void *arg);
 /* For the simulator's crash: frees memory; env is dead already. */
 void node_abandon(struct node *node);
 
+struct node_fence_view {
+    uint64_t successor; /* Not 0: the node has stopped, because this cluster superseded its own. */
+    /* A superseded node that connected recently, and is too old to stop itself; or zeroes. */
+    struct node_of_cluster {
+        uint64_t cluster;
+        uint8_t node;
+    } running;
+};
+
 /* ---- what others may see of it; borrowed, NULL or 0 while the node belongs to no cluster ---- */
 struct cold_status {
     const char *error; /* Why cold history cannot be read or moved; NULL if it can. */
@@ -118,10 +127,11 @@ struct node_view {
     const struct seen *seen; /* How far the logs of the others were seen. */
     struct serve *serve;     /* Always there. */
     const struct node_config *config;
-    uint64_t folder;    /* While it belongs to no cluster: what its folder is known by. */
-    batch_t past;       /* Not 0: the folder was put back from the past; its log was seen there. */
-    uint64_t past_of;   /* Which cluster it belongs to. */
-    bool possible_loss; /* Acknowledged writes may be lost (raft/node/overwritten.h), */
+    uint64_t folder;  /* While it belongs to no cluster: what its folder is known by. */
+    batch_t past;     /* Not 0: the folder was put back from the past; its log was seen there. */
+    uint64_t past_of; /* Which cluster it belongs to, if `past` or fence.successor is set. */
+    struct node_fence_view fence;
+    bool possible_loss;         /* Acknowledged writes may be lost (raft/node/overwritten.h), */
     uint64_t overwritten_count; /* and this many entries were saved. */
     uint64_t started_ms;        /* env's clock. */
     const struct store_budget *budget;
@@ -136,6 +146,9 @@ struct node_view {
     uint32_t round_trip_ms;  /* To the farthest peer, as measured. */
 };
 void node_view(struct node *node, struct node_view *out);
+/* Explain why a superseded node has stopped, and what to do. The text continues "node 2 ". */
+enum { NODE_FENCE_TEXT_BYTES = 256 };
+void node_fence_describe(const struct node *node, char *out, size_t out_bytes);
 /* The node must be a member of a cluster. This looks at every partition, unlike node_view. */
 struct cold_status node_cold_status(const struct node *node);
 

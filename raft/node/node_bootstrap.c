@@ -51,7 +51,7 @@ int form_asked(void *arg, struct slice map, struct buf *text)
     char why[512];
     struct identity identity;
     if (node->state == NODE_RUNNING && map_redirect(node, map)) return 0;
-    int err = node->state == NODE_ALONE ? 0 : ERR_EXISTS;
+    int err = node->state == NODE_ALONE && fence_successor(node) == 0 ? 0 : ERR_EXISTS;
     snprintf(why, sizeof(why), "this node already belongs to cluster %016llx",
              (unsigned long long)node->identity.cluster);
     if (err == 0) err = identity_parse_map(map, &identity, why, sizeof(why));

@@ -80,6 +80,9 @@ struct member {
  * what was opened. */
 MUST_CHECK int member_open(struct node *node, char *why, size_t why_bytes);
 MUST_CHECK int member_connect(struct node *node, char *why, size_t why_bytes); /* Open the links. */
+/* Create links for a member or a superseded node. */
+MUST_CHECK int member_links_create(struct node *node, struct links **out, char *why,
+                                   size_t why_bytes);
 void member_replayed(void *arg, const struct wal_record *record, batch_t batch); /* The WAL's. */
 void member_close(struct node *node); /* Begin to close what is connected to others, */
 bool member_closed(const struct node *node);
@@ -232,12 +235,33 @@ void place_tick(struct node *node);
 MUST_CHECK int place_receive(struct node *node,
                              struct slice bytes); /* ERR_CORRUPT: no such item. */
 
+/* ---- node_fence.c: superseded clusters ---- */
+
+struct node_fence {
+    struct links *links; /* Replaces member.links once this node is superseded. */
+    bool closing;
+    struct node_of_cluster running; /* See struct node_fence_view. */
+    uint64_t running_until_ms;
+};
+
+uint64_t fence_successor(const struct node *node); /* 0 unless this node is superseded. */
+/* The links' handlers `successor_of` and `superseded`. */
+struct link_successor fence_check_caller(void *arg, const struct link_hello *hello);
+void fence_told(void *arg, struct link_successor successor);
+/* Start a superseded node, in place of member_open. */
+MUST_CHECK int fence_open(struct node *node, char *why, size_t why_bytes);
+void fence_view(const struct node *node, struct node_view *out);
+void fence_tick(struct node *node);
+bool fence_close(struct node *node); /* Call this until it returns true. */
+void fence_abandon(struct node *node);
+
 /* ---- node_past.c: a folder that was put back from the past ---- */
 
 struct node_past {
     struct seen *seen;               /* NULL while the folder has no identity. */
     struct overwritten *overwritten; /* The same. */
     struct job_list clearing;        /* Files of a folder of the past are being deleted. */
+    struct node_fence fence;         /* node_fence.c writes it. */
 };
 
 MUST_CHECK int past_load(struct node *node, char *why, size_t why_bytes); /* What was seen. */

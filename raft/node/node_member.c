@@ -109,31 +109,38 @@ static bool client_relayed(void *arg, struct env_conn *conn, const struct link_r
     return node->serve != NULL && serve_adopt(node->serve, conn, relay);
 }
 
-int member_connect(struct node *node, char *why, size_t why_bytes)
+int member_links_create(struct node *node, struct links **out, char *why, size_t why_bytes)
 {
     struct links_peer peers[NODES_MAX];
     unsigned count = map_peers(node, &node->identity, peers);
-    struct links_config config = {.cluster = node->identity.cluster,
-                                  .self = node->member.raft_id,
-                                  .boot = node->member.boot,
-                                  .level = &node->identity.level,
-                                  .listen = node->config.listen_peer,
-                                  .peers = peers,
-                                  .peers_count = count,
-                                  .diag = node->diag,
-                                  .seen = node->past.seen,
-                                  .handlers = node_links_handlers(node)};
+    struct links_config config = {
+        .cluster = node->identity.cluster,
+        .self = identity_raft_id(node->identity.incarnation, node->identity.node),
+        .boot = node->member.boot,
+        .level = &node->identity.level,
+        .listen = node->config.listen_peer,
+        .peers = peers,
+        .peers_count = count,
+        .diag = node->diag,
+        .seen = node->past.seen,
+        .fenced = fence_successor(node) != 0,
+        .handlers = node_links_handlers(node)};
     config.handlers.relayed = client_relayed;
-    int err = links_create(node->env, &config, &node->member.links);
-    if (err == 0) {
-        links_set_durable(node->member.links, wal_durable(node->member.wal));
-        timing_tick(node);
-        return 0;
-    }
+    int err = links_create(node->env, &config, out);
+    if (err == 0) return 0;
     char text[IDENTITY_ADDRESS_BYTES];
     identity_address_text(&node->config.listen_peer, text);
     snprintf(why, why_bytes, "peer address %s: %s", text, err_text(err));
     return err;
+}
+
+int member_connect(struct node *node, char *why, size_t why_bytes)
+{
+    int err = member_links_create(node, &node->member.links, why, why_bytes);
+    if (err != 0) return err;
+    links_set_durable(node->member.links, wal_durable(node->member.wal));
+    timing_tick(node);
+    return 0;
 }
 
 int member_open(struct node *node, char *why, size_t why_bytes)

@@ -288,7 +288,7 @@ int seed_asked(void *arg, struct slice text)
     struct seed seed;
     int err = seed_decode(text, &seed);
     if (err != 0) return err;
-    if (node->state != NODE_ALONE || past_is(node)) return ERR_EXISTS;
+    if (node->state != NODE_ALONE || past_is(node) || fence_successor(node) != 0) return ERR_EXISTS;
     if (seeding->busy) return ERR_BUSY;
     switch (seed.step) {
         case SEED_PART:

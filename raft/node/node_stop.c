@@ -72,6 +72,7 @@ void node_stop_tick(struct node *node)
             member_close(node);
             return;
         case NODE_CLOSING:
+            if (node->ending.stopped != NULL && !fence_close(node)) return;
             if (member_closed(node)) node_closed(node);
             return;
         default:

@@ -358,6 +358,8 @@ struct links_handlers node_links_handlers(struct node *node)
                                    .replaced = links_replaced,
                                    .forgotten = links_forgotten,
                                    .forgetful_voted = past_voted,
+                                   .successor_of = fence_check_caller,
+                                   .superseded = fence_told,
                                    .map_put = links_want_map,
                                    .map_heard = links_heard_map,
                                    .votes = links_want_votes,
@@ -406,6 +408,7 @@ void node_tick(struct env_timer *timer)
     /* libuv counts in whole milliseconds, and would wake up twice for any other time. */
     env_timer_start_aligned(node->env, timer, NODE_HEARTBEAT_MS, 1);
     form_tick(node);
+    fence_tick(node);
     if (node->state >= NODE_RUNNING && node->member.parts != NULL) {
         local_tick(node);
         share_tick(node);

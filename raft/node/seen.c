@@ -12,6 +12,7 @@
 #include "log/base/pack.h"
 
 enum { SLOTS = 2, SLOT_BYTES = 4096, FILE_VERSION = 1, PATH_BYTES = 4096 };
+enum { FENCE_AT = SLOT_BYTES - 24 }; /* Two values and a checksum end the slot. */
 
 static const char magic[8] = "parlseen";
 
@@ -24,6 +25,7 @@ struct seen {
     uint64_t version, saved_version; /* Of places; the latter is on disk, or on its way there. */
     uint64_t number;                 /* Of the slot written last. */
     batch_t condemned;
+    struct seen_fence fence;
     uint64_t identity; /* The file's current identity; 0: unknown. */
     uint64_t stamp;    /* Its identity when this node last took part; 0: none was recorded. */
     struct trusted_time time;
@@ -41,6 +43,27 @@ struct seen {
 };
 
 /* ---- the file ---- */
+
+static uint64_t fence_checksum(const uint8_t *slot, uint64_t number)
+{
+    return hash64_seed((struct slice){slot + FENCE_AT, 16}, number);
+}
+
+static void fence_encode(const struct seen *seen, uint8_t *slot)
+{
+    if (seen->fence.successor == 0) return;
+    put_u64(slot + FENCE_AT, seen->fence.successor);
+    put_u64(slot + FENCE_AT + 8, seen->fence.reinstated);
+    put_u64(slot + FENCE_AT + 16, fence_checksum(slot, seen->number));
+}
+
+/* If the end of the newer slot is torn, the older slot's value is used. */
+static void fence_decode(struct seen *seen, const uint8_t *slot, uint64_t number)
+{
+    if (get_u64(slot + FENCE_AT + 16) != fence_checksum(slot, number)) return;
+    if (number <= seen->number && seen->fence.successor != 0) return;
+    seen->fence = (struct seen_fence){get_u64(slot + FENCE_AT), get_u64(slot + FENCE_AT + 8) != 0};
+}
 
 /* The next slot's content; where it goes. */
 static uint64_t slot_encode(struct seen *seen, uint8_t out[SLOT_BYTES])
@@ -67,9 +90,10 @@ static uint64_t slot_encode(struct seen *seen, uint8_t out[SLOT_BYTES])
         buf_u64(&text, seen->time.behind_ms);
         buf_u64(&text, hash64(buf_bytes(&text)));
     }
-    CHECK(text.len <= SLOT_BYTES);
+    CHECK(text.len <= FENCE_AT);
     memset(out, 0, SLOT_BYTES);
     memcpy(out, text.data, text.len);
+    fence_encode(seen, out);
     buf_free(&text);
     return seen->number % SLOTS * SLOT_BYTES;
 }
@@ -104,6 +128,7 @@ static void slot_decode(struct seen *seen, const uint8_t *slot)
         seen->time = time;
         seen->has_time = true;
     }
+    fence_decode(seen, slot, number);
     if (number <= seen->number) return;
     seen->stamp = stamp;
     seen->number = number;
@@ -228,6 +253,18 @@ int seen_pardon(struct seen *seen)
 batch_t seen_condemned(const struct seen *seen)
 {
     return seen->condemned;
+}
+
+struct seen_fence seen_fence(const struct seen *seen)
+{
+    return seen->fence;
+}
+
+int seen_set_fence(struct seen *seen, struct seen_fence fence)
+{
+    CHECK(fence.successor != 0);
+    seen->fence = fence;
+    return save_now(seen);
 }
 
 bool seen_time(const struct seen *seen, struct trusted_time *out)

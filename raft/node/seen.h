@@ -96,4 +96,13 @@ batch_t seen_condemned(const struct seen *seen); /* That batch; 0: it is not. */
 /* The folder was emptied: it may begin anew. Errors as above. */
 MUST_CHECK int seen_pardon(struct seen *seen);
 
+/* Whether this node's cluster is superseded (raft/node/node_fence.c). */
+struct seen_fence {
+    uint64_t successor; /* The new cluster's id, or 0. */
+    bool reinstated;    /* An operator has allowed this node to serve again. */
+};
+struct seen_fence seen_fence(const struct seen *seen);
+/* Blocks until the value is durable. Errors are as for seen_condemn. */
+MUST_CHECK int seen_set_fence(struct seen *seen, struct seen_fence fence);
+
 #endif /* RAFT_NODE_SEEN_H_ */

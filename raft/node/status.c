@@ -54,6 +54,7 @@ uint8_t status_copy_awaits(const struct node_view *view)
 
 const char *status_unready(const struct node_view *view)
 {
+    if (view->fence.successor != 0) return "the cluster was superseded by a recovery";
     if (view->past != 0) return "the data directory was restored from an older copy";
     if (view->identity == NULL) return "not a member of a cluster";
     if (status_copy_awaits(view) != 0)
@@ -376,6 +377,27 @@ static void member_json(const struct node_view *view, json_t *object)
     set(object, "clients", clients_json(view->serve));
 }
 
+static void fence_json(const struct node_view *view, json_t *object)
+{
+    char text[NODE_FENCE_TEXT_BYTES];
+    const struct node_of_cluster *old = &view->fence.running;
+    if (view->fence.successor != 0) {
+        node_fence_describe(view->node, text, sizeof(text));
+        set(object, "superseded",
+            json_pack("{s:o, s:o, s:s}", "cluster", hex(view->past_of), "by",
+                      hex(view->fence.successor), "text", text));
+    }
+    if (old->cluster == 0) return;
+    snprintf(text, sizeof(text),
+             "reports that node %u of the superseded cluster %016llx is running a version that "
+             "cannot stop itself: run `systemctl stop logd chatd` there, and move its data "
+             "directory aside",
+             (unsigned)old->node, (unsigned long long)old->cluster);
+    set(object, "superseded_running",
+        json_pack("{s:o, s:i, s:s}", "cluster", hex(old->cluster), "node", (int)old->node, "text",
+                  text));
+}
+
 void status_json(const struct node_view *view, struct buf *out)
 {
     json_t *object = json_object();
@@ -397,6 +419,7 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "cluster", json_null());
     set(object, "past", view->past == 0 ? json_null() : number(view->past));
     set(object, "past_of", view->past == 0 ? json_null() : hex(view->past_of));
+    fence_json(view, object);
     set(object, "copy_awaits", number(status_copy_awaits(view)));
     set(object, "possible_loss", json_boolean(view->possible_loss));
     set(object, "overwritten", number(view->overwritten_count));

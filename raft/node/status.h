@@ -6,6 +6,8 @@
  *    "backup": 2 (1: a backup needs free space on the node; absent: it has no backups),
  *    "restoring": false (true: it has part of a restore's data, and no cluster yet),
  *    "copy_awaits": 0 (see status_copy_awaits), "possible_loss": false, "overwritten": 0 (entries),
+ *    "superseded": {"cluster": hex, "by": hex, "text": advice} (only if the node has stopped),
+ *    "superseded_running": {"cluster": hex, "node": 2, "text": advice} (see node_fence_view),
  *    "uptime_ms": 1, "healthy": true, "disk_low": false, "disk_tight": false,
  *    "disk_free_bytes": 1, "cert_days": 396 (until its certificate ends; absent without one),
  *    "cert_until_ms": 1 (the same as a time),

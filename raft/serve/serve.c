@@ -141,10 +141,26 @@ static void say_leaders(struct serve_conn *c, const bool *chosen)
     serve_bound(c);
 }
 
+void serve_set_supersedes(struct serve *serve, const struct supersedes *list)
+{
+    CHECK(serve->node == 0);
+    serve->supersedes = *list;
+}
+
+static void say_supersedes(struct serve_conn *c)
+{
+    if (c->version < WIRE_VERSION_FENCE || c->serve->supersedes.count == 0) return;
+    struct buf *out = env_conn_out(c->serve->env, c->conn);
+    size_t at = frame_begin(out, WIRE_SUPERSEDES);
+    supersedes_encode(&c->serve->supersedes, out);
+    frame_end(out, at);
+}
+
 static void say_welcome(struct serve_conn *c)
 {
     const struct serve *serve = c->serve;
     struct wire_welcome m = {c->version, serve->node, serve->map.cluster};
+    say_supersedes(c);
     struct buf *out = env_conn_out(serve->env, c->conn);
     size_t at = frame_begin(out, WIRE_WELCOME);
     wire_welcome_encode(&m, out);
@@ -180,8 +196,10 @@ static int take_hello(struct serve_conn *c, struct slice body)
     if (err != 0) return err;
     c->version = wire_version_common(&m, WIRE_VERSION_MIN, WIRE_VERSION_MAX);
     if (c->version == 0) return serve_refuse(c, ERR_VERSION, "no protocol version in common");
-    if (m.cluster != 0 && serve->node != 0 && m.cluster != serve->map.cluster)
+    if (m.cluster != 0 && serve->node != 0 && m.cluster != serve->map.cluster) {
+        say_supersedes(c);
         return serve_refuse(c, ERR_FOREIGN, "this node belongs to another cluster");
+    }
     err = refuse_if_too_old(c);
     if (err != 0) return err;
     c->client = m.client;

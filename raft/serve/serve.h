@@ -20,6 +20,7 @@
 #include "raft/wire/wire.h"
 
 struct serve;
+struct supersedes;
 
 struct serve_config {
     struct env_address address; /* Copied. Where clients connect; port 0: any that is free. */
@@ -50,6 +51,8 @@ uint16_t serve_port(const struct serve *serve);
  * serve_close. Called once. */
 void serve_join(struct serve *serve, const struct wire_map *map, uint8_t node,
                 struct part *const *parts);
+/* Tell clients about these superseded clusters. Call it before serve_join. list: copied. */
+void serve_set_supersedes(struct serve *serve, const struct supersedes *list);
 /* Serve a partition that was NULL in serve_join. part: borrowed like those. */
 void serve_add_part(struct serve *serve, struct part *part);
 /* Nodes or addresses changed; map (copied) has a higher version. Clients are told. */

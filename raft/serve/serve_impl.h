@@ -7,6 +7,7 @@
 #include "raft/serve/serve.h"
 #include "raft/serve/tails.h"
 #include "raft/wire/frame.h"
+#include "raft/wire/supersedes.h"
 
 enum conn_state {
     CONN_HELLO, /* Accepted; nothing but HELLO may come. */
@@ -53,6 +54,7 @@ struct serve {
     struct env_timer sweep;
     struct env_task tell; /* Says LEADERS for the partitions in `changed`. */
     bool changed[PARTITIONS_MAX];
+    struct supersedes supersedes;
     struct wire_map map;
     uint8_t node; /* 0 before serve_join. */
     struct part *parts[PARTITIONS_MAX];

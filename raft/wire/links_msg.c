@@ -110,9 +110,12 @@ int link_alive_decode(struct slice body, struct link_alive *m)
 void link_refused_encode(const struct link_refused *m, struct buf *out)
 {
     buf_put(out, m->reason.data, m->reason.len);
-    if (m->beyond == 0) return;
+    if (m->beyond == 0 && m->successor.cluster == 0) return;
     buf_u8(out, 0);
     buf_u64(out, m->beyond);
+    if (m->successor.cluster == 0) return;
+    buf_u64(out, m->successor.cluster);
+    buf_u8(out, m->successor.forwarded);
 }
 
 int link_refused_decode(struct slice body, struct link_refused *m)
@@ -124,6 +127,10 @@ int link_refused_decode(struct slice body, struct link_refused *m)
     if (end != NULL) {
         struct reader r = reader_of((struct slice){end + 1, body.len - words - 1});
         got.beyond = read_u64(&r);
+        if (reader_left(&r) > sizeof(uint64_t)) {
+            got.successor.cluster = read_u64(&r);
+            got.successor.forwarded = read_u8(&r) != 0;
+        }
         if (r.failed) return ERR_CORRUPT;
     }
     *m = got;

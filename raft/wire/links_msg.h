@@ -109,9 +109,16 @@ struct link_alive {
 void link_alive_encode(const struct link_alive *m, struct buf *out);
 MUST_CHECK int link_alive_decode(struct slice body, struct link_alive *m);
 
+/* The cluster that has superseded the refused node's (raft/node/node_fence.c). */
+struct link_successor {
+    uint64_t cluster; /* 0 if there is none. */
+    bool forwarded;   /* The sender is another node of the superseded cluster. */
+};
+
 struct link_refused {
     struct slice reason; /* For people; at most LINK_REASON_BYTES_MAX. Decoded: borrowed. */
     batch_t beyond;      /* Not 0: who is refused has forgotten, its log was seen at this batch. */
+    struct link_successor successor;
 };
 void link_refused_encode(const struct link_refused *m, struct buf *out);
 MUST_CHECK int link_refused_decode(struct slice body, struct link_refused *m);

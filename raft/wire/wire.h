@@ -46,6 +46,7 @@ enum wire_kind {
     WIRE_TEXT_DONE, /* Answers STATUS and FORM. */
     WIRE_ERROR,
     WIRE_CHANGED_DONE,
+    WIRE_SUPERSEDES, /* Precedes WELCOME or a refusal; see raft/wire/supersedes.h. */
     WIRE_KINDS_END
 };
 
@@ -54,7 +55,8 @@ enum {
     WIRE_VERSION_MIN = 1,    /* What this build speaks. */
     WIRE_VERSION_LEVEL = 2,  /* The map includes the cluster's level. */
     WIRE_VERSION_SCALE = 3,  /* Maps may exceed the LEGACY_* limits. */
-    WIRE_VERSION_MAX = 3,
+    WIRE_VERSION_FENCE = 4,  /* Nodes may send SUPERSEDES. */
+    WIRE_VERSION_MAX = 4,
     WIRE_HEADS_STREAMS_MAX = 4096,       /* As client.h says. */
     WIRE_SIGNAL_BYTES_MAX = 4096,        /* One signal's or one session's payload. */
     WIRE_CLAIMS_BYTES_MAX = 256 * 1024,  /* One CLAIMS frame; more claims take more frames. */

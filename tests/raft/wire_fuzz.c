@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "raft/wire/seed.h"
+#include "raft/wire/supersedes.h"
 #include "raft/wire/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -27,6 +28,7 @@ static void client_side(uint8_t kind, struct slice body)
     struct wire_error error;
     struct wire_end end;
     struct wire_changed_done changed;
+    if (kind == WIRE_SUPERSEDES) (void)!supersedes_decode(body, &(struct supersedes){0});
     if (kind == WIRE_WELCOME) (void)!wire_welcome_decode(body, &welcome);
     if (kind == WIRE_MAP) (void)!wire_map_decode(body, &map);
     if (kind == WIRE_LEADERS) (void)!wire_leaders_decode(body, leaders, &count);

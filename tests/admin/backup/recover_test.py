@@ -110,16 +110,20 @@ class Recover(ClusterCase):
         until(lambda: any(f"belongs to cluster {self.old_id}" in self.cluster.nodes[i].out for i in (1, 3)),
               "the new nodes refuse an old one")
         self.say("beside an old node")
+        tested("cluster", "replace", 2, ALL).want("its data is kept", 1, "superseded cluster")
 
-        self.bring_back(1)  # Now the old cluster has a majority again, at the same addresses.
-        conflict = (f"different clusters: {at(1)} is in {self.old_id}, {at(2)} is in {self.old_id}, "
-                    f"{at(3)} is in {self.new_id}")
+        self.bring_back(1)  # Now a majority of the old nodes is back, at the same addresses.
+        watch("status", ALL).until("both stop", lambda now: now.out.count(f"superseded by {self.new_id}") >= 2)
+
+        self.cluster.wipe(1, 2)  # An unrelated cluster is not stopped, so commands must not guess.
+        self.cluster.start(1, 2)
+        other_id = self.cluster.init(at(1), "--partitions", 1).stdout.split()[1]
+        conflict = f"different clusters: {at(1)} is in {other_id}, {at(3)} is in {self.new_id}"
         watch("status", ALL).says(conflict).want("status names both clusters", 10)
         for words in "org keep --days 5", "cluster replace 3", "backup mixed", "backup revocations mixed":
             tested(*words.split(), ALL).want(f"{words} does not pick a cluster", 10, "nothing was done", conflict)
-        for _ in range(5):  # The old nodes are in the new cluster's map, and may answer first.
-            status = tested("status", "--json", "--nodes", at(3))
-            status.want("status stays with the named cluster", 10, f'"cluster":"{self.new_id}"')
+        status = tested("status", "--json", "--nodes", at(3))  # The other cluster's address is in its map.
+        status.want("status stays with the named cluster", 10, f'"cluster":"{self.new_id}"')
         self.cluster.wipe(1, 2)
         for number in 1, 2:
             os.rename(f"new-{number}", f"logd-{number}")
