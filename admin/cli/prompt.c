@@ -33,9 +33,14 @@ bool prompt_continue(struct cli_link *link)
 int prompt_deletion(struct cli_link *link, const char *format, ...)
 {
     va_list args;
+    if (output_is_json()) return 0;
     va_start(args, format);
     vfprintf(stderr, format, args);
     va_end(args);
+    if (!prompt_possible()) {
+        fprintf(stderr, " Continuing, because there is no terminal to ask.\n");
+        return 0;
+    }
     fprintf(stderr, " This cannot be undone. ");
     return prompt_continue(link) ? 0 : cli_fail(EXIT_USAGE, "canceled: nothing was changed");
 }

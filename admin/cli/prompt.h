@@ -11,8 +11,8 @@ bool prompt_possible(void);
 /* Ask "Continue? [y/N]" on stderr. Returns whether the answer is yes. Unless `link` is NULL, its
  * loop keeps running during the wait, so that the nodes do not close its connections. */
 bool prompt_continue(struct cli_link *link);
-/* Describe what will be deleted on stderr and ask whether to continue. Returns 0, or an exit code
- * after printing an error. Call it only if prompt_possible. */
+/* Describe what will be deleted on stderr, except with --json. If prompt_possible, ask whether to
+ * continue. Returns 0, or an exit code after printing an error. */
 PRINTF_LIKE(2, 3) MUST_CHECK int prompt_deletion(struct cli_link *link, const char *format, ...);
 
 #endif /* ADMIN_CLI_PROMPT_H_ */

@@ -27,19 +27,21 @@ static int apply(struct task *task, struct group_state *state, enum group_action
     }
 }
 
-static int preview_deletion(struct cli_link *link, const struct group_state *state, bool dry_run)
+static int preview_deletion(struct cli_link *link, const struct group_state *state, bool dry_run,
+                            json_t **amount)
 {
     if (state->held || (state->deleted && !dry_run)) return 0;
     struct buf *name = task_buf(link->task);
     buf_u8(name, '"');
     escape_text(state->title.len > 0 ? state->title : state->chat, name);
     buf_put(name, "\"", sizeof("\""));
-    return deletion_preview_group(link, state->chat, (const char *)name->data, dry_run);
+    return deletion_preview_group(link, state->chat, (const char *)name->data, dry_run, amount);
 }
 
 static int run(struct cli *cli, enum group_action action, bool dry_run)
 {
     const char *chat = cli->words[0];
+    json_t *amount = NULL;
     struct group_state state;
     struct audit *audit;
     int rv = find_chat_check(chat, FIND_GROUP);
@@ -50,7 +52,8 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
     if (rv != 0) return rv;
 
     int err = group_state_read(cli->link->task, slice_str(chat), &state);
-    if (err == 0 && action == GROUP_DELETE) rv = preview_deletion(cli->link, &state, dry_run);
+    if (err == 0 && action == GROUP_DELETE)
+        rv = preview_deletion(cli->link, &state, dry_run, &amount);
     if (err == 0 && dry_run && state.held) err = ERR_PERM;
     if (rv != 0 || (err == 0 && dry_run)) return rv;
     if (err == 0) {
@@ -69,7 +72,8 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
                         "that with `parley retention` first",
                         chat);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
-    return output_result(json_pack("{s:s, s:o}", "c", chat, "seq", json_of_uint(state.last)),
+    return output_result(json_pack("{s:s, s:o, s:O*}", "c", chat, "seq", json_of_uint(state.last),
+                                   "deleting", amount),
                          "%s %s\n", ACTIONS[action].done, chat);
 }
 

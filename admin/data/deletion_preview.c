@@ -5,6 +5,7 @@
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/data/erase.h"
+#include "chatd/db/cluster.h"
 #include "chatd/files/file.h"
 
 enum {
@@ -58,6 +59,14 @@ static int count_chat(void *arg, struct slice chat)
     return out_of_time(count) ? OUT_OF_TIME : scan->err;
 }
 
+static json_t *count_json(const struct deletion_count *count, int err)
+{
+    return json_pack("{s:o, s:o, s:o, s:o, s:b}", "messages", json_of_uint(count->messages),
+                     "reactions", json_of_uint(count->reactions), "attachments",
+                     json_of_uint(count->attachments), "chats", json_of_uint(count->chats),
+                     "complete", err == 0 && count->lost == 0);
+}
+
 static int review(const struct deletion_count *count, int err, const char *action, const char *name)
 {
     struct task *task = count->link->task;
@@ -78,19 +87,17 @@ static int review(const struct deletion_count *count, int err, const char *actio
                     action, name, err != 0 ? "at least " : "", PLURAL(count->messages),
                     PLURAL(count->reactions), PLURAL(count->attachments), where);
     if (!count->dry_run) return prompt_deletion(count->link, "%s", (const char *)text.data);
-    return output_result(
-        json_pack("{s:o, s:o, s:o, s:o, s:b}", "messages", json_of_uint(count->messages),
-                  "reactions", json_of_uint(count->reactions), "attachments",
-                  json_of_uint(count->attachments), "chats", json_of_uint(count->chats), "complete",
-                  err == 0),
-        "%s Nothing was changed.\n", (const char *)text.data);
+    return output_result(count_json(count, err), "%s Nothing was changed.\n",
+                         (const char *)text.data);
 }
 
-int deletion_preview_group(struct cli_link *link, struct slice chat, const char *name, bool dry_run)
+int deletion_preview_group(struct cli_link *link, struct slice chat, const char *name, bool dry_run,
+                           json_t **amount)
 {
     struct deletion_count count = {link, dry_run, .start_ms = env_now_ms(link->env)};
-    if (!dry_run && !prompt_possible()) return 0;
-    return review(&count, count_chat(&count, chat), "delete the channel", name);
+    int err = count_chat(&count, chat);
+    *amount = db_json(link->task, count_json(&count, err));
+    return review(&count, err, "delete the channel", name);
 }
 
 int deletion_preview_user(struct cli_link *link, struct slice user, const char *name, bool dry_run)

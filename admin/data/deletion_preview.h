@@ -15,10 +15,12 @@ struct deletion_options {
 };
 extern const struct command_option DELETION_OPTIONS[];
 
-/* Preview the deletion of a group. This reads the whole group. */
+/* Preview the deletion of a group. This reads the whole group. *amount is for the command's JSON,
+ * and belongs to the link's task. */
 MUST_CHECK int deletion_preview_group(struct cli_link *link, struct slice chat, const char *name,
-                                      bool dry_run);
-/* Preview the erasure of a user. This reads all chats. */
+                                      bool dry_run, json_t **amount);
+/* Preview the erasure of a user. This reads all chats. Scripts skip it, because the erasure
+ * prints its own count. */
 MUST_CHECK int deletion_preview_user(struct cli_link *link, struct slice user, const char *name,
                                      bool dry_run);
 

@@ -3,13 +3,15 @@
 
 #include "admin/cli/prompt.h"
 #include "chatd/admin/expiry.h"
+#include "chatd/db/cluster.h"
 
 /* Stop counting after this long, and show the confirmation prompt. */
 enum { COUNT_MS_MAX = 10 * 1000 };
 
 #define EXPIRY_TEXT "This policy would delete %s%" PRIu64 " record%s in %" PRIu64 " chat%s now."
 
-static int review(struct cli_link *link, const struct expiry_count *count, int err, bool dry_run)
+static int review(struct cli_link *link, const struct expiry_count *count, int err, bool dry_run,
+                  json_t **amount)
 {
     bool complete = err == 0 && !count->partial;
     if (dry_run && err != 0)
@@ -20,6 +22,9 @@ static int review(struct cli_link *link, const struct expiry_count *count, int e
                              EXPIRY_TEXT " Nothing was changed.\n", "", PLURAL(count->records),
                              PLURAL(count->chats));
     if (complete && count->records == 0) return 0;
+    *amount =
+        db_json(link->task, json_pack("{s:o, s:o, s:b}", "records", json_of_uint(count->records),
+                                      "chats", json_of_uint(count->chats), "complete", complete));
     if (!complete)
         output_note("parley: the count is incomplete: %s\n",
                     count->partial ? "use --dry-run to count all chats" : err_text(err));
@@ -28,21 +33,19 @@ static int review(struct cli_link *link, const struct expiry_count *count, int e
 }
 
 int expiry_review_default(struct cli_link *link, enum retention_kind kind, uint64_t days,
-                          bool dry_run)
+                          bool dry_run, json_t **amount)
 {
     struct expiry_count count = {0};
-    if (!dry_run && !prompt_possible()) return 0;
     int err = expiry_of_default(link->task, kind, days, dry_run ? INT64_MAX : COUNT_MS_MAX, &count);
-    return review(link, &count, err, dry_run);
+    return review(link, &count, err, dry_run, amount);
 }
 
 int expiry_review_policy(struct cli_link *link, struct slice stream, struct retention policy,
-                         bool dry_run)
+                         bool dry_run, json_t **amount)
 {
     struct expiry_count count = {0};
     struct item_view hold;
-    if (!dry_run && !prompt_possible()) return 0;
     int err = db_get(link->task, stream, slice_str(KEEP_HOLD), &hold);
     if (err == 0 && hold.version == 0) err = expiry_of_policy(link->task, stream, policy, &count);
-    return review(link, &count, err, dry_run);
+    return review(link, &count, err, dry_run, amount);
 }

@@ -1,7 +1,8 @@
 /* admin/data/expiry.h -- shows how much history a new retention policy would delete immediately.
  *
  * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation
- * if anything would be deleted. Without a terminal, they skip the question.
+ * if anything would be deleted. Without a terminal, they skip only the question. They also set
+ * *amount for the command's JSON, unless nothing is deleted. The link's task owns it.
  *
  * Thread: the functions block, running the event loop of `link`.
  * Errors: they return 0, or an exit code after printing an error. Tests: deletion_test. */
@@ -14,9 +15,9 @@
 /* Preview a new default retention for groups, direct chats or both. If `days` is 0, nothing
  * expires. */
 MUST_CHECK int expiry_review_default(struct cli_link *link, enum retention_kind kind, uint64_t days,
-                                     bool dry_run);
+                                     bool dry_run, json_t **amount);
 /* Preview a new policy for one stream, which must exist. */
 MUST_CHECK int expiry_review_policy(struct cli_link *link, struct slice stream,
-                                    struct retention policy, bool dry_run);
+                                    struct retention policy, bool dry_run, json_t **amount);
 
 #endif /* ADMIN_DATA_EXPIRY_H_ */

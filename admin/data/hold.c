@@ -6,6 +6,7 @@
 #include "admin/cli/prompt.h"
 #include "admin/cli/sync.h"
 #include "chatd/admin/expiry.h"
+#include "chatd/db/cluster.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -31,7 +32,7 @@ static int find_existing(struct cli *cli, bool changes, const char **chat)
     return kind.version != 0 ? 0 : cli_fail(EXIT_FAILED, "%s: no such chat", *chat);
 }
 
-static int change(struct cli *cli, const char *chat, bool held)
+static int change(struct cli *cli, const char *chat, bool held, json_t *amount)
 {
     struct audit *audit;
     int rv = record_begin(cli, cli->link, held ? "hold.add" : "hold.lift", chat, "", &audit);
@@ -43,7 +44,8 @@ static int change(struct cli *cli, const char *chat, bool held)
     record_end(cli->link, audit, err);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "%s: %s; run the command again", chat, err_text(err));
-    return output_result(json_pack("{s:s, s:b}", "c", chat, "held", held), "%s is %s\n", chat,
+    return output_result(json_pack("{s:s, s:b, s:O*}", "c", chat, "held", held, "deleting", amount),
+                         "%s is %s\n", chat,
                          held ? "under a legal hold" : "no longer under a legal hold");
 }
 
@@ -53,7 +55,7 @@ static int run_add(struct cli *cli)
     int rv = find_existing(cli, true, &chat);
     if (rv == 0 && client_level(cli->link->client) < LEVEL_HOLDS)
         rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    return rv != 0 ? rv : change(cli, chat, true);
+    return rv != 0 ? rv : change(cli, chat, true, NULL);
 }
 
 static int count_copies(struct task *task, struct slice chat, uint64_t *count)
@@ -87,16 +89,19 @@ static int run_lift(struct cli *cli)
     const char *chat;
     int rv = find_existing(cli, !dry_run, &chat);
     if (rv != 0) return rv;
-    if (!dry_run && !prompt_possible()) return change(cli, chat, false);
     int err = count_expired(cli->link->task, slice_str(chat), &expired);
     if (err == 0) err = count_copies(cli->link->task, slice_str(chat), &copies);
-    if (err != 0) return cli_fail(EXIT_FAILED, "cannot count the records: %s", err_text(err));
+    if (err != 0 && (dry_run || prompt_possible()))
+        return cli_fail(EXIT_FAILED, "cannot count the records: %s", err_text(err));
+    if (err != 0) output_note("parley: the count is incomplete: %s\n", err_text(err));
+    json_t *amount =
+        db_json(cli->link->task, json_pack("{s:o, s:o}", "records", json_of_uint(expired.records),
+                                           "deleted", json_of_uint(copies)));
     if (dry_run)
-        return output_result(json_pack("{s:o, s:o}", "records", json_of_uint(expired.records),
-                                       "deleted", json_of_uint(copies)),
-                             LIFT_TEXT " Nothing was changed.\n", PLURAL(expired.records), copies);
+        return output_result(json_incref(amount), LIFT_TEXT " Nothing was changed.\n",
+                             PLURAL(expired.records), copies);
     rv = prompt_deletion(cli->link, LIFT_TEXT, PLURAL(expired.records), copies);
-    return rv != 0 ? rv : change(cli, chat, false);
+    return rv != 0 ? rv : change(cli, chat, false, err == 0 ? amount : NULL);
 }
 
 struct hold_list {

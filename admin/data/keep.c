@@ -38,7 +38,7 @@ static int check_level(struct cli *cli)
 }
 
 /* policy: the stream's attributes under KEEP_PREFIX. */
-static int print_policy(struct cli_link *link, const struct store_query *policy)
+static int print_policy(struct cli_link *link, const struct store_query *policy, json_t *amount)
 {
     const struct stream_head *head = &policy->head;
     struct item_view own = find_item(buf_bytes(&policy->rows), slice_str(KEEP_MS));
@@ -47,10 +47,11 @@ static int print_policy(struct cli_link *link, const struct store_query *policy)
     int err = own.version == 0 ? retention_default_of(link->task, policy->stream, &ms) : 0;
     if (err != 0) return err;
     bool held = find_item(buf_bytes(&policy->rows), slice_str(KEEP_HOLD)).version != 0;
-    output_json(json_pack(
-        "{s:o, s:o, s:o*, s:o*, s:o*}", "first", json_of_uint(head->first), "last",
-        json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL, "keep_bytes",
-        bytes > 0 ? json_of_uint(bytes) : NULL, "held", held ? json_true() : NULL));
+    output_json(json_pack("{s:o, s:o, s:o*, s:o*, s:o*, s:O*}", "first", json_of_uint(head->first),
+                          "last", json_of_uint(head->last), "keep_ms",
+                          ms > 0 ? json_of_uint(ms) : NULL, "keep_bytes",
+                          bytes > 0 ? json_of_uint(bytes) : NULL, "held", held ? json_true() : NULL,
+                          "deleting", amount));
     if (head->first > head->last)
         output_text("no records; retention:");
     else
@@ -81,6 +82,7 @@ static int refuse_key_queue(struct task *task, const char *name)
 static int run(struct cli *cli)
 {
     const struct keep_options *options = cli->options;
+    json_t *amount = NULL;
     const char *name = cli->words[0];
     bool limits = options->days > 0 || options->bytes > 0;
     bool writes = limits || options->forever || options->as_all;
@@ -108,7 +110,7 @@ static int run(struct cli *cli)
     if (err == 0 && writes) {
         struct audit *audit;
         const struct retention wanted = {options->days, options->bytes, options->forever};
-        rv = expiry_review_policy(cli->link, stream, wanted, options->dry_run);
+        rv = expiry_review_policy(cli->link, stream, wanted, options->dry_run, &amount);
         if (rv != 0 || options->dry_run) return rv;
         rv = record_begin(cli, cli->link, "keep", name, retention_text(task, wanted).data, &audit);
         if (rv != 0) return rv;
@@ -118,7 +120,7 @@ static int run(struct cli *cli)
         record_end(cli->link, audit, err);
         if (err == 0) err = db_query(task, &policy);
     }
-    if (err == 0) err = print_policy(cli->link, &policy);
+    if (err == 0) err = print_policy(cli->link, &policy, amount);
     return err == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
 }
 

@@ -39,7 +39,7 @@ static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days)
                     err_text(err));
 }
 
-static int print_rules(struct cli_link *link)
+static int print_rules(struct cli_link *link, json_t *amount)
 {
     uint64_t ms[RETENTION_KINDS];
     for (unsigned i = 0; i < RETENTION_KINDS; i++) {
@@ -55,8 +55,8 @@ static int print_rules(struct cli_link *link)
     struct hot_rule hot[HOT_KINDS];
     int err = hot_rules_read(link, hot);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    output_json(json_pack("{s:o, s:o, s:o}", "groups_ms", json_of_uint(ms[0]), "direct_ms",
-                          json_of_uint(ms[1]), "cold", hot_rules_json(hot)));
+    output_json(json_pack("{s:o, s:o, s:o, s:O*}", "groups_ms", json_of_uint(ms[0]), "direct_ms",
+                          json_of_uint(ms[1]), "cold", hot_rules_json(hot), "deleting", amount));
     for (unsigned i = 0; i < RETENTION_KINDS; i++) {
         if (ms[i] == 0)
             output_text("%s: forever\n", retention_kind_name(i));
@@ -70,6 +70,7 @@ static int print_rules(struct cli_link *link)
 static int run(struct cli *cli)
 {
     const struct org_retention_options *options = cli->options;
+    json_t *amount = NULL;
     const char *word = cli->words[0] == NULL ? "" : cli->words[0];
     enum retention_kind kind = strcmp(word, "groups") == 0   ? RETENTION_GROUPS
                                : strcmp(word, "direct") == 0 ? RETENTION_DIRECT
@@ -85,13 +86,13 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "--dry-run requires --days or --forever");
     int rv = (writes || moves) && !options->dry_run ? cli_connect_to_change(cli) : cli_connect(cli);
     if (rv == 0 && writes)
-        rv = expiry_review_default(cli->link, kind, options->days, options->dry_run);
+        rv = expiry_review_default(cli->link, kind, options->days, options->dry_run, &amount);
     if (options->dry_run) return rv;
     if (rv == 0 && moves)
         rv = hot_rules_set(cli, kind == RETENTION_KINDS ? HOT_KINDS : (enum hot_kind)kind,
                            options->hot);
     if (rv == 0 && writes) rv = set_rules(cli, kind, options->days);
-    return rv != 0 ? rv : print_rules(cli->link);
+    return rv != 0 ? rv : print_rules(cli->link, amount);
 }
 
 const struct command COMMAND_ORG_KEEP = {

@@ -5,7 +5,7 @@ import pty
 import time
 import unittest
 
-from kit import User, command, helper, main, parley, until, zipped
+from kit import User, command, helper, main, parley, run, until, zipped
 
 DAY = 86400
 QUESTION = "Continue? [y/N]"
@@ -78,6 +78,18 @@ class Deletion(unittest.TestCase):
         self.assertNotIn("keep_bytes", answer("retention", chat))
         parley(*words)
         self.assertLessEqual(until(lambda: first_record(chat) - 1), announced)
+
+    def test_a_script_is_told_the_amount_and_not_asked(self):
+        self.import_channels("piped", "parsed")
+        for chat in "piped", "parsed":
+            for words, unit in (("retention", chat, "--days", 90), "record"), (("chat", "delete", chat), "message"):
+                count = answer(*words, "--dry-run")[unit + "s"]
+                if chat == "parsed":
+                    self.assertEqual(answer(*words)["deleting"][unit + "s"], count)
+                else:
+                    self.assertNotIn(QUESTION, run(*command(*words)).want("the amount", 0, f" {count} {unit}").out)
+                if unit == "record":
+                    until(lambda: first_record(chat) > count)
 
     def test_a_policy_that_deletes_nothing_now_needs_no_answer(self):
         User("ben").send("d/ben/ben", "today")
