@@ -1,6 +1,7 @@
 /* admin/parley.c -- the operator's command: the list of its subcommands. Each one is declared at
  * the end of its own file (admin/README.md). */
 #include "admin/cli/cli.h"
+#include "raft/program/front_page.h"
 
 extern const struct command COMMAND_DEV, COMMAND_SETUP, COMMAND_CLUSTER_INIT, COMMAND_CA_INIT,
     COMMAND_CERT_NEW, COMMAND_CERT_SHOW, COMMAND_STATUS, COMMAND_TOP, COMMAND_PARTITIONS,
@@ -107,6 +108,35 @@ static const struct command_section SECTIONS[] = {
     {0},
 };
 
+static const struct command_section DAILY[] = {
+    {"Run the servers",
+     {&COMMAND_STATUS, &COMMAND_TOP, &COMMAND_DOCTOR, &COMMAND_CONFIG_GET, &COMMAND_CONFIG_SET,
+      &COMMAND_AUDIT, &COMMAND_DEV}},
+    {"Manage users and chats",
+     {&COMMAND_INVITE, &COMMAND_USER_LIST, &COMMAND_USER_SHOW, &COMMAND_USER_RESET,
+      &COMMAND_USER_ROLE, &COMMAND_USER_DEACTIVATE, &COMMAND_CHAT_LIST, &COMMAND_CHAT_EXPORT,
+      &COMMAND_IMPORT}},
+    {"Back up and restore",
+     {&COMMAND_BACKUP, &COMMAND_BACKUP_LIST, &COMMAND_CHAT_RESTORE, &COMMAND_RESTORE}},
+    {0},
+};
+
+static const struct command_group GROUPS[] = {
+    {"user", "Add, change, export and erase accounts"},
+    {"chat", "Read, archive, delete and export chats"},
+    {"org", "Set the organization's profile and policies"},
+    {"bot", "Manage bots and their tokens"},
+    {"config", "Change the settings of all machines"},
+    {"cluster", "Add, replace and upgrade nodes"},
+    {"cert", "Issue, list and renew certificates"},
+    {"backup", "Verify and delete backups"},
+    {"search", "Check and rebuild the search index"},
+    {"cold", "Manage old history in object storage"},
+    {"namespace", "Give applications access to the log"},
+    {"stream", "Read and write applications' streams"},
+    {0},
+};
+
 int main(int argc, char **argv)
 {
     struct cli cli = {0};
@@ -119,7 +149,7 @@ int main(int argc, char **argv)
         .words = cli.words,
         .options = &cli.options,
     };
-    int rv = commands_run(&parley, argc, argv);
+    int rv = commands_run_with_page(&parley, &(struct front_page){DAILY, GROUPS}, argc, argv);
     cli_disconnect(&cli);
     return rv;
 }

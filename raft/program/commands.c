@@ -1,4 +1,4 @@
-/* raft/program/commands.c -- see commands.h. */
+/* raft/program/commands.c -- see commands.h and front_page.h. */
 #include "raft/program/commands.h"
 
 #include <errno.h>
@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "log/base/escape.h"
+#include "raft/program/front_page.h"
 #include "raft/program/typo.h"
 #include "raft/program/version.h"
 
@@ -18,6 +19,7 @@ struct asked {
     const struct commands *commands;
     int argc;
     char **argv;
+    const struct front_page *page; /* May be NULL. */
 };
 
 /* What the text quotes may be no UTF-8. */
@@ -111,12 +113,10 @@ static const char *arguments_of(const struct command *command)
     return command->arguments == NULL ? "" : command->arguments;
 }
 
-/* List all commands under their headings, or those of one group, such as "cluster". Few users need
- * the benchmarks, so their section is listed only if all is set. */
-static void commands_list(const struct commands *commands, const char *group, bool all, FILE *out)
+/* List all commands under their headings, or those of one group, such as "cluster". */
+static void commands_list(const struct command_section *sections, const char *group, FILE *out)
 {
-    for (const struct command_section *at = commands->sections; at->title != NULL; at++) {
-        if (group == NULL && !all && in_group(at->commands[0], "bench")) continue;
+    for (const struct command_section *at = sections; at->title != NULL; at++) {
         if (group == NULL) fprintf(out, "\n%s:\n", at->title);
         const struct command *command;
         for (size_t i = 0; (command = section_at(at, i)) != NULL; i++) {
@@ -126,14 +126,57 @@ static void commands_list(const struct commands *commands, const char *group, bo
             fprintf(out, "  %-26s  %s\n", left, command->summary);
         }
     }
-    if (group == NULL) fprintf(out, "\n  %-26s  %s\n", "version", "Print the version");
 }
 
-static void usage(const struct commands *commands, const char *group, bool all, FILE *out)
+static struct slice first_word(const char *name)
 {
+    return (struct slice){name, strcspn(name, " ")};
+}
+
+/* Whether the page, or one of the first `count` commands, starts a name with this word. */
+static bool is_mentioned(const struct asked *asked, size_t count, struct slice word)
+{
+    const struct commands daily = {.sections = asked->page->sections};
+    const struct command *command;
+    for (const struct command_group *group = asked->page->groups; group->name != NULL; group++)
+        if (slice_equal(word, slice_str(group->name))) return true;
+    for (size_t i = 0; (command = command_at(&daily, i)) != NULL; i++)
+        if (slice_equal(word, slice_str(command->name))) return true;
+    for (size_t i = 0; i < count && (command = command_at(asked->commands, i)) != NULL; i++)
+        if (slice_equal(word, first_word(command->name))) return true;
+    return false;
+}
+
+static void front_page_print(const struct asked *asked, FILE *out)
+{
+    const struct command *command;
+    commands_list(asked->page->sections, NULL, out);
+    fprintf(out, "\nGroups of commands, which `%s help GROUP` lists:\n", asked->commands->program);
+    for (const struct command_group *group = asked->page->groups; group->name != NULL; group++)
+        fprintf(out, "  %-26s  %s\n", group->name, group->summary);
+    fputs("\nOther commands and groups:\n", out);
+    int column = fprintf(out, "  version");
+    for (size_t i = 0; (command = command_at(asked->commands, i)) != NULL; i++) {
+        struct slice word = first_word(command->name);
+        if (is_mentioned(asked, i, word)) continue;
+        bool wraps = column + 2 + (int)word.len >= HELP_COLUMNS;
+        if (wraps) column = 0;
+        column += fprintf(out, ",%s%.*s", wraps ? "\n  " : " ", (int)word.len, command->name);
+    }
+    fputc('\n', out);
+}
+
+static void usage(const struct asked *asked, const char *group, FILE *out)
+{
+    const struct commands *commands = asked->commands;
     fprintf(out, "usage: %s COMMAND [options]; %s COMMAND --help; %s help --all\n",
             commands->program, commands->program, commands->program);
-    commands_list(commands, group, all, out);
+    if (group == NULL && asked->page != NULL) {
+        front_page_print(asked, out);
+    } else {
+        commands_list(commands->sections, group, out);
+        if (group == NULL) fprintf(out, "\n  %-26s  %s\n", "version", "Print the version");
+    }
     fprintf(out, "\nexit codes: %s\n", commands->exits);
 }
 
@@ -231,7 +274,7 @@ static int command_usage(const struct commands *commands, const struct command *
     }
     if (is_group(commands, command->name)) {
         printf("\nsee also:\n");
-        commands_list(commands, command->name, false, stdout);
+        commands_list(commands->sections, command->name, stdout);
     }
     printf("\nexit codes: %s\n", commands->exits);
     return EXIT_FINE;
@@ -241,7 +284,7 @@ static int command_usage(const struct commands *commands, const struct command *
 static int usage_of_all(const struct commands *commands)
 {
     const struct command *command;
-    usage(commands, NULL, true, stdout);
+    usage(&(struct asked){.commands = commands}, NULL, stdout);
     for (size_t i = 0; (command = command_at(commands, i)) != NULL; i++) {
         putchar('\n');
         command_usage(commands, command);
@@ -362,12 +405,12 @@ static int none_matches(const struct asked *asked, bool help)
     const char *group = argc > 1 && is_group(asked->commands, argv[1]) ? argv[1] : NULL;
     int next = group != NULL ? 2 : 1;
     if (next < argc ? asks_help(argv[next]) || strcmp(argv[next], "help") == 0 : help) {
-        usage(asked->commands, group, false, stdout);
+        usage(asked, group, stdout);
         return EXIT_FINE;
     }
     char hint[HINT_BYTES] = "";
     if (next < argc && !is_option(argv[next])) command_hint(asked, group, hint);
-    if (!asks_json(asked) && hint[0] == '\0') usage(asked->commands, group, false, stderr);
+    if (!asks_json(asked) && hint[0] == '\0') usage(asked, group, stderr);
     if (next >= argc) return EXIT_USAGE;
     return refuse(asked, "unknown command \"%s%s%.80s\"%s", group != NULL ? group : "",
                   group != NULL ? " " : "", argv[next],
@@ -385,7 +428,7 @@ static int run(struct asked asked)
     }
     if (help && asked.argc == 3 && strcmp(asked.argv[2], "--all") == 0)
         return usage_of_all(commands);
-    if (help) asked = (struct asked){commands, asked.argc - 1, asked.argv + 1};
+    if (help) asked = (struct asked){commands, asked.argc - 1, asked.argv + 1, asked.page};
     const struct command *command,
         *best = NULL; /* The longest match: "backup list", not "backup". */
     int used = 0;
@@ -405,9 +448,10 @@ static int run(struct asked asked)
 }
 
 /* A full disk, or a reader that is gone, shows when the last bytes are written. */
-int commands_run(const struct commands *commands, int argc, char **argv)
+int commands_run_with_page(const struct commands *commands, const struct front_page *page, int argc,
+                           char **argv)
 {
-    const struct asked asked = {commands, argc, argv};
+    const struct asked asked = {commands, argc, argv, page};
     char text[128];
     int rv = run(asked);
     errno = 0;
@@ -418,4 +462,9 @@ int commands_run(const struct commands *commands, int argc, char **argv)
              error != 0 ? strerror(error) : "write error");
     if (error != EPIPE) commands_fail(commands->program, asks_json(&asked), rv, text);
     return rv;
+}
+
+int commands_run(const struct commands *commands, int argc, char **argv)
+{
+    return commands_run_with_page(commands, NULL, argc, argv);
 }

@@ -65,9 +65,14 @@ class Every(unittest.TestCase):
     def test_help_all_has_the_help_of_every_command(self):
         self.assertEqual(DETAILS, "\n".join(done.stdout for _, done in self.help[1:len(COMMANDS) + 1]))
 
-    def test_the_short_help_omits_only_the_benchmarks(self):
-        self.assertIn(["bench", "chat"], COMMANDS)
-        self.assertEqual(run("help").stdout, re.sub(r"\nRun benchmarks:\n(  bench .*\n)+", "", OVERVIEW))
+    def test_the_front_page_is_short_and_leads_to_every_command(self):
+        page = run("help").stdout
+        daily, groups, others = re.split(r"\n(?:Groups of|Other) commands.*\n", page.partition("\nexit codes")[0])
+        self.assertLessEqual(len(entries(daily)), 22)
+        self.assertLessEqual(len(page.splitlines()), 50)
+        self.assertLessEqual(set(entries(groups)), set(GROUPS))
+        named = {left.split()[0] for left in entries(daily + groups)} | set(others.replace(",", "").split())
+        self.assertEqual(named, {words[0] for words in COMMANDS} | {"version"})
 
     def test_every_command_has_an_example_whose_options_are_valid(self):
         first_examples = []
@@ -238,7 +243,8 @@ class WithAChat(unittest.TestCase):
         stream = f"{new}-streams/s"
         changing += [["namespace", "create", f"{new}-streams"], ["stream", "append", stream, "--raw"]]
         token = run("namespace", "create", f"{new}-keys", *HERE).stdout.strip()
-        looking += [["namespace", "tokens", f"{new}-keys"]]
+        (WORK / "config.key").write_text("k" * 64)
+        looking += [["namespace", "tokens", f"{new}-keys"], ["vault", "list", "--key", "config.key"]]
         changing += [["namespace", "add-token", f"{new}-keys"], ["namespace", "revoke", f"{new}-keys", token]]
         afterward = [["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
                      ["stream", "tail", stream, "--limit", 1]]
