@@ -6,6 +6,7 @@
 
 #include "admin/certs/authority.h"
 #include "admin/cli/cli.h"
+#include "admin/cli/machine.h"
 
 static const int64_t DAY_MS = 86400000;
 
@@ -155,11 +156,12 @@ static int alt_name(const struct cert_options *options, char out[ALT_BYTES])
 static int run_cert_new(struct cli *cli)
 {
     const struct cert_options *options = cli->options;
-    char alt[ALT_BYTES];
+    char alt[ALT_BYTES], installed[CLI_PATH_BYTES];
     struct authority authority;
     struct certificate wanted = {cli->words[0], alt, options->days};
     int rv = alt_name(options, alt);
-    if (rv == 0) rv = authority_open(options->dir, now_ms(), &authority);
+    if (rv == 0)
+        rv = authority_open(machine_authority(options->dir, installed), now_ms(), &authority);
     if (rv != 0) return rv;
     rv = authority_sign(&authority, options->dir, &wanted, now_ms());
     authority_close(&authority);
@@ -170,6 +172,9 @@ const struct command COMMAND_CERT_NEW = {
     .name = "cert new",
     .arguments = "NAME",
     .summary = "Issue a certificate, and write it with its key to NAME.pem",
+    .details =
+        "Without --dir, and if the current folder has no ca.key, the authority in /etc/parley/ca "
+        "signs it.",
     .example =
         "parley cert new node1 --role node --node 1\n"
         "parley cert new web --host chat.example.org",

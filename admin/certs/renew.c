@@ -2,17 +2,19 @@
  *
  * Each new certificate is written to a temporary file and then renamed over the old one, so a
  * daemon never reads a partial file. */
+#include <arpa/inet.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "admin/certs/authority.h"
-#include "admin/cli/cli.h"
+#include "admin/cli/machine.h"
+#include "log/base/bytes.h"
 
 enum { DEFAULT_WITHIN_DAYS = 60, PATH_BYTES = 2 * CLI_PATH_BYTES };
 
@@ -22,7 +24,8 @@ struct renew_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"dir", "DIR", "Read ca.pem and ca.key from DIR (default: the current folder)",
+    {"dir", "DIR",
+     "Read ca.pem and ca.key from DIR (default: the current folder, or /etc/parley/ca)",
      OPTION_DIR(renew_options, dir)},
     {"within", "DAYS", "Renew the certificates that expire within DAYS days",
      OPTION_NUMBER(renew_options, within_days, 1, 36500, "days", DEFAULT_WITHIN_DAYS)},
@@ -36,7 +39,7 @@ struct renewal {
     const char *folder;
     struct authority authority;
     int64_t now_ms;
-    unsigned found_count, renewed_count;
+    unsigned found_count, renewed_count, skipped_count;
 };
 
 /* Replace `path` with the file `draft`. Keep the old owner and permissions, so that the daemons can
@@ -50,9 +53,35 @@ static int install_like(const char *draft, const char *path)
     return cli_fail(EXIT_FAILED, "cannot replace %s: %s", path, strerror(errno));
 }
 
-static int reissue(struct renewal *renewal, const char *path, const X509 *old)
+/* Copy the host names and addresses of an HTTPS certificate. False: it has none, or other names. */
+static bool copy_hosts(const X509 *x509, char alt[ALT_BYTES])
 {
-    char name[CERT_TEXT_BYTES] = "", alt[ALT_BYTES], drafts[PATH_BYTES];
+    GENERAL_NAMES *names = X509_get_ext_d2i(x509, NID_subject_alt_name, NULL, NULL);
+    struct buf hosts = {0};
+    bool known = sk_GENERAL_NAME_num(names) > 0;
+    for (int i = 0; known && i < sk_GENERAL_NAME_num(names); i++) {
+        char address[INET6_ADDRSTRLEN];
+        int type;
+        const ASN1_STRING *name = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names, i), &type);
+        if (type == GEN_DNS)
+            buf_printf(&hosts, "%.*s,", name->length, (const char *)name->data);
+        else if (type == GEN_IPADD && (name->length == 4 || name->length == 16))
+            buf_printf(&hosts, "%s,",
+                       inet_ntop(name->length == 4 ? AF_INET : AF_INET6, name->data, address,
+                                 sizeof(address)));
+        else
+            known = false;
+    }
+    buf_u8(&hosts, '\0');
+    known = known && authority_hosts((const char *)hosts.data, alt) == 0;
+    buf_free(&hosts);
+    GENERAL_NAMES_free(names);
+    return known;
+}
+
+static int reissue(struct renewal *renewal, const char *path, const X509 *old, const char *alt)
+{
+    char name[CERT_TEXT_BYTES] = "", drafts[PATH_BYTES];
     char draft[PATH_BYTES + 2 * CERT_TEXT_BYTES];
     char date[CERT_DATE_BYTES];
     int64_t limit_ms = cert_until_ms(renewal->authority.x509);
@@ -63,9 +92,6 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old)
                         "cannot extend %s, because the CA expires on %s: create a new CA with "
                         "`parley ca init --dir DIR`",
                         path, date);
-    unsigned node;
-    enum cert_role role = cert_role(old, &node);
-    authority_role(role, node, alt);
     (void)X509_NAME_get_text_by_NID(X509_get_subject_name(old), NID_commonName, name, sizeof(name));
     snprintf(drafts, sizeof(drafts), "%s/.renew-XXXXXX", renewal->folder);
     if (mkdtemp(drafts) == NULL)
@@ -85,11 +111,39 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old)
     return 0;
 }
 
-/* Renew the file `name` if it is a cluster certificate that expires soon. Other files, such as the
- * CA certificate or an HTTPS certificate, are left alone. */
+/* Return why a certificate without a role cannot be renewed here. Otherwise fill in `alt`. */
+static const char *https_obstacle(const struct renewal *renewal, const char *path, X509 *old,
+                                  char alt[ALT_BYTES])
+{
+    char why[CERT_WHY_BYTES];
+    EVP_PKEY *key = NULL;
+    if (X509_cmp(old, renewal->authority.x509) == 0)
+        return "it is the CA, so create a new one with `parley ca init --dir DIR`";
+    if (X509_verify(old, renewal->authority.key) != 1) return "another authority issued it";
+    if (cert_until_ms(renewal->authority.x509) <= cert_until_ms(old))
+        return "the CA expires then too";
+    if (cert_read_key(path, &key, why) != 0)
+        return "its key is in another file, so use `parley cert new`";
+    EVP_PKEY_free(key);
+    return copy_hosts(old, alt) ? NULL : "`parley cert new` did not issue it";
+}
+
+static int renew_https(struct renewal *renewal, const char *path, X509 *old)
+{
+    char alt[ALT_BYTES], date[CERT_DATE_BYTES];
+    const char *obstacle = https_obstacle(renewal, path, old, alt);
+    if (obstacle == NULL) return reissue(renewal, path, old, alt);
+    cert_date(cert_until_ms(old), date);
+    output_note("parley: warning: cannot extend %s, which is valid until %s: %s\n", path, date,
+                obstacle);
+    renewal->skipped_count++;
+    return 0;
+}
+
+/* If the certificate in the file `name` expires soon, renew it or say why that is not possible. */
 static int renew_file(struct renewal *renewal, const char *name)
 {
-    char path[PATH_BYTES], why[CERT_WHY_BYTES];
+    char path[PATH_BYTES], why[CERT_WHY_BYTES], alt[ALT_BYTES];
     STACK_OF(X509) *chain;
     unsigned node;
     snprintf(path, sizeof(path), "%s/%s", renewal->folder, name);
@@ -103,14 +157,18 @@ static int renew_file(struct renewal *renewal, const char *name)
     }
     X509 *old = sk_X509_value(chain, 0);
     int64_t due_ms = renewal->now_ms + (int64_t)renewal->options->within_days * 86400000;
+    enum cert_role role = cert_role(old, &node);
+    bool ours = X509_verify(old, renewal->authority.key) == 1, due = cert_until_ms(old) < due_ms;
     int rv = 0;
-    if (cert_role(old, &node) != CERT_NONE) {
-        renewal->found_count++;
-        if (X509_verify(old, renewal->authority.key) != 1)
-            rv = cli_fail(EXIT_FAILED, "%s was signed by another authority, so it was not renewed",
-                          path);
-        else if (cert_until_ms(old) < due_ms)
-            rv = reissue(renewal, path, old);
+    renewal->found_count += role != CERT_NONE || (ours && X509_check_ca(old) == 0);
+    if (role != CERT_NONE && !ours) {
+        rv = cli_fail(EXIT_FAILED, "%s was signed by another authority, so it was not renewed",
+                      path);
+    } else if (due && role == CERT_NONE) {
+        rv = renew_https(renewal, path, old);
+    } else if (due) {
+        authority_role(role, node, alt);
+        rv = reissue(renewal, path, old, alt);
     }
     sk_X509_pop_free(chain, X509_free);
     return rv;
@@ -135,7 +193,7 @@ static int renew_folder(struct renewal *renewal)
         return cli_fail(EXIT_FAILED, "%s has no cluster certificates", renewal->folder);
     if (renewal->renewed_count > 0)
         printf("to use the new certificates, run: systemctl reload logd chatd\n");
-    else if (rv == 0)
+    else if (rv == 0 && renewal->skipped_count == 0)
         printf("no certificate in %s expires within %" PRIu64 " day%s\n", renewal->folder,
                PLURAL(renewal->options->within_days));
     return rv;
@@ -143,12 +201,15 @@ static int renew_folder(struct renewal *renewal)
 
 static int run(struct cli *cli)
 {
-    struct renewal renewal = {.options = cli->options,
-                              .folder = cli->words[0] != NULL ? cli->words[0] : "/etc/parley",
-                              .now_ms = (int64_t)time(NULL) * 1000};
+    char own[CLI_PATH_BYTES], installed[CLI_PATH_BYTES];
+    struct renewal renewal = {
+        .options = cli->options,
+        .folder = cli->words[0] != NULL ? cli->words[0] : machine_path("", own),
+        .now_ms = (int64_t)time(NULL) * 1000};
     if (strlen(renewal.folder) >= CLI_PATH_BYTES)
         return cli_fail(EXIT_USAGE, "the folder name is too long");
-    int rv = authority_open(renewal.options->dir, renewal.now_ms, &renewal.authority);
+    int rv = authority_open(machine_authority(renewal.options->dir, installed), renewal.now_ms,
+                            &renewal.authority);
     if (rv != 0) return rv;
     rv = renew_folder(&renewal);
     authority_close(&renewal.authority);
@@ -158,10 +219,11 @@ static int run(struct cli *cli)
 const struct command COMMAND_CERT_RENEW = {
     .name = "cert renew",
     .arguments = "[FOLDER]",
-    .summary = "Renew all cluster certificates in a folder that expire soon",
+    .summary = "Renew the certificates in a folder that expire soon",
     .details =
         "Each file keeps its name, role, owner and permissions, and gets a new key. FOLDER is "
-        "/etc/parley by default.",
+        "/etc/parley by default. HTTPS certificates from the cluster's authority are renewed too, "
+        "and any other certificate that expires soon is named.",
     .example = "parley cert renew /etc/parley --dir parley-setup",
     COMMAND_OPTIONS(renew_options, OPTIONS),
     .run = run,

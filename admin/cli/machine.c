@@ -3,13 +3,21 @@
 
 #include <libgen.h>
 #include <limits.h>
+#include <strings.h>
 #include <unistd.h>
+
+#include "raft/program/settings.h"
+
+static const char *cli_file(void)
+{
+    const char *named = getenv("PARLEY_CONFIG");
+    return named == NULL || named[0] == '\0' ? CLI_FILE : named;
+}
 
 const char *machine_path(const char *name, char out[CLI_PATH_BYTES])
 {
     char file[PATH_MAX], real[PATH_MAX];
-    const char *named = getenv("PARLEY_CONFIG");
-    snprintf(file, sizeof(file), "%s", named == NULL || named[0] == '\0' ? CLI_FILE : named);
+    snprintf(file, sizeof(file), "%s", cli_file());
     const char *dir = dirname(file);
     if (dir[0] != '/' && realpath(dir, real) != NULL) dir = real;
     snprintf(out, CLI_PATH_BYTES, "%.960s%s%.60s", dir, name[0] == '\0' ? "" : "/", name);
@@ -20,4 +28,29 @@ bool machine_has(const char *name)
 {
     char path[CLI_PATH_BYTES];
     return access(machine_path(name, path), F_OK) == 0;
+}
+
+const char *machine_authority(const char *dir, char out[CLI_PATH_BYTES])
+{
+    bool chosen = dir[0] != '\0' || access("ca.key", F_OK) == 0;
+    return chosen || !machine_has("ca/ca.key") ? dir : machine_path("ca", out);
+}
+
+static int take_nodes(void *cli, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
+{
+    const char *why;
+    (void)fault;
+    if (strcasecmp(setting->name, "nodes") == 0) (void)cli_set_nodes(cli, setting->value, &why);
+    return 0;
+}
+
+bool machine_is_in(const struct cli *cli)
+{
+    char why[SETTINGS_WHY_BYTES];
+    struct cli own = {0};
+    if (settings_read(cli_file(), take_nodes, &own, why) != 0) return false;
+    for (unsigned i = 0; i < own.nodes_count; i++)
+        for (unsigned k = 0; k < cli->nodes_count; k++)
+            if (strcmp(ADDRESS_TEXT(&own.nodes[i]), ADDRESS_TEXT(&cli->nodes[k])) == 0) return true;
+    return false;
 }

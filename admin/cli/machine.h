@@ -12,5 +12,10 @@
 const char *machine_path(const char *name, char out[CLI_PATH_BYTES]);
 /* Whether the folder has a file or subfolder with this name. */
 bool machine_has(const char *name);
+/* Whether parley.ini lists one of cli's nodes. */
+bool machine_is_in(const struct cli *cli);
+/* Return the folder of the certificate authority: `dir`, where "" means the current folder. If that
+ * has none, but this machine does, write its folder to `out` and return that. */
+const char *machine_authority(const char *dir, char out[CLI_PATH_BYTES]);
 
 #endif /* ADMIN_CLI_MACHINE_H_ */

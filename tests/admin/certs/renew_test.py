@@ -2,7 +2,7 @@
 import os
 import shutil
 
-from kit import TESTED, ClusterCase, cli, main
+from kit import TESTED, ClusterCase, cli, main, run
 
 
 def renew():
@@ -18,6 +18,17 @@ class Renew(ClusterCase):
     def test_a_certificate_cannot_outlive_the_ca(self):
         renew().want("ten more days", 0, "only until the CA expires")
         self.assertNotIn("renewed", renew().want("no more days", 1, "parley ca init").out)
+
+    def test_an_https_certificate_is_renewed_for_the_same_hosts(self):
+        cli("cert", "new", "web", "--days", 5, "--host", "chat.example.org,192.0.2.1,::1").ok()
+        hosts = "openssl", "x509", "-in", "web.pem", "-noout", "-ext", "subjectAltName"
+        before = run(*hosts).ok().stdout
+        renew().want("five days left", 0, "renewed ./web.pem")
+        self.assertEqual(run(*hosts).stdout, before)
+
+    def test_other_certificates_that_expire_are_named(self):
+        self.cluster.web_certificate()
+        renew().want("not ours to renew", 0, "cannot extend ./web.pem", "another authority", "cannot extend ./ca.pem")
 
     def test_a_damaged_certificate_fails_and_the_others_are_renewed(self):
         os.truncate(shutil.copy("front.pem", "cut.pem"), 200)
