@@ -25,6 +25,7 @@ target_sources(parley PRIVATE
   revocations_note.c
   revocations_redo.c
   rollback.c
+  scheduled.c
   series.c
   settings.c
   thinning.c

@@ -15,6 +15,7 @@
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
+#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/backup/settings.h"
 #include "admin/backup/transfer.h"
@@ -575,9 +576,8 @@ static int warn_of_months(const struct backup_folder *folder)
     return rv;
 }
 
-static int run(struct cli *cli)
+static int run_with(struct cli *cli, const struct backup_options *options)
 {
-    const struct backup_options *options = cli->options;
     struct job job = {.cli = cli, .options = options};
     if (options->settings[0] != '\0' && options->folder.key[0] == '\0')
         return cli_fail(EXIT_USAGE, "--settings requires --key, because they include secrets");
@@ -601,13 +601,41 @@ static int run(struct cli *cli)
     return rv;
 }
 
+/* Without FOLDER, do what parley-backup.service does. */
+static int use_schedule(struct task *task, struct backup_options *options)
+{
+    const char *dir = scheduled_setting(task, "DIR");
+    if (dir[0] == '\0')
+        return cli_fail(EXIT_USAGE,
+                        "backup needs FOLDER, because no readable backup.env names one");
+    scheduled_options(task, dir, &options->folder);
+    options->monthly = true;
+    options->quick |= scheduled_setting(task, "QUICK")[0] != '\0';
+    if (options->settings[0] == '\0') options->settings = scheduled_setting(task, "SETTINGS");
+    if (options->objects[0] == '\0') options->objects = scheduled_setting(task, "OBJECTS");
+    return 0;
+}
+
+static int run(struct cli *cli)
+{
+    struct backup_options options = *(const struct backup_options *)cli->options;
+    struct scheduler scheduler = {0};
+    struct task *memory = task_create(&scheduler);
+    int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
+    options.folder.flat = !options.monthly;
+    if (rv == 0) rv = run_with(cli, &options);
+    task_destroy(memory);
+    return rv;
+}
+
 const struct command COMMAND_BACKUP = {
     .name = "backup",
-    .arguments = "FOLDER",
+    .arguments = "[FOLDER]",
     .summary = "Back up the running cluster to a folder or an S3 bucket",
     .details =
         "The first backup in a folder is a full copy, and later ones add only what changed. FOLDER "
-        "may be s3://BUCKET/NAME.",
+        "may be s3://BUCKET/NAME. Without FOLDER, the command makes the backup that "
+        "/etc/parley/backup.env describes.",
     .example = "parley backup /var/backups/parley --monthly --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(backup_options, OPTIONS),

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "admin/backup/remote.h"
+#include "admin/backup/scheduled.h"
 #include "admin/cli/dates.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
@@ -145,20 +146,31 @@ static int remote_find(const struct folder_options *options, struct cli_link *li
     return rv;
 }
 
-int folder_find(const struct folder_options *options, struct cli_link *link, const char *name,
+int folder_find(const struct folder_options *given, struct cli_link *link, const char *name,
                 struct backup_folder *out)
 {
     *out = (struct backup_folder){.link = link, .env = link->env};
-    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the folder name is empty");
-    int rv = options->key[0] == '\0' ? 0 : key_read(options->key, &out->key);
-    if (rv != 0) return rv;
-    out->named_key = out->key;
-    rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
-             ? remote_find(options, link, name, out)
-             : local_find(options, name, out);
+    struct folder_options *options = task_alloc(link->task, sizeof(*options));
+    bool named = name != NULL;
+    if (!named) name = scheduled_setting(link->task, "DIR");
+    if (name[0] == '\0')
+        return cli_fail(
+            EXIT_USAGE,
+            named ? "the folder name is empty"
+                  : "this command needs FOLDER, because no readable backup.env names one");
+    *options = *given;
+    scheduled_options(link->task, name, options);
+    int rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
+                 ? remote_find(options, link, name, out)
+                 : local_find(options, name, out);
     out->root_len = strlen(out->path);
     if (rv == 0 && out->root_len + SUBFOLDER_BYTES_MAX >= sizeof(out->path))
         rv = cli_fail(EXIT_USAGE, "%.80s: the folder name is too long", name);
+    /* Without --key, a named folder of unencrypted backups stays unencrypted. */
+    if (rv == 0 && options->key[0] != '\0' &&
+        (!named || given->key[0] != '\0' || scheduled_needs_key(out, options->flat)))
+        rv = key_read(options->key, &out->key);
+    out->named_key = out->key;
     if (rv == 0) key_choose(out);
     return rv;
 }

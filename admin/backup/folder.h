@@ -13,6 +13,7 @@ struct folder_options {
     /* Set if the command also takes a second folder. The S3 options are then allowed with a local
      * folder, because they may be meant for the other one. */
     bool has_second;
+    bool flat; /* Set if the command writes to the folder itself, and ignores monthly subfolders. */
 };
 extern const struct command_option FOLDER_OPTIONS[];
 
@@ -29,7 +30,7 @@ struct backup_folder {
 
 /* Set up *out for the folder `name`, which is a local path or an S3 URL. The folder borrows `link`
  * until folder_close, but needs only the link's event loop. Call folder_close even after a
- * failure. */
+ * failure. If `name` is NULL, use the folder of the scheduled backups (scheduled.h). */
 MUST_CHECK int folder_find(const struct folder_options *options, struct cli_link *link,
                            const char *name, struct backup_folder *out);
 void folder_close(struct backup_folder *folder);

@@ -260,7 +260,7 @@ static int forget(struct forget_job *all, const struct forget_options *options)
     thinning_choose(&options->rules, all->backups, all->count);
     size_t dropped = count_dropped(all, options->dry_run), kept = all->count - dropped;
     if (dropped > 0) rv = check_newest(all);
-    if (rv == 0 && dropped > 0 && !options->dry_run && prompt_possible())
+    if (rv == 0 && dropped > 0 && !options->dry_run)
         rv = prompt_deletion(NULL, "This deletes %" PRIu64 " backup%s, and keeps %zu.",
                              PLURAL(dropped), kept);
     if (rv == 0 && !options->dry_run) rv = thin_all(all);
@@ -294,7 +294,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BACKUP_FORGET = {
     .name = "backup forget",
-    .arguments = "FOLDER",
+    .arguments = "[FOLDER]",
     .summary = "Delete old backups, and the files that only they need",
     .details =
         "A backup stays if any rule keeps it, and the newest one always stays. The rules apply "

@@ -75,7 +75,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BACKUP_LIST = {
     .name = "backup list",
-    .arguments = "FOLDER",
+    .arguments = "[FOLDER]",
     .summary = "List the backups in a folder, with their times and sizes",
     .example = "parley backup list /var/backups/parley",
     .shared = CLI_JSON,

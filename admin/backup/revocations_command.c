@@ -70,7 +70,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BACKUP_REVOCATIONS = {
     .name = "backup revocations",
-    .arguments = "FOLDER",
+    .arguments = "[FOLDER]",
     .summary = "Record deletions and revoked access, so that a restore does not undo them",
     .details =
         "Each backup also records deletions and revoked access, but this command is much cheaper. "

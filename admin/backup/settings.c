@@ -123,7 +123,9 @@ const struct command COMMAND_BACKUP_SETTINGS = {
     .name = "backup settings",
     .arguments = "FOLDER DIR",
     .summary = "Write the settings and secrets that a backup contains to DIR",
-    .details = "The backup must have been made with --settings. Existing files are never replaced.",
+    .details =
+        "The backup must have been made with --settings. Existing files are kept, but logd.ini and "
+        "chatd.ini get the shareable settings that they lack, such as those for LDAP and email.",
     .example = "parley backup settings /backup /etc/parley --key /etc/parley/backup.key",
     .shared = CLI_JSON,
     COMMAND_OPTIONS(settings_options, OPTIONS),

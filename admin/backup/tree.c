@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "admin/cli/output.h"
+#include "admin/config/merge.h"
 #include "log/base/bytes.h"
 #include "raft/program/small_file.h"
 
@@ -222,9 +223,13 @@ int tree_unpack(struct slice tree, const char *dir, struct tree_counts *counts)
         bool exists = lstat(entry.path, &facts) == 0;
         if (!exists && !create(&entry))
             return cli_fail(EXIT_FAILED, "cannot create %s: %s", entry.path, strerror(errno));
-        if (exists && !is_unchanged(&entry, &facts))
+        bool differs = exists && !is_unchanged(&entry, &facts);
+        if (differs)
             fprintf(stderr, "parley: warning: kept %s, which differs from the backup's copy\n",
                     entry.path);
+        if (differs && entry.kind == ENTRY_FILE &&
+            merge_saved_settings(entry.path, entry.content) != 0)
+            return EXIT_FAILED;
         if (entry.kind != ENTRY_FOLDER) ++*(exists ? &counts->existing : &counts->written);
     }
     return 0;

@@ -18,7 +18,7 @@ struct tree_counts {
     unsigned written, existing; /* Folders are not counted. */
 };
 /* Unpack the archive `tree` into `dir`, without overwriting existing files. File ownership is
- * restored only when running as root. */
+ * restored only when running as root. A daemon's file gets the settings that it lacks. */
 MUST_CHECK int tree_unpack(struct slice tree, const char *dir, struct tree_counts *counts);
 
 #endif /* ADMIN_BACKUP_TREE_H_ */

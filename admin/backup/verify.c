@@ -246,7 +246,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BACKUP_VERIFY = {
     .name = "backup verify",
-    .arguments = "FOLDER",
+    .arguments = "[FOLDER]",
     .summary = "Check that the latest backup can be restored",
     .details =
         "The command reads every byte that a restore would read, and lists each damaged file. It "

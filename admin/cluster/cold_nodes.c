@@ -89,10 +89,10 @@ static bool may_be_down(const struct survey *survey, unsigned place)
 int cold_nodes_require(const struct survey *survey)
 {
     if (cold_nodes_setting(survey, "bucket") == NULL)
-        return cli_fail(
-            EXIT_FAILED,
-            "no node has a bucket: set cold-bucket = URL in logd.ini on every node, and "
-            "restart the nodes one at a time");
+        return cli_fail(EXIT_FAILED,
+                        "no node has a bucket: set cold-bucket with `parley config set` or in each "
+                        "logd.ini, and "
+                        "restart the nodes one at a time");
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         unsigned node = survey_node(survey, i);
         if (may_be_down(survey, i)) continue;

@@ -10,7 +10,7 @@ const struct command_option COLD_OPTIONS[] = {
     {"cold-bucket-region", "NAME", "Set that bucket's region",
      OPTION_NONEMPTY(cold_options, region)},
     {"cold-bucket-login", "FILE",
-     "Read that bucket's KEY-ID:SECRET from FILE (default: AWS variables)",
+     "Read that bucket's KEY-ID:SECRET from FILE (default: AWS variables, or logd's login)",
      OPTION_NONEMPTY(cold_options, credentials)},
     {"cold-bucket-proxy", "URL",
      "Connect to that bucket through this HTTP proxy (http://HOST:PORT)",

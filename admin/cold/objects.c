@@ -2,13 +2,14 @@
 #include "admin/cold/objects.h"
 
 #include "admin/cluster/cold_nodes.h"
+#include "admin/config/defaults.h"
 #include "log/base/bytes.h"
 
 /* Objects up to this size are uploaded in one request. The limit is large enough for any cold
  * history object, because the nodes' S3 credentials may not allow multipart uploads. */
 enum { SINGLE_PUT_BYTES = 2 * COLD_OBJECT_BYTES };
 
-static int set_bucket(struct objects *objects, struct cold_options options,
+static int set_bucket(struct objects *objects, struct task *task, struct cold_options options,
                       const struct survey *survey)
 {
     struct bucket *bucket = &objects->s3.bucket;
@@ -19,6 +20,7 @@ static int set_bucket(struct objects *objects, struct cold_options options,
     }
     if (options.url == NULL)
         return cli_fail(EXIT_FAILED, "no node has a bucket: pass --cold-bucket URL");
+    default_bucket(task, "logd", &options);
     return cold_options_parse(&options, bucket, &objects->s3.proxy);
 }
 
@@ -27,7 +29,7 @@ int objects_open(struct objects *objects, struct cli_link *link, const struct co
 {
     *objects = (struct objects){0};
     s3_client_start(&objects->s3, link);
-    int rv = set_bucket(objects, *options, survey);
+    int rv = set_bucket(objects, link->task, *options, survey);
     if (rv != 0) objects_close(objects);
     return rv;
 }

@@ -1,11 +1,13 @@
 # admin/config/: the settings that the cluster stores for all its machines.
 target_sources(parley PRIVATE
   apply.c
+  defaults.c
   files.c
   get.c
   import.c
   ini.c
   local.c
+  merge.c
   set.c
   status.c
   stored.c

@@ -2,6 +2,15 @@
 #include "admin/config/stored.h"
 #include "chatd/db/cluster.h"
 
+/* A proxy's URL may hold USER:PASSWORD. */
+static const char *hide_login(struct task *task, const char *url)
+{
+    const char *at = strrchr(url, '@');
+    size_t scheme = strspn(url, "htpsHTPS");
+    int kept = strncmp(url + scheme, "://", 3) == 0 ? (int)scheme + 3 : 0;
+    return at == NULL ? url : task_format(task, "%.*s***%s", kept, url, at).data;
+}
+
 /* Print a setting, and add its values to `settings`, without the contents of any file. */
 static void show(const struct stored *stored, const struct shared_setting *row, json_t *settings)
 {
@@ -10,6 +19,7 @@ static void show(const struct stored *stored, const struct shared_setting *row, 
     if (values != NULL) json_object_set_new(settings, name, json_array());
     for (size_t i = 0; i < json_array_size(values); i++) {
         const char *text = value_text(stored->task, json_array_get(values, i), "(stored file)");
+        if (strcmp(row->name, "outbound-proxy") == 0) text = hide_login(stored->task, text);
         json_array_append_new(json_object_get(settings, name), json_string(text));
         output_text("%s = ", name);
         output_escaped(slice_str(text));

@@ -16,13 +16,7 @@
 
 #define DOCUMENT "settings"
 
-enum {
-    LOCK_POLL_MS = 50,
-    LOCK_MS = 60000,
-    UPDATE_TRIES = 10,
-    DIGEST_BYTES = 16,
-    AUDIT_NAMES_BYTES = 120
-};
+enum { LOCK_POLL_MS = 50, LOCK_MS = 60000, UPDATE_TRIES = 10, DIGEST_BYTES = 16 };
 
 /* ---- names ---- */
 
@@ -183,47 +177,32 @@ static int recover_from_files(struct stored *stored, const char *daemon)
     return 0;
 }
 
-/* Return the names of the changed settings, in groups that each fit into an audit record. */
 static json_t *changed_names(const struct stored *stored, const json_t *before)
 {
-    json_t *groups = db_json(stored->task, json_array()), *group = NULL;
+    json_t *names = db_json(stored->task, json_array());
     for (const struct shared_setting *row = SHARED_SETTINGS; row->name != NULL; row++) {
         const json_t *old = values_in(before, row), *new = stored_get(stored, row);
-        const char *name = stored_name(stored->task, row);
-        if (old == new || json_equal(old, new)) continue;
-        if (group == NULL ||
-            strlen(stored_join(stored->task, group)) + strlen(name) > AUDIT_NAMES_BYTES) {
-            group = json_array();
-            json_array_append_new(groups, group);
-        }
-        json_array_append_new(group, json_string(name));
+        if (old != new && !json_equal(old, new))
+            json_array_append_new(names, json_string(stored_name(stored->task, row)));
     }
-    return groups;
-}
-
-static int write_audited(struct stored *stored, const char *action, const json_t *groups,
-                         size_t next)
-{
-    struct audit *audit;
-    if (next == json_array_size(groups))
-        return vault_write(&stored->vault, DOCUMENT, &stored->document);
-    const char *names = stored_join(stored->task, json_array_get(groups, next));
-    int rv = record_begin(stored->cli, stored->cli->link, action, "", names, &audit);
-    if (rv != 0) return rv;
-    rv = write_audited(stored, action, groups, next + 1);
-    record_end(stored->cli->link, audit, rv == 0 ? 0 : ERR_REJECTED);
-    return rv;
+    return names;
 }
 
 static int commit(struct stored *stored, const char *action, const json_t *before)
 {
-    const json_t *groups = changed_names(stored, before);
-    if (json_array_size(groups) == 0) return 0;
+    struct cli *cli = stored->cli;
+    struct audit *audit;
+    const json_t *names = changed_names(stored, before);
+    if (json_array_size(names) == 0) return 0;
     const char *why = files_check(stored, true);
     if (why != NULL) return cli_fail(EXIT_USAGE, "nothing was changed: %s", why);
     json_object_set_new(stored->document.content, "version",
                         json_integer(stored_version(stored) + 1));
-    return write_audited(stored, action, groups, 0);
+    int rv = record_begin(cli, cli->link, action, "", stored_join(stored->task, names), &audit);
+    if (rv != 0) return rv;
+    rv = vault_write(&stored->vault, DOCUMENT, &stored->document);
+    record_end(cli->link, audit, rv == 0 ? 0 : ERR_REJECTED);
+    return rv;
 }
 
 int stored_update(struct stored *stored, const char *action,

@@ -3,15 +3,15 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <sodium.h>
 
 #include "admin/config/ini.h"
 #include "chatd/db/cluster.h"
+#include "chatd/proto/base64.h"
 #include "log/base/bytes.h"
 #include "raft/program/small_file.h"
 #include "raft/s3/credentials.h"
 
-enum { FILE_BYTES_MAX = 64 * 1024, BASE64 = sodium_base64_VARIANT_ORIGINAL };
+enum { FILE_BYTES_MAX = 64 * 1024 };
 
 /* Return the part of `text` that names a file. It is empty if the value is malformed. */
 static struct slice find_path(const struct shared_setting *setting, const char *text)
@@ -92,14 +92,14 @@ static const char *capture(const struct local *local, const struct shared_settin
     const char *why = read_file(local, path, author, &file);
     if (why == NULL) why = check_file(task, setting, file);
     if (why != NULL) return why;
-    size_t size = sodium_base64_encoded_len(file.len, BASE64);
+    struct buf *encoded = task_secret_buf(task);
+    base64_encode(BASE64, file, encoded);
+    buf_u8(encoded, '\0');
     char *after = mem_string(slice_str((const char *)path.data + path.len));
     for (char *at = after; (at = strchr(at, '\n')) != NULL;)
         *at = ' ';
     *out = json_pack("{s:s%, s:s, s:s}", "before", text, (size_t)((const char *)path.data - text),
-                     "file",
-                     sodium_bin2base64(task_alloc(task, size), size, file.data, file.len, BASE64),
-                     "after", after);
+                     "file", (const char *)encoded->data, "after", after);
     free(after);
     return NULL;
 }
@@ -136,9 +136,7 @@ const char *value_text(struct task *task, const json_t *value, const char *path)
 
 struct slice value_file(struct task *task, const json_t *value)
 {
-    const char *text = member(value, "file");
-    size_t size = strlen(text), len;
-    uint8_t *bytes = task_alloc(task, size + 1);
-    if (sodium_base642bin(bytes, size, text, size, NULL, &len, NULL, BASE64) != 0) len = 0;
-    return (struct slice){bytes, len};
+    struct buf *file = task_secret_buf(task);
+    return base64_decode(BASE64, slice_str(member(value, "file")), file) ? buf_bytes(file)
+                                                                         : slice_str("");
 }

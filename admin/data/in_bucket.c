@@ -3,14 +3,16 @@
 
 #include <stdlib.h>
 
+#include "admin/config/defaults.h"
 #include "admin/data/s3_client.h"
 
 const struct command_option IN_BUCKET_OPTIONS[] = {
-    {"s3", "URL", "Read files from this S3 bucket, the one that chatd uses",
+    {"s3", "URL", "Read files from this S3 bucket (default: the one that chatd uses)",
      OPTION_NONEMPTY(in_bucket_options, url)},
     {"s3-region", "NAME", "Set the bucket's region (default: us-east-1)",
      OPTION_NONEMPTY(in_bucket_options, region)},
-    {"s3-login", "FILE", "Read the bucket's KEY-ID:SECRET from FILE (default: AWS variables)",
+    {"s3-login", "FILE",
+     "Read the bucket's KEY-ID:SECRET from FILE (default: AWS variables, or chatd's login)",
      OPTION_NONEMPTY(in_bucket_options, login)},
     {"outbound-proxy", "URL", "Connect to S3 through this HTTP proxy (http://HOST:PORT)",
      OPTION_NONEMPTY(in_bucket_options, proxy)},
@@ -37,19 +39,32 @@ int in_bucket_proxy(struct outbound_proxy *proxy, const char *url, const char *l
     return 0;
 }
 
+static int connect_bucket(struct in_bucket *in)
+{
+    const struct in_bucket_options *given = in->options;
+    struct cold_options options = {given->url, given->region, given->login, given->proxy,
+                                   given->proxy_login};
+    in->options = NULL;
+    default_bucket(in->link->task, "chatd", &options);
+    if (options.url[0] == '\0') return 0;
+    if (bucket_set_url(&in->bucket, options.url) != 0)
+        return cli_fail(EXIT_USAGE, "--s3: expected https://HOST/BUCKET or https://BUCKET.HOST");
+    int rv = in_bucket_proxy(&in->proxy, options.proxy, options.proxy_login);
+    if (rv == 0) rv = in_bucket_login(&in->bucket, options.region, options.credentials);
+    if (rv != 0) return rv;
+    in->client = mem_zero(sizeof(*in->client));
+    s3_client_start(in->client, in->link);
+    in->client->session.bucket = &in->bucket;
+    in->bucket.proxy = &in->proxy;
+    return 0;
+}
+
+/* chatd's bucket is opened at the first read, so that it cannot fail an export without files. */
 int in_bucket_open(struct in_bucket *in, const struct in_bucket_options *options,
                    struct cli_link *link)
 {
-    *in = (struct in_bucket){.link = link};
-    if (options->url[0] == '\0') return 0;
-    if (bucket_set_url(&in->bucket, options->url) != 0)
-        return cli_fail(EXIT_USAGE, "--s3: expected https://HOST/BUCKET or https://BUCKET.HOST");
-    in->client = mem_zero(sizeof(*in->client));
-    s3_client_start(in->client, link);
-    in->client->session.bucket = &in->bucket;
-    in->bucket.proxy = &in->proxy;
-    int rv = in_bucket_proxy(&in->proxy, options->proxy, options->proxy_login);
-    return rv != 0 ? rv : in_bucket_login(&in->bucket, options->region, options->login);
+    *in = (struct in_bucket){.link = link, .options = options};
+    return options->url[0] == '\0' ? 0 : connect_bucket(in);
 }
 
 void in_bucket_close(struct in_bucket *in)
@@ -63,7 +78,7 @@ void in_bucket_close(struct in_bucket *in)
 int in_bucket_read(struct in_bucket *in, const struct file *file, uint64_t from, struct buf *out)
 {
     uint64_t bytes = file->size - from < S3_RANGE_BYTES ? file->size - from : S3_RANGE_BYTES;
-    if (in->bucket.origin == NULL) {
+    if ((in->options != NULL && connect_bucket(in) != 0) || in->client == NULL) {
         snprintf(in->why, sizeof(in->why),
                  "files are stored in an S3 bucket; pass the --s3 and --s3-login that chatd uses");
         return ERR_IO;

@@ -13,7 +13,8 @@
 
 struct in_bucket {
     struct cli_link *link;
-    struct bucket bucket; /* bucket.origin is NULL if no bucket was given. */
+    const struct in_bucket_options *options; /* Borrowed; NULL once they were used. */
+    struct bucket bucket;                    /* bucket.origin is NULL if no bucket was given. */
     struct outbound_proxy proxy;
     struct s3_client *client;
     char why[600]; /* Explains an ERR_IO to the operator. */

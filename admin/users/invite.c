@@ -92,8 +92,7 @@ static int run(struct cli *cli)
 const struct command COMMAND_INVITE = {
     .name = "invite",
     .summary = "Print an invitation link that lets people create an account",
-    .example =
-        "parley invite --admin --url https://chat.example.org\nparley invite --uses 20 --days 3",
+    .example = "parley invite --admin\nparley invite --uses 20 --days 3",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(invite_options, OPTIONS),
     .run = run,

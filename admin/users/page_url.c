@@ -3,6 +3,8 @@
 
 #include <strings.h>
 
+#include "admin/config/defaults.h"
+
 int page_url_check(void *field, const char *value, const char **why)
 {
     (void)field;
@@ -22,8 +24,13 @@ int page_url(struct cli *cli, const char *url, char out[CLI_PATH_BYTES])
         return 0;
     }
     int rv = cli_find_nodes(cli);
-    if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed)
+    if (rv == 0 && cli->dir[0] == '\0' && cli->port == 0 && !cli->guessed) {
+        char origin[CLI_PATH_BYTES];
+        const char *why;
+        if (default_origin(cli, origin) && page_url_check(NULL, origin, &why) == 0)
+            return page_url(cli, origin, out);
         return cli_fail(EXIT_USAGE, "--url https://... is required: the address of the web client");
+    }
     struct cli_cluster cluster;
     if (rv == 0) rv = cli_cluster_find(cli, &cluster);
     if (rv == 0) memcpy(out, cluster.page, sizeof(cluster.page));

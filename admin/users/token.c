@@ -1,7 +1,9 @@
 /* admin/users/token.c -- parley token. */
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "admin/cli/cli.h"
+#include "admin/config/defaults.h"
 #include "chatd/accounts/login.h"
 #include "chatd/client/auth.h"
 #include "log/base/bytes.h"
@@ -17,7 +19,8 @@ struct token_options {
 static const struct command_option OPTIONS[] = {
     {"dir", "DIR", "Sign with the secret of the `parley dev` cluster in DIR (default: data)",
      OPTION_DIR(token_options, dir)},
-    {"secret", "FILE", "Sign with the secret in FILE (HS256)", OPTION_TEXT(token_options, secret)},
+    {"secret", "FILE", "Sign with the HS256 secret in FILE (default: chatd's, if it has only one)",
+     OPTION_TEXT(token_options, secret)},
     {"key", "FILE", "Sign with the PEM private key in FILE: RSA (RS256) or P-256 (ES256)",
      OPTION_TEXT(token_options, secret)},
     {"issuer", "TEXT", "Set the token's issuer (iss claim), if chatd requires one",
@@ -70,14 +73,27 @@ static void warn_if_login(struct cli *cli, const char *dir, const char *user)
     cli_close(&link);
 }
 
+static void use_chatd_key(struct task *task, struct token_options *options)
+{
+    struct default_signer signer = default_signer(task);
+    if (signer.path[0] == '\0') return;
+    options->secret = signer.path;
+    options->dir[0] = '\0';
+    if (options->issuer[0] == '\0') options->issuer = signer.issuer;
+    if (options->audience[0] == '\0') options->audience = signer.audience;
+}
+
 static int run(struct cli *cli)
 {
     struct token_options options = *(const struct token_options *)cli->options;
     const char *source = options.secret[0] == '\0' ? options.dir : options.secret, *why;
     char *secret;
-    if (source[0] == '\0' && cli_set_dir(options.dir, "data", &why) != 0)
+    bool unnamed = source[0] == '\0';
+    if (unnamed && cli_set_dir(options.dir, "data", &why) != 0)
         return cli_fail(EXIT_USAGE, "%s", why);
     int rv = cli_start_loop(cli);
+    if (rv == 0 && unnamed && access("data/secret", F_OK) != 0)
+        use_chatd_key(cli->link->task, &options);
     if (rv == 0) rv = cli_read_secret(options.secret, options.dir, &secret);
     if (rv != 0) return rv;
     task_defer(cli->link->task, free, secret);

@@ -88,7 +88,7 @@ const struct command COMMAND_USER_RESET = {
     .details =
         "The link is valid for a day. Without --second-factor, a user who has a second factor "
         "still needs it to use the link. " USER_ARGUMENT_HELP,
-    .example = "parley user reset anna@example.org --url https://chat.example.org",
+    .example = "parley user reset anna@example.org",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(link_options, RESET_OPTIONS),
     .run = user_reset,
@@ -99,7 +99,7 @@ const struct command COMMAND_USER_ADD = {
     .arguments = "NAME",
     .summary = "Create an account, and print a link for setting its password",
     .details = "The link is valid for a week.",
-    .example = "parley user add 'Anna Berg' --url https://chat.example.org",
+    .example = "parley user add 'Anna Berg'",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(link_options, OPTIONS),
     .run = user_add,

@@ -6,8 +6,9 @@ import os
 import re
 import unittest
 from collections.abc import Iterator
+from unittest import mock
 
-from kit import BUILD, DATA, TOP, WORK, User, cli, dev, helper, main, run, until
+from kit import BUILD, DATA, TOP, WORK, User, at, cli, dev, helper, main, run, until, write_settings
 
 DOCS = TOP / "admin/docs"
 PAGES = {page.stem: page.read_text().replace("\\\n", "") for page in sorted(DOCS.glob("*.md"))}
@@ -15,7 +16,7 @@ ETC = WORK / "etc"
 # Commands that can address a cluster get this test's.
 SHELL = """
 parley() {
-    case $1 in ca | cert | data-key) command parley "$@" ;; *) command parley "$@" --dir "$DATA" ;; esac
+    case $1 in ca | cert | data-key | config) command parley "$@" ;; *) command parley "$@" --dir "$DATA" ;; esac
 }
 sudo() { "${@:3}"; }
 """
@@ -58,6 +59,11 @@ class Examples(unittest.TestCase):
         assert zoe
         helper("user", "set-login", f"u/{zoe[1]}", "zoe")
         until(lambda: cli("status", "--dir", DATA).code == 0, "the cluster is healthy")
+        (WORK / "config.key").write_text("k" * 64)
+        write_settings(WORK / "parley.ini", nodes=at(1), cluster_cert=DATA / "certs/operator.pem",
+                       cluster_ca=DATA / "certs/ca.pem")
+        with mock.patch.dict(os.environ, PARLEY_CONFIG=str(WORK / "parley.ini")):
+            self.check("configuration", "parley")
         self.check("monitoring")
         self.check("integrations", "parley")  # webhook_test.py runs curl.
         for page in "authentication", "admin-console", "import-and-export", "backup-and-recovery", "upgrading":
@@ -70,7 +76,7 @@ class Examples(unittest.TestCase):
     def test_errors_in_settings(self) -> None:
         settings = re.sub(r"(?m)^ +", "", blocks("configuration", "ini")[0])
         (ETC / "chatd.ini").write_text(settings.replace("5000", "5k").replace("/usr/share/parley", str(BUILD)))
-        self.check("configuration", code=2)
+        self.check("configuration", "sudo", code=2)
         (ETC / "logd.ini").write_text("[logd]\nnode = 1\nmemory = 1M\n")
         self.check("troubleshooting", "logd", code=2)
 

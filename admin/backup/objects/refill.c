@@ -6,6 +6,7 @@
 #include "admin/backup/objects/uploads.h"
 #include "admin/backup/series.h"
 #include "admin/cli/audit.h"
+#include "admin/cli/machine.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cold/reader.h"
@@ -261,7 +262,8 @@ struct refill_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"objects", "DIR", "Use the buckets that logd.ini and chatd.ini in DIR name (required)",
+    {"objects", "DIR",
+     "Use the buckets that logd.ini and chatd.ini in DIR name (default: /etc/parley)",
      OPTION_NONEMPTY(refill_options, settings)},
     {"quick", NULL, "Look only for missing objects, instead of reading the others too",
      OPTION_FLAG(refill_options, quick)},
@@ -294,7 +296,9 @@ static int run(struct cli *cli)
     struct refill refill = {.active = true, .quick = options->quick};
     struct backup_folder folder = {0};
     struct backup backup = {0};
-    if (options->settings[0] == '\0')
+    char own[CLI_PATH_BYTES];
+    const char *dir = options->settings[0] != '\0' ? options->settings : machine_path("", own);
+    if (dir == own && !machine_has("logd.ini") && !machine_has("chatd.ini"))
         return cli_fail(
             EXIT_USAGE,
             "--objects is required: the folder with the buckets' settings, such as /etc/parley");
@@ -302,7 +306,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = series_find(&options->folder, cli->link, cli->words[0], 0, &folder);
     /* Load a manifest only to check that the key is correct. */
     if (rv == 0) rv = folder_backup(&folder, 0, true, &backup);
-    if (rv == 0) rv = buckets_open(&refill.buckets, cli->link, options->settings);
+    if (rv == 0) rv = buckets_open(&refill.buckets, cli->link, dir);
     if (rv == 0) pool_init(&refill.pool, &folder);
     if (rv == 0) rv = refill_all(cli, &refill);
     refill_close(&refill);
@@ -313,7 +317,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BACKUP_RESTORE_OBJECTS = {
     .name = "backup restore-objects",
-    .arguments = "FOLDER",
+    .arguments = "[FOLDER]",
     .summary = "Put lost S3 objects of the running cluster back from a backup",
     .details =
         "The command reads all cold history and uploads in the buckets, and replaces the missing "

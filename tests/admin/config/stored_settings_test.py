@@ -123,10 +123,10 @@ class Settings(ClusterCase):
 
     def test_a_local_list_replaces_the_stored_one(self) -> None:
         def accepted() -> list[bool]:
+            tokens = [User("alice").token, self.cluster.user("alice").token]
             return [request(f"http://{at(1005)}/v1/inbox", b"{}", {"Authorization": f"Bearer {token}"})[0] == 200
                     for token in tokens]
 
-        tokens = [User("alice").token, self.cluster.user("alice").token]
         self.one.config("set", "key", f"HS256::{DATA}/secret").ok()
         self.one.apply()
         front = self.start()
@@ -230,6 +230,42 @@ class Settings(ClusterCase):
         self.assertIn("config import", self.one.apply()["rejected"])
         self.one.config("import").ok()
         self.assertEqual(self.two.config("get").stdout, settings)
+
+    def test_a_password_in_a_url_is_not_shown(self) -> None:
+        self.one.config("set", "outbound-proxy", f"http://{SECRET}@127.0.0.1:1").ok()
+        self.one.config("get").want("both daemons", 0, "logd.outbound-proxy = http://***@127", "chatd.outbound")
+
+    def test_commands_find_the_origin_the_key_and_the_authority(self) -> None:
+        self.one.parley("invite").want("no origin yet", 2, "--url")
+        self.one.config("set", "origin=https://a.example/,https://b.example", f"key=HS256:app:{DATA}/secret").ok()
+        self.one.apply()
+        self.one.parley("invite", build=TESTED).want("a link", 0, "https://a.example/#join=")
+        self.one.parley("invite", "--nodes", at(8)).want("another cluster", 2, "--url")
+        User("alice", self.one.parley("token", "alice", build=TESTED).ok().stdout.strip()).do("inbox")
+        (self.one.dir / "ca").mkdir()
+        cli("ca", "init", "--dir", self.one.dir / "ca").ok()
+        self.one.parley("cert", "new", "vera", "--role", "viewer", "--days", 5).ok()
+        shutil.move("vera.pem", self.one.dir)
+        self.one.parley("cert", "renew").want("no flags", 0, "renewed")
+
+    def test_commands_find_the_scheduled_backups(self) -> None:
+        self.one.parley("backup").want("no schedule", 2, "needs FOLDER")
+        add(self.one.chatd, *MAIL[::2], "mail-from = chat@example.org", "limit-bots = 5", "memory = 1G")
+        (self.one.dir / "backup.env").write_text(
+            f"PARLEY_BACKUP_DIR={Path.cwd()}/saved/\r\nPARLEY_BACKUP_SETTINGS={self.one.dir}\n"
+            f'PARLEY_BACKUP_OPTIONS="--key \\\n  {self.secret}"\n')
+        for words in [], ["list"], ["verify", "saved"], ["revocations"], ["saved", "--monthly"], ["restore-objects"]:
+            self.one.parley("backup", *words, build=TESTED).ok()
+        self.two.parley("backup", "verify", "saved").want("it is encrypted", 1, "--key")
+
+        add(self.two.chatd, "limit-bots = 6")
+        extract = "backup", "settings", "saved", self.two.dir
+        self.one.parley(*extract, build=TESTED).want("a fresh machine", 0, "chatd.ini: mail, origin, mail-from;")
+        self.assertNotIn("restored", self.one.parley(*extract).ok().out)
+        self.two.check().ok()
+
+        self.one.parley("backup", "saved/plain").ok()
+        cli("backup", "verify", "saved/plain").want("without --key, a new folder is not encrypted", 0)
 
     def test_another_key_changes_nothing(self) -> None:
         self.one.config("set", "limit-bots", 5).ok()

@@ -5,7 +5,8 @@ import os
 import random
 from pathlib import Path
 
-from kit import TESTED, ClusterCase, StrictS3, at, cli, clock_at, main, metric, request, until, watch, zipped
+from kit import (TESTED, ClusterCase, StrictS3, at, cli, clock_at, main, metric, request, until, watch,
+                 write_settings, zipped)
 
 CHAT = "d/alice/alice"
 CONTENT = random.Random(3).randbytes(11 << 20)  # Three parts on two pages, and two ranges.
@@ -79,7 +80,9 @@ class Files(Case):
         self.assertTrue(alice.download(CHAT, file) == CONTENT)
 
         faults = self.fail_once(503, "SlowDown", lambda request: "=0-" not in request.headers["Range"])
-        parley("chat", "export", CHAT, "out", *self.bucket).ok()
+        self.configure()
+        write_settings(Path("chatd.ini"), s3=self.url, s3_login="login")
+        parley("chat", "export", CHAT, "out").want("it finds chatd's bucket", 0)
         self.assertEqual(faults, [])
         self.assertTrue(Path("out/files", file, "large").read_bytes() == CONTENT)
         for status, code in (404, "NoSuchKey"), (416, "InvalidRange"), (403, "InvalidObjectState"):
@@ -124,7 +127,10 @@ class ColdHistory(Case):
         sweep = ["cold", "sweep", "--after", "1s", "--force", *login, "--json"]
         until(lambda: parley(*sweep).ok().json["deleted"]["objects"], "the unused objects are old enough")
         self.assertEqual(set(self.store.objects), used)
-        parley("cold", "verify", *login).ok()
+        self.configure()
+        write_settings(Path("logd.ini"), cold_bucket=self.url, cold_bucket_login="login")
+        Path("logd.ini").chmod(0o666)  # The login is then read with the daemon's permissions.
+        parley("cold", "verify").want("it finds logd's login", 0)
         self.store.objects[key] = b""
         parley("cold", "verify", *login).want("an empty object", 1, "damaged")
 
