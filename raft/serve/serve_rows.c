@@ -67,7 +67,9 @@ void serve_rows(struct serve *serve, uint64_t whom, uint8_t kind, struct slice i
 {
     struct serve_conn *c = serve->conns;
     COST(serve->stats.connections_count);
-    while (c != NULL && (c->state != CONN_OPEN || install_program(c->client) != whom))
+    /* A client has two connections if its address for this node differs from the map's. */
+    while (c != NULL &&
+           (c->state != CONN_OPEN || c->rows_open.len == 0 || install_program(c->client) != whom))
         c = c->next;
     if (c == NULL) return;
     struct buf text = {0};

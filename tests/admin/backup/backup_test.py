@@ -27,6 +27,11 @@ class Backup(ClusterCase):
         with WebSocket(self.cluster.user("alice")) as alice:
             return alice.hello["epoch"]
 
+    def test_a_node_may_be_listed_under_another_address_than_in_the_map(self):
+        self.cluster.start(1, 2, 3)
+        self.cluster.init(at(1, 2, 3)).ok()
+        cli("backup", "aliased", "--nodes", at(1).replace("127.0.0.1", "localhost"), timeout=120).ok()
+
     def test_a_cluster_comes_back_on_other_machines(self):
         Path("key").write_text(secrets.token_hex(32) + "\n")
         self.cluster.start(1)
