@@ -83,6 +83,14 @@ class Every(unittest.TestCase):
         for parsed, (_, done) in zip(run_all(first_examples), self.help[1:]):
             self.assertEqual(parsed.stdout, done.stdout, parsed)
 
+    def test_the_man_page_has_every_command(self):
+        stub = WORK / "parley"  # It knows only the list, which saves a run of the real program for each command.
+        stub.write_text(f'#!/bin/sh\ncase $1 in *help) echo {shlex.quote(OVERVIEW)} ;; *) echo "usage: $*" ;; esac\n')
+        stub.chmod(0o755)
+        subprocess.check_call([COMPLETION.with_name("manual"), stub, "1", "test", WORK / "parley.1"])
+        page = (WORK / "parley.1").read_text().replace("\\-", "-")
+        self.assertEqual([name.split() for name in re.findall(r'\.SS "(.*) --help"', page)], COMMANDS)
+
     def test_the_shell_completes_commands_and_options(self):
         def completed(*words):
             script = '. "$0"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _parley; echo "${COMPREPLY[*]}"'
