@@ -41,9 +41,6 @@ export default {
     'Add to channel': 'إضافة إلى القناة',
     'added by the server': 'أضافه الخادم',
     'Added a passkey': 'أضاف مفتاح مرور',
-    'Changed the server settings: {how}': 'غيّر إعدادات الخادم: {how}',
-    'Removed the server settings: {how}': 'أزال إعدادات الخادم: {how}',
-    'Changed the server setup: {how}': 'غيّر تهيئة الخادم: {how}',
     'Added {on} to the cluster': 'أضاف {on} إلى العنقود',
     'Added {time}': 'تاريخ الإضافة: {time}',
     'Admin': 'الإدارة',
@@ -250,6 +247,8 @@ export default {
     'Change your password too.': 'غيّر كلمة مرورك أيضًا.',
     'Changed the login of {on}': 'غيّر اسم دخول {on}',
     'Changed the organization profile: {how}': 'غيّر ملف المؤسسة: {how}',
+    'Changed the server settings: {how}': 'غيّر إعدادات الخادم: {how}',
+    'Changed the server setup: {how}': 'غيّر تهيئة الخادم: {how}',
     'Changed their recovery key or an encryption passkey':
         'غيّر مفتاح الاسترداد أو مفتاح مرور للتشفير',
     'Channel': 'قناة',
@@ -1613,6 +1612,7 @@ export default {
         'أضف صورًا يمكن للجميع استخدامها في الرسائل والتفاعلات.',
     'Added the emoji {how}': 'أضاف الرمز التعبيري {how}',
     'Removed the emoji {how}': 'أزال الرمز التعبيري {how}',
+    'Removed the server settings: {how}': 'أزال إعدادات الخادم: {how}',
     'Deleted the user group {how}': 'حذف مجموعة المستخدمين {how}',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'الأشخاص الذين يجدهم العضو في الدليل والبحث ويمكنه فتح ملفاتهم الشخصية.',

@@ -43,9 +43,6 @@ export default {
     'Add to channel': 'Zum Channel hinzufügen',
     'added by the server': 'vom Server hinzugefügt',
     'Added a passkey': 'Hat einen Passkey hinzugefügt',
-    'Changed the server settings: {how}': 'Hat Servereinstellungen geändert: {how}',
-    'Removed the server settings: {how}': 'Hat Servereinstellungen entfernt: {how}',
-    'Changed the server setup: {how}': 'Hat die Servereinrichtung geändert: {how}',
     'Added {on} to the cluster': 'Hat {on} zum Cluster hinzugefügt',
     'Added {time}': 'Hinzugefügt: {time}',
     'Admin': 'Admin',
@@ -261,6 +258,8 @@ export default {
     'Change your password too.': 'Ändere auch dein Passwort.',
     'Changed the login of {on}': 'Hat den Benutzernamen von {on} geändert',
     'Changed the organization profile: {how}': 'Hat das Profil der Organisation geändert: {how}',
+    'Changed the server settings: {how}': 'Hat Servereinstellungen geändert: {how}',
+    'Changed the server setup: {how}': 'Hat die Servereinrichtung geändert: {how}',
     'Changed their recovery key or an encryption passkey':
         'Hat den eigenen Wiederherstellungsschlüssel oder einen Passkey für die Verschlüsselung geändert',
     'Channel': 'Channel',
@@ -1542,6 +1541,7 @@ export default {
         'Füge Bilder hinzu, die alle in Nachrichten und Reaktionen verwenden können.',
     'Added the emoji {how}': 'Hat das Emoji {how} hinzugefügt',
     'Removed the emoji {how}': 'Hat das Emoji {how} entfernt',
+    'Removed the server settings: {how}': 'Hat Servereinstellungen entfernt: {how}',
     'Deleted the user group {how}': 'Hat die Benutzergruppe {how} gelöscht',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'Welche Personen ein Mitglied im Verzeichnis und in der Suche findet und wessen Profile es öffnen kann.',

@@ -42,9 +42,6 @@ export default {
     'Add to channel': 'Añadir al canal',
     'added by the server': 'añadido por el servidor',
     'Added a passkey': 'Añadió una llave de acceso',
-    'Changed the server settings: {how}': 'Cambió los ajustes del servidor: {how}',
-    'Removed the server settings: {how}': 'Eliminó los ajustes del servidor: {how}',
-    'Changed the server setup: {how}': 'Cambió la instalación del servidor: {how}',
     'Added {on} to the cluster': 'Añadió {on} al clúster',
     'Added {time}': 'Añadida: {time}',
     'Admin': 'Admin.',
@@ -259,6 +256,8 @@ export default {
     'Change your password too.': 'Cambia también tu contraseña.',
     'Changed the login of {on}': 'Cambió el nombre de usuario de {on}',
     'Changed the organization profile: {how}': 'Cambió el perfil de la organización: {how}',
+    'Changed the server settings: {how}': 'Cambió los ajustes del servidor: {how}',
+    'Changed the server setup: {how}': 'Cambió la instalación del servidor: {how}',
     'Changed their recovery key or an encryption passkey':
         'Cambió su clave de recuperación o una llave de acceso de cifrado',
     'Channel': 'Canal',
@@ -1524,6 +1523,7 @@ export default {
         'Añade imágenes que todos puedan usar en mensajes y reacciones.',
     'Added the emoji {how}': 'Añadió el emoji {how}',
     'Removed the emoji {how}': 'Quitó el emoji {how}',
+    'Removed the server settings: {how}': 'Eliminó los ajustes del servidor: {how}',
     'Deleted the user group {how}': 'Eliminó el grupo de usuarios {how}',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'A qué personas encuentra un miembro en el directorio y en la búsqueda, y qué perfiles puede abrir.',

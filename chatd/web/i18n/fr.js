@@ -43,9 +43,6 @@ export default {
     'Add to channel': 'Ajouter au canal',
     'added by the server': 'ajouté par le serveur',
     'Added a passkey': 'A ajouté une clé d’accès',
-    'Changed the server settings: {how}': 'A modifié les paramètres du serveur\u00a0: {how}',
-    'Removed the server settings: {how}': 'A supprimé les paramètres du serveur\u00a0: {how}',
-    'Changed the server setup: {how}': 'A modifié l’installation du serveur\u00a0: {how}',
     'Added {on} to the cluster': 'A ajouté {on} au cluster',
     'Added {time}': 'Ajoutée\u00a0: {time}',
     'Admin': 'Admin',
@@ -264,6 +261,8 @@ export default {
     'Change your password too.': 'Changez aussi votre mot de passe.',
     'Changed the login of {on}': 'A modifié l’identifiant de {on}',
     'Changed the organization profile: {how}': 'A modifié le profil de l’organisation\u00a0: {how}',
+    'Changed the server settings: {how}': 'A modifié les paramètres du serveur\u00a0: {how}',
+    'Changed the server setup: {how}': 'A modifié l’installation du serveur\u00a0: {how}',
     'Changed their recovery key or an encryption passkey':
         'A modifié sa clé de récupération ou une clé d’accès de chiffrement',
     'Channel': 'Canal',
@@ -1557,6 +1556,7 @@ export default {
         'Ajoutez des images que tout le monde peut utiliser dans les messages et les réactions.',
     'Added the emoji {how}': 'A ajouté l’émoji {how}',
     'Removed the emoji {how}': 'A retiré l’émoji {how}',
+    'Removed the server settings: {how}': 'A supprimé les paramètres du serveur\u00a0: {how}',
     'Deleted the user group {how}': 'A supprimé le groupe d’utilisateurs {how}',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'Les personnes qu’un membre trouve dans l’annuaire et la recherche, et dont il peut ouvrir le profil.',

@@ -42,9 +42,6 @@ export default {
     'Add to channel': 'チャンネルに追加',
     'added by the server': 'サーバーが追加',
     'Added a passkey': 'パスキーを追加しました',
-    'Changed the server settings: {how}': 'サーバー設定を変更しました: {how}',
-    'Removed the server settings: {how}': 'サーバー設定を削除しました: {how}',
-    'Changed the server setup: {how}': 'サーバー構成を変更しました: {how}',
     'Added {on} to the cluster': '{on}をクラスターに追加しました',
     'Added {time}': '追加日：{time}',
     'Admin': '管理',
@@ -256,6 +253,8 @@ export default {
     'Change your password too.': 'パスワードも変更してください。',
     'Changed the login of {on}': '{on}のログイン名を変更しました',
     'Changed the organization profile: {how}': '組織のプロフィールを変更しました：{how}',
+    'Changed the server settings: {how}': 'サーバー設定を変更しました: {how}',
+    'Changed the server setup: {how}': 'サーバー構成を変更しました: {how}',
     'Changed their recovery key or an encryption passkey':
         '復元キーまたは暗号化用のパスキーを変更しました',
     'Channel': 'チャンネル',
@@ -1501,6 +1500,7 @@ export default {
         '全員がメッセージやリアクションで使える画像を追加できます。',
     'Added the emoji {how}': '絵文字{how}を追加しました',
     'Removed the emoji {how}': '絵文字{how}を削除しました',
+    'Removed the server settings: {how}': 'サーバー設定を削除しました: {how}',
     'Deleted the user group {how}': 'ユーザーグループ{how}を削除しました',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'メンバーがディレクトリや検索で見つけたり、プロフィールを開いたりできる相手の範囲です。',

@@ -9,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from kit import (BUILD, DATA, TESTED, TOP, WORK, ClusterCase, Process, Result, User, at, cli, main, parley, request,
-                 run, until, write_settings)
+from kit import (BUILD, DATA, TESTED, TOP, WORK, ClusterCase, Process, Result, StrictS3, User, at, cli, main, parley,
+                 request, run, until, write_settings)
 
 MAIL = ["mail=smtp://127.0.0.1:1", "mail-from=Chat #1 <chat@example.org>", "origin=https://chat.example.org"]
 SECRET = "user:correct-horse-battery-staple-42"
@@ -266,6 +266,16 @@ class Settings(ClusterCase):
 
         self.one.parley("backup", "saved/plain").ok()
         cli("backup", "verify", "saved/plain").want("without --key, a new folder is not encrypted", 0)
+
+    def test_commands_find_scheduled_backups_in_a_bucket(self) -> None:
+        store = StrictS3(self.addCleanup, secret=SECRET.partition(":")[2])
+        server, bucket = store.url, "backups"
+        (self.one.dir / "backup.env").write_text(
+            f"PARLEY_BACKUP_DIR=s3://{bucket}/saved\n"
+            f"PARLEY_BACKUP_OPTIONS=--key=login --s3-endpoint {server} --s3-login login\n")
+        self.one.parley("backup").ok()
+        self.one.parley("backup", "verify", f"s3://{bucket}/saved").ok()
+        self.one.parley("backup", "verify", f"s3://{bucket}/saved2").want("another folder", 2, "--s3-endpoint")
 
     def test_another_key_changes_nothing(self) -> None:
         self.one.config("set", "limit-bots", 5).ok()
