@@ -300,9 +300,7 @@ static void stop_asked(uv_async_t *async)
 static void jobs_begin(struct worker *worker, unsigned count)
 {
     CHECK(count <= JOBS_MAX);
-    worker->jobs.assignment = assignment_open(worker->client, slice_str(JOBS_STREAM));
-    announce_skills(worker);
-    for (unsigned i = 0; i < count; i++)
+    for (unsigned i = worker->jobs.count; i < count; i++)
         worker->jobs.states[i] = worker->jobs.list[i]->begin(worker);
     uv_mutex_lock(&worker->told.mutex); /* Another thread may be serving metrics already. */
     worker->jobs.count = count;
@@ -315,12 +313,16 @@ struct pending_jobs {
 };
 
 /* Until the cluster is found, say why it is not. Jobs begin only then, so that they can rely on its
- * level, epoch and partitions. */
+ * level, epoch and partitions. The exception is the first job, which reports outages. */
 static void worker_found(void *arg, int err)
 {
     struct pending_jobs *pending = arg;
     struct worker *worker = pending->worker;
-    if (err == 0 && !worker->stop.under_way) jobs_begin(worker, pending->count);
+    if (err == 0 && !worker->stop.under_way) {
+        worker->jobs.assignment = assignment_open(worker->client, slice_str(JOBS_STREAM));
+        announce_skills(worker);
+        jobs_begin(worker, pending->count);
+    }
     if (err == 0 || err == ERR_CANCELED || worker->stop.under_way) {
         free(pending);
         return;
@@ -330,6 +332,7 @@ static void worker_found(void *arg, int err)
               "cannot reach any node of the cluster node=%s:%u reason=\"%s\"",
               config->nodes[0].host, config->nodes[0].port,
               client_is_superseded(worker->client) ? SUPERSEDED : err_text(err));
+    jobs_begin(worker, 1);
     client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, pending);
 }
 

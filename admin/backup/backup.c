@@ -50,6 +50,7 @@ enum {
 
 struct backup_options {
     struct folder_options folder;
+    uint64_t every_s;
     uint64_t rate_mib;
     bool quick, monthly, new_folder;
     const char *settings, *objects;
@@ -74,6 +75,7 @@ static const struct command_option OPTIONS[] = {
      "Also back up cold history and uploads from the S3 buckets that logd.ini and chatd.ini in DIR "
      "name",
      OPTION_NONEMPTY(backup_options, objects)},
+    {OPTION_EVERY(backup_options)},
     {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -593,7 +595,8 @@ static int run_with(struct cli *cli, const struct backup_options *options)
     if (rv == 0 && options->monthly) rv = series_enter_current(&job.folder, options->new_folder);
     if (rv == 0 && !options->monthly) rv = warn_of_months(&job.folder);
     if (rv == 0) rv = backup_make(&job);
-    if (conditions_report_job(cli, REPORT_BACKUP_FAILED, rv) == 0) backup_print(&job);
+    if (conditions_report_job(cli, REPORT_BACKUP_FAILED, options->every_s, rv) == 0)
+        backup_print(&job);
     if (job.lock != NULL) env_file_close(job.folder.env, job.lock);
     folder_close(&job.folder);
     backup_free(&job.backup);

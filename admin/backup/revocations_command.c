@@ -9,12 +9,14 @@
 
 struct revocations_options {
     struct folder_options folder;
+    uint64_t every_s;
     bool monthly;
 };
 
 static const struct command_option OPTIONS[] = {
     {"monthly", NULL, "Use the subfolder that `parley backup --monthly` uses",
      OPTION_FLAG(revocations_options, monthly)},
+    {OPTION_EVERY(revocations_options)},
     {OPTION_GROUP(revocations_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -62,7 +64,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     if (rv == 0 && options->monthly) rv = warn_if_unprotected(&folder);
     folder_close(&folder);
-    if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, rv) != 0) return rv;
+    if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, options->every_s, rv) != 0) return rv;
     return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),
                          "a restore will preserve deletions and revocations made before %s\n",
                          date_text(time_ms, time));

@@ -18,6 +18,7 @@
 
 struct verify_options {
     struct folder_options folder;
+    uint64_t every_s;
     int64_t until_ms;
     bool record;
     bool rows_only, salvage; /* These are set by backup_verify, and have no command-line flags. */
@@ -32,6 +33,7 @@ static const struct command_option OPTIONS[] = {
      "Record the result in the cluster, for `parley status` and the alerts; after damage, the next "
      "backup repairs it",
      OPTION_FLAG(verify_options, record)},
+    {OPTION_EVERY(verify_options)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
     {OPTION_GROUP(verify_options, cold, COLD_OPTIONS)},
     {0},
@@ -188,13 +190,14 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
 
 /* Record the result in the cluster. Call this only for the newest backup, because a damage report
  * makes the next backup reread and repair the existing files. */
-static int record_result(struct cli *cli, const struct backup_folder *folder, bool damaged, int rv)
+static int record_result(struct cli *cli, const struct verify_options *options,
+                         const struct backup_folder *folder, bool damaged, int rv)
 {
     if (damaged)
         return conditions_report_failure(cli->link, REPORT_BACKUP_DAMAGED, folder->path, rv);
     if (rv == 0 && conditions_reported(cli->link, REPORT_BACKUP_DAMAGED, folder->path))
         conditions_clear(cli->link, REPORT_BACKUP_DAMAGED);
-    return conditions_report_job(cli, REPORT_VERIFY_FAILED, rv);
+    return conditions_report_job(cli, REPORT_VERIFY_FAILED, options->every_s, rv);
 }
 
 static int verify_folder(struct cli *cli, const struct verify_options *options, const char *name,
@@ -203,6 +206,8 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
     struct backup_folder folder = {0};
     struct revocations revocations = {0};
     bool damaged = false;
+    if (options->every_s > 0 && !options->record)
+        return cli_fail(EXIT_USAGE, "--every requires --record");
     int rv = options->record ? cli_connect(cli) : cli_start_loop(cli);
     struct cold cold = {.checked = options->cold.url[0] != '\0'};
     if (rv == 0 && cold.checked) rv = objects_open(&cold.objects, cli->link, &options->cold, NULL);
@@ -216,7 +221,8 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
     if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
     if (rv == 0 && !options->salvage)
         rv = verify(&folder, backup, revocations.time_ms, options, &cold, &damaged);
-    if (options->record && options->until_ms == 0) rv = record_result(cli, &folder, damaged, rv);
+    if (options->record && options->until_ms == 0)
+        rv = record_result(cli, options, &folder, damaged, rv);
     objects_close(&cold.objects);
     revocations_free(&revocations);
     folder_close(&folder);

@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "chatd/health/facts.h"
 #include "log/base/level.h"
 #include "raft/wire/supersedes.h"
 
@@ -15,8 +16,7 @@ uint64_t survey_number(const json_t *tree, const char *key)
 
 uint64_t survey_version(const json_t *map)
 {
-    const char *text = json_string_value(json_object_get(map, "version"));
-    return text != NULL ? strtoull(text, NULL, 10) : survey_number(map, "version");
+    return health_map_version(map);
 }
 
 const json_t *survey_newest(const struct survey *survey)
@@ -57,11 +57,7 @@ bool survey_holds(const struct said *said, size_t part)
 
 bool survey_drained(const struct survey *survey, uint64_t number)
 {
-    const struct identity_node *node = identity_find(&survey->map, (uint8_t)number);
-    if (node == NULL || !node->drained) return false;
-    for (unsigned p = 0; p < survey->map.parts_count; p++)
-        if (replicas_find(&survey->map.placement.parts[p], (uint8_t)number) != NULL) return false;
-    return true;
+    return health_drained(&survey->map, number);
 }
 
 static void answer_index(struct survey *survey, const json_t *tree)
@@ -164,11 +160,6 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
 bool survey_connected(const struct survey *survey, uint64_t number)
 {
     return number <= IDENTITY_NODE_MAX && survey->connected[number];
-}
-
-bool survey_blocked(const struct survey *survey, uint64_t number)
-{
-    return survey_connected(survey, number) && !survey->answers[number];
 }
 
 bool survey_same(const json_t *a, const json_t *b, const char *key)

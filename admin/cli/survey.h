@@ -87,8 +87,6 @@ MUST_CHECK int survey_ask_mapped(struct survey *survey);
 enum survey_place survey_place(const struct said *said);
 /* Whether another node is connected to the node of this number. */
 bool survey_connected(const struct survey *survey, uint64_t number);
-/* Whether the node of this number did not answer, although another node is connected to it. */
-bool survey_blocked(const struct survey *survey, uint64_t number);
 /* The highest level that its build knows (log/base/level.h); 0: it did not answer. */
 unsigned survey_knows(const struct said *said);
 unsigned survey_all_know(const struct survey *survey); /* The lowest of those, or UINT_MAX. */

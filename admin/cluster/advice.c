@@ -3,75 +3,27 @@
 
 #include <stdio.h>
 
+#include "admin/cluster/health.h"
+
 enum { NUMBERS_BYTES = 8 + 5 * NODES_MAX };
 
-/* Whether the node responds and has data. A node that was restored from an older copy counts as
- * having data, because `parley status` has more specific advice for that case. */
 static bool has_data(const struct said *said)
 {
-    return json_object_get(said->tree, "partitions") != NULL ||
-           survey_number(said->tree, "past") != 0;
-}
-
-static bool voter_responds(const struct survey *survey, const json_t *voter)
-{
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *tree = survey->nodes[i].tree;
-        if (survey_number(tree, "past") != 0
-                ? survey_number(tree, "node") == survey_number(voter, "node")
-                : survey_number(tree, "raft_id") == replica_node_id(survey_number(voter, "id")))
-            return true;
-    }
-    return survey_blocked(survey, survey_number(voter, "node"));
-}
-
-/* Whether a partition has lost its majority. Use the voters that a replica reports, because the map
- * can include learners. Fall back to the map only if no replica of the partition responds. */
-static bool part_is_lost(const struct survey *survey, unsigned number)
-{
-    const struct replicas *row = &survey->map.placement.parts[number];
-    unsigned placed_count = 0;
-    bool listed = false;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *tree = survey->nodes[i].tree, *voter;
-        const json_t *part = json_array_get(json_object_get(tree, "partitions"), number);
-        const json_t *voters = json_object_get(part, "voters");
-        size_t k, up_count = 0;
-        json_array_foreach(voters, k, voter)
-        {
-            up_count += voter_responds(survey, voter);
-        }
-        if (2 * up_count > json_array_size(voters)) return false;
-        listed |= json_array_size(voters) > 0;
-        placed_count += has_data(&survey->nodes[i]) &&
-                        replicas_find(row, (uint8_t)survey_number(tree, "node")) != NULL;
-    }
-    return listed || 2 * placed_count <= row->count;
+    return health_has_data(said->tree);
 }
 
 bool advice_was_in_use(const struct survey *survey)
 {
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *part;
-        size_t k;
-        json_array_foreach(json_object_get(survey->nodes[i].tree, "partitions"), k, part)
-        {
-            if (survey_number(part, "last") > 1) return true;
-        }
-    }
-    return false;
+    struct health_facts facts;
+    health_of_survey(survey, &facts);
+    return partitions_were_used(&facts);
 }
 
 static unsigned lost_count(const struct survey *survey)
 {
-    unsigned count = 0;
-    bool missing = false;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        missing |= !has_data(&survey->nodes[i]);
-    if (!missing || !advice_was_in_use(survey)) return 0;
-    for (unsigned i = 0; i < survey->map.parts_count; i++)
-        count += part_is_lost(survey, i);
-    return count;
+    struct health_facts facts;
+    health_of_survey(survey, &facts);
+    return facts.lost_count;
 }
 
 static bool needs_backup(const struct survey *survey)
@@ -135,7 +87,7 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
              "nothing will be lost. If that data is gone for good, stop logd on %s and move each "
              "data directory aside. Then start logd with an empty data directory on every node, "
              "and run `parley cluster recover OLD-FOLDER... --nodes %s` (use the new addresses if "
-             "they change)%s",
+             "they change)%s. With parley-server, run `parley-server setup --recover` instead",
              count, PLURAL(survey->map.parts_count), count == 1 ? "has" : "have",
              numbers_text(survey, false, lost), numbers_text(survey, true, left),
              addresses_text(survey->cli, nodes, sizeof(nodes)),

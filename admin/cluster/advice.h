@@ -14,8 +14,7 @@
 
 enum { ADVICE_BYTES = SURVEY_CONFLICT_BYTES + NODES_MAX * IDENTITY_ADDRESS_BYTES };
 
-/* Whether the cluster has ever been in use, meaning that some Raft log has more than one entry. An
- * interrupted `parley cluster init` leaves only one. */
+/* See partitions_were_used in chatd/health/partitions.h. */
 bool advice_was_in_use(const struct survey *survey);
 /* Whether the cluster has been in use and now has a partition that cannot elect a leader, because
  * too few of its voters respond. */

@@ -33,11 +33,12 @@ const char *cold_nodes_cause(enum condition_id id)
     return CAUSES[id];
 }
 
-static void problem_add(void *problems, enum condition_id id, unsigned node, const char *text)
+static void problem_add(void *problems, const struct finding *finding)
 {
-    if (cold_nodes_cause(id) != NULL)
-        json_array_append_new(problems, json_pack("{s:i, s:s, s:s}", "node", node, "cause",
-                                                  cold_nodes_cause(id), "text", text));
+    const char *cause = cold_nodes_cause(finding->id);
+    if (cause != NULL)
+        json_array_append_new(problems, json_pack("{s:i, s:s, s:s}", "node", finding->node, "cause",
+                                                  cause, "text", finding->text));
 }
 
 json_t *cold_nodes_problems(const struct survey *survey)

@@ -4,22 +4,24 @@
  * more. If the cluster is unreachable, the operator notices that without a report. */
 #include "admin/cluster/conditions.h"
 
+#include <limits.h>
 #include <openssl/x509.h>
 #include <unistd.h>
 
+#include "admin/cluster/health.h"
 #include "chatd/health/records.h"
 #include "chatd/proto/json.h"
+#include "log/base/escape.h"
 
 enum { TEXT_BYTES_MAX = 1200, REPORT_MS = 3000, DAY_MS = 24 * 3600 * 1000 };
+enum { SESSION_POLLS = 4, SESSION_PAUSE_MS = 500 };
 
 void conditions_of_survey(const struct survey *survey, struct health_facts *out)
 {
     struct timespec now;
     CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
-    *out = (struct health_facts){.now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000,
-                                 .nodes_count = survey->cli->nodes_count};
-    for (unsigned i = 0; i < out->nodes_count; i++)
-        out->nodes[i] = (struct health_node){survey_node(survey, i), survey->nodes[i].tree};
+    health_of_survey(survey, out);
+    out->now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
 /* Return the operator certificate's name and expiration time, or NULL if TLS is off. */
@@ -35,11 +37,29 @@ static json_t *operator_json(const struct cli *cli)
     return report;
 }
 
+static void note_finding(void *found, const struct finding *finding)
+{
+    (void)finding;
+    *(bool *)found = true;
+}
+
+static bool lacks_front_ends(const struct health_facts *facts)
+{
+    bool found = false;
+    condition_check(facts, CONDITION_NO_FRONT_END, note_finding, &found);
+    return found;
+}
+
 void conditions_read_stored(const struct cli *cli, struct cli_link *link,
                             struct health_facts *facts)
 {
     link->task->deadline_ms = SURVEY_ASK_MS;
     health_read_stored(link->task, facts);
+    /* A newly elected leader needs a moment to learn of the front-ends. */
+    for (unsigned i = 0; i < SESSION_POLLS && lacks_front_ends(facts); i++) {
+        cli_sleep(link, SESSION_PAUSE_MS);
+        health_read_stored(link->task, facts);
+    }
     json_t *own = db_json(link->task, operator_json(cli));
     const json_t *reported = json_object_get(facts->reports, REPORT_OPERATOR);
     if (own == NULL || facts->reports == NULL) return;
@@ -78,14 +98,20 @@ int conditions_record_run(struct task *task, const char *name, const struct job_
     return record_write(task, RECORD_JOB, name, db_json(task, record));
 }
 
+static json_t *host_name(struct task *task)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    (void)gethostname(host, HOST_NAME_MAX);
+    return db_json(task, json_of_text(slice_str(host)));
+}
+
 int conditions_report_failure(struct cli_link *link, const char *kind, const char *where, int rv)
 {
-    struct slice text = slice_str(cli_last_failure());
-    if (text.len > TEXT_BYTES_MAX) text.len = TEXT_BYTES_MAX;
     link->task->deadline_ms = REPORT_MS;
-    (void)!health_report(link->task, kind,
-                         json_pack("{s:o, s:o}", "where", json_of_text(slice_str(where)), "text",
-                                   json_of_text(text)));
+    (void)!health_report(
+        link->task, kind,
+        json_pack("{s:o, s:O, s:o}", "where", json_of_text(slice_str(where)), "host",
+                  host_name(link->task), "text", one_line(link->task, cli_last_failure())));
     return rv;
 }
 
@@ -94,14 +120,59 @@ void conditions_clear(struct cli_link *link, const char *kind)
     (void)!health_report_clear(link->task, kind);
 }
 
-int conditions_report_job(struct cli *cli, const char *kind, int rv)
+/* Whether the job failed on another machine during the last period and a half. If each machine has
+ * its own backups, a success here must not hide that failure. */
+static bool fails_elsewhere(struct task *task, const char *kind, uint64_t every_s)
 {
-    if (cli->link == NULL || cli->link->client == NULL || rv == EXIT_NO_NODE) return rv;
-    if (rv == 0) conditions_clear(cli->link, kind);
-    /* Do not store EXIT_UNHEALTHY, because cluster health is reported separately. Store nothing if
-     * stderr is a terminal, because the operator has already seen the error. */
-    if (rv == 0 || rv == EXIT_UNHEALTHY || isatty(fileno(stderr))) return rv;
-    return conditions_report_failure(cli->link, kind, "", rv);
+    json_t *report;
+    return health_report_read(task, kind, &report) == 0 &&
+           json_object_get(report, "host") != NULL &&
+           !json_equal(json_object_get(report, "host"), host_name(task)) &&
+           imaxabs(env_wall_ms(task->env) - health_number(report, "time_ms")) <
+               (int64_t)every_s * 1500;
+}
+
+/* The job has the name of its systemd unit, without "parley-". */
+static void record_scheduled_run(struct task *task, const char *kind, uint64_t every_s)
+{
+    const char *name =
+        strcmp(kind, REPORT_BACKUP_FAILED) == 0 ? kind : task_format(task, "backup-%s", kind).data;
+    struct slice advice = task_format(task,
+                                      "It last ran on %s. Check it there, or move it to another "
+                                      "machine: see `systemctl status parley-%s.timer`",
+                                      json_string_value(host_name(task)), name);
+    task->deadline_ms = REPORT_MS;
+    (void)!conditions_record_run(
+        task, name, &(struct job_run){every_s, advice.data, "", .survives_restore = true});
+}
+
+int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, int rv)
+{
+    /* Do not store EXIT_UNHEALTHY, because cluster health is reported separately. */
+    if (cli->link == NULL || cli->link->client == NULL || rv == EXIT_NO_NODE ||
+        rv == EXIT_UNHEALTHY)
+        return rv;
+    if (rv == 0 && !fails_elsewhere(cli->link->task, kind, every_s))
+        conditions_clear(cli->link, kind);
+    if (every_s > 0) record_scheduled_run(cli->link->task, kind, every_s);
+    /* Store no failure if stderr is a terminal, because the operator has already seen it. */
+    return rv == 0 || isatty(fileno(stderr)) ? rv
+                                             : conditions_report_failure(cli->link, kind, "", rv);
+}
+
+static void print_warning(void *arg, const struct finding *finding)
+{
+    struct buf *text = task_buf(arg);
+    escape_text(slice_str(finding->sentence), text);
+    fprintf(stderr, "parley: %.*s\n", (int)text->len, (const char *)text->data);
+}
+
+void conditions_warn_of_leftovers(struct task *task, bool buckets)
+{
+    task->deadline_ms = REPORT_MS;
+    const struct health_facts *facts = health_read(task);
+    condition_check(facts, CONDITION_SEARCH_LEFTOVER, print_warning, task);
+    if (buckets) condition_check(facts, CONDITION_BUCKET_LEFTOVER, print_warning, task);
 }
 
 bool conditions_reported(struct cli_link *link, const char *kind, const char *where)

@@ -30,9 +30,16 @@ MUST_CHECK int conditions_record_run(struct task *task, const char *name,
 
 /* Record in the cluster the result of a job that may run unattended. `rv` is the job's exit code.
  * If it is 0, the job's failure report is cleared, and otherwise the last error message is stored.
- * Failures at a terminal are not stored, because the operator has already seen them. Returns
- * `rv`. */
-int conditions_report_job(struct cli *cli, const char *kind, int rv);
+ * Failures at a terminal are not stored, because the operator has already seen them. Unless
+ * `every_s` is 0, the cluster expects further runs at that interval. Returns `rv`. */
+int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, int rv);
+/* The option that sets the field `every_s` of `struct tag`. */
+#define OPTION_EVERY(tag)                                                                       \
+    "every", "SECONDS",                                                                         \
+        "Declare that a timer runs this command this often, so that three missed runs raise a " \
+        "warning",                                                                              \
+        OPTION_NUMBER(tag, every_s, 1, JOB_EVERY_S_MAX, "seconds", 0)
+
 /* Store the last cli_fail message as a health report about the data at `where`. Returns `rv`. */
 int conditions_report_failure(struct cli_link *link, const char *kind, const char *where, int rv);
 /* Whether the last report of this kind is about the path `where` or a path below it. */
@@ -41,6 +48,9 @@ void conditions_clear(struct cli_link *link, const char *kind);
 /* Record in the cluster when the local operator certificate expires, so that health checks can warn
  * before backups start to fail. */
 void conditions_report_operator(struct cli *cli);
+
+/* Print a warning for each search index, and optionally each bucket, that deletions miss. */
+void conditions_warn_of_leftovers(struct task *task, bool buckets);
 
 /* Check the settings of the empty node at address `at` before it joins. Fails if the cluster uses
  * encryption at rest or a cold history bucket and the node does not. The check is skipped if the

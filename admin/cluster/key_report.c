@@ -185,13 +185,6 @@ static void holder_print(const struct holder *holder)
     buf_free(&line);
 }
 
-bool key_report_front_ends_healthy(const struct key_report *report)
-{
-    for (size_t i = report->survey->cli->nodes_count; i < holders_count(report); i++)
-        if (holder_at(report, i).reload_error[0] != '\0') return false;
-    return true;
-}
-
 void key_report_print(const struct key_report *report)
 {
     bool any = false, down = false;

@@ -28,9 +28,7 @@ void key_report_free(struct key_report *report);
 bool key_report_deletable(const struct key_report *report, const char *id,
                           char why[KEY_REPORT_WHY_BYTES]);
 
-/* These functions produce the encryption section of `parley status`. key_report_front_ends_healthy
- * returns false if a front-end has rejected its key file. */
-bool key_report_front_ends_healthy(const struct key_report *report);
+/* These functions produce the encryption section of `parley status`. */
 void key_report_print(const struct key_report *report);
 json_t *key_report_json(const struct key_report *report);
 

@@ -1,8 +1,8 @@
 /* admin/cluster/search.c -- parley search status, and parley search rebuild. */
 #include "admin/cli/audit.h"
 #include "admin/cli/cli.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/db/search_control.h"
-#include "chatd/health/conditions.h"
 #include "chatd/proto/json.h"
 
 enum {
@@ -69,6 +69,7 @@ static int run_status(struct cli *cli)
     json_t *fronts;
     int rv = cli_connect(cli);
     if (rv == 0) rv = list_front_ends(cli->link->task, &fronts);
+    if (rv == 0 && !output_is_json()) conditions_warn_of_leftovers(cli->link->task, false);
     return rv != 0 ? rv : print_status(cli->link->task, fronts);
 }
 

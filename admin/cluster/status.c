@@ -11,6 +11,7 @@
 #include "admin/cluster/key_report.h"
 #include "admin/cluster/node_version.h"
 #include "admin/cluster/region_report.h"
+#include "chatd/proto/json.h"
 #include "log/base/pack.h"
 #include "raft/program/cert_watch.h"
 
@@ -51,6 +52,32 @@ static unsigned node_leads(const json_t *tree)
     return leads;
 }
 
+static json_t *front_ends_json(const struct health_facts *facts)
+{
+    json_t *list = facts->front_ends != NULL ? json_array() : json_null();
+    for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
+        const json_t *front = json_array_get(facts->front_ends, i);
+        json_array_append_new(list, json_pack("{s:s, s:s}", "name", json_member_text(front, "name"),
+                                              "version", health_version(front)));
+    }
+    return list;
+}
+
+static void front_ends_print(const struct health_facts *facts)
+{
+    if (facts->front_ends == NULL) return;
+    printf("front-ends:%s", json_array_size(facts->front_ends) == 0 ? " none found" : "");
+    for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
+        const json_t *front = json_array_get(facts->front_ends, i);
+        printf("%s ", i == 0 ? "" : ",");
+        output_escaped(json_member_slice(front, "name"));
+        printf(" (");
+        output_escaped(slice_str(health_version(front)));
+        putchar(')');
+    }
+    putchar('\n');
+}
+
 static void status_json(const struct survey *survey, const struct part_view *views, unsigned count,
                         const struct key_report *keys, const struct health_facts *facts,
                         bool healthy)
@@ -61,18 +88,19 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         char words[HEALTH_TEXT_BYTES], address[HEALTH_TEXT_BYTES];
         snprintf(address, sizeof(address), "%s", ADDRESS_TEXT(&survey->cli->nodes[i]));
         json_t *node = json_pack("{s:s, s:b, s:s}", "address", address, "up", said->tree != NULL,
-                                 "problem", health_of_node(said, words));
+                                 "problem", health_of_node(facts, i, words));
         json_object_set_new(node, "version", json_pack("s?", node_version(said)));
         json_object_set_new(node, "change", change_json(said));
         if (said->tree != NULL) json_object_set(node, "status", said->tree);
         json_array_append_new(nodes, node);
     }
     char advice[ADVICE_BYTES];
-    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o}", "healthy", (int)healthy,
+    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o}", "healthy", (int)healthy,
                           "advice", advice_text(survey, advice), "level", (int)survey_level(survey),
                           "nodes", nodes, "partitions", health_json(views, count),
                           "encryption_at_rest", key_report_json(keys), "cold_problems",
-                          cold_nodes_problems(survey), "conditions", conditions_json(facts)));
+                          cold_nodes_problems(survey), "conditions", conditions_json(facts),
+                          "front_ends", front_ends_json(facts)));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -162,14 +190,14 @@ static void encrypted_print_ranges(const struct survey *survey)
 }
 
 /* The table of a large cluster has scrolled off the screen by the last line. */
-static void problems_print(const struct survey *survey)
+static void problems_print(const struct survey *survey, const struct health_facts *facts)
 {
     bool numbers[IDENTITY_NODE_MAX + 1] = {false};
     char words[HEALTH_TEXT_BYTES];
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         uint8_t number = (uint8_t)survey_node(survey, i);
         if (survey->nodes[i].tree != NULL || !survey_drained(survey, number))
-            numbers[number] = health_of_node(&survey->nodes[i], words)[0] != '\0';
+            numbers[number] = health_of_node(facts, i, words)[0] != '\0';
     }
     if (nodes_print("the table shows problems with ", numbers)) putchar('\n');
 }
@@ -188,14 +216,14 @@ static void encrypted_print(const struct survey *survey)
 }
 
 /* `cluster init` and `cluster move` need their nodes named, so the whole command is shown. */
-static void command_print(const struct survey *survey)
+static void command_print(const struct survey *survey, const struct health_facts *facts)
 {
     unsigned empty_count = 0, moved_count = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
         const struct said *said = &survey->nodes[i];
         empty_count += json_is_string(json_object_get(said->tree, "folder")) &&
                        survey_number(said->tree, "past") == 0;
-        moved_count += health_needs_move(said);
+        moved_count += conditions_need_move(facts, &facts->nodes[i]);
     }
     bool fresh = empty_count == survey->cli->nodes_count && !survey->restoring;
     if (!fresh && moved_count == 0) return;
@@ -218,27 +246,34 @@ static void command_print(const struct survey *survey)
             "recover (from a data directory)\n");
 }
 
-/* The errors of a node are already in its row, or under the bucket. */
-static bool is_shown_above(enum condition_id id)
+struct printed {
+    bool in_row[IDENTITY_NODE_MAX + 1]; /* The finding in this node's row has been passed. */
+    bool advised[CONDITIONS_COUNT];
+};
+
+/* Print what the tables and the closing advice leave out. For a finding in a node's row or under
+ * the bucket, that is its advice, which is printed for only the first such node. */
+static void print_finding(void *arg, const struct finding *finding)
 {
-    return CONDITIONS[id].of_node != NULL && (CONDITIONS[id].flags & CONDITION_FAULT);
+    struct printed *printed = arg;
+    const struct condition *condition = &CONDITIONS[finding->id];
+    bool core = (condition->flags & CONDITION_CORE) != 0;
+    if (core && finding->node == 0 && finding->id != CONDITION_REPLICA_MISSING) return;
+    bool in_row = core && finding->node != 0 && !printed->in_row[(uint8_t)finding->node];
+    printed->in_row[(uint8_t)finding->node] |= in_row;
+    if (!in_row && cold_nodes_cause(finding->id) == NULL) {
+        printf("%s: ", condition_severity(condition));
+        output_escaped(slice_str(finding->sentence));
+        putchar('\n');
+    } else if (finding->advice != NULL && !printed->advised[finding->id]) {
+        printed->advised[finding->id] = true;
+        printf("for node %u: %s\n", finding->node, finding->advice);
+    }
 }
 
-static void print_finding(void *arg, enum condition_id id, unsigned node, const char *text)
+static void note_fault(void *healthy, const struct finding *finding)
 {
-    (void)arg;
-    if (is_shown_above(id)) return;
-    printf("%s: ", condition_severity(&CONDITIONS[id]));
-    if (node != 0) printf("node %u ", node);
-    output_escaped(slice_str(text));
-    putchar('\n');
-}
-
-static void note_fault(void *healthy, enum condition_id id, unsigned node, const char *text)
-{
-    (void)node;
-    (void)text;
-    if (CONDITIONS[id].flags & CONDITION_FAULT) *(bool *)healthy = false;
+    if (CONDITIONS[finding->id].flags & CONDITION_FAULT) *(bool *)healthy = false;
 }
 
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
@@ -253,7 +288,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         const struct said *said = &survey->nodes[i];
         char words[HEALTH_TEXT_BYTES], address[HEALTH_TEXT_BYTES], text[HEALTH_TEXT_BYTES];
         snprintf(address, sizeof(address), "%s", ADDRESS_TEXT(&survey->cli->nodes[i]));
-        health_of_node(said, words);
+        health_of_node(facts, i, words);
         unsigned number = survey_node(survey, i);
         if (said->tree == NULL)
             printf("%-5s %-22s %-17s %-6s %-9s %-11s %s", number_text(survey, i, text), address,
@@ -267,6 +302,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     bool large = survey->map.nodes_count > REPLICAS_MAX;
     (large ? encrypted_print_ranges : encrypted_print)(survey);
     key_report_print(keys);
+    front_ends_print(facts);
     group_report_print_map(&survey->map);
     printf("partitions: %u, %u with a leader\n", count, led);
     region_report_status(survey);
@@ -284,12 +320,12 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         printf("  %s: %s\n", views[p].words, list);
     }
     cold_nodes_print(survey);
-    command_print(survey);
+    command_print(survey, facts);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_describe(&survey->nodes[i], list)) printf("%s\n", list);
     if (change_moves(survey, list)) printf("%s\n", list);
-    conditions_check(facts, print_finding, NULL);
-    if (large) problems_print(survey);
+    conditions_check(facts, print_finding, &(struct printed){0});
+    if (large) problems_print(survey, facts);
     char advice[ADVICE_BYTES];
     if (advice_text(survey, advice)[0] != '\0') printf("%s\n", advice);
     printf("%s\n", healthy ? "healthy" : "UNHEALTHY");
@@ -327,7 +363,6 @@ static int run(struct cli *cli)
     int rv = survey_after_handovers(cli, &survey);
     if (rv != 0) return rv;
     unsigned count = health_of_partitions(&survey, views);
-    char why[STATUS_WHY_BYTES];
     struct key_report keys;
     key_report_make(&survey, &keys);
     struct health_facts facts;
@@ -337,7 +372,7 @@ static int run(struct cli *cli)
     bool linked = count > 0 && views[partition_of(slice_str(HEALTH_STREAM), count)].leader != 0 &&
                   cli_open(cli, &link, false) == 0;
     if (linked) conditions_read_stored(cli, &link, &facts);
-    bool healthy = !status_is_unhealthy(&survey, why) && key_report_front_ends_healthy(&keys);
+    bool healthy = true;
     conditions_check(&facts, note_fault, &healthy);
     if (output_is_json())
         status_json(&survey, views, count, &keys, &facts, healthy);

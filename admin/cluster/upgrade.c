@@ -6,8 +6,11 @@
 
 #include "admin/cluster/map.h"
 #include "chatd/db/roster.h"
-#include "log/base/bytes.h"
+#include "chatd/health/front_end.h"
+#include "chatd/proto/json.h"
 #include "log/base/level.h"
+
+enum { LISTEN_MS = 1500 }; /* Three heartbeats of each front-end. */
 
 /* Fail with every node that keeps the cluster from the new level, if there is any. */
 static int check_nodes(const struct survey *survey)
@@ -34,6 +37,36 @@ static int check_nodes(const struct survey *survey)
     return EXIT_UNHEALTHY;
 }
 
+/* Fail if a running front-end is too old, because it would ignore the rules of the new level. */
+static int check_front_ends(struct cli_link *link)
+{
+    const json_t *sessions;
+    struct stream_head head;
+    struct assignment *members = assignment_open(link->client, slice_str(JOBS_STREAM));
+    assignment_leave(members); /* This prompts the others' heartbeats, but takes no work. */
+    int err = db_head(link->task, slice_str(JOBS_STREAM), &head);
+    cli_sleep(link, LISTEN_MS);
+    unsigned count = front_ends_below(link->task, members, LEVEL_MAX, &sessions);
+    assignment_close(members);
+    if (err != 0 || sessions == NULL)
+        return cli_fail(EXIT_UNHEALTHY, "cannot list the front-ends: run `parley status`");
+    if (count == 0) return 0;
+    struct buf *names = task_buf(link->task);
+    unsigned named = 0;
+    for (size_t i = 0; i < json_array_size(sessions); i++) {
+        const json_t *front = json_array_get(sessions, i);
+        if (health_number(front, "level") >= LEVEL_MAX) continue;
+        buf_printf(names, "; %s runs %s", json_member_text(front, "name"), health_version(front));
+        named++;
+    }
+    if (named < count)
+        buf_printf(names, "; %u of them run%s 0.3", count - named, count - named == 1 ? "s" : "");
+    return cli_fail(EXIT_UNHEALTHY,
+                    "cannot upgrade to cluster level %u until every front-end is upgraded or "
+                    "stopped: %.*s. Check `chatd --version` on each machine",
+                    (unsigned)LEVEL_MAX, (int)names->len - 2, (const char *)names->data + 2);
+}
+
 /* Whether every node has the level on its disk. */
 static bool is_taken(const struct survey *survey)
 {
@@ -47,6 +80,7 @@ static int raise_level(struct cli *cli, const struct survey *survey)
     json_t *map;
     int rv = check_nodes(survey);
     if (rv == 0) rv = cli_connect(cli);
+    if (rv == 0) rv = check_front_ends(cli->link);
     if (rv != 0) return rv;
     int err = map_read(cli->link, survey, &map);
     if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster map: %s", err_text(err));

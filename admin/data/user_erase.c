@@ -3,6 +3,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
+#include "admin/cluster/conditions.h"
 #include "admin/data/deletion_preview.h"
 #include "admin/data/erase.h"
 #include "admin/users/people.h"
@@ -68,6 +69,7 @@ static int erase_person(struct cli *cli, const struct person_view *person)
             "the erasure is incomplete; run `parley user erase %s` again to continue: %s",
             person->id, err_text(err));
     print_result(&erasure, person);
+    conditions_warn_of_leftovers(cli->link->task, true);
     return EXIT_FINE;
 }
 

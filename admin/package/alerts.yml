@@ -274,3 +274,25 @@ groups:
         annotations:
           summary: A consumer of application streams is behind
           description: Run `parley status` for details and advice.
+      # The second part covers a node that runs, but has no data.
+      - alert: ParleyUnhealthy
+        expr: max by (name) (chatd_health_condition{alert="ParleyUnhealthy"}) == 1 or (max by (name) (chatd_health_condition{name="node_down"}) == 1 unless on () up{job="parley-logd"} == 0)
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: A fault stops messages, or will after one more failure
+          description: Run `parley status` for details and advice.
+      - alert: ParleyJobFails
+        expr: max by (name) (chatd_health_condition{alert="ParleyJobFails"}) == 1
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: A periodic job has failed or stopped
+          description: Run `parley status` for details and advice.
+      - alert: ParleyNeedsAttention
+        expr: max by (name) (chatd_health_condition{alert="ParleyNeedsAttention"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: A health condition needs attention
+          description: Run `parley status` for details and advice.

@@ -1,10 +1,12 @@
 /* admin/users/bot_list.c -- parley bot list. */
 #include "admin/users/user_format.h"
+#include "chatd/health/facts.h"
 
 enum { PAGE_BOTS = 100 };
 
 /* Add the next bots of the scan to the table. Returns how many were read, or an ERR_*. */
-static int list_page(struct cli_link *link, struct db_scan *scan, struct output_table *table)
+static int list_page(struct cli_link *link, struct db_scan *scan, const json_t *suspended,
+                     struct output_table *table)
 {
     struct person_view bots[PAGE_BOTS] = {0};
     unsigned count = 0;
@@ -18,7 +20,10 @@ static int list_page(struct cli_link *link, struct db_scan *scan, struct output_
         if (bot->off || bot->name == NULL) continue;
         json_t *json = json_pack("{s:s, s:s, s:o*}", "user", bot->id, "name", bot->name, "seen",
                                  bot->seen_ms > 0 ? json_integer(bot->seen_ms) : NULL);
-        output_row(table, json, "%s\t%s\t%s", bot->name, bot->id, user_last_seen(bot, seen));
+        bool stopped = json_object_get(suspended, bot->id) != NULL;
+        if (stopped) json_object_set(json, "suspended", json_true());
+        output_row(table, json, "%s\t%s\t%s%s", bot->name, bot->id, user_last_seen(bot, seen),
+                   stopped ? " (suspended)" : "");
     }
     people_free(bots, count);
     return err != 0 ? err : (int)count;
@@ -29,6 +34,9 @@ static int run(struct cli *cli)
     struct output_table table = {0};
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
+    json_t *report;
+    int err = health_report_read(cli->link->task, REPORT_SUSPENDED_BOTS, &report);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     /* The user directory has one entry per bot, keyed by id, so scan for the prefix of bot ids. */
     struct db_scan *scan =
         db_scan(cli->link->task,
@@ -37,7 +45,7 @@ static int run(struct cli *cli)
     output_row(&table, NULL, "name\tid\tlast seen");
     int count = PAGE_BOTS;
     while (count == PAGE_BOTS)
-        count = list_page(cli->link, scan, &table);
+        count = list_page(cli->link, scan, json_object_get(report, "found"), &table);
     output_table_print(&table);
     return count >= 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", err_text(count));
 }

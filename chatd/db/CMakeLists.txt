@@ -22,6 +22,7 @@ target_sources(parley_chat PRIVATE
   roster.c
   rows.c
   search_control.c
+  search_leftovers.c
   timers.c
   tombstone.c
   user_codec.c

@@ -666,6 +666,10 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* a/<condition> marks a health problem that was announced to administrators. */
 #define HEALTH_ANNOUNCED "a/"
 #define HEALTH_BOT "bot" /* The id of the bot that posts alerts, as plain text. */
+/* What the cluster expects to exist (chatd/health/records.h, LEVEL_JOB_REPORTS). */
+#define RECORD_JOB "j/"
+#define RECORD_FRONT_END "f/"
+#define RECORD_BUCKET "x/"
 
 /* <name>#<letter> holds a part of an encrypted document (admin/config/vault.h, LEVEL_VAULT). */
 #define VAULT_STREAM "sys/config"

@@ -2,14 +2,20 @@
 add_library(parley_conditions STATIC
   certificates.c
   conditions.c
-  nodes.c)
+  derived.c
+  node_checks.c
+  partitions.c
+  service_checks.c)
 target_link_libraries(parley_conditions PUBLIC
   parley_raft)
 
 target_sources(parley_chat PRIVATE
+  accounts.c
   announce.c
   facts.c
+  front_end.c
   job.c
   namespaces.c
   op_health.c
+  recipient_cache.c
   records.c)

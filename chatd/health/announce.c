@@ -8,11 +8,15 @@
 #include "chatd/bots/bot.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/db/rank.h"
+#include "chatd/health/recipient_cache.h"
+#include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/bytes.h"
+#include "log/base/pack.h"
 
 enum {
-    RELIST_MS = 3600 * 1000,
+    ADMINS_MAX = 25,
+    RELIST_MS = 10 * 60 * 1000,
+    EMAIL_ROUNDS_MAX = 60, /* An email that nobody has received is retried at this many checks. */
     DETAILS_BYTES_MAX = 8000, /* Leaves space in the message for the conditions' titles. */
     ATTRIBUTES_MAX = 256,
 };
@@ -21,47 +25,113 @@ enum {
  * query read it together with the announced conditions. */
 #define LAST_ANNOUNCEMENT HEALTH_ANNOUNCED "_last"
 
-static bool has(condition_set set, unsigned id)
+void announcer_open(struct announcer *announcer, struct worker *worker)
 {
-    return (set >> id & 1) != 0;
+    *announcer = (struct announcer){.worker = worker,
+                                    .settled = json_object(),
+                                    .posted = json_object(),
+                                    .mailed = json_object(),
+                                    .admins = json_object()};
 }
 
-static struct slice announced_key(struct task *task, unsigned id)
+void announcer_close(struct announcer *announcer)
 {
-    return db_name(task, HEALTH_ANNOUNCED, slice_str(CONDITIONS[id].name));
+    json_t *owned[] = {announcer->settled, announcer->posted, announcer->mailed,
+                       announcer->mailing, announcer->admins, announcer->cached};
+    for (size_t i = 0; i < ARRAY_COUNT(owned); i++)
+        json_decref(owned[i]);
 }
 
-int announcer_load(struct task *task, struct announcer *announcer)
+static bool can_mail(const struct announcer *announcer)
 {
-    struct slice rows;
-    int err =
-        db_list(task, slice_str(HEALTH_STREAM), slice_str(HEALTH_ANNOUNCED), ATTRIBUTES_MAX, &rows);
-    if (err != 0) return err;
-    condition_set posted = 0;
+    return announcer->worker->front->config->mail.server != NULL;
+}
+
+/* ---- sets of problems ---- */
+
+const char *announcer_key(struct task *task, const struct finding *finding)
+{
+    return task_format(task, "%s%s%.200s", CONDITIONS[finding->id].name,
+                       finding->subject[0] != '\0' ? "/" : "", finding->subject)
+        .data;
+}
+
+/* Add a key to the set, unless its condition is unknown to this version. */
+static void add_key(json_t *set, struct slice key)
+{
+    struct slice rest;
     for (unsigned id = 0; id < CONDITIONS_COUNT; id++)
-        if (find_item(rows, announced_key(task, id)).version != 0) posted |= (condition_set)1 << id;
-    /* If another front-end has announced a change, it has also sent the emails, so update `mailed`
-     * too. */
-    condition_set changed = announcer->loaded ? posted ^ announcer->posted : ~(condition_set)0;
-    announcer->mailed = (announcer->mailed & ~changed) | (posted & changed);
-    announcer->posted = posted;
-    announcer->posted_version = find_item(rows, slice_str(LAST_ANNOUNCEMENT)).version;
-    announcer->loaded = true;
-    return 0;
+        if (slice_after(key, CONDITIONS[id].name, &rest) &&
+            (rest.len == 0 || slice_starts(rest, "/")))
+            json_object_setn_new(set, key.data, key.len, json_integer(id));
+}
+
+static json_t *difference(struct task *task, json_t *set, json_t *without)
+{
+    json_t *result = db_json(task, json_copy(set));
+    for (void *at = json_object_iter(without); at != NULL; at = json_object_iter_next(without, at))
+        json_object_del(result, json_object_iter_key(at));
+    return result;
+}
+
+static void assign(json_t **field, json_t *value)
+{
+    json_decref(*field);
+    *field = json_copy(value);
+}
+
+static void read_cache(struct task *task, struct announcer *announcer)
+{
+    announcer->cached = recipient_cache_read(task, announcer->worker);
+    json_t *mailed = json_object_get(announcer->cached, "mailed");
+    for (void *at = json_object_iter(mailed); at != NULL; at = json_object_iter_next(mailed, at)) {
+        add_key(announcer->mailed, slice_str(json_object_iter_key(at)));
+        add_key(announcer->settled, slice_str(json_object_iter_key(at)));
+    }
+    json_object_update_missing(announcer->admins, json_object_get(announcer->cached, "admins"));
+}
+
+static void write_cache(struct task *task, struct announcer *announcer)
+{
+    json_t *content =
+        db_json(task, json_pack("{s:O, s:O}", "admins", announcer->admins, "mailed",
+                                difference(task, announcer->mailed, announcer->posted)));
+    if (announcer->cached != NULL && !json_equal(content, announcer->cached) &&
+        recipient_cache_write(task, announcer->worker, content))
+        assign(&announcer->cached, content);
+}
+
+bool announcer_load(struct task *task, struct announcer *announcer,
+                    const struct health_facts *facts)
+{
+    if (announcer->cached == NULL && can_mail(announcer)) read_cache(task, announcer);
+    if (facts->reports == NULL) return false;
+    json_t *posted = db_json(task, json_object());
+    struct db_scan *scan = db_scan(
+        task,
+        query_attributes(slice_str(HEALTH_STREAM), slice_str(HEALTH_ANNOUNCED), ATTRIBUTES_MAX));
+    for (struct item_view item; db_next_item(scan, &item);) {
+        if (slice_is(item.key, LAST_ANNOUNCEMENT)) announcer->posted_version = item.version;
+        add_key(posted, slice_from(item.key, strlen(HEALTH_ANNOUNCED)));
+    }
+    if (scan->err != 0) return false;
+    /* A front-end that has announced a change has also sent the emails. */
+    json_t *started = difference(task, posted, announcer->posted);
+    json_t *ended = difference(task, announcer->posted, posted);
+    assign(&announcer->mailed, difference(task, announcer->mailed, ended));
+    assign(&announcer->settled, difference(task, announcer->settled, ended));
+    json_object_update(announcer->mailed, started);
+    json_object_update(announcer->settled, started);
+    assign(&announcer->posted, posted);
+    return true;
 }
 
 /* ---- recipients ---- */
 
-struct admin_list {
-    unsigned count;
-    struct announce_recipient admins[ANNOUNCE_ADMINS_MAX];
-};
-
-static void add_admin(void *arg, const struct person_view *person)
+static void add_admin(void *admins, const struct person_view *person)
 {
-    struct admin_list *list = arg;
-    if (list->count < ANNOUNCE_ADMINS_MAX)
-        memcpy(list->admins[list->count++].user, person->id, sizeof(person->id));
+    if (json_object_size(admins) < ADMINS_MAX)
+        json_object_set_new(admins, person->id, json_string(""));
 }
 
 static int list_admins(struct task *task, struct announcer *announcer)
@@ -71,79 +141,126 @@ static int list_admins(struct task *task, struct announcer *announcer)
         {.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)}};
     const struct people_query wanted = {.words = "",
                                         .after = "",
-                                        .limit = ANNOUNCE_ADMINS_MAX,
+                                        .limit = ADMINS_MAX,
                                         .no_bots = true,
                                         .list = DIRECTORY_ADMINS,
                                         .checks = checks,
                                         .checks_count = ARRAY_COUNT(checks)};
-    struct admin_list *list = task_alloc(task, sizeof(*list));
+    json_t *admins = db_json(task, json_object()), *value;
     char next[DIRECTORY_KEY_BYTES + 1];
-    int err = people_list(task, &wanted, add_admin, list, next);
-    for (struct announce_recipient *admin = list->admins;
-         admin < list->admins + list->count && err == 0; admin++) {
-        struct slice rows;
-        err = db_list(task, db_name(task, USER_STREAM, slice_str(admin->user)),
-                      slice_str(LOGIN_STREAMS), ATTRIBUTES_MAX, &rows);
-        struct slice address = err == 0 ? email_address(rows) : slice_str("");
-        if (address.len > 0 && address.len < sizeof(admin->address))
-            memcpy(admin->address, address.data, address.len);
-    }
+    const char *user;
+    bool awaits_address = can_mail(announcer);
+    int err = people_list(task, &wanted, add_admin, admins, next);
     if (err != 0) return err;
-    memcpy(announcer->admins, list->admins, sizeof(list->admins));
-    announcer->admins_count = list->count;
-    announcer->listed_ms = env_now_ms(task->env);
+    json_object_foreach(admins, user, value)
+    {
+        struct slice rows;
+        err = db_list(task, db_name(task, USER_STREAM, slice_str(user)), slice_str(LOGIN_STREAMS),
+                      ATTRIBUTES_MAX, &rows);
+        if (err != 0) return err;
+        struct slice address = email_address(rows);
+        if (address.len > 0) json_string_setn(value, address.data, address.len);
+        awaits_address &= address.len == 0;
+    }
+    assign(&announcer->admins, admins);
+    announcer->relist_ms = awaits_address ? 0 : env_now_ms(task->env) + RELIST_MS;
     return 0;
 }
 
 /* ---- formatting an announcement ---- */
 
 struct details {
-    enum condition_id id;
+    struct task *task;
+    const json_t *started;
     struct buf *text;
 };
 
-static void add_detail(void *arg, enum condition_id id, unsigned node, const char *text)
+static void add_detail(void *arg, const struct finding *finding)
 {
     const struct details *details = arg;
-    if (id != details->id || details->text->len > DETAILS_BYTES_MAX) return;
-    buf_str(details->text, "- ");
-    if (node != 0) buf_printf(details->text, "node %u ", node);
-    buf_printf(details->text, "%s\n", text);
+    if (details->text->len <= DETAILS_BYTES_MAX &&
+        json_object_get(details->started, announcer_key(details->task, finding)) != NULL)
+        buf_printf(details->text, "- %s\n", finding->sentence);
 }
 
-static struct slice describe(struct task *task, const struct health_facts *facts,
-                             condition_set before, condition_set current)
+/* If the set has problems of this condition, append a heading. Resolved problems have no findings
+ * to show, so their subjects are listed. */
+static void add_heading(struct buf *text, json_t *set, enum condition_id id, bool resolved)
+{
+    const char *key, *kind = CONDITIONS[id].flags & CONDITION_FAULT ? "Error" : "Warning";
+    const json_t *value;
+    size_t start = text->len;
+    json_object_foreach(set, key, value)
+    {
+        const char *slash = strchr(key, '/');
+        if (json_integer_value(value) != id) continue;
+        if (text->len == start)
+            buf_printf(text, "%s%s: %s.\n", start > 0 ? "\n" : "", resolved ? "Resolved" : kind,
+                       CONDITIONS[id].title);
+        if (resolved && slash != NULL && text->len <= DETAILS_BYTES_MAX)
+            buf_printf(text, "- %s\n", slash + 1);
+    }
+}
+
+static struct slice describe(struct task *task, const struct health_facts *facts, json_t *before,
+                             json_t *current)
 {
     struct buf *text = task_buf(task);
+    json_t *started = difference(task, current, before), *ended = difference(task, before, current);
     for (enum condition_id id = 0; id < CONDITIONS_COUNT; id++) {
-        if (has(before, id) == has(current, id)) continue;
-        const char *kind = !has(current, id)                        ? "Resolved"
-                           : CONDITIONS[id].flags & CONDITION_FAULT ? "Error"
-                                                                    : "Warning";
-        buf_printf(text, "%s%s: %s.\n", text->len > 0 ? "\n" : "", kind, CONDITIONS[id].title);
-        if (has(current, id)) conditions_check(facts, add_detail, &(struct details){id, text});
+        add_heading(text, started, id, false);
+        condition_check(facts, id, add_detail, &(struct details){task, started, text});
     }
+    for (enum condition_id id = 0; id < CONDITIONS_COUNT; id++)
+        add_heading(text, ended, id, true);
     return buf_bytes(text);
 }
 
 /* ---- delivery ---- */
 
+static void finish_mailing(struct announcer *announcer)
+{
+    assign(&announcer->mailed, announcer->mailing);
+    announcer->email_rounds = 0;
+}
+
+static void email_done(void *arg, enum smtp_outcome outcome)
+{
+    struct announcer *announcer = arg;
+    announcer->emails_pending--;
+    if (outcome != SMTP_FAILED || announcer->email_rounds >= EMAIL_ROUNDS_MAX)
+        finish_mailing(announcer);
+}
+
 static void send_emails(struct task *task, struct announcer *announcer,
-                        const struct health_facts *facts, condition_set current)
+                        const struct health_facts *facts, json_t *current)
 {
     struct worker *worker = announcer->worker;
-    struct email email = {.subject = current & ~announcer->mailed ? "Parley needs attention"
-                                                                  : "A Parley problem is resolved",
-                          .text = describe(task, facts, announcer->mailed, current)};
-    if (worker->stop.under_way || email_queue_full(worker, slice_str(""))) return;
-    announcer->mailed = current;
-    for (unsigned i = 0; i < announcer->admins_count; i++) {
-        email.user = slice_str(announcer->admins[i].user);
-        email.to = slice_str(announcer->admins[i].address);
+    const char *user;
+    const json_t *address;
+    if (json_equal(current, announcer->mailed) || announcer->emails_pending > 0 ||
+        worker->stop.under_way || email_queue_full(worker, slice_str("")))
+        return;
+    struct email email = {
+        .subject = json_object_size(difference(task, current, announcer->mailed)) > 0
+                       ? "Parley needs attention"
+                       : "A Parley problem is resolved",
+        .text = describe(task, facts, announcer->mailed, current),
+        .done = email_done,
+        .arg = announcer};
+    assign(&announcer->mailing, current);
+    announcer->email_rounds++;
+    json_object_foreach(announcer->admins, user, address)
+    {
+        email.user = slice_str(user);
+        email.to = json_slice(address);
         email.id = env_random(task->env);
-        if (worker->front->config->mail.server != NULL && mail_address_valid(email.to))
-            email_post(worker, &email);
+        if (!can_mail(announcer) || !id_valid(email.user) || !mail_address_valid(email.to))
+            continue;
+        announcer->emails_pending++;
+        email_post(worker, &email);
     }
+    if (announcer->emails_pending == 0) finish_mailing(announcer);
 }
 
 /* Find the health bot. Create one if there is none, or if an administrator has removed it. */
@@ -163,54 +280,76 @@ static int find_bot(struct task *task, struct slice *id)
     return db_commit(txn);
 }
 
-/* Send `text` to each administrator as a direct message. The idempotency key consists of `current`
- * and `posted_version`. While both are unchanged, a retry creates no duplicates. */
-static int post_to_admins(struct task *task, const struct announcer *announcer, struct slice text,
-                          condition_set current)
+/* Send `text` to each administrator as a direct message. The idempotency key consists of the
+ * settled problems and `posted_version`. While both are unchanged, a retry creates no duplicates.
+ */
+static int post_to_admins(struct task *task, const struct announcer *announcer, struct slice text)
 {
     struct slice bot;
+    const char *problem, *user;
+    const json_t *unused;
+    uint64_t hash = 0;
+    json_object_foreach(announcer->settled, problem, unused)
+    {
+        hash ^= hash64(slice_str(problem));
+    }
+    struct slice key = task_format(task, "%" PRIx64 ":%" PRIx64, announcer->posted_version, hash);
     int err = find_bot(task, &bot);
-    for (unsigned i = 0; i < announcer->admins_count && err == 0; i++) {
+    if (err != 0) return err;
+    json_object_foreach(announcer->admins, user, unused)
+    {
         char chat[CHAT_BYTES_MAX];
         struct buf *fields = task_buf(task);
-        struct slice key =
-            task_format(task, "%" PRIx64 ":%" PRIx64, announcer->posted_version, current);
-        hook_send_fields(fields, chat_direct(bot, slice_str(announcer->admins[i].user), chat),
-                         key.data, text, slice_str(""));
+        hook_send_fields(fields, chat_direct(bot, slice_str(user), chat), key.data, text,
+                         slice_str(""));
         int status = rpc_call(task, announcer->worker, bot, "send", buf_bytes(fields)).status;
-        if (status >= 500 || status == 429) err = ERR_BUSY;
         if (status != 200)
-            diag_warn(&announcer->worker->diag, "health", "cannot post to user=%s code=%d",
-                      announcer->admins[i].user, status);
+            diag_warn(&announcer->worker->diag, "health", "cannot post to user=%s code=%d", user,
+                      status);
+        if (status >= 500 || status == 429) return ERR_BUSY;
     }
-    return err;
+    return 0;
 }
 
-static void post(struct task *task, struct announcer *announcer, const struct health_facts *facts,
-                 condition_set current)
+static void mark_all(struct db_txn *txn, json_t *set, const char *value)
 {
-    struct slice text = describe(task, facts, announcer->posted, current);
-    if (post_to_admins(task, announcer, slice_range(text, 0, text.len - 1), current) != 0) return;
+    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at))
+        db_set_or_drop(txn,
+                       db_name(txn->task, HEALTH_ANNOUNCED, slice_str(json_object_iter_key(at))),
+                       slice_str(value));
+}
+
+static void post(struct task *task, struct announcer *announcer, const struct health_facts *facts)
+{
+    struct slice text = describe(task, facts, announcer->posted, announcer->settled);
+    if (post_to_admins(task, announcer, slice_range(text, 0, text.len - 1)) != 0) return;
     struct db_txn *txn = db_txn(task, slice_str(HEALTH_STREAM));
-    for (unsigned id = 0; id < CONDITIONS_COUNT; id++)
-        if (has(announcer->posted ^ current, id))
-            db_set_or_drop(txn, announced_key(task, id),
-                           slice_str(has(current, id) ? VALUE_SET : ""));
+    mark_all(txn, difference(task, announcer->settled, announcer->posted), VALUE_SET);
+    mark_all(txn, difference(task, announcer->posted, announcer->settled), "");
     db_set(txn, slice_str(LAST_ANNOUNCEMENT), slice_str(VALUE_SET));
     if (db_commit(txn) != 0) return;
-    announcer->posted = current;
+    assign(&announcer->posted, announcer->settled);
     announcer->posted_version = txn->outcome.version;
 }
 
 void announcer_update(struct task *task, struct announcer *announcer,
-                      const struct health_facts *facts, condition_set current)
+                      const struct health_facts *facts, enum announcer_role role)
 {
-    bool stale =
-        announcer->listed_ms == 0 || env_now_ms(task->env) - announcer->listed_ms > RELIST_MS;
-    bool news = current != announcer->posted || current != announcer->mailed;
-    bool listed = facts->reports != NULL && (stale || news) && list_admins(task, announcer) == 0;
+    json_t *current = announcer->settled;
+    if (role == ANNOUNCER_STANDBY) {
+        /* A standby reports only the end of the problems that it emailed while it was cut off. */
+        json_t *own = difference(task, announcer->mailed, announcer->posted);
+        current = difference(task, announcer->mailed, difference(task, own, announcer->settled));
+    }
+    bool posts = role == ANNOUNCER_ACTIVE && !json_equal(current, announcer->posted);
+    bool stale = can_mail(announcer) && env_now_ms(task->env) >= announcer->relist_ms;
+    bool listed = role != ANNOUNCER_CUT_OFF &&
+                  (stale || posts || !json_equal(current, announcer->mailed)) &&
+                  list_admins(task, announcer) == 0;
     /* If there is no administrator yet, postpone the announcement. */
-    if (announcer->admins_count == 0) return;
-    if (current != announcer->mailed) send_emails(task, announcer, facts, current);
-    if (listed && current != announcer->posted) post(task, announcer, facts, current);
+    if (json_object_size(announcer->admins) > 0) {
+        send_emails(task, announcer, facts, current);
+        if (listed && posts) post(task, announcer, facts);
+    }
+    write_cache(task, announcer);
 }

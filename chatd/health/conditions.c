@@ -1,10 +1,7 @@
 /* chatd/health/conditions.c -- see conditions.h. */
 #include "chatd/health/conditions.h"
 
-#include <inttypes.h>
-
-#include "chatd/proto/duration.h"
-#include "chatd/proto/json.h"
+#include "chatd/health/checks.h"
 #include "raft/program/cert.h"
 
 enum {
@@ -19,112 +16,7 @@ enum {
     NAMESPACE_LINES_MAX = 10, /* For each condition. */
 };
 
-static bool is_set(const struct health_node *node, const char *flag)
-{
-    return json_is_true(json_object_get(node->status, flag));
-}
-
-static const json_t *section(const struct health_node *node, const char *name)
-{
-    return json_object_get(node->status, name);
-}
-
-static const json_t *partition(const struct health_node *node, size_t place)
-{
-    return json_array_get(section(node, "partitions"), place);
-}
-
-/* ---- nodes and disks ---- */
-
-static bool is_drained(const struct health_facts *facts, unsigned number)
-{
-    for (unsigned i = 0; i < facts->nodes_count; i++) {
-        const json_t *members = json_object_get(section(&facts->nodes[i], "map"), "nodes");
-        for (size_t k = 0; k < json_array_size(members); k++) {
-            const json_t *member = json_array_get(members, k);
-            if (health_number(member, "node") == number)
-                return json_is_true(json_object_get(member, "drained"));
-        }
-    }
-    return false;
-}
-
-static void node_down(const struct health_facts *facts, const struct health_node *node,
-                      struct buf *text)
-{
-    if (section(node, "partitions") == NULL && !is_drained(facts, node->number))
-        buf_str(text, "is down or has no data: run `parley status` for advice");
-}
-
-static void replica_stopped(const struct health_facts *facts, const struct health_node *node,
-                            struct buf *text)
-{
-    (void)facts;
-    for (size_t i = 0; partition(node, i) != NULL && text->len == 0; i++)
-        if (json_is_string(json_object_get(partition(node, i), "stopped")))
-            buf_printf(text, "has stopped its replica of partition %" PRId64 ": check its log",
-                       health_number(partition(node, i), "part"));
-}
-
-static void possible_loss(const struct health_facts *facts, const struct health_node *node,
-                          struct buf *text)
-{
-    int64_t count = health_number(node->status, "overwritten");
-    (void)facts;
-    if (is_set(node, "possible_loss"))
-        buf_printf(text,
-                   "reports a possible loss of acknowledged writes: inspect the file `overwritten` "
-                   "in its data directory (%" PRId64
-                   " %s) with `parley log dump`, then delete the file",
-                   count, count == 1 ? "entry" : "entries");
-}
-
-static void disk_full(const struct health_facts *facts, const struct health_node *node,
-                      struct buf *text)
-{
-    (void)facts;
-    if (is_set(node, "disk_low"))
-        buf_str(text, "has a full disk, so it cannot store messages: free up space");
-    else if (is_set(node, "disk_tight"))
-        buf_str(text, "has a nearly full disk: free up space");
-}
-
-static void disk_low(const struct health_facts *facts, const struct health_node *node,
-                     struct buf *text)
-{
-    (void)facts;
-    if (is_set(node, "disk_scarce") && !is_set(node, "disk_tight"))
-        buf_str(text, "is low on disk space, so it rejects file uploads: free up space");
-}
-
-static void damage(const struct health_facts *facts, const struct health_node *node,
-                   struct buf *text)
-{
-    (void)facts;
-    for (size_t i = 0; partition(node, i) != NULL && text->len == 0; i++) {
-        const json_t *part = partition(node, i);
-        if (health_number(json_object_get(part, "store"), "damaged_runs") == 0) continue;
-        buf_printf(text, "has a damaged file in part-%03" PRId64 ", ", health_number(part, "part"));
-        if (json_array_size(json_object_get(part, "voters")) > 1)
-            buf_str(text, "which it repairs from another node: check its disk");
-        else
-            buf_printf(text,
-                       "and no other copy: stop logd, move its directory aside, start it, then run "
-                       "`parley cluster recover OLD-FOLDER --salvage --backup FOLDER --nodes %s`",
-                       json_member_text(node->status, "client"));
-    }
-}
-
 /* ---- settings ---- */
-
-static void key_rejected(const struct health_facts *facts, const struct health_node *node,
-                         struct buf *text)
-{
-    (void)facts;
-    if (json_object_get(section(node, "data_keys"), "reload_error") != NULL)
-        buf_str(text,
-                "rejected its data-key file, so it cannot restart: fix the file, and reload logd");
-}
 
 /* Return the string `key` in status section `name` from the first node that has it, or NULL. */
 static const char *common_text(const struct health_facts *facts, const char *name, const char *key)
@@ -222,8 +114,10 @@ static void rollback(const struct health_facts *facts, struct buf *lines)
 static void backup_failed(const struct health_facts *facts, struct buf *lines)
 {
     add_report(facts, REPORT_BACKUP_FAILED, "the last backup failed: ", lines);
-    add_report(facts, REPORT_REVOCATIONS_FAILED, "the revocations were not saved: ", lines);
-    add_report(facts, REPORT_VERIFY_FAILED, "the backup could not be verified: ", lines);
+    add_report(facts, REPORT_REVOCATIONS_FAILED,
+               "revocations" END_OF_SUBJECT "the revocations were not saved: ", lines);
+    add_report(facts, REPORT_VERIFY_FAILED,
+               "verify" END_OF_SUBJECT "the backup could not be verified: ", lines);
 }
 
 static void ldap_sync_failed(const struct health_facts *facts, struct buf *lines)
@@ -323,32 +217,6 @@ static void retention_held(const struct health_facts *facts, struct buf *lines)
                    DURATION_TEXT(held_ms));
 }
 
-/* ---- search ---- */
-
-static void search_failing(const struct health_facts *facts, struct buf *lines)
-{
-    for (size_t i = 0; i < json_array_size(facts->search); i++) {
-        const json_t *front = json_array_get(facts->search, i);
-        if (json_is_string(json_object_get(front, "error")))
-            buf_printf(lines, "front-end %s cannot use the search index: %s\n",
-                       json_member_text(front, "name"), json_member_text(front, "error"));
-    }
-}
-
-static void search_leftover(const struct health_facts *facts, struct buf *lines)
-{
-    for (size_t i = 0; i < json_array_size(facts->search); i++) {
-        const char *index = json_member_text(json_array_get(facts->search, i), "leftover");
-        if (index[0] != '\0')
-            buf_printf(
-                lines,
-                "deletions do not reach the OpenSearch index %s: if it is from before a restore or "
-                "an upgrade, send OpenSearch `DELETE /%s`; otherwise give each cluster its own "
-                "opensearch-prefix\n",
-                index, index);
-    }
-}
-
 /* ---- namespaces ---- */
 
 /* Call `check` for each namespace. It appends one line if there is a problem. */
@@ -421,92 +289,210 @@ static void consumer_lag(const struct health_facts *facts, struct buf *lines)
 /* ---- the table of conditions ---- */
 
 #define FAULT CONDITION_FAULT
+#define CORE (CONDITION_FAULT | CONDITION_CORE)
+#define LOGD_LOG "See `journalctl -u logd` on its machine"
+#define KERNEL_LOG "Look for disk errors with `journalctl -k` on its machine"
+#define BACKUP_LOG "See `journalctl -u 'parley-backup*'`"
+#define FREE_SPACE "Free up space or enlarge the disk: see `df -h /var/lib/parley`"
+#define COLD_STATUS "See `parley cold status`"
+#define NAMESPACES "See `parley namespace list`"
+#define CLOCK "Check the clocks with `timedatectl`"
+
 const struct condition CONDITIONS[CONDITIONS_COUNT] = {
-    [CONDITION_NODE_DOWN] = {"node_down", "ParleyNodeDown", "A node is down", FAULT,
-                             .of_node = node_down},
-    [CONDITION_REPLICA_STOPPED] = {"replica_stopped", "ParleyReplicaStopped",
-                                   "A replica has stopped", FAULT, .of_node = replica_stopped},
+    [CONDITION_RESTORE] =
+        {"restore_unfinished", "ParleyUnhealthy", "A restore is unfinished", CORE,
+         .of_cluster = check_restore,
+         .advice =
+             "If `parley restore` or `parley cluster recover` is no longer running, run it again"},
+    [CONDITION_NODE_DOWN] = {"node_down", "ParleyNodeDown", "A node is down", CORE,
+                             .of_node = check_node_down},
+    [CONDITION_NODE_DUPLICATE] = {"node_duplicate", "ParleyUnhealthy", "A node is running twice",
+                                  CORE, .of_node = check_node_duplicate,
+                                  .advice = "Run `systemctl stop logd` on that machine"},
     [CONDITION_POSSIBLE_LOSS] = {"possible_loss", "ParleyPossibleLoss", "Messages may be lost",
-                                 FAULT, .of_node = possible_loss},
-    [CONDITION_DISK_FULL] = {"disk_full", "ParleyDiskFull", "A disk is full", FAULT,
-                             .of_node = disk_full},
-    [CONDITION_DAMAGE] = {"damage", "ParleyDamage", "A data file is damaged", FAULT,
-                          .of_node = damage},
-    [CONDITION_KEY_REJECTED] = {"key_rejected", "ParleySettings", "A key file is invalid", FAULT,
-                                .of_node = key_rejected},
+                                 CORE, .of_node = check_possible_loss},
+    [CONDITION_DISK_FULL] = {"disk_full", "ParleyDiskFull", "A disk is full", CORE,
+                             .of_node = check_disk_full, .advice = FREE_SPACE},
+    [CONDITION_DAMAGE] = {"damage", "ParleyDamage", "A data file is damaged", CORE,
+                          .of_node = check_damage, .advice = KERNEL_LOG},
+    [CONDITION_DISK_SLOW] = {"disk_slow", "ParleyUnhealthy", "A disk is slow or hung", CORE,
+                             .of_node = check_disk_slow, .advice = KERNEL_LOG},
+    [CONDITION_NODE_CONNECTION] = {"node_unreachable", "ParleyUnhealthy",
+                                   "A node has connection problems", CORE,
+                                   .of_node = check_node_connection, .advice = LOGD_LOG},
+    [CONDITION_SUBSCRIPTIONS] = {"subscriptions_refused", "ParleySubscriptionsRefused",
+                                 "Too many users are online", CORE, .of_node = check_subscriptions,
+                                 .advice = "See `parley cluster add --help`"},
+    [CONDITION_KEY_REJECTED] = {"key_rejected", "ParleySettings", "A key file is invalid", CORE,
+                                .of_node = check_node_key,
+                                .advice = "To reload it, run `systemctl reload logd`"},
+    [CONDITION_COMPACTION] = {"compaction_behind", "ParleyNeedsAttention", "Compaction is behind",
+                              CORE, .of_node = check_compaction, .advice = FREE_SPACE},
+    [CONDITION_REPLICA_STOPPED] = {"replica_stopped", "ParleyReplicaStopped",
+                                   "A replica has stopped", CORE, .of_node = check_replica_stopped,
+                                   .advice = LOGD_LOG},
+    [CONDITION_SENDS_FAILING] = {"sends_failing", "ParleyUnhealthy", "Messages cannot be sent",
+                                 CORE, .of_cluster = check_partitions},
+    [CONDITION_REPLICA_MISSING] =
+        {"replica_missing", "ParleyNeedsAttention", "A replica is missing",
+         CORE | CONDITION_ALL_NODES, .of_cluster = check_replicas,
+         .advice = "Run `parley partitions`, and repeat any interrupted `parley cluster` command"},
+    [CONDITION_OLD_CLUSTER] = {"old_cluster_running", "ParleyUnhealthy",
+                               "A replaced cluster is running", CORE, .of_node = check_old_cluster,
+                               .advice =
+                                   "Run `systemctl disable --now logd chatd` on the old machines"},
+    [CONDITION_NO_FRONT_END] = {"no_front_end", "ParleyFrontEndDown", "No front-end is running",
+                                FAULT, .of_cluster = check_no_front_end},
+    [CONDITION_FRONT_END_CUT_OFF] =
+        {"front_end_cut_off", "ParleyUnreachable", "A front-end cannot use the cluster", FAULT,
+         .of_cluster = check_front_end_cut_off,
+         .advice = "If the nodes are healthy, see `journalctl -u chatd` on its machine"},
+    [CONDITION_FRONT_END_KEY] = {"front_end_key_rejected", "ParleySettings",
+                                 "A front-end's key file is invalid", FAULT,
+                                 .of_cluster = check_front_end_key},
     [CONDITION_BUCKET_DIFFERS] = {"bucket_differs", "ParleySettings",
                                   "The nodes have different buckets", FAULT,
-                                  .of_node = bucket_differs},
+                                  .of_node = bucket_differs, .advice = COLD_STATUS},
     [CONDITION_BUCKET_DOWN] = {"bucket_down", "ParleyColdBucketDown", "The bucket is unavailable",
-                               FAULT, .of_node = bucket_down},
+                               FAULT, .of_node = bucket_down, .advice = COLD_STATUS},
     [CONDITION_BUCKET_LOST] = {"bucket_lost", "ParleyColdObjectLost",
                                "The bucket has lost an object", FAULT, .of_node = bucket_lost},
     [CONDITION_BUCKET_OVERDUE] = {"erasure_overdue", "ParleyColdErasureLate",
                                   "Erasure from the bucket is overdue", FAULT,
-                                  .of_node = bucket_overdue},
+                                  .of_node = bucket_overdue, .advice = COLD_STATUS},
     [CONDITION_COLD_VERIFY] = {"cold_verify_failed", "ParleyCheckFailed",
-                               "Cold history failed its check", FAULT, .of_cluster = cold_verify},
+                               "Cold history failed its check", FAULT, .of_cluster = cold_verify,
+                               .advice = "Run `parley cold verify`"},
     [CONDITION_BACKUP_DAMAGED] = {"backup_damaged", "ParleyCheckFailed", "The backup is damaged",
-                                  FAULT, .of_cluster = backup_damaged},
+                                  FAULT, .of_cluster = backup_damaged,
+                                  .advice = "Run `parley backup` to repair it"},
     [CONDITION_ROLLBACK] = {"rolled_back", "ParleyCheckFailed", "The cluster was rolled back",
-                            FAULT, .of_cluster = rollback},
+                            FAULT, .of_cluster = rollback, .advice = BACKUP_LOG},
     [CONDITION_NAMESPACE_FULL] = {"namespace_full", "ParleyNamespaceFull", "A namespace is full",
-                                  FAULT, .of_cluster = namespace_full},
+                                  FAULT, .of_cluster = namespace_full, .advice = NAMESPACES},
+    [CONDITION_FRONT_END_DOWN] = {"front_end_down", "ParleyNeedsAttention", "A front-end is down",
+                                  .of_cluster = check_front_end_down},
+    [CONDITION_FRONT_END_OLD] =
+        {"front_end_old", "ParleyNeedsAttention", "A front-end is too old",
+         .of_cluster = check_front_end_old,
+         .advice = "Run `chatd --version` on each machine, and upgrade the old one"},
+    [CONDITION_JOB_FAILED] = {"job_failed", "ParleyJobFails", "A periodic job has failed",
+                              CONDITION_PROMPT, .of_cluster = check_job_failed},
+    [CONDITION_JOB_OVERDUE] = {"job_overdue", "ParleyJobFails", "A periodic job has stopped",
+                               CONDITION_PROMPT, .of_cluster = check_job_overdue},
     [CONDITION_BACKUP_FAILED] = {"backup_failed", "ParleyBackupFails", "A backup job has failed",
-                                 .of_cluster = backup_failed},
+                                 .of_cluster = backup_failed, .advice = BACKUP_LOG},
     [CONDITION_BACKUP_OLD] = {"backup_old", "ParleyBackupOld", "There is no recent backup",
-                              CONDITION_QUIET, .of_cluster = backup_old},
-    [CONDITION_DISK_LOW] = {"disk_low", "ParleyDiskLow", "Disk space is low", .of_node = disk_low},
+                              .of_cluster = backup_old, .advice = BACKUP_LOG},
+    [CONDITION_DISK_LOW] = {"disk_low", "ParleyDiskLow", "Disk space is low",
+                            .of_node = check_disk_low, .advice = "See `df -h /var/lib/parley`"},
     [CONDITION_ENCRYPTION_DIFFERS] = {"encryption_differs", "ParleySettings",
-                                      "A node is not encrypted", .of_node = encryption_differs},
+                                      "A node is not encrypted", .of_node = encryption_differs,
+                                      .advice = "To reload it, run `systemctl reload logd`"},
     [CONDITION_CERTIFICATE] = {"certificate", "ParleyCertificateEnds", "A certificate expires soon",
-                               .of_cluster = certificate},
+                               CONDITION_ALL_NODES, .of_cluster = certificate},
     [CONDITION_CLOCKS_DIFFER] = {"clocks_differ", "ParleyClock", "The clocks differ",
-                                 .of_node = clocks_differ},
+                                 .of_node = clocks_differ, .advice = CLOCK},
     [CONDITION_TIMESTAMPS_AHEAD] = {"timestamps_ahead", "ParleyClock",
-                                    "Messages are dated in the future",
-                                    .of_cluster = timestamps_ahead},
+                                    "Messages are dated in the future", CONDITION_ALL_NODES,
+                                    .of_cluster = timestamps_ahead, .advice = CLOCK},
     [CONDITION_RETENTION_HELD] = {"retention_held", "ParleyClock", "Retention is behind the clock",
-                                  .of_cluster = retention_held},
+                                  CONDITION_ALL_NODES, .of_cluster = retention_held,
+                                  .advice = CLOCK},
     [CONDITION_LDAP_SYNC] = {"ldap_sync_failed", "ParleyLdapSyncFails", "The LDAP sync has failed",
-                             .of_cluster = ldap_sync_failed},
+                             .of_cluster = ldap_sync_failed, .advice = "Run `parley doctor ldap`"},
+    [CONDITION_LDAP_UNSYNCED] = {"ldap_unsynced", "ParleyLdapSyncFails",
+                                 "Nothing syncs the LDAP accounts", CONDITION_PROMPT,
+                                 .of_cluster = check_ldap_unsynced,
+                                 .advice = "Restore the settings and run `parley doctor ldap`, or "
+                                           "make each account local with `parley ldap unlink`"},
+    [CONDITION_BOT_SUSPENDED] = {"bot_suspended", "ParleyNeedsAttention",
+                                 "A bot or webhook is suspended", CONDITION_PROMPT,
+                                 .of_cluster = check_bot_suspended},
+    [CONDITION_FILES_BUCKET] = {"files_bucket_failing", "ParleyBucketFails",
+                                "The bucket for files is failing", .of_cluster = check_files_bucket,
+                                .advice = "Run `parley doctor s3` on its machine"},
+    [CONDITION_BUCKET_LEFTOVER] = {"bucket_leftover", "ParleyNeedsAttention",
+                                   "An old bucket remains", CONDITION_ALL_NODES,
+                                   .of_cluster = check_bucket_leftover},
     [CONDITION_SEARCH_FAILING] = {"search_failing", "ParleySearchFails", "Search is failing",
-                                  .of_cluster = search_failing},
+                                  .of_cluster = check_search_failing,
+                                  .advice = "See `parley search status`"},
     [CONDITION_SEARCH_LEFTOVER] = {"search_leftover", "ParleySearchFails",
-                                   "An old search index remains", .of_cluster = search_leftover},
+                                   "An old search index remains",
+                                   .of_cluster = check_search_leftover},
     [CONDITION_NAMESPACE_FILLING] = {"namespace_filling", "ParleyNamespaceFilling",
-                                     "A namespace is nearly full", .of_cluster = namespace_filling},
+                                     "A namespace is nearly full", .of_cluster = namespace_filling,
+                                     .advice = NAMESPACES},
     [CONDITION_CONSUMER_LAG] = {"consumer_lag", "ParleyConsumerLag", "A consumer is behind",
-                                .of_cluster = consumer_lag},
+                                .of_cluster = consumer_lag,
+                                .advice = "See `parley stream consumers --help`"},
 };
 
-void conditions_check(const struct health_facts *facts, finding_cb *each, void *arg)
+/* Split one line of a check's output, which is modified, and pass it on. */
+static void emit(struct finding finding, char *line, finding_cb *each, void *arg)
+{
+    const struct condition *condition = &CONDITIONS[finding.id];
+    struct buf sentence = {0};
+    if (line[0] == '\0') return;
+    finding.subject = strstr(line, END_OF_SUBJECT) != NULL ? strsep(&line, END_OF_SUBJECT) : "";
+    finding.text = strsep(&line, ADVICE);
+    bool has_command =
+        strstr(finding.text, "`parley") != NULL || strstr(finding.text, "`journalctl") != NULL;
+    finding.advice = line != NULL || has_command ? line : condition->advice;
+    if (finding.node != 0)
+        buf_printf(&sentence, "node %u%s ", finding.node,
+                   condition->flags & CONDITION_CORE ? ":" : "");
+    buf_str(&sentence, finding.text);
+    if (finding.advice != NULL || !has_command) {
+        sentence.len -= sentence.len > 0 && sentence.data[sentence.len - 1] == '.';
+        buf_printf(
+            &sentence, ". %s",
+            finding.advice != NULL ? finding.advice : "Run `parley status` for the next step");
+    }
+    buf_u8(&sentence, '\0');
+    finding.sentence = (const char *)sentence.data;
+    each(arg, &finding);
+    buf_free(&sentence);
+}
+
+void condition_check_node(const struct health_facts *facts, enum condition_id id,
+                          const struct health_node *node, finding_cb *each, void *arg)
 {
     struct buf text = {0};
-    for (enum condition_id id = 0; id < CONDITIONS_COUNT; id++) {
-        const struct condition *condition = &CONDITIONS[id];
-        for (unsigned i = 0; condition->of_node != NULL && i < facts->nodes_count; i++) {
-            text.len = 0;
-            condition->of_node(facts, &facts->nodes[i], &text);
-            buf_u8(&text, '\0');
-            if (text.len > 1) each(arg, id, facts->nodes[i].number, (const char *)text.data);
-        }
-        text.len = 0;
-        if (condition->of_cluster != NULL) condition->of_cluster(facts, &text);
-        buf_u8(&text, '\0');
-        for (char *rest = (char *)text.data, *line; (line = strsep(&rest, "\n")) != NULL;)
-            if (line[0] != '\0') each(arg, id, 0, line);
-    }
+    if (CONDITIONS[id].of_node == NULL) return;
+    CONDITIONS[id].of_node(facts, node, &text);
+    buf_u8(&text, '\0');
+    emit((struct finding){.id = id, .node = node->number}, (char *)text.data, each, arg);
     buf_free(&text);
 }
 
-static void add_json(void *list, enum condition_id id, unsigned node, const char *text)
+void condition_check(const struct health_facts *facts, enum condition_id id, finding_cb *each,
+                     void *arg)
 {
-    const struct condition *condition = &CONDITIONS[id];
-    json_t *sentence = node == 0 ? json_string(text) : json_sprintf("node %u %s", node, text);
-    json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:o}", "name", condition->name,
+    struct buf text = {0};
+    for (unsigned i = 0; i < facts->nodes_count; i++)
+        condition_check_node(facts, id, &facts->nodes[i], each, arg);
+    if (CONDITIONS[id].of_cluster == NULL) return;
+    CONDITIONS[id].of_cluster(facts, &text);
+    buf_u8(&text, '\0');
+    for (char *rest = (char *)text.data, *line; (line = strsep(&rest, "\n")) != NULL;)
+        emit((struct finding){.id = id}, line, each, arg);
+    buf_free(&text);
+}
+
+void conditions_check(const struct health_facts *facts, finding_cb *each, void *arg)
+{
+    for (enum condition_id id = 0; id < CONDITIONS_COUNT; id++)
+        condition_check(facts, id, each, arg);
+}
+
+static void add_json(void *list, const struct finding *finding)
+{
+    const struct condition *condition = &CONDITIONS[finding->id];
+    json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "name", condition->name,
                                           "severity", condition_severity(condition), "title",
-                                          condition->title, "text", sentence));
+                                          condition->title, "text", finding->sentence));
 }
 
 json_t *conditions_json(const struct health_facts *facts)

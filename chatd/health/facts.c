@@ -7,6 +7,8 @@
 #include "chatd/health/records.h"
 #include "chatd/proto/json.h"
 #include "log/base/pack.h"
+#include "raft/client/choice.h"
+#include "raft/client/restored.h"
 
 enum { REPORTS_MAX = 32 };
 
@@ -94,31 +96,74 @@ void health_read_stored(struct task *task, struct health_facts *facts)
     }
     facts->front_ends = db_sessions(task, slice_str(HEALTH_STREAM));
     facts->jobs = read_own(task, RECORD_JOB);
+    facts->known_front_ends = read_own(task, RECORD_FRONT_END);
+    facts->buckets = read_own(task, RECORD_BUCKET);
+    facts->indexes = records_read(task, SEARCH_STREAM, SEARCH_INDEXES);
+    facts->index_keys = db_sessions(task, slice_str(INDEX_STREAM));
     facts->search = db_sessions(task, slice_str(SEARCH_STREAM));
     facts->namespaces = health_namespaces(task);
 }
 
-/* Shrink a node's status by removing the partitions that the node does not host. In a large
- * cluster, they make up most of the status. */
-static json_t *without_vacant_partitions(json_t *status)
+struct status_poll {
+    struct client_status request;
+    struct task *task;
+    json_t *status;
+    int err;
+};
+
+static void status_received(struct client_status *request, int err, struct slice text)
 {
-    json_t *parts = json_object_get(status, "partitions");
-    for (size_t i = json_array_size(parts); i-- > 0;)
-        if (health_number(json_array_get(parts, i), "id") == 0) json_array_remove(parts, i);
-    json_object_del(status, "nodes");
-    json_object_del(json_object_get(status, "map"), "placed");
-    return status;
+    struct status_poll *poll = CONTAINER_OF(request, struct status_poll, request);
+    poll->err = err;
+    if (err == 0) poll->status = db_json(poll->task, json_loadb(text.data, text.len, 0, NULL));
+    /* In a large cluster, the partitions that the node does not host are most of its status. */
+    json_t *parts = json_object_get(poll->status, "partitions");
+    for (size_t i = 0; i < json_array_size(parts); i++)
+        if (json_object_get(json_array_get(parts, i), "term") == NULL)
+            json_array_set(parts, i, json_null());
+    task_wake(poll->task, 0);
 }
 
+static const struct identity *newest_map(struct task *task, const struct health_facts *facts)
+{
+    struct identity *map = task_alloc(task, sizeof(*map));
+    const json_t *newest = NULL;
+    for (unsigned i = 0; i < facts->nodes_count; i++) {
+        const json_t *own = json_object_get(facts->nodes[i].status, "map");
+        if (newest == NULL || health_map_version(own) > health_map_version(newest)) newest = own;
+    }
+    char why[256], *text = json_dumps(newest, JSON_COMPACT);
+    if (text != NULL) (void)!identity_parse_map(slice_str(text), map, why, sizeof(why));
+    free(text);
+    return map;
+}
+
+/* All nodes are polled at once, so that they describe the same moment, and dead nodes cost only one
+ * timeout. */
 struct health_facts *health_read_nodes(struct task *task)
 {
     struct health_facts *facts = task_alloc(task, sizeof(*facts));
+    struct status_poll *polls = task_alloc(task, NODES_MAX * sizeof(*polls));
     uint8_t numbers[NODES_MAX];
-    facts->nodes_count = task->scheduler->stopped ? 0 : client_members(task->client, numbers);
-    for (unsigned i = 0; i < facts->nodes_count; i++)
-        facts->nodes[i] = (struct health_node){
-            numbers[i], without_vacant_partitions(db_node_status(task, numbers[i]))};
+    unsigned count = task->scheduler->stopped ? 0 : client_members(task->client, numbers);
+    facts->superseded = !task->scheduler->stopped && client_is_superseded(task->client);
+    facts->restoring = count > 0 && client_restore_pending(task->client);
+    for (unsigned i = 0; i < count; i++) {
+        polls[i] = (struct status_poll){
+            {.node = numbers[i], .deadline_ms = DB_STATUS_MS, .done = status_received},
+            .task = task};
+        client_member_status(task->client, &polls[i].request);
+    }
+    if (count > 0) (void)task_wait_all(task, count);
+    for (unsigned i = 0; i < count; i++)
+        facts->nodes[i] = (struct health_node){numbers[i], polls[i].status, .err = polls[i].err};
+    facts->nodes_count = count;
     facts->now_ms = env_wall_ms(task->env);
+    facts->map = newest_map(task, facts);
+    health_index_nodes(facts);
+    for (unsigned i = 0; i < count; i++)
+        facts->nodes[i].moved =
+            health_flag(polls[i].status, "moved") && !facts->connected[numbers[i]];
     return facts;
 }
 

@@ -1,68 +1,46 @@
 /* chatd/health/job.c -- see job.h. */
 #include "chatd/health/job.h"
 
-#include <limits.h>
 #include <stdlib.h>
-#include <unistd.h>
 
+#include "chatd/health/accounts.h"
 #include "chatd/health/announce.h"
+#include "chatd/health/front_end.h"
 #include "chatd/health/namespaces.h"
-#include "chatd/net/https.h"
-#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
-#include "raft/tls/tls_keys.h"
 
 enum {
     PUBLISH_MS = 5000,
+    SEARCHING_MS = 500, /* The interval until the worker has found the cluster. */
     FIRST_CHECK_MS = 30 * 1000,
     CHECK_MS = 60 * 1000,
     /* A change must persist this long (three checks) before it is announced, so that restarting a
      * node does not trigger an announcement. */
     SETTLE_MS = 110 * 1000,
-    QUIET_MS = 24 * 3600 * 1000,
+    /* A new organization has this long to make its first backup. */
+    FIRST_BACKUP_MS = 24 * 3600 * 1000,
 };
-_Static_assert(CONDITIONS_COUNT <= 8 * sizeof(condition_set), "each condition has a bit");
+_Static_assert(CONDITIONS_COUNT <= 64, "each condition has a bit in the worker's statistics");
 
 struct health_job {
     struct worker *worker;
     struct env_timer timer;
     uint64_t check_ms; /* When the next check is due. */
     bool checking;
-    int64_t id;      /* The random key under which this front-end publishes its status. */
-    char *published; /* The status JSON that was last published. Owned. */
-    bool announces;  /* This front-end makes the announcements. */
-    condition_set settled;
-    /* When each condition began to differ from its bit in `settled`, or 0 if it does not differ. */
-    uint64_t differs_ms[CONDITIONS_COUNT];
+    struct front_end self;
+    uint64_t s3_failures; /* The worker's count at the last check. */
+    uint64_t unsteady_ms; /* The start of this job, or the last check that found an outage. */
+    /* Maps each problem whose state differs from announcer.settled to when that began. Owned. */
+    json_t *changing;
+    struct account_scan accounts;
+    bool scans_accounts, lacks_ldap;
     struct announcer announcer;
     struct buf metrics; /* Guarded by worker->told.mutex. */
     struct lag_monitor lag;
     json_t *scanning; /* The namespaces of the running lag scan, or NULL. Owned. */
     bool measures;    /* This front-end measures the lag. */
 };
-
-static void publish(struct health_job *job)
-{
-    const struct front *front = job->worker->front;
-    char host[HOST_NAME_MAX + 1] = "";
-    int64_t from_ms = 0, until_ms = 0;
-    (void)gethostname(host, HOST_NAME_MAX);
-    (void)https_validity(front->https, &from_ms, &until_ms);
-    json_t *facts =
-        json_pack("{s:o*, s:I, s:b, s:I, s:I, s:I, s:i}", "name",
-                  json_sprintf("%s:%u", host, (unsigned)front->config->listen.port), "id",
-                  (json_int_t)job->id, "mail", front->config->mail.server != NULL,
-                  "cluster_until_ms", (json_int_t)tls_keys_until_ms(front->keys), "tls_from_ms",
-                  (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms, "level", LEVEL_MAX);
-    char *text = json_dumps(facts, JSON_COMPACT);
-    json_decref(facts);
-    CHECK(text != NULL);
-    if (job->published == NULL || strcmp(text, job->published) != 0)
-        client_claim(job->worker->client, slice_str(HEALTH_STREAM),
-                     (struct slice){&job->id, sizeof(job->id)}, slice_str(text));
-    free(job->published);
-    job->published = text;
-}
 
 /* Return whether this front-end should make the announcements. Front-ends that can send email are
  * preferred, and the lowest id breaks ties. */
@@ -72,18 +50,18 @@ static bool should_announce(const struct health_job *job, const json_t *front_en
     for (size_t i = 0; i < json_array_size(front_ends); i++) {
         const json_t *other = json_array_get(front_ends, i);
         bool other_mails = json_is_true(json_object_get(other, "mail"));
-        if (other_mails == mails ? health_number(other, "id") < job->id : other_mails) return false;
+        if (other_mails == mails ? health_number(other, "id") < job->self.id : other_mails)
+            return false;
     }
     return true;
 }
 
-/* Return whether this front-end has the lowest id of those that can measure consumer lag. */
-static bool should_measure(const struct health_job *job, const json_t *front_ends)
+/* Return whether this front-end has the lowest id of those that support `level`. */
+static bool is_first(const struct health_job *job, const json_t *front_ends, unsigned level)
 {
     for (size_t i = 0; i < json_array_size(front_ends); i++) {
         const json_t *other = json_array_get(front_ends, i);
-        if (health_number(other, "level") >= LEVEL_APPLICATIONS &&
-            health_number(other, "id") < job->id)
+        if (health_number(other, "level") >= level && health_number(other, "id") < job->self.id)
             return false;
     }
     return true;
@@ -108,33 +86,97 @@ static void watch_namespaces(struct health_job *job, const struct health_facts *
         job->worker->scheduler.stopped)
         return;
     job->scanning = json_incref(facts->namespaces);
-    job->measures = should_measure(job, facts->front_ends);
+    job->measures = is_first(job, facts->front_ends, LEVEL_APPLICATIONS);
     task_start(task_create(&job->worker->scheduler), scan_lag, job);
 }
 
-static void add_finding(void *set, enum condition_id id, unsigned node, const char *text)
+static void scan_accounts(struct task *task, void *arg)
 {
-    (void)node;
-    (void)text;
-    *(condition_set *)set |= (condition_set)1 << id;
+    struct health_job *job = arg;
+    account_scan_run(task, job->worker, &job->accounts, job->lacks_ldap);
+    job->scans_accounts = false;
 }
 
-/* Debounce the conditions in `found` into job->settled. If `complete` is false, some facts could
- * not be read, so a condition that is missing from `found` is not treated as resolved. */
-static void debounce(struct health_job *job, condition_set found, bool complete)
+static void watch_accounts(struct health_job *job, const struct health_facts *facts)
 {
-    uint64_t now_ms = env_now_ms(job->worker->env);
-    condition_set differing = found ^ job->settled;
-    if (!complete) differing &= found;
-    for (unsigned id = 0; id < CONDITIONS_COUNT; id++) {
-        condition_set bit = (condition_set)1 << id;
-        bool quiet = (found & bit) && (CONDITIONS[id].flags & CONDITION_QUIET);
-        if (!(differing & bit) || job->differs_ms[id] == 0)
-            job->differs_ms[id] = differing & bit ? now_ms : 0;
-        else if (now_ms - job->differs_ms[id] >= (quiet ? QUIET_MS : SETTLE_MS)) {
-            job->settled ^= bit;
-            job->differs_ms[id] = 0;
-        }
+    if (job->scans_accounts || facts->front_ends == NULL || job->worker->stop.under_way) return;
+    job->lacks_ldap = health_lacks_ldap(facts);
+    job->scans_accounts = is_first(job, facts->front_ends, LEVEL_JOB_REPORTS);
+    if (job->scans_accounts)
+        task_start(task_create(&job->worker->scheduler), scan_accounts, job);
+    else
+        job->accounts = (struct account_scan){0};
+}
+
+static void check_self(struct task *task, struct health_job *job, const struct health_facts *facts)
+{
+    struct worker *worker = job->worker;
+    const json_t *sessions;
+    job->self.bucket_fails = worker->jobs.s3.failures != job->s3_failures;
+    job->s3_failures = worker->jobs.s3.failures;
+    if (facts->reports == NULL || worker->jobs.assignment == NULL) return;
+    unsigned level = client_level(task->client);
+    if (level < LEVEL_JOB_REPORTS) return;
+    job->self.old_peers = front_ends_below(task, worker->jobs.assignment, level, &sessions) > 0;
+    front_end_register(task, &job->self, facts);
+}
+
+/* ---- deciding what to announce ---- */
+
+struct found {
+    struct task *task;
+    json_t *problems;    /* See announce.h. */
+    uint64_t conditions; /* A bit for each enum condition_id. */
+};
+
+static void add_finding(void *arg, const struct finding *finding)
+{
+    struct found *found = arg;
+    found->conditions |= UINT64_C(1) << finding->id;
+    json_object_set_new(found->problems, announcer_key(found->task, finding),
+                        json_integer(finding->id));
+}
+
+/* Whether the first user was created recently, or that cannot be determined. */
+static bool is_new_organization(struct task *task, const struct health_facts *facts)
+{
+    struct stream_head head;
+    return db_head(task, slice_str(DIRECTORY_PEOPLE), &head) != 0 || head.version == 0 ||
+           llabs(health_clock_ms(facts) - head.time_ms) < FIRST_BACKUP_MS;
+}
+
+/* Move the changes that have lasted long enough into announcer.settled. If `complete` is false,
+ * some facts could not be read, so a problem that was not found is not treated as resolved. */
+static void debounce(struct health_job *job, const struct found *found, bool complete,
+                     uint64_t now_ms)
+{
+    json_t *settled = job->announcer.settled, *all = db_json(found->task, json_copy(settled)), *id;
+    const json_t *before = db_json(found->task, job->changing);
+    const char *key;
+    /* Jobs cannot report during an outage, so they get time to catch up after one. */
+    if (!complete || (found->conditions >> CONDITION_SENDS_FAILING & 1)) job->unsteady_ms = now_ms;
+    bool steady = now_ms - job->unsteady_ms >= SETTLE_MS;
+    bool node_down = found->conditions >> CONDITION_NODE_DOWN & 1;
+    job->changing = json_object();
+    json_object_update(all, found->problems);
+    json_object_foreach(all, key, id)
+    {
+        const struct condition *condition = &CONDITIONS[json_integer_value(id)];
+        bool holds = json_object_get(found->problems, key) != NULL;
+        bool needs_nodes = condition->of_node != NULL || (condition->flags & CONDITION_ALL_NODES);
+        if (holds == (json_object_get(settled, key) != NULL)) continue;
+        if (!holds && (!complete || (node_down && needs_nodes))) continue;
+        /* Another front-end's announcement can reverse the direction of a change. */
+        const char *change = task_format(found->task, "%c%s", holds ? '+' : '-', key).data;
+        const json_t *since = json_object_get(before, change);
+        uint64_t since_ms = since != NULL ? (uint64_t)json_integer_value(since) : now_ms;
+        if (now_ms - since_ms < SETTLE_MS &&
+            !(holds && steady && (condition->flags & CONDITION_PROMPT)))
+            json_object_set_new(job->changing, change, json_integer((json_int_t)since_ms));
+        else if (holds)
+            json_object_set(settled, key, id);
+        else
+            json_object_del(settled, key);
     }
 }
 
@@ -142,21 +184,28 @@ static void check(struct task *task, void *arg)
 {
     struct health_job *job = arg;
     struct announcer *announcer = &job->announcer;
-    const struct health_facts *facts = health_read(task);
-    condition_set found = 0;
+    struct found found = {.task = task, .problems = db_json(task, json_object())};
+    uint64_t start_ms = env_now_ms(task->env);
+    task->deadline_ms = HEALTH_READ_MS;
+    struct health_facts *facts = health_read(task);
+    facts->front_end = job->self.name;
     conditions_check(facts, add_finding, &found);
-    job->worker->stats.health.conditions = found;
+    job->worker->stats.health.conditions = found.conditions;
     watch_namespaces(job, facts);
+    watch_accounts(job, facts);
 
-    bool first = !announcer->loaded;
-    bool loaded = facts->reports != NULL && announcer_load(task, announcer) == 0;
-    if (facts->front_ends != NULL) job->announces = should_announce(job, facts->front_ends);
-    if (loaded && (first || !job->announces)) job->settled = announcer->posted;
-    if (job->announces && announcer->loaded) {
-        debounce(job, found,
-                 loaded && facts->namespaces != NULL && !(found >> CONDITION_NODE_DOWN & 1));
-        announcer_update(task, announcer, facts, job->settled);
-    }
+    bool loaded = announcer_load(task, announcer, facts) && facts->front_ends != NULL;
+    const char *backup_old = CONDITIONS[CONDITION_BACKUP_OLD].name;
+    if (facts->reports != NULL && facts->verified_ms == 0 &&
+        json_object_get(announcer->settled, backup_old) == NULL && is_new_organization(task, facts))
+        json_object_del(found.problems, backup_old);
+    debounce(job, &found, loaded && health_is_complete(facts), start_ms);
+    task->deadline_ms = 0; /* Writes to a slow disk need the default timeout. */
+    announcer_update(task, announcer, facts,
+                     !loaded                                   ? ANNOUNCER_CUT_OFF
+                     : should_announce(job, facts->front_ends) ? ANNOUNCER_ACTIVE
+                                                               : ANNOUNCER_STANDBY);
+    check_self(task, job, facts);
     job->checking = false;
 }
 
@@ -164,8 +213,9 @@ static void tick(struct env_timer *timer)
 {
     struct health_job *job = CONTAINER_OF(timer, struct health_job, timer);
     uint64_t now_ms = env_now_ms(job->worker->env);
-    env_timer_start(job->worker->env, timer, PUBLISH_MS);
-    publish(job);
+    env_timer_start(job->worker->env, timer,
+                    job->worker->jobs.assignment != NULL ? PUBLISH_MS : SEARCHING_MS);
+    front_end_publish(&job->self);
     if (job->checking || now_ms < job->check_ms) return;
     job->check_ms = now_ms + CHECK_MS - PUBLISH_MS / 2;
     job->checking = true;
@@ -175,8 +225,10 @@ static void tick(struct env_timer *timer)
 static void *job_begin(struct worker *worker)
 {
     struct health_job *job = mem_zero(sizeof(*job));
-    job->worker = job->announcer.worker = worker;
-    job->id = (int64_t)(env_random(worker->env) >> 1);
+    job->worker = worker;
+    front_end_open(&job->self, worker);
+    announcer_open(&job->announcer, worker);
+    job->unsteady_ms = env_now_ms(worker->env);
     job->check_ms = env_now_ms(worker->env) + FIRST_CHECK_MS;
     env_timer_init(&job->timer, tick);
     env_timer_start(worker->env, &job->timer, 0);
@@ -187,6 +239,7 @@ static void job_stop(void *state)
 {
     struct health_job *job = state;
     env_timer_stop(job->worker->env, &job->timer);
+    front_end_stop(&job->self);
 }
 
 /* Return where the worker keeps this job's state, or NULL if it does not run the job. */
@@ -207,7 +260,8 @@ static void job_end(void *state)
     uv_mutex_unlock(&job->worker->told.mutex);
     lag_monitor_close(&job->lag);
     buf_free(&job->metrics);
-    free(job->published);
+    announcer_close(&job->announcer);
+    json_decref(job->changing);
     free(job);
 }
 

@@ -1,7 +1,8 @@
 /* chatd/health/job.h -- the background job that checks the health conditions once a minute.
  *
- * Every front-end runs this job, to update its metrics and to publish the expiry dates of its
- * certificates. Only one front-end announces changes (announce.h). Tests: health_test. */
+ * Every front-end runs this job, to update its metrics, publish its status (front_end.h), and
+ * announce changes (announce.h). Unlike other jobs, it also runs before the cluster is found.
+ * Tests: health_test, outage_test. */
 #ifndef CHATD_HEALTH_JOB_H_
 #define CHATD_HEALTH_JOB_H_
 

@@ -9,8 +9,9 @@ struct finding_list {
     unsigned count;
 };
 
-static void write_finding(void *arg, enum condition_id id, unsigned node, const char *text)
+static void write_finding(void *arg, const struct finding *finding)
 {
+    enum condition_id id = finding->id;
     struct finding_list *list = arg;
     struct buf *out = list->rpc->reply;
     if (list->count++ >= FINDINGS_MAX) return;
@@ -18,16 +19,15 @@ static void write_finding(void *arg, enum condition_id id, unsigned node, const 
     out_key_string(out, "name", slice_str(CONDITIONS[id].name));
     out_key_string(out, "severity", slice_str(condition_severity(&CONDITIONS[id])));
     out_key_string(out, "title", slice_str(CONDITIONS[id].title));
-    out_key_string(
-        out, "text",
-        node == 0 ? slice_str(text) : task_format(list->rpc->task, "node %u %s", node, text));
+    out_key_string(out, "text", slice_str(finding->sentence));
     out_object_end(out);
 }
 
 static int op_admin_health(struct rpc *rpc)
 {
-    const struct health_facts *facts = health_read(rpc->task);
-    if (facts->reports == NULL) return ERR_NO_LEADER;
+    rpc->task->deadline_ms = HEALTH_READ_MS;
+    struct health_facts *facts = health_read(rpc->task);
+    facts->front_end = "(this one)";
     if (facts->verified_ms > 0) out_key_uint(rpc->reply, "backup", (uint64_t)facts->verified_ms);
     out_key(rpc->reply, "conditions");
     out_array(rpc->reply);

@@ -8,11 +8,6 @@
 
 #include "chatd/db/cluster.h"
 
-/* The kinds of record, which are key prefixes in HEALTH_STREAM. */
-#define RECORD_JOB "j/"
-#define RECORD_FRONT_END "f/"
-#define RECORD_BUCKET "x/"
-
 enum {
     HEALTH_RECORDS_MAX = 256, /* For each kind. */
     RECORD_NAME_BYTES_MAX = 240,
@@ -21,8 +16,9 @@ enum {
 /* Return an object with the JSON attributes under `prefix`, keyed by the rest of their keys, or
  * NULL on error. */
 json_t *records_read(struct task *task, const char *stream, const char *prefix);
-/* Store a record, which is borrowed, or delete it if `record` is NULL. Returns ERR_LEVEL below
- * LEVEL_JOB_REPORTS, and ERR_TOO_BIG if there are too many records of this kind. */
+/* Store a record under the prefix `kind`, such as RECORD_JOB. The record is borrowed; NULL deletes
+ * it. Returns ERR_LEVEL below LEVEL_JOB_REPORTS, and ERR_TOO_BIG if there are too many records of
+ * this kind. */
 MUST_CHECK int record_write(struct task *task, const char *kind, const char *name,
                             const json_t *record);
 /* Delete the job, front-end, bucket or OpenSearch index with this name from the records. Returns

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/search_control.h"
+#include "chatd/db/search_leftovers.h"
 #include "chatd/proto/normalize.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/indexer.h"
@@ -26,6 +27,7 @@ enum {
     CLEANUP_MS = 60000,
     /* How often OpenSearch is told to purge deleted text from its files. */
     PURGE_MS = 6 * 3600 * 1000,
+    SERVER_BYTES = 512,
     SUFFIX_BYTES = 1 + 16 + 1 + 8, /* An index is named PREFIX-<hash>-<random>. */
     /* A front-end advertises SKILL_ACTIVE if it uses OpenSearch, and SKILL_REACHES if it can
      * connect to OpenSearch. Work goes to the front-ends with both flags, if there are any. */
@@ -39,6 +41,7 @@ enum { SERVING, BUILDING, SLOTS };
 struct catalog {
     char names[SLOTS][OPENSEARCH_NAME_BYTES]; /* Empty if the slot has no index. */
     int request; /* The number of the rebuild request that produced the newest index. */
+    char server[SERVER_BYTES]; /* A URL of the server that has the indexes, or empty if unknown. */
     int64_t purged_ms;
     uint64_t version;
 };
@@ -105,6 +108,7 @@ static int catalog_read(struct task *task, struct opensearch_job *job)
              json_member_text(tree, "serving"));
     snprintf(catalog->names[BUILDING], OPENSEARCH_NAME_BYTES, "%s",
              json_member_text(tree, "building"));
+    snprintf(catalog->server, SERVER_BYTES, "%s", json_member_text(tree, "server"));
     catalog->request = (int)opensearch_number(tree, "request");
     catalog->purged_ms = (int64_t)opensearch_number(tree, "purged_ms");
     catalog->version = item.version;
@@ -121,6 +125,7 @@ static int catalog_write(struct task *task, struct opensearch_job *job, const st
     out_object(value);
     out_key_string(value, "serving", slice_str(next->names[SERVING]));
     out_key_string(value, "building", slice_str(next->names[BUILDING]));
+    out_key_string(value, "server", slice_str(job->config.servers->settings->urls[0]));
     out_key_uint(value, "request", (uint64_t)next->request);
     out_key_uint(value, "purged_ms", (uint64_t)next->purged_ms);
     out_object_end(value);
@@ -212,13 +217,16 @@ static int delete_index(struct task *task, struct opensearch_job *job, const cha
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-/* Delete this cluster's indexes that are not in the catalog. List the indexes before reading the
- * catalog, to avoid deleting an index that has just come into use.
+/* Record which indexes exist. If `deletes` is set, delete this cluster's indexes that are not in
+ * the catalog. List the indexes before reading the catalog, to avoid deleting an index that has
+ * just come into use.
  *
  * An index from another cluster is reported but not deleted. That cluster may still be running, for
  * example if this one is a trial restore. */
-static int delete_replaced(struct task *task, struct opensearch_job *job)
+static int review_indexes(struct task *task, struct opensearch_job *job, bool deletes)
 {
+    const struct opensearch_settings *settings = job->config.servers->settings;
+    struct slice known;
     const char *prefix = job->config.prefix;
     struct opensearch_request request = {
         .method = "GET",
@@ -226,7 +234,9 @@ static int delete_replaced(struct task *task, struct opensearch_job *job)
         .limit_ms = PROBE_MS,
         .read_only = true};
     json_t *all = NULL;
-    int err = opensearch_call(&job->client, task, request, &all);
+    int err = store_failed(job, leftovers_read(task, &known));
+    if (err == 0) err = opensearch_call(&job->client, task, request, &all);
+    if (err == 0) err = store_failed(job, leftovers_prune(task, known, settings, job->family, all));
     if (err == 0) err = catalog_read(task, job);
     job->leftover[0] = '\0';
     for (void *at = json_object_iter(all); at != NULL && err == 0;
@@ -235,10 +245,13 @@ static int delete_replaced(struct task *task, struct opensearch_job *job)
         if (strlen(name) != strlen(prefix) + SUFFIX_BYTES ||
             strspn(name + strlen(prefix), "-0123456789abcdef") != SUFFIX_BYTES)
             continue;
-        if (!starts_with(name, job->family))
+        if (!starts_with(name, job->family)) {
             snprintf(job->leftover, sizeof(job->leftover), "%s", name);
-        else if (!in_catalog(job, name))
+            err = store_failed(job, leftovers_add(task, known, name, settings->urls[0]));
+        } else if (deletes && !in_catalog(job, name)) {
             err = delete_index(task, job, name);
+            if (err != 0) (void)!leftovers_add(task, known, name, settings->urls[0]);
+        }
     }
     return err;
 }
@@ -265,8 +278,12 @@ static int purge(struct task *task, struct opensearch_job *job)
 static void clean_up(struct task *task, struct opensearch_job *job)
 {
     if (env_now_ms(task->env) < job->cleanup_ms) return;
-    int err = delete_replaced(task, job);
+    int err = review_indexes(task, job, true);
     if (err == 0) err = purge(task, job);
+    /* Version 0.4 did not record the server, and its address may have changed. */
+    if (err == 0 && (job->catalog.server[0] == '\0' ||
+                     !leftovers_same_server(job->config.servers->settings, job->catalog.server)))
+        err = catalog_write(task, job, &job->catalog);
     snprintf(job->cleanup_error, sizeof(job->cleanup_error), "%s", err != 0 ? job->error : "");
     job->cleanup_ms =
         env_now_ms(task->env) + (err != 0 || job->leftover[0] != '\0' ? HANDOVER_MS : CLEANUP_MS);
@@ -281,7 +298,7 @@ static void create_index(struct task *task, struct opensearch_job *job, int slot
     next.request = job->config.plan->request;
     if (slot == SERVING) next.purged_ms = env_wall_ms(task->env);
     /* A failed attempt may have left an index behind. */
-    int err = job->create_error[0] != '\0' ? delete_replaced(task, job) : 0;
+    int err = job->create_error[0] != '\0' ? review_indexes(task, job, true) : 0;
     if (err == 0)
         err = opensearch_index_create(&job->client, task, next.names[slot], job->partitions_count);
     if (err == 0) err = catalog_write(task, job, &next);
@@ -292,6 +309,18 @@ static void create_index(struct task *task, struct opensearch_job *job, int slot
         diag_info(job->config.diag, "search", "building a new index index=%s", next.names[slot]);
 }
 
+/* If `opensearch` now names another server, the indexes that seem lost are still on the old one. */
+static int record_abandoned(struct task *task, struct opensearch_job *job)
+{
+    struct slice known;
+    if (leftovers_same_server(job->config.servers->settings, job->catalog.server)) return 0;
+    int err = leftovers_read(task, &known);
+    for (int slot = 0; slot < SLOTS && err == 0; slot++)
+        if (has_index(job, slot))
+            err = leftovers_add(task, known, job->catalog.names[slot], job->catalog.server);
+    return store_failed(job, err);
+}
+
 /* Create, promote and delete indexes as needed. `probes` has the result of opensearch_index_probe
  * for each slot. */
 static int coordinate(struct task *task, struct opensearch_job *job, const json_t *peers,
@@ -300,6 +329,8 @@ static int coordinate(struct task *task, struct opensearch_job *job, const json_
     const struct engine_plan *plan = job->config.plan;
     struct catalog next = job->catalog;
     bool lost = !has_index(job, SERVING) || probes[SERVING] == ERR_CORRUPT;
+    int err = lost ? record_abandoned(task, job) : 0;
+    if (err != 0) return err;
     if (has_index(job, BUILDING) &&
         (lost || (probes[BUILDING] == 0 && is_complete(job, peers, BUILDING)))) {
         memcpy(next.names[SERVING], next.names[BUILDING], OPENSEARCH_NAME_BYTES);
@@ -325,13 +356,18 @@ static int coordinate(struct task *task, struct opensearch_job *job, const json_
 /* After a switch to SQLite, delete the indexes once no front-end uses them. */
 static int retire(struct task *task, struct opensearch_job *job, const json_t *peers)
 {
+    if (env_now_ms(task->env) >= job->cleanup_ms) {
+        (void)review_indexes(task, job, false); /* Search does not need the server any more. */
+        job->cleanup_ms =
+            env_now_ms(task->env) + (job->leftover[0] != '\0' ? HANDOVER_MS : CLEANUP_MS);
+    }
     bool used = peers == NULL || job->config.plan->request <= job->catalog.request;
     for (size_t i = 0; i < json_array_size(peers); i++)
         used |= peer_partitions(job, json_array_get(peers, i), SERVING).len > 0;
     if (used) job->used_ms = env_now_ms(task->env);
     if (!has_index(job, SERVING) || env_now_ms(task->env) < job->used_ms + UNUSED_MS) return 0;
     struct catalog empty = {.version = job->catalog.version};
-    int err = delete_replaced(task, job);
+    int err = review_indexes(task, job, true);
     if (job->catalog.version != empty.version) return err;
     for (int slot = 0; slot < SLOTS && has_index(job, slot) && err == 0; slot++)
         err = delete_index(task, job, job->catalog.names[slot]);

@@ -416,6 +416,13 @@ virtual_test(health_test parley_chat
   timing/health_test.c
   timing/scene.c)
 target_link_options(health_test PRIVATE LINKER:--wrap=db_commit)
+virtual_test(outage_test parley_chat
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c
+  timing/outage_test.c
+  timing/scene.c)
+target_link_options(outage_test PRIVATE LINKER:--wrap=db_commit)
 virtual_test(namespaces_test parley_chat
   lib/browser.c
   lib/people.c

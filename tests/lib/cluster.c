@@ -234,3 +234,10 @@ void cluster_release_link(const struct cluster *cluster, unsigned j)
     CHECK(virtual_is_on());
     VIRTUAL.hold(cluster_pid(cluster, "chatd", j), 0, 0);
 }
+
+void cluster_hold_peers(const struct cluster *cluster, unsigned i, unsigned first, unsigned last)
+{
+    CHECK(virtual_is_on());
+    VIRTUAL.hold(cluster_pid(cluster, "logd", i), (uint16_t)(cluster->port + 100 + first),
+                 (uint16_t)(cluster->port + 100 + last));
+}

@@ -66,5 +66,8 @@ void cluster_set_clock_forward(uint64_t ms);
  * front-end's own requests still reach the store. */
 void cluster_hold_link(const struct cluster *cluster, unsigned j);
 void cluster_release_link(const struct cluster *cluster, unsigned j);
+/* Hold back all replies on the connections that node i opens to the peer ports of nodes `first` to
+ * `last`. */
+void cluster_hold_peers(const struct cluster *cluster, unsigned i, unsigned first, unsigned last);
 
 #endif /* TESTS_LIB_CLUSTER_H_ */

@@ -196,6 +196,19 @@ export const BOTH_ENGINES = {
         await finds(ann, 'note', ['note original', 'note new']);
         if (!site.server) return;
         await site.reports(new RegExp(`DELETE /${old}`));
+        const current = (await site.indexNames()).find((name) => name !== old);
+
+        // Without the settings, the cluster still remembers both indexes.
+        await cluster.stopFront(1);
+        await site.startFront(1, ['sqlite']);
+        for (const name of [current, old]) await site.reports(new RegExp(`DELETE /${name}`));
+        await cluster.parley('job', 'forget', current);
+        await site.reports(new RegExp(current), false);
+
+        // A front-end that searches with SQLite, but can reach OpenSearch, sees the deletion.
+        await cluster.stopFront(1);
+        await site.startFront(1, ['sqlite', 'opensearch']);
+        await site.reports(new RegExp(`DELETE /${old}`));
         await site.server.ask('DELETE', `/${old}`);
         await site.reports(new RegExp(old), false);
     },

@@ -334,6 +334,10 @@ step('nodes are upgraded one at a time, and one is rolled back in between', asyn
 step('front-ends are upgraded one at a time, and the open page carries on', async () => {
     installWebClient();
     for (const j of [1, 2]) {
+        await assert.rejects(cluster.parley('cluster', 'upgrade'), {
+            code: 10,
+            stderr: new RegExp(`every front-end is upgraded.* runs? ${RELEASE}`),
+        });
         await cluster.stopFront(j);
         await post(3 - j);
         await startFront(j);

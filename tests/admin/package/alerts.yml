@@ -495,6 +495,12 @@ tests:
         values: 0x9 1x20
       - series: chatd_health_condition{instance="b", name="disk_low", alert="ParleyDiskLow"}
         values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="sends_failing", alert="ParleyUnhealthy"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="job_overdue", alert="ParleyJobFails"}
+        values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="bot_suspended", alert="ParleyNeedsAttention"}
+        values: 0x9 1x20
       - series: chatd_health_condition{instance="a", name="clocks_differ", alert="ParleyClock"}
         values: 0x9 1x20
       - series: chatd_health_condition{instance="b", name="clocks_differ", alert="ParleyClock"}
@@ -589,4 +595,31 @@ tests:
           - exp_labels: { severity: ticket, name: clocks_differ }
             exp_annotations:
               summary: A clock is wrong, or was wrong earlier
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyUnhealthy
+      - eval_time: 20m
+        alertname: ParleyUnhealthy
+        exp_alerts:
+          - exp_labels: { severity: page, name: sends_failing }
+            exp_annotations:
+              summary: A fault stops messages, or will after one more failure
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyJobFails
+      - eval_time: 20m
+        alertname: ParleyJobFails
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: job_overdue }
+            exp_annotations:
+              summary: A periodic job has failed or stopped
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyNeedsAttention
+      - eval_time: 20m
+        alertname: ParleyNeedsAttention
+        exp_alerts:
+          - exp_labels: { severity: ticket, name: bot_suspended }
+            exp_annotations:
+              summary: A health condition needs attention
               description: Run `parley status` for details and advice.

@@ -8,8 +8,7 @@
 #include "chatd/db/db.h"
 #include "chatd/db/schema.h"
 #include "log/base/bytes.h"
-#include "tests/chatd/lib/receiver.h"
-#include "tests/chatd/timing/scene.h"
+#include "tests/chatd/timing/mail_user.h"
 
 enum { MINUTE = 60 * 1000 };
 
@@ -97,23 +96,6 @@ Test(health, a_retry_posts_no_duplicate_but_a_recurring_problem_is_announced_aga
     read_announcements();
     cr_expect_eq(occurrences("Warning: A backup job has failed"), 2);
     cr_expect_eq(occurrences("Resolved: A backup job has failed"), 2);
-}
-
-static void join_with_confirmed_address(struct receiver *mailbox, const char *name,
-                                        const char *invite_options)
-{
-    char body[256], cookie[sizeof(response.cookie)], *code = invite(&response, invite_options);
-    snprintf(body, sizeof(body), ",\"login\":\"%s@example.org\",\"password\":\"correct horse\"",
-             name);
-    cr_assert_eq(join(&response, code, name, body), 200);
-    free(code);
-    memcpy(cookie, response.cookie, sizeof(cookie));
-    cr_assert_eq(post_as(&response, cookie, 1, "confirm", "{}"), 200);
-    code = strstr(receiver_take_email(mailbox, MINUTE), "#confirm=");
-    cr_assert_not_null(code);
-    code += strlen("#confirm=");
-    snprintf(body, sizeof(body), "{\"code\":\"%.*s\"}", (int)strcspn(code, "\r"), code);
-    cr_assert_eq(post_as(&response, cookie, 1, "confirm", body), 200);
 }
 
 Test(health, only_administrators_are_emailed_when_a_backup_fails_its_verification)

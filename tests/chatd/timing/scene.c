@@ -33,8 +33,13 @@ static const char *expand(const char *template, char out[TEXT_BYTES])
 
 void scene_set_up(void)
 {
+    scene_set_up_with(1, 2);
+}
+
+void scene_set_up_with(unsigned nodes, unsigned fronts)
+{
     CHECK(setenv("PARLEY_CLUSTER", "virtual", 1) == 0);
-    cluster_set_up(&cluster, 1, 2);
+    cluster_set_up(&cluster, nodes, fronts);
     tokens = json_object();
     scene_next();
 }

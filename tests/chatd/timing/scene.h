@@ -16,6 +16,7 @@ extern struct browser response; /* The last response. */
 
 /* Use these as a test suite's .init and .fini. scene_set_up() also starts the first scene. */
 void scene_set_up(void);
+void scene_set_up_with(unsigned nodes, unsigned fronts);
 void scene_tear_down(void);
 /* Start the next scene: ann# owns an open group, of which bob# and eve# are members. */
 void scene_next(void);

@@ -1,0 +1,364 @@
+/* tests/chatd/timing/outage_test.c -- whenever a fault stops sends or a job, an administrator gets
+ * an email within five minutes, and `parley status` agrees with it. */
+#include <criterion/criterion.h>
+#include <criterion/parameterized.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "chatd/db/db.h"
+#include "log/base/bytes.h"
+#include "tests/chatd/timing/mail_user.h"
+
+enum { SECOND = 1000, MINUTE = 60 * SECOND };
+
+static struct receiver mailbox;
+static char *output;       /* The output of the last command. */
+static bool links_to_ldap; /* Link the next user whose role changes to an LDAP entry. */
+
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(db_commit) __real_db_commit, __wrap_db_commit;
+
+int __wrap_db_commit(struct db_txn *txn)
+{
+    if (links_to_ldap && slice_starts(txn->txn.stream, USER_STREAM)) {
+        db_set(txn, slice_str(USER_MANAGED), slice_str("entry"));
+        links_to_ldap = false;
+    }
+    return __real_db_commit(txn);
+}
+// NOLINTEND(bugprone-reserved-identifier)
+
+#define PARLEY(...) (free(output), cluster_parley(&cluster, &output, __VA_ARGS__))
+#define MUST(...) cr_assert_eq(PARLEY(__VA_ARGS__), 0, "%s", output)
+
+static void relaunch(unsigned front, const char *options)
+{
+    char all[512];
+    snprintf(all, sizeof(all),
+             "--mail smtp://127.0.0.1:%u --mail-from chat@example.org --origin http://127.0.0.1:%u "
+             "--workers 1 %s",
+             mailbox.port, cluster_front(&cluster, front), options);
+    if (cluster_pid(&cluster, "chatd", front) != 0) cluster_kill(&cluster, "chatd", front, SIGTERM);
+    cluster_restart_chatd_with(&cluster, front, all);
+}
+
+static void set_up(unsigned nodes, unsigned fronts)
+{
+    scene_set_up_with(nodes, fronts);
+    CHECK(setenv("CACHE_DIRECTORY", cluster.dir.path, 1) == 0);
+    receiver_open(&mailbox);
+    for (unsigned front = 1; front <= fronts; front++)
+        relaunch(front, "");
+    join_with_confirmed_address(&mailbox, "root", "--admin");
+    cluster_advance(35 * SECOND); /* The first health check finds the administrator. */
+}
+
+static void tear_down(void)
+{
+    free(output);
+    receiver_close(&mailbox);
+    scene_tear_down();
+}
+
+TestSuite(outage, .fini = tear_down);
+
+static int64_t now_ms(void)
+{
+    struct timespec now;
+    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
+    return now.tv_sec * SECOND + now.tv_nsec / 1000000;
+}
+
+static bool email_arrives(int64_t wait_ms)
+{
+    struct pollfd listener = {.fd = mailbox.listener, .events = POLLIN};
+    return wait_ms > 0 && poll(&listener, 1, (int)wait_ms) == 1;
+}
+
+/* Wait up to five minutes for an email with `text`. Each problem in it must name a command. */
+static void expect_email(const char *text)
+{
+    int64_t end_ms = now_ms() + 5 * MINUTE;
+    char *email = NULL;
+    while (email == NULL || strstr(email, text) == NULL) {
+        cr_assert(email_arrives(end_ms - now_ms()), "no email says \"%s\"; the last was: %s", text,
+                  email != NULL ? email : "none");
+        (void)receiver_take_email(&mailbox, MINUTE);
+        email = (char *)mailbox.heard.data;
+        for (char *at; (at = strstr(email, "=\r\n")) != NULL;) /* Undo soft line breaks. */
+            memmove(at, at + 3, strlen(at + 3) + 1);
+    }
+    const char *resolved = strstr(email, "Resolved: ");
+    for (char *at = email; (at = strstr(at + 1, "\n- ")) != NULL && (!resolved || at < resolved);)
+        cr_expect(memchr(at, '`', strcspn(at, "\r")) != NULL, "no command in: %s", at);
+}
+
+static void expect_status(const char *condition, bool holds)
+{
+    char name[64];
+    snprintf(name, sizeof(name), "\"name\":\"%s\"", condition);
+    int code = PARLEY("status --json");
+    const char *conditions = strstr(output, "\"conditions\"");
+    cr_assert_not_null(conditions, "%s", output);
+    cr_expect_eq(strstr(conditions, name) != NULL, holds, "%s: %s", condition, conditions);
+    cr_expect_eq(code, strstr(conditions, "\"severity\":\"error\"") != NULL ? 10 : 0);
+}
+
+/* ---- faults ---- */
+
+static void block_all_peer_ports(void)
+{
+    for (unsigned node = 1; node <= 3; node++)
+        cluster_hold_peers(&cluster, node, 1, 3);
+}
+
+static void block_one_peer_port(void)
+{
+    for (unsigned node = 1; node <= 2; node++)
+        cluster_hold_peers(&cluster, node, 3, 3);
+    cluster_hold_peers(&cluster, 3, 1, 2);
+}
+
+static void lose_node_3(void)
+{
+    cluster_kill(&cluster, "logd", 3, SIGKILL);
+}
+
+static void lose_majority(void)
+{
+    lose_node_3();
+    cluster_kill(&cluster, "logd", 2, SIGKILL);
+}
+
+static void start_node_2(void)
+{
+    cluster_restart_logd(&cluster, 2);
+}
+
+static void lose_front_2(void)
+{
+    cluster_kill(&cluster, "chatd", 2, SIGKILL);
+}
+
+static void start_front_2(void)
+{
+    relaunch(2, "");
+}
+
+/* In one of these two, the lost front-end is the one that made the announcements. */
+static void lose_node_and_front_1(void)
+{
+    cluster_kill(&cluster, "logd", 1, SIGKILL);
+    cluster_kill(&cluster, "chatd", 1, SIGKILL);
+}
+
+static void lose_node_and_front_2(void)
+{
+    cluster_kill(&cluster, "logd", 1, SIGKILL);
+    lose_front_2();
+}
+
+static void restart_front_without_nodes(void)
+{
+    cluster_kill(&cluster, "logd", 1, SIGKILL);
+    relaunch(1, "");
+}
+
+static void start_node_1(void)
+{
+    cluster_restart_logd(&cluster, 1);
+}
+
+static void cut_off_front(void)
+{
+    cluster_hold_link(&cluster, 1);
+}
+
+static void stop_job(void)
+{
+    MUST("job report machine-3 --every 60 --advice 'Run `systemctl start parley-agent`.'");
+}
+
+static void forget_job(void)
+{
+    MUST("job forget machine-3");
+    MUST("job forget machine-3");
+}
+
+static void fail_second_job(void)
+{
+    MUST("job report one --every 3600 --advice 'See `dmesg`' --failed first");
+    expect_email("job one failed: first. See `dmesg`");
+    MUST("job report two --every 3600 --advice 'See `dmesg`' --failed 'line 1\nline 2\n'");
+}
+
+static void fail_job_and_mail_server(void)
+{
+    MUST("job report one --every 3600 --advice 'See `dmesg`' --failed first");
+    cr_assert(email_arrives(5 * MINUTE));
+    CHECK(close(accept(mailbox.listener, NULL, NULL)) == 0);
+}
+
+static void miss_three_backups_and_restart(void)
+{
+    MUST("backup %s/backups --every 3600", cluster.dir.path);
+    cluster_set_clock_forward(170 * MINUTE);
+    expect_status("job_overdue", false);
+    cluster_set_clock_forward(11 * MINUTE);
+    relaunch(1, "");
+}
+
+static void skip_first_backup_and_restart(void)
+{
+    cluster_set_clock_forward(25 * 60 * MINUTE);
+    relaunch(1, "");
+}
+
+static void add_ldap_account(void)
+{
+    links_to_ldap = true;
+    scene_make_admin("bob#");
+    relaunch(1, "");
+}
+
+static void deactivate_ldap_account(void)
+{
+    MUST("user deactivate u/bob1");
+}
+
+static void deactivate_webhook_owner(void)
+{
+    must("ann#", "hook.new", "'c':'$C','name':'Alerts`'");
+    MUST("user deactivate u/ann1");
+}
+
+static void activate_webhook_owner(void)
+{
+    must("bob#", "hist", "'c':'$C','from':1");
+    cr_expect_eq(occurrences("is suspended"), 1, "the channel is told once");
+    MUST("bot list");
+    cr_expect_not_null(strstr(output, "(suspended)"), "%s", output);
+    MUST("user activate u/ann1");
+}
+
+static void remove_setting(const char *options)
+{
+    relaunch(1, options);
+    cluster_advance(5 * SECOND);
+    MUST("status");
+    cr_expect_null(strstr(output, "deletions"), "%s", output);
+    relaunch(1, "");
+}
+
+static void remove_bucket(void)
+{
+    char options[64];
+    CHECK(setenv("AWS_ACCESS_KEY_ID", "id", 1) == 0 &&
+          setenv("AWS_SECRET_ACCESS_KEY", "key", 1) == 0);
+    snprintf(options, sizeof(options), "--s3 http://127.0.0.1:%u/files", cluster.port + 9);
+    remove_setting(options);
+}
+
+static void forget_bucket(void)
+{
+    char name[32];
+    MUST("user erase u/eve1");
+    const char *advice = strstr(output, "job forget ");
+    cr_assert(advice != NULL && sscanf(advice, "job forget %31[^`]", name) == 1, "%s", output);
+    MUST("job forget %s", name);
+}
+
+static void remove_index(void)
+{
+    char options[sizeof(cluster.dir.path) + 32];
+    snprintf(options, sizeof(options), "--index %s/index", cluster.dir.path);
+    remove_setting(options);
+}
+
+static void delete_index(void)
+{
+    char path[sizeof(cluster.dir.path) + 32];
+    snprintf(path, sizeof(path), "%s/index/search.db", cluster.dir.path);
+    cr_assert_eq(unlink(path), 0);
+}
+
+static const struct fault_case {
+    unsigned nodes, fronts;
+    void (*cause)(void);
+    const char *email;
+    const char *condition; /* NULL if no node is left to answer `parley status`. */
+    void (*repair)(void);  /* Optional. */
+} FAULTS[] = {
+    {3, 1, block_all_peer_ports, "Error: Messages cannot be sent", "sends_failing", NULL},
+    {3, 1, block_one_peer_port, "open that port", "node_unreachable", NULL},
+    {3, 1, lose_node_3, "`parley-server join --replace 3`", "node_down", NULL},
+    {3, 1, lose_majority, "`parley-server setup --recover`", "sends_failing", start_node_2},
+    {1, 2, lose_node_and_front_1, "Error: Messages cannot be sent", NULL, NULL},
+    {1, 2, lose_node_and_front_2, "Error: Messages cannot be sent", NULL, NULL},
+    {1, 1, restart_front_without_nodes, "Error: Messages cannot be sent", NULL, start_node_1},
+    {1, 1, cut_off_front, "cannot read from the cluster", "no_front_end", NULL},
+    {1, 2, lose_front_2, "Warning: A front-end is down", "front_end_down", start_front_2},
+    {1, 1, stop_job, "parley-agent`. If it is no longer needed", "job_overdue", forget_job},
+    {1, 1, fail_second_job, "job two failed: line 1; line 2. See", "job_failed", NULL},
+    {1, 1, fail_job_and_mail_server, "job one failed", "job_failed", NULL},
+    {1, 1, miss_three_backups_and_restart, "parley-backup.timer", "job_overdue", NULL},
+    {1, 1, skip_first_backup_and_restart, "no verified backup yet", "backup_old", NULL},
+    {1, 1, add_ldap_account, "Nothing syncs the LDAP", "ldap_unsynced", deactivate_ldap_account},
+    {1, 1, deactivate_webhook_owner, "`Alerts ` is suspended", "bot_suspended",
+     activate_webhook_owner},
+    {1, 1, remove_bucket, "An old bucket remains", "bucket_leftover", forget_bucket},
+    {1, 1, remove_index, "An old search index remains", "search_leftover", delete_index},
+};
+
+ParameterizedTestParameters(outage, an_administrator_hears_within_five_minutes)
+{
+    static size_t rows[ARRAY_COUNT(FAULTS)];
+    for (size_t i = 0; i < ARRAY_COUNT(rows); i++)
+        rows[i] = i;
+    return cr_make_param_array(size_t, rows, ARRAY_COUNT(rows));
+}
+
+ParameterizedTest(const size_t *row, outage, an_administrator_hears_within_five_minutes)
+{
+    const struct fault_case *fault = &FAULTS[*row];
+    set_up(fault->nodes, fault->fronts);
+    fault->cause();
+    expect_email(fault->email);
+    if (fault->condition != NULL) expect_status(fault->condition, true);
+    if (fault->repair == NULL) return;
+    fault->repair();
+    expect_email("Resolved: ");
+    if (fault->condition != NULL) expect_status(fault->condition, false);
+}
+
+Test(outage, status_tells_failed_front_ends_from_stopped_ones)
+{
+    set_up(1, 2);
+    cluster_kill(&cluster, "chatd", 2, SIGTERM);
+    cr_expect_not(email_arrives(4 * MINUTE));
+    cluster_kill(&cluster, "chatd", 1, SIGKILL);
+    cluster_advance(20 * SECOND);
+    expect_status("no_front_end", true);
+    relaunch(1, "");
+    cluster_advance(SECOND);
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+    MUST("status");
+    cr_expect_not_null(strstr(output, "front-ends: none"), "%s", output);
+}
+
+Test(outage, a_restored_cluster_expects_backups_but_not_the_old_machines)
+{
+    char backups[sizeof(cluster.dir.path) + 16];
+    set_up(1, 1);
+    snprintf(backups, sizeof(backups), "%s/backups", cluster.dir.path);
+    stop_job();
+    for (int i = 0; i < 2; i++)
+        MUST("backup %s --every 3600", backups);
+    cluster_restore(&cluster, backups, 16);
+    MUST("job list");
+    cr_expect(strstr(output, "backup") != NULL && strstr(output, "machine-3") == NULL, "%s",
+              output);
+}
