@@ -148,17 +148,12 @@ static void start_front_2(void)
     relaunch(2, "");
 }
 
-/* In one of these two, the lost front-end is the one that made the announcements. */
-static void lose_node_and_front_1(void)
+/* Each front-end must send an email, because the other one may have been lost too. This takes the
+ * first one. */
+static void lose_node_of_two_fronts(void)
 {
     cluster_kill(&cluster, "logd", 1, SIGKILL);
-    cluster_kill(&cluster, "chatd", 1, SIGKILL);
-}
-
-static void lose_node_and_front_2(void)
-{
-    cluster_kill(&cluster, "logd", 1, SIGKILL);
-    lose_front_2();
+    expect_email("Error: Messages cannot be sent");
 }
 
 static void restart_front_without_nodes(void)
@@ -296,8 +291,7 @@ static const struct fault_case {
     {3, 1, block_one_peer_port, "open that port", "node_unreachable", NULL},
     {3, 1, lose_node_3, "`parley-server join --replace 3`", "node_down", NULL},
     {3, 1, lose_majority, "`parley-server setup --recover`", "sends_failing", start_node_2},
-    {1, 2, lose_node_and_front_1, "Error: Messages cannot be sent", NULL, NULL},
-    {1, 2, lose_node_and_front_2, "Error: Messages cannot be sent", NULL, NULL},
+    {1, 2, lose_node_of_two_fronts, "Error: Messages cannot be sent", NULL, NULL},
     {1, 1, restart_front_without_nodes, "Error: Messages cannot be sent", NULL, start_node_1},
     {1, 1, cut_off_front, "cannot read from the cluster", "no_front_end", NULL},
     {1, 2, lose_front_2, "Warning: A front-end is down", "front_end_down", start_front_2},
