@@ -7,7 +7,14 @@
 enum {
     HALF_BYTES = 32 * 1024, /* A thousand names. */
     STORES_WHOLE = 16,      /* Where there are more stores, all have together as much as these. */
-    NOTE_BYTES_MAX = 16 + STREAM_NAME_BYTES_MAX,
+    TRAILER_BYTES = 1 + sizeof(index_t),
+    NOTE_BYTES_MAX = STREAM_NAME_BYTES_MAX + TRAILER_BYTES,
+};
+_Static_assert(STREAM_NAME_BYTES_MAX <= UINT8_MAX, "a name's length is one byte");
+
+struct note {
+    struct slice stream;
+    index_t index;
 };
 
 void recent_reset(struct recent *recent, index_t index)
@@ -17,21 +24,20 @@ void recent_reset(struct recent *recent, index_t index)
     *recent = (struct recent){.old_floor = index, .young_floor = index};
 }
 
-/* A stream in use is often the one that changed before, too. */
-static bool is_last(const struct recent *recent, struct slice stream)
+static struct note last_note(struct slice notes)
 {
-    if (recent->young.len == 0) return false;
-    struct reader r = reader_of(buf_bytes(&recent->young));
-    (void)read_bytes(&r, recent->last_at + sizeof(uint64_t));
-    return slice_equal(read_slice(&r, STREAM_NAME_BYTES_MAX), stream);
+    CHECK(notes.len > TRAILER_BYTES);
+    const uint8_t *trailer = (const uint8_t *)notes.data + notes.len - TRAILER_BYTES;
+    return (struct note){{trailer - trailer[0], trailer[0]}, get_u64(trailer + 1)};
 }
 
 void recent_note(struct recent *recent, struct slice stream, index_t index, unsigned stores_count)
 {
     size_t half_bytes = HALF_BYTES;
     if (stores_count > STORES_WHOLE) half_bytes = half_bytes * STORES_WHOLE / stores_count;
-    if (is_last(recent, stream)) {
-        put_u64(recent->young.data + recent->last_at, index);
+    /* A busy stream is often the one that changed last. */
+    if (recent->young.len > 0 && slice_equal(last_note(buf_bytes(&recent->young)).stream, stream)) {
+        put_u64(recent->young.data + recent->young.len - sizeof(index), index);
         return;
     }
     if (recent->young.len >= half_bytes) {
@@ -40,12 +46,12 @@ void recent_note(struct recent *recent, struct slice stream, index_t index, unsi
         recent->old_floor = recent->young_floor;
         recent->young = forgotten;
         recent->young.len = 0;
-        recent->young_floor = get_u64(recent->old.data + recent->last_at);
+        recent->young_floor = last_note(buf_bytes(&recent->old)).index;
     }
     if (recent->young.data == NULL) buf_reserve(&recent->young, half_bytes + NOTE_BYTES_MAX);
-    recent->last_at = recent->young.len;
+    buf_put(&recent->young, stream.data, stream.len);
+    buf_u8(&recent->young, (uint8_t)stream.len);
     buf_u64(&recent->young, index);
-    buf_slice(&recent->young, stream);
 }
 
 bool recent_knows(const struct recent *recent, index_t since)
@@ -55,21 +61,16 @@ bool recent_knows(const struct recent *recent, index_t since)
 
 void recent_open(const struct recent *recent, index_t since, struct recent_walk *walk)
 {
-    struct slice old = buf_bytes(&recent->old);
-    if (since >= recent->young_floor) old.len = 0;
-    walk->readers[0] = reader_of(old);
-    walk->readers[1] = reader_of(buf_bytes(&recent->young));
-    walk->since = since;
+    *walk = (struct recent_walk){buf_bytes(&recent->young), buf_bytes(&recent->old), since};
 }
 
 bool recent_next(struct recent_walk *walk, struct slice *stream)
 {
-    for (unsigned i = 0; i < ARRAY_COUNT(walk->readers); i++) {
-        while (reader_left(&walk->readers[i]) > 0) {
-            index_t index = read_u64(&walk->readers[i]);
-            *stream = read_slice(&walk->readers[i], STREAM_NAME_BYTES_MAX);
-            if (index > walk->since) return true;
-        }
-    }
-    return false;
+    struct slice *notes = walk->notes.len > 0 ? &walk->notes : &walk->older;
+    if (notes->len == 0) return false;
+    struct note note = last_note(*notes);
+    if (note.index <= walk->since) return false;
+    notes->len -= note.stream.len + TRAILER_BYTES;
+    *stream = note.stream;
+    return true;
 }

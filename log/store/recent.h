@@ -7,9 +7,9 @@
 
 #include "log/base/codec.h"
 
-struct recent {            /* All zeroes: nothing is known yet. */
-    struct buf old, young; /* Private, as the rest: {u64 index, slice stream}, oldest first. */
-    size_t last_at;        /* Where the last one begins in young. */
+struct recent { /* All zeroes: nothing is known yet. */
+    struct buf old,
+        young; /* Private, as the rest: {stream, u8 its length, u64 index}, oldest first. */
     index_t old_floor, young_floor;
 };
 
@@ -21,10 +21,11 @@ void recent_note(struct recent *recent, struct slice stream, index_t index, unsi
 bool recent_knows(const struct recent *recent, index_t since);
 
 struct recent_walk {
-    struct reader readers[2];
+    struct slice notes, older; /* Those that have not been visited yet. */
     index_t since;
 };
-/* Over the streams that changed after `since`, some more than once; nothing is noted meanwhile. */
+/* Visit the streams that changed after `since`, newest first, and some more than once. The caller
+ * must not call recent_note during the walk. */
 void recent_open(const struct recent *recent, index_t since, struct recent_walk *walk);
 bool recent_next(struct recent_walk *walk, struct slice *stream); /* False at the end. */
 

@@ -201,6 +201,27 @@ Test(changed, names_of_many_stores_take_little_memory)
     recent_reset(&recent, 0);
 }
 
+/* The names have every length, and fill both halves several times. */
+Test(changed, a_walk_visits_exactly_the_later_names_newest_first)
+{
+    enum { LAST = 1000 };
+    static const char NAME[STREAM_NAME_BYTES_MAX];
+    struct recent recent = {0};
+    struct recent_walk walk;
+    struct slice stream;
+    for (index_t i = 1; i <= LAST; i++)
+        recent_note(&recent, (struct slice){NAME, 1 + i % sizeof(NAME)}, i, 1);
+    cr_assert(recent_knows(&recent, LAST - 200) && !recent_knows(&recent, 0));
+    for (index_t since = LAST; recent_knows(&recent, since); since--) {
+        index_t i = LAST;
+        recent_open(&recent, since, &walk);
+        while (recent_next(&walk, &stream) && stream.len == 1 + i % sizeof(NAME))
+            i--;
+        cr_assert_eq(i, since);
+    }
+    recent_reset(&recent, 0);
+}
+
 /* ---- what changed in one stream ---- */
 
 static void set_attribute(const char *key, const char *value)
