@@ -599,9 +599,9 @@ static void trim_do(struct change *c)
 {
     struct row_key key;
     uint8_t stamp[TXN_STAMP_BYTES];
-    struct record_view before = {.ordinal = c->head.ordinal};
     seq_t first = trim_target(c);
     if (first <= c->head.first) return;
+    struct record_view before = {.ordinal = c->head.ordinal};
     memcpy(before.chain, c->head.chain, sizeof(before.chain));
     if (first <= c->head.last) CHECK(record_load(c, first - 1, &before));
     put_u64(stamp, first - 1);

@@ -9,7 +9,8 @@ enum { BYTES_PER_WORK = 1024 }; /* Hashing and copying this much takes as long a
 static void forget_absence(struct change *c, seq_t first, seq_t end)
 {
     struct row_key key;
-    for (seq_t seq = first; seq < end && !MUTANT(packed_absent_kept); seq++) {
+    if (!rowcache_has_records(c->store->rows) || MUTANT(packed_absent_kept)) return;
+    for (seq_t seq = first; seq < end; seq++) {
         row_key_record(&key, c->txn->stream, seq);
         rowcache_forget(c->store->rows, row_key_bytes(&key));
     }

@@ -98,14 +98,14 @@ static void *array_grow(void *array, unsigned count, unsigned *room, size_t item
 /* In a memtable that is here until the entry of fetch `number` is applied. One that was leaving
  * when that fetch began may go before, as soon as older ones are applied; all its rows are in runs
  * that the fetch reads. */
-static bool stays_in_tables(const struct store *store, uint64_t number, struct slice key,
-                            struct row *row)
+static bool stays_in_tables(const struct store *store, uint64_t number,
+                            const struct hashed_key *key, struct row *row)
 {
-    if (memtable_get(store->active, key, row)) return true;
+    if (memtable_get_hashed(store->active, key, row)) return true;
     for (unsigned i = 0; i < store->view->tables_count; i++) {
         const struct view_table *table = &store->view->tables[i];
         bool stays = !table->leaving || table->until >= number;
-        if (stays && memtable_get(table->table, key, row)) return true;
+        if (stays && memtable_get_hashed(table->table, key, row)) return true;
     }
     return false;
 }
@@ -199,10 +199,10 @@ static bool maybe_in_runs(struct naming *naming)
 static bool name_key(struct naming *naming, const struct row_key *key, struct row *row)
 {
     struct store *store = naming->job->store;
-    struct slice bytes = row_key_bytes(key);
+    struct hashed_key hashed = hashed_key_of(row_key_bytes(key));
     naming->job->names_count++;
-    if (stays_in_tables(store, naming->job->number, bytes, row)) return true;
-    struct cached_row *cached = rowcache_find(store->rows, bytes);
+    if (stays_in_tables(store, naming->job->number, &hashed, row)) return true;
+    struct cached_row *cached = rowcache_find(store->rows, &hashed);
     if (cached != NULL) {
         rowcache_pin(store->rows, cached);
         pin_take(naming->job, cached);
@@ -213,7 +213,7 @@ static bool name_key(struct naming *naming, const struct row_key *key, struct ro
         naming->job->bytes_max += attribute ? VALUE_BYTES_MAX : FETCH_ROW_BYTES;
         row_miss(naming->job, key);
     } else {
-        pin_take(naming->job, rowcache_add(store->rows, &(struct row){.key = bytes}, false));
+        pin_take(naming->job, rowcache_add(store->rows, &(struct row){.key = hashed.bytes}, false));
     }
     return false;
 }
@@ -452,16 +452,16 @@ static bool name_txn(struct fetch_job *job, struct reading *reading, const struc
 {
     struct naming naming = {.job = job, .reading = reading, .stream = txn->stream, .in_runs = -1};
     struct step step;
+    naming.at = job->ready;
     naming.judged = job->ready.step > 0;
     do {
         if (job->names_count >= FETCH_NAMES_PACE * job->store->pace ||
             job->bytes_max >= FETCH_BYTES_MAX)
             return false;
         step = step_of(txn, job->ready.step);
-        naming.at = job->ready;
         job->names_count++;
         name_step(&naming, txn, step);
-        job->ready.step++;
+        job->ready.step = ++naming.at.step;
     } while (step.kind != STEP_END);
     job->ready = (struct place){job->ready.txn + 1, 0};
     return true;
@@ -682,8 +682,9 @@ static void row_take(struct fetch_job *job, const struct fetch_row *found)
 {
     struct store *store = job->store;
     struct row row;
-    if (stays_in_tables(store, job->number, fetch_row_key(found), &row)) return;
-    struct cached_row *cached = rowcache_find(store->rows, fetch_row_key(found));
+    struct hashed_key key = hashed_key_of(fetch_row_key(found));
+    if (stays_in_tables(store, job->number, &key, &row)) return;
+    struct cached_row *cached = rowcache_find(store->rows, &key);
     if (cached == NULL) {
         row = (struct row){fetch_row_key(found), buf_bytes(&found->value), found->index,
                            found->flags};

@@ -10,7 +10,6 @@
 
 #include <stdlib.h>
 
-#include "log/base/pack.h"
 #include "log/stream/packed.h"
 
 enum {
@@ -191,7 +190,7 @@ static void node_set(struct memtable *table, struct memtable_node *node, const s
 
 static uint32_t hash_of(struct slice key)
 {
-    return (uint32_t)hash64(key);
+    return hashed_key_of(key).hash;
 }
 
 /* The key's slot, or the free one that it belongs in. Its node's key has `more` further bytes. */
@@ -433,13 +432,25 @@ __attribute__((noinline)) static bool record_row(const struct memtable_node *nod
     return true;
 }
 
+bool memtable_get_hashed(const struct memtable *table, const struct hashed_key *key,
+                         struct row *out)
+{
+    struct slice bytes = key->bytes;
+    const struct memtable_node *node =
+        slot_of(&table->shelves[shelf_of(bytes)], bytes, 0, key->hash)->node;
+    if (node != NULL) {
+        node_row(node, out);
+        return true;
+    }
+    if (!table->has_packed || class_of(bytes) != ROW_RECORD) return false;
+    node = record_seek(table, bytes);
+    return node != NULL && record_row(node, bytes, out);
+}
+
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out)
 {
-    const struct memtable_node *node = node_find(table, key);
-    if (node == NULL) return false;
-    if (table->has_packed && class_of(key) == ROW_RECORD) return record_row(node, key, out);
-    node_row(node, out);
-    return true;
+    struct hashed_key hashed = hashed_key_of(key);
+    return memtable_get_hashed(table, &hashed, out);
 }
 
 bool memtable_get_next(const struct memtable *table, struct slice key, struct memtable_iter *iter,

@@ -9,6 +9,7 @@
 #ifndef LOG_STORE_MEMTABLE_H_
 #define LOG_STORE_MEMTABLE_H_
 
+#include "log/store/hashed_key.h"
 #include "log/store/store.h"
 #include "log/stream/row.h"
 
@@ -26,6 +27,9 @@ bool memtable_put(struct memtable *table, const struct row *row, const struct ro
 /* The row of key, borrowed until the next put or the table's end; false when there is none. For a
  * packed record, this is the row that contains it (log/stream/packed.h). */
 bool memtable_get(const struct memtable *table, struct slice key, struct row *out);
+/* The same for a caller that searches several tables. */
+bool memtable_get_hashed(const struct memtable *table, const struct hashed_key *key,
+                         struct row *out);
 
 /* A key will be looked for or put soon: have the processor fetch its slot. A little later, and
  * before the next put, it can fetch the row, and later yet its value. None changes anything.

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "log/base/mutant.h"
-#include "log/base/pack.h"
 
 enum {
     SLOTS_FIRST = 256,
@@ -33,6 +32,7 @@ struct rowcache {
     size_t limit_bytes, bytes;
     struct cached_row **slots;
     size_t slots_count, rows_count;
+    size_t records_count; /* How many of those rows have the key of a record. */
     struct cached_row *newest, *oldest;
 };
 
@@ -54,6 +54,12 @@ static size_t cached_bytes(const struct cached_row *cached)
 static struct slice cached_key(const struct cached_row *cached)
 {
     return (struct slice){cached->bytes, cached->key_len};
+}
+
+static bool is_record(struct slice key)
+{
+    const uint8_t *bytes = key.data;
+    return bytes[1 + bytes[0]] == ROW_RECORD;
 }
 
 static void use_unlink(struct rowcache *cache, struct cached_row *cached)
@@ -92,6 +98,7 @@ static void cached_drop(struct rowcache *cache, struct cached_row *cached)
     *at = cached->next;
     if (cached->pins == 0) use_unlink(cache, cached);
     cache->rows_count--;
+    cache->records_count -= is_record(cached_key(cached));
     cached->known = false;
     if (cached->pins == 0) cached_free(cache, cached);
 }
@@ -117,6 +124,7 @@ void rowcache_clear(struct rowcache *cache)
     while (cache->oldest != NULL)
         cached_drop(cache, cache->oldest);
     CHECK(cache->rows_count == 0);
+    CHECK(cache->records_count == 0);
 }
 
 void rowcache_destroy(struct rowcache *cache)
@@ -135,10 +143,14 @@ static struct cached_row *find_hashed(struct rowcache *cache, struct slice key, 
     return cached;
 }
 
-struct cached_row *rowcache_find(struct rowcache *cache, struct slice key)
+bool rowcache_has_records(const struct rowcache *cache)
 {
-    if (cache->rows_count == 0) return NULL;
-    struct cached_row *cached = find_hashed(cache, key, (uint32_t)hash64(key));
+    return cache->records_count > 0;
+}
+
+struct cached_row *rowcache_find(struct rowcache *cache, const struct hashed_key *key)
+{
+    struct cached_row *cached = find_hashed(cache, key->bytes, key->hash);
     if (cached == NULL || cached->pins > 0) return cached;
     use_unlink(cache, cached);
     use_now(cache, cached);
@@ -164,7 +176,7 @@ static void slots_double(struct rowcache *cache)
 
 struct cached_row *rowcache_add(struct rowcache *cache, const struct row *row, bool present)
 {
-    uint32_t hash = (uint32_t)hash64(row->key);
+    uint32_t hash = hashed_key_of(row->key).hash;
     struct slice value = present ? row->value : (struct slice){NULL, 0};
     CHECK(find_hashed(cache, row->key, hash) == NULL);
     struct cached_row *cached = mem_alloc(sizeof(*cached) + row->key.len + value.len);
@@ -184,6 +196,7 @@ struct cached_row *rowcache_add(struct rowcache *cache, const struct row *row, b
     cache->budget->used_bytes += cached_bytes(cached);
     cached->next = *slot_of(cache, hash);
     *slot_of(cache, hash) = cached;
+    cache->records_count += is_record(row->key);
     if (++cache->rows_count > cache->slots_count) slots_double(cache);
     rowcache_shrink(cache);
     return cached;
@@ -191,8 +204,8 @@ struct cached_row *rowcache_add(struct rowcache *cache, const struct row *row, b
 
 void rowcache_forget(struct rowcache *cache, struct slice key)
 {
-    if (cache->rows_count == 0) return;
-    struct cached_row *cached = find_hashed(cache, key, (uint32_t)hash64(key));
+    if ((is_record(key) ? cache->records_count : cache->rows_count) == 0) return;
+    struct cached_row *cached = find_hashed(cache, key, hashed_key_of(key).hash);
     if (cached != NULL) cached_drop(cache, cached);
 }
 

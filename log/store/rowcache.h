@@ -8,6 +8,7 @@
 #ifndef LOG_STORE_ROWCACHE_H_
 #define LOG_STORE_ROWCACHE_H_
 
+#include "log/store/hashed_key.h"
 #include "log/store/store.h"
 #include "log/stream/row.h"
 
@@ -18,7 +19,10 @@ struct rowcache *rowcache_create(struct store_budget *budget, size_t limit_bytes
 void rowcache_destroy(struct rowcache *cache); /* Nothing is pinned any more. */
 void rowcache_clear(struct rowcache *cache);   /* Forget all; nothing is pinned. */
 
-struct cached_row *rowcache_find(struct rowcache *cache, struct slice key); /* NULL: not known. */
+/* Returns NULL if the cache knows nothing about the key. */
+struct cached_row *rowcache_find(struct rowcache *cache, const struct hashed_key *key);
+/* Whether it has any record, or the absence of one. Plain appends cache none. */
+bool rowcache_has_records(const struct rowcache *cache);
 /* Remember a row, or with present false that there is none of row->key; copied. Nothing is known
  * of that key. The row comes pinned once. */
 struct cached_row *rowcache_add(struct rowcache *cache, const struct row *row, bool present);

@@ -79,6 +79,8 @@ static size_t shared_bytes(struct slice a, struct slice b)
 {
     const uint8_t *x = a.data, *y = b.data;
     size_t shared = 0, len = a.len < b.len ? a.len : b.len;
+    while (shared + 8 <= len && get_u64(x + shared) == get_u64(y + shared))
+        shared += 8;
     while (shared < len && x[shared] == y[shared])
         shared++;
     return shared;

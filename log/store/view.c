@@ -44,12 +44,18 @@ void view_unref(struct view *view)
     free(view);
 }
 
+static bool tables_get(const struct reading *reading, const struct hashed_key *key, struct row *out)
+{
+    if (memtable_get_hashed(reading->active, key, out)) return true;
+    for (unsigned i = 0; i < reading->view->tables_count; i++)
+        if (memtable_get_hashed(reading->view->tables[i].table, key, out)) return true;
+    return false;
+}
+
 bool reading_in_tables(const struct reading *reading, struct slice key, struct row *out)
 {
-    if (memtable_get(reading->active, key, out)) return true;
-    for (unsigned i = 0; i < reading->view->tables_count; i++)
-        if (memtable_get(reading->view->tables[i].table, key, out)) return true;
-    return false;
+    struct hashed_key hashed = hashed_key_of(key);
+    return tables_get(reading, &hashed, out);
 }
 
 int reading_in_runs(const struct reading *reading, struct slice stream)
@@ -103,9 +109,11 @@ static int runs_get(struct reading *reading, struct slice key, struct row *out)
 
 int reading_get(struct reading *reading, struct slice key, struct row *out)
 {
-    if (reading_in_tables(reading, key, out)) return 1;
+    struct hashed_key hashed = hashed_key_of(key);
+    if (tables_get(reading, &hashed, out)) return 1;
     if (reading->view->runs_count == 0) return 0;
-    struct cached_row *cached = reading->rows == NULL ? NULL : rowcache_find(reading->rows, key);
+    struct cached_row *cached =
+        reading->rows == NULL ? NULL : rowcache_find(reading->rows, &hashed);
     if (cached == NULL) return runs_get(reading, key, out);
     if (!cached_row_get(cached, out)) return 0;
     if ((out->flags & ROW_DIGESTED) && !reading->digested) return runs_get(reading, key, out);
