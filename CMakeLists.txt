@@ -16,6 +16,12 @@ if(PROJECT_IS_TOP_LEVEL)
   string(APPEND CMAKE_C_FLAGS_RELEASE " -fPIE -fstack-protector-strong -fstack-clash-protection"
     " -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2 -Wformat-security")
   string(APPEND CMAKE_EXE_LINKER_FLAGS_RELEASE " -pie -Wl,-z,relro,-z,now,-z,noexecstack")
+  # With `-z now`, a call through the PLT is only a detour.
+  string(APPEND CMAKE_C_FLAGS_RELEASE " -fno-plt")
+  # GCC clears even small structs with `rep stos`, which takes longer to start than plain stores take to finish.
+  if(CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+    string(APPEND CMAKE_C_FLAGS_RELEASE " -mstringop-strategy=libcall")
+  endif()
 endif()
 
 set(CMAKE_C_STANDARD 11)
