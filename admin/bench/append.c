@@ -330,6 +330,11 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE,
                         "--batch must be at most %" PRIu64 " for records of %" PRIu64 " bytes",
                         BATCH_BYTES_MAX / options->size, options->size);
+    if (options->floor && (cli->nodes_count > 0 || options->keep))
+        return cli_fail(
+            EXIT_USAGE,
+            "--floor measures this machine without a cluster, so it cannot be used with %s",
+            options->keep ? "--keep" : "--nodes");
     if (options->floor) return floor_measure(options, cli->dir[0] == '\0' ? "." : cli->dir);
     return bench_main(cli, (struct benchmark){sizeof(struct appending), .run = measure});
 }

@@ -38,9 +38,9 @@ class Load:
         if system in OTHER_SYSTEMS:  # They have no batches, so they get the same number of records in flight.
             return [TODAY / "other-append", system.removesuffix("-sync"), PORT, self.inflight * self.batch,
                     self.seconds, self.size, self.records or 0, *(node.pid for node in cluster.nodes.values())]
-        return [TODAY / "parley", "bench", "append", "--json", "--keep", *flags(vars(self)),
+        return [TODAY / "parley", "bench", "append", "--json", *flags(vars(self)),
                 f"--dir={cluster.dir}" if costs else f"--nodes={NODES}",
-                *(f"--{kind}" for kind in ("packed", "floor") if system.endswith(kind))]
+                "--floor" if system == "floor" else "--keep", *(["--packed"] if system.endswith("packed") else [])]
 
     def run(self, cluster: Cluster, system: str, *, costs: bool = False) -> dict[str, Any]:
         done = run(*self.command(cluster, system, costs=costs), timeout=600 + 4 * self.seconds).ok()
@@ -52,13 +52,14 @@ BATCHES = Load(batch=100, streams=64)
 
 
 def start(cluster: Cluster, system: str, fronts: int = 0) -> None:
-    if system == "floor":
+    if system == "floor":  # It starts its own processes, and writes its memory and files before it measures.
         return
     if system in OTHER_SYSTEMS:
         other_systems.start(cluster, system)
     else:
         start_plain(cluster, fronts)
-    Load(seconds=1).run(cluster, system)  # Create the logs, and let the leaders settle.
+    Load(seconds=1).run(cluster, system)  # Create the logs.
+    Load(inflight=1, seconds=2).run(cluster, system)  # Let the leaders settle, and background work end.
 
 
 def latencies(result: dict[str, Any], prefix: str = "") -> Figures:

@@ -88,6 +88,12 @@ class Append(ClusterCase):
         self.mount("40M")
         append("--floor", "--dir", "small").want("the second file does not fit", 1, "No space")
 
+    def test_the_floor_rejects_options_for_a_cluster(self) -> None:
+        floor = "--floor", "--records", 1
+        append(*floor, "--nodes", at(1)).want("a cluster", 2, "--floor", "--nodes")
+        append(*floor, "--keep").want("records to keep", 2, "--floor", "--keep")
+        run(*APPEND, *floor, env={**os.environ, "PARLEY_NODES": at(1)}).want("a default cluster is no conflict", 0)
+
     def test_oversized_workloads_are_rejected(self) -> None:
         append("--nodes", at(1), "--batch", 100, "--size", 32768).want("a batch", 2, "--batch", "at most 7")
         append("--floor", "--inflight", 1000, "--size", 65536).want("the floor", 2, "--inflight", "at most 511")
