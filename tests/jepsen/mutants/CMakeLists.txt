@@ -20,6 +20,15 @@ function(by_gate_case rule suite scenario)
   by_case(GATE_${rule} ${suite} ${rule}_ "${scenario}[^&]*$")
 endfunction()
 
+# A CHECK fails in this fuzz target too. Only some builds have the fuzzers.
+function(also_by_fuzzer bug fuzzer reason)
+  if(TARGET ${fuzzer})
+    parley_add_test(mutant_${bug}_fuzzed mutants NEEDS ${fuzzer} fuzz_seeds DIRECTORY ${CMAKE_BINARY_DIR}
+      COMMAND ${catch} once ${bug} "${reason}" $<TARGET_FILE:${fuzzer}> -seed=1 -runs=1000 -use_cmp=0
+        -seed_inputs=@fuzz/${fuzzer}/seeds -exact_artifact_path=/dev/null)
+  endif()
+endfunction()
+
 # This check of the history fails in smoke_test, or with `--workload W` in smoke_W_test.
 function(by_harness bug check)
   parley_add_test(mutant_${bug} process NEEDS sanitized parley-jepsen
@@ -47,6 +56,7 @@ by_simulator(apply_unstable kill 2 "replicas diverged")
 by_simulator(packed_unsought kill 3 "data is damaged")
 by_case(packed_absent_kept packed a_record_that_was_asked_for "still absent")
 by_case(packed_trim_kept trim a_part_of_a_packed "trimmed but on disk")
+also_by_fuzzer(packed_trim_kept store_fuzz "try_trim: CHECK.row_first_seq")
 by_case(erasure_unread packed a_read_of_many_runs "erased payload was read")
 by_case(merge_overruns store_model the_store_says "kind [0-9]")
 
