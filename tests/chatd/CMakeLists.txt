@@ -408,7 +408,7 @@ virtual_test(expiry_test parley_chat
   lib/people.c
   timing/expiry_test.c
   timing/scene.c)
-target_link_options(expiry_test PRIVATE LINKER:--wrap=fgets,--wrap=prompt_possible)
+target_link_options(expiry_test PRIVATE LINKER:--wrap=fgets,--wrap=isatty,--wrap=tcgetpgrp)
 virtual_test(health_test parley_chat
   lib/browser.c
   lib/people.c

@@ -5,8 +5,8 @@
 #include <criterion/criterion.h>
 #include <sys/socket.h>
 #include <time.h>
+#include <unistd.h>
 
-#include "admin/cli/prompt.h"
 #include "raft/serve/serve.h"
 #include "tests/chatd/timing/scene.h"
 
@@ -144,12 +144,18 @@ Test(expiry, an_invitation_lasts_seven_days)
 static bool answer_pending;
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
-__typeof__(prompt_possible) __wrap_prompt_possible;
+__typeof__(isatty) __wrap_isatty;
+__typeof__(tcgetpgrp) __wrap_tcgetpgrp;
 __typeof__(fgets) __real_fgets, __wrap_fgets;
 
-bool __wrap_prompt_possible(void)
+int __wrap_isatty(int fd)
 {
-    return answer_pending;
+    return answer_pending && fd <= STDERR_FILENO;
+}
+
+pid_t __wrap_tcgetpgrp(int fd)
+{
+    return fd == STDIN_FILENO ? getpgrp() : -1;
 }
 
 char *__wrap_fgets(char *line, int bytes, FILE *file)
