@@ -625,7 +625,7 @@ static int run(struct cli *cli)
     struct scheduler scheduler = {0};
     struct task *memory = task_create(&scheduler);
     int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
-    options.folder.flat = !options.monthly;
+    options.folder.writes = true;
     if (rv == 0) rv = run_with(cli, &options);
     task_destroy(memory);
     return rv;

@@ -166,9 +166,9 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     out->root_len = strlen(out->path);
     if (rv == 0 && out->root_len + SUBFOLDER_BYTES_MAX >= sizeof(out->path))
         rv = cli_fail(EXIT_USAGE, "%.80s: the folder name is too long", name);
-    /* Without --key, a named folder of unencrypted backups stays unencrypted. */
+    /* A named folder gets the scheduled key only for reads that would fail without it. */
     if (rv == 0 && options->key[0] != '\0' &&
-        (!named || given->key[0] != '\0' || scheduled_needs_key(out, options->flat)))
+        (!named || given->key[0] != '\0' || (!options->writes && scheduled_needs_key(out))))
         rv = key_read(options->key, &out->key);
     out->named_key = out->key;
     if (rv == 0) key_choose(out);

@@ -13,7 +13,8 @@ struct folder_options {
     /* Set if the command also takes a second folder. The S3 options are then allowed with a local
      * folder, because they may be meant for the other one. */
     bool has_second;
-    bool flat; /* Set if the command writes to the folder itself, and ignores monthly subfolders. */
+    bool
+        writes; /* Set if the command changes the folder. A named folder then has no default key. */
 };
 extern const struct command_option FOLDER_OPTIONS[];
 

@@ -284,7 +284,9 @@ static int run(struct cli *cli)
     if (memcmp(&options->rules, &(struct thinning_rules){0}, sizeof(options->rules)) == 0)
         return cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
     int rv = cli_start_loop(cli);
-    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &all.folder);
+    struct folder_options target = options->folder;
+    target.writes = true;
+    if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &all.folder);
     if (rv == 0) rv = forget(&all, options);
     folder_close(&all.folder);
     free(all.series.names);

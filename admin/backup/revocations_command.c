@@ -59,7 +59,9 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     survey_free(&survey);
     rv = cli_connect(cli);
-    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &folder);
+    struct folder_options target = options->folder;
+    target.writes = true;
+    if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &folder);
     if (rv == 0 && options->monthly) rv = series_enter_current(&folder, false);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     if (rv == 0 && options->monthly) rv = warn_if_unprotected(&folder);

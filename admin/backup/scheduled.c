@@ -80,12 +80,12 @@ static int try_newest(const struct backup_folder *folder)
     return err;
 }
 
-bool scheduled_needs_key(const struct backup_folder *folder, bool flat)
+bool scheduled_needs_key(const struct backup_folder *folder)
 {
     struct backup_folder month = *folder;
     struct series series = {0};
     int err = try_newest(folder);
-    if (err == ERR_NOT_FOUND && !flat && series_list_all(folder, &series) != 0) series.count = 0;
+    if (err == ERR_NOT_FOUND && series_list_all(folder, &series) != 0) series.count = 0;
     while (series.count > 0 && folder_is_damage(folder, err)) {
         folder_enter(&month, series.names[--series.count]);
         err = try_newest(&month);

@@ -12,8 +12,7 @@ const char *scheduled_setting(struct task *task, const char *name);
 /* If `name` is the scheduled folder or is inside it, complete `options` with its key and S3
  * options. */
 void scheduled_options(struct task *task, const char *name, struct folder_options *options);
-/* Whether the newest backup in a folder is encrypted. With `flat`, monthly subfolders are ignored.
- */
-bool scheduled_needs_key(const struct backup_folder *folder, bool flat);
+/* Whether the newest backup in a folder is encrypted. */
+bool scheduled_needs_key(const struct backup_folder *folder);
 
 #endif /* ADMIN_BACKUP_SCHEDULED_H_ */

@@ -254,7 +254,7 @@ class Settings(ClusterCase):
         (self.one.dir / "backup.env").write_text(
             f"PARLEY_BACKUP_DIR={Path.cwd()}/saved/\r\nPARLEY_BACKUP_SETTINGS={self.one.dir}\n"
             f'PARLEY_BACKUP_OPTIONS="--key \\\n  {self.secret}"\n')
-        for words in [], ["list"], ["verify", "saved"], ["revocations"], ["saved", "--monthly"], ["restore-objects"]:
+        for words in [], ["list"], ["verify", "saved"], ["revocations"], ["restore-objects"]:
             self.one.parley("backup", *words, build=TESTED).ok()
         self.two.parley("backup", "verify", "saved").want("it is encrypted", 1, "--key")
 
@@ -264,8 +264,12 @@ class Settings(ClusterCase):
         self.assertNotIn("restored", self.one.parley(*extract).ok().out)
         self.two.check().ok()
 
-        self.one.parley("backup", "saved/plain").ok()
-        cli("backup", "verify", "saved/plain").want("without --key, a new folder is not encrypted", 0)
+        self.one.parley("backup").ok()
+        self.one.parley("backup", "forget", "saved", "--keep-last", 1).want("as in 0.4", 0, "keeping")
+        self.assertEqual(len(self.one.parley("backup", "list", "--json").ok().json), 2)
+        for words in ["saved/plain"], ["saved", "--monthly", "--new-folder"]:
+            folder = self.one.parley("backup", *words, "--json").ok().json["folder"]
+            cli("backup", "verify", folder).want("as in 0.4, a named folder is encrypted only with --key", 0)
 
     def test_commands_find_scheduled_backups_in_a_bucket(self) -> None:
         store = StrictS3(self.addCleanup, secret=SECRET.partition(":")[2])
