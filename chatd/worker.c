@@ -177,6 +177,8 @@ static void worker_tick(struct env_timer *timer)
     const struct front *front = worker->front;
     if (front == worker->thread.origins_of) return;
     worker->thread.origins_of = front;
+    for (struct session *session = worker->sessions; session != NULL; session = session->next)
+        access_require_key(session);
     transport_origins(worker->transport, (const char *const *)front->config->origins,
                       front->config->origins_count);
     set_page_policy(worker->transport, front->config);

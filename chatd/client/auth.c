@@ -10,6 +10,7 @@
 
 #include "chatd/proto/json.h"
 #include "chatd/proto/jwt.h"
+#include "log/base/pack.h"
 
 enum { NOT_BEFORE_LEEWAY_MS = 60 * 1000 }; /* The clocks of the issuer and the server differ. */
 
@@ -17,6 +18,7 @@ struct key {
     struct jwt_key jwt; /* Owned. */
     const char *algorithm;
     bool restricted;
+    struct auth_signer signer;
 };
 
 struct auth {
@@ -73,6 +75,21 @@ static const char *key_load(const struct auth_key *given, struct key *out)
                : "RS256 needs an RSA key";
 }
 
+/* A public key is hashed as DER, so that the layout of its PEM file does not matter. */
+static struct auth_signer signer_of(const struct auth *auth, const struct jwt_key *key)
+{
+    const char *rules[] = {key->id, auth->issuer, auth->audience};
+    unsigned char *der = NULL;
+    int len = key->pkey == NULL ? 0 : i2d_PUBKEY(key->pkey, &der);
+    CHECK(len >= 0);
+    struct slice bytes = key->pkey == NULL ? key->secret : (struct slice){der, (size_t)len};
+    struct auth_signer signer = {.key = hash64(bytes) | 1};
+    OPENSSL_free(der);
+    for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
+        signer.rules = hash64_seed(slice_str(rules[i] == NULL ? "" : rules[i]), signer.rules);
+    return signer;
+}
+
 int auth_create(const struct auth_config *config, struct auth **out, size_t *which,
                 const char **why)
 {
@@ -90,6 +107,7 @@ int auth_create(const struct auth_config *config, struct auth **out, size_t *whi
             auth_destroy(auth);
             return ERR_INVAL;
         }
+        auth->keys[i].signer = signer_of(auth, &auth->keys[i].jwt);
     }
     *out = auth;
     return 0;
@@ -195,7 +213,7 @@ int auth_verify(const struct auth *auth, struct slice token, struct slice device
     json_decref(header);
     if (signer == NULL) return ERR_PERM;
 
-    struct auth_claims accepted = {.restricted = signer->restricted};
+    struct auth_claims accepted = {.signer = signer->signer, .restricted = signer->restricted};
     json_t *tree = jwt_claims(&jwt);
     *why = tree == NULL ? "the token's payload must be a JSON object in UTF-8, with no duplicate "
                           "claim and no number out of range"
@@ -209,6 +227,20 @@ int auth_verify(const struct auth *auth, struct slice token, struct slice device
     hex_encode(hash, AUTH_MARK_BYTES / 2, accepted.mark);
     *claims = accepted;
     return 0;
+}
+
+enum auth_trust auth_recheck(const struct auth *auth, struct auth_signer signer, bool restricted)
+{
+    enum auth_trust trust = AUTH_KEY_REMOVED;
+    if (signer.key == 0) return AUTH_TRUSTED;
+    for (size_t i = 0; auth != NULL && i < auth->keys_count; i++) {
+        const struct key *key = &auth->keys[i];
+        if (key->signer.key != signer.key) continue;
+        if (key->signer.rules == signer.rules && (restricted || !key->restricted))
+            return AUTH_TRUSTED;
+        trust = AUTH_RULES_CHANGED;
+    }
+    return trust;
 }
 
 bool auth_device(struct slice token, char device[ID_BYTES_MAX + 1])

@@ -38,8 +38,15 @@ struct auth_config {
     const char *audience; /* NULL: aud is not checked. Else aud, or one of its array, is this. */
 };
 
+/* Identifies the key that verified a token, across configuration reloads. */
+struct auth_signer {
+    uint64_t key;   /* A hash of the key; 0 if the credential is not a JWT. */
+    uint64_t rules; /* A hash of the key's id, the issuer and the audience. */
+};
+
 /* What an accepted token says. */
 struct auth_claims {
+    struct auth_signer signer;
     char user[ID_BYTES_MAX + 1];
     bool restricted;                  /* As the key that verified it; the caller enforces it. */
     int64_t exp_ms;                   /* Since 1970. */
@@ -59,6 +66,15 @@ void auth_destroy(struct auth *auth); /* NULL is fine. */
  * ERR_PERM: *why, static storage, is a reason that may be shown to the client. */
 MUST_CHECK int auth_verify(const struct auth *auth, struct slice token, struct slice device,
                            int64_t now_ms, struct auth_claims *claims, const char **why);
+
+enum auth_trust {
+    AUTH_TRUSTED,
+    AUTH_RULES_CHANGED, /* The token may still be valid, but must be verified again. */
+    AUTH_KEY_REMOVED,
+};
+/* Check whether a token that was accepted earlier, with this signer and `restricted` in its claims,
+ * is still trusted. `auth` is NULL if no key is configured. */
+enum auth_trust auth_recheck(const struct auth *auth, struct auth_signer signer, bool restricted);
 
 /* The device that token names, whoever signed it: to say hello with. False: none. */
 bool auth_device(struct slice token, char device[ID_BYTES_MAX + 1]);

@@ -72,6 +72,9 @@ static void user_checked(struct permit *permit, int err)
     struct renewal *renewal = CONTAINER_OF(permit, struct renewal, permit);
     const struct lease *lease = renewal->lease;
     permit_end(permit);
+    if (lease != NULL && auth_recheck(lease->worker->front->auth, lease->user.credential.signer,
+                                      lease->user.credential.restricted) != AUTH_TRUSTED)
+        err = ERR_PERM;
     if (err == ERR_PERM)
         renewal_refused(renewal, FAULT_AUTH);
     else if (err != 0 || lease == NULL)

@@ -62,6 +62,7 @@ void access_check(struct admission *admission, struct worker *worker, struct sli
     memcpy(credential->mark, claims->mark, sizeof(credential->mark));
     credential->issued_ms = claims->iat_ms;
     credential->restricted = claims->restricted;
+    credential->signer = claims->signer;
     admission->access.credential = *credential;
     memcpy(admission->access.agent, agent.data, agent.len);
     admission->worker = worker;
@@ -313,6 +314,18 @@ void access_join(struct session *session, const struct admission *admission)
         conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
     else
         access_require_factor(session); /* The policy may have changed since the check. */
+    access_require_key(session);
+}
+
+void access_require_key(struct session *session)
+{
+    const struct credential *credential = &session->access.credential;
+    enum auth_trust trust =
+        auth_recheck(session->worker->front->auth, credential->signer, credential->restricted);
+    if (trust == AUTH_KEY_REMOVED)
+        conn_close(session->conn, CLOSE_TOKEN, "the key that signed this token was removed");
+    else if (trust == AUTH_RULES_CHANGED)
+        conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
 }
 
 void access_require_factor(struct session *session)

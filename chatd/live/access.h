@@ -88,6 +88,8 @@ void access_update_user(struct person *person, const struct permit *permit);
 void access_close(struct session *session); /* Call when the session ends. */
 /* Close the session if it lacks a second factor that the organization now requires. */
 void access_require_factor(struct session *session);
+/* Close the session if a reload has removed its token's key, or changed the rules for that key. */
+void access_require_key(struct session *session);
 /* Apply a changed attribute of the user's stream, and close the sessions that it revokes. */
 void access_item(struct person *person, const struct item_view *item);
 

@@ -30,6 +30,7 @@ enum credential_kind {
 
 /* What a user signed in with. */
 struct credential {
+    struct auth_signer signer;
     enum credential_kind kind;
     bool restricted; /* The JWT's signing key is not allowed to sign for Parley accounts or bots. */
     int64_t issued_ms;              /* When the token was issued; 0 if unknown. */
