@@ -17,7 +17,7 @@
 node_check check_node_down, check_node_duplicate, check_possible_loss, check_disk_full,
     check_damage, check_disk_slow, check_node_connection, check_subscriptions, check_node_key,
     check_compaction, check_replica_stopped, check_old_cluster, check_disk_low;
-cluster_check check_restore, check_partitions, check_replicas;
+cluster_check check_restore, check_partitions, check_replication;
 
 /* service_checks.c: are the front-ends and jobs running, and is all outside data looked after? */
 cluster_check check_no_front_end, check_front_end_cut_off, check_front_end_down,

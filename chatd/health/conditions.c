@@ -335,7 +335,7 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                                  CORE, .of_cluster = check_partitions},
     [CONDITION_REPLICA_MISSING] =
         {"replica_missing", "ParleyNeedsAttention", "A replica is missing",
-         CORE | CONDITION_ALL_NODES, .of_cluster = check_replicas,
+         CORE | CONDITION_ALL_NODES, .of_cluster = check_replication,
          .advice = "Run `parley partitions`, and repeat any interrupted `parley cluster` command"},
     [CONDITION_OLD_CLUSTER] = {"old_cluster_running", "ParleyUnhealthy",
                                "A replaced cluster is running", CORE, .of_node = check_old_cluster,

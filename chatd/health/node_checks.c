@@ -364,7 +364,7 @@ void check_partitions(const struct health_facts *facts, struct buf *lines)
                 "--recover`, or without parley-server, follow `parley status`");
 }
 
-void check_replicas(const struct health_facts *facts, struct buf *lines)
+void check_replication(const struct health_facts *facts, struct buf *lines)
 {
     for (unsigned i = 0; i < facts->nodes_count; i++)
         if (is_missing(facts, &facts->nodes[i])) return; /* That is reported already. */
