@@ -2,7 +2,8 @@
  * That happens after a restore or a recovery, if old nodes are running.
  *
  * A client uses one cluster for life, by default the first that responds. It refuses a cluster as
- * soon as any node reports that it is superseded (raft/wire/supersedes.h), even its own.
+ * soon as any node reports that it is superseded (raft/wire/supersedes.h), even its own. It ignores
+ * such reports from addresses that have left its cluster's map.
  *
  * Thread: the client's loop, or any before that loop runs. Tests: grid_fence_test. */
 #ifndef RAFT_CLIENT_CHOICE_H_

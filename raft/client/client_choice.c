@@ -60,8 +60,11 @@ bool choice_revoked(const struct client_node *node)
     return node->state == NODE_UP && node->number != 0 && node->client->choice.shared->superseded;
 }
 
-int choice_take_supersedes(struct client *client, struct slice body)
+int choice_take_supersedes(struct client_node *node, struct slice body)
 {
+    /* A machine that has left the cluster may be reused for a trial recovery. */
+    if (node->choice.removed) return 0;
+    struct client *client = node->client;
     struct client_choice *choice = &client->choice;
     int err = supersedes_decode(body, &choice->superseded);
     if (supersedes_has(&choice->superseded, choice->shared->cluster))

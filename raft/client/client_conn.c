@@ -64,8 +64,12 @@ static bool map_names(const struct client *client, const struct env_address *add
 /* A node that moved may still answer at its old address, without knowing a leader. */
 void client_nodes_follow(struct client *client)
 {
-    for (unsigned i = 0; i < client->nodes.count; i++)
-        client->nodes.all[i]->mapped = map_names(client, &client->nodes.all[i]->address);
+    for (unsigned i = 0; i < client->nodes.count; i++) {
+        struct client_node *node = client->nodes.all[i];
+        bool mapped = map_names(client, &node->address);
+        node->choice.removed = !mapped && (node->mapped || node->choice.removed);
+        node->mapped = mapped;
+    }
     for (unsigned i = 0; i < client->map.nodes_count; i++)
         if (client_node_at(client, &client->map.nodes[i].address) == NULL)
             (void)client_node_create(client, &client->map.nodes[i].address); /* Full: do without. */
@@ -244,7 +248,7 @@ static int frame_received(void *arg, uint8_t kind, struct slice body)
     struct client_node *node = arg;
     if (kind == WIRE_ERROR) return take_error(node, body);
     if (choice_revoked(node) || node->state == NODE_CLOSING) return ERR_FOREIGN;
-    if (kind == WIRE_SUPERSEDES) return choice_take_supersedes(node->client, body);
+    if (kind == WIRE_SUPERSEDES) return choice_take_supersedes(node, body);
     return choice_defer(node, kind, body) ? 0 : take_frame(node, kind, body);
 }
 
@@ -432,6 +436,7 @@ struct client_node *client_node_create(struct client *client, const struct env_a
         node->number = 0;
         node->attempts = 0;
         node->err = 0;
+        node->choice = (struct node_choice){0};
     }
     node->address = *address;
     node->mapped = map_names(client, address);

@@ -301,6 +301,7 @@ void relay_answered(struct client_node *node);       /* Closes a relay that has 
 struct node_choice {
     uint64_t cluster;    /* From its last greeting. */
     bool unlisted;       /* It is not configured, so its cluster must not be chosen for its sake. */
+    bool removed;        /* An earlier map had its address, and the current one does not. */
     struct buf deferred; /* The frames that arrived during the wait for all nodes. */
     bool has_map;        /* They include its map. */
 };
@@ -317,7 +318,7 @@ void choice_close(struct client *client);
 /* Whether this node of `cluster` may be used. The first cluster that is accepted is chosen. */
 MUST_CHECK bool choice_accept(struct client_node *node, uint64_t cluster);
 bool choice_revoked(const struct client_node *node); /* It is UP, but its cluster is superseded. */
-MUST_CHECK int choice_take_supersedes(struct client *client, struct slice body); /* ERR_CORRUPT. */
+MUST_CHECK int choice_take_supersedes(struct client_node *node, struct slice body);
 /* Return true if the frame was copied for client_node_replay, and must not be handled yet. */
 MUST_CHECK bool choice_defer(struct client_node *node, uint8_t kind, struct slice body);
 void choice_progress(struct client *client);  /* A node has responded or failed. */

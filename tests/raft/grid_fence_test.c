@@ -135,6 +135,14 @@ static void rebuild_on(nodes_t nodes, uint64_t superseded)
     cr_assert_eq(form(nodes, superseded), 0);
 }
 
+static void await_resize(void)
+{
+    for (unsigned i = 0; !grid_resized(&grid); i++) {
+        cr_assert_lt(i, 120, "%s", grid.resizing.why);
+        run_s(1);
+    }
+}
+
 /* ---- nodes ---- */
 
 /* `blocked` are the old nodes that cannot reach node 1, the only new node in their map. */
@@ -202,10 +210,7 @@ Test(grid_fence, a_successor_that_grew_from_one_node_passes_the_list_on)
     for (unsigned i = 1; i < GRID_MACHINES; i++)
         grid.nodes[i].spare = true;
     grid_add(&grid, N4 | N5);
-    for (unsigned i = 0; !grid_resized(&grid); i++) {
-        cr_assert_lt(i, 120, "%s", grid.resizing.why);
-        run_s(1);
-    }
+    await_resize();
     power_off(N1);
     start(N2);
     run_s(1);
@@ -373,6 +378,20 @@ Test(grid_fence, workers_leave_a_superseded_cluster_for_good, .fini = stop_worke
     run_s(4);
     cr_assert(leads(OLD));
     expect_workers(OLD, false);
+}
+
+/* Clients keep connecting to removed nodes: here to one that is configured, and one that is not. */
+Test(grid_fence, a_trial_recovery_on_removed_machines_stops_no_worker, .fini = stop_workers)
+{
+    grid_set_up_spare(&grid, LEVEL_MAX, 1, 5, MEMORY);
+    start_workers("14");
+    grid_remove(&grid, N4 | N5);
+    await_resize();
+    power_off(N4 | N5);
+    rebuild_on(N4 | N5, OLD);
+    run_s(4);
+    cr_assert(leads(OLD) && leads(NEW));
+    expect_workers(OLD, true);
 }
 
 Test(grid_fence, a_full_list_fits_in_the_map_and_drops_the_oldest_cluster)
