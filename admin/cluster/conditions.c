@@ -94,7 +94,8 @@ int conditions_record_run(struct task *task, const char *name, const struct job_
         json_pack("{s:I, s:o, s:o, s:o, s:o}", "time_ms", time_ms, "every_ms",
                   json_of_uint(run->every_s * 1000), "cluster",
                   json_of_uint(run->survives_restore ? 0 : client_cluster(task->client)), "advice",
-                  one_line(task, run->advice), "text", one_line(task, run->failure));
+                  one_line(task, run->advice), "text",
+                  one_line(task, run->failure != NULL ? run->failure : ""));
     return record_write(task, RECORD_JOB, name, db_json(task, record));
 }
 
@@ -142,8 +143,8 @@ static void record_scheduled_run(struct task *task, const char *kind, uint64_t e
                                       "machine: see `systemctl status parley-%s.timer`",
                                       json_string_value(host_name(task)), name);
     task->deadline_ms = REPORT_MS;
-    (void)!conditions_record_run(
-        task, name, &(struct job_run){every_s, advice.data, "", .survives_restore = true});
+    (void)!conditions_record_run(task, name,
+                                 &(struct job_run){every_s, advice.data, .survives_restore = true});
 }
 
 int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, int rv)

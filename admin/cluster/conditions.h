@@ -21,7 +21,7 @@ enum { JOB_EVERY_S_MAX = 366 * 24 * 3600 };
 struct job_run {
     uint64_t every_s;
     const char *advice;
-    const char *failure; /* Empty if the run succeeded. */
+    const char *failure; /* NULL if the run succeeded. */
     bool survives_restore;
 };
 /* Record the run in the cluster. Returns the errors of record_write. */

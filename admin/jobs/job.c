@@ -7,12 +7,23 @@
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 enum { JOB_NAME_BYTES_MAX = 64 };
 
+/* The reason is usually a program's output, so it may be blank or very long. */
+static int set_failure(void *field, const char *value, const char **why)
+{
+    (void)why;
+    while (*value != '\0' && (uint8_t)*value <= ' ')
+        value++;
+    *(const char **)field = *value != '\0' ? value : "no reason given";
+    return 0;
+}
+
 static const struct command_option OPTIONS[] = {
     {"every", "SECONDS", "Expect a report this often (required)",
      OPTION_NUMBER(job_run, every_s, 1, JOB_EVERY_S_MAX, "seconds", 0)},
     {"advice", "TEXT", "Tell administrators to do this if the job fails or stops (required)",
      OPTION_NONEMPTY(job_run, advice)},
-    {"failed", "TEXT", "Report that this run failed, and why", OPTION_TEXT(job_run, failure)},
+    {"failed", "TEXT", "Report that this run failed, and why",
+     OPTION_CUSTOM(job_run, failure, set_failure)},
     {0},
 };
 

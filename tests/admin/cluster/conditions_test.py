@@ -38,6 +38,17 @@ class Clocks(OneNodeCase):
             self.assertEqual(counts, [old, 0, 0])
 
 
+class Jobs(OneNodeCase):
+    def test_a_failure_is_recorded_whatever_the_job_printed(self) -> None:
+        report = "job", "report", "offsite", "--every", 3600, "--advice", "Run it again"
+        for reason in "", "\n", "€" * 4000:
+            with self.subTest(reason[:1]):
+                cli(*report).ok()
+                self.assertNotIn("job_failed", self.conditions())
+                cli(*report, "--failed", reason).ok()
+                self.assertIn("job_failed", self.conditions())
+
+
 class Settings(ClusterCase):
     def test_one_command_lists_all_certificates_and_one_renews_them(self):
         cli("ca", "init").ok()
