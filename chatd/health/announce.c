@@ -96,7 +96,8 @@ static void write_cache(struct task *task, struct announcer *announcer)
     json_t *content =
         db_json(task, json_pack("{s:O, s:O}", "admins", announcer->admins, "mailed",
                                 difference(task, announcer->mailed, announcer->posted)));
-    if (announcer->cached != NULL && !json_equal(content, announcer->cached) &&
+    if (!can_mail(announcer)) json_object_clear(content); /* Nothing would keep it up to date. */
+    if (!json_equal(content, announcer->cached) &&
         recipient_cache_write(task, announcer->worker, content))
         assign(&announcer->cached, content);
 }
@@ -104,7 +105,7 @@ static void write_cache(struct task *task, struct announcer *announcer)
 bool announcer_load(struct task *task, struct announcer *announcer,
                     const struct health_facts *facts)
 {
-    if (announcer->cached == NULL && can_mail(announcer)) read_cache(task, announcer);
+    if (announcer->cached == NULL) read_cache(task, announcer);
     if (facts->reports == NULL) return false;
     json_t *posted = db_json(task, json_object());
     struct db_scan *scan = db_scan(
@@ -208,8 +209,14 @@ static struct slice describe(struct task *task, const struct health_facts *facts
     struct buf *text = task_buf(task);
     json_t *started = difference(task, current, before), *ended = difference(task, before, current);
     for (enum condition_id id = 0; id < CONDITIONS_COUNT; id++) {
+        size_t before_heading = text->len;
         add_heading(text, started, id, false);
+        size_t after_heading = text->len;
+        if (after_heading == before_heading) continue;
         condition_check(facts, id, add_detail, &(struct details){task, started, text});
+        /* An outage delays its own announcement. */
+        if (text->len == after_heading && text->len <= DETAILS_BYTES_MAX)
+            buf_str(text, "- This seems to be over. Run `parley status` to confirm\n");
     }
     for (enum condition_id id = 0; id < CONDITIONS_COUNT; id++)
         add_heading(text, ended, id, true);

@@ -113,7 +113,8 @@ static void rollback(const struct health_facts *facts, struct buf *lines)
 
 static void backup_failed(const struct health_facts *facts, struct buf *lines)
 {
-    add_report(facts, REPORT_BACKUP_FAILED, "the last backup failed: ", lines);
+    add_report(facts, REPORT_BACKUP_FAILED,
+               "backup" END_OF_SUBJECT "the last backup failed: ", lines);
     add_report(facts, REPORT_REVOCATIONS_FAILED,
                "revocations" END_OF_SUBJECT "the revocations were not saved: ", lines);
     add_report(facts, REPORT_VERIFY_FAILED,
@@ -147,6 +148,8 @@ static void certificate(const struct health_facts *facts, struct buf *lines)
         char date[CERT_DATE_BYTES];
         if (facts->now_ms <= health_number(one, "warn_ms")) continue;
         cert_date(health_number(one, "until_ms"), date);
+        buf_printf(lines, "%s of %s" END_OF_SUBJECT, json_member_text(one, "setting"),
+                   json_member_text(one, "holder"));
         buf_printf(lines, "the %s certificate of %s %s on %s: %s\n", web ? "HTTPS" : "cluster",
                    json_member_text(one, "holder"),
                    facts->now_ms < health_number(one, "until_ms") ? "expires" : "expired", date,
@@ -229,8 +232,10 @@ static void each_namespace(const struct health_facts *facts, struct buf *lines,
     json_object_foreach(facts->namespaces, name, one)
     {
         size_t before = lines->len;
+        buf_printf(lines, "%s" END_OF_SUBJECT, name);
+        size_t start = lines->len;
         check(name, one, lines);
-        if (lines->len > before && ++count > NAMESPACE_LINES_MAX) lines->len = before;
+        if (lines->len == start || ++count > NAMESPACE_LINES_MAX) lines->len = before;
     }
     if (count > NAMESPACE_LINES_MAX)
         buf_printf(lines, "in total, %u namespaces have this problem\n", count);
@@ -435,7 +440,7 @@ static void emit(struct finding finding, char *line, finding_cb *each, void *arg
     const struct condition *condition = &CONDITIONS[finding.id];
     struct buf sentence = {0};
     if (line[0] == '\0') return;
-    finding.subject = strstr(line, END_OF_SUBJECT) != NULL ? strsep(&line, END_OF_SUBJECT) : "";
+    if (strstr(line, END_OF_SUBJECT) != NULL) finding.subject = strsep(&line, END_OF_SUBJECT);
     finding.text = strsep(&line, ADVICE);
     bool has_command =
         strstr(finding.text, "`parley") != NULL || strstr(finding.text, "`journalctl") != NULL;
@@ -461,9 +466,12 @@ void condition_check_node(const struct health_facts *facts, enum condition_id id
 {
     struct buf text = {0};
     if (CONDITIONS[id].of_node == NULL) return;
+    char subject[16];
+    snprintf(subject, sizeof(subject), "node %u", node->number);
     CONDITIONS[id].of_node(facts, node, &text);
     buf_u8(&text, '\0');
-    emit((struct finding){.id = id, .node = node->number}, (char *)text.data, each, arg);
+    emit((struct finding){.id = id, .node = node->number, .subject = subject}, (char *)text.data,
+         each, arg);
     buf_free(&text);
 }
 
@@ -477,7 +485,7 @@ void condition_check(const struct health_facts *facts, enum condition_id id, fin
     CONDITIONS[id].of_cluster(facts, &text);
     buf_u8(&text, '\0');
     for (char *rest = (char *)text.data, *line; (line = strsep(&rest, "\n")) != NULL;)
-        emit((struct finding){.id = id}, line, each, arg);
+        emit((struct finding){.id = id, .subject = ""}, line, each, arg);
     buf_free(&text);
 }
 

@@ -100,7 +100,7 @@ static inline const char *condition_severity(const struct condition *condition)
 struct finding {
     enum condition_id id;
     unsigned node; /* 0 for a cluster-wide condition. */
-    /* The job, bot or other thing concerned, or empty. Each subject is announced separately. */
+    /* The node, job or other thing concerned, or empty. Each subject is announced separately. */
     const char *subject;
     const char *text, *advice; /* `advice` may be NULL. */
     const char *sentence;      /* The node, the text and the advice. It names the next command. */

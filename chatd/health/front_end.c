@@ -168,6 +168,9 @@ static json_t *session_json(const struct front_end *self)
                   (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms));
     if (env_now_ms(worker->env) - self->reached_ms > CUT_OFF_MS)
         json_object_set(session, "cut_off", json_true());
+    /* The index thread reports its index later than this first session, but before the next. */
+    if (self->published == NULL && front->config->opensearch.urls_count > 0)
+        json_object_set(session, "search_starting", json_true());
     if (self->old_peers) json_object_set(session, "old_peers", json_true());
     if (self->bucket_fails) json_object_set(session, "bucket_fails", json_true());
     return session;

@@ -7,8 +7,10 @@
 #include "chatd/health/announce.h"
 #include "chatd/health/front_end.h"
 #include "chatd/health/namespaces.h"
+#include "chatd/s3/failures.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
+#include "raft/s3/operations.h"
 
 enum {
     PUBLISH_MS = 5000,
@@ -29,7 +31,8 @@ struct health_job {
     uint64_t check_ms; /* When the next check is due. */
     bool checking;
     struct front_end self;
-    uint64_t s3_failures; /* The worker's count at the last check. */
+    uint64_t s3_failures; /* The count at the last check. */
+    bool probes_bucket;
     uint64_t unsteady_ms; /* The start of this job, or the last check that found an outage. */
     /* Maps each problem whose state differs from announcer.settled to when that began. Owned. */
     json_t *changing;
@@ -108,12 +111,34 @@ static void watch_accounts(struct health_job *job, const struct health_facts *fa
         job->accounts = (struct account_scan){0};
 }
 
+static void probe_bucket(struct task *task, void *arg)
+{
+    struct health_job *job = arg;
+    struct s3_session *session = s3_session(task, &job->worker->jobs.s3);
+    const struct slice key = slice_str("parley-health-check");
+    if (session->bucket->origin == NULL ||
+        (s3_put(session, key, key, false) == 0 && s3_delete(session, key) == 0))
+        job->self.bucket_fails = false;
+    job->probes_bucket = false;
+}
+
+/* A minute without failures may only mean that nobody has tried, so the bucket is then tested. */
+static void watch_bucket(struct health_job *job)
+{
+    uint64_t before = job->s3_failures;
+    job->s3_failures = s3_failures_total();
+    if (job->s3_failures != before) {
+        job->self.bucket_fails = true;
+    } else if (job->self.bucket_fails && !job->probes_bucket && !job->worker->stop.under_way) {
+        job->probes_bucket = true;
+        task_start(task_create(&job->worker->scheduler), probe_bucket, job);
+    }
+}
+
 static void check_self(struct task *task, struct health_job *job, const struct health_facts *facts)
 {
     struct worker *worker = job->worker;
     const json_t *sessions;
-    job->self.bucket_fails = worker->jobs.s3.failures != job->s3_failures;
-    job->s3_failures = worker->jobs.s3.failures;
     if (facts->reports == NULL || worker->jobs.assignment == NULL) return;
     unsigned level = client_level(task->client);
     if (level < LEVEL_JOB_REPORTS) return;
@@ -145,6 +170,19 @@ static bool is_new_organization(struct task *task, const struct health_facts *fa
            llabs(health_clock_ms(facts) - head.time_ms) < FIRST_BACKUP_MS;
 }
 
+/* Whether a problem that was not found may still exist. */
+static bool may_be_hidden(const struct found *found, const char *key, enum condition_id id)
+{
+    const struct condition *condition = &CONDITIONS[id];
+    bool needs_nodes = condition->of_node != NULL || (condition->flags & CONDITION_ALL_NODES);
+    if (needs_nodes && id != CONDITION_NODE_DOWN && (found->conditions >> CONDITION_NODE_DOWN & 1))
+        return true;
+    /* A key without a subject stands for any subject. It comes from version 0.4, or from the last
+     * line of a shortened list. */
+    if (strcmp(key, condition->name) == 0) return found->conditions >> id & 1;
+    return json_object_get(found->problems, condition->name) != NULL;
+}
+
 /* Move the changes that have lasted long enough into announcer.settled. If `complete` is false,
  * some facts could not be read, so a problem that was not found is not treated as resolved. */
 static void debounce(struct health_job *job, const struct found *found, bool complete,
@@ -156,16 +194,16 @@ static void debounce(struct health_job *job, const struct found *found, bool com
     /* Jobs cannot report during an outage, so they get time to catch up after one. */
     if (!complete || (found->conditions >> CONDITION_SENDS_FAILING & 1)) job->unsteady_ms = now_ms;
     bool steady = now_ms - job->unsteady_ms >= SETTLE_MS;
-    bool node_down = found->conditions >> CONDITION_NODE_DOWN & 1;
     job->changing = json_object();
     json_object_update(all, found->problems);
     json_object_foreach(all, key, id)
     {
         const struct condition *condition = &CONDITIONS[json_integer_value(id)];
         bool holds = json_object_get(found->problems, key) != NULL;
-        bool needs_nodes = condition->of_node != NULL || (condition->flags & CONDITION_ALL_NODES);
         if (holds == (json_object_get(settled, key) != NULL)) continue;
-        if (!holds && (!complete || (node_down && needs_nodes))) continue;
+        if (!holds &&
+            (!complete || may_be_hidden(found, key, (enum condition_id)json_integer_value(id))))
+            continue;
         /* Another front-end's announcement can reverse the direction of a change. */
         const char *change = task_format(found->task, "%c%s", holds ? '+' : '-', key).data;
         const json_t *since = json_object_get(before, change);
@@ -193,6 +231,7 @@ static void check(struct task *task, void *arg)
     job->worker->stats.health.conditions = found.conditions;
     watch_namespaces(job, facts);
     watch_accounts(job, facts);
+    watch_bucket(job);
 
     bool loaded = announcer_load(task, announcer, facts) && facts->front_ends != NULL;
     const char *backup_old = CONDITIONS[CONDITION_BACKUP_OLD].name;

@@ -1,6 +1,7 @@
 /* chatd/health/service_checks.c -- the checks of front-ends, jobs, and data that is kept outside
  * the cluster; see checks.h. */
 #include "chatd/health/checks.h"
+#include "log/base/level.h"
 
 enum {
     MISSED_RUNS = 3,
@@ -42,35 +43,52 @@ void check_front_end_down(const struct health_facts *facts, struct buf *lines)
     if (json_array_size(facts->front_ends) > 0) describe_absent(facts, lines);
 }
 
+static void describe_front_end(struct buf *lines, const char *name, const char *problem)
+{
+    buf_printf(lines, "%s" END_OF_SUBJECT "front-end %s %s\n", name, name, problem);
+}
+
 static void describe_flagged(const struct health_facts *facts, const char *flag,
                              const char *problem, struct buf *lines)
 {
     for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
         const json_t *front = json_array_get(facts->front_ends, i);
         if (health_flag(front, flag))
-            buf_printf(lines, "front-end %s %s\n", json_member_text(front, "name"), problem);
+            describe_front_end(lines, json_member_text(front, "name"), problem);
     }
+}
+
+static bool any_front_end(const struct health_facts *facts, const char *flag)
+{
+    for (size_t i = 0; i < json_array_size(facts->front_ends); i++)
+        if (health_flag(json_array_get(facts->front_ends, i), flag)) return true;
+    return false;
 }
 
 void check_front_end_cut_off(const struct health_facts *facts, struct buf *lines)
 {
     if (facts->front_end != NULL && facts->superseded)
-        buf_printf(lines,
-                   "front-end %s belongs to a cluster that a recovery has replaced" ADVICE
-                   "Check its `nodes` setting, and run `systemctl restart chatd`\n",
-                   facts->front_end);
+        describe_front_end(lines, facts->front_end,
+                           "belongs to a cluster that a recovery has replaced" ADVICE
+                           "Check its `nodes` setting, and run `systemctl restart chatd`");
     else if (facts->front_end != NULL && facts->reports == NULL)
-        buf_printf(lines, "front-end %s cannot read from the cluster\n", facts->front_end);
+        describe_front_end(lines, facts->front_end, "cannot read from the cluster");
     describe_flagged(facts, "cut_off", "cannot reach some partitions", lines);
 }
 
 void check_front_end_old(const struct health_facts *facts, struct buf *lines)
 {
-    for (size_t i = 0; i < json_array_size(facts->front_ends) && lines->len == 0; i++)
-        if (health_flag(json_array_get(facts->front_ends, i), "old_peers"))
-            buf_str(lines,
-                    "a front-end does not support the cluster level, so it may ignore legal "
-                    "holds and other newer rules");
+    static const char PROBLEM[] =
+        "does not support the cluster level, so it may ignore legal holds and other newer rules";
+    if (facts->map->level < LEVEL_JOB_REPORTS) return;
+    for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
+        const json_t *front = json_array_get(facts->front_ends, i);
+        if (health_number(front, "level") < facts->map->level)
+            describe_front_end(lines, json_member_text(front, "name"), PROBLEM);
+    }
+    /* Version 0.3 has no session, so only the other front-ends notice it. */
+    if (lines->len == 0 && any_front_end(facts, "old_peers"))
+        buf_printf(lines, "a front-end %s", PROBLEM);
 }
 
 void check_front_end_key(const struct health_facts *facts, struct buf *lines)
@@ -78,10 +96,9 @@ void check_front_end_key(const struct health_facts *facts, struct buf *lines)
     for (size_t i = 0; i < json_array_size(facts->index_keys); i++) {
         const json_t *front = json_array_get(facts->index_keys, i);
         if (json_member_slice(json_object_get(front, "data_keys"), "reload_error").len > 0)
-            buf_printf(lines,
-                       "front-end %s rejected its data-key file, so it cannot restart" ADVICE
-                       "Fix the file, and run `systemctl reload chatd`\n",
-                       json_member_text(front, "name"));
+            describe_front_end(lines, json_member_text(front, "name"),
+                               "rejected its data-key file, so it cannot restart" ADVICE
+                               "Fix the file, and run `systemctl reload chatd`");
     }
 }
 
@@ -192,8 +209,9 @@ void check_search_failing(const struct health_facts *facts, struct buf *lines)
     for (size_t i = 0; i < json_array_size(facts->search); i++) {
         const json_t *front = json_array_get(facts->search, i);
         if (json_is_string(json_object_get(front, "error")))
-            buf_printf(lines, "front-end %s cannot use the search index: %s\n",
-                       json_member_text(front, "name"), json_member_text(front, "error"));
+            buf_printf(lines, "%s" END_OF_SUBJECT "front-end %s cannot use the search index: %s\n",
+                       json_member_text(front, "name"), json_member_text(front, "name"),
+                       json_member_text(front, "error"));
     }
 }
 
@@ -217,9 +235,10 @@ static json_t *leftover_indexes(const struct health_facts *facts)
     {
         const char *serving = json_member_text(catalog, "serving");
         const char *building = json_member_text(catalog, "building");
-        /* With no front-end running, the index in use cannot be told from an abandoned one. */
+        /* Until the front-ends have started, the index in use looks like an abandoned one. */
         if (facts->search == NULL || json_array_size(facts->front_ends) == 0 ||
-            index_is_used(facts, serving) || index_is_used(facts, building))
+            any_front_end(facts, "search_starting") || index_is_used(facts, serving) ||
+            index_is_used(facts, building))
             continue;
         json_object_set_new(found, serving, json_string(json_member_text(catalog, "server")));
         json_object_set_new(found, building, json_string(json_member_text(catalog, "server")));

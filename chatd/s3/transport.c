@@ -1,8 +1,10 @@
 /* chatd/s3/transport.c -- see transport.h. */
 #include "chatd/s3/transport.h"
 
+#include <stdatomic.h>
 #include <stdio.h>
 
+#include "chatd/s3/failures.h"
 #include "raft/s3/request.h"
 
 enum {
@@ -48,9 +50,18 @@ int s3_transfer(struct task *task, struct outgoing *outgoing, struct s3_session 
     return err;
 }
 
+/* Process-wide, because the health job runs on only one of the workers. */
+static _Atomic uint64_t failures_total;
+
+uint64_t s3_failures_total(void)
+{
+    return failures_total;
+}
+
 static void report_failure(struct s3 *s3, int status, const char *code, const char *message)
 {
     s3->failures++;
+    failures_total++;
     if (env_now_ms(s3->env) < s3->quiet_ms) return;
     s3->quiet_ms = env_now_ms(s3->env) + LOG_INTERVAL_MS;
     diag_warn(s3->diag, "files", "S3 request failed status=%d reason=\"%s%s%.200s\"", status, code,

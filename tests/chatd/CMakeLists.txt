@@ -14,6 +14,8 @@ endfunction()
 
 parley_test(ids_test unit parley_chat
   proto/ids_test.c)
+parley_test(health_checks_test unit parley_chat
+  health/health_checks_test.c)
 parley_test(position_test unit parley_chat
   proto/position_test.c)
 parley_test(chat_frame_test unit parley_chat
@@ -422,7 +424,7 @@ virtual_test(outage_test parley_chat
   lib/receiver.c
   timing/outage_test.c
   timing/scene.c)
-target_link_options(outage_test PRIVATE LINKER:--wrap=db_commit)
+target_link_options(outage_test PRIVATE LINKER:--wrap=db_commit,--wrap=client_claim)
 virtual_test(namespaces_test parley_chat
   lib/browser.c
   lib/people.c

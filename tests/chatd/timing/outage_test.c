@@ -17,15 +17,33 @@ enum { SECOND = 1000, MINUTE = 60 * SECOND };
 static struct receiver mailbox;
 static char *output;       /* The output of the last command. */
 static bool links_to_ldap; /* Link the next user whose role changes to an LDAP entry. */
+static bool acts_like_0_3; /* The next front-end to start claims no health session. */
+static bool acts_like_0_4; /* Announcements about backups are recorded without their subject. */
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(db_commit) __real_db_commit, __wrap_db_commit;
+__typeof__(client_claim) __real_client_claim, __wrap_client_claim;
+
+void __wrap_client_claim(struct client *client, struct slice stream, struct slice key,
+                         struct slice payload)
+{
+    if (acts_like_0_3 && slice_is(stream, HEALTH_STREAM))
+        acts_like_0_3 = false;
+    else
+        __real_client_claim(client, stream, key, payload);
+}
 
 int __wrap_db_commit(struct db_txn *txn)
 {
     if (links_to_ldap && slice_starts(txn->txn.stream, USER_STREAM)) {
         db_set(txn, slice_str(USER_MANAGED), slice_str("entry"));
         links_to_ldap = false;
+    }
+    struct txn_set *first = (void *)txn->sets.data;
+    if (acts_like_0_4 && txn->sets.len > 0 &&
+        slice_starts(first->key, HEALTH_ANNOUNCED "backup_failed/")) {
+        first->key.len = strlen(HEALTH_ANNOUNCED "backup_failed");
+        acts_like_0_4 = false;
     }
     return __real_db_commit(txn);
 }
@@ -39,8 +57,9 @@ static void relaunch(unsigned front, const char *options)
     char all[512];
     snprintf(all, sizeof(all),
              "--mail smtp://127.0.0.1:%u --mail-from chat@example.org --origin http://127.0.0.1:%u "
-             "--workers 1 %s",
-             mailbox.port, cluster_front(&cluster, front), options);
+             "%s %s",
+             mailbox.port, cluster_front(&cluster, front),
+             strstr(options, "--workers") ? "" : "--workers 1", options);
     if (cluster_pid(&cluster, "chatd", front) != 0) cluster_kill(&cluster, "chatd", front, SIGTERM);
     cluster_restart_chatd_with(&cluster, front, all);
 }
@@ -122,19 +141,17 @@ static void block_one_peer_port(void)
     cluster_hold_peers(&cluster, 3, 1, 2);
 }
 
-static void lose_node_3(void)
-{
-    cluster_kill(&cluster, "logd", 3, SIGKILL);
-}
-
 static void lose_majority(void)
 {
-    lose_node_3();
+    cluster_kill(&cluster, "logd", 3, SIGKILL);
+    expect_email("`parley-server join --replace 3`");
+    expect_status("node_down", true);
     cluster_kill(&cluster, "logd", 2, SIGKILL);
 }
 
 static void start_node_2(void)
 {
+    cr_expect(strstr((char *)mailbox.heard.data, "node 2: down"), "the second node is named too");
     cluster_restart_logd(&cluster, 2);
 }
 
@@ -146,6 +163,12 @@ static void lose_front_2(void)
 static void start_front_2(void)
 {
     relaunch(2, "");
+}
+
+static void start_old_front(void)
+{
+    acts_like_0_3 = true;
+    start_front_2();
 }
 
 /* Each front-end must send an email, because the other one may have been lost too. This takes the
@@ -169,7 +192,24 @@ static void start_node_1(void)
 
 static void cut_off_front(void)
 {
+    scene_make_admin("ann#");
     cluster_hold_link(&cluster, 1);
+}
+
+/* The direct message about the outage can only be sent afterward. */
+static void reconnect_front(void)
+{
+    char fields[128];
+    cluster_release_link(&cluster, 1);
+    cluster_advance(100 * SECOND);
+    must("ann#", "inbox", "");
+    char *inbox = json_dumps(response.body, JSON_COMPACT), *chat = strstr(inbox, "\"d/");
+    cr_assert_not_null(chat, "%s", inbox);
+    snprintf(fields, sizeof(fields), "'c':'%.*s','from':1", (int)strcspn(chat + 1, "\""), chat + 1);
+    free(inbox);
+    must("ann#", "hist", fields);
+    cr_expect_gt(occurrences("Error: "), 0);
+    cr_expect_eq(occurrences("seems to be over"), occurrences("Error: "));
 }
 
 static void stop_job(void)
@@ -248,13 +288,43 @@ static void remove_setting(const char *options)
     relaunch(1, "");
 }
 
-static void remove_bucket(void)
+static const char *bucket_options(unsigned port)
 {
-    char options[64];
+    static char options[96];
     CHECK(setenv("AWS_ACCESS_KEY_ID", "id", 1) == 0 &&
           setenv("AWS_SECRET_ACCESS_KEY", "key", 1) == 0);
-    snprintf(options, sizeof(options), "--s3 http://127.0.0.1:%u/files", cluster.port + 9);
-    remove_setting(options);
+    snprintf(options, sizeof(options), "--s3 http://127.0.0.1:%u/files --files s3 --workers 3",
+             port);
+    return options;
+}
+
+static void remove_bucket(void)
+{
+    remove_setting(bucket_options(cluster.port + 9U));
+}
+
+static void remove_cold_bucket(void)
+{
+    char url[64];
+    (void)bucket_options(0); /* This sets the credentials. */
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u/cold", cluster.port + 9);
+    cluster_kill(&cluster, "logd", 1, SIGTERM);
+    CHECK(setenv("LOGD_COLD_BUCKET", url, 1) == 0);
+    start_node_1();
+    cluster_advance(70 * SECOND);
+    expect_status("bucket_leftover", false);
+    cluster_kill(&cluster, "logd", 1, SIGTERM);
+    CHECK(unsetenv("LOGD_COLD_BUCKET") == 0);
+    start_node_1();
+}
+
+static void begin_upload(struct ws *ws, unsigned bucket_port)
+{
+    relaunch(1, bucket_options(bucket_port));
+    cluster_advance(5 * SECOND);
+    must("ann#", "file.new", "'c':'$C','size':9,'name':'a'");
+    scene_keep("id");
+    attempt_begin(ws, 1, (struct request_template){"ann#", "file.put", "'id':'$X'"});
 }
 
 static void forget_bucket(void)
@@ -276,6 +346,10 @@ static void remove_index(void)
 static void delete_index(void)
 {
     char path[sizeof(cluster.dir.path) + 32];
+    MUST("user erase u/eve1");
+    cr_expect_not_null(strstr(output, "old search index"), "%s", output);
+    (void)PARLEY("search status");
+    cr_expect_not_null(strstr(output, "old search index"), "%s", output);
     snprintf(path, sizeof(path), "%s/index/search.db", cluster.dir.path);
     cr_assert_eq(unlink(path), 0);
 }
@@ -289,11 +363,11 @@ static const struct fault_case {
 } FAULTS[] = {
     {3, 1, block_all_peer_ports, "Error: Messages cannot be sent", "sends_failing", NULL},
     {3, 1, block_one_peer_port, "open that port", "node_unreachable", NULL},
-    {3, 1, lose_node_3, "`parley-server join --replace 3`", "node_down", NULL},
     {3, 1, lose_majority, "`parley-server setup --recover`", "sends_failing", start_node_2},
     {1, 2, lose_node_of_two_fronts, "Error: Messages cannot be sent", NULL, NULL},
     {1, 1, restart_front_without_nodes, "Error: Messages cannot be sent", NULL, start_node_1},
-    {1, 1, cut_off_front, "cannot read from the cluster", "no_front_end", NULL},
+    {1, 1, cut_off_front, "cannot read from the cluster", "no_front_end", reconnect_front},
+    {1, 2, start_old_front, "A front-end is too old", "front_end_old", NULL},
     {1, 2, lose_front_2, "Warning: A front-end is down", "front_end_down", start_front_2},
     {1, 1, stop_job, "parley-agent`. If it is no longer needed", "job_overdue", forget_job},
     {1, 1, fail_second_job, "job two failed: line 1; line 2. See", "job_failed", NULL},
@@ -304,6 +378,7 @@ static const struct fault_case {
     {1, 1, deactivate_webhook_owner, "`Alerts ` is suspended", "bot_suspended",
      activate_webhook_owner},
     {1, 1, remove_bucket, "An old bucket remains", "bucket_leftover", forget_bucket},
+    {1, 1, remove_cold_bucket, "the setting `cold-bucket`", "bucket_leftover", NULL},
     {1, 1, remove_index, "An old search index remains", "search_leftover", delete_index},
 };
 
@@ -326,6 +401,61 @@ ParameterizedTest(const size_t *row, outage, an_administrator_hears_within_five_
     fault->repair();
     expect_email("Resolved: ");
     if (fault->condition != NULL) expect_status(fault->condition, false);
+}
+
+/* Any worker may handle the upload, and the user does not try again. */
+Test(outage, a_bucket_that_stays_down_is_reported_after_one_upload)
+{
+    struct ws ws;
+    set_up(1, 1);
+    begin_upload(&ws, cluster.port + 9U);
+    cr_assert_geq(attempt_finish(&ws), 500);
+    expect_email("The bucket for files is failing");
+    expect_status("files_bucket_failing", true);
+}
+
+Test(outage, a_bucket_that_fails_once_sends_no_email)
+{
+    static struct receiver bucket;
+    struct ws ws;
+    set_up(1, 1);
+    receiver_open(&bucket);
+    begin_upload(&ws, bucket.port);
+    receiver_take(&bucket);
+    receiver_answer(&bucket, 400, "");
+    cr_assert_geq(attempt_finish(&ws), 500);
+    for (int i = 0; i < 2; i++) { /* The front-end stores and deletes a test object. */
+        cr_assert_eq(poll(&(struct pollfd){.fd = bucket.listener, .events = POLLIN}, 1, 2 * MINUTE),
+                     1);
+        receiver_take(&bucket);
+        receiver_answer(&bucket, 200, "");
+    }
+    cr_expect_not(email_arrives(3 * MINUTE));
+    expect_status("files_bucket_failing", false);
+    receiver_close(&bucket);
+}
+
+Test(outage, an_upgrade_does_not_resolve_what_0_4_announced)
+{
+    set_up(1, 1);
+    acts_like_0_4 = true;
+    cr_assert_neq(PARLEY("backup verify %s/none --record", cluster.dir.path), 0);
+    expect_email("could not be verified");
+    expect_email("could not be verified");
+    cr_expect_null(strstr((char *)mailbox.heard.data, "Resolved"));
+}
+
+Test(outage, the_saved_addresses_are_deleted_when_email_is_turned_off)
+{
+    char path[sizeof(cluster.dir.path) + 32];
+    set_up(1, 1);
+    snprintf(path, sizeof(path), "%s/health-%u.json", cluster.dir.path, cluster_front(&cluster, 1));
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+    cluster_restart_chatd(&cluster, 1);
+    cluster_advance(35 * SECOND);
+    json_t *saved = json_load_file(path, 0, NULL);
+    cr_expect(saved != NULL && json_object_size(saved) == 0);
+    json_decref(saved);
 }
 
 Test(outage, status_tells_failed_front_ends_from_stopped_ones)
