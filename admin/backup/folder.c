@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "admin/backup/remote.h"
-#include "admin/backup/scheduled.h"
 #include "admin/cli/dates.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
@@ -146,32 +145,24 @@ static int remote_find(const struct folder_options *options, struct cli_link *li
     return rv;
 }
 
-int folder_find(const struct folder_options *given, struct cli_link *link, const char *name,
-                struct backup_folder *out)
+int folder_locate(const struct folder_options *options, struct cli_link *link, const char *name,
+                  struct backup_folder *out)
 {
     *out = (struct backup_folder){.link = link, .env = link->env};
-    struct folder_options *options = task_alloc(link->task, sizeof(*options));
-    bool named = name != NULL;
-    if (!named) name = scheduled_setting(link->task, "DIR");
-    if (name[0] == '\0')
-        return cli_fail(
-            EXIT_USAGE,
-            named ? "the folder name is empty"
-                  : "this command needs FOLDER, because no readable backup.env names one");
-    *options = *given;
-    scheduled_options(link->task, name, options);
     int rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
                  ? remote_find(options, link, name, out)
                  : local_find(options, name, out);
     out->root_len = strlen(out->path);
     if (rv == 0 && out->root_len + SUBFOLDER_BYTES_MAX >= sizeof(out->path))
         rv = cli_fail(EXIT_USAGE, "%.80s: the folder name is too long", name);
-    /* A named folder gets the scheduled key only for reads that would fail without it. */
-    if (rv == 0 && options->key[0] != '\0' &&
-        (!named || given->key[0] != '\0' || (!options->writes && scheduled_needs_key(out))))
-        rv = key_read(options->key, &out->key);
-    out->named_key = out->key;
-    if (rv == 0) key_choose(out);
+    return rv;
+}
+
+int folder_use_key(struct backup_folder *folder, const char *path)
+{
+    int rv = key_read(path, &folder->key);
+    folder->named_key = folder->key;
+    if (rv == 0) key_choose(folder);
     return rv;
 }
 

@@ -31,9 +31,11 @@ struct backup_folder {
 
 /* Set up *out for the folder `name`, which is a local path or an S3 URL. The folder borrows `link`
  * until folder_close, but needs only the link's event loop. Call folder_close even after a
- * failure. If `name` is NULL, use the folder of the scheduled backups (scheduled.h). */
-MUST_CHECK int folder_find(const struct folder_options *options, struct cli_link *link,
-                           const char *name, struct backup_folder *out);
+ * failure. Commands call folder_find (scheduled.h), which also reads the key. */
+MUST_CHECK int folder_locate(const struct folder_options *options, struct cli_link *link,
+                             const char *name, struct backup_folder *out);
+/* Read the folder's key from a file. */
+MUST_CHECK int folder_use_key(struct backup_folder *folder, const char *path);
 void folder_close(struct backup_folder *folder);
 /* Enter a subfolder of the root folder, or return to the root if `subfolder` is NULL. */
 void folder_enter(struct backup_folder *folder, const char *subfolder);

@@ -10,6 +10,7 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/objects/prune.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/scheduled.h"
 #include "admin/backup/settings.h"
 #include "admin/backup/thinning.h"
 #include "admin/cli/dates.h"

@@ -1,6 +1,7 @@
 /* admin/backup/list.c -- parley backup list: list the complete backups in a folder. */
 #include <stdlib.h>
 
+#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 

@@ -3,6 +3,7 @@
 
 #include "admin/backup/fork.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 #include "admin/cluster/conditions.h"

@@ -44,7 +44,8 @@ static bool is_inside(const char *name, const char *folder)
     return len > 0 && strncmp(name, folder, len) == 0 && (name[len] == '\0' || name[len] == '/');
 }
 
-void scheduled_options(struct task *task, const char *name, struct folder_options *options)
+/* If `name` is the scheduled folder or is inside it, add its key and S3 options. */
+static void scheduled_options(struct task *task, const char *name, struct folder_options *options)
 {
     if (!is_inside(name, scheduled_setting(task, "DIR"))) return;
     /* Another server must not get the scheduled one's credentials. */
@@ -80,7 +81,7 @@ static int try_newest(const struct backup_folder *folder)
     return err;
 }
 
-bool scheduled_needs_key(const struct backup_folder *folder)
+static bool needs_key(const struct backup_folder *folder)
 {
     struct backup_folder month = *folder;
     struct series series = {0};
@@ -92,4 +93,26 @@ bool scheduled_needs_key(const struct backup_folder *folder)
     }
     free(series.names);
     return err == ERR_PERM;
+}
+
+int folder_find(const struct folder_options *given, struct cli_link *link, const char *name,
+                struct backup_folder *out)
+{
+    *out = (struct backup_folder){.link = link, .env = link->env};
+    struct folder_options *options = task_alloc(link->task, sizeof(*options));
+    bool named = name != NULL;
+    if (!named) name = scheduled_setting(link->task, "DIR");
+    if (name[0] == '\0')
+        return cli_fail(
+            EXIT_USAGE,
+            named ? "the folder name is empty"
+                  : "this command needs FOLDER, because no readable backup.env names one");
+    *options = *given;
+    scheduled_options(link->task, name, options);
+    int rv = folder_locate(options, link, name, out);
+    /* A named folder gets the scheduled key only for reads that would fail without it. */
+    if (rv == 0 && options->key[0] != '\0' &&
+        (!named || given->key[0] != '\0' || (!options->writes && needs_key(out))))
+        rv = folder_use_key(out, options->key);
+    return rv;
 }

@@ -1,7 +1,7 @@
 /* admin/backup/scheduled.h -- this machine's scheduled backups, as its backup.env describes them.
  * Commands use that folder by default, and need no options for it.
  *
- * Borrows: the task, whose memory holds all results. Thread: blocks. Errors: none. */
+ * Borrows: the task, whose memory holds all results. Thread: blocks. */
 #ifndef ADMIN_BACKUP_SCHEDULED_H_
 #define ADMIN_BACKUP_SCHEDULED_H_
 
@@ -9,10 +9,9 @@
 
 /* Return the value of PARLEY_BACKUP_<name>, or "" if it is unset or the file cannot be read. */
 const char *scheduled_setting(struct task *task, const char *name);
-/* If `name` is the scheduled folder or is inside it, complete `options` with its key and S3
- * options. */
-void scheduled_options(struct task *task, const char *name, struct folder_options *options);
-/* Whether the newest backup in a folder is encrypted. */
-bool scheduled_needs_key(const struct backup_folder *folder);
+/* Call folder_locate and folder_use_key. If `name` is NULL, use the scheduled folder. Returns 0, or
+ * an exit code after its message. */
+MUST_CHECK int folder_find(const struct folder_options *given, struct cli_link *link,
+                           const char *name, struct backup_folder *out);
 
 #endif /* ADMIN_BACKUP_SCHEDULED_H_ */

@@ -8,6 +8,7 @@
 #include "admin/backup/lineage.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/scheduled.h"
 #include "admin/cli/dates.h"
 #include "chatd/db/cluster.h"
 

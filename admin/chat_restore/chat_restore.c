@@ -1,6 +1,7 @@
 /* admin/chat_restore/chat_restore.c -- parley chat restore: see chat_restore.h. */
 #include "admin/chat_restore/chat_restore.h"
 
+#include "admin/backup/scheduled.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"

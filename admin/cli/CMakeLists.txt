@@ -2,6 +2,7 @@
 target_sources(parley PRIVATE
   audit.c
   cli.c
+  cold_options.c
   confirm.c
   dates.c
   find_chat.c

@@ -4,7 +4,6 @@ target_sources(parley PRIVATE
   bootstrap_command.c
   cert_list.c
   cold_nodes.c
-  cold_options.c
   conditions.c
   data_key.c
   group_report.c

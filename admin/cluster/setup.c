@@ -15,9 +15,9 @@
 
 #include "admin/certs/authority.h"
 #include "admin/certs/key_file.h"
+#include "admin/cli/cold_options.h"
 #include "admin/cli/installed.h"
 #include "admin/cli/key_option.h"
-#include "admin/cluster/cold_options.h"
 #include "log/base/bytes.h"
 #include "raft/program/small_file.h"
 #include "raft/wire/identity.h"

@@ -5,8 +5,8 @@
 #ifndef ADMIN_COLD_OBJECTS_H_
 #define ADMIN_COLD_OBJECTS_H_
 
+#include "admin/cli/cold_options.h"
 #include "admin/cli/survey.h"
-#include "admin/cluster/cold_options.h"
 #include "admin/data/s3_client.h"
 #include "log/cold/object.h"
 

@@ -11,6 +11,7 @@ target_sources(parley PRIVATE
   set.c
   status.c
   stored.c
+  update.c
   value.c
   vault.c
   vault_command.c)

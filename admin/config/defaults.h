@@ -7,7 +7,7 @@
 #define ADMIN_CONFIG_DEFAULTS_H_
 
 #include "admin/cli/cli.h"
-#include "admin/cluster/cold_options.h"
+#include "admin/cli/cold_options.h"
 
 /* Write the first `origin`, if cli's nodes are those of this machine's cluster. */
 MUST_CHECK bool default_origin(const struct cli *cli, char out[CLI_PATH_BYTES]);

@@ -8,6 +8,8 @@
 #include "admin/config/value.h"
 #include "admin/config/vault.h"
 
+#define STORED_DOCUMENT "settings"
+
 struct stored {
     struct cli *cli;
     struct task *task;
@@ -18,6 +20,8 @@ struct stored {
 
 /* Connect, wait for this machine's other `parley config` commands, and read the document. */
 MUST_CHECK int stored_open(struct stored *stored, struct cli *cli);
+/* Read the document again. */
+MUST_CHECK int stored_read(struct stored *stored);
 /* Return a setting's array of values (value.h), or NULL if it is not stored. */
 json_t *stored_get(const struct stored *stored, const struct shared_setting *setting);
 /* Change a setting in memory. NULL removes it. */

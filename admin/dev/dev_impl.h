@@ -6,7 +6,7 @@
 #define ADMIN_DEV_DEV_IMPL_H_
 
 #include "admin/backup/folder.h"
-#include "admin/cluster/cold_options.h"
+#include "admin/cli/cold_options.h"
 #include "admin/dev/process.h"
 
 enum { KEY_BYTES = 32 };

@@ -3,8 +3,8 @@
 #ifndef ADMIN_LOG_READ_OPTIONS_H_
 #define ADMIN_LOG_READ_OPTIONS_H_
 
+#include "admin/cli/cold_options.h"
 #include "admin/cli/key_option.h"
-#include "admin/cluster/cold_options.h"
 
 struct read_options {
     struct key_options keys;

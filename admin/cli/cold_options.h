@@ -1,8 +1,8 @@
-/* admin/cluster/cold_options.h -- the options that name the bucket for cold history.
+/* admin/cli/cold_options.h -- the options that name the bucket for cold history.
  *
  * Errors: 0, or an exit code after printing an error. */
-#ifndef ADMIN_CLUSTER_COLD_OPTIONS_H_
-#define ADMIN_CLUSTER_COLD_OPTIONS_H_
+#ifndef ADMIN_CLI_COLD_OPTIONS_H_
+#define ADMIN_CLI_COLD_OPTIONS_H_
 
 #include "raft/http/outbound_proxy.h"
 #include "raft/program/command_options.h"
@@ -28,4 +28,4 @@ struct cold_setting {
 /* Convert the options to the corresponding logd settings, in the order of COLD_OPTIONS. */
 void cold_options_list(const struct cold_options *options, struct cold_setting out[COLD_SETTINGS]);
 
-#endif /* ADMIN_CLUSTER_COLD_OPTIONS_H_ */
+#endif /* ADMIN_CLI_COLD_OPTIONS_H_ */

@@ -1,5 +1,5 @@
-/* admin/cluster/cold_options.c -- see cold_options.h. */
-#include "admin/cluster/cold_options.h"
+/* admin/cli/cold_options.c -- see cold_options.h. */
+#include "admin/cli/cold_options.h"
 
 #include "admin/cli/output.h"
 #include "log/base/bytes.h"
