@@ -25,6 +25,7 @@ enum entry_kind { ENTRY_FILE = 1, ENTRY_FOLDER, ENTRY_LINK };
 
 /* ---- packing ---- */
 
+/* Returns 0 or an errno value. */
 static int read_content(const FTSENT *entry, char *memory, struct slice *out)
 {
     ssize_t bytes = entry->fts_info == FTS_D ? 0 : -1;
@@ -33,15 +34,17 @@ static int read_content(const FTSENT *entry, char *memory, struct slice *out)
     if (entry->fts_info == FTS_SL) bytes = readlink(entry->fts_path, memory, PATH_MAX);
     *out = (struct slice){memory, bytes < 0 ? 0 : (size_t)bytes};
     if (bytes >= 0) return 0;
-    return cli_fail(EXIT_FAILED, "the settings were not saved: %s: %s", entry->fts_path,
-                    strerror(entry->fts_errno != 0 ? entry->fts_errno : errno));
+    return entry->fts_errno != 0 ? entry->fts_errno : errno;
 }
 
 static int pack_entry(const FTSENT *entry, const char *name, char *memory, struct buf *out)
 {
     struct slice content;
-    int rv = read_content(entry, memory, &content);
-    if (rv != 0) return rv;
+    int cause = read_content(entry, memory, &content);
+    if (cause == ENOENT) return 0; /* An editor or the agent has renamed its temporary file. */
+    if (cause != 0)
+        return cli_fail(EXIT_FAILED, "the settings were not saved: %s: %s", entry->fts_path,
+                        strerror(cause));
     const struct passwd *user = getpwuid(entry->fts_statp->st_uid);
     const struct group *group = getgrgid(entry->fts_statp->st_gid);
     buf_u8(out, entry->fts_info == FTS_F   ? ENTRY_FILE

@@ -9,6 +9,7 @@
 #include <limits.h>
 #include <pwd.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -213,7 +214,8 @@ static pid_t start_check(const struct local *local, char *const argv[], char *co
     size_t groups_count = list_groups(local, groups);
     pid_t pid = fork();
     if (pid != 0) return pid;
-    bool ready = setsid() >= 0 && chdir("/") == 0;
+    bool ready =
+        setsid() >= 0 && chdir("/") == 0 && prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0;
     for (int fd = 0; fd <= STDERR_FILENO; fd++)
         ready = ready && dup2(output, fd) == fd;
     closefrom(STDERR_FILENO + 1);

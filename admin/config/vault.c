@@ -185,12 +185,19 @@ static int store(struct vault *vault, const char *name, struct slice sealed, uin
     return err == 0 ? 0 : unavailable("store", err);
 }
 
+static bool is_older(const struct vault_document *a, const struct vault_document *b)
+{
+    json_int_t x = json_integer_value(json_object_get(a->content, "generation")),
+               y = json_integer_value(json_object_get(b->content, "generation"));
+    return x != y ? x < y : a->serial < b->serial;
+}
+
 int vault_read(struct vault *vault, const char *name, struct vault_document *out)
 {
     int rv = check_name(name);
     if (rv != 0) return rv;
     struct slice copy = copy_read(vault, name);
-    uint64_t seen = unseal(vault, name, copy).serial;
+    struct vault_document seen = unseal(vault, name, copy);
     for (unsigned i = 0; i < READ_TRIES; i++) {
         struct slice sealed = {0};
         uint64_t version = 0;
@@ -199,11 +206,13 @@ int vault_read(struct vault *vault, const char *name, struct vault_document *out
         out->version = version;
         if (sealed.len > 0 && out->serial == 0)
             return cli_fail(EXIT_FAILED,
-                            "%s does not open the cluster's \"%s\" document: it is not "
-                            "this cluster's key, or the document was tampered with",
-                            vault->key_path, name);
+                            "%s does not open the cluster's \"%s\" document. If the key is right, "
+                            "the document was tampered with: run `parley vault discard %s`, and "
+                            "the machines put their copy back",
+                            vault->key_path, name, name);
         if (out->serial == 0) out->content = db_json(vault->task, json_object());
-        if (out->serial >= seen) return out->serial == seen ? 0 : copy_write(vault, name, sealed);
+        if (!is_older(out, &seen))
+            return is_older(&seen, out) ? copy_write(vault, name, sealed) : 0;
         rv = store(vault, name, copy, version);
         if (rv != 0 && rv != EXIT_CONFLICT) return rv;
     }
@@ -217,8 +226,7 @@ int vault_write(struct vault *vault, const char *name, const struct vault_docume
         CHECK(!is_permanent(name));
         return store(vault, name, slice_str(""), document->version);
     }
-    /* With a plain counter, a change after a restore could lose against a returning machine's copy.
-     */
+    /* With a plain counter, a change after a restore could lose against an older copy. */
     uint64_t now_ms = (uint64_t)env_wall_ms(vault->task->env);
     uint64_t serial = now_ms > document->serial ? now_ms : document->serial + 1;
     struct slice sealed = seal(vault, name, serial, document->content);

@@ -6,7 +6,8 @@
  * A document without a slash in its name is permanent, and protected against rollback: each machine
  * keeps the newest version that it has seen, in the folder `vault` beside the key. If the cluster
  * has an older one or none, for example after a restore, reading the document stores that copy
- * again.
+ * again. A rebuild raises the document's `generation`, which counts before its serial, so that the
+ * old cluster's machines cannot overwrite it.
  *
  * Borrows: the task, whose memory holds all results. Thread: blocks, and runs the event loop.
  * Errors: 0, or an exit code after its message. Format: log/FORMAT.md. Tests: vault_test. */

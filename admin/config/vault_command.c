@@ -90,7 +90,7 @@ static int run(struct cli *cli)
     if (action->name == NULL)
         return cli_fail(EXIT_USAGE, "unknown action \"%s\": expected get, put, discard or list",
                         cli->words[0]);
-    if (isatty(STDOUT_FILENO))
+    if (action->run != discard && isatty(STDOUT_FILENO))
         return cli_fail(
             EXIT_USAGE,
             "this command handles secrets, so it does not run at a terminal; use `parley config`");

@@ -51,6 +51,13 @@ class Vault(unittest.TestCase):
         parley("vault", "discard", "versions", "--key", behind)
         self.assertEqual([get(key, "versions")["content"]["version"] for key in (behind, current, behind)], [1, 2, 2])
 
+    def test_a_later_write_of_the_old_cluster_does_not_replace_a_rebuilt_document(self):
+        rebuilt, old = machine(), machine()
+        put(rebuilt, "members", {"generation": 1})
+        parley("vault", "discard", "members", "--key", old)
+        put(old, "members", {"old": True})
+        self.assertEqual([get(key, "members")["content"] for key in (rebuilt, old)], [{"generation": 1}] * 2)
+
     def test_a_document_does_not_open_under_another_name(self):
         key = machine()
         put(key, "original", {"a": 1})

@@ -82,6 +82,16 @@ def refused(machine, token, reason, options="", prefix=""):
     assert machine.run(STATE) == before, "a refusal changed something"
 
 
+def check_test_restore(production, spare):
+    step("a spare server restores a backup without taking its settings, and then joins")
+    sh(f"cp -a {production.root}/etc/parley/backup.key {spare.root}/etc/parley")
+    sh(f"cp -a {production.root}/var/backups/parley {spare.root}/var/home")
+    spare.run(f"""parley-server setup {HOST}; systemctl stop chatd logd; rm -r /var/lib/parley/* /var/backups/parley/*
+        parley-server setup --restore parley""")
+    expect(spare.run("parley bot list"), "Survivor")
+    assert "a.example.org" not in spare.run("parley config get")
+
+
 def form_cluster():
     step("setup and join can be interrupted anywhere, and the first machine's settings spread")
     first, second, third = machines = [Machine(number) for number in (1, 2, 3)]
@@ -93,7 +103,8 @@ def form_cluster():
     refused(second, tokens[0], "machine 1 is running", "--replace 1")
     expect(second.interrupt(f"parley-server join {tokens[0]}"), "when the third machine joins")
     refused(third, tokens[0], "already used")
-    expect(join(third, tokens[1]), "The cluster has 3 machines")
+    check_test_restore(first, third)
+    expect(join(third, tokens[1], "--reset"), "The cluster has 3 machines")
     wait_until_healthy(second, 3)
     for machine in machines:
         until(lambda: machine.embeds("a.example.org"))
@@ -109,7 +120,7 @@ def check_agent(first, second, third):
         faketime -f +30d parley cert new node3 --role node --node 3 --dir ca; cat ca/node3.pem >node3.pem
         openssl x509 -in ca.pem -signkey ca/ca.key -days 100 -out ca/ca.pem; cat ca/ca.pem >ca.pem""")
     second.run("echo 'PARLEY_BACKUP_KEEP=--keep-last 9' >>/etc/parley/backup.env; parley-server setup")
-    until(lambda: "systemctl start parley-backup.timer" in first.run("parley job list --json", None))
+    until(lambda: "systemctl start parley-backup.timer" in first.run("parley status", None))
     until(lambda: "--keep-last 9" in third.run("cat /etc/parley/backup.env"))
     expect(third.run("parley cert show /etc/parley/ca.pem; parley cert show /etc/parley/node3.pem"),
            "3650 days", "397 days")
@@ -150,6 +161,8 @@ def check_rebuilds(survivor, others):
     step("the last machine continues alone")
     expect(survivor.run("parley-server setup --recover", 1), "is still running")
     stale = token_from(survivor)
+    survivor.run("systemctl stop parley-agent logd")  # It misses a change that is dated after its recovery.
+    others[0].run("faketime -f +30m parley-server token")
     for machine in others:
         machine.cut_power()
     assert len(tokens_in(survivor.run("parley-server setup --recover --machines 3"))) == 2
@@ -160,6 +173,7 @@ def check_rebuilds(survivor, others):
         machine.boot()
     for machine in others:
         until(machine.has_retired)
+    expect(others[0].run("parley-server setup --recover", 1), "was replaced or removed")
 
     step("its backup and key rebuild the cluster, with the settings")
     survivor.cut_power()
@@ -188,6 +202,7 @@ def check_adoption(foreign):
     expect(join(first, token_from(foreign), code=1), "from another cluster than this machine")
     expect(first.run(f"parley-server setup {HOST}", 1), "--adopt")
     output = first.run(f"parley-server setup {HOST} --adopt parley-setup")
+    expect(machines[1].run(f"parley-server setup {HOST} --adopt .", 1), "already manages")
     for machine, token in zip(machines[1:], tokens_in(output), strict=True):
         join(machine, token)
     assert [machine.run("systemctl show logd chatd") for machine in machines] == pids

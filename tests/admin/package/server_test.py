@@ -190,13 +190,57 @@ class Server(unittest.TestCase):
             self.assertEqual((server.claim_backups(cluster, forced=forced), duty["writer"]), (writer, writer))
 
     def test_shared_files_replace_neither_local_edits_nor_the_only_copy_of_a_key(self):
-        server, files = self.server, {"backup.key": "a" * 64, "backup.login": "", "backup.env": "A=1\n"}
+        server, files = self.server, {"backup.key": "a" * 64, "backup.login": "", "backup.env": "TZ=1\n"}
         self.assertEqual(server.install_files({"files": files}), [])
         server.BACKUP_SETTINGS.write_text("A=2\n")
         files |= {"backup.key": bytes(range(256)).decode("latin-1"), "backup.env": "A=3\n"}
         self.assertEqual(server.install_files({"files": files}), [server.BACKUP_SETTINGS])
         self.assertEqual(server.BACKUP_SETTINGS.read_text(), "A=2\n")
         self.assertEqual({path.read_bytes() for path in server.ETC.glob("backup.key*")}, {b"a" * 64, bytes(range(256))})
+
+    def test_a_shared_file_cannot_make_the_backups_load_code(self):
+        for text in "LD_PRELOAD=/a.so", "TZ=UTC\r PATH =/tmp":
+            files = {"backup.key": "", "backup.login": "", "backup.env": text}
+            self.assertRaisesRegex(self.server.Failure, "may not set", self.server.install_files, {"files": files})
+        self.assertFalse(self.server.BACKUP_SETTINGS.exists())
+
+    def test_an_operators_certificate_is_not_overwritten(self):
+        server = self.server
+        server.install_files = mock.Mock()
+        self.enterContext(mock.patch("shutil.chown"))
+        (server.ETC / "chatd.ini").touch()
+        for own, stored, result in ("", "a", "a"), ("a", "b", "b"), ("mine", "b", "mine"), ("mine", "c", "mine"):
+            server.WEB_CERTIFICATE.write_text(own)
+            server.install_options(None, {**dict.fromkeys(server.SHARED_OPTIONS, ""), "certificate": stored})
+            self.assertEqual(server.WEB_CERTIFICATE.read_text(), result)
+
+    def test_tokens_expire_by_the_clusters_clock(self):
+        machines = {"tokens": {"expired": {"expires": 900}, "valid": {"expires": 1100}, "ahead": {"expires": 10**6}}}
+        cluster = mock.MagicMock(update=lambda _, edit: edit(machines) or machines)
+        self.server.expire_tokens(cluster, self.server.Status("", 13, {}, set(), 1000))
+        self.assertEqual(list(machines["tokens"]), ["valid"])
+
+    def test_a_missing_network_mount_gets_no_backups(self):
+        server = self.server
+        server.is_clustered, server.shares_destination = lambda: True, lambda: False
+        server.BACKUP_SETTINGS.write_text("PARLEY_BACKUP_DIR=/mnt/nas\n")
+        server.check_backup_duty(None)
+        server.save({"backup-mount": "/mnt/nas"})
+        self.assertRaisesRegex(SystemExit, "255", server.check_backup_duty, None)
+
+    def test_a_refused_recovery_puts_the_data_back(self):
+        server, real = self.server, self.server.attempt
+        server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)
+        server.check_cluster_is_lost = server.renew_internal_certificates = mock.Mock()
+        server.show = mock.Mock(side_effect=server.Failure("no copy of partition 3"))
+        self.enterContext(mock.patch("shutil.chown"))
+        server.DATA.mkdir()
+        files = [server.DATA / "identity", server.ETC / "parley.ini", server.ETC / "chatd.ini", server.BACKUP_SETTINGS]
+        for file in files:
+            file.write_text("nodes = a:1,b:1\n")
+        self.assertRaisesRegex(server.Failure, "no copy", server.recover)
+        self.assertEqual({file.read_text() for file in files}, {"nodes = a:1,b:1\n"})
+        self.assertEqual(server.SETTINGS.read_text(), server.SETTINGS_HEADER)
 
     def test_host_names_as_people_type_them(self):
         for typed, name in (("HTTPS://Chat.Example.org./ ", "chat.example.org"), ("xn--bcher-kva.example",) * 2,

@@ -67,7 +67,7 @@ def check_second_run(machine, trust):
     state = "sha256sum /etc/parley/{*.*,cluster-id,ca/*}; systemctl show --property=MainPID logd chatd"
     before = machine.run(state), serial(trust)
     assert "#join=" not in setup(machine, f"' HTTPS://{HOST.title()}/ '")
-    assert (machine.run(state), serial(trust)) == before
+    assert (after := (machine.run(state), serial(trust))) == before, (before, after)
     for secret in "ca/ca.key", "operator.pem", "backup.key":
         expect(machine.run(f"setpriv --reuid parley --regid parley --clear-groups cat /etc/parley/{secret}", 1),
                "Permission denied")

@@ -107,7 +107,7 @@ class Agent:
             with self.step():
                 self.follow_options(status)
             with self.step():
-                expire_tokens(self.cluster)
+                expire_tokens(self.cluster, status)
             reload_if_pending()
         self.check_units()
 

@@ -7,11 +7,13 @@ import argparse
 import os
 import sys
 import time
+from pathlib import Path
 
 from .backups import BACKUP_TIMERS, backup_setting, is_bucket
 from .cluster import Cluster, is_clustered
-from .files import own_number
-from .system import attempt, run
+from .files import old_name, own_number, saved
+from .paths import BACKUP_SETTINGS
+from .system import Failure, attempt, run
 
 LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs"}
 BACKUP_SERVICES = [timer.removesuffix(".timer") for timer in BACKUP_TIMERS]
@@ -23,6 +25,19 @@ def shares_destination() -> bool:
     folder = backup_setting("DIR")
     return is_bucket(folder) or not set(attempt("findmnt", "--noheadings", "--output=FSTYPE", "--target",
                                                 folder).stdout.split()[-1:]) <= LOCAL_FILE_SYSTEMS
+
+
+def set_local_backups_aside() -> None:
+    """They belong to the cluster that this machine leaves, and need its key."""
+    if not BACKUP_SETTINGS.exists() or not backup_setting("DIR").startswith("/") or shares_destination():
+        return
+    folder = Path(backup_setting("DIR"))
+    target = old_name(folder / "parley")
+    for path in [*folder.glob("[0-9][0-9][0-9][0-9]-[01][0-9]*"), *folder.glob("objects-*")]:
+        target.mkdir(mode=0o700, exist_ok=True)
+        path.rename(target / path.name)
+    if target.exists():
+        print(f"Moved this machine's backups to {target}.")
 
 
 def claim_backups(cluster: Cluster, *, forced: bool) -> int:
@@ -42,7 +57,11 @@ def claim_backups(cluster: Cluster, *, forced: bool) -> int:
 def check_backup_duty(options: argparse.Namespace) -> None:
     """The backup services run only if this succeeds. One that an operator starts, rather than a timer, takes over."""
     try:
-        if not is_clustered() or not shares_destination():
+        if not is_clustered():
+            return
+        if not shares_destination():
+            if saved("backup-mount") == backup_setting("DIR"):
+                raise Failure(f"{saved('backup-mount')} is a network mount on another machine; mount it here too")
             return
         writer = claim_backups(Cluster(), forced="TRIGGER_UNIT" not in os.environ)
     except Exception as error:  # Python's usual exit code would skip the backup silently.

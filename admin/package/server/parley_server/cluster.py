@@ -8,6 +8,7 @@ import copy
 import json
 import random
 import re
+import statistics
 import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
@@ -31,6 +32,7 @@ class Status(NamedTuple):
     level: int
     nodes: dict[int, str]  # The client address of each member.
     up: set[int]  # The members that respond, and have their data.
+    time: int = 0  # The median of their clocks, in seconds.
 
 
 class Cluster:
@@ -58,8 +60,10 @@ class Cluster:
         nodes = {int(node["node"]): node["client"] for node in newest["nodes"]}
         if not nodes or not all(re.fullmatch(r"[\w.:\[\]-]+:\d+", client, re.ASCII) for client in nodes.values()):
             raise Failure("the cluster map has an invalid address; see `parley status`")
+        clocks = [int(answer["clock"]["wall_ms"]) for answer in answers if "clock" in answer]
         return Status(f"{int(newest['cluster'], 16):016x}", int(newest["level"]), nodes,
-                      {answer["node"] for answer in answers} & set(nodes))
+                      {answer["node"] for answer in answers} & set(nodes),
+                      statistics.median_low(clocks or [0]) // 1000)
 
     def vault(self, *words: str, stdin: object = None) -> Any:
         """Return the command's output, or None after a conflict."""

@@ -37,7 +37,10 @@ vrrp_instance parley {{
     virtual_router_id {router}
     priority 100
     advert_int 1
-    garp_master_refresh 60
+    # Two machines may take over at once. The one that stays must soon correct the neighbors' ARP caches.
+    garp_master_delay 1
+    garp_lower_prio_delay 1
+    garp_master_refresh 10
     virtual_ipaddress {{
         {address}
     }}

@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from .certificates import lifetime
-from .cluster import is_clustered
+from .cluster import Cluster, is_clustered
 from .files import content, read, saved, value, write_content
 from .network import address_hints, all_addresses
 from .paths import CERTBOT, CERTBOT_LOG, ETC, RELOAD_PENDING, STATE, WEBROOT, WEB_CERTIFICATE
@@ -45,7 +45,11 @@ def manages_https() -> bool:
 def is_due(host: str) -> bool:
     """Certificate authorities recommend renewal in the last third of a certificate's life."""
     start, end = lifetime(content(WEB_CERTIFICATE), host)
-    return time.time() > end - (end - start) / 3
+    due = end - (end - start) / 3
+    if time.time() > due and is_clustered():  # One wrong clock must not use up the authority's rate limit.
+        with contextlib.suppress(Failure):
+            return Cluster().status().time > due
+    return time.time() > due
 
 
 def install_web_certificate(certificate: str, host: str, *, forced: bool = False) -> None:

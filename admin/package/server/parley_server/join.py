@@ -11,6 +11,7 @@ import shutil
 import time
 from pathlib import Path
 
+from .backup_duty import set_local_backups_aside, shares_destination
 from .certificates import issue, public_key, renew_internal_certificates
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import (change, content, old_name, own_number, save, saved, scratch_folder, set_aside, value, write,
@@ -113,6 +114,8 @@ def redeem(token: Token, options: argparse.Namespace, folder: Path) -> None:
     if floating := cluster.get("server")["floating-address"]:
         device_for(floating)
     machine_id = digest(token.secret + client)  # An interrupted run finds its reservation again.
+    if existing and is_listed(cluster.get("machines")):
+        machine_id = saved("id")  # With a new id, its agent would take it for replaced after an interruption.
 
     def reserve(machines: Document) -> None:
         entry, members = machines["tokens"].get(token.id), machines["members"]
@@ -132,6 +135,7 @@ def redeem(token: Token, options: argparse.Namespace, folder: Path) -> None:
         stop_machine()
     if not existing and options.reset:
         shutil.rmtree(CACHE / "search", ignore_errors=True)  # It is encrypted with the old data key.
+        set_local_backups_aside()
         for old in DATA, ETC:
             if old.exists() and any(old.iterdir()):
                 set_aside(old, old_name(old))
@@ -221,6 +225,8 @@ def finish_joining() -> None:
     joined = add_node(cluster)
     nodes = cluster.status().nodes
     set_nodes(nodes.values())
+    if not shares_destination():
+        systemctl("start", "--no-block", "parley-backup")
     save({"joining": ""})
     if value(ETC / "chatd.ini", "tls-cert") == str(WEB_CERTIFICATE):
         wait_for_https()

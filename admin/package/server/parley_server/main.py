@@ -71,7 +71,7 @@ def parse_arguments() -> argparse.Namespace:
 
     command = commands.add_parser("token", help="Print a token with which one machine can join within an hour")
     command.set_defaults(run=print_token)
-    command.add_argument("--revoke", action="store_true", help="Cancel all unused tokens instead")
+    command.add_argument("--revoke", action="store_true", help="Cancel all unused tokens and abandoned joins instead")
     add_address_option(command)
 
     command = commands.add_parser("grow", help="Prepare the files of two more machines; setup --machines is easier")

@@ -3,13 +3,15 @@
 A machine has its node's number. It also has a random id, by which it notices that another one has taken its place.
 """
 import secrets
+import time
 
 from .backup_duty import BACKUP_SERVICES
 from .backups import BACKUP_TIMERS
 from .cluster import Cluster, Document, Status
-from .files import content, own_number, save, saved, scratch_folder, write_content
+from .files import own_number, save, saved, scratch_folder, write
 from .floating import hold_floating_address
-from .paths import BACKUP_KEY, CONFIG_KEY
+from .network import probe_port, without_port
+from .paths import CONFIG_KEY
 from .system import Failure, run, systemctl
 
 AGENT_UNIT = "parley-agent"
@@ -44,18 +46,30 @@ def forget_machine(cluster: Cluster, number: str) -> None:
         cluster.vault("discard", f"{kind}/{number}")
 
 
+def check_unmanaged() -> None:
+    with scratch_folder("enroll") as folder:
+        write(folder / "key", secrets.token_hex(32))  # Any key can list the documents.
+        if not CONFIG_KEY.exists() and Cluster(key=str(folder / "key")).vault("list", "machines"):
+            raise Failure("parley-server already manages this cluster; run `parley-server join` here instead")
+
+
+def next_generation(document: Document) -> None:
+    """Keep returning machines of the old cluster from putting their copy back, whatever their clocks say."""
+    if document:
+        document["generation"] = max(int(time.time() * 1000), document.get("generation", 0) + 1)
+
+
 def enroll(cluster: Cluster, status: Status) -> None:
     """Put the machine that runs `setup` on the list. After a rebuild, it is the only one."""
     rebuilt = bool(saved("rebuilding")) and len(status.nodes) == 1
+    if not rebuilt:
+        check_unmanaged()
     if not CONFIG_KEY.exists():
-        # With a copy of the backups' key, that key alone restores the stored settings. Either can change later.
-        with scratch_folder("enroll") as folder:
-            write_content(folder / "key", content(BACKUP_KEY) or secrets.token_hex(32))
-            if not rebuilt and Cluster(key=str(folder / "key")).vault("list", "machines"):
-                raise Failure("parley-server already manages this cluster; run `parley-server join` here instead")
-            write_content(CONFIG_KEY, content(folder / "key"))
+        write(CONFIG_KEY, secrets.token_hex(32) + "\n")
     if rebuilt:
         discard_foreign_documents(cluster)
+        for name in PERMANENT_DOCUMENTS:
+            cluster.update(name, next_generation)
         for name in cluster.vault("list", "machine/"):
             forget_machine(cluster, name.removeprefix("machine/"))
     number = own_number()
@@ -64,6 +78,7 @@ def enroll(cluster: Cluster, status: Status) -> None:
     def add(machines: Document) -> None:
         if rebuilt or not machines:
             machines.update(members={str(number): {"id": saved("id"), "joining": ""}}, tokens={})
+            next_generation(machines)
 
     if not is_listed(cluster.update("machines", add)):
         raise Failure("this machine is not one of the cluster's; run `parley-server join` to add it")
@@ -73,12 +88,17 @@ def is_listed(machines: Document) -> bool:
     return bool(machines["members"].get(str(own_number()), {}).get("id") == saved("id"))
 
 
-def drop_removed_machines(cluster: Cluster, machines: Document, status: Status) -> None:
-    """Follow `parley cluster remove`. `status` must be newer than `machines`, or a new machine would be dropped."""
+def drop_removed_machines(cluster: Cluster, machines: Document, status: Status, *, waiting_too: bool = False) -> None:
+    """Follow `parley cluster remove`. `status` must be newer than `machines`, or a new machine would be dropped.
+
+    With `waiting_too`, also drop the machines that began to join and no longer respond.
+    """
     if 2 * len(status.up) <= len(status.nodes):
         return  # A minority may have an outdated map.
     for number, machine in machines["members"].items():
-        if int(number) not in status.nodes and not machine["joining"]:
+        if int(number) in status.nodes:
+            continue
+        if not machine["joining"] or waiting_too and probe_port(without_port(machine["client"]), 7001) != "open":
             forget_machine(cluster, number)
             cluster.update("machines",
                            lambda latest: latest["members"].get(number) == machine and latest["members"].pop(number))

@@ -2,7 +2,6 @@
 import argparse
 import getpass
 import os
-import secrets
 import shutil
 import sys
 from pathlib import Path
@@ -16,8 +15,8 @@ from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set
 from .https import https_settings
 from .network import is_own_address, probe_port, without_port
 from .node import has_data, has_grown, set_identity
-from .paths import (AUTHORITY, BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, CONFIG_KEY, DATA, DEFAULT_BACKUPS, ETC,
-                    KEEPALIVED, SETTINGS, STATE, TRUSTED)
+from .paths import (AUTHORITY, BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, DATA, DEFAULT_BACKUPS, ETC, KEEPALIVED,
+                    SETTINGS, STATE, TRUSTED)
 from .system import Failure, attempt, run, show, systemctl
 
 
@@ -119,13 +118,27 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
     elif not has_data() and (options.machines or not has_grown()):
         run("parley", "backup", "list", *source)
         check_cluster_is_lost(ETC)
-        if not CONFIG_KEY.exists():  # This machine keeps its own settings, so it must not open the backup's.
-            write(CONFIG_KEY, secrets.token_hex(32) + "\n")
         save({"rebuilding": "yes"})
         run("systemctl", "stop", "chatd", "logd")
         if has_grown():
             make_standalone(ETC)
     return source
+
+
+def undo_recovery() -> None:
+    """Make this machine a member of its old cluster again, whose other machines may still return."""
+    old = saved("recovering-from")
+    systemctl("disable", "--now", "logd")
+    save({"moving-data": "yes"})
+    run("find", f"{DATA}/", "-mindepth", "1", "-delete")
+    if attempt("cp", "--archive", "--link", f"{old}/.", DATA).returncode != 0:
+        run("cp", "--archive", "--remove-destination", f"{old}/.", DATA)
+    run("sync", "--file-system", DATA)
+    set_nodes(saved("old-nodes").split(","))
+    save({name: "" for name in ("rebuilding", "recovering-from", "moving-data", "old-nodes")})
+    shutil.rmtree(old)
+    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *BACKUP_TIMERS)
+    print(f"The recovery could not start, so the data is back in {DATA}.")
 
 
 def recover() -> None:
@@ -138,9 +151,11 @@ def recover() -> None:
         if not has_data():
             raise Failure(f"{DATA} has no data; run this command on a machine that has, or use --restore")
         check_cluster_is_lost(ETC)
-        save({"rebuilding": "yes", "recovering-from": str(old_name(DATA)), "moving-data": "yes", "retired": ""})
+        save({"rebuilding": "yes", "recovering-from": str(old_name(DATA)), "moving-data": "yes",
+              "old-nodes": value(ETC / "parley.ini", "nodes")})
     if saved("moving-data"):
-        run("systemctl", "stop", *BACKUP_TIMERS, *BACKUP_SERVICES, "chatd", "logd")
+        run("systemctl", "stop", *BACKUP_TIMERS, *BACKUP_SERVICES, "chatd")
+        systemctl("disable", "--now", "logd")  # After a power cut, it must not start on half of its files.
         set_aside(DATA, Path(saved("recovering-from")))
         save({"moving-data": ""})
     renew_internal_certificates()
@@ -152,7 +167,12 @@ def recover() -> None:
     if not usable:
         print(f"Warning: {backup[0]} has no readable backup, so only this machine's data is used.")
     key = value(ETC / "logd.ini", "data-key")
-    show("parley", "cluster", "recover", saved("recovering-from"), "--nodes", client,
-         *(["--data-key", key] if key else []), *(["--backup", *backup] if usable else []))
+    try:
+        show("parley", "cluster", "recover", saved("recovering-from"), "--nodes", client,
+             *(["--data-key", key] if key else []), *(["--backup", *backup] if usable else []))
+    except Failure:
+        if not has_data():
+            undo_recovery()
+        raise
     write(CLUSTER_ID, Cluster().status().cluster + "\n")
-    save({"recovering-from": ""})
+    save({"recovering-from": "", "old-nodes": ""})

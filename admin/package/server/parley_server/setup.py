@@ -7,13 +7,14 @@ import shlex
 import socket
 from pathlib import Path
 
+from .backup_duty import shares_destination
 from .backups import backup_setting, configure_backups, start_backups, warn_of_files_without_backup
 from .certificates import public_key, renew_internal_certificates
 from .cluster import Cluster, LEVEL_VAULT, LOCAL_NODE, Status, has_agent, is_clustered, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
 from .floating import ADDRESS_UNIT, check_floating_address, hold_floating_address
 from .https import LETS_ENCRYPT, READY_SECONDS, manages_https, renew_web_certificate, wait_for_https
-from .members import AGENT_UNIT, enroll, require_member
+from .members import AGENT_UNIT, check_unmanaged, enroll, require_member
 from .network import check_name, check_ports, own_address, probe_port
 from .node import adoptable_number, check_unused, complete_settings, create_settings, has_data, set_identity, start_node
 from .paths import AUTHORITY, BACKUP_KEY, CLUSTER_ID, DATA, ETC, RELOAD_PENDING, TRUSTED, WEBROOT
@@ -27,6 +28,9 @@ def adopt(folder: Path) -> None:
     """Take over a machine that was installed step by step. `folder` has its certificate authority."""
     number, status = adoptable_number(), Cluster().status()
     require_level(status)
+    check_unmanaged()
+    if content(TRUSTED).count("BEGIN") != 1:
+        raise Failure(f"nothing was changed: {TRUSTED} must have exactly one authority, because all machines get it")
     if attempt("openssl", "pkey", "-pubout", "-in", folder / "ca.key").stdout != public_key(content(TRUSTED)):
         raise Failure(f"nothing was changed: {folder}/ca.key is missing, or is not the key of {TRUSTED}")
     AUTHORITY.mkdir(mode=0o700, exist_ok=True)
@@ -49,7 +53,7 @@ def require_level(status: Status) -> None:
 def check_setup(options: argparse.Namespace, host: str, floating: str) -> None:
     if not options.adopt:
         check_unused()
-    if not options.recover and (has_data() or not options.restore):
+    if has_data() or not options.restore:
         require_member()
     if saved("recovering-from") and not options.recover:
         raise Failure("a recovery is unfinished; run `parley-server setup --recover` again")
@@ -83,19 +87,23 @@ def start_cluster(options: argparse.Namespace) -> Status:
         install_options(cluster, stored)
         hold_floating_address(stored["floating-address"])
     configure_backups(options)
+    if options.backup_dir or shares_destination():
+        save({"backup-mount": backup_setting("DIR") if shares_destination() else ""})
     if status.level >= LEVEL_VAULT:
         enroll(cluster, status)
         apply_settings()
     return status
 
 
-def set_origin(host: str) -> None:
+def set_origin(host: str, obsolete: str = "") -> None:
     origins = values(ETC / "chatd.ini", "origin")
     stored = [] if origins or not has_agent() else json.loads(
         run("parley", "config", "get", "origin", "--json"))["values"]
-    if f"https://{host}" in origins + stored:
+    wanted = [origin for origin in origins + stored if origin != f"https://{obsolete}"]
+    if f"https://{host}" not in wanted:
+        wanted.insert(0, f"https://{host}")
+    if wanted == origins + stored:
         return
-    wanted = [f"https://{host}", *(origin for origin in origins + stored if origin != f"https://{saved('host')}")]
     RELOAD_PENDING.touch()
     if stored:
         run("parley", "config", "set", "origin", *wanted)
@@ -115,7 +123,12 @@ def start_https(options: argparse.Namespace, host: str) -> None:
         renew_web_certificate(host, server, email)
     # Only now, so that a mistyped name or server cannot break a working installation.
     set_origin(host)
+    previous = saved("host")
     save({"host": host, "acme-server": server, "email": email})
+    if has_agent():
+        publish_options(Cluster())
+    if previous not in ("", host):  # Until the new name is stored, the agents would go back to the old one.
+        set_origin(host, obsolete=previous)
     systemctl("enable", "--now", "parley-renew.timer")
     reload_if_pending()
     if manages_https():
@@ -154,10 +167,9 @@ def setup(options: argparse.Namespace) -> None:
     backups = backup_setting("DIR")
     print(f"Backups go to {backups} every hour, and are verified every night.")
     start_https(options, host)
-    if has_agent():
-        publish_options(Cluster())
     save({"rebuilding": ""})
     if has_agent():
+        apply_settings()  # This records the settings with which chatd has started.
         systemctl("enable", "--now", AGENT_UNIT)
         print_tokens(options, status, host)
     else:

@@ -1,6 +1,7 @@
 """Keeps the options of `setup`, the HTTPS certificate and the stored settings the same on all machines."""
 import hashlib
 import json
+import re
 import sys
 from pathlib import Path
 
@@ -8,24 +9,40 @@ from .backups import backup_setting
 from .certificates import lifetime, public_key
 from .cluster import Cluster, Document
 from .files import content, old_name, own_number, save, saved, write_content
-from .https import install_web_certificate
+from .https import install_web_certificate, manages_https
 from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, ETC, RELOAD_PENDING, WEB_CERTIFICATE
 from .system import Failure, attempt, run
 
-SHARED_OPTIONS = ["host", "acme-server", "email"]
+SHARED_OPTIONS = ["host", "acme-server", "email", "backup-mount"]
 SHARED_FILES = [BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS]
+# The backups run as root, so a variable such as LD_PRELOAD would let a stored document run code.
+SHARED_VARIABLES = r"PARLEY_BACKUP_\w+|AWS_\w+|SSL_CERT_FILE|TZ"
 
 
 def digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:32]
 
 
+def shareable_certificate() -> str:
+    """Return the HTTPS certificate, unless its key is in another file, which the other machines lack."""
+    own = content(WEB_CERTIFICATE)
+    return own if public_key(own) == attempt("openssl", "pkey", "-pubout", "-passin", "pass:", stdin=own).stdout else ""
+
+
 def publish_options(cluster: Cluster) -> None:
     files = {path.name: content(path) for path in SHARED_FILES}
     options = {name: saved(name) for name in (*SHARED_OPTIONS, "floating-address")}
-    cluster.update("server", lambda server: server.update(options, files=files, certificate=content(WEB_CERTIFICATE)),
+    cluster.update("server", lambda server: server.update(options, files=files, certificate=shareable_certificate()),
                    "changed the options of parley-server")
     save({f"digest-of-{name}": digest(text) for name, text in files.items()})
+    save({"digest-of-web.pem": digest(shareable_certificate()), "backup-dir": backup_setting("DIR")})
+
+
+def check_variables(text: str) -> None:
+    for name in re.findall(r"(?:^|[\r\n])\s*(\w+)\s*=", text):
+        if not re.fullmatch(SHARED_VARIABLES, name):
+            raise Failure(f"the shared {BACKUP_SETTINGS.name} may not set {name}; move that line to a systemd drop-in "
+                          "on the machine that has it, and run `parley-server setup` there")
 
 
 def install_files(server: Document) -> list[Path]:
@@ -37,6 +54,8 @@ def install_files(server: Document) -> list[Path]:
             edited.append(path)
             continue
         if stored and own != stored:
+            if path == BACKUP_SETTINGS:
+                check_variables(stored)
             if own and path == BACKUP_KEY:  # Earlier backups still need it.
                 write_content(old_name(path), own)
             write_content(path, stored)
@@ -48,14 +67,18 @@ def install_files(server: Document) -> list[Path]:
 
 
 def exchange_certificate(cluster: Cluster, server: Document) -> None:
-    """The newest certificate wins, whichever machine got it."""
-    host, stored = server["host"], server["certificate"]
-    if stored == content(WEB_CERTIFICATE):
+    """The newest certificate wins, whichever machine got it. An operator's own is shared only by `setup`."""
+    host, stored, own = server["host"], server["certificate"], content(WEB_CERTIFICATE)
+    if stored == own:
+        return
+    if not manages_https():
+        if not own or digest(own) == saved("digest-of-web.pem"):
+            install_web_certificate(stored, host, forced=True)
         return
     # Authorities backdate by different amounts, so the first certificate of a new one may look older.
     install_web_certificate(stored, host, forced=saved("acme-server") != server["acme-server"])
     if lifetime(own := content(WEB_CERTIFICATE), host) > lifetime(stored, host):
-        if public_key(own) != attempt("openssl", "pkey", "-pubout", "-passin", "pass:", stdin=own).stdout:
+        if not shareable_certificate():
             raise Failure(f"{WEB_CERTIFICATE} lacks its private key, so the other machines cannot use it")
         cluster.update("server", lambda latest: latest["certificate"] == stored and latest.update(certificate=own))
 
@@ -63,6 +86,8 @@ def exchange_certificate(cluster: Cluster, server: Document) -> None:
 def install_options(cluster: Cluster, server: Document) -> list[Path]:
     """Return the same as install_files."""
     exchange_certificate(cluster, server)
+    if server["certificate"] == content(WEB_CERTIFICATE):
+        save({"digest-of-web.pem": digest(server["certificate"])})
     save({name: server[name] for name in SHARED_OPTIONS})
     return install_files(server)
 

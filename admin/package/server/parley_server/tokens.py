@@ -13,19 +13,18 @@ import re
 import secrets
 import select
 import sys
-import time
 import zlib
 from typing import NamedTuple
 
 from .certificates import issue
 from .cluster import Cluster, Document, LOCAL_NODE, SEEDS_MAX, Status, has_agent, set_nodes
 from .files import content, read, require_setup, saved, scratch_folder, value, write
-from .members import require_member
+from .members import drop_removed_machines, require_member
 from .network import own_address
 from .node import open_node
 from .paths import CONFIG_KEY, ETC, TRUSTED, WEB_CERTIFICATE
 from .sharing import digest, import_settings
-from .system import Failure
+from .system import Failure, systemctl
 
 TOKEN_PREFIX = "parley1-"
 TOKEN_SECONDS = 3600
@@ -88,11 +87,11 @@ def read_token(argument: str | None) -> Token:
                   "`parley-server token` on a machine of the cluster to get one.")
 
 
-def expire_tokens(cluster: Cluster) -> None:
+def expire_tokens(cluster: Cluster, status: Status) -> None:
     """Delete the keys of expired tokens. One from a clock that was ahead would otherwise last too long."""
     def drop(machines: Document) -> None:
         machines["tokens"] = {name: token for name, token in machines["tokens"].items()
-                              if 0 < token["expires"] - time.time() < 2 * TOKEN_SECONDS}
+                              if 0 < token["expires"] - status.time < 2 * TOKEN_SECONDS}
 
     stored = cluster.vault("list", "join/")  # This comes first, because a token is listed before its keys are stored.
     valid = cluster.update("machines", drop)["tokens"]
@@ -103,7 +102,7 @@ def expire_tokens(cluster: Cluster) -> None:
 def create_token(cluster: Cluster, status: Status) -> Token:
     token = Token(status.cluster, ",".join(list(status.nodes.values())[:SEEDS_MAX]), read(TRUSTED),
                   issue("joining", ["--role", "viewer", "--days", "1"]), secrets.token_hex(32),
-                  int(time.time()) + TOKEN_SECONDS)
+                  status.time + TOKEN_SECONDS)
 
     def add(machines: Document) -> None:
         machines["tokens"].setdefault(token.id, {"expires": token.expires, "used_by": ""})
@@ -127,9 +126,10 @@ def invite_machines(count: int, address: str | None) -> list[str]:
         open_node(own_address(address, saved("floating-address")))
     status = cluster.status()
     set_nodes(status.nodes.values())
-    if len(cluster.get("machines")["members"]) == 1:  # Later, a local setting is a deliberate override.
-        import_settings()
-    expire_tokens(cluster)
+    if len(cluster.get("machines")["members"]) == 1:
+        import_settings()  # Later, a local setting is a deliberate override.
+        systemctl("start", "--no-block", "parley-backup")  # A restore looks for survivors at the backup's addresses.
+    expire_tokens(cluster, status)
     return [create_token(cluster, status).encode() for _ in range(count)]
 
 
@@ -139,8 +139,11 @@ def print_token(options: argparse.Namespace) -> None:
     if not has_agent():
         raise Failure(f"this machine has no agent yet; run `parley-server setup {saved('host')}` first")
     if options.revoke:
-        Cluster().update("machines", lambda machines: machines["tokens"].clear(), "revoked all join tokens")
-        expire_tokens(Cluster())
+        cluster = Cluster()
+        machines = cluster.update("machines", lambda latest: latest["tokens"].clear(), "revoked all join tokens")
+        status = cluster.status()
+        expire_tokens(cluster, status)
+        drop_removed_machines(cluster, machines, status, waiting_too=True)
         print("All unused tokens are revoked.")
         return
     print(*invite_machines(1, options.address))
