@@ -22,6 +22,7 @@
 #include "admin/backup/verified.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/machine.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
@@ -625,6 +626,7 @@ static int run(struct cli *cli)
     struct scheduler scheduler = {0};
     struct task *memory = task_create(&scheduler);
     int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
+    if (rv == 0 && cli->words[0] == NULL) rv = machine_require_own(cli, "backup needs FOLDER");
     options.folder.writes = true;
     if (rv == 0) rv = run_with(cli, &options);
     task_destroy(memory);

@@ -1,8 +1,10 @@
 /* admin/backup/folder.c -- see folder.h. */
 #include "admin/backup/folder.h"
 
+#include <linux/magic.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "admin/backup/remote.h"
@@ -233,12 +235,23 @@ int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool sal
                     until_ms == 0 ? "found" : "found from the --until time or earlier");
 }
 
+static bool is_network_mount(const struct backup_folder *folder)
+{
+    static const uint32_t TYPES[] = {NFS_SUPER_MAGIC, CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
+                                     CEPH_SUPER_MAGIC};
+    struct statfs facts;
+    if (statfs(folder->path, &facts) != 0) return false;
+    for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++)
+        if ((uint32_t)facts.f_type == TYPES[i]) return true;
+    return false;
+}
+
 uint64_t folder_id(const struct backup_folder *folder)
 {
     char memory[32];
     struct slice machine;
     uint64_t id = hash64(slice_str(folder->path));
-    bool local = folder->remote == NULL &&
+    bool local = folder->remote == NULL && !is_network_mount(folder) &&
                  small_file_read("/etc/machine-id", memory, sizeof(memory), &machine);
     return local && machine.len > 0 ? id ^ hash64(machine) : id;
 }

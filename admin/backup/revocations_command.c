@@ -6,6 +6,7 @@
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/machine.h"
 #include "admin/cluster/conditions.h"
 
 struct revocations_options {
@@ -56,16 +57,18 @@ static int run(struct cli *cli)
     struct backup_folder folder = {0};
     int64_t time_ms = 0;
     struct survey survey;
-    int rv = survey_one_cluster(cli, &survey);
+    bool scheduled = cli->words[0] == NULL, monthly = options->monthly || scheduled;
+    int rv = scheduled ? machine_require_own(cli, "this command needs FOLDER") : 0;
+    if (rv == 0) rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
     survey_free(&survey);
     rv = cli_connect(cli);
     struct folder_options target = options->folder;
     target.writes = true;
     if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &folder);
-    if (rv == 0 && options->monthly) rv = series_enter_current(&folder, false);
+    if (rv == 0 && monthly) rv = series_enter_current(&folder, false);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
-    if (rv == 0 && options->monthly) rv = warn_if_unprotected(&folder);
+    if (rv == 0 && monthly) rv = warn_if_unprotected(&folder);
     folder_close(&folder);
     if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, options->every_s, rv) != 0) return rv;
     return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),

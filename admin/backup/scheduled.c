@@ -44,8 +44,7 @@ static bool is_inside(const char *name, const char *folder)
     return len > 0 && strncmp(name, folder, len) == 0 && (name[len] == '\0' || name[len] == '/');
 }
 
-/* If `name` is the scheduled folder or is inside it, add its key and S3 options. */
-static void scheduled_options(struct task *task, const char *name, struct folder_options *options)
+void scheduled_options(struct task *task, const char *name, struct folder_options *options)
 {
     if (!is_inside(name, scheduled_setting(task, "DIR"))) return;
     /* Another server must not get the scheduled one's credentials. */

@@ -54,3 +54,9 @@ bool machine_is_in(const struct cli *cli)
             if (strcmp(ADDRESS_TEXT(&own.nodes[i]), ADDRESS_TEXT(&cli->nodes[k])) == 0) return true;
     return false;
 }
+
+int machine_require_own(const struct cli *cli, const char *advice)
+{
+    if (machine_is_in(cli)) return 0;
+    return cli_fail(EXIT_USAGE, "%s does not list this cluster's nodes, so %s", cli_file(), advice);
+}

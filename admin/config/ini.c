@@ -73,8 +73,9 @@ void ini_remove(struct slice text, const char *daemon, const json_t *names, stru
 
 int ini_replace(const char *path, struct slice text)
 {
-    char draft[PATH_MAX];
+    char target[PATH_MAX], draft[PATH_MAX + 16];
     struct stat old;
+    if (realpath(path, target) != NULL) path = target; /* A symbolic link stays one. */
     snprintf(draft, sizeof(draft), "%s.parley-new", path);
     if (stat(path, &old) != 0) return cli_fail(EXIT_FAILED, "%s: %s", path, strerror(errno));
     int rv = replace_file(draft, text, old.st_mode & 0666, old.st_gid);

@@ -143,6 +143,9 @@ int stored_open(struct stored *stored, struct cli *cli)
     const char *dir = machine_path("", task_alloc(task, CLI_PATH_BYTES));
     const char *key = machine_path("config.key", task_alloc(task, CLI_PATH_BYTES));
     if ((rv = vault_open(&stored->vault, task, key)) != 0) return rv;
+    /* This machine's copy of the document would carry a test cluster's settings into its own. */
+    if ((rv = machine_require_own(cli, "run this command on one of their machines")) != 0)
+        return rv;
     if (stat(dir, &folder) != 0 || folder.st_uid != geteuid() || (folder.st_mode & 022) != 0)
         return cli_fail(
             EXIT_FAILED,

@@ -11,6 +11,7 @@
 
 #include "admin/backup/chain.h"
 #include "admin/cli/key_option.h"
+#include "admin/cli/survey.h"
 #include "admin/restore/restore.h"
 
 enum { WHY_BYTES = 1600 };
@@ -203,6 +204,37 @@ static int coverage_check(const struct restore_job *job)
         nodes);
 }
 
+static bool is_new_node(const struct cli *cli, const struct env_address *address)
+{
+    for (unsigned i = 0; i < cli->nodes_count; i++)
+        if (strcmp(ADDRESS_TEXT(&cli->nodes[i]), ADDRESS_TEXT(address)) == 0) return true;
+    return false;
+}
+
+/* The old nodes stop when they find the new cluster at one of their addresses. A trial at other
+ * addresses does not affect them. */
+static int check_majority_is_lost(const struct cli *cli, const struct identity *map)
+{
+    struct cli old = {.tls = cli->tls, .pinned = map->cluster};
+    struct survey survey;
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        if (!is_new_node(cli, &map->nodes[i].client))
+            old.nodes[old.nodes_count++] = map->nodes[i].client;
+    if (old.nodes_count == 0 || old.nodes_count == map->nodes_count) return 0;
+    int rv = survey_ask(&old, &survey);
+    if (rv != 0) return rv;
+    unsigned running = 0;
+    for (unsigned i = 0; i < old.nodes_count; i++)
+        running += survey.nodes[i].tree != NULL && survey.nodes[i].cluster == map->cluster;
+    survey_free(&survey);
+    if (2 * running <= map->nodes_count) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "nothing was done: %u of the old cluster's %u nodes are running, and may have "
+                    "newer data. Use `parley cluster replace` for the lost nodes, or stop the "
+                    "running ones and list their data directories too",
+                    running, map->nodes_count);
+}
+
 static int plan(struct restore_job *job, const char *backup, const struct data_keys *keys)
 {
     const struct cli *cli = job->cli;
@@ -213,6 +245,7 @@ static int plan(struct restore_job *job, const char *backup, const struct data_k
     job->nodes = mem_zero(count * sizeof(job->nodes[0]));
     for (unsigned i = 0; i < count && rv == 0; i++)
         rv = node_open(job, cli->words[i], keys);
+    if (rv == 0) rv = check_majority_is_lost(cli, &job->nodes[0].identity);
     if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(job, backup);
     for (unsigned i = 0; i < job->nodes_count && rv == 0; i++)
         rv = node_check_cluster(job, &job->nodes[i]);

@@ -52,8 +52,9 @@ class Superseded(ClusterCase):
         self.restore_the_last_cluster(first)
 
     def recover_and_return(self) -> str:
-        self.cluster.kill(2, 3)
         self.empty_first_node("first")
+        cli("cluster", "recover", "first", "--nodes", at(1)).want("a majority still works", 1, "3 nodes are running")
+        self.cluster.kill(2, 3)
         self.start(4, 5)
         new = cli("cluster", "recover", "first", "--json", "--nodes", at(1, 4, 5)).ok().json["cluster"]
         self.start(2, 3, build=TESTED)

@@ -256,6 +256,10 @@ class Settings(ClusterCase):
             f'PARLEY_BACKUP_OPTIONS="--key \\\n  {self.secret}"\n')
         for words in [], ["list"], ["verify", "saved"], ["revocations"], ["restore-objects"]:
             self.one.parley("backup", *words, build=TESTED).ok()
+        self.assertFalse(Path("saved/revocations").exists(), "a restore looks in the month's subfolder")
+        for words in ["backup"], ["backup", "revocations"], ["config", "get"]:
+            self.one.parley(*words, "--nodes", at(1).replace("127.0.0.1", "localhost")).want(
+                "it may be a test cluster", 2, "does not list")
         self.two.parley("backup", "verify", "saved").want("it is encrypted", 1, "--key")
 
         add(self.two.chatd, "limit-bots = 6")
