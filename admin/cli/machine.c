@@ -55,8 +55,9 @@ bool machine_is_in(const struct cli *cli)
     return false;
 }
 
-int machine_require_own(const struct cli *cli, const char *advice)
+int machine_require_own(struct cli *cli, const char *advice)
 {
-    if (machine_is_in(cli)) return 0;
+    int rv = cli_find_nodes(cli);
+    if (rv != 0 || machine_is_in(cli)) return rv;
     return cli_fail(EXIT_USAGE, "%s does not list this cluster's nodes, so %s", cli_file(), advice);
 }

@@ -15,7 +15,7 @@ bool machine_has(const char *name);
 /* Whether parley.ini lists one of cli's nodes. */
 bool machine_is_in(const struct cli *cli);
 /* Return 0 if machine_is_in, or else an exit code after a message that ends with `advice`. */
-MUST_CHECK int machine_require_own(const struct cli *cli, const char *advice);
+MUST_CHECK int machine_require_own(struct cli *cli, const char *advice);
 /* Return the folder of the certificate authority: `dir`, where "" means the current folder. If that
  * has none, but this machine does, write its folder to `out` and return that. */
 const char *machine_authority(const char *dir, char out[CLI_PATH_BYTES]);
