@@ -285,8 +285,10 @@ static void expect_takeover(const char *target)
         (void)step(&b, SIZE_MAX);
     }
     cr_expect_eq(b.count, 0, "a lease that is renewed lasts, whatever the clocks do");
+    int64_t killed_ms = now_ms();
     cluster_kill(&cluster, "chatd", 1, SIGKILL);
-    int64_t took_ms = take_over(&b);
+    (void)take_over(&b);
+    int64_t took_ms = now_ms() - killed_ms;
     cr_expect(took_ms >= 2900 && took_ms < 5000, "%ld ms", took_ms);
     a.who = &second;
     renew(&a, "'t':'LEASE'");
