@@ -194,7 +194,10 @@ def three_machines():
     step("a new machine replaces the first")
     new, token = new_machine(6, days=400), token_from(machines[2])
     expect(join(new, token, code=1), "machine 1 is down. Add --replace 1")
+    # The daemons check new settings in an empty environment, which would give them the real date.
+    new.run("echo +400d >/etc/faketimerc; echo $LD_PRELOAD >/etc/ld.so.preload")
     join(new, token, "--replace 1")
+    new.run("rm /etc/ld.so.preload")
     wait_until_healthy(new, 5)
     expect(new.run("curl -ksI https://127.0.0.1/frame.html"), "intranet.example.org")
     writer.stop()

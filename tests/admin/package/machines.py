@@ -80,6 +80,7 @@ class Machine:
         for name in "usr/sbin/policy-rc.d", "etc/machine-id":
             (self.root / name).unlink(missing_ok=True)
         (self.root / "etc/machine-id").write_text(f"{number:032x}\n")
+        (self.root / "etc/hostname").write_text(f"{self.name}\n")
         (self.root / "etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
         for timer in "apt-daily", "apt-daily-upgrade":
             (self.root / f"etc/systemd/system/{timer}.timer").symlink_to("/dev/null")

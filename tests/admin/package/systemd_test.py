@@ -65,6 +65,7 @@ def check_failures(machine):
 def check_second_run(machine, trust):
     step("a second run changes nothing")
     state = "sha256sum /etc/parley/{*.*,cluster-id,ca/*}; systemctl show --property=MainPID logd chatd"
+    machine.run("parley config apply")  # The agent may not have recorded the daemons' last restart yet.
     before = machine.run(state), serial(trust)
     assert "#join=" not in setup(machine, f"' HTTPS://{HOST.title()}/ '")
     assert (after := (machine.run(state), serial(trust))) == before, (before, after)

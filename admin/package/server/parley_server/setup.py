@@ -10,7 +10,7 @@ from pathlib import Path
 from .backup_duty import shares_destination
 from .backups import backup_setting, configure_backups, start_backups, warn_of_files_without_backup
 from .certificates import public_key, renew_internal_certificates
-from .cluster import Cluster, LEVEL_VAULT, LOCAL_NODE, Status, has_agent, is_clustered, set_nodes
+from .cluster import Cluster, LEVEL_VAULT, LOCAL_NODE, Status, has_agent, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
 from .floating import ADDRESS_UNIT, check_floating_address, hold_floating_address
 from .https import LETS_ENCRYPT, READY_SECONDS, manages_https, renew_web_certificate, wait_for_https
@@ -190,7 +190,7 @@ def setup(options: argparse.Namespace) -> None:
 def renew(options: argparse.Namespace) -> None:
     def exchange() -> None:
         with contextlib.suppress(Failure):  # The agent tries again, and reports a failure.
-            if is_clustered() and not saved("rebuilding") and (server := Cluster().get("server")):
+            if has_agent() and not saved("rebuilding") and (server := Cluster().get("server")):
                 install_options(Cluster(), server)
 
     require_setup()

@@ -80,7 +80,8 @@ def exchange_certificate(cluster: Cluster, server: Document) -> None:
     if lifetime(own := content(WEB_CERTIFICATE), host) > lifetime(stored, host):
         if not shareable_certificate():
             raise Failure(f"{WEB_CERTIFICATE} lacks its private key, so the other machines cannot use it")
-        cluster.update("server", lambda latest: latest["certificate"] == stored and latest.update(certificate=own))
+        server["certificate"] = cluster.update(
+            "server", lambda latest: latest["certificate"] == stored and latest.update(certificate=own))["certificate"]
 
 
 def install_options(cluster: Cluster, server: Document) -> list[Path]:
