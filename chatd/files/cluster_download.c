@@ -90,6 +90,15 @@ static void window_ready(struct read_ahead *queue)
     download->calls->ready(download->arg);
 }
 
+/* Whether the current part has too few records for the requested range. A backup can have a file's
+ * metadata without all of its parts, because they are in other partitions. */
+static bool is_truncated(const struct download *download, const struct stream_head *head)
+{
+    uint64_t bytes_max = head->last * FILE_CHUNK_BYTES;
+    return bytes_max < FILE_PART_BYTES &&
+           download->part * FILE_PART_BYTES + bytes_max < download->to;
+}
+
 /* Make the next window the current one. */
 static int window_take(struct download *download)
 {
@@ -98,6 +107,7 @@ static int window_take(struct download *download)
     buf_free(&download->current);
     download->current = query.rows;
     download->rows = reader_of((struct slice){NULL, 0});
+    if (err == 0 && is_truncated(download, &query.head)) err = ERR_NO_STREAM;
     if (err == 0) err = advance_position(download, buf_bytes(&download->current));
     if (err != 0) return err;
     download->rows = reader_of(buf_bytes(&download->current));

@@ -14,6 +14,7 @@
 static const char CACHE[] = "private, max-age=86400, immutable"; /* A file never changes. */
 
 enum {
+    ETAG_BYTES = 2 * SHA_BYTES + 3,
     LINK_STABLE_MS = 5 * 60 * 1000,
     /* A signed link's lifetime. It must exceed LINK_STABLE_MS plus the browser's five-minute
      * cache. */
@@ -59,8 +60,17 @@ static void put_disposition(const struct transfer *transfer, struct buf *out)
     if (file->name.len > 0) put_name(file->name, out);
 }
 
-static void put_fields(struct transfer *transfer, const char *etag)
+static const char *etag_of(const struct file *file, char out[ETAG_BYTES])
 {
+    out[0] = '"';
+    hex_encode(file->sha, SHA_BYTES, out + 1);
+    memcpy(out + ETAG_BYTES - 2, "\"", 2);
+    return out;
+}
+
+static void put_fields(struct transfer *transfer)
+{
+    char etag[ETAG_BYTES];
     struct request *request = transfer->request;
     struct buf disposition = {0};
     put_disposition(transfer, &disposition);
@@ -69,7 +79,7 @@ static void put_fields(struct transfer *transfer, const char *etag)
     request_field(request, "accept-ranges", slice_str("bytes"));
     /* Tell an nginx proxy not to buffer a copy of the file. */
     request_field(request, "x-accel-buffering", slice_str("no"));
-    request_field(request, "etag", slice_str(etag));
+    request_field(request, "etag", slice_str(etag_of(&transfer->file, etag)));
     request_cache(request, CACHE);
     buf_free(&disposition);
 }
@@ -154,17 +164,41 @@ static enum range range_read(const char *text, uint64_t size, uint64_t *from, ui
 
 /* ---- streaming ---- */
 
+/* This waits for the first bytes, so that a file that cannot be read gets an error code. */
+static void begin_response(struct transfer *transfer)
+{
+    char text[96], *mime = mem_string(transfer->file.mime);
+    put_fields(transfer);
+    if (transfer->response.partial) {
+        snprintf(
+            text, sizeof(text), "bytes %llu-%llu/%llu", (unsigned long long)transfer->response.from,
+            (unsigned long long)transfer->response.to - 1, (unsigned long long)transfer->file.size);
+        request_field(transfer->request, "content-range", slice_str(text));
+    }
+    request_begin(transfer->request, transfer->response.partial ? 206 : 200, mime,
+                  transfer->response.to - transfer->response.from);
+    transfer->response.begun = true;
+    free(mime);
+}
+
+static void abort_download(struct transfer *transfer, const struct fault *fault)
+{
+    if (transfer->response.begun)
+        request_break(transfer->request);
+    else
+        request_refuse(transfer->request, fault);
+    transfer_end(transfer);
+}
+
 static void resume(void *arg);
 
 static void renewed(struct lease *lease, const struct fault *refusal)
 {
     struct transfer *transfer = CONTAINER_OF(lease, struct transfer, lease);
-    if (refusal == NULL) {
+    if (refusal == NULL)
         resume(transfer);
-        return;
-    }
-    request_break(transfer->request);
-    transfer_end(transfer);
+    else
+        abort_download(transfer, refusal);
 }
 
 static void send_some(struct budget_waiter *turn)
@@ -176,16 +210,22 @@ static void send_some(struct budget_waiter *turn)
         lease_renew(&transfer->lease, renewed);
         return;
     }
-    while ((bytes = download_next(download)).len > 0)
+    while ((bytes = download_next(download)).len > 0) {
+        if (!transfer->response.begun) begin_response(transfer);
         /* If the output buffer is full, wait for the `taken` callback. */
         if (!request_put(transfer->request, bytes)) return;
-    if (download_done(download))
+    }
+    if (download_done(download)) {
         request_finish(transfer->request);
-    else if (download_err(download) != 0)
-        request_break(transfer->request);
-    else
-        return; /* Continues in the `ready` callback. */
-    transfer_end(transfer);
+        transfer_end(transfer);
+        return;
+    }
+    int err = download_err(download);
+    if (err == 0) return; /* Continues in the `ready` callback. */
+    struct fault fault = fault_from_err(err);
+    if (err == ERR_NO_STREAM || err == ERR_RESET)
+        (void)fault_set(&fault, FAULT_NOCHAT, "the file's content is no longer stored");
+    abort_download(transfer, &fault);
 }
 
 static void resume(void *arg)
@@ -220,7 +260,7 @@ void http_download_begin(struct transfer *transfer)
     const struct file *file = &transfer->file;
     const struct download_options *options = &transfer->options;
     struct request *request = transfer->request;
-    char etag[2 * SHA_BYTES + 3], text[96], *mime;
+    char etag[ETAG_BYTES];
     uint64_t from = 0, to = file->size;
     if (!file->done) {
         transfer_fail(transfer, ERR_NOT_FOUND);
@@ -230,30 +270,24 @@ void http_download_begin(struct transfer *transfer)
         redirect_to_bucket(transfer);
         return;
     }
-    etag[0] = '"';
-    hex_encode(file->sha, SHA_BYTES, etag + 1);
-    memcpy(etag + 1 + (size_t)2 * SHA_BYTES, "\"", 2);
+    etag_of(file, etag);
     bool same = options->if_range == NULL || strcmp(options->if_range, etag) == 0;
     enum range range = same ? range_read(options->range, file->size, &from, &to) : RANGE_ALL;
     if (range == RANGE_NONE) {
         refuse_range(transfer);
         return;
     }
-    put_fields(transfer, etag);
     if (options->if_none_match != NULL && strstr(options->if_none_match, etag) != NULL) {
+        put_fields(transfer);
         request_reply(request, 304, NULL, slice_str(""));
         transfer_end(transfer);
         return;
     }
-    if (range == RANGE_SOME) {
-        int len = snprintf(text, sizeof(text), "bytes %llu-%llu/%llu", (unsigned long long)from,
-                           (unsigned long long)to - 1, (unsigned long long)file->size);
-        request_field(request, "content-range", (struct slice){text, (size_t)len});
-    }
-    mime = mem_string(file->mime);
-    request_begin(request, range == RANGE_SOME ? 206 : 200, mime, to - from);
-    free(mime);
+    transfer->response.from = from;
+    transfer->response.to = to;
+    transfer->response.partial = range == RANGE_SOME;
     if (transfer->method == HTTP_HEAD || from == to) {
+        begin_response(transfer);
         request_finish(request);
         transfer_end(transfer);
         return;

@@ -50,6 +50,11 @@ struct transfer {
 
     struct download *download;
     struct download_options options;
+    struct {
+        uint64_t from, to; /* The bytes to download. */
+        bool partial;      /* The client requested a range. */
+        bool begun;        /* It is too late for an error code. */
+    } response;
 };
 
 /* Start the upload or download, after the user's access has been checked and transfer->file has
