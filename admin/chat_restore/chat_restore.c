@@ -63,6 +63,8 @@ static json_t *result_json(const struct chat_restore *restore, bool written)
                   {"deleted_messages", restore->count.deleted},
                   {"former_members", restore->count.removed},
                   {"later_members", restore->count.newcomers},
+                  {"later_messages", restore->count.later_messages},
+                  {"later_other_events", restore->count.later_others},
                   {"expired_events", restore->saved.first - 1},
                   {"unchecked_events", restore->count.unchecked},
                   {"missing_events", restore->count.lost_events},
@@ -80,6 +82,12 @@ static void print_omissions(const struct chat_restore *restore)
     if (restore->count.deleted + restore->count.removed > 0)
         output_text("left out: %" PRIu64 " deleted message%s, %" PRIu64 " former member%s\n",
                     PLURAL(restore->count.deleted), PLURAL(restore->count.removed));
+    if (restore->count.later_messages + restore->count.later_others > 0)
+        output_text("left out: %" PRIu64 " message%s and %" PRIu64
+                    " other event%s (such as replies, edits and reactions) from after the backup\n",
+                    PLURAL(restore->count.later_messages), PLURAL(restore->count.later_others));
+    if (restore->count.later_others > 0)
+        output_text("warning: any text that was edited out after the backup comes back\n");
     if (restore->count.newcomers > 0)
         output_text("left out: %" PRIu64 " member%s who joined after the backup\n",
                     PLURAL(restore->count.newcomers));

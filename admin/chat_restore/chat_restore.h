@@ -64,6 +64,9 @@ struct chat_restore {
         /* The cluster has lost this many events from after the backup. Any of them may have deleted
          * a message. */
         uint64_t unchecked;
+        /* What happened in the chat after the backup. The events themselves may be gone, so only
+         * the messages outside threads can be told from the others. */
+        uint64_t later_messages, later_others;
         uint64_t lost_events, lost_files;
     } count;
 };

@@ -238,6 +238,16 @@ static int read_final_kick(struct chat_restore *restore, const struct record_vie
     return err;
 }
 
+/* Count the events after the backup, up to the seq `last`. */
+static void count_later_events(struct chat_restore *restore, seq_t last)
+{
+    const struct stream_head *then = &restore->saved, *now = &restore->original;
+    uint64_t events = last > then->last ? last - then->last : 0;
+    uint64_t messages = now->ordinal > then->ordinal ? now->ordinal - then->ordinal : 0;
+    restore->count.later_messages = messages;
+    restore->count.later_others = events > messages ? events - messages : 0;
+}
+
 static int read_later_events(struct chat_restore *restore)
 {
     struct db_scan *scan = scan_records(restore->task, restore->chat);
@@ -245,14 +255,16 @@ static int read_later_events(struct chat_restore *restore)
     bool deleted = false;
     int err = 0;
     scan->query.from = restore->diverged ? 0 : restore->saved.last + 1;
-    scan->query.to = restore->original.last;
+    seq_t last = scan->query.to = restore->original.last;
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &restore->count.unchecked);) {
         if (record.kind == EVENT_DEL) mark_deleted(restore, record.ref);
         if (record.kind == EVENT_KICK && deleted) err = read_final_kick(restore, &record);
+        if (record.kind == EVENT_GROUP_DELETED) last = record.seq - 1;
         deleted |= record.kind == EVENT_GROUP_DELETED;
         task_free_since(restore->task, mark);
     }
+    count_later_events(restore, last);
     return err != 0 ? err : scan->err;
 }
 

@@ -98,6 +98,18 @@ class ChatRestore(MonthlyCase):
         self.assertEqual(json.loads(entry)["on"], copy)
         bob.send(copy, "third wording", k="edit", re=after["s"])
 
+    def test_what_happened_after_the_backup_is_counted(self):
+        seq = self.bob.send(self.chat, "a password")
+        self.back_up()
+        self.bob.send(self.chat, "edited out", k="edit", re=seq)
+        for text in "abc":
+            self.alice.send(self.chat, text)
+        self.run_restore(self.chat, "--until", "2099-01-01", "--dry-run").want(
+            "a chat that still exists", 0, "left out: 3 messages and 1 other event", "edited out")
+        self.alice.do("chat.delete", c=self.chat)
+        result = self.restored(self.chat)
+        self.assertEqual((result["later_messages"], result["later_other_events"]), (3, 1))
+
     def test_deletions_and_erasures_hold_although_no_backup_has_seen_them(self):
         alice, bob, cy, chat = self.alice, self.bob, self.cy, self.chat
         file = bob.upload(chat, "secret.txt", b"secret")
