@@ -1,6 +1,7 @@
 # admin/: the operators' command. Sees raft/client/client.h and what chatd/ says of chats and tokens.
 add_executable(parley
-  parley.c)
+  parley.c
+  restore_command.c)
 target_link_libraries(parley PRIVATE
   parley_chat
   parley_status

@@ -24,6 +24,7 @@
 #include "raft/tls/tls.h"
 
 #define RESTORING "`parley restore` has not finished: if it was interrupted, run it again"
+#define DRILL "`nodes` leads to a restore drill, which only `chatd --drill` may serve"
 #define SUPERSEDED \
     "the cluster was superseded by a recovery: check `nodes`, and restart this front-end"
 
@@ -64,6 +65,8 @@ static void worker_request(void *arg, struct request *request, const struct aske
         request_reply(request, 200, "text/plain", slice_str("ready\n"));
     else if (client_is_superseded(worker->client))
         request_reply(request, 503, "text/plain", slice_str(SUPERSEDED "\n"));
+    else if (client_refused_drill(worker->client))
+        request_reply(request, 503, "text/plain", slice_str(DRILL "\n"));
     else if (client_restore_pending(worker->client))
         request_reply(request, 503, "text/plain", slice_str(RESTORING "\n"));
     else
@@ -333,7 +336,9 @@ static void worker_found(void *arg, int err)
     diag_warn(&worker->diag, "chatd",
               "cannot reach any node of the cluster node=%s:%u reason=\"%s\"",
               config->nodes[0].host, config->nodes[0].port,
-              client_is_superseded(worker->client) ? SUPERSEDED : err_text(err));
+              client_is_superseded(worker->client)   ? SUPERSEDED
+              : client_refused_drill(worker->client) ? DRILL
+                                                     : err_text(err));
     jobs_begin(worker, 1);
     client_when_ready(worker->client, SAY_AGAIN_MS, worker_found, pending);
 }

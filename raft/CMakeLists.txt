@@ -7,6 +7,7 @@ add_library(parley_raft STATIC
   program/typo.c
   program/data_key_file.c
   program/device.c
+  program/drill.c
   program/logging.c
   program/ops.c
   program/process.c

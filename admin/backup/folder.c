@@ -11,6 +11,7 @@
 #include "admin/cli/dates.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
+#include "raft/program/drill.h"
 #include "raft/program/small_file.h"
 
 #define SALVAGE_HINT "restore with --salvage to recover whatever is readable"
@@ -151,6 +152,8 @@ int folder_locate(const struct folder_options *options, struct cli_link *link, c
                   struct backup_folder *out)
 {
     *out = (struct backup_folder){.link = link, .env = link->env};
+    if (options->writes && drill_is_active())
+        return cli_fail(EXIT_FAILED, "backups are " DRILL_REFUSAL);
     int rv = strncasecmp(name, REMOTE_SCHEME, strlen(REMOTE_SCHEME)) == 0
                  ? remote_find(options, link, name, out)
                  : local_find(options, name, out);

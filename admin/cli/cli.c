@@ -6,7 +6,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "admin/cli/drill_folder.h"
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 #include "raft/program/small_file.h"
 
 enum { SECRET_BYTES_MAX = 8192, DEV_NODES_SEEDS = 3 };
@@ -243,6 +245,7 @@ int cli_find_nodes(struct cli *cli)
     bool dev = cli->dir[0] != '\0' || cli->port != 0;
     int rv = dev ? 0 : find_named(cli);
     if (cli->dir[0] != '\0') find_certs(cli);
+    if (cli->dir[0] != '\0' && drill_is_folder(cli->dir)) drill_enter();
     if (rv == 0 && tls_settings_whole(&cli->tls, why) != 0) rv = cli_fail(EXIT_USAGE, "%s", why);
     if (cli->nodes_count > 0 || rv != 0) return rv;
     cli->guessed = !dev;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "admin/cli/cli.h"
+#include "admin/cli/loop.h"
 #include "log/env/env_uv_step.h"
 #include "raft/client/choice.h"
 
@@ -41,10 +42,13 @@ int cli_no_node(const struct cli *cli, int err)
     return cli_fail(
         EXIT_NO_NODE, "cannot reach a cluster at %s%s: %s%s", ADDRESS_TEXT(&cli->nodes[0]),
         cli->nodes_count > 1 ? " or the other addresses" : "", err_text(err),
-        cli->guessed ? "; to use another cluster, set --nodes, PARLEY_NODES or " CLI_FILE : "");
+        err == ERR_FOREIGN && cli->dir[0] == '\0'
+            ? "; if it is a restore drill, name its folder with --dir"
+        : cli->guessed ? "; to use another cluster, set --nodes, PARLEY_NODES or " CLI_FILE
+                       : "");
 }
 
-static int loop_open(struct cli_link *link)
+int cli_open_loop(struct cli_link *link)
 {
     *link = (struct cli_link){0};
     if (env_uv_create(NULL, &link->uv) != 0)
@@ -83,7 +87,7 @@ static int client_open(struct cli *cli, struct cli_link *link, bool wait)
 int cli_open(struct cli *cli, struct cli_link *link, bool wait)
 {
     int rv = cli_find_nodes(cli);
-    if (rv == 0) rv = loop_open(link);
+    if (rv == 0) rv = cli_open_loop(link);
     if (rv != 0) return rv;
     rv = client_open(cli, link, wait);
     if (rv != 0) cli_close(link);
@@ -134,7 +138,7 @@ int cli_connect(struct cli *cli)
 int cli_start_loop(struct cli *cli)
 {
     struct cli_link *link = mem_alloc(sizeof(*link));
-    return keep_link(cli, link, loop_open(link));
+    return keep_link(cli, link, cli_open_loop(link));
 }
 
 void cli_disconnect(struct cli *cli)

@@ -7,6 +7,7 @@
 #include "admin/cluster/group_report.h"
 #include "log/base/level.h"
 #include "raft/client/layout.h"
+#include "raft/program/drill.h"
 
 enum {
     ASK_MS = 3000,
@@ -283,6 +284,8 @@ static int form_check(const struct cli *cli, const struct fresh *fresh)
 static int map_new(const struct cli *cli, const struct cli_link *link, const struct fresh *fresh,
                    const struct form_shape *shape, json_t **out)
 {
+    if (drill_is_active())
+        return cli_fail(EXIT_FAILED, "this drill has no data: run `parley restore --drill` again");
     struct identity *map = mem_zero(sizeof(*map));
     map->cluster = env_random(link->env) | 1;
     map->parts_count = shape->partitions;
@@ -423,6 +426,7 @@ int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *
     int rv = fresh_ask(cli, link, &fresh);
     /* Even: clients learn from it that it is another one (raft/client/client.h, client_epoch). */
     map->cluster = (env_random(link->env) | 1ull << 63) & ~1ull;
+    if (drill_is_active()) map->cluster = drill_cluster_id(map->cluster);
     map->parts_count = data->shape.partitions;
     map->replicas_count = data->shape.replicas;
     map->round_trip_ms = data->regions.round_trip_ms;
@@ -436,10 +440,12 @@ int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *
     if (rv == 0) rv = map_make(cli, &fresh, holder, map);
     if (map->level >= LEVEL_SUPERSEDE) supersedes_store(&data->supersedes, map);
     if (rv == 0 && !has_holder) rv = data->choose(data->arg, &fresh.survey, seeding.places);
-    if (rv == 0) joiners_mark(&fresh, map, &seeding);
-    if (rv == 0) rv = data->fill(data->arg, map->cluster, map->level, seeding.places);
-    if (rv == 0) rv = seeded_check(cli, link, &fresh, &seeding);
-    if (rv == 0) rv = seeded_form(cli, link, map, &seeding);
+    if (rv == 0 && data->fill != NULL) {
+        joiners_mark(&fresh, map, &seeding);
+        rv = data->fill(data->arg, map->cluster, map->level, seeding.places);
+        if (rv == 0) rv = seeded_check(cli, link, &fresh, &seeding);
+        if (rv == 0) rv = seeded_form(cli, link, map, &seeding);
+    }
     survey_free(&fresh.survey);
     return rv;
 }

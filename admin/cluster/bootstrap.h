@@ -49,7 +49,7 @@ struct form_data {
     /* Choose the replica of each partition p that receives its data, cli->nodes[places[p]]. The
      * others copy it from there. survey->map is the planned map. */
     int (*choose)(void *arg, const struct survey *survey, uint8_t *places);
-    /* Send the partitions there, for the given cluster and level. */
+    /* Send the partitions there, for the given cluster and level. NULL: only check the nodes. */
     int (*fill)(void *arg, uint64_t cluster, unsigned level, const uint8_t *places);
     void *arg;
 };

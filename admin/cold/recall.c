@@ -8,6 +8,7 @@
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/pieces.h"
 #include "admin/data/hot_rule.h"
+#include "raft/program/drill.h"
 
 enum {
     /* Require free space of twice the recalled size, because compaction keeps both the old and the
@@ -152,6 +153,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     survey_free(&survey);
     rv = cli_connect_to_change(cli);
+    if (rv == 0 && drill_is_active()) rv = cli_fail(EXIT_FAILED, "a recall is " DRILL_REFUSAL);
     if (rv != 0) return rv;
     int err = hot_rules_read(cli->link, rules);
     if (err == 0) err = pieces_count(cli->link, &total);

@@ -20,6 +20,7 @@
 #include "admin/cold/pieces.h"
 #include "admin/data/batch.h"
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 
 enum { NOTES_MAX = 500 }; /* The most attributes to change in one transaction. */
 
@@ -278,6 +279,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     if (survey.restoring) rv = cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE);
     if (rv == 0) rv = options->dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
+    if (rv == 0 && drill_is_active()) rv = cli_fail(EXIT_FAILED, "a sweep is " DRILL_REFUSAL);
     if (rv == 0) rv = objects_open(&sweep.objects, cli->link, &options->cold, &survey);
     survey_free(&survey);
     if (rv == 0) {

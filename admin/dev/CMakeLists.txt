@@ -9,5 +9,6 @@ target_sources(parley PRIVATE
   dev_spawn.c
   dev_start.c
   dev_supervise.c
+  drill.c
   https.c
   process.c)

@@ -11,12 +11,15 @@
 
 #include "admin/backup/verify.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/drill_folder.h"
 #include "admin/cli/installed.h"
 #include "admin/cluster/bootstrap.h"
 #include "admin/dev/demo.h"
 #include "admin/dev/dev_impl.h"
 #include "admin/restore/repartition.h"
+#include "admin/restore/restore.h"
 #include "log/base/level.h"
+#include "raft/program/drill.h"
 
 static int set_nodes(void *field, const char *value, const char **why)
 {
@@ -77,7 +80,7 @@ static const struct command_option PLACE[] = {
     {0},
 };
 
-static int find_programs(struct dev *dev)
+int dev_find_programs(struct dev *dev)
 {
     if (!installed_bin(dev->bin))
         return cli_fail(EXIT_FAILED, "/proc/self/exe: %s", strerror(errno));
@@ -88,7 +91,7 @@ static int find_programs(struct dev *dev)
     return 0;
 }
 
-static int dev_start(struct dev *dev)
+int dev_start(struct dev *dev)
 {
     bool fresh = dev->options->fresh;
     int rv = dev_folder_open(dev);
@@ -110,7 +113,6 @@ static int dev_start(struct dev *dev)
     if (rv == 0 && dev->options->demo) rv = demo_fill(dev->cli, dev->bin, dev->is_new);
     cli_disconnect(dev->cli);
     if (rv == 0) rv = dev_start_fronts(dev);
-    if (rv == 0) rv = dev_print_banner(dev);
     if (rv != 0) dev_stop_all(dev);
     return rv;
 }
@@ -157,18 +159,35 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "--until and --salvage require --restore");
     if (options->demo && options->restore[0] != '\0')
         return cli_fail(EXIT_USAGE, "--demo and --restore cannot be used together");
-    int rv = find_programs(&dev);
+    int rv = dev_find_programs(&dev);
     if (rv == 0) rv = cold_options_check(&options->cold);
     if (rv != 0) return rv;
     if (options->stop) {
         printf("%s: %s\n", cli->dir, dev_stop(&dev) ? "stopped" : "not running");
         return EXIT_FINE;
     }
+    if (drill_is_folder(cli->dir)) drill_enter();
+    if (drill_is_active() && (options->fresh || options->restore[0] != '\0'))
+        return cli_fail(EXIT_USAGE,
+                        "%s holds a restore drill: replace it with `parley restore --drill`, or "
+                        "use another --dir",
+                        cli->dir);
     dev.partitions_count = options->partitions == 0 ? PARTITIONS_DEFAULT : options->partitions;
     if (options->restore[0] != '\0') rv = check_backup(&dev); /* Ctrl-C still cancels this. */
     if (rv != 0) return rv;
     process_signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
+    const struct restore_options restore = {.folder = options->backup,
+                                            .revocations = "",
+                                            .salvage = options->salvage,
+                                            .until_ms = options->until_ms,
+                                            .partitions = dev.partitions_count};
+    if (options->restore[0] != '\0') dev.source.options = &restore;
+    dev.source.folder = options->restore;
     rv = dev_start(&dev);
+    json_decref(dev.restored);
+    if (rv != 0) return rv;
+    rv = dev_print_banner(&dev);
+    if (rv != 0) dev_stop_all(&dev);
     if (rv != 0 || options->detach) return rv;
     return dev_supervise(&dev);
 }

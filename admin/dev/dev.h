@@ -10,4 +10,11 @@
 MUST_CHECK int dev_front_end_arguments(const char *dir,
                                        int (*use)(int argc, char **argv, void *data), void *data);
 
+struct cli;
+struct restore_options;
+/* Restore the backup in `folder` (NULL: the scheduled one) as a drill at cli->dir and cli->port,
+ * and leave it running. Returns 0, or an exit code after printing an error. */
+MUST_CHECK int dev_drill(struct cli *cli, const struct restore_options *restore,
+                         const char *folder);
+
 #endif /* ADMIN_DEV_DEV_H_ */

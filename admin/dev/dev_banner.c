@@ -1,4 +1,5 @@
 /* admin/dev/dev_banner.c -- prints the links and commands for a cluster that has started. */
+#include <stdlib.h>
 #include <time.h>
 
 #include "admin/dev/demo.h"
@@ -10,18 +11,27 @@
 
 enum { TOKEN_DAYS = 30 };
 
-static int print_login(const struct dev *dev, const char *name, const char *user, uint64_t front)
+char *dev_login_link(const struct dev *dev, const char *user, uint64_t front)
 {
     struct buf token = {0};
     int64_t now_ms = (int64_t)time(NULL) * 1000;
     struct auth_grant grant = {
         .user = slice_str(user), .exp_ms = now_ms + TOKEN_DAYS * 86400000LL, .iat_ms = now_ms};
-    if (auth_sign(&grant, slice_str(dev->secret), &token) != 0)
-        return cli_fail(EXIT_FAILED, "cannot sign a token");
-    printf("  %-6s http%s://%s:%llu/#token=%.*s\n", name, dev->options->https ? "s" : "",
-           dev_host_or(dev, "127.0.0.1"), dev_front_port(dev, front), (int)token.len,
-           (const char *)token.data);
+    if (auth_sign(&grant, slice_str(dev->secret), &token) != 0) return NULL;
+    char *link;
+    CHECK(asprintf(&link, "http%s://%s:%llu/#token=%.*s", dev->options->https ? "s" : "",
+                   dev_host_or(dev, "127.0.0.1"), dev_front_port(dev, front), (int)token.len,
+                   (const char *)token.data) >= 0);
     buf_free(&token);
+    return link;
+}
+
+static int print_login(const struct dev *dev, const char *name, const char *user, uint64_t front)
+{
+    char *link = dev_login_link(dev, user, front);
+    if (link == NULL) return cli_fail(EXIT_FAILED, "cannot sign a token");
+    printf("  %-6s %s\n", name, link);
+    free(link);
     return 0;
 }
 

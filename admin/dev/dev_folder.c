@@ -9,10 +9,12 @@
 #include <unistd.h>
 
 #include "admin/certs/key_file.h"
+#include "admin/cli/drill_folder.h"
 #include "admin/dev/cluster_certs.h"
 #include "admin/dev/dev_impl.h"
 #include "admin/dev/https.h"
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 
 static int file_write(const char *path, const char *text, mode_t mode)
 {
@@ -44,8 +46,9 @@ static int folder_secret(struct dev *dev)
  * earlier cluster, and the user may write settings before the first start. */
 static bool folder_empty(const char *dir)
 {
-    static const char *const IGNORED[] = {".",        "..",        "secret",   "https",     "certs",
-                                          "logd.ini", "chatd.ini", "data.key", ".gitignore"};
+    static const char *const IGNORED[] = {".",          "..",        "secret",    "https",
+                                          "certs",      "logd.ini",  "chatd.ini", "data.key",
+                                          ".gitignore", DRILL_MARKER};
     bool empty = true;
     DIR *entries = opendir(dir);
     if (entries == NULL) return true; /* The first write to the folder will report the error. */
@@ -77,6 +80,9 @@ int dev_folder_open(struct dev *dev)
     bool exists = cli_cluster_read(cli->dir, &old) == 0;
     dev->is_new = !exists || options->fresh;
     if (exists) {
+        if (drill_is_active() && !drill_is_folder(cli->dir))
+            return cli_fail(EXIT_USAGE, "%s holds a cluster that is not a drill: use another --dir",
+                            cli->dir);
         if (options->fresh) return 0;
         if (options->nodes != 0 && options->nodes != old.nodes_count)
             return cli_fail(EXIT_USAGE,
@@ -129,9 +135,20 @@ static int hide_from_git(const struct dev *dev)
     return lstat(path, &status) == 0 ? 0 : file_write(path, "*\n", 0644);
 }
 
+/* A drill holds real messages, so only its owner may enter the folder. */
+static int mark_as_drill(const struct dev *dev)
+{
+    char path[PATH_BYTES];
+    if (chmod(dev->dir, 0700) != 0)
+        return cli_fail(EXIT_USAGE, "%s: %s", dev->dir, strerror(errno));
+    snprintf(path, sizeof(path), "%s/" DRILL_MARKER, dev->dir);
+    return file_write(path, "This folder holds a copy made by `parley restore --drill`.\n", 0644);
+}
+
 int dev_folder_credentials(struct dev *dev)
 {
     int rv = hide_from_git(dev);
+    if (rv == 0 && drill_is_active()) rv = mark_as_drill(dev);
     if (rv == 0) rv = folder_secret(dev);
     if (rv == 0 && dev->options->https) rv = dev_https_make(dev->dir, dev->options->host);
     return rv != 0 ? rv : dev_certs_make(dev->dir, dev->cluster.nodes_count);

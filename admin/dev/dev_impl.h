@@ -33,7 +33,18 @@ struct dev {
     char bin[CLI_PATH_BYTES]; /* The folder that contains parley, logd and chatd. */
     char web[CLI_PATH_BYTES + 32];
     char secret[2 * KEY_BYTES + 1];
+    struct {
+        const struct restore_options *options; /* NULL unless a backup is to be restored. */
+        const char *folder;
+    } source;
+    json_t *restored; /* The result of that restore. Owned. */
 };
+
+/* ---- dev.c ---- */
+
+MUST_CHECK int dev_find_programs(struct dev *dev); /* Set `bin` and `web`. */
+/* Prepare the folder, and start all daemons. After an error, none of those is left running. */
+MUST_CHECK int dev_start(struct dev *dev);
 
 /* ---- dev_spawn.c ---- */
 
@@ -78,6 +89,8 @@ MUST_CHECK int dev_start_fronts(struct dev *dev);
 
 /* ---- dev_banner.c ---- */
 
+/* Return a link that logs `user` in at a front-end, or NULL on error. The caller frees it. */
+char *dev_login_link(const struct dev *dev, const char *user, uint64_t front);
 /* Create an invitation, and print the startup banner with the cluster's links and commands. */
 MUST_CHECK int dev_print_banner(const struct dev *dev);
 

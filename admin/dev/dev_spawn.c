@@ -3,12 +3,14 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "admin/cli/drill_folder.h"
 #include "admin/dev/dev.h"
 #include "admin/dev/dev_impl.h"
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 
 /* Each chatd needs up to 10 arguments for every front-end in the cluster (see `arg_fronts`). */
-enum { ARGS_MAX = 46 + 10 * CLI_FRONTS_MAX };
+enum { ARGS_MAX = 47 + 10 * CLI_FRONTS_MAX };
 
 /* A command line under construction. A zeroed struct is empty. */
 struct args {
@@ -99,7 +101,8 @@ int dev_spawn_logd(const struct dev *dev, uint64_t i)
     struct cold_setting cold[COLD_SETTINGS];
     cold_options_list(&dev->options->cold, cold);
     for (size_t k = 0; k < COLD_SETTINGS; k++)
-        if (cold[k].value[0] != '\0') arg(&args, NULL, "--%s=%s", cold[k].name, cold[k].value);
+        if (cold[k].value != NULL && cold[k].value[0] != '\0')
+            arg(&args, NULL, "--%s=%s", cold[k].name, cold[k].value);
     return spawn(dev, "logd", i, &args);
 }
 
@@ -151,6 +154,7 @@ static struct args chatd_args(const struct dev *dev, uint64_t j)
         snprintf(nodes + strlen(nodes), sizeof(nodes) - strlen(nodes), "%s127.0.0.1:%" PRIu64,
                  i == 1 ? "" : ",", dev->cluster.port + i);
     arg(&args, NULL, "%s/chatd", dev->bin);
+    if (drill_is_active()) arg(&args, NULL, "--drill");
     arg(&args, "--listen", "%s:%llu", local ? "127.0.0.1" : "0.0.0.0", dev_front_port(dev, j));
     if (options->https) arg(&args, "--tls-cert", "%s/https/page.pem", dev->dir);
     arg(&args, "--ops", "127.0.0.1:%" PRIu64, dev->cluster.port + CLI_FRONT_OPS_OFFSET + j);
@@ -185,6 +189,7 @@ int dev_front_end_arguments(const char *dir, int (*use)(int argc, char **argv, v
     struct dev dev = {.options = &options,
                       .dir = dir,
                       .cluster = {.port = CLI_PORT_DEFAULT, .nodes_count = 3, .fronts_count = 2}};
+    if (drill_is_folder(dir)) drill_enter();
     /* Infer --tls and --host from the web client's URL, which is saved in dev.json. */
     if (cli_cluster_read(dir, &dev.cluster) == 0) {
         options.https = starts_with(dev.cluster.page, "https:");

@@ -10,6 +10,7 @@
 #include "admin/dev/dev_impl.h"
 #include "admin/restore/restore.h"
 #include "chatd/db/roster.h"
+#include "raft/program/drill.h"
 
 enum { STARTUP_MS = 20000 }; /* The startup timeout. It allows time for a node to replay its WAL. */
 
@@ -51,18 +52,14 @@ static int wait_nodes(const struct dev *dev, struct cli_link *link)
     return 0;
 }
 
-static int restore_nodes(const struct dev *dev)
+static int restore_nodes(struct dev *dev)
 {
-    const struct restore_options options = {.folder = dev->options->backup,
-                                            .revocations = "",
-                                            .salvage = dev->options->salvage,
-                                            .until_ms = dev->options->until_ms,
-                                            .partitions = dev->partitions_count};
     struct restore_job restoring;
-    int rv = restore_open(dev->cli, &options, &restoring);
+    int rv = restore_open(dev->cli, dev->source.options, &restoring);
     if (rv != 0) return rv;
-    rv = restore_plan_backup(&restoring, dev->options->restore);
+    rv = restore_plan_backup(&restoring, dev->source.folder);
     if (rv == 0) rv = restore_run(&restoring);
+    if (rv == 0) dev->restored = restore_report(&restoring);
     restore_close(&restoring);
     return rv;
 }
@@ -71,7 +68,7 @@ int dev_start_nodes(struct dev *dev)
 {
     struct cli_link link;
     char cluster[17];
-    bool restore = dev->options->restore[0] != '\0';
+    bool restore = dev->source.options != NULL;
 
     int rv = 0;
     for (uint64_t i = 1; i <= dev->cluster.nodes_count && rv == 0; i++)
@@ -81,6 +78,9 @@ int dev_start_nodes(struct dev *dev)
     rv = cli_open(dev->cli, &link, false);
     if (rv != 0) return rv;
     rv = wait_nodes(dev, &link);
+    if (rv == 0 && restore && drill_is_active())
+        output_note("parley: restoring; after an interruption, run `parley dev --stop --dir %s`\n",
+                    dev->dir);
     if (rv == 0 && restore) rv = restore_nodes(dev);
     if (rv == 0 && !restore)
         rv = form_cluster(dev->cli, &link,

@@ -9,6 +9,7 @@ target_sources(parley PRIVATE
   replication.c
   restore.c
   restore_seed.c
+  result.c
   returned.c
   rolled_back.c
   skip_notifications.c

@@ -13,6 +13,7 @@
 #include "chatd/db/schema.h"
 #include "log/base/level.h"
 #include "log/stream/row.h"
+#include "raft/program/drill.h"
 #include "raft/wire/map_txn.h"
 
 enum { REPLICAS_ALL = NODES_MAX };
@@ -167,7 +168,7 @@ int restore_layout_plan(struct restore_job *job, struct form_data *out)
     bool may_inherit =
         identity_is_restored(job->backup.cluster) && job->backup.level >= LEVEL_SUPERSEDE;
     int rv = !single || may_inherit ? old_map_read(job, old) : 0;
-    out->supersedes = supersedes_of(old);
+    if (!drill_is_active()) out->supersedes = supersedes_of(old);
     /* A plain restore may be a test, so it does not supersede its source. */
     if (job->nodes_count > 0) supersedes_add(&out->supersedes, job->backup.cluster);
     if (single) memset(old, 0, sizeof(*old));

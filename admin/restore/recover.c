@@ -13,6 +13,7 @@
 #include "admin/cli/key_option.h"
 #include "admin/cli/survey.h"
 #include "admin/restore/restore.h"
+#include "raft/program/drill.h"
 
 enum { WHY_BYTES = 1600 };
 
@@ -68,6 +69,11 @@ static int node_open(struct restore_job *job, const char *name, const struct dat
     if (offline_open(job->link.env, dir, keys, node, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);
     job->nodes_count++;
+    if (drill_is_cluster(node->identity.cluster))
+        return cli_fail(EXIT_FAILED,
+                        "%s belongs to a restore drill, which cannot become a real cluster: "
+                        "restore the backup instead",
+                        name);
     if (!node->salvaged) return 0;
     if (!job->options.salvage)
         return cli_fail(EXIT_FAILED, "%s; add --salvage to use the log up to the damage", why);
@@ -267,6 +273,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     rv = plan(&job, options->backup, &keys);
     if (rv == 0) rv = restore_run(&job);
+    if (rv == 0) output_json(restore_report(&job));
     restore_close(&job);
     return rv;
 }

@@ -21,11 +21,10 @@
 #include "admin/backup/series.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/loop.h"
 #include "admin/cli/survey.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/bootstrap.h"
-#include "admin/cluster/cold_nodes.h"
-#include "admin/data/hot_rule.h"
 #include "admin/restore/encryption.h"
 #include "admin/restore/feeds.h"
 #include "admin/restore/repartition.h"
@@ -35,6 +34,7 @@
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/client/restored.h"
+#include "raft/program/drill.h"
 
 /* The attribute of RESTORE_STREAM that identifies the restore's source. Its value is three u64s:
  * the new cluster id, the old cluster id, and the result of plan_id. */
@@ -125,6 +125,7 @@ static int source_check_and_save(struct restore_job *job)
                         " partition%s, not %u: use the same backup and --partitions as before, or "
                         "stop the nodes, empty their data directories and start them again",
                         PLURAL(parts_count), job->parts_count);
+    if (same && job->options.dry_run) return 0;
     if (same)
         return marker_write(&job->link, RESTORE_SOURCE, (struct slice){origin, sizeof(origin)});
     if (job->mixed)
@@ -217,123 +218,6 @@ static int restore_finish(struct restore_job *job)
     if (rv != 0) return rv;
     put_u64(cluster, client_cluster(link->client));
     return marker_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
-}
-
-/* ---- the result ---- */
-
-static int64_t revoked_until_ms(const struct restore_job *job)
-{
-    const struct revocations *last = &job->revocations;
-    while (last->next != NULL)
-        last = last->next;
-    return last->time_ms;
-}
-
-static const char *source_text(const struct restore_job *job, unsigned part, char out[32])
-{
-    const struct backup_part *chain = &job->backup.parts[part];
-    const struct offline *node = job->sources[part].node;
-    if (chain->links_count == 0) return "none";
-    if (node != NULL)
-        snprintf(out, 32, "node %u", (unsigned)node->identity.node);
-    else
-        snprintf(out, 32, "backup %" PRIu64, chain->links[chain->links_count - 1].number);
-    return out;
-}
-
-static json_t *result_json(const struct restore_job *job)
-{
-    char source[32];
-    const struct backup *backup = &job->backup;
-    const struct redo_result *redone = &job->redone;
-    json_t *parts = json_array();
-    for (unsigned i = 0; i < backup->parts_count; i++)
-        json_array_append_new(parts, json_pack("{s:i, s:s, s:I, s:I}", "part", i, "source",
-                                               source_text(job, i, source), "index",
-                                               (json_int_t)backup_part_end(&backup->parts[i]),
-                                               "time_ms", (json_int_t)job->sources[i].complete_ms));
-    return json_pack(
-        "{s:o, s:i, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o, s:i, s:O}", "cluster",
-        json_sprintf("%016" PRIx64, client_cluster(job->link.client)), "nodes",
-        job->cli->nodes_count, "backup", (json_int_t)backup->number, "time_ms",
-        (json_int_t)backup->time_ms, "revocations_ms", (json_int_t)revoked_until_ms(job),
-        "messages", (json_int_t)redone->messages_count, "members",
-        (json_int_t)redone->members_count, "accounts", (json_int_t)redone->accounts_count, "erased",
-        (json_int_t)redone->erased_count, "partitions", parts, "partitions_count", job->parts_count,
-        "returned", job->returned);
-}
-
-static void sources_print(const struct restore_job *job)
-{
-    char source[32], time[DATE_TEXT_BYTES];
-    printf("%-10s %-12s %s\n", "PARTITION", "SOURCE", "COMPLETE UP TO");
-    for (unsigned i = 0; i < job->backup.parts_count; i++) {
-        const char *complete = time;
-        date_text(job->sources[i].complete_ms, time);
-        if (job->sources[i].complete_ms == 0) complete = "- (the source has no writes)";
-        if (job->backup.parts[i].links_count == 0) complete = "- (LOST: it starts empty)";
-        printf("%-10u %-12s %s\n", i, source_text(job, i, source), complete);
-    }
-}
-
-static void result_print(const struct restore_job *job)
-{
-    char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];
-    const struct redo_result *redone = &job->redone;
-    date_text(job->backup.time_ms, time);
-    date_text(revoked_until_ms(job), revoked);
-    if (job->mixed) sources_print(job);
-    printf("cluster %016" PRIx64 " (%" PRIu64 " node%s)", client_cluster(job->link.client),
-           PLURAL(job->cli->nodes_count));
-    if (job->mixed)
-        printf(" is running; writes after these times may be missing\n");
-    else
-        printf(" is running, with every write acknowledged before %s\n", time);
-    if (job->parts_count != job->backup.parts_count)
-        printf("the cluster has %u partitions; the backup had %u\n", job->parts_count,
-               job->backup.parts_count);
-    if (job->revocations.time_ms == 0)
-        printf(
-            "no revocations were applied: anything deleted, erased or revoked since the restored "
-            "data was saved is back\n");
-    else
-        printf("reapplied revocations up to %s: %" PRIu64 " message%s deleted, %" PRIu64
-               " member%s removed or demoted, access changed for %" PRIu64 " user%s, %" PRIu64
-               " user%s erased\n",
-               revoked, PLURAL(redone->messages_count), PLURAL(redone->members_count),
-               PLURAL(redone->accounts_count), PLURAL(redone->erased_count));
-    printf("retention by age is paused for a day, so that you can check `parley org retention`\n");
-    if (job->nodes_count > 0)
-        printf(
-            "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
-            "%s\n",
-            client_level(job->link.client) >= LEVEL_SUPERSEDE
-                ? "A lost node that returns stops as soon as it reaches a new node at one of the "
-                  "old cluster's addresses"
-                : "If a lost machine returns, move its data directory aside before logd starts");
-}
-
-/* Warn about problems with cold history. The warnings go to stderr, even with --json. */
-static void cold_warn(struct restore_job *job)
-{
-    struct hot_rule rules[HOT_KINDS];
-    struct survey survey;
-    if (job->redone.lost_count > 0)
-        fprintf(stderr,
-                "parley: warning: erased users may still have messages in %" PRIu64
-                " cold record%s whose objects are lost (see `parley cold verify`); if you restore "
-                "those objects, run `parley user erase` for these users again\n",
-                PLURAL(job->redone.lost_count));
-    if (hot_rules_read(&job->link, rules) != 0 || !hot_rules_any(rules)) return;
-    if (survey_ask(job->cli, &survey) != 0) return;
-    if (cold_nodes_setting(&survey, "bucket") == NULL)
-        fprintf(
-            stderr,
-            "parley: warning: cold history is unreadable until every node has the old cluster's "
-            "cold-bucket setting\n");
-    else if (!job->refill.active)
-        output_text("cold history is still in the bucket: check it with `parley cold verify`\n");
-    survey_free(&survey);
 }
 
 /* ---- choosing the backup files to restore ---- */
@@ -460,7 +344,7 @@ static int collect_revocations(struct restore_job *job)
 }
 
 /* Set the restore's time to that of its oldest partition. Fails if all partitions are empty. */
-static int plan_finish(struct restore_job *job)
+static int time_choose(struct restore_job *job)
 {
     struct backup *backup = &job->backup;
     bool empty = true;
@@ -484,25 +368,63 @@ static int parts_choose(struct restore_job *job)
 
 static int bootstrap_cluster(struct restore_job *job)
 {
-    struct form_data data = {.level = job->backup.level,
+    /* Older nodes would not recognize a drill. */
+    struct form_data data = {.level = drill_is_active() ? LEVEL_MAX : job->backup.level,
                              .shape.partitions = job->parts_count,
                              .choose = restore_choose_nodes,
-                             .fill = restore_seed,
+                             .fill = job->options.dry_run ? NULL : restore_seed,
                              .arg = job};
     int rv = restore_layout_plan(job, &data);
     return rv == 0 ? form_filled(job->cli, &job->link, &data) : rv;
 }
 
-int restore_run(struct restore_job *job)
+int restore_plan_finish(struct restore_job *job)
 {
-    bool unfinished = false;
-    int rv = plan_finish(job);
-    if (rv == 0) rv = parts_choose(job);
+    if (job->backup.level > LEVEL_MAX)
+        return cli_fail(EXIT_FAILED, "the backup needs a newer version of Parley");
+    int rv = time_choose(job);
+    return rv != 0 ? rv : parts_choose(job);
+}
+
+static int prepare(struct restore_job *job)
+{
+    int rv = restore_plan_finish(job);
     if (rv == 0) rv = restore_check_rollback(job, &job->folder);
     if (rv == 0) rv = collect_revocations(job);
-    if (rv == 0) rv = refill_open(&job->refill, &job->folder, job->options.objects);
-    if (rv == 0) rv = unfinished_find(job, &unfinished);
-    if (rv == 0 && !unfinished) rv = bootstrap_cluster(job);
+    if (rv == 0 && !drill_is_active())
+        rv = refill_open(&job->refill, &job->folder, job->options.objects);
+    if (rv != 0 || job->link.client == NULL) return rv;
+    rv = unfinished_find(job, &job->resuming);
+    return rv != 0 || job->resuming ? rv : bootstrap_cluster(job);
+}
+
+static int verify_files(const struct restore_job *job)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct chain_reader reader = {.folder = &job->folder, .backup = &job->backup};
+    for (part_t part = 0; part < job->backup.parts_count; part++) {
+        const struct backup_part *chain = &job->backup.parts[part];
+        for (unsigned i = 0; i < chain->links_count; i++) {
+            int err = chain_verify(&reader, part, &chain->links[i]);
+            backup_rows_path(path, job->folder.path, chain->links[i].number, part);
+            if (err != 0) return folder_fail_salvage(&job->folder, path, err);
+        }
+    }
+    return 0;
+}
+
+int restore_dry_run(struct restore_job *job)
+{
+    CHECK(job->options.dry_run);
+    int rv = prepare(job);
+    if (rv == 0 && job->resuming) rv = source_check_and_save(job);
+    /* With --salvage, the plan has read all files already. */
+    return rv != 0 || job->options.salvage ? rv : verify_files(job);
+}
+
+int restore_run(struct restore_job *job)
+{
+    int rv = prepare(job);
     if (rv == 0) rv = form_wait_leaders(&job->link, NULL, NULL);
     if (rv == 0) rv = source_check_and_save(job);
     if (rv == 0) rv = restore_await_replicas(job);
@@ -511,24 +433,26 @@ int restore_run(struct restore_job *job)
     if (rv == 0) rv = nodes_retire(job);
     if (rv == 0) rv = refill_cold(&job->refill);
     if (rv == 0) rv = restore_finish(job);
-    if (rv != 0) return rv;
-    output_json(refill_json(&job->refill, result_json(job)));
-    if (!output_is_json()) result_print(job);
-    refill_print(&job->refill);
-    restore_print_returned(job);
-    if (job->redone.had_stale)
-        fprintf(stderr,
-                "parley: warning: an earlier restore left out some of these revocations, so "
-                "policies may be out of date: check retention and the organization's policies, "
-                "and repeat any changes of roles, invitations, integrations and keys\n");
-    cold_warn(job);
-    return 0;
+    return rv;
+}
+
+static void job_init(struct cli *cli, const struct restore_options *options,
+                     struct restore_job *out)
+{
+    *out = (struct restore_job){.cli = cli, .options = *options};
+    out->options.folder.has_second = options->revocations[0] != '\0';
+}
+
+int restore_open_offline(struct cli *cli, const struct restore_options *options,
+                         struct restore_job *out)
+{
+    job_init(cli, options, out);
+    return cli_open_loop(&out->link);
 }
 
 int restore_open(struct cli *cli, const struct restore_options *options, struct restore_job *out)
 {
-    *out = (struct restore_job){.cli = cli, .options = *options};
-    out->options.folder.has_second = options->revocations[0] != '\0';
+    job_init(cli, options, out);
     /* With 3 or more nodes, replicas_choose in layout.c validates the node count instead. */
     int rv = cli->nodes_count < 3 ? form_check_nodes(cli) : 0;
     return rv == 0 ? cli_open(cli, &out->link, false) : rv;
@@ -547,52 +471,3 @@ void restore_close(struct restore_job *job)
     json_decref(job->redone.disputes);
     backup_free(&job->backup);
 }
-
-static const struct command_option OPTIONS[] = {
-    {"until", "DATE",
-     "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
-     OPTION_DATE(restore_options, until_ms)},
-    {"partitions", "N",
-     "Give the new cluster N partitions, a multiple of the backup's (default: as in the backup)",
-     OPTION_NUMBER(restore_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
-    RESTORE_REPLICAS_OPTION(restore_options, replicas),
-    {"revocations", "FOLDER",
-     "Reapply the deletions and access revocations that a newer backup folder records; with "
-     "'none', data deleted after the backup comes back",
-     OPTION_NONEMPTY(restore_options, revocations)},
-    {"objects", "DIR",
-     "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
-     "DIR name",
-     OPTION_NONEMPTY(restore_options, objects)},
-    {"salvage", NULL,
-     "Restore whatever is readable; damaged partitions may be out of date or empty",
-     OPTION_FLAG(restore_options, salvage)},
-    {OPTION_GROUP(restore_options, folder, FOLDER_OPTIONS)},
-    {0},
-};
-
-static int run(struct cli *cli)
-{
-    struct restore_job job;
-    int rv = restore_open(cli, cli->options, &job);
-    if (rv != 0) return rv;
-    rv = restore_plan_backup(&job, cli->words[0]);
-    if (rv == 0) rv = restore_run(&job);
-    restore_close(&job);
-    return rv;
-}
-
-const struct command COMMAND_RESTORE = {
-    .name = "restore",
-    .arguments = "FOLDER",
-    .summary = "Build a new cluster from a backup",
-    .details =
-        "Start logd with an empty data directory on every node, and list all the nodes in --nodes. "
-        "Messages deleted after the backup stay deleted, and access revoked after it stays "
-        "revoked. If the command is interrupted, run it again.",
-    .example =
-        "parley restore /var/backups/parley --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
-    .shared = CLI_NODES,
-    COMMAND_OPTIONS(restore_options, OPTIONS),
-    .run = run,
-};

@@ -19,7 +19,7 @@ struct restore_options {
     struct folder_options folder;
     const char *revocations; /* A folder, "none", or empty to use the backup's folder. */
     const char *objects;     /* The folder with the buckets' settings; may be NULL or empty. */
-    bool salvage;
+    bool salvage, dry_run;
     int64_t until_ms;    /* The value of --until, or 0. Only `parley restore` has this option. */
     uint64_t partitions; /* The new partition count, or 0 to keep the old one. */
     uint64_t replicas;   /* Replicas per partition, or 0 to keep the old number. */
@@ -41,6 +41,7 @@ struct restore_job {
         index_t committed; /* If `node` is set, its entries after this index may be uncommitted. */
     } sources[PARTITIONS_MAX];
     bool mixed;            /* The partitions do not all come from one backup manifest. */
+    bool resuming;         /* The nodes hold an interrupted restore. */
     struct offline *nodes; /* The open folders of surviving nodes. Owned. */
     unsigned nodes_count;
     struct revocations revocations; /* revocations.time_ms is 0 if there are none to reapply. */
@@ -61,13 +62,27 @@ struct restore_job {
 /* Initialize *out, which is a large struct. On success, the caller must call restore_close. */
 MUST_CHECK int restore_open(struct cli *cli, const struct restore_options *options,
                             struct restore_job *out);
+/* Like restore_open, but without nodes. The job can only be planned, or be a dry run. */
+MUST_CHECK int restore_open_offline(struct cli *cli, const struct restore_options *options,
+                                    struct restore_job *out);
 void restore_close(struct restore_job *job);
 
 /* Select a backup in `folder` according to the options, and make it the source of every
  * partition. */
 MUST_CHECK int restore_plan_backup(struct restore_job *job, const char *folder);
-/* Create the cluster, or resume an interrupted restore, and print the result. */
+/* Check the plan, and set parts_count. The next two functions do this themselves. */
+MUST_CHECK int restore_plan_finish(struct restore_job *job);
+/* Create the cluster, or resume an interrupted restore. */
 MUST_CHECK int restore_run(struct restore_job *job);
+/* Read the whole backup and check any nodes, but change nothing. Requires options.dry_run. */
+MUST_CHECK int restore_dry_run(struct restore_job *job);
+
+/* ---- result.c ---- */
+
+/* Print the result of restore_run or restore_dry_run, and return its JSON form, which the caller
+ * owns. With --json, only warnings are printed. */
+json_t *restore_report(struct restore_job *job);
+json_t *restore_report_plan(const struct restore_job *job);
 
 /* ---- layout.c ---- */
 

@@ -11,6 +11,7 @@
 #include "chatd/net/transport.h"
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
+#include "raft/program/drill.h"
 #include "raft/program/shared_settings.h"
 #include "raft/program/small_file.h"
 
@@ -241,6 +242,13 @@ static int set_config(void *arg, const char *value, const char **why)
     (void)arg;
     (void)value;
     (void)why;
+    return 0;
+}
+
+static int set_drill(void *arg, const char *value, const char **why)
+{
+    (void)arg, (void)value, (void)why;
+    drill_enter();
     return 0;
 }
 
@@ -641,6 +649,7 @@ static const struct option OPTIONS[] = {
     {.help = "Command line only"},
     {"config", "FILE", "read options from the [chatd] section of FILE; flags override them",
      set_config},
+    {"drill", NULL, "serve only a restore drill, and contact no other server", set_drill},
     {"check", NULL, "check the configuration and exit", set_check},
     {"help", NULL, "show this help and exit", set_help},
     {"version", NULL, "show the version and exit", set_version},
@@ -742,6 +751,36 @@ static const char *judge_files(struct front_files *files)
     return together ? NULL : "s3 and s3-login must be set together";
 }
 
+/* Remove the settings that lead chatd or its clients to other servers. The bucket stays, but only
+ * for downloads. */
+static void remove_services(struct front_config *config)
+{
+    config_list_free(config->alts, &config->alts_count);
+    config_list_free(config->turns, &config->turns_count);
+    free(config->turn_secret);
+    config->turn_secret = NULL;
+    config_apps_free(&config->apps);
+    config->apps = (struct front_apps){0};
+    config_mail_free(&config->mail);
+    config->mail = (struct front_mail){0};
+    ldap_settings_free(&config->ldap);
+    config->ldap = (struct ldap_settings){.interval_s = LDAP_INTERVAL_S_DEFAULT};
+    free(config->oidc.issuer);
+    free(config->oidc.client);
+    free(config->oidc.secret);
+    free(config->oidc.admins);
+    free(config->oidc.guests);
+    config->oidc = (struct front_oidc){.days = OIDC_DAYS_DEFAULT};
+    config_list_free(config->opensearch.urls, &config->opensearch.urls_count);
+    free(config->opensearch.login);
+    free(config->opensearch.ca);
+    free(config->opensearch.prefix);
+    config->opensearch = (struct opensearch_settings){0};
+    config->index.others_count = 0;
+    config->files.in_s3 = false;
+    config->no_previews = true;
+}
+
 int front_config_read(int argc, char **argv, struct front_config *config,
                       char why[OPTIONS_WHY_BYTES])
 {
@@ -763,6 +802,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     if (options_environment("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
     if (options_flags(argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
+    if (drill_is_active()) remove_services(config);
     if (config->workers_count == 0)
         config->workers_count = default_workers(resources_available(), config->limits.memory_bytes);
     if (config->help || config->version || config->protocol) return 0;
@@ -831,29 +871,15 @@ void front_config_free(struct front_config *config)
     }
     config_list_free(config->origins, &config->origins_count);
     config_list_free(config->frames, &config->frames_count);
-    config_list_free(config->alts, &config->alts_count);
-    config_list_free(config->turns, &config->turns_count);
-    free(config->turn_secret);
     config_list_free(config->proxies, &config->proxies_count);
     free(config->issuer);
-    config_apps_free(&config->apps);
-    config_mail_free(&config->mail);
-    ldap_settings_free(&config->ldap);
     free(config->audience);
-    free(config->oidc.issuer);
-    free(config->oidc.client);
-    free(config->oidc.secret);
-    free(config->oidc.admins);
-    free(config->oidc.guests);
     config_list_free(config->restricted, &config->restricted_count);
     bucket_free(&config->files.bucket);
     outbound_proxy_free(&config->outbound);
     free(config->web);
     free(config->index.folder);
-    config_list_free(config->opensearch.urls, &config->opensearch.urls_count);
-    free(config->opensearch.login);
-    free(config->opensearch.ca);
-    free(config->opensearch.prefix);
+    remove_services(config);
     free(config->data_key);
     free(config->tls_cert);
     free(config->tls_key);

@@ -8,6 +8,7 @@
 #include "chatd/files/s3_move.h"
 #include "chatd/files/s3_upload.h"
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 
 enum {
     PAUSE_MS = 60 * 1000,
@@ -114,6 +115,7 @@ static int delete_object(struct task *task, struct s3_session *session,
  * that has no S3 credentials. */
 uint64_t files_empty_trash(struct task *task, struct worker *worker)
 {
+    if (drill_is_active()) return PAUSE_MS; /* The objects belong to the real cluster. */
     struct db_scan *trash =
         db_scan(task, query_attributes(slice_str(FILE_TRASH_STREAM), slice_str(""), 1));
     const struct task_block *mark = task_mark(task);

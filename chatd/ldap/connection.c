@@ -9,6 +9,7 @@
 
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
+#include "raft/program/drill.h"
 
 #define SYSTEM_AUTHORITIES "/etc/ssl/certs/ca-certificates.crt"
 /* The limit is large because a group arrives with all its members in a single LDAP message. */
@@ -123,6 +124,7 @@ bool ldap_link_open(struct ldap_link *link)
     const char *url = url_of(link), *ca = link->request->settings->ca;
     bool implicit = slice_starts_nocase(slice_str(url), "ldaps:");
     bool encrypted = implicit || ca != NULL || url_locality(url, "ldap") != URL_LOCAL;
+    if (drill_is_active()) return ldap_link_fail(link, PROBLEM_CONNECTION, DRILL_REFUSAL, 0);
     pthread_once(&once, initialize_library);
     int code = ldap_initialize(&link->ldap, url);
     if (code != LDAP_SUCCESS || !set_options(link))

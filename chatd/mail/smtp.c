@@ -15,6 +15,7 @@
 #include "log/base/bytes.h"
 #include "raft/http/authorities.h"
 #include "raft/http/url.h"
+#include "raft/program/drill.h"
 
 enum {
     SESSION_S = 3600, /* Longer than all stages together, so libcurl's own timeouts never apply. */
@@ -407,6 +408,8 @@ enum smtp_outcome smtp_send(const struct smtp_request *request, struct smtp_resu
     const char *invalid = prepare(&submission);
     if (invalid != NULL) {
         outcome = fail(result, SMTP_ADDRESS, invalid);
+    } else if (drill_is_active()) {
+        outcome = fail(result, SMTP_CONNECT, DRILL_REFUSAL);
     } else if (stopping(request)) {
         outcome = fail(result, SMTP_CONNECT, "this front-end is shutting down");
     } else if (request->server.oauth == NULL) {

@@ -21,6 +21,7 @@
 #include "raft/http/authorities.h"
 #include "raft/http/outbound_proxy.h"
 #include "raft/http/url.h"
+#include "raft/program/drill.h"
 
 enum {
     WAIT_MS = 1000, /* The poll timeout. libcurl wakes earlier on activity. */
@@ -249,10 +250,22 @@ static void handle_close(struct transfer_pool *pool, struct transfer *transfer)
     transfer->headers = transfer->connect_to = NULL;
 }
 
+/* Requests for a user's URL never set `method`, so users cannot imitate this. */
+static bool is_bucket_read(const struct outgoing_request *request)
+{
+    return request->method != NULL && strcmp(request->method, "GET") == 0 &&
+           strstr(request->url, "&X-Amz-Signature=") != NULL;
+}
+
 static void transfer_start(struct transfer_pool *pool, struct transfer *transfer)
 {
     const struct egress *reach = transfer->request->reach;
     char host[URL_HOST_BYTES];
+    if (drill_is_active() && !is_bucket_read(transfer->request)) {
+        snprintf(transfer->request->why, OUTGOING_WHY_BYTES, DRILL_REFUSAL);
+        DL_APPEND(pool->ended, transfer);
+        return;
+    }
     CHECK(url_host(transfer->request->url, "http", host));
     if (outbound_proxy_applies(reach->proxy, host))
         transfer->route = egress_allows_all(reach) ? ROUTE_PROXY : ROUTE_LOOKUP;

@@ -34,5 +34,8 @@ void client_await_all_nodes(struct client *client, uint32_t wait_ms);
 bool client_is_superseded(const struct client *client);
 /* The cluster of the configured node at index `place` if that cluster is superseded, or else 0. */
 uint64_t client_superseded_at(const struct client *client, unsigned place);
+/* Whether a configured node belongs to a drill, which this process may not use
+ * (raft/program/drill.h). */
+bool client_refused_drill(const struct client *client);
 
 #endif /* RAFT_CLIENT_CHOICE_H_ */

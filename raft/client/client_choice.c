@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 
 #include "raft/client/client_impl.h"
+#include "raft/program/drill.h"
 
 enum { DEFERRED_BYTES_MAX = 256 * 1024 }; /* Per node. The wait ends early beyond this. */
 
@@ -43,12 +44,20 @@ bool client_is_superseded(const struct client *client)
     return client->choice.shared->superseded;
 }
 
+bool client_refused_drill(const struct client *client)
+{
+    for (unsigned i = 0; !drill_is_active() && i < client->nodes.config_count; i++)
+        if (drill_is_cluster(client->nodes.all[i]->choice.cluster)) return true;
+    return false;
+}
+
 bool choice_accept(struct client_node *node, uint64_t cluster)
 {
     struct client_choice *choice = &node->client->choice;
     uint64_t chosen = 0;
     node->choice.cluster = cluster;
     if (cluster == 0) return true;
+    if (drill_is_cluster(cluster) != drill_is_active()) return false;
     if (choice->shared->superseded || supersedes_has(&choice->superseded, cluster)) return false;
     if (node->choice.unlisted) return choice->shared->cluster == cluster;
     return atomic_compare_exchange_strong(&choice->shared->cluster, &chosen, cluster) ||

@@ -5,6 +5,7 @@
 
 #include "log/base/level.h"
 #include "raft/cold/mover_impl.h"
+#include "raft/program/drill.h"
 
 enum {
     ERASE_INTERVAL_MS = 3600 * 1000,
@@ -39,6 +40,8 @@ static void pass_finish(struct mover *mover, struct partition *partition, enum p
 
 static term_t leading_term(const struct mover *mover, const struct partition *partition)
 {
+    /* A drill shares the real cluster's bucket, so it never takes on the leader's work. */
+    if (drill_is_cluster(mover->config.identity->cluster)) return 0;
     bool leads = part_leads(partition->part) && mover->config.identity->level >= LEVEL_COLD;
     return leads && !mover->stopped ? part_term(partition->part) : 0;
 }

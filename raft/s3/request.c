@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 #include "raft/s3/xml.h"
 
 enum {
@@ -131,6 +132,8 @@ int s3_send(struct s3_session *session, struct bucket_link link, struct s3_reque
 {
     CHECK(request->took == NULL || session->pause == NULL);
     if (session->bucket->origin == NULL) return s3_reject(session, S3_NO_BUCKET);
+    if (drill_is_active() && strcmp(link.method, "GET") != 0)
+        return s3_reject(session, "writing to a bucket is " DRILL_REFUSAL);
     uint64_t end_ms = session->pause != NULL ? env_now_ms(session->env) + RETRY_MS : 0;
     uint64_t pause_ms = PAUSE_MS;
     bool dropped_condition = false;

@@ -14,6 +14,7 @@
 
 #include "log/base/cost.h"
 #include "log/env/timer_grid.h"
+#include "raft/program/drill.h"
 #include "raft/serve/serve_impl.h"
 
 enum { SWEEP_MS = 1000 }; /* How often silent connections are looked for. */
@@ -100,6 +101,10 @@ void serve_bound(struct serve_conn *c)
 static int refuse_if_too_old(struct serve_conn *c)
 {
     const struct wire_map *map = &c->serve->map;
+    if (c->version < WIRE_VERSION_FENCE && drill_is_cluster(map->cluster))
+        return serve_refuse(c, ERR_VERSION,
+                            "this cluster is a restore drill, which clients of version 0.4 and "
+                            "earlier would take for a real one");
     if (c->version >= WIRE_VERSION_SCALE) return 0;
     if (map->nodes_count <= LEGACY_NODES_MAX && map->parts_count <= LEGACY_PARTITIONS_MAX) return 0;
     return serve_refuse(c, ERR_VERSION,
@@ -264,6 +269,8 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
             err = serve_take_changed(c, body);
             break;
         case WIRE_ROWS:
+            if (drill_is_cluster(c->serve->map.cluster))
+                return serve_refuse(c, ERR_ROLE, "backups are " DRILL_REFUSAL);
             err = serve_take_rows(c, body);
             break;
         case WIRE_TAIL_OPEN:

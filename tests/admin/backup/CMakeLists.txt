@@ -11,6 +11,8 @@ kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test re
 kit_tests(restore_layout_test superseded_test)
 kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test second_restore_test)
 kit_test_per_class(restore process repartition_test)
+kit_test(drill_test process drill_test Drill DryRun MissingContent)
+kit_test(drill_release_test upgrade drill_test Release FIXTURES release_0_4)
 web_tests(process release restore)
 
 kit_test(backup_damage_soak soak backup_damage_test)
