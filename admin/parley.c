@@ -24,7 +24,7 @@ extern const struct command COMMAND_DEV, COMMAND_SETUP, COMMAND_CLUSTER_INIT, CO
     COMMAND_BENCH_FAILOVER, COMMAND_BENCH_FILES, COMMAND_BENCH_LOGIN, COMMAND_BENCH_ONLINE,
     COMMAND_BENCH_SEARCH;
 extern const struct command COMMAND_CLUSTER_BOOTSTRAP, COMMAND_CERT_LIST, COMMAND_CERT_RENEW;
-extern const struct command COMMAND_BACKUP_FORGET, COMMAND_BACKUP_SETTINGS,
+extern const struct command COMMAND_BACKUP_INIT, COMMAND_BACKUP_FORGET, COMMAND_BACKUP_SETTINGS,
     COMMAND_BACKUP_RESTORE_OBJECTS;
 extern const struct command COMMAND_USER_SET_LOGIN, COMMAND_USER_LOGOUT, COMMAND_SSO_ISSUERS,
     COMMAND_SSO_MOVE, COMMAND_SSO_LINK, COMMAND_SSO_UNLINK;
@@ -64,10 +64,10 @@ static const struct command_section SECTIONS[] = {
     {"Manage keys for encryption at rest",
      {&COMMAND_DATA_KEY_ADD, &COMMAND_DATA_KEY_LIST, &COMMAND_DATA_KEY_REMOVE}},
     {"Back up and restore",
-     {&COMMAND_BACKUP, &COMMAND_BACKUP_LIST, &COMMAND_BACKUP_VERIFY, &COMMAND_BACKUP_REVOCATIONS,
-      &COMMAND_BACKUP_FORGET, &COMMAND_BACKUP_SETTINGS, &COMMAND_BACKUP_RESTORE_OBJECTS,
-      &COMMAND_RESTORE, &COMMAND_CHAT_RESTORE, &COMMAND_CLUSTER_RECOVER,
-      &COMMAND_CLUSTER_REINSTATE}},
+     {&COMMAND_BACKUP, &COMMAND_BACKUP_INIT, &COMMAND_BACKUP_LIST, &COMMAND_BACKUP_VERIFY,
+      &COMMAND_BACKUP_REVOCATIONS, &COMMAND_BACKUP_FORGET, &COMMAND_BACKUP_SETTINGS,
+      &COMMAND_BACKUP_RESTORE_OBJECTS, &COMMAND_RESTORE, &COMMAND_CHAT_RESTORE,
+      &COMMAND_CLUSTER_RECOVER, &COMMAND_CLUSTER_REINSTATE}},
     {"Manage old history in object storage",
      {&COMMAND_COLD_STATUS, &COMMAND_COLD_VERIFY, &COMMAND_COLD_RECALL, &COMMAND_COLD_SWEEP}},
     {"Manage the search index", {&COMMAND_SEARCH_STATUS, &COMMAND_SEARCH_REBUILD}},
@@ -129,7 +129,7 @@ static const struct command_group GROUPS[] = {
     {"config", "Change the settings of all machines"},
     {"cluster", "Add, replace and upgrade nodes"},
     {"cert", "Issue, list and renew certificates"},
-    {"backup", "Verify and delete backups"},
+    {"backup", "Set up, verify and delete backups"},
     {"search", "Check and rebuild the search index"},
     {"cold", "Manage old history in object storage"},
     {"namespace", "Give applications access to the log"},

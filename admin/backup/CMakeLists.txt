@@ -12,11 +12,16 @@ target_sources(parley PRIVATE
   objects/buckets.c
   objects/copy.c
   objects/inventory.c
+  objects/omitted.c
   objects/pool.c
   objects/prune.c
   objects/refill.c
   objects/uploads.c
   remote.c
+  repository/env_file.c
+  repository/erasure.c
+  repository/init.c
+  repository/repository.c
   revocations.c
   revocations_access.c
   revocations_command.c
@@ -27,6 +32,7 @@ target_sources(parley PRIVATE
   rollback.c
   scheduled.c
   series.c
+  series_find.c
   settings.c
   thinning.c
   transfer.c

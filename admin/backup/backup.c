@@ -13,6 +13,8 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/erasure.h"
+#include "admin/backup/repository/repository.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
 #include "admin/backup/scheduled.h"
@@ -26,6 +28,7 @@
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
+#include "admin/cluster/backup_report.h"
 #include "admin/cluster/conditions.h"
 #include "admin/data/hot_rule.h"
 #include "chatd/proto/json.h"
@@ -53,7 +56,7 @@ struct backup_options {
     struct folder_options folder;
     uint64_t every_s;
     uint64_t rate_mib;
-    bool quick, monthly, new_folder;
+    bool quick, full, monthly, new_folder;
     const char *settings, *objects;
 };
 
@@ -63,6 +66,9 @@ static const struct command_option OPTIONS[] = {
     {"quick", NULL,
      "Check only the sizes of the files from earlier backups, instead of reading them",
      OPTION_FLAG(backup_options, quick)},
+    {"full", NULL,
+     "Copy all rows again, so that erased data goes when the earlier backups are deleted",
+     OPTION_FLAG(backup_options, full)},
     {"monthly", NULL,
      "Write to a subfolder for this month, such as FOLDER/2026-12, and start another one after a "
      "restore",
@@ -87,6 +93,7 @@ struct job {
     struct cli_link *link;
     struct survey survey;
     struct backup_folder folder;
+    struct repository repository;
     struct env_file *lock; /* The folder's lock, or NULL if it is not held. */
     struct backup backup;  /* The previous backup, updated in place to become the new one. */
     struct chain_reader reader;
@@ -349,7 +356,7 @@ static int chains_check(struct job *job)
     job->reader =
         (struct chain_reader){.folder = &job->folder, .backup = backup, .quick = job->quick};
     int rv = rollback_check(&job->folder, &job->rolled_back);
-    if (rv == 0 && job->rolled_back) {
+    if (rv == 0 && (job->rolled_back || job->options->full)) {
         memset(backup->parts, 0, backup->parts_count * sizeof(backup->parts[0]));
         return 0;
     }
@@ -404,7 +411,7 @@ static int folder_lock_and_load(struct job *job)
         job->options->quick && !conditions_reported(job->link, REPORT_BACKUP_DAMAGED, path);
     int rv = load_previous(job);
     if (rv != 0) return rv;
-    job->objects.previous = job->rolled_back ? 0 : job->backup.number;
+    job->objects.previous = job->rolled_back || job->options->full ? 0 : job->backup.number;
     job->backup.number = numbers.any + 1;
     job->backup.level = survey_level(&job->survey);
     job->backup.time_ms = env_wall_ms(env);
@@ -437,7 +444,6 @@ static int admit_object_bytes(void *job, uint64_t bytes)
 
 static int copy_objects(struct job *job)
 {
-    if (job->options->objects[0] == '\0') return 0;
     job->since_ms = job->sent_bytes = 0;
     job->objects = (struct object_copy){.folder = &job->folder,
                                         .backup = &job->backup,
@@ -446,7 +452,7 @@ static int copy_objects(struct job *job)
                                         .quick = job->quick,
                                         .admit = admit_object_bytes,
                                         .arg = job};
-    return object_copy_run(&job->objects);
+    return (job->options->objects[0] != '\0' ? object_copy_run : object_copy_omit)(&job->objects);
 }
 
 /* Whether this command has read every file that the new backup needs. */
@@ -455,6 +461,31 @@ static bool is_verified(const struct job *job)
     for (unsigned i = 0; job->quick && i < job->backup.parts_count; i++)
         if (job->backup.parts[i].links[0].number != job->backup.number) return false;
     return !job->quick || job->objects.copied_count == job->objects.count;
+}
+
+static bool omits_cold_history(const struct job *job)
+{
+    struct hot_rule rules[HOT_KINDS];
+    return job->options->objects[0] == '\0' && hot_rules_read(job->link, rules) == 0 &&
+           hot_rules_any(rules);
+}
+
+/* Tell the cluster where the backup is. It is complete even if the cluster cannot record that. */
+static int record_folder(const struct job *job)
+{
+    struct task *task = job->link->task;
+    struct thinning_rules rules = {0};
+    json_t *facts =
+        db_json(task, json_pack("{s:I, s:o, s:b}", "time_ms", (json_int_t)job->backup.time_ms,
+                                "uploads_omitted", json_of_uint(job->objects.omitted_count),
+                                "cold_omitted", omits_cold_history(job)));
+    if (scheduled_is_folder(task, job->cli->words[0])) (void)!scheduled_rules(task, &rules);
+    int rv = erasure_forecast(&job->folder, &rules, job->options->monthly, facts);
+    int err = repository_record(&job->folder, &job->repository, job->options->monthly,
+                                json_incref(facts));
+    if (err != 0 && err != ERR_LEVEL)
+        folder_warn(job->folder.path, err, "`parley status` will not show this backup");
+    return rv;
 }
 
 static int record_success(struct job *job)
@@ -492,6 +523,7 @@ static int backup_make(struct job *job)
         if (err != 0) rv = folder_fail(folder, path, err);
     }
     record_end(job->link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    if (rv == 0) rv = record_folder(job);
     if (rv == 0 && objects_rv == 0) rv = record_success(job);
     if (rv == 0 && job->options->settings[0] != '\0')
         rv = settings_save(folder, job->backup.number, job->options->settings);
@@ -508,24 +540,26 @@ static void backup_print(const struct job *job)
     const struct object_copy *objects = &job->objects;
     output_result(
         json_pack(
-            "{s:I, s:o, s:I, s:i, s:i, s:I, s:o, s:o, s:o}", "backup", (json_int_t)backup->number,
-            "cluster", json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
-            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+            "{s:I, s:o, s:I, s:i, s:i, s:I, s:o, s:o, s:o, s:o}", "backup",
+            (json_int_t)backup->number, "cluster", json_sprintf("%016" PRIx64, backup->cluster),
+            "time_ms", (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
             job->written_count, "bytes", (json_int_t)job->written_bytes, "folder",
             json_of_text(slice_str(job->folder.path)), "objects", json_of_uint(objects->count),
-            "objects_copied", json_of_uint(objects->copied_count)),
+            "objects_copied", json_of_uint(objects->copied_count), "uploads_omitted",
+            json_of_uint(objects->omitted_count)),
         "backup %" PRIu64
         " contains every write acknowledged before %s\n"
         "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
         backup->number, date_text(backup->time_ms, time), (double)job->written_bytes / 1e6,
         job->written_count, PLURAL(backup->parts_count));
     if (job->options->monthly) output_text("it is in %s\n", job->folder.path);
-    struct hot_rule rules[HOT_KINDS];
+    if (objects->omitted_count > 0)
+        output_text("without --objects, it " BACKUP_OMITS, PLURAL(objects->omitted_count));
     if (job->options->objects[0] != '\0')
         output_text("it includes %" PRIu64 " S3 object%s; copied %" PRIu64 ", %s\n",
                     PLURAL(objects->count), objects->copied_count,
                     SIZE_TEXT(objects->copied_bytes));
-    else if (hot_rules_read(job->link, rules) == 0 && hot_rules_any(rules))
+    else if (omits_cold_history(job))
         output_text(
             "cold history is not copied without --objects: a restore needs its bucket too\n");
 }
@@ -579,7 +613,32 @@ static int warn_of_months(const struct backup_folder *folder)
     return rv;
 }
 
-static int run_with(struct cli *cli, const struct backup_options *options)
+static void add_scheduled_contents(struct task *task, struct backup_options *options)
+{
+    if (options->settings[0] == '\0') options->settings = scheduled_setting(task, "SETTINGS");
+    if (options->objects[0] == '\0') options->objects = scheduled_setting(task, "OBJECTS");
+}
+
+/* Check that the folder is this cluster's, and enter the subfolder for the backup. */
+static int enter_destination(struct job *job, struct backup_options *options)
+{
+    struct backup_folder *folder = &job->folder;
+    int rv = folder_find(&options->folder, job->link, job->cli->words[0], folder);
+    if (rv == 0) rv = repository_load(folder, &job->repository);
+    if (rv != 0) return rv;
+    bool owned = job->repository.id != 0;
+    options->monthly |= owned;
+    if (owned && folder->key.given && scheduled_is_folder(job->link->task, job->cli->words[0]))
+        add_scheduled_contents(job->link->task, options);
+    rv = repository_check(
+        folder, &job->repository,
+        options->monthly && !options->new_folder ? REPOSITORY_A_BACKUP : REPOSITORY_ANYTHING);
+    if (rv != 0) return rv;
+    return options->monthly ? series_enter_current(folder, options->new_folder, owned)
+                            : warn_of_months(folder);
+}
+
+static int run_with(struct cli *cli, struct backup_options *options)
 {
     struct job job = {.cli = cli, .options = options};
     if (options->settings[0] != '\0' && options->folder.key[0] == '\0')
@@ -592,10 +651,13 @@ static int run_with(struct cli *cli, const struct backup_options *options)
     if (rv == 0) rv = disks_check(&job);
     if (rv == 0) rv = cli_connect(cli);
     job.link = cli->link;
-    if (rv == 0) rv = folder_find(&job.options->folder, cli->link, cli->words[0], &job.folder);
-    if (rv == 0 && options->monthly) rv = series_enter_current(&job.folder, options->new_folder);
-    if (rv == 0 && !options->monthly) rv = warn_of_months(&job.folder);
+    if (rv == 0) rv = enter_destination(&job, options);
     if (rv == 0) rv = backup_make(&job);
+    /* An invalid line must be noticed, but should not cost a backup. */
+    if (rv == 0 && (rv = scheduled_validate(job.link->task, cli->words[0])) != 0)
+        output_note("parley: backup %" PRIu64
+                    " was saved, but none is deleted until you correct that line\n",
+                    job.backup.number);
     if (conditions_report_job(cli, REPORT_BACKUP_FAILED, options->every_s, rv) == 0)
         backup_print(&job);
     if (job.lock != NULL) env_file_close(job.folder.env, job.lock);
@@ -614,9 +676,8 @@ static int use_schedule(struct task *task, struct backup_options *options)
                         "backup needs FOLDER, because no readable backup.env names one");
     scheduled_options(task, dir, &options->folder);
     options->monthly = true;
-    options->quick |= scheduled_setting(task, "QUICK")[0] != '\0';
-    if (options->settings[0] == '\0') options->settings = scheduled_setting(task, "SETTINGS");
-    if (options->objects[0] == '\0') options->objects = scheduled_setting(task, "OBJECTS");
+    options->quick |= scheduled_is_on(scheduled_setting(task, "QUICK"));
+    add_scheduled_contents(task, options);
     return 0;
 }
 
@@ -627,6 +688,7 @@ static int run(struct cli *cli)
     struct task *memory = task_create(&scheduler);
     int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
     if (rv == 0 && cli->words[0] == NULL) rv = machine_require_own(cli, "backup needs FOLDER");
+    if (options.every_s > 0) options.quick |= scheduled_is_on(getenv("PARLEY_BACKUP_QUICK"));
     options.folder.writes = true;
     if (rv == 0) rv = run_with(cli, &options);
     task_destroy(memory);
@@ -639,8 +701,8 @@ const struct command COMMAND_BACKUP = {
     .summary = "Back up the running cluster to a folder or an S3 bucket",
     .details =
         "The first backup in a folder is a full copy, and later ones add only what changed. FOLDER "
-        "may be s3://BUCKET/NAME. Without FOLDER, the command makes the backup that "
-        "/etc/parley/backup.env describes.",
+        "may be s3://BUCKET/NAME. Without FOLDER, the command uses the repository that `parley "
+        "backup init` saved in /etc/parley/backup.env.",
     .example = "parley backup /var/backups/parley --monthly --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(backup_options, OPTIONS),

@@ -8,15 +8,17 @@
 #include <unistd.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/prune.h"
+#include "admin/backup/repository/erasure.h"
+#include "admin/backup/repository/repository.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/settings.h"
 #include "admin/backup/thinning.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/prompt.h"
-
-enum { PERIODS_MAX = 1000000 };
+#include "chatd/db/cluster.h"
 
 struct forget_options {
     struct thinning_rules rules;
@@ -24,16 +26,8 @@ struct forget_options {
     struct folder_options folder;
 };
 
-#define KEEP(field, units) OPTION_NUMBER(forget_options, rules.field, 1, PERIODS_MAX, units, 0)
 static const struct command_option OPTIONS[] = {
-    {"keep-last", "N", "Keep the last N backups", KEEP(last, "backups")},
-    {"keep-hourly", "N", "Keep the newest backup of each of the last N hours that have one",
-     KEEP(hourly, "hours")},
-    {"keep-daily", "N", "Do the same for days", KEEP(daily, "days")},
-    {"keep-weekly", "N", "Do the same for weeks", KEEP(weekly, "weeks")},
-    {"keep-monthly", "N", "Do the same for months", KEEP(monthly, "months")},
-    {"keep-months", "N", "Keep all backups in the subfolders of the last N months that have any",
-     KEEP(whole_months, "months")},
+    {OPTION_GROUP(forget_options, rules, THINNING_OPTIONS)},
     {"dry-run", NULL, "List the backups that would be deleted, and change nothing",
      OPTION_FLAG(forget_options, dry_run)},
     {OPTION_GROUP(forget_options, folder, FOLDER_OPTIONS)},
@@ -45,6 +39,7 @@ struct forget_job {
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
     size_t count;
+    bool skipped;           /* A subfolder has backups that cannot be read. */
     uint64_t objects_count; /* How many backup copies of S3 objects were deleted. */
 };
 
@@ -76,6 +71,7 @@ static int list_backups(struct forget_job *all, const char *subfolder)
     if (err == 0 && readable > 0) all->count += count;
     if (subfolder == NULL || (err != ERR_PERM && (err != 0 || readable > 0 || count == 0)))
         return err == 0 ? 0 : folder_fail(folder, path, err);
+    all->skipped = true;
     output_note("parley: keeping %s, because its backups cannot be read with this key\n",
                 folder->path);
     return 0;
@@ -110,7 +106,7 @@ static int delete_manifests(const struct backup_folder *folder,
                             const struct thinning_backup backups[], size_t count)
 {
     char path[BACKUP_PATH_BYTES];
-    int rv = 0;
+    int rv = omitted_prune(folder, backups, count);
     for (size_t i = 0; i < count && rv == 0; i++) {
         backup_list_path(path, folder->path, backups[i].number);
         if (!backups[i].kept) rv = delete_file(folder, path);
@@ -250,6 +246,27 @@ static size_t count_dropped(const struct forget_job *all, bool print)
     return count;
 }
 
+static int print_result(const struct forget_job *all, const struct forget_options *options)
+{
+    size_t dropped = count_dropped(all, false), kept = all->count - dropped;
+    json_t *result = db_json(all->folder.link->task,
+                             json_pack("{s:b, s:o, s:o, s:o}", "dry_run", options->dry_run,
+                                       "deleted", json_of_uint(dropped), "kept", json_of_uint(kept),
+                                       "objects_deleted", json_of_uint(all->objects_count)));
+    bool predictable = all->count > 0 && !all->skipped;
+    int rv = predictable
+                 ? erasure_forecast(&all->folder, &options->rules, all->series.count > 0, result)
+                 : 0;
+    if (rv != 0) return rv;
+    if (all->objects_count > 0)
+        output_text("deleted the copies of %" PRIu64 " S3 object%s\n", PLURAL(all->objects_count));
+    output_result(json_incref(result), "%s %" PRIu64 " backup%s, and %s %zu\n",
+                  options->dry_run ? "would delete" : "deleted", PLURAL(dropped),
+                  options->dry_run ? "keep" : "kept", kept);
+    if (predictable) output_text("%s\n", json_string_value(json_object_get(result, "erasure")));
+    return 0;
+}
+
 static int forget(struct forget_job *all, const struct forget_options *options)
 {
     int rv = series_list(&all->folder, &all->series);
@@ -258,6 +275,13 @@ static int forget(struct forget_job *all, const struct forget_options *options)
         if (!series_is_set_aside(all->series.names[i]))
             rv = list_backups(all, all->series.names[i]);
     if (rv != 0) return rv;
+    if (all->count == 0 && !all->skipped) {
+        folder_enter(&all->folder, NULL);
+        /* Scripts use a dry run to test their access to a new bucket. */
+        if (!options->dry_run)
+            return cli_fail(EXIT_FAILED, "%s: no complete backup found", all->folder.path);
+        output_note("parley: warning: %s: no complete backup found\n", all->folder.path);
+    }
     thinning_choose(&options->rules, all->backups, all->count);
     size_t dropped = count_dropped(all, options->dry_run), kept = all->count - dropped;
     if (dropped > 0) rv = check_newest(all);
@@ -265,30 +289,30 @@ static int forget(struct forget_job *all, const struct forget_options *options)
         rv = prompt_deletion(NULL, "This deletes %" PRIu64 " backup%s, and keeps %zu.",
                              PLURAL(dropped), kept);
     if (rv == 0 && !options->dry_run) rv = thin_all(all);
-    if (rv != 0) return rv;
-    dropped = count_dropped(all, false);
-    kept = all->count - dropped;
-    if (all->objects_count > 0)
-        output_text("deleted the copies of %" PRIu64 " S3 object%s\n", PLURAL(all->objects_count));
-    return output_result(json_pack("{s:b, s:o, s:o, s:o}", "dry_run", options->dry_run, "deleted",
-                                   json_of_uint(dropped), "kept", json_of_uint(kept),
-                                   "objects_deleted", json_of_uint(all->objects_count)),
-                         "%s %" PRIu64 " backup%s, and %s %zu\n",
-                         options->dry_run ? "would delete" : "deleted", PLURAL(dropped),
-                         options->dry_run ? "keep" : "kept", kept);
+    return rv != 0 ? rv : print_result(all, options);
+}
+
+static int choose_rules(struct task *task, const char *name, struct thinning_rules *rules)
+{
+    int rv = scheduled_validate(task, name);
+    if (rv != 0 || thinning_has_rules(rules)) return rv;
+    if (scheduled_is_folder(task, name) && !scheduled_rules(task, rules))
+        return cli_fail(EXIT_FAILED, SCHEDULED_INVALID_RULES);
+    return thinning_has_rules(rules)
+               ? 0
+               : cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
 }
 
 static int run(struct cli *cli)
 {
-    const struct forget_options *options = cli->options;
+    struct forget_options options = *(const struct forget_options *)cli->options;
     struct forget_job all = {0};
-    if (memcmp(&options->rules, &(struct thinning_rules){0}, sizeof(options->rules)) == 0)
-        return cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
+    options.folder.writes = true;
     int rv = cli_start_loop(cli);
-    struct folder_options target = options->folder;
-    target.writes = true;
-    if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &all.folder);
-    if (rv == 0) rv = forget(&all, options);
+    if (rv == 0) rv = choose_rules(cli->link->task, cli->words[0], &options.rules);
+    if (rv == 0) rv = folder_find(&options.folder, cli->link, cli->words[0], &all.folder);
+    if (rv == 0) rv = repository_load(&all.folder, &(struct repository){0}); /* Checks the key. */
+    if (rv == 0) rv = forget(&all, &options);
     folder_close(&all.folder);
     free(all.series.names);
     free(all.backups);
@@ -301,7 +325,8 @@ const struct command COMMAND_BACKUP_FORGET = {
     .summary = "Delete old backups, and the files that only they need",
     .details =
         "A backup stays if any rule keeps it, and the newest one always stays. The rules apply "
-        "across all monthly subfolders of FOLDER.",
+        "across all monthly subfolders of FOLDER, and default to those of `parley backup init`. "
+        "Periods are in UTC. A rule with periods to spare also keeps the oldest backup.",
     .example =
         "parley backup forget /var/backups/parley --keep-hourly 48 --keep-daily 30 --dry-run",
     /* The cluster options are accepted but unused, because the systemd timers pass the same options

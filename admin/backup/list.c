@@ -1,12 +1,13 @@
 /* admin/backup/list.c -- parley backup list: list the complete backups in a folder. */
 #include <stdlib.h>
 
+#include "admin/backup/repository/repository.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 
 /* A backup's size counts only its new files, not those shared with earlier backups. */
-static void list_one(const char *folder, const struct backup *backup, json_t *rows)
+static void list_one(const char *folder, const struct backup *backup, bool flat, json_t *rows)
 {
     char time[DATE_TEXT_BYTES];
     uint64_t bytes = 0;
@@ -18,18 +19,21 @@ static void list_one(const char *folder, const struct backup *backup, json_t *ro
         rows, json_pack("{s:I, s:I, s:I, s:o}", "backup", (json_int_t)backup->number, "time_ms",
                         (json_int_t)backup->time_ms, "bytes", (json_int_t)bytes, "folder",
                         json_of_text(slice_str(folder))));
-    output_text("%6" PRIu64 "  %s  %10.1f MB\n", backup->number, date_text(backup->time_ms, time),
-                (double)bytes / 1e6);
+    if (!flat) output_text("%6" PRIu64 "  ", backup->number);
+    output_text("%s  %10.1f MB", date_text(backup->time_ms, time), (double)bytes / 1e6);
+    if (flat) output_text("  cluster %016" PRIx64, backup->cluster);
+    output_text("\n");
 }
 
-static int list_folder(const struct backup_folder *folder, json_t *rows)
+/* A repository is listed `flat`: without its subfolders, or the numbers that restart in each. */
+static int list_folder(const struct backup_folder *folder, bool flat, json_t *rows)
 {
     char path[BACKUP_PATH_BYTES];
     uint64_t *numbers;
     unsigned count;
     int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = EXIT_FINE;
     if (err != 0) return folder_fail(folder, folder->path, err);
-    if (count == 0) output_text("%s: no complete backup found\n", folder->path);
+    if (count == 0 && !flat) output_text("%s: no complete backup found\n", folder->path);
     for (unsigned i = 0; i < count; i++) {
         struct backup backup;
         backup_list_path(path, folder->path, numbers[i]);
@@ -39,7 +43,7 @@ static int list_folder(const struct backup_folder *folder, json_t *rows)
             if (folder_is_damage(folder, err)) continue;
             break;
         }
-        list_one(folder->path, &backup, rows);
+        list_one(folder->path, &backup, flat, rows);
         backup_free(&backup);
     }
     free(numbers);
@@ -52,11 +56,12 @@ static int list_all(struct backup_folder *folder)
     json_t *rows = json_array();
     int rv = series_list(folder, &series);
     size_t count = rv == 0 ? series.count : 0;
-    if (rv == 0 && count == 0) rv = list_folder(folder, rows);
+    bool flat = count > 0 && repository_exists(folder);
+    if (rv == 0 && count == 0) rv = list_folder(folder, false, rows);
     for (size_t i = 0; i < count; i++) {
         folder_enter(folder, series.names[i]);
-        output_text("%s:\n", folder->path);
-        if (list_folder(folder, rows) != 0) rv = EXIT_FAILED;
+        if (!flat) output_text("%s:\n", folder->path);
+        if (list_folder(folder, flat, rows) != 0) rv = EXIT_FAILED;
     }
     if (rv == 0 || json_array_size(rows) > 0) output_json(json_incref(rows));
     json_decref(rows);

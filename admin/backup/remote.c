@@ -16,7 +16,7 @@
 
 #define TEMP_SUFFIX ".new"
 
-enum { NUMBER_DIGITS = 8, UPLOAD_ID_BYTES_MAX = 4096 };
+enum { NUMBER_DIGITS = 8, UPLOAD_ID_BYTES_MAX = 4096, SIZES_MAX = 500000 };
 
 /* The file that is being written. */
 struct writing {
@@ -36,6 +36,7 @@ struct remote {
     struct s3_client s3;
     size_t root_len; /* The length of "s3://BUCKET". */
     struct writing writing;
+    json_t *sizes; /* The sizes of listed objects, by key, so that opening one needs no request. */
     uint64_t expected_bytes; /* The size of the next file to be written. */
 };
 
@@ -62,6 +63,7 @@ static struct slice key_of(const struct remote *remote, const char *path)
 /* ---- listing and locking folders ---- */
 
 struct folder_walk {
+    json_t *sizes; /* NULL when listing subfolders. */
     struct buf prefix;
     env_name_cb each;
     void *arg;
@@ -70,9 +72,13 @@ struct folder_walk {
 static void name_listed(void *arg, const char *key, uint64_t bytes)
 {
     const struct folder_walk *walk = arg;
-    (void)bytes;
-    if (strlen(key) > walk->prefix.len && strchr(key + walk->prefix.len, '/') == NULL)
-        walk->each(walk->arg, key + walk->prefix.len);
+    if (strlen(key) <= walk->prefix.len || strchr(key + walk->prefix.len, '/') != NULL) return;
+    const char *name = key + walk->prefix.len;
+    /* Other processes replace revocations/latest, which is the only file without a suffix. */
+    if (walk->sizes != NULL && strchr(name, '.') != NULL &&
+        json_object_size(walk->sizes) < SIZES_MAX)
+        json_object_set_new(walk->sizes, key, json_of_uint(bytes));
+    walk->each(walk->arg, name);
 }
 
 static void folder_listed(void *arg, const char *key, uint64_t bytes)
@@ -85,6 +91,8 @@ static void folder_listed(void *arg, const char *key, uint64_t bytes)
 static int names_list(struct remote *remote, const char *path, bool folders,
                       struct folder_walk walk)
 {
+    if (json_object_size(remote->sizes) == SIZES_MAX) json_object_clear(remote->sizes);
+    walk.sizes = folders ? NULL : remote->sizes;
     buf_keep(&walk.prefix, key_of(remote, path));
     if (walk.prefix.len > 0) buf_u8(&walk.prefix, '/');
     int err = s3_list_keys(&remote->s3.session, buf_bytes(&walk.prefix), folders,
@@ -119,8 +127,9 @@ static void size_listed(void *arg, const char *key, uint64_t bytes)
 
 static int object_size(struct remote *remote, struct slice key, uint64_t *bytes)
 {
-    struct size_search search = {.key = key};
-    int err = s3_list(&remote->s3, key, size_listed, &search);
+    const json_t *known = json_object_getn(remote->sizes, key.data, key.len);
+    struct size_search search = {key, (uint64_t)json_integer_value(known), known != NULL};
+    int err = search.found ? 0 : s3_list(&remote->s3, key, size_listed, &search);
     *bytes = search.bytes;
     return err == 0 && !search.found ? ERR_NOT_FOUND : err;
 }
@@ -190,6 +199,7 @@ static int file_unlink(struct env *env, const char *path)
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
+    json_object_deln(remote->sizes, key.data, key.len);
     if (key.len <= strlen(TEMP_SUFFIX) ||
         !slice_is(slice_from(key, key.len - strlen(TEMP_SUFFIX)), TEMP_SUFFIX))
         return s3_delete(&remote->s3.session, key);
@@ -316,6 +326,7 @@ static int file_replace(struct env *env, const char *dir, const char *from, cons
     struct writing *writing = &remote->writing;
     struct slice key = key_of(remote, to);
     (void)dir;
+    json_object_deln(remote->sizes, key.data, key.len);
     CHECK(slice_equal(key_of(remote, from), buf_bytes(&writing->key)));
     CHECK(slice_equal(key, final_key(buf_bytes(&writing->key))));
     int err = writing->upload.len > 0 ? part_send(remote) : 0;
@@ -461,6 +472,7 @@ int remote_open(const struct folder_options *options, struct cli_link *link, con
         remote_close(remote);
         return rv;
     }
+    remote->sizes = json_object();
     s3_client_start(&remote->s3, link);
     env_uv_face_init(&remote->face, link->uv, &remote->ops);
     remote->ops.file_open = file_open;
@@ -485,12 +497,26 @@ void remote_close(struct remote *remote)
     if (remote == NULL) return;
     s3_client_close(&remote->s3);
     writing_end(&remote->writing);
+    json_decref(remote->sizes);
     free(remote);
 }
 
 void remote_expect(struct remote *remote, uint64_t bytes)
 {
     if (remote != NULL) remote->expected_bytes = bytes;
+}
+
+bool remote_configuration(struct remote *remote, const char *name, struct buf *out)
+{
+    struct s3_client *s3 = &remote->s3;
+    struct s3_request request = {0};
+    struct bucket_link link = {"GET", slice_str(""), .fields = {{name, slice_str("")}}};
+    int err = s3_send(&s3->session, link, &request);
+    if (err == 0) buf_append(out, buf_bytes(&request.response));
+    buf_free(&request.response);
+    s3->why[0] = '\0';
+    s3->refused = false;
+    return err == 0 || s3->session.status == 404 || s3->session.status == 501;
 }
 
 struct env *remote_env(struct remote *remote)

@@ -11,7 +11,8 @@
  *
  * Owns: its connections. Borrows: the `struct cli_link`, whose event loop it runs. Bounds: it
  * buffers one upload part (8 MiB or 1/9,000 of the file, whichever is larger) and one downloaded
- * range. Errors: as for `struct env`. Tests: backup_s3_test. */
+ * range, and remembers the sizes of 500,000 listed objects. Errors: as for `struct env`. Tests:
+ * backup_s3_test. */
 #ifndef ADMIN_BACKUP_REMOTE_H_
 #define ADMIN_BACKUP_REMOTE_H_
 
@@ -37,6 +38,10 @@ MUST_CHECK int remote_subfolders(struct remote *remote, const char *path, env_na
 /* Call this after an ERR_IO. If the cause was that S3 refused the request (for example, because of
  * object locking), clear the stored error and return true. `remote` may be NULL. */
 bool remote_clear_refusal(struct remote *remote);
+
+/* Append one of the bucket's configuration documents, such as "lifecycle", to `out`. It is empty if
+ * the bucket has none. Returns false if the bucket does not reveal it. */
+MUST_CHECK bool remote_configuration(struct remote *remote, const char *name, struct buf *out);
 
 struct env *remote_env(struct remote *remote);       /* The result is valid until remote_close. */
 const char *remote_why(const struct remote *remote); /* The cause of the first ERR_IO. */

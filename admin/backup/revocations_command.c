@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/fork.h"
+#include "admin/backup/repository/repository.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
@@ -66,7 +67,13 @@ static int run(struct cli *cli)
     struct folder_options target = options->folder;
     target.writes = true;
     if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &folder);
-    if (rv == 0 && monthly) rv = series_enter_current(&folder, false);
+    struct repository repository = {0};
+    if (rv == 0) rv = repository_load(&folder, &repository);
+    monthly |= repository.id != 0;
+    if (rv == 0)
+        rv = repository_check(&folder, &repository,
+                              monthly ? REPOSITORY_A_MONTH : REPOSITORY_ANYTHING);
+    if (rv == 0 && monthly) rv = series_enter_current(&folder, false, repository.id != 0);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     if (rv == 0 && monthly) rv = warn_if_unprotected(&folder);
     folder_close(&folder);

@@ -4,31 +4,31 @@
 #include <limits.h>
 
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/env_file.h"
+#include "admin/backup/repository/repository.h"
 #include "admin/backup/series.h"
-#include "admin/cli/machine.h"
 #include "log/base/bytes.h"
-#include "raft/program/settings.h"
 
-/* As for systemd, a backslash continues a line, and the last assignment counts. */
 const char *scheduled_setting(struct task *task, const char *name)
 {
-    char path[CLI_PATH_BYTES], why[SETTINGS_WHY_BYTES], *rest;
-    struct buf *file = task_secret_buf(task);
-    const char *variable = task_format(task, "PARLEY_BACKUP_%s", name).data, *found = "";
-    if (settings_text(machine_path("backup.env", path), file, why) != 0) return "";
-    char *text = (char *)file->data;
-    for (char *at = text; (at = strstr(at, "\\\n")) != NULL;)
-        memmove(at, at + 2, strlen(at + 2) + 1);
-    for (char *line = strtok_r(text, "\n", &rest); line != NULL;
-         line = strtok_r(NULL, "\n", &rest)) {
-        line += strspn(line, " \t");
-        const char *equals = strchr(line, '=');
-        if (equals != NULL && slice_is((struct slice){line, strcspn(line, " \t=")}, variable))
-            found = equals + 1;
-    }
-    char *value = options_variable_value(found);
-    task_defer(task, free, value);
-    return value;
+    const char *value = json_string_value(json_object_get(backup_env_read(task).values, name));
+    return value != NULL ? value : "";
+}
+
+bool scheduled_is_on(const char *value)
+{
+    static const char *const OFF[] = {"", "0", "n", "no", "off", "false"};
+    for (size_t i = 0; value != NULL && i < ARRAY_COUNT(OFF); i++)
+        if (slice_is_nocase((struct slice){value, strcspn(value, " \t#")}, OFF[i])) return false;
+    return value != NULL;
+}
+
+bool scheduled_rules(struct task *task, struct thinning_rules *out)
+{
+    const char *keep = scheduled_setting(task, "KEEP"), *months = scheduled_setting(task, "MONTHS");
+    if (keep[0] == '\0' && months[0] != '\0' && scheduled_setting(task, "DIR")[0] == '/')
+        keep = task_format(task, "--keep-months %s", months).data;
+    return thinning_parse(keep, out);
 }
 
 static bool is_inside(const char *name, const char *folder)
@@ -42,6 +42,19 @@ static bool is_inside(const char *name, const char *folder)
     while (len > 0 && folder[len - 1] == '/')
         len--;
     return len > 0 && strncmp(name, folder, len) == 0 && (name[len] == '\0' || name[len] == '/');
+}
+
+bool scheduled_is_folder(struct task *task, const char *name)
+{
+    const char *dir = scheduled_setting(task, "DIR");
+    return name == NULL || (is_inside(name, dir) && is_inside(dir, name));
+}
+
+int scheduled_validate(struct task *task, const char *name)
+{
+    const char *fault = backup_env_read(task).fault;
+    return fault != NULL && scheduled_is_folder(task, name) ? cli_fail(EXIT_FAILED, "%s", fault)
+                                                            : 0;
 }
 
 void scheduled_options(struct task *task, const char *name, struct folder_options *options)
@@ -100,6 +113,12 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     *out = (struct backup_folder){.link = link, .env = link->env};
     struct folder_options *options = task_alloc(link->task, sizeof(*options));
     bool named = name != NULL;
+    struct backup_env env = backup_env_read(link->task);
+    /* systemd passes an invalid folder with its comment, and without its quotes. */
+    if (given->writes && env.invalid_dir != NULL &&
+        (!named || strcmp(name, env.invalid_dir) == 0 ||
+         starts_with(name, scheduled_setting(link->task, "DIR"))))
+        return cli_fail(EXIT_FAILED, "%s", env.fault);
     if (!named) name = scheduled_setting(link->task, "DIR");
     if (name[0] == '\0')
         return cli_fail(
@@ -109,9 +128,11 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     *options = *given;
     scheduled_options(link->task, name, options);
     int rv = folder_locate(options, link, name, out);
-    /* A named folder gets the scheduled key only for reads that would fail without it. */
+    /* Unless it is a repository, a named folder gets the scheduled key only for reads that would
+     * fail without it. */
     if (rv == 0 && options->key[0] != '\0' &&
-        (!named || given->key[0] != '\0' || (!options->writes && needs_key(out))))
+        (!named || given->key[0] != '\0' || repository_exists(out) ||
+         (!options->writes && needs_key(out))))
         rv = folder_use_key(out, options->key);
     return rv;
 }

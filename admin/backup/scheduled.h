@@ -5,10 +5,21 @@
 #ifndef ADMIN_BACKUP_SCHEDULED_H_
 #define ADMIN_BACKUP_SCHEDULED_H_
 
-#include "admin/backup/folder.h"
+#include "admin/backup/thinning.h"
 
 /* Return the value of PARLEY_BACKUP_<name>, or "" if it is unset or the file cannot be read. */
 const char *scheduled_setting(struct task *task, const char *name);
+/* Whether `name` is NULL or is the scheduled folder itself. */
+bool scheduled_is_folder(struct task *task, const char *name);
+/* If scheduled_is_folder, fail unless every line of backup.env is valid. */
+MUST_CHECK int scheduled_validate(struct task *task, const char *name);
+/* Get the rules by which the timers delete backups, if any. Returns false if they are invalid. */
+MUST_CHECK bool scheduled_rules(struct task *task, struct thinning_rules *out);
+#define SCHEDULED_INVALID_RULES                                                               \
+    "backup.env: PARLEY_BACKUP_KEEP takes only --keep-* options, and PARLEY_BACKUP_MONTHS a " \
+    "number of months, at least 1"
+/* Whether the value of a switch, which may be NULL, turns it on. */
+bool scheduled_is_on(const char *value);
 /* If `name` is the scheduled folder or is inside it, add its key and S3 options. */
 void scheduled_options(struct task *task, const char *name, struct folder_options *options);
 /* Call folder_locate and folder_use_key. If `name` is NULL, use the scheduled folder. Returns 0, or

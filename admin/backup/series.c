@@ -8,7 +8,6 @@
 #include "admin/backup/lineage.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
-#include "admin/backup/scheduled.h"
 #include "admin/cli/dates.h"
 #include "chatd/db/cluster.h"
 
@@ -144,35 +143,6 @@ int series_list(const struct backup_folder *folder, struct series *out)
 
 /* ---- reading ---- */
 
-/* Set *found if the folder has a backup from `until_ms` or earlier. A damaged manifest counts as a
- * backup, so that the damage gets reported later. */
-static int has_backup(const struct backup_folder *folder, int64_t until_ms, bool *found)
-{
-    struct backup backup;
-    uint64_t damaged;
-    int rv = folder_readable(folder, until_ms, &backup, &damaged);
-    *found = rv == 0 && (backup.number != 0 || damaged != 0);
-    if (rv == 0) backup_free(&backup);
-    return rv;
-}
-
-int series_find(const struct folder_options *options, struct cli_link *link, const char *name,
-                int64_t until_ms, struct backup_folder *out)
-{
-    struct series series = {0};
-    bool found = false;
-    int rv = folder_find(options, link, name, out);
-    if (rv == 0) rv = series_list(out, &series);
-    for (size_t i = series.count; rv == 0 && !found && i-- > 0;) {
-        folder_enter(out, series.names[i]);
-        rv = has_backup(out, until_ms, &found);
-    }
-    if (found) output_note("parley: using %s\n", out->path);
-    if (rv == 0 && !found && series.count > 0) folder_enter(out, NULL);
-    free(series.names);
-    return rv;
-}
-
 /* Warn that a folder's revocations are skipped because they come from a different history. Their
  * seqs may refer to different messages, and nothing records where the two histories diverged. */
 static void warn_of_other_history(const struct backup_folder *folder)
@@ -293,7 +263,7 @@ int series_add_successors(const struct backup_folder *folder, struct revocations
 
 /* ---- writing ---- */
 
-enum owner { OWNER_UNKNOWN, OWNER_OTHER, OWNER_THIS, OWNER_ROLLED_BACK };
+enum owner { OWNER_UNKNOWN, OWNER_OTHER, OWNER_OTHER_KEY, OWNER_THIS, OWNER_ROLLED_BACK };
 
 static enum owner owner_of_newest_manifest(const struct backup_folder *folder)
 {
@@ -302,7 +272,7 @@ static enum owner owner_of_newest_manifest(const struct backup_folder *folder)
     int err = backup_numbers(folder->env, folder->path, &numbers);
     if (err != 0 || numbers.list == 0) return OWNER_UNKNOWN;
     err = backup_load(folder->env, folder->path, &folder->key, numbers.list, &backup);
-    if (err != 0) return err == ERR_PERM ? OWNER_OTHER : OWNER_UNKNOWN;
+    if (err != 0) return err == ERR_PERM ? OWNER_OTHER_KEY : OWNER_UNKNOWN;
     bool own = backup.cluster == client_cluster(folder->link->client);
     backup_free(&backup);
     return own ? OWNER_THIS : OWNER_OTHER;
@@ -316,7 +286,7 @@ static enum owner owner_of(const struct backup_folder *folder, struct slice line
     enum owner owner = OWNER_THIS;
     int err = revocations_read(folder, &known);
     if (err != 0)
-        owner = err == ERR_PERM ? OWNER_OTHER : owner_of_newest_manifest(folder);
+        owner = err == ERR_PERM ? OWNER_OTHER_KEY : owner_of_newest_manifest(folder);
     else if (known.cluster != client_cluster(folder->link->client))
         owner = OWNER_OTHER;
     else if (!lineage_follows(lineage, buf_bytes(&known.lineage)))
@@ -340,20 +310,36 @@ static void current_month(const struct backup_folder *folder, const struct serie
     month[MONTH_BYTES] = '\0';
 }
 
-/* Enter the existing subfolder that the next backup should use, or return false. If the subfolder
- * belongs to another cluster or shows a rollback, the backup later fails with an explanation. */
-static bool enter_existing(struct backup_folder *folder, const struct series *series,
-                           const char *month, struct slice lineage)
+enum subfolder_choice { PLACE_EXISTING, PLACE_NEW, PLACE_TAKEN };
+
+/* Decide where the next backup goes, and for PLACE_EXISTING, enter that subfolder. If it has
+ * another key or shows a rollback, the backup later fails with an explanation.
+ *
+ * Restores use the last subfolder, so a cluster never writes to one that precedes another
+ * cluster's. Outside a repository, only a restored cluster may follow another one, and only once.
+ */
+static enum subfolder_choice choose_subfolder(struct backup_folder *folder,
+                                              const struct series *series, const char *month,
+                                              struct slice lineage, bool owned)
 {
-    bool restored = identity_is_restored(client_cluster(folder->link->client));
+    bool restored = identity_is_restored(client_cluster(folder->link->client)), follows = false;
     for (size_t i = series->count; i-- > 0;) {
         if (series_is_set_aside(series->names[i])) continue;
         folder_enter(folder, series->names[i]);
         enum owner owner = owner_of(folder, lineage);
-        if (memcmp(series->names[i], month, MONTH_BYTES) != 0) return owner == OWNER_ROLLED_BACK;
-        if (owner != OWNER_OTHER || !restored) return true;
+        bool current = !follows && memcmp(series->names[i], month, MONTH_BYTES) == 0;
+        if (owner == OWNER_OTHER) {
+            if (owned) return PLACE_NEW;
+            if (!restored) return PLACE_TAKEN;
+            follows = true;
+        } else if (owner == OWNER_THIS || owner == OWNER_ROLLED_BACK) {
+            if (follows) return PLACE_TAKEN;
+            return current || owner == OWNER_ROLLED_BACK ? PLACE_EXISTING : PLACE_NEW;
+        } else if (current && (owner == OWNER_UNKNOWN || !(restored || owned))) {
+            return PLACE_EXISTING;
+        }
     }
-    return false;
+    return PLACE_NEW;
 }
 
 static void enter_new(struct backup_folder *folder, const struct series *series, const char *month)
@@ -365,7 +351,7 @@ static void enter_new(struct backup_folder *folder, const struct series *series,
     folder_enter(folder, position == 0 ? month : name);
 }
 
-int series_enter_current(struct backup_folder *folder, bool fresh)
+int series_enter_current(struct backup_folder *folder, bool fresh, bool owned)
 {
     char month[DATE_TEXT_BYTES];
     struct buf *lineage = task_buf(folder->link->task);
@@ -377,8 +363,15 @@ int series_enter_current(struct backup_folder *folder, bool fresh)
     if (rv == 0) {
         series.count = count_not_future(folder, &series);
         current_month(folder, &series, month);
-        if (fresh || !enter_existing(folder, &series, month, buf_bytes(lineage)))
-            enter_new(folder, &series, month);
+        enum subfolder_choice place =
+            fresh ? PLACE_NEW : choose_subfolder(folder, &series, month, buf_bytes(lineage), owned);
+        if (place == PLACE_NEW) enter_new(folder, &series, month);
+        if (place == PLACE_TAKEN)
+            rv = cli_fail(EXIT_FAILED,
+                          "%.*s contains backups of another cluster, which wrote to it last: use a "
+                          "different folder, or take this one over by running `parley backup` once "
+                          "with --monthly --new-folder",
+                          (int)folder->root_len, folder->path);
     }
     free(series.names);
     return rv;

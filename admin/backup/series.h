@@ -38,8 +38,10 @@ bool series_is_set_aside(const char *name);
 MUST_CHECK int series_find(const struct folder_options *options, struct cli_link *link,
                            const char *name, int64_t until_ms, struct backup_folder *out);
 
-/* Enter the subfolder for the cluster's next backup. If `fresh` is set, start a new subfolder. */
-MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh);
+/* Enter the subfolder for the cluster's next backup. If `fresh` is set, start a new subfolder.
+ * Otherwise fail if another cluster has taken the folder, unless `owned` says that it is this
+ * cluster's repository. */
+MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh, bool owned);
 
 struct revocations;
 /* Update `revocations` from later monthly subfolders. The caller must have loaded `revocations`

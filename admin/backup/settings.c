@@ -87,7 +87,37 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
-static int extract(const struct backup_folder *folder, uint64_t last, const char *dir)
+/* Like load, for the subfolders before the current one. Those under another key are skipped. */
+static int load_earlier(struct backup_folder *folder, uint64_t *number, struct buf *out)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct series series;
+    if (folder->path[folder->root_len] == '\0') return 0;
+    struct slice current =
+        task_copy(folder->link->task, slice_str(folder->path + folder->root_len + 1));
+    folder_enter(folder, NULL);
+    int rv = series_list_all(folder, &series);
+    size_t i = 0;
+    while (i < series.count && !slice_equal(current, slice_str(series.names[i])))
+        i++;
+    while (rv == 0 && *number == 0 && i-- > 0) {
+        folder_enter(folder, series.names[i]);
+        int err = load(folder, UINT64_MAX, number, path, out);
+        if (folder_is_other_key(folder, path, err))
+            *number = 0;
+        else if (err != 0)
+            rv = load_fail(folder, path, err);
+        else if (*number != 0)
+            fprintf(
+                stderr,
+                "parley: warning: this backup has no settings, so the older ones in %s are used\n",
+                folder->path);
+    }
+    free(series.names);
+    return rv;
+}
+
+static int extract(struct backup_folder *folder, uint64_t last, const char *dir)
 {
     char path[BACKUP_PATH_BYTES];
     struct buf *tree = task_secret_buf(folder->link->task);
@@ -95,7 +125,8 @@ static int extract(const struct backup_folder *folder, uint64_t last, const char
     uint64_t number;
     int err = load(folder, last, &number, path, tree);
     if (err != 0) return load_fail(folder, path, err);
-    int rv = number == 0 ? 0 : tree_unpack(buf_bytes(tree), dir, &counts);
+    int rv = number == 0 ? load_earlier(folder, &number, tree) : 0;
+    if (rv == 0 && number != 0) rv = tree_unpack(buf_bytes(tree), dir, &counts);
     if (rv != 0) return rv;
     json_t *result = json_pack("{s:b, s:i, s:i}", "found", number != 0, "written", counts.written,
                                "existing", counts.existing);
@@ -124,7 +155,8 @@ const struct command COMMAND_BACKUP_SETTINGS = {
     .arguments = "FOLDER DIR",
     .summary = "Write the settings and secrets that a backup contains to DIR",
     .details =
-        "The backup must have been made with --settings. Existing files are kept, but logd.ini and "
+        "If the backup has no settings, those of an earlier one are used. Existing files are kept, "
+        "but logd.ini and "
         "chatd.ini get the shareable settings that they lack, such as those for LDAP and email.",
     .example = "parley backup settings /backup /etc/parley --key /etc/parley/backup.key",
     .shared = CLI_JSON,

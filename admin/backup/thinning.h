@@ -1,8 +1,8 @@
 /* admin/backup/thinning.h -- chooses the backups to keep.
  *
  * Each rule keeps the newest backup in each of the last N periods (hours, days and so on), counting
- * only periods that have a backup. No rule looks at the current time, so a long pause in the
- * backups does not cause extra deletions.
+ * only periods that have a backup. A rule with periods to spare also keeps the oldest backup. No
+ * rule looks at the current time, so a long pause in the backups does not cause extra deletions.
  *
  * Thread: any; no state. Tests: series_test. */
 #ifndef ADMIN_BACKUP_THINNING_H_
@@ -15,6 +15,19 @@ struct thinning_rules {
     uint64_t last, hourly, daily, weekly, monthly;
     uint64_t whole_months; /* Keeps all backups in the folders of the last N months. */
 };
+
+extern const struct command_option THINNING_OPTIONS[]; /* The --keep-* options. */
+
+bool thinning_has_rules(const struct thinning_rules *rules); /* Whether any rule is set. */
+/* Convert between rules and text such as "--keep-daily 30". Parsing returns false for other text.
+ */
+MUST_CHECK bool thinning_parse(const char *text, struct thinning_rules *out);
+const char *thinning_text(struct task *task, const struct thinning_rules *rules);
+/* Return the start of the month that is `months` after that of `time_ms`. */
+int64_t thinning_month_start_ms(int64_t time_ms, uint64_t months);
+/* Return when the rules stop keeping any backup of the month of `time_ms`, provided that a backup
+ * is made every `every_ms`. */
+int64_t thinning_expiry_ms(const struct thinning_rules *rules, int64_t time_ms, int64_t every_ms);
 
 struct thinning_backup {
     const char *subfolder; /* The name of the backup's monthly subfolder, or NULL. Borrowed. */

@@ -20,7 +20,7 @@
 
 #define MAGIC "parltree"
 
-enum { VERSION = 1, NAME_BYTES_MAX = 255 };
+enum { VERSION = 1, NAME_BYTES_MAX = 255, TARGET_BYTES_MAX = 1 << 20 };
 enum entry_kind { ENTRY_FILE = 1, ENTRY_FOLDER, ENTRY_LINK };
 
 /* ---- packing ---- */
@@ -93,6 +93,47 @@ static int skip_data(FTS *walk, FTSENT *entry)
     return 0;
 }
 
+/* Return why a link's target cannot be saved, or NULL. */
+static const char *target_fault(char *link)
+{
+    FTS *walk = fts_open((char *[]){link, NULL}, FTS_LOGICAL | FTS_NOCHDIR, NULL);
+    const char *fault = NULL;
+    off_t bytes = 0;
+    CHECK(walk != NULL);
+    for (const FTSENT *entry; fault == NULL && (entry = fts_read(walk)) != NULL;) {
+        if (entry->fts_info == FTS_DP) continue;
+        if (access(entry->fts_path, R_OK) != 0)
+            fault = "is missing or unreadable";
+        else if (entry->fts_info != FTS_F && entry->fts_info != FTS_D)
+            fault = "has a special file or a loop";
+        else if ((bytes += entry->fts_statp->st_size + NAME_BYTES_MAX) > TARGET_BYTES_MAX)
+            fault = "exceeds 1 MiB";
+    }
+    fts_close(walk);
+    return fault;
+}
+
+static bool resolves_inside(const char *path, const char *root)
+{
+    char real[PATH_MAX];
+    return realpath(path, real) != NULL && starts_with(real, root) &&
+           (real[strlen(root)] == '/' || real[strlen(root)] == '\0');
+}
+
+/* Whether to save a link's target in its place, because the link would dangle on a new machine. */
+static bool should_follow(const FTSENT *link, const char *root)
+{
+    char parent[PATH_MAX];
+    snprintf(parent, sizeof(parent), "%.*s", link->fts_pathlen - link->fts_namelen, link->fts_path);
+    if (resolves_inside(link->fts_path, root) && resolves_inside(parent, root)) return false;
+    const char *fault = target_fault(link->fts_path);
+    if (fault != NULL)
+        fprintf(stderr,
+                "parley: warning: the settings include only the link %s, because its target %s\n",
+                link->fts_path, fault);
+    return fault == NULL;
+}
+
 /* Sort entries by name, so that an unchanged folder always produces an identical archive. */
 static int name_order(const FTSENT **a, const FTSENT **b)
 {
@@ -120,6 +161,8 @@ int tree_pack(const char *dir, struct buf *out)
                        (entry->fts_info == FTS_F && matches_any(entry->fts_name, RUNTIME_FILES));
         if (entry->fts_info == FTS_D && holds_data(entry->fts_path))
             rv = skip_data(walk, entry);
+        else if (entry->fts_info == FTS_SL && should_follow(entry, root))
+            fts_set(walk, entry, FTS_FOLLOW);
         else if (!skipped)
             rv = pack_entry(entry, entry->fts_path + strlen(root) + 1, memory, out);
     }
@@ -196,16 +239,17 @@ static bool create(const struct entry *entry)
     return done;
 }
 
-static bool is_unchanged(const struct entry *entry, const struct stat *facts)
+static bool is_unchanged(const struct entry *entry)
 {
+    struct stat facts;
     if (entry->kind == ENTRY_FOLDER) return true;
     size_t size = entry->content.len + 1;
     char *memory = mem_alloc(size);
     struct slice content = {memory, entry->content.len};
-    bool same =
-        entry->kind == ENTRY_LINK
-            ? readlink(entry->path, memory, size) == (ssize_t)content.len
-            : S_ISREG(facts->st_mode) && small_file_read(entry->path, memory, size, &content);
+    bool same = entry->kind == ENTRY_LINK
+                    ? readlink(entry->path, memory, size) == (ssize_t)content.len
+                    : stat(entry->path, &facts) == 0 && S_ISREG(facts.st_mode) &&
+                          small_file_read(entry->path, memory, size, &content);
     same = same && slice_equal(content, entry->content);
     free(memory);
     return same;
@@ -226,7 +270,7 @@ int tree_unpack(struct slice tree, const char *dir, struct tree_counts *counts)
         bool exists = lstat(entry.path, &facts) == 0;
         if (!exists && !create(&entry))
             return cli_fail(EXIT_FAILED, "cannot create %s: %s", entry.path, strerror(errno));
-        bool differs = exists && !is_unchanged(&entry, &facts);
+        bool differs = exists && !is_unchanged(&entry);
         if (differs)
             fprintf(stderr, "parley: warning: kept %s, which differs from the backup's copy\n",
                     entry.path);

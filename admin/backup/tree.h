@@ -11,7 +11,8 @@
 enum { TREE_BYTES_MAX = 16 << 20 };
 
 /* Append an archive of `dir` to `out`. Special files, *.pid, *.log, data directories, search
- * indexes and backup folders are skipped. */
+ * indexes and backup folders are skipped. A link that leads out of `dir` is replaced with its
+ * target, or causes a warning. */
 MUST_CHECK int tree_pack(const char *dir, struct buf *out);
 
 struct tree_counts {

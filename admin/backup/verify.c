@@ -6,6 +6,7 @@
 
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
+#include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/series.h"
@@ -13,6 +14,7 @@
 #include "admin/backup/verified.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/size_text.h"
+#include "admin/cluster/backup_report.h"
 #include "admin/cluster/conditions.h"
 #include "admin/cold/check.h"
 
@@ -123,6 +125,8 @@ static int copies_verify(const struct backup_folder *folder, uint64_t number, st
         if (list_err != 0) return folder_fail(folder, folder->path, list_err);
         if (marked != number) return 0;
     }
+    /* In a bucket, one listing saves a request for the size of each copy. */
+    if (err == 0 && folder->remote != NULL) err = pool_has_copies(&pool, &(bool){false});
     int rv = err == 0 ? 0 : pool_fail(&pool, err);
     *out = (struct copies){.included = true, .count = inventory.count};
     for (size_t i = 0; i < inventory.count && (err == 0 || folder_is_damage(folder, err)); i++) {
@@ -164,19 +168,21 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
         rv = copies_verify(folder, backup->number, &copies, damaged);
     if (rv == 0 && options->record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
+    uint64_t omitted = omitted_count(folder, backup->number);
     output_result(
-        json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o}", "backup",
-                  (json_int_t)backup->number, "cluster",
-                  json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
-                  (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-                  files_count, "bytes", (json_int_t)bytes, "revocations_ms",
-                  (json_int_t)revocations_ms, "cold_records", json_of_uint(cold->check.records),
-                  "cold_checked", cold->checked, "objects", json_of_uint(copies.count)),
+        json_pack(
+            "{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o, s:o}", "backup",
+            (json_int_t)backup->number, "cluster", json_sprintf("%016" PRIx64, backup->cluster),
+            "time_ms", (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+            files_count, "bytes", (json_int_t)bytes, "revocations_ms", (json_int_t)revocations_ms,
+            "cold_records", json_of_uint(cold->check.records), "cold_checked", cold->checked,
+            "objects", json_of_uint(copies.count), "uploads_omitted", json_of_uint(omitted)),
         "backup %" PRIu64 " is intact: %" PRIu64
         " file%s, %.1f MB, with every write acknowledged before %s\n"
         "a restore will preserve deletions and revocations made before %s\n",
         backup->number, PLURAL(files_count), (double)bytes / 1e6, date_text(backup->time_ms, time),
         date_text(revocations_ms, revoked));
+    if (omitted > 0) output_text("it " BACKUP_OMITS, PLURAL(omitted));
     if (copies.included)
         output_text("it includes %" PRIu64 " S3 object%s, %s\n", PLURAL(copies.count),
                     SIZE_TEXT(copies.bytes));

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "admin/cluster/advice.h"
+#include "admin/cluster/backup_report.h"
 #include "admin/cluster/change.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cluster/group_report.h"
@@ -80,7 +81,7 @@ static void front_ends_print(const struct health_facts *facts)
 
 static void status_json(const struct survey *survey, const struct part_view *views, unsigned count,
                         const struct key_report *keys, const struct health_facts *facts,
-                        bool healthy)
+                        json_t *backups, bool healthy)
 {
     json_t *nodes = json_array();
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
@@ -95,12 +96,12 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         json_array_append_new(nodes, node);
     }
     char advice[ADVICE_BYTES];
-    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o}", "healthy", (int)healthy,
-                          "advice", advice_text(survey, advice), "level", (int)survey_level(survey),
-                          "nodes", nodes, "partitions", health_json(views, count),
-                          "encryption_at_rest", key_report_json(keys), "cold_problems",
-                          cold_nodes_problems(survey), "conditions", conditions_json(facts),
-                          "front_ends", front_ends_json(facts)));
+    output_json(json_pack(
+        "{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:O?}", "healthy", (int)healthy, "advice",
+        advice_text(survey, advice), "level", (int)survey_level(survey), "nodes", nodes,
+        "partitions", health_json(views, count), "encryption_at_rest", key_report_json(keys),
+        "cold_problems", cold_nodes_problems(survey), "conditions", conditions_json(facts),
+        "front_ends", front_ends_json(facts), "backups", backups));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -278,7 +279,7 @@ static void note_fault(void *healthy, const struct finding *finding)
 
 static void status_table(const struct survey *survey, const struct part_view *views, unsigned count,
                          const struct key_report *keys, const struct health_facts *facts,
-                         bool healthy)
+                         const json_t *backups, bool healthy)
 {
     char list[LIST_BYTES];
     unsigned led = 0;
@@ -320,6 +321,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
         printf("  %s: %s\n", views[p].words, list);
     }
     cold_nodes_print(survey);
+    backup_report_print(backups);
     command_print(survey, facts);
     for (unsigned i = 0; i < survey->cli->nodes_count; i++)
         if (change_describe(&survey->nodes[i], list)) printf("%s\n", list);
@@ -372,12 +374,13 @@ static int run(struct cli *cli)
     bool linked = count > 0 && views[partition_of(slice_str(HEALTH_STREAM), count)].leader != 0 &&
                   cli_open(cli, &link, false) == 0;
     if (linked) conditions_read_stored(cli, &link, &facts);
+    json_t *backups = linked && facts.reports != NULL ? backup_report_read(link.task) : NULL;
     bool healthy = true;
     conditions_check(&facts, note_fault, &healthy);
     if (output_is_json())
-        status_json(&survey, views, count, &keys, &facts, healthy);
+        status_json(&survey, views, count, &keys, &facts, backups, healthy);
     else
-        status_table(&survey, views, count, &keys, &facts, healthy);
+        status_table(&survey, views, count, &keys, &facts, backups, healthy);
     if (linked) cli_close(&link);
     key_report_free(&keys);
     survey_free(&survey);

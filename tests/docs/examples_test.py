@@ -66,8 +66,12 @@ class Examples(unittest.TestCase):
             self.check("configuration", "parley")
         self.check("monitoring")
         self.check("integrations", "parley")  # webhook_test.py runs curl.
-        for page in "authentication", "admin-console", "import-and-export", "backup-and-recovery", "upgrading":
+        for page in "authentication", "admin-console", "import-and-export", "upgrading":
             self.check(page)
+        (WORK / "parley.ini").rename(ETC / "parley.ini")
+        write_settings(ETC / "logd.ini", node=1)
+        with mock.patch.dict(os.environ, PARLEY_CONFIG=str(ETC / "parley.ini")):
+            self.check("backup-and-recovery")
 
     def test_keys_and_certificates(self) -> None:
         self.check("security")

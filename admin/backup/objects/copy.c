@@ -15,11 +15,13 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
 #include "admin/backup/objects/buckets.h"
+#include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/objects/uploads.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cold/reader.h"
+#include "log/base/level.h"
 
 struct copier {
     struct object_copy *copy;
@@ -130,15 +132,21 @@ static void add_unchanged(struct copier *copier, const struct inventory *old)
     }
 }
 
+static int list_changed_uploads(struct copier *copier)
+{
+    for (unsigned i = 0; i < copier->copy->backup->parts_count; i++) {
+        struct client_changed walk = {.part = (part_t)i, .since = previous_end(copier, i)};
+        int err = db_changed(copier->task, &walk, add_upload, copier);
+        if (err != 0) return cluster_fail(err);
+    }
+    return 0;
+}
+
 static int list_needed(struct copier *copier)
 {
     struct inventory old = {0};
     int rv = load_previous(copier, &old);
-    for (unsigned i = 0; i < copier->copy->backup->parts_count && rv == 0; i++) {
-        struct client_changed walk = {.part = (part_t)i, .since = previous_end(copier, i)};
-        int err = db_changed(copier->task, &walk, add_upload, copier);
-        if (err != 0) rv = cluster_fail(err);
-    }
+    if (rv == 0) rv = list_changed_uploads(copier);
     if (rv == 0) rv = visit_pieces(copier, copier->copy->quick, add_piece);
     add_unchanged(copier, &old);
     inventory_sort(&copier->needed);
@@ -343,4 +351,40 @@ int object_copy_run(struct object_copy *copy)
     buf_free(&copier.changed_files);
     free(copier.needed.entries);
     return rv;
+}
+
+/* ---- counting instead of copying ---- */
+
+/* Start from the previous backup's list, if that backup counted its uploads too. */
+static void load_omitted(struct copier *copier, struct inventory *out)
+{
+    const struct backup_folder *folder = copier->copy->folder;
+    uint64_t number = copier->copy->previous, marked;
+    if (folder_newest_file(folder, folder->path, INVENTORY_MARKER_SUFFIX, number, &marked) == 0 &&
+        marked != number &&
+        backup_load(folder->env, folder->path, &folder->key, number, &copier->previous) == 0 &&
+        copier->previous.level >= LEVEL_JOB_REPORTS && omitted_load(folder, number, out) == 0)
+        return;
+    copier->previous.number = 0;
+    out->count = 0;
+}
+
+int object_copy_omit(struct object_copy *copy)
+{
+    struct copier copier = {.copy = copy, .task = copy->folder->link->task};
+    struct inventory old = {0};
+    bool saves = copy->backup->level >= LEVEL_JOB_REPORTS;
+    if (copy->quick && !saves) return 0;
+    if (copy->quick) load_omitted(&copier, &old);
+    int rv = list_changed_uploads(&copier);
+    add_unchanged(&copier, &old);
+    inventory_sort(&copier.needed);
+    copy->omitted_count = copier.needed.count;
+    int err =
+        rv == 0 && saves ? omitted_save(copy->folder, copy->backup->number, &copier.needed) : 0;
+    backup_free(&copier.previous);
+    buf_free(&copier.changed_files);
+    free(copier.needed.entries);
+    free(old.entries);
+    return err != 0 ? folder_fail(copy->folder, copy->folder->path, err) : rv;
 }

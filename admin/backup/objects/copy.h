@@ -19,12 +19,15 @@ struct object_copy {
     int (*admit)(void *arg, uint64_t bytes);
     void *arg;
 
-    uint64_t count, copied_count, copied_bytes;
+    uint64_t count, copied_count, copied_bytes, omitted_count;
 };
 
 /* Copy the objects that are not yet in the backup folder (see pool.h), and save the list of objects
  * that this backup needs. Returns 0, or an exit code after printing an error. The rest of the
  * backup is usable even after an error. */
 MUST_CHECK int object_copy_run(struct object_copy *copy);
+/* Copy nothing, but count the uploads that the backup therefore lacks (omitted.h). Below cluster
+ * level 13, a quick backup does not count them. Returns like object_copy_run. */
+MUST_CHECK int object_copy_omit(struct object_copy *copy);
 
 #endif /* ADMIN_BACKUP_OBJECTS_COPY_H_ */

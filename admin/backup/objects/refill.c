@@ -3,12 +3,14 @@
 
 #include <stdlib.h>
 
+#include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/uploads.h"
 #include "admin/backup/series.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/machine.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
+#include "admin/cluster/backup_report.h"
 #include "admin/cold/reader.h"
 #include "chatd/files/remove.h"
 
@@ -208,6 +210,16 @@ static void warn_of_skipped(struct refill *refill, const char *dir, uint64_t num
                 refill->active ? "a bucket is missing from the settings" : "no buckets were named");
 }
 
+static void warn_of_omitted(const struct backup_folder *folder)
+{
+    struct backup_numbers numbers;
+    if (backup_numbers(folder->env, folder->path, &numbers) != 0) return;
+    uint64_t count = omitted_count(folder, numbers.list);
+    if (count > 0)
+        fprintf(stderr, "parley: warning: backup %" PRIu64 " " BACKUP_OMITS, numbers.list,
+                PLURAL(count));
+}
+
 int refill_open(struct refill *refill, const struct backup_folder *folder, const char *settings)
 {
     uint64_t number;
@@ -216,6 +228,7 @@ int refill_open(struct refill *refill, const struct backup_folder *folder, const
     if (folder->env == NULL) return 0;
     int err = folder_newest_file(folder, folder->path, INVENTORY_SUFFIX, UINT64_MAX, &number);
     if (err != 0) return folder_fail(folder, folder->path, err);
+    warn_of_omitted(folder);
     pool_init(&refill->pool, folder);
     /* If this folder has no inventory, look in the pool anyway. A restore needs no inventory, and
      * can use objects that another month's backups copied. */

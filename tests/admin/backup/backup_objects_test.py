@@ -74,6 +74,17 @@ class Objects(MonthlyCase):
     def forget(self, folder="backups"):
         return self.parley("backup", "forget", folder, *KEY, "--keep-last", 1, "--json").ok().json["objects_deleted"]
 
+    def test_uploads_that_are_left_out_are_counted(self):
+        self.attach(b"copied")
+        self.back_up().ok()
+        for count in 2, 3:
+            self.attach(b"left out" * count)
+            self.parley("backup", "backups", "--monthly", "--quick", *KEY).want("backup", 0, f"out {count} uploads")
+        self.forget()
+        self.assertEqual(len(list(Path("backups").glob("*/*.omitted"))), 1)
+        for result in self.verify(), self.parley("status"), self.restore("backups", *KEY):
+            self.assertIn("leaves out 3 uploads", result.out)
+
     def test_one_chat_is_restored_from_the_copies(self):
         ana, chat, messages = self.make_cold_history()
         self.alice.do("chat.join", c=chat)

@@ -131,6 +131,9 @@ def check_agent(first, second, third):
     first.run("systemctl start parley-backup")
     third.run("systemctl start parley-backup")
     assert "full" not in first.run("systemctl start parley-backup")
+    for machine in first, third:
+        expect(machine.run("cd /var/backups; mv parley unmounted; parley backup", 1), "repository in", "is gone")
+        machine.run("cd /var/backups; mv -T unmounted parley; parley backup")
 
 
 def check_replacement(first, second, third):

@@ -117,7 +117,7 @@ def check_renewal(machine, trust, browser, chat):
 
 def check_backups(machine):
     step("backups are made, verified and pruned")
-    machine.run("cd /var/backups/parley; systemctl start parley-backup; month=$(ls | tail -n 1); "
+    machine.run("cd /var/backups/parley; systemctl start parley-backup; month=$(ls -d 2* | tail -n 1); "
                 "for old in 2001-01 2001-02 2001-01.kept; do cp -a $month $old; done")
     machine.run("systemctl start parley-backup-revocations")
     machine.run("cd /etc/parley; mv backup.key key; openssl rand -hex 32 >backup.key")

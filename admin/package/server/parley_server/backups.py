@@ -4,9 +4,9 @@ import re
 import secrets
 from pathlib import Path
 
-from .files import change, daemon_settings, read, values, write
+from .files import change, daemon_settings, read, saved, values, write
 from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, DEFAULT_BACKUPS, ETC
-from .system import Failure, run, show, systemctl
+from .system import attempt, run, show, systemctl
 
 BACKUP_TIMERS = ["parley-backup.timer", "parley-backup-revocations.timer", "parley-backup-verify.timer"]
 S3_OPTIONS = ["--s3-endpoint", "--s3-region", "--s3-login", "--outbound-proxy", "--outbound-proxy-login"]
@@ -43,6 +43,8 @@ def configure_backups(options: argparse.Namespace) -> None:
             write(BACKUP_KEY, secrets.token_hex(32) + "\n")
         write(BACKUP_SETTINGS, f"PARLEY_BACKUP_DIR={DEFAULT_BACKUPS}\nPARLEY_BACKUP_OPTIONS=--key {BACKUP_KEY}\n"
                                "PARLEY_BACKUP_QUICK=1\nPARLEY_BACKUP_MONTHS=2\n")
+        if options.backup_dir:  # The default folder shares the data's disk, where the objects may not fit.
+            change(BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [str(ETC)]})
     if "--key" in backup_setting("OPTIONS") and not values(BACKUP_SETTINGS, "PARLEY_BACKUP_SETTINGS"):
         change(BACKUP_SETTINGS, {"PARLEY_BACKUP_SETTINGS": [str(ETC)]})
     folder = options.backup_dir or backup_setting("DIR")
@@ -72,19 +74,25 @@ def warn_of_files_without_backup() -> None:
             print(f"Warning: {settings} names {path}, but backups include only {ETC}. {advice}")
 
 
-def start_backups() -> None:
+def init_repository(*, take_over: bool) -> None:
+    """A folder that cannot become a repository may still take backups, so the next backup decides."""
+    done = attempt("parley", "backup", "init", *(["--take-over"] if take_over else []))
+    if done.returncode != 0:
+        print(f"Warning: `parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}")
+
+
+def start_backups(*, as_repository: bool) -> None:
     # The timers' jobs take the same lock as the backup.
     run("systemctl", "stop", *BACKUP_TIMERS, "parley-backup-revocations", "parley-backup-verify")
     try:
+        if as_repository:
+            init_repository(take_over=bool(saved("rebuilding")))
         systemctl("start", "parley-backup")
     finally:
         systemctl("enable", "--now", *BACKUP_TIMERS)
 
 
 def prune(options: argparse.Namespace) -> None:
-    months, folder = backup_setting("MONTHS"), backup_setting("DIR")
-    if not months or backup_setting("KEEP") or not folder.startswith("/"):
-        return
-    if not re.fullmatch("[1-9][0-9]*", months):
-        raise Failure(f"{BACKUP_SETTINGS}: PARLEY_BACKUP_MONTHS={months}: expected a number of months, at least 1")
-    show("parley", "backup", "forget", folder, "--keep-months", months, *backup_setting("OPTIONS").split())
+    """The verification service applies PARLEY_BACKUP_KEEP itself. `parley` validates the file before it deletes."""
+    if backup_setting("MONTHS") and not backup_setting("KEEP") and backup_setting("DIR").startswith("/"):
+        show("env", f"PARLEY_CONFIG={ETC}/parley.ini", "parley", "backup", "forget")

@@ -163,7 +163,7 @@ def setup(options: argparse.Namespace) -> None:
     host = options.host or saved("host")
     systemctl("enable", "--now", "chatd")
     print("Parley is running.")
-    start_backups()
+    start_backups(as_repository=status.level >= LEVEL_VAULT)
     backups = backup_setting("DIR")
     print(f"Backups go to {backups} every hour, and are verified every night.")
     start_https(options, host)

@@ -1,0 +1,321 @@
+/* admin/backup/repository/init.c -- parley backup init: create, change or take over a repository.
+ *
+ * The command writes the key, the identity, the cluster's record and backup.env, in that order, so
+ * the timers switch only to a folder that works. After an interruption, run it again. */
+#include <openssl/rand.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "admin/backup/repository/env_file.h"
+#include "admin/backup/repository/erasure.h"
+#include "admin/backup/repository/repository.h"
+#include "admin/backup/scheduled.h"
+#include "admin/cli/machine.h"
+#include "admin/cli/survey.h"
+#include "admin/cluster/advice.h"
+#include "chatd/db/cluster.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+#define KEY_FILE "backup.key"
+#define DEFAULT_RULES "--keep-hourly 48 --keep-daily 30"
+#define SPECIAL "\t\r\n\"'\\#;*?" /* systemd or the timers' shell would interpret these. */
+
+struct init_options {
+    struct thinning_rules rules;
+    bool no_settings, no_objects, take_over;
+    struct folder_options folder;
+};
+
+static const struct command_option OPTIONS[] = {
+    {OPTION_GROUP(init_options, rules, THINNING_OPTIONS)},
+    {"no-settings", NULL, "Leave out this machine's settings and secrets",
+     OPTION_FLAG(init_options, no_settings)},
+    {"no-objects", NULL, "Leave out cold history and uploads that are stored in S3",
+     OPTION_FLAG(init_options, no_objects)},
+    {"take-over", NULL,
+     "Use the folder even if it belongs to another cluster, as after a restore, or has lost its "
+     "backups",
+     OPTION_FLAG(init_options, take_over)},
+    {OPTION_GROUP(init_options, folder, FOLDER_OPTIONS)},
+    {0},
+};
+
+struct init {
+    struct task *task;
+    struct init_options options;
+    bool named; /* FOLDER was given. */
+    bool needs_new_key;
+    char default_key[CLI_PATH_BYTES];
+    struct backup_folder folder;
+    struct repository repository;
+    uint64_t last_writer; /* The cluster that made the folder's newest backup, or 0. */
+    json_t *changes;      /* For backup.env. */
+};
+
+/* ---- checking ---- */
+
+static int connect_to_own(struct cli *cli)
+{
+    struct survey survey;
+    int rv = machine_require_own(cli, "this machine cannot schedule its backups");
+    if (rv == 0) rv = survey_one_cluster(cli, &survey);
+    if (rv != 0) return rv;
+    bool restoring = survey.restoring;
+    survey_free(&survey);
+    rv = restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
+    if (rv != 0 || client_level(cli->link->client) >= LEVEL_JOB_REPORTS) return rv;
+    return cli_fail(EXIT_FAILED,
+                    "a repository needs cluster level %d: run `parley cluster upgrade` first",
+                    LEVEL_JOB_REPORTS);
+}
+
+static int open_folder(struct init *init, struct cli_link *link, const char *name)
+{
+    struct folder_options *options = &init->options.folder, scheduled = *options;
+    const char *dir = scheduled_setting(init->task, "DIR");
+    if (name == NULL) name = dir;
+    if (name[0] == '\0')
+        return cli_fail(EXIT_USAGE, "pass the FOLDER for the backups, or s3://BUCKET/NAME");
+    scheduled_options(init->task, name, options);
+    scheduled_options(init->task, dir, &scheduled);
+    options->key = scheduled.key;
+    if (options->key[0] == '\0' && init->named) {
+        options->key = machine_path(KEY_FILE, init->default_key);
+        init->needs_new_key = !machine_has(KEY_FILE);
+    }
+    int rv = folder_locate(options, link, name, &init->folder);
+    if (rv == 0 && options->key[0] != '\0' && !init->needs_new_key)
+        rv = folder_use_key(&init->folder, options->key);
+    return rv != 0 ? rv : repository_load(&init->folder, &init->repository);
+}
+
+/* Reading the newest backup also checks the key. */
+static int find_last_writer(struct init *init)
+{
+    struct backup_folder month = init->folder;
+    struct series series = {0};
+    struct backup newest = {0};
+    uint64_t damaged;
+    if (month.remote == NULL && access(month.path, F_OK) != 0) return 0;
+    int rv = series_list_all(&month, &series);
+    if (rv == 0) rv = folder_readable(&month, 0, &newest, &damaged);
+    if (rv == 0 && newest.number != 0)
+        rv = cli_fail(EXIT_FAILED,
+                      "%s has backups that were made without --monthly: use another folder",
+                      month.path);
+    for (size_t i = series.count; rv == 0 && newest.number == 0 && i-- > 0;) {
+        if (series_is_set_aside(series.names[i])) continue;
+        folder_enter(&month, series.names[i]);
+        rv = folder_readable(&month, 0, &newest, &damaged);
+    }
+    init->last_writer = newest.cluster;
+    backup_free(&newest);
+    free(series.names);
+    return rv;
+}
+
+static int check_owner(const struct init *init)
+{
+    const char *path = init->folder.path;
+    if (init->needs_new_key && (init->last_writer != 0 || init->repository.generation > 0))
+        return cli_fail(EXIT_FAILED, "%s has backups without a key: use another folder", path);
+    if (init->options.take_over) return 0;
+    if (init->repository.generation == 0 && init->last_writer != 0 &&
+        init->last_writer != client_cluster(init->task->client))
+        return cli_fail(EXIT_FAILED,
+                        "%s contains backups of another cluster (%016" PRIx64
+                        "). If this cluster replaces that one, add --take-over",
+                        path, init->last_writer);
+    return repository_check(&init->folder, &init->repository, REPOSITORY_A_BACKUP);
+}
+
+/* ---- planning backup.env ---- */
+
+static void set(struct init *init, const char *name, const char *value)
+{
+    json_object_set_new(init->changes, name, json_string_nocheck(value));
+}
+
+static int check_characters(const char *value, const char *forbidden)
+{
+    const char *found = strpbrk(value, forbidden);
+    return found == NULL
+               ? 0
+               : cli_fail(EXIT_USAGE, "%s: the timers cannot use a name that contains '%c'", value,
+                          *found);
+}
+
+/* Append the scheduled options that are not about the folder, such as --nodes. */
+static void add_other_options(struct task *task, struct buf *out)
+{
+    char *words = mem_string(slice_str(scheduled_setting(task, "OPTIONS"))), *rest;
+    for (char *word = strtok_r(words, " \t", &rest); word != NULL;
+         word = strtok_r(NULL, " \t", &rest)) {
+        void *field;
+        if (!starts_with(word, "--") ||
+            command_options_find(FOLDER_OPTIONS, &(struct folder_options){0}, word, &field) == NULL)
+            buf_printf(out, " %s", word);
+        else if (strchr(word, '=') == NULL)
+            (void)strtok_r(NULL, " \t", &rest);
+    }
+    free(words);
+}
+
+static const char *value_of(const struct folder_options *options,
+                            const struct command_option *option)
+{
+    return *(const char *const *)((const char *)options + option->offset);
+}
+
+static int plan_place(struct init *init, const struct folder_options *given)
+{
+    char path[CLI_PATH_BYTES];
+    struct buf *words = task_buf(init->task);
+    bool changed = init->named;
+    for (const struct command_option *option = FOLDER_OPTIONS; option->name != NULL; option++) {
+        const char *value = value_of(&init->options.folder, option);
+        bool is_file = strcmp(option->value, "FILE") == 0;
+        if (value[0] == '\0') continue;
+        int rv = is_file ? cli_absolute(value, path) : 0;
+        if (rv == 0) rv = check_characters(is_file ? path : value, SPECIAL " ");
+        if (rv != 0) return rv;
+        buf_printf(words, " --%s %s", option->name, is_file ? path : value);
+        changed |= value_of(given, option)[0] != '\0';
+    }
+    if (!changed) return 0;
+    add_other_options(init->task, words);
+    buf_u8(words, 0);
+    set(init, "DIR", init->folder.path);
+    set(init, "OPTIONS", (const char *)words->data + 1);
+    return check_characters(init->folder.path, SPECIAL);
+}
+
+/* A variable that is empty was declined earlier, and stays so. */
+static void plan_contents(struct init *init)
+{
+    char dir[CLI_PATH_BYTES];
+    const json_t *old = backup_env_read(init->task).values;
+    bool has_daemon = machine_has("logd.ini") || machine_has("chatd.ini");
+    machine_path("", dir);
+    if (init->named && json_object_get(old, "QUICK") == NULL) set(init, "QUICK", "yes");
+    if (init->named && json_object_get(old, "SETTINGS") == NULL) set(init, "SETTINGS", dir);
+    if (init->named && json_object_get(old, "OBJECTS") == NULL && has_daemon)
+        set(init, "OBJECTS", dir);
+    if (init->options.no_settings) set(init, "SETTINGS", "");
+    if (init->options.no_objects) set(init, "OBJECTS", "");
+}
+
+/* Existing backups never get the default rules, or those of another folder, which could delete
+ * them. */
+static int plan_rules(struct init *init)
+{
+    struct thinning_rules *rules = &init->options.rules;
+    bool is_new = init->last_writer == 0 && init->repository.generation == 0;
+    if (!thinning_has_rules(rules)) {
+        bool same = scheduled_is_folder(init->task, init->folder.path);
+        if ((same || is_new) && !scheduled_rules(init->task, rules))
+            return cli_fail(EXIT_FAILED, SCHEDULED_INVALID_RULES);
+        if (same && !(is_new && init->named)) return 0;
+        if (!thinning_has_rules(rules))
+            (void)!thinning_parse(is_new ? DEFAULT_RULES : init->repository.keep, rules);
+    }
+    set(init, "KEEP", thinning_text(init->task, rules));
+    if (scheduled_setting(init->task, "MONTHS")[0] != '\0') set(init, "MONTHS", "");
+    return 0;
+}
+
+/* ---- writing ---- */
+
+static int create_key(struct init *init)
+{
+    uint8_t secret[SEALED_KEY_BYTES];
+    char text[2 * sizeof(secret) + 1];
+    CHECK(RAND_bytes(secret, sizeof(secret)) == 1);
+    hex_encode(secret, sizeof(secret), text);
+    text[sizeof(text) - 1] = '\n';
+    int rv = backup_env_write_private(init->task, KEY_FILE, (struct slice){text, sizeof(text)});
+    return rv != 0 ? rv : folder_use_key(&init->folder, init->default_key);
+}
+
+static int save_identity(struct init *init)
+{
+    const struct repository old = init->repository;
+    struct repository *new = &init->repository;
+    if (new->id == 0) new->id = env_random(init->task->env) >> 1 | 1;
+    new->cluster = client_cluster(init->task->client);
+    new->keep = thinning_text(init->task, &init->options.rules);
+    bool owned = old.cluster == new->cluster;
+    int rv = owned && strcmp(old.keep, new->keep) == 0 ? 0 : repository_save(&init->folder, new);
+    if (rv != 0 || (owned && init->last_writer != 0 && !init->options.take_over)) return rv;
+    int err = repository_record(&init->folder, new, true, json_object());
+    return err == 0 ? 0
+                    : cli_fail(EXIT_FAILED, "cannot record the repository in the cluster: %s",
+                               err_text(err));
+}
+
+static int print_result(const struct init *init)
+{
+    const char *key = init->options.folder.key, *keep = init->repository.keep;
+    bool settings = scheduled_setting(init->task, "SETTINGS")[0] != '\0';
+    bool objects = scheduled_setting(init->task, "OBJECTS")[0] != '\0';
+    json_t *result = db_json(init->task, json_pack("{s:o, s:o, s:s, s:b, s:b}", "folder",
+                                                   json_of_text(slice_str(init->folder.path)),
+                                                   "key", json_of_text(slice_str(key)), "keep",
+                                                   keep, "settings", settings, "objects", objects));
+    int rv = erasure_forecast(&init->folder, &init->options.rules, true, result);
+    if (rv != 0) return rv;
+    output_result(json_incref(result),
+                  "%s is the repository of cluster %016" PRIx64
+                  "\n"
+                  "settings: %s; S3 objects: %s\n"
+                  "retention: %s\n"
+                  "%s\n",
+                  init->folder.path, init->repository.cluster, settings ? "included" : "left out",
+                  objects ? "included" : "left out",
+                  keep[0] != '\0' ? keep : "all backups are kept",
+                  json_string_value(json_object_get(result, "erasure")));
+    if (key[0] != '\0')
+        output_text("copy %s to a safe place: you cannot restore without it\n", key);
+    return 0;
+}
+
+static int run(struct cli *cli)
+{
+    const struct init_options *given = cli->options;
+    int rv = connect_to_own(cli);
+    if (rv != 0) return rv;
+    struct init init = {.task = cli->link->task,
+                        .options = *given,
+                        .named = cli->words[0] != NULL,
+                        .changes = db_json(cli->link->task, json_object())};
+    init.options.folder.writes = true;
+    rv = scheduled_validate(init.task, NULL);
+    if (rv == 0) rv = open_folder(&init, cli->link, cli->words[0]);
+    if (rv == 0) rv = find_last_writer(&init);
+    if (rv == 0) rv = check_owner(&init);
+    if (rv == 0) rv = plan_place(&init, &given->folder);
+    if (rv == 0) rv = plan_rules(&init);
+    if (rv == 0) plan_contents(&init);
+    if (rv == 0 && init.needs_new_key) rv = create_key(&init);
+    if (rv == 0) rv = save_identity(&init);
+    if (rv == 0) rv = backup_env_change(init.task, init.changes);
+    if (rv == 0) rv = print_result(&init);
+    folder_close(&init.folder);
+    return rv;
+}
+
+const struct command COMMAND_BACKUP_INIT = {
+    .name = "backup init",
+    .arguments = "[FOLDER]",
+    .summary = "Set up the repository that holds this cluster's backups",
+    .details =
+        "FOLDER may be s3://BUCKET/NAME. The command saves its options in /etc/parley/backup.env "
+        "for the other backup commands and the timers. The default key is /etc/parley/backup.key, "
+        "which is created if necessary. A new repository's default retention is " DEFAULT_RULES
+        ". Without FOLDER, only the options that you pass change.",
+    .example = "parley backup init /backup --keep-daily 30 --keep-monthly 12",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(init_options, OPTIONS),
+    .run = run,
+};

@@ -1,0 +1,198 @@
+/* admin/backup/repository/repository.c -- see repository.h. */
+#include "admin/backup/repository/repository.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "admin/backup/series.h"
+#include "admin/cli/dates.h"
+#include "admin/cluster/backup_report.h"
+#include "chatd/health/facts.h"
+#include "chatd/health/records.h"
+#include "log/base/pack.h"
+
+#define SUFFIX ".identity"
+#define TAKE_OVER "`parley backup init --take-over`"
+
+enum { VERSION = 1, FILE_BYTES_MAX = 4096, KEEP_BYTES_MAX = 1024 };
+
+/* ---- in the folder ---- */
+
+static const char *path_in(const struct backup_folder *folder, const char *name)
+{
+    return task_format(folder->link->task, "%.*s%s", (int)folder->root_len, folder->path, name)
+        .data;
+}
+
+static int find_newest(const struct backup_folder *folder, uint64_t *generation)
+{
+    int err =
+        folder_newest_file(folder, path_in(folder, "/repository"), SUFFIX, UINT64_MAX, generation);
+    return err == ERR_NOT_FOUND || err == ERR_NOT_DIR ? 0 : err;
+}
+
+bool repository_exists(const struct backup_folder *folder)
+{
+    uint64_t generation;
+    return find_newest(folder, &generation) == 0 && generation > 0;
+}
+
+static int decode(struct task *task, struct slice bytes, struct repository *out)
+{
+    struct reader r = reader_of(bytes);
+    if (read_u32(&r) > VERSION) return ERR_VERSION;
+    uint64_t id = read_u64(&r), cluster = read_u64(&r);
+    struct slice keep = read_slice(&r, KEEP_BYTES_MAX);
+    if (!reader_done(&r)) return ERR_CORRUPT;
+    out->id = id;
+    out->cluster = cluster;
+    out->keep = task_format(task, "%.*s", (int)keep.len, (const char *)keep.data).data;
+    return 0;
+}
+
+int repository_load(const struct backup_folder *folder, struct repository *out)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct buf *bytes = task_buf(folder->link->task);
+    *out = (struct repository){.keep = ""};
+    int err = find_newest(folder, &out->generation);
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    if (out->generation == 0) return 0;
+    folder_file_path(path, path_in(folder, "/repository"), out->generation, SUFFIX);
+    err = backup_file_load(folder->env, path, &folder->named_key, FILE_BYTES_MAX, bytes);
+    if (err == 0) err = decode(folder->link->task, buf_bytes(bytes), out);
+    return err == 0 || folder_is_damage(folder, err) ? 0 : folder_fail(folder, path, err);
+}
+
+int repository_save(const struct backup_folder *folder, struct repository *repository)
+{
+    char path[BACKUP_PATH_BYTES];
+    const char *dir = path_in(folder, "/repository");
+    struct buf *bytes = task_buf(folder->link->task);
+    buf_u32(bytes, VERSION);
+    buf_u64(bytes, repository->id);
+    buf_u64(bytes, repository->cluster);
+    buf_slice(bytes, slice_str(repository->keep));
+    folder_file_path(path, dir, ++repository->generation, SUFFIX);
+    int err = env_dir_make(folder->env, path_in(folder, ""));
+    if (err == 0) err = env_dir_make(folder->env, dir);
+    if (err == 0)
+        err = backup_file_save(folder->env, dir, path, &folder->named_key, buf_bytes(bytes));
+    return err == 0 ? 0 : folder_fail(folder, folder->path, err);
+}
+
+/* ---- in the cluster ---- */
+
+/* Return the name of the folder's record, or with `shared`, the name that it has as a network
+ * mount. `host` is set for a local folder. It is part of the name, because cloned machines may have
+ * the same id. */
+static const char *record_name(const struct backup_folder *folder, bool shared,
+                               char host[HOST_NAME_MAX + 1])
+{
+    struct backup_folder root = *folder;
+    root.path[root.root_len] = '\0';
+    uint64_t id = hash64(slice_str(root.path));
+    memset(host, 0, HOST_NAME_MAX + 1);
+    if (!shared && folder_id(&root) != id) {
+        (void)gethostname(host, HOST_NAME_MAX);
+        id = hash64_seed(slice_str(host), folder_id(&root));
+    }
+    return task_format(folder->link->task, "%016" PRIx64, id).data;
+}
+
+static int delete_oldest_record(struct task *task)
+{
+    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
+    const char *name, *oldest = NULL;
+    json_object_foreach(all, name, record)
+    {
+        if (oldest == NULL || health_number(record, "updated_ms") <
+                                  health_number(json_object_get(all, oldest), "updated_ms"))
+            oldest = name;
+    }
+    return oldest == NULL ? ERR_NO_LEADER : record_write(task, RECORD_BACKUP_FOLDER, oldest, NULL);
+}
+
+int repository_record(const struct backup_folder *folder, const struct repository *repository,
+                      bool monthly, json_t *facts)
+{
+    char host[HOST_NAME_MAX + 1];
+    struct task *task = folder->link->task;
+    const char *name = record_name(folder, false, host);
+    if (!monthly) name = "other";
+    json_object_update_new(
+        db_json(task, facts),
+        json_pack("{s:o, s:o, s:o, s:o, s:I}", "folder",
+                  json_of_text(slice_str(path_in(folder, ""))), "host",
+                  json_of_text(slice_str(host)), "cluster",
+                  json_of_uint(client_cluster(task->client)), "repository",
+                  json_of_uint(repository->id), "updated_ms", (json_int_t)env_wall_ms(task->env)));
+    int err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
+    if (err == ERR_TOO_BIG && (err = delete_oldest_record(task)) == 0)
+        err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
+    return err;
+}
+
+/* ---- comparing the two ---- */
+
+static int check_contents(const struct backup_folder *folder, enum repository_expect expect,
+                          int64_t time_ms)
+{
+    char time[DATE_TEXT_BYTES];
+    struct backup_folder month = *folder;
+    struct series series;
+    int rv = series_list_all(folder, &series);
+    bool found = expect == REPOSITORY_A_MONTH && series.count > 0;
+    for (size_t i = series.count; rv == 0 && !found && i-- > 0;) {
+        struct backup_numbers numbers = {0};
+        folder_enter(&month, series.names[i]);
+        int err = backup_numbers(month.env, month.path, &numbers);
+        if (err != 0 && err != ERR_NOT_DIR) rv = folder_fail(&month, month.path, err);
+        found = numbers.list > 0;
+    }
+    free(series.names);
+    if (rv != 0 || found) return rv;
+    return cli_fail(EXIT_FAILED,
+                    "the backups in %s are gone, although one was made there at %s. Check that the "
+                    "right disk is mounted. To start again without them, run `parley backup` once "
+                    "with --monthly --new-folder",
+                    folder->path, date_text(time_ms, time));
+}
+
+int repository_check(const struct backup_folder *folder, const struct repository *repository,
+                     enum repository_expect expect)
+{
+    char host[HOST_NAME_MAX + 1];
+    uint64_t cluster = client_cluster(folder->link->client);
+    if (repository->generation > 0 && repository->id == 0)
+        return cli_fail(EXIT_FAILED,
+                        "the identity of the repository %s is damaged. If it belongs to this "
+                        "cluster, run " TAKE_OVER,
+                        folder->path);
+    if (repository->generation > 0 && repository->cluster != cluster)
+        return cli_fail(EXIT_FAILED,
+                        "the repository %s belongs to another cluster (%016" PRIx64
+                        "). If this cluster replaces that one, as after a restore, run " TAKE_OVER,
+                        folder->path, repository->cluster);
+    const json_t *all = records_read(folder->link->task, HEALTH_STREAM, RECORD_BACKUP_FOLDER);
+    if (all == NULL)
+        return cli_fail(EXIT_FAILED,
+                        "cannot read the cluster's record of its backups: check `parley status`");
+    /* A network mount that is missing looks like a local folder. */
+    const json_t *record = json_object_get(all, record_name(folder, false, host));
+    const json_t *mount = json_object_get(all, record_name(folder, true, host));
+    if (health_number(mount, "updated_ms") > health_number(record, "updated_ms")) record = mount;
+    uint64_t id = (uint64_t)health_number(record, "repository");
+    if (id != 0 && id != repository->id)
+        return cli_fail(EXIT_FAILED,
+                        "the repository in %s is gone%s. Check that the right disk is mounted. To "
+                        "continue without it, run " TAKE_OVER,
+                        folder->path,
+                        repository->id != 0 ? ", and another one is in its place" : "");
+    int64_t time_ms = health_number(record, "time_ms");
+    if (expect == REPOSITORY_ANYTHING || time_ms == 0 ||
+        (uint64_t)health_number(record, "cluster") != cluster)
+        return 0;
+    return check_contents(folder, expect, time_ms);
+}

@@ -1,0 +1,34 @@
+/* admin/backup/series_find.c -- opens the subfolder that has a backup; see series.h. */
+#include <stdlib.h>
+
+#include "admin/backup/scheduled.h"
+#include "admin/backup/series.h"
+
+/* Set *found if the folder has a backup from `until_ms` or earlier. A damaged manifest counts as a
+ * backup, so that the damage gets reported later. */
+static int has_backup(const struct backup_folder *folder, int64_t until_ms, bool *found)
+{
+    struct backup backup;
+    uint64_t damaged;
+    int rv = folder_readable(folder, until_ms, &backup, &damaged);
+    *found = rv == 0 && (backup.number != 0 || damaged != 0);
+    if (rv == 0) backup_free(&backup);
+    return rv;
+}
+
+int series_find(const struct folder_options *options, struct cli_link *link, const char *name,
+                int64_t until_ms, struct backup_folder *out)
+{
+    struct series series = {0};
+    bool found = false;
+    int rv = folder_find(options, link, name, out);
+    if (rv == 0) rv = series_list(out, &series);
+    for (size_t i = series.count; rv == 0 && !found && i-- > 0;) {
+        folder_enter(out, series.names[i]);
+        rv = has_backup(out, until_ms, &found);
+    }
+    if (found) output_note("parley: using %s\n", out->path);
+    if (rv == 0 && !found && series.count > 0) folder_enter(out, NULL);
+    free(series.names);
+    return rv;
+}

@@ -1,0 +1,54 @@
+/* admin/cluster/backup_report.c -- see backup_report.h. */
+#include "admin/cluster/backup_report.h"
+
+#include "admin/cli/dates.h"
+#include "chatd/health/facts.h"
+#include "chatd/health/records.h"
+#include "chatd/proto/json.h"
+
+/* A folder is no longer in use once another one has a backup that is this much newer. */
+enum { UNUSED_MS = 8 * 24 * 3600 * 1000 };
+
+json_t *backup_report_read(struct task *task)
+{
+    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
+    json_t *backups = db_json(task, json_array());
+    const char *name;
+    int64_t newest_ms = 0;
+    json_object_foreach(all, name, record)
+    {
+        if ((uint64_t)health_number(record, "cluster") != client_cluster(task->client))
+            json_object_clear(record);
+        int64_t time_ms = health_number(record, "time_ms");
+        if (time_ms > newest_ms && time_ms <= env_wall_ms(task->env)) newest_ms = time_ms;
+    }
+    json_object_foreach(all, name, record)
+    {
+        int64_t time_ms = health_number(record, "time_ms");
+        json_object_del(record, "cluster");
+        json_object_del(record, "updated_ms");
+        json_object_del(record, "repository");
+        if (time_ms > 0 && time_ms > newest_ms - UNUSED_MS) json_array_append(backups, record);
+    }
+    return backups;
+}
+
+void backup_report_print(const json_t *backups)
+{
+    char time[DATE_TEXT_BYTES];
+    for (size_t i = 0; i < json_array_size(backups); i++) {
+        const json_t *backup = json_array_get(backups, i);
+        struct slice host = json_member_slice(backup, "host");
+        int64_t omitted = health_number(backup, "uploads_omitted");
+        printf("last backup: %s, in ", date_text(health_number(backup, "time_ms"), time));
+        output_escaped(json_member_slice(backup, "folder"));
+        if (host.len > 0) printf(" on ");
+        output_escaped(host);
+        printf("\n  ");
+        output_escaped(json_member_slice(backup, "erasure"));
+        putchar('\n');
+        if (omitted > 0) printf("  it " BACKUP_OMITS, PLURAL(omitted));
+        if (json_is_true(json_object_get(backup, "cold_omitted")))
+            printf("  it leaves out cold history: a restore needs that bucket too\n");
+    }
+}

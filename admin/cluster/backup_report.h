@@ -1,0 +1,17 @@
+/* admin/cluster/backup_report.h -- what `parley status` says about backups.
+ *
+ * Thread: the task's. Format: log/FORMAT.md, "The repository". Tests: repository_test. */
+#ifndef ADMIN_CLUSTER_BACKUP_REPORT_H_
+#define ADMIN_CLUSTER_BACKUP_REPORT_H_
+
+#include "admin/cli/cli.h"
+
+#define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
+/* The end of a sentence about a backup. It takes PLURAL(count). */
+#define BACKUP_OMITS "leaves out %" PRIu64 " upload%s in S3: a restore needs that bucket too\n"
+
+/* Return an array, which the task owns, with the last backup in each folder that is in use. */
+json_t *backup_report_read(struct task *task);
+void backup_report_print(const json_t *backups); /* `backups` is borrowed, and may be NULL. */
+
+#endif /* ADMIN_CLUSTER_BACKUP_REPORT_H_ */

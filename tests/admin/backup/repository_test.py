@@ -1,0 +1,181 @@
+"""Who owns a backup folder, what backup.env may contain, and when erased data leaves the backups."""
+import os
+import shutil
+import time
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+from kit import MonthlyCase, StrictS3, at, cli, clock_at, main, overwrite, write_settings
+
+CHAT, DAY = "d/alice/alice", 86400
+ENV = Path("etc/backup.env")
+WRITERS = ["backup"], ["backup", "revocations"]
+
+
+class Repository(MonthlyCase):
+    def setUp(self) -> None:
+        super().setUp()
+        os.mkdir("etc")
+        write_settings(Path("etc/parley.ini"), nodes=at(1))
+        write_settings(Path("etc/logd.ini"), node=1)
+        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini")))
+
+    def refused(self, text: str, *words: str) -> None:
+        for writer in WRITERS:
+            self.parley(*writer, *words).want("a writer", 1, text)
+
+    def restore_beside(self) -> list[str]:
+        self.cluster.start(2)
+        cli("restore", "backups", "--nodes", at(2)).ok()
+        return ["--nodes", at(2)]
+
+    def test_init_is_the_only_command_that_needs_options(self) -> None:
+        ENV.write_text(f"# Ours.\nTZ=UTC\nPARLEY_BACKUP_OPTIONS=--nodes {at(1)}")
+        self.parley("backup", "init", "a #b").want("a comment", 2, "'#'")
+        self.parley("backup", "init", "backups", "--keep-last", 1).ok()
+        self.assertRegex(ENV.read_text(), "(?s)^# Ours.\nTZ=UTC\n.*backup.key --nodes")
+        self.assertEqual(Path("etc/backup.key").stat().st_mode & 0o777, 0o600)
+        for words in ["backups"], ["settings", "backups", "out"], [], ["revocations", "backups"], ["verify"]:
+            self.parley("backup", *words).ok()
+        self.assertTrue(Path("out/logd.ini").exists() and list(Path("backups").glob("*/00000001.objects")))
+        self.parley("backup", "forget").want("the saved rule", 0, "deleted 1")
+        self.assertEqual(len(self.parley("backup", "list").ok().stdout.splitlines()), 1)
+        for words in ["--no-objects"], ["backups"]:
+            self.parley("backup", "init", *words).want("declined", 0, "objects: left out", "--keep-last 1")
+
+        for words in *WRITERS, ["backup", "forget"], ["backup", "init", "--take-over"]:
+            self.parley(*words, "--key", self.cluster.secret).want("another key", 1, "--key does not match")
+        overwrite(next(Path("backups/repository").iterdir()), 70, b"rust")
+        self.refused("is damaged")
+        shutil.rmtree("backups")
+        self.refused("is gone")
+        self.parley("backup", "init").want("a missing mount", 1, "is gone")
+        self.assertFalse(Path("backups").exists())
+        self.parley("backup", "init", "--take-over").ok()
+        self.parley("backup").ok()
+
+    def test_a_restored_cluster_writes_only_after_taking_over(self) -> None:
+        cli("backup", "init", "backups", "--keep-monthly", 12).ok()
+        cli("backup").ok()
+        second = self.restore_beside()
+        self.refused("belongs to another cluster", "backups", *second)
+        ENV.unlink()
+        write_settings(Path("etc/parley.ini"), nodes=at(2))
+        self.parley("backup", "init", "backups", *second).want("no flag", 1, "--take-over")
+        self.parley("backup", "init", "backups", "--take-over", *second).want("its rules", 0, "--keep-monthly 12")
+        self.parley("backup", *second).ok()
+        self.refused("belongs to another cluster", "backups")
+
+    def test_a_monthly_folder_is_protected_without_init(self) -> None:
+        place = "backups", "--monthly"
+        cli("backup", *place).ok()
+        shutil.rmtree("backups")
+        os.mkdir("backups")
+        self.refused("are gone", *place)
+        self.assertEqual((os.listdir("backups"), self.conditions()), ([], {"backup_failed"}))
+        cli("backup", *place, "--new-folder").ok()
+
+        second = self.restore_beside()
+        cli("backup", *place, *second).ok()
+        cli("backup", *place, "--new-folder").ok()
+        self.refused("another cluster", *place, *second)
+        os.mkdir("old")
+        cli("backup", "old/2001-01", *second).ok()
+        self.refused("another cluster", "old", "--monthly")
+
+    def test_an_invalid_line_stops_deletions_but_no_backup(self) -> None:
+        folder = os.path.abspath("backups")
+        ENV.write_text(f"PARLEY_BACKUP_DIR={folder}  # the NAS\n")
+        self.refused("backup.env:1: move the comment", f"{folder}  # the NAS", "--monthly")
+        self.assertEqual(list(Path().glob("backups*")), [])
+        valid = f'PARLEY_BACKUP_DIR="{folder}"\r\n\r\nPARLEY_BACKUP_MONTHS=2 # two\nPARLEY_BACKUP_QUICK=No\n'
+        for line in "export PARLEY_BACKUP_KEEP=x", "PARLEY_BACKUP_KEPP=x", "--keep-daily 3", "PARLEY_BACKUP_KEEP='x":
+            ENV.write_text(valid + line)
+            self.parley("backup").want(line, 1, "backup.env:5", "was saved")
+            self.parley("backup", "forget", folder, "--keep-last", 1).want(line, 1, "backup.env:5")
+        ENV.write_text(valid)
+        self.parley("backup", "forget").want("two months", 0, "kept 4")
+        self.parley("backup", "forget", "--keep-monthly", 12).want("the oldest stays", 0, "kept 2")
+        self.parley("backup", "forget", "etc", "--keep-last", 1).want("a wrong folder", 1, "no complete backup")
+        overwrite(min(Path("backups").glob("*/*.rows")), 200, b"rust")
+        with mock.patch.dict(os.environ, PARLEY_BACKUP_QUICK="1"):
+            self.assertNotIn("warning", self.parley("backup", folder, "--monthly", "--every", 3600).ok().out)
+        self.parley("backup").want("it is not quick", 0, "copying this file's data again")
+
+    def test_settings_include_what_links_point_to(self) -> None:
+        os.mkdir("vault")
+        Path("vault/mail").write_text("a password")
+        for name, target in {"mail": "../vault/mail", "all": "../vault", "lost": "nowhere", "loop": ".."}.items():
+            Path("etc", name).symlink_to(target)
+        key = "--key", self.cluster.secret
+        self.parley("backup", "backups", "--monthly", "--settings", "etc", *key).want("links", 0, "/lost", "/loop")
+        cli("backup", "backups", "--monthly", "--new-folder", *key).ok()
+        self.assertNotIn("differs", self.parley("backup", "settings", "backups", "etc", *key).ok().out)
+        shutil.rmtree("vault")
+        self.parley("backup", "settings", "backups", "out", *key).want("an earlier folder", 0, "older ones")
+        self.assertEqual({Path("out", name).read_text() for name in ("mail", "all/mail")}, {"a password"})
+
+    def test_erased_text_is_gone_by_the_announced_date(self) -> None:
+        def has_text(folder: str) -> bool:
+            return any(text.encode() in file.read_bytes() for file in Path(folder).rglob("*.rows"))
+
+        text = "Qz7Xw2Vk9Jp4"
+        ENV.write_text("PARLEY_BACKUP_DIR=backups\nPARLEY_BACKUP_KEEP='--keep-daily 3\n  --keep-last 1'\n")
+        self.alice.send(CHAT, text)
+        for words in ["backup"], ["backup", "plain"], ["user", "erase", "u/alice"], ["backup"], ["backup", "plain"]:
+            cli(*words).ok()
+        self.parley("backup", "forget", "plain", "--keep-last", 1).want("no date", 0, "--full")
+        self.assertTrue(has_text("plain") and has_text("backups"))
+        self.parley("backup", "plain", "--full").ok()
+        cli("backup", "forget", "plain", "--keep-last", 1).ok()
+        self.assertFalse(has_text("plain"))
+
+        due_ms = self.parley("backup", "forget", "--json").ok().json["erased_by_ms"]
+        self.assertEqual({one["erased_by_ms"] for one in self.parley("status", "--json").json["backups"]},
+                         {due_ms, None})
+        late = clock_at(f"{int(due_ms / 1000 + DAY - time.time()):+}")
+        cli("backup", "forget", env=late).want("backups have paused", 0, "overdue")
+        for days in 5.5, 4.5, 3.5, 2.5:  # From the last day of this month.
+            self.assertTrue(has_text("backups"))
+            now = due_ms / 1000 - days * DAY
+            for words in [time.strftime("backups/%Y-%m", time.gmtime(now))], ["forget"]:
+                cli("backup", *words, env=clock_at(f"{int(now - time.time()):+}")).ok()
+        self.assertFalse(has_text("backups"))
+
+    def test_a_bucket_is_listed_sparingly_and_its_versions_count(self) -> None:
+        store = StrictS3(self.addCleanup, secret="word")
+        documents: dict[str, tuple[int, str]] = {}
+        listed: list[str] = []
+
+        def intercept(request: Any) -> tuple[int, str] | None:
+            listed.append(request.query.get("prefix", ""))
+            return next((documents[name] for name in documents if name in request.query), None)
+
+        def forecast() -> Any:
+            return self.parley("backup", "forget", "--keep-last", 1, "--json").ok().json
+
+        store.intercept = intercept
+        Path("login").write_text("parley:word\n")
+        place = "s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login"
+        for _ in range(2):
+            listed.clear()
+            self.parley("backup", *place, "--monthly", "--quick", "--key", self.cluster.secret).ok()
+        self.assertEqual([prefix for prefix in listed if "00000001-" in prefix], [])
+        self.parley("backup", "init", *place, "--key", self.cluster.secret).want("old backups", 0, "all backups are")
+        self.assertIn("GetBucketVersioning", forecast()["erasure"])
+        documents["versioning"] = 200, "<VersioningConfiguration/>"
+        plain_ms = forecast()["erased_by_ms"]
+        documents["versioning"] = 200, "<V><Status>Enabled</Status></V>"
+        documents["object-lock"] = documents["lifecycle"] = StrictS3.error(404, "NoSuchLifecycleConfiguration")
+        self.assertIn("add a lifecycle rule", forecast()["erasure"])
+        for prefix, due_ms in ("ab", None), ("a/", plain_ms + 8000 * DAY):
+            documents["lifecycle"] = 200, (
+                f"<L><Rule><Filter><Prefix>{prefix}</Prefix></Filter><Status>Enabled</Status><NoncurrentVersion"
+                "Expiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration></Rule></L>")
+            self.assertEqual(forecast()["erased_by_ms"], due_ms)
+        documents["object-lock"] = 200, "<O><Rule><DefaultRetention><Days>90</Days></DefaultRetention></Rule></O>"
+        self.assertEqual(forecast()["erased_by_ms"], plain_ms + 89000 * DAY)
+
+
+main()
