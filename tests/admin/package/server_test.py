@@ -223,9 +223,9 @@ class Server(unittest.TestCase):
     def test_a_missing_network_mount_gets_no_backups(self):
         server = self.server
         server.is_clustered, server.shares_destination = lambda: True, lambda: False
-        server.BACKUP_SETTINGS.write_text("PARLEY_BACKUP_DIR=/mnt/nas\n")
+        server.BACKUP_SETTINGS.write_text("PARLEY_BACKUP_DIR=/nas\n")
         server.check_backup_duty(None)
-        server.save({"backup-mount": "/mnt/nas"})
+        server.save({"backup-mount": "/nas"})
         self.assertRaisesRegex(SystemExit, "255", server.check_backup_duty, None)
 
     def test_a_refused_recovery_puts_the_data_back(self):
