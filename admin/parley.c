@@ -127,7 +127,7 @@ static const struct command_group GROUPS[] = {
     {"org", "Set the organization's profile and policies"},
     {"bot", "Manage bots and their tokens"},
     {"config", "Change the settings of all machines"},
-    {"cluster", "Add, replace and upgrade nodes"},
+    {"cluster", "Manage nodes; for machines, see `parley-server`"},
     {"cert", "Issue, list and renew certificates"},
     {"backup", "Set up, verify and delete backups"},
     {"search", "Check and rebuild the search index"},

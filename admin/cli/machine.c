@@ -55,6 +55,23 @@ bool machine_is_in(const struct cli *cli)
     return false;
 }
 
+static int note_retired(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
+{
+    (void)arg;
+    (void)fault;
+    if (strcmp(setting->name, "retired") == 0)
+        output_note(
+            "this machine was replaced or removed, and its services are stopped; to add it again, "
+            "run `parley-server join --reset`\n");
+    return 0;
+}
+
+void machine_note_if_retired(void)
+{
+    char path[CLI_PATH_BYTES], why[SETTINGS_WHY_BYTES];
+    (void)!settings_read(machine_path("server.ini", path), note_retired, NULL, why);
+}
+
 int machine_require_own(struct cli *cli, const char *advice)
 {
     int rv = cli_find_nodes(cli);

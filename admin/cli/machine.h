@@ -14,6 +14,8 @@ const char *machine_path(const char *name, char out[CLI_PATH_BYTES]);
 bool machine_has(const char *name);
 /* Whether parley.ini lists one of cli's nodes. */
 bool machine_is_in(const struct cli *cli);
+/* Tell the operator if parley-server has taken this machine out of its cluster. */
+void machine_note_if_retired(void);
 /* Return 0 if machine_is_in, or else an exit code after a message that ends with `advice`. */
 MUST_CHECK int machine_require_own(struct cli *cli, const char *advice);
 /* Return the folder of the certificate authority: `dir`, where "" means the current folder. If that

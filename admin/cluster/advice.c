@@ -84,10 +84,12 @@ const char *advice_text(const struct survey *survey, char out[ADVICE_BYTES])
     snprintf(out, ADVICE_BYTES,
              "%u of %" PRIu64
              " partition%s %s no majority. If you can, bring %s back with the original data, and "
-             "nothing will be lost. If that data is gone for good, stop logd on %s and move each "
+             "nothing will be lost. If that data is gone for good, a recovery may lose the last "
+             "writes. With parley-server, only run `parley-server setup --recover --machines 3` on "
+             "a surviving machine. Otherwise, stop logd on %s and move each "
              "data directory aside. Then start logd with an empty data directory on every node, "
              "and run `parley cluster recover OLD-FOLDER... --nodes %s` (use the new addresses if "
-             "they change)%s. With parley-server, run `parley-server setup --recover` instead",
+             "they change)%s",
              count, PLURAL(survey->map.parts_count), count == 1 ? "has" : "have",
              numbers_text(survey, false, lost), numbers_text(survey, true, left),
              addresses_text(survey->cli, nodes, sizeof(nodes)),

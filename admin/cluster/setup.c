@@ -460,7 +460,8 @@ const struct command COMMAND_SETUP = {
     .details =
         "List one, three or five machines, or more for a large cluster of up to 64 nodes. The "
         "command writes one folder per machine, and prints "
-        "the remaining steps. Copy each folder to /etc/parley on its machine.",
+        "the remaining steps. Copy each folder to /etc/parley on its machine. With a public DNS "
+        "name, `parley-server setup` does all of this for you.",
     .example =
         "parley setup 10.0.0.1 10.0.0.2 10.0.0.3 --host chat.example.org\nparley setup 10.0.0.1 "
         "10.0.0.2 10.0.0.3 --nodes-per-machine 4 --zones a,b,c",

@@ -3,6 +3,7 @@
 
 #include <time.h>
 
+#include "admin/cli/machine.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/backup_report.h"
 #include "admin/cluster/change.h"
@@ -362,6 +363,7 @@ static int run(struct cli *cli)
 {
     struct survey survey;
     struct part_view views[PARTITIONS_MAX];
+    machine_note_if_retired();
     int rv = survey_after_handovers(cli, &survey);
     if (rv != 0) return rv;
     unsigned count = health_of_partitions(&survey, views);

@@ -44,7 +44,10 @@ static int run(struct cli *cli)
         json_object_set_new(result, "values", values == NULL ? json_array() : json_incref(values));
     }
     if (json_object_size(settings) == 0)
-        output_note("the cluster stores no %s\n", rows[0] == NULL ? "settings" : rows[0]->name);
+        output_note(
+            "the cluster stores no %s, so the local files or the defaults in `chatd --help` and "
+            "`logd --help` apply\n",
+            rows[0] == NULL ? "settings" : rows[0]->name);
     output_json(result);
     return EXIT_FINE;
 }

@@ -14,6 +14,7 @@
 
 enum {
     PUBLISH_MS = 5000,
+    OLD_SIGHTINGS = 3,
     SEARCHING_MS = 500, /* The interval until the worker has found the cluster. */
     FIRST_CHECK_MS = 30 * 1000,
     CHECK_MS = 60 * 1000,
@@ -33,7 +34,8 @@ struct health_job {
     struct front_end self;
     uint64_t s3_failures; /* The count at the last check. */
     bool probes_bucket;
-    uint64_t unsteady_ms; /* The start of this job, or the last check that found an outage. */
+    unsigned old_sightings; /* Checks in a row that found a front-end without a session. */
+    uint64_t unsteady_ms;   /* The start of this job, or the last check that found an outage. */
     /* Maps each problem whose state differs from announcer.settled to when that began. Owned. */
     json_t *changing;
     struct account_scan accounts;
@@ -142,7 +144,12 @@ static void check_self(struct task *task, struct health_job *job, const struct h
     if (facts->reports == NULL || worker->jobs.assignment == NULL) return;
     unsigned level = client_level(task->client);
     if (level < LEVEL_JOB_REPORTS) return;
-    job->self.old_peers = front_ends_below(task, worker->jobs.assignment, level, &sessions) > 0;
+    /* After an election, a front-end's heartbeats can resume before its session does. */
+    if (front_ends_below(task, worker->jobs.assignment, level, &sessions) == 0)
+        job->old_sightings = 0;
+    else if (job->old_sightings < OLD_SIGHTINGS && ++job->old_sightings < OLD_SIGHTINGS)
+        job->check_ms = 0;
+    job->self.old_peers = job->old_sightings == OLD_SIGHTINGS;
     front_end_register(task, &job->self, facts);
 }
 

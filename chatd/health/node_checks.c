@@ -92,14 +92,16 @@ static void describe_silent(const struct health_facts *facts, const struct healt
     } else if (node->err != 0 && facts->connected[(uint8_t)node->number]) {
         buf_printf(text,
                    "down: %s, but other nodes can reach it. Open its client port in the firewall, "
-                   "or, if its address changed, run `parley cluster move`",
+                   "or, if its address changed, run `parley cluster move`. If it has only just "
+                   "failed, check again in a minute",
                    err_text(node->err));
     } else {
         buf_printf(text, "down: %s" ADVICE "Run `systemctl start logd` on its machine",
                    node->err == 0 ? "invalid response" : err_text(node->err));
         if (facts->lost_count == 0 && !facts->restoring && partitions_were_used(facts))
             buf_printf(text,
-                       ". If the machine is lost, run " JOIN_ADVICE
+                       ". If the machine is lost, get a token from `parley-server token` and "
+                       "run " JOIN_ADVICE
                        " on a new one, or without parley-server, `parley cluster replace %u`",
                        node->number, node->number);
     }

@@ -126,9 +126,10 @@ static int counts_check(const struct identity *map, const struct client_resize *
         usable_count += is_usable(&map->nodes[i]);
     if (req->nodes_count == 0) return resize_refuse(step, ERR_INVAL, "no node would be left");
     if (req->nodes_count == 2)
-        return resize_refuse(step, ERR_INVAL,
-                             "the cluster would have 2 nodes and could not survive losing either: "
-                             "go from 1 to 3 nodes, or from 3 to 1, in one command");
+        return resize_refuse(
+            step, ERR_INVAL,
+            "the cluster would have 2 nodes and could not survive losing either: "
+            "go from 1 to 3 nodes, or from 3 to 1, in one command, or replace the node");
     if (req->kind == RESIZE_REPLICAS && usable_count < map->replicas_count)
         return resize_refuse(step, ERR_INVAL,
                              "%u replicas need that many undrained nodes, but the cluster has %u",

@@ -173,6 +173,7 @@ class Server(unittest.TestCase):
     def test_a_joining_machine_takes_no_running_or_reserved_number(self):
         server, members = self.server, {"4": {"joining": "add", "client": "d:7001"}}
         whole = server.Status("", 13, {1: "a:7001", 2: "b:7001", 3: "c:7001"}, {1, 2, 3})
+        server.probe_port = lambda *_: ""
         damaged = whole._replace(up={1, 3})
         for status, host, replace, number in ((whole, "e", None, 5), (whole, "d", None, 4), (whole, "e", 4, 4),
                                               (damaged, "b", None, 2), (damaged, "e", 2, 2)):

@@ -54,7 +54,8 @@ class Agent:
         if not machines:
             raise Failure("the cluster has no list of machines; run `parley-server setup` again")
         if not is_listed(machines):
-            print("This machine was replaced or removed, so its services are stopped. Its data stays.")
+            print("This machine was replaced or removed, so its services are stopped. Its data stays. To add it "
+                  "again, run `parley-server join --reset`.")
             save({"retired": "yes"})
             if str(own_number()) not in machines["members"]:
                 with self.step():
@@ -63,9 +64,16 @@ class Agent:
             sys.exit()
         set_nodes(status.nodes.values())
         drop_removed_machines(cluster, machines, status)
-        if machines["members"][str(own_number())]["joining"]:
-            self.problems.append("it has not finished joining; run `parley-server join` there again" if saved("joining")
-                                 else "it has no copy of the data until a third machine joins")
+        if saved("joining"):
+            self.problems.append("it has not finished joining; run `parley-server join` there again")
+        wanted = machines.get("wanted", 0)
+        if 0 < wanted <= len(status.nodes):
+            cluster.update("machines", lambda latest: latest.get("wanted") == wanted and latest.pop("wanted"))
+        if len(status.nodes) == 1 < len(machines["members"]):
+            wanted = max(wanted, 3)
+        if wanted > len(status.nodes) and own_number() == min(status.up, default=0):
+            self.problems.append(f"the data is on only {len(status.nodes)} of {wanted} machines; run `parley-server "
+                                 "join` on the missing ones, or `parley-server token --revoke` to do without them")
         return status
 
     def follow_options(self, status: Status) -> None:
@@ -135,7 +143,7 @@ class Agent:
             if problem not in earlier:
                 print(f"Problem on this machine: {problem}")
         attempt("parley", "job", "report", f"machine-{own_number()}", "--every", str(REPORT_SECONDS), "--advice",
-                f"see `systemctl status {AGENT_UNIT}` on machine {own_number()}",
+                f"See `systemctl status {AGENT_UNIT}` on machine {own_number()}",
                 *(["--failed", "\n".join(self.problems)[:4000]] if self.problems else []))
         return complete
 

@@ -91,7 +91,8 @@ def choose_number(members: Document, status: Status, client: str, replace: int |
     if previous and replace and previous != replace:
         raise Failure(f"this machine has the address of machine {previous}, so it cannot replace machine {replace}")
     if number := replace or previous:
-        if number in status.up:
+        # A machine that waits for the third one is not in the status yet.
+        if number in status.up or not previous and probe_port(without_port(clients[number]), 7001) == "open":
             raise Failure(f"machine {number} is running at {clients[number]}; turn it off before you replace it")
         return number
     for lost in set(status.nodes) - status.up:
@@ -106,6 +107,10 @@ def redeem(token: Token, options: argparse.Namespace, folder: Path) -> None:
     status, grant = open_token(token, folder)
     cluster = Cluster(folder)
     existing = existing_node(token, status, reset=options.reset)
+    if existing and (options.replace not in (None, existing) or options.reset):
+        raise Failure(f"this is machine {existing}, which works. Nothing was changed. Run this command on the new one.")
+    if existing and not saved("joining") and is_listed(cluster.get("machines")):
+        raise Failure(f"this machine has already joined, as machine {existing}. The token is still unused.")
     address = "" if existing else own_address(options.address, without_port(status.nodes[min(status.up)]))
     client = status.nodes[existing] if existing else with_port(address, 7001)
     # A front-end that is in use keeps its port, on which a load balancer may depend.

@@ -2,6 +2,7 @@
 import argparse
 import contextlib
 import os
+import sys
 from pathlib import Path
 
 from .agent import run_agent
@@ -91,7 +92,7 @@ def parse_arguments() -> argparse.Namespace:
     # certbot and systemd run these while another command holds the lock.
     commands.add_parser("share-challenge").set_defaults(run=share_challenge, locked=False)
     commands.add_parser("check-backup-duty").set_defaults(run=check_backup_duty, locked=False)
-    return parser.parse_args()
+    return parser.parse_args(sys.argv[1:] or ["--help"])
 
 
 def main() -> None:

@@ -33,7 +33,7 @@ def address_hints(host: str) -> list[str]:
     """These only explain a failure: behind NAT, a correct name also resolves to an address of another machine."""
     with contextlib.suppress(OSError):
         return [f"  {host} points to {address}, which is not an address of this machine. Unless that address is "
-                "forwarded here, fix the DNS record."
+                "forwarded here, fix the DNS record. If it is the floating address, add --floating-address."
                 for address in sorted({str(found[4][0]) for found in socket.getaddrinfo(host, None)})
                 if not is_own_address(address)]
     return []

@@ -174,5 +174,6 @@ def recover() -> None:
         if not has_data():
             undo_recovery()
         raise
+    print("A partition with an earlier time may only have been idle. This command now takes the next steps itself.")
     write(CLUSTER_ID, Cluster().status().cluster + "\n")
     save({"recovering-from": "", "old-nodes": ""})

@@ -143,8 +143,12 @@ def print_tokens(options: argparse.Namespace, status: Status, host: str) -> None
     wanted = options.machines or (len(status.nodes) if options.adopt else 0)
     if wanted > len(members):
         tokens = invite_machines(wanted - len(members), options.address)
-        print("Open TCP ports 7001 and 7101 between the machines. On each other machine, run `parley-server join`,\n"
-              "and paste one of these tokens. Each works once, within an hour, and gives full control of the cluster.",
+        Cluster().update("machines", lambda machines: machines.update(wanted=wanted))
+        vrrp = ", and VRRP (IP protocol 112)," if saved("floating-address") else ""
+        reset = ", with --reset if it has old data" if options.recover or options.restore else ""
+        print(f"Open TCP ports 7001 and 7101{vrrp} between the machines.\n"
+              f"On each other machine, run `parley-server join`{reset}, and paste one of these tokens.\n"
+              "Each works once, within an hour, and gives full control of the cluster.",
               *tokens, sep="\n\n", end="\n\n")
     elif len(status.nodes) > len(members):
         print(f"To let parley-server manage the other machines too, add --machines {len(status.nodes)}.")

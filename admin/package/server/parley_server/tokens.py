@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from .certificates import issue
 from .cluster import Cluster, Document, LOCAL_NODE, SEEDS_MAX, Status, has_agent, set_nodes
-from .files import content, read, require_setup, saved, scratch_folder, value, write
+from .files import content, read, saved, scratch_folder, value, write
 from .members import drop_removed_machines, require_member
 from .network import own_address
 from .node import open_node
@@ -66,7 +66,7 @@ def read_token(argument: str | None) -> Token:
     """The argument is a token or a file. Without one, read from the terminal or a pipe."""
     if argument in (None, "-"):
         if sys.stdin.isatty():
-            print("Paste the token, and press Enter:")
+            print("Paste a token from `parley-server setup` or `parley-server token`, and press Enter:")
         text = ""
         while len(text) < TOKEN_BYTES_MAX and not decode_token(text):
             line = sys.stdin.buffer.readline(TOKEN_BYTES_MAX).decode("latin-1")
@@ -134,13 +134,15 @@ def invite_machines(count: int, address: str | None) -> list[str]:
 
 
 def print_token(options: argparse.Namespace) -> None:
-    require_setup()
+    if not saved("host"):
+        raise Failure("this machine is not in a cluster; run this command on one that is")
     require_member()
     if not has_agent():
         raise Failure(f"this machine has no agent yet; run `parley-server setup {saved('host')}` first")
     if options.revoke:
         cluster = Cluster()
-        machines = cluster.update("machines", lambda latest: latest["tokens"].clear(), "revoked all join tokens")
+        machines = cluster.update("machines", lambda latest: latest.update(tokens={}, wanted=0),
+                                  "revoked all join tokens")
         status = cluster.status()
         expire_tokens(cluster, status)
         drop_removed_machines(cluster, machines, status, waiting_too=True)
