@@ -2,9 +2,11 @@
 #include <stdlib.h>
 
 #include "admin/cli/cli.h"
+#include "admin/cli/drill_folder.h"
 #include "admin/cli/loop.h"
 #include "log/env/env_uv_step.h"
 #include "raft/client/choice.h"
+#include "raft/program/drill.h"
 
 enum {
     READY_MS = 5000,
@@ -137,6 +139,7 @@ int cli_connect(struct cli *cli)
 
 int cli_start_loop(struct cli *cli)
 {
+    if (cli->dir[0] != '\0' && drill_is_folder(cli->dir)) drill_enter();
     struct cli_link *link = mem_alloc(sizeof(*link));
     return keep_link(cli, link, cli_open_loop(link));
 }

@@ -62,6 +62,27 @@ static bool folder_empty(const char *dir)
     return empty;
 }
 
+static int check_drill_folder(const char *dir, bool has_cluster)
+{
+    char secret[PATH_BYTES];
+    struct stat status;
+    if (stat(dir, &status) != 0) return cli_fail(EXIT_USAGE, "%s: %s", dir, strerror(errno));
+    if (status.st_uid != geteuid() || (status.st_mode & S_IWOTH) != 0)
+        return cli_fail(EXIT_USAGE,
+                        "another user owns %s or can write to it, and could read the drill's "
+                        "messages: use another --dir",
+                        dir);
+    if (drill_is_folder(dir)) return 0;
+    if (has_cluster)
+        return cli_fail(EXIT_USAGE, "%s holds a cluster that is not a drill: use another --dir",
+                        dir);
+    /* The drill's login link would also work in that cluster. */
+    snprintf(secret, sizeof(secret), "%s/secret", dir);
+    if (lstat(secret, &status) == 0)
+        return cli_fail(EXIT_USAGE, "%s holds another cluster's secret: use another --dir", dir);
+    return 0;
+}
+
 /* If the folder already holds a cluster, reuse its node count, partition count and port, and reject
  * options that conflict with them. */
 int dev_folder_open(struct dev *dev)
@@ -78,11 +99,10 @@ int dev_folder_open(struct dev *dev)
         return cli_fail(EXIT_USAGE, "%s: %s", cli->dir, strerror(errno));
     struct cli_cluster old;
     bool exists = cli_cluster_read(cli->dir, &old) == 0;
+    int rv = drill_is_active() ? check_drill_folder(cli->dir, exists) : 0;
+    if (rv != 0) return rv;
     dev->is_new = !exists || options->fresh;
     if (exists) {
-        if (drill_is_active() && !drill_is_folder(cli->dir))
-            return cli_fail(EXIT_USAGE, "%s holds a cluster that is not a drill: use another --dir",
-                            cli->dir);
         if (options->fresh) return 0;
         if (options->nodes != 0 && options->nodes != old.nodes_count)
             return cli_fail(EXIT_USAGE,

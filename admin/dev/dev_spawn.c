@@ -92,6 +92,10 @@ int dev_spawn_logd(const struct dev *dev, uint64_t i)
     arg(&args, "--dir", "%s/logd-%" PRIu64, dev->dir, i);
     arg(&args, "--client", "127.0.0.1:%" PRIu64, port);
     arg(&args, "--peer", "127.0.0.1:%" PRIu64, port + CLI_PEER_OFFSET);
+    if (drill_is_active()) { /* Its settings may be those of a real node. */
+        arg(&args, "--listen-client", "127.0.0.1:%" PRIu64, port);
+        arg(&args, "--listen-peer", "127.0.0.1:%" PRIu64, port + CLI_PEER_OFFSET);
+    }
     arg(&args, "--ops", "127.0.0.1:%" PRIu64, port + CLI_OPS_OFFSET);
     arg(&args, "--cluster-cert", "%s/certs/node-%" PRIu64 ".pem", dev->dir, i);
     arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);

@@ -10,7 +10,6 @@
 #include "admin/dev/dev_impl.h"
 #include "admin/restore/restore.h"
 #include "chatd/db/roster.h"
-#include "raft/program/drill.h"
 
 enum { STARTUP_MS = 20000 }; /* The startup timeout. It allows time for a node to replay its WAL. */
 
@@ -78,9 +77,6 @@ int dev_start_nodes(struct dev *dev)
     rv = cli_open(dev->cli, &link, false);
     if (rv != 0) return rv;
     rv = wait_nodes(dev, &link);
-    if (rv == 0 && restore && drill_is_active())
-        output_note("parley: restoring; after an interruption, run `parley dev --stop --dir %s`\n",
-                    dev->dir);
     if (rv == 0 && restore) rv = restore_nodes(dev);
     if (rv == 0 && !restore)
         rv = form_cluster(dev->cli, &link,

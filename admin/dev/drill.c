@@ -1,6 +1,7 @@
 /* admin/dev/drill.c -- parley restore --drill: restores a backup into a `parley dev` cluster of one
  * node, and reports what came back. raft/program/drill.h describes the isolation. */
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "admin/backup/objects/uploads.h"
 #include "admin/cli/size_text.h"
@@ -144,6 +145,26 @@ static int check_source(struct dev *dev)
     return rv;
 }
 
+static void interrupted(int number)
+{
+    static const char TEXT[] =
+        "\nparley: interrupted; delete the drill's folder, which may hold real messages\n";
+    process_kill_children();
+    (void)!write(STDERR_FILENO, TEXT, sizeof(TEXT) - 1);
+    (void)raise(number);
+}
+
+/* The daemons have their own sessions, so Ctrl-C does not reach them. A signal that is ignored, as
+ * under nohup, stays ignored. */
+static void stop_daemons_on_interrupt(void)
+{
+    static const int SIGNALS[] = {SIGINT, SIGTERM, SIGHUP};
+    struct sigaction action = {.sa_handler = interrupted, .sa_flags = (int)SA_RESETHAND}, before;
+    for (size_t i = 0; i < ARRAY_COUNT(SIGNALS); i++)
+        if (sigaction(SIGNALS[i], NULL, &before) == 0 && before.sa_handler != SIG_IGN)
+            sigaction(SIGNALS[i], &action, NULL);
+}
+
 int dev_drill(struct cli *cli, const struct restore_options *restore, const char *folder)
 {
     const struct dev_options options = {
@@ -154,6 +175,7 @@ int dev_drill(struct cli *cli, const struct restore_options *restore, const char
     drill_enter();
     int rv = dev_find_programs(&dev);
     if (rv == 0) rv = check_source(&dev);
+    stop_daemons_on_interrupt();
     uint64_t start_ns = uv_hrtime();
     if (rv == 0) rv = dev_start(&dev);
     uint64_t took_ms = (uv_hrtime() - start_ns) / 1000000;

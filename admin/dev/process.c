@@ -105,6 +105,19 @@ void process_stop(const char *dir, const char *name, uint64_t count)
     (void)process_wait_exit(dir, name, count, STOP_MS);
 }
 
+static _Atomic pid_t recent[NODES_MAX + CLI_FRONTS_MAX]; /* A ring of the latest children. */
+static size_t spawned_count;
+
+void process_kill_children(void)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(recent); i++) {
+        pid_t pid = recent[i];
+        /* waitpid fails if the pid now belongs to an unrelated process. */
+        if (pid > 0 && waitpid(pid, NULL, WNOHANG) == 0 && kill(pid, SIGKILL) == 0)
+            (void)waitpid(pid, NULL, 0);
+    }
+}
+
 /* Runs in the child and never returns. If exec fails, errno is written to the pipe `report`. A
  * successful exec closes that pipe. */
 static void spawn_child(int log, int report, char *const argv[])
@@ -130,6 +143,7 @@ int process_spawn(const char *dir, const char *name, uint64_t number, char *cons
     (void)signal(SIGCHLD, SIG_DFL); /* An inherited SIG_IGN would discard the exit status. */
     pid_t pid = fork();
     if (pid == 0) spawn_child(log, report[1], argv);
+    recent[spawned_count++ % ARRAY_COUNT(recent)] = pid;
     close(log);
     close(report[1]);
     if (pid > 0 && read(report[0], &failed, sizeof(failed)) != sizeof(failed)) failed = 0;

@@ -781,6 +781,15 @@ static void remove_services(struct front_config *config)
     config->no_previews = true;
 }
 
+static void remove_https(struct front_config *config)
+{
+    free(config->tls_cert);
+    free(config->tls_key);
+    free(config->acme);
+    config->tls_cert = config->tls_key = config->acme = NULL;
+    config->http.port = 0;
+}
+
 int front_config_read(int argc, char **argv, struct front_config *config,
                       char why[OPTIONS_WHY_BYTES])
 {
@@ -801,6 +810,9 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     options_environment_warn("chatd", OPTIONS, ARRAY_COUNT(OPTIONS));
     if (options_environment("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
+    /* A drill must not take the real front-end's port 80, so only flags can turn on HTTPS. */
+    for (int i = 1; i < argc; i++)
+        if (strcmp(argv[i], "--drill") == 0) remove_https(config);
     if (options_flags(argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0) return -1;
     if (drill_is_active()) remove_services(config);
     if (config->workers_count == 0)
@@ -881,8 +893,6 @@ void front_config_free(struct front_config *config)
     free(config->index.folder);
     remove_services(config);
     free(config->data_key);
-    free(config->tls_cert);
-    free(config->tls_key);
-    free(config->acme);
+    remove_https(config);
     *config = (struct front_config){0};
 }

@@ -1,15 +1,19 @@
 """`parley restore --drill` and `--dry-run`. The drill reuses the ports of the real cluster, which is stopped first."""
 import json
 import os
+import select
 import shutil
+import signal
+import socket
 import unittest
 import uuid
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
-from kit import (PORT, TOP, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, main, request, until, watch,
-                 write_settings, zipped)
+from kit import (PORT, TOP, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, listening, main, request,
+                 until, watch, write_settings, zipped)
 
 CHAT = "d/alice/alice"
 DRILL = ["--dir", "dev"]  # The kit stops a cluster in this folder.
@@ -107,10 +111,65 @@ class Drill(DrillCase):
         self.assertIn("retry", json.loads(response[2]), "the command's server is unreachable")
         remind_until(alice, lambda: sent or "push notification delivery failed" in Path("dev/chatd-1.log").read_text())
         for words in (["backup", *place], ["backup", "revocations", *place], ["backup", "new"],
-                      ["cold", "sweep", "--after", "60d"]):
+                      ["backup", "forget", *place, "--keep-daily", "1"], ["cold", "sweep", "--after", "60d"]):
             self.parley(*words, *DRILL).want(words[0], 1, "not allowed in a restore drill")
         cli("doctor", *DRILL)
         self.assertEqual((sent, {one.method for one in stored}, os.path.exists("new")), ([], {"GET"}, False))
+
+    def test_on_a_real_machine_it_finds_the_backup_and_leaves_the_services_alone(self) -> None:
+        cli("user", "add", "Ana", "--url", f"http://{at(1001)}").ok()
+        for folder in "etc", "dev", "ca":
+            os.mkdir(folder)
+        write_settings(Path("etc/parley.ini"), nodes=at(1))
+        write_settings(Path("etc/logd.ini"), node=1)
+        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini")))
+        self.drill().want("no repository", 2, "needs FOLDER")
+        cli("backup", "init", "backups").ok()
+        cli("backup").ok()
+        self.stop()
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        real = f"127.0.0.1:{server.getsockname()[1]}"
+        Path("password").write_text("a-secret-word\n")
+        cli("data-key", "add", "dev/data.key").ok()
+        ca = Path("ca").resolve()
+        cli("ca", "init", "--dir", ca).ok()
+        write_settings(Path("dev/logd.ini"), listen_client=real, listen_peer=at(102))
+        write_settings(Path("dev/chatd.ini"), http=real, tls_cert=ca / "ca.pem", tls_key=ca / "ca.key",
+                       mail=f"smtp://{real}", mail_from="chat@example.org", ldap_url=f"ldap://{real}",
+                       ldap_base="dc=example", ldap_bind_dn="cn=parley", ldap_password_file="password")
+        self.assertEqual(linked_user(self.drill().ok().stdout).ask("org.get")["name"], "[Drill] Parley")
+        self.assertFalse(listening(at(102)))
+        cli("ldap", "sync", *DRILL).want("the directory", 2, "no ldap-url")
+        cli("doctor", "smtp", "--send-to", "ana@example.org", *DRILL).want("email", 2, "requires the setting mail")
+        self.assertEqual(select.select([server], [], [], 0)[0], [], "nothing has connected")
+
+    def test_it_refuses_a_folder_that_others_control(self) -> None:
+        cli("backup", "backups").ok()
+        self.stop()
+        os.mkdir("dev")
+        Path("dev/secret").write_text("ab" * 32)
+        self.drill("backups").want("its link would log in to another cluster", 2, "another cluster's secret")
+        os.remove("dev/secret")
+        os.chmod("dev", 0o777)
+        self.drill("backups").want("anybody can add a key to chatd.ini", 2, "another user")
+        if os.geteuid() == 0:
+            os.chmod("dev", 0o700)
+            os.chown("dev", 65534, -1)
+            self.drill("backups").want("the owner could read it", 2, "another user")
+
+    def test_an_interruption_stops_its_node(self) -> None:
+        bucket, _ = self.recording_server()
+        Path("login").write_text("parley:a-secret-word\n")
+        place = "s3://b/backup", "--s3-endpoint", bucket.url, "--s3-login", "login"
+        cli("backup", *place).ok()
+        self.stop()
+        bucket.intercept = lambda _: drill.child.send_signal(signal.SIGINT) if listening(at(1)) else None
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.default_int_handler))
+        drill = self.cluster.spawn("drill", self.tested / "parley", "restore", *place, "--drill", *DRILL,
+                                   "--port", PORT)
+        result = drill.wait()
+        self.assertFalse(listening(at(1)))
+        result.want("Ctrl-C", -signal.SIGINT, "real messages")
 
     def test_it_never_mixes_with_a_real_cluster(self) -> None:
         self.alice.send(CHAT, "saved")

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "log/base/bytes.h"
+#include "raft/program/drill.h"
 #include "tests/lib/dir.h"
 
 static struct dir dir;
@@ -162,6 +163,10 @@ static void check_refusals(void)
     expect_failure(SMTP_FINAL, "the end of the message failed: 452 4.2.2 The mailbox is full.");
     mail.to = "zoe@ä＠example.org";
     expect_failure(SMTP_ADDRESS, "encoding the address failed: the recipient's domain");
+    mail.to = "zoe@example.org";
+    drill_enter();
+    expect_failure(SMTP_CONNECT, "connecting failed: " DRILL_REFUSAL);
+    cr_expect_str_empty(received);
 }
 
 Test(smtp, email_is_sent_securely_with_ascii_names_and_failures_name_their_cause)
