@@ -13,6 +13,7 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/erasure.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/revocations.h"
@@ -488,6 +489,27 @@ static int record_folder(const struct job *job)
     return rv;
 }
 
+/* Rewrite the identity if someone has edited the rules in backup.env. Also do so with each full
+ * backup, because a bucket's lifecycle rule may expire or archive old files. */
+static int refresh_identity(const struct job *job)
+{
+    struct task *task = job->link->task;
+    struct thinning_rules rules;
+    struct repository latest;
+    const char *keep = job->repository.keep;
+    if (job->repository.id == 0) return 0;
+    if (scheduled_is_folder(task, job->cli->words[0]) && backup_env_read(task).fault == NULL &&
+        scheduled_rules(task, &rules))
+        keep = thinning_text(task, &rules);
+    if (job->objects.previous != 0 && strcmp(keep, job->repository.keep) == 0) return 0;
+    int rv = repository_load(&job->folder, &latest); /* It may have changed during the backup. */
+    if (rv != 0 || latest.id != job->repository.id ||
+        latest.generation != job->repository.generation)
+        return rv;
+    latest.keep = keep;
+    return repository_save(&job->folder, &latest);
+}
+
 static int record_success(struct job *job)
 {
     struct backup_folder named = job->folder;
@@ -527,6 +549,7 @@ static int backup_make(struct job *job)
     if (rv == 0 && objects_rv == 0) rv = record_success(job);
     if (rv == 0 && job->options->settings[0] != '\0')
         rv = settings_save(folder, job->backup.number, job->options->settings);
+    if (rv == 0) rv = refresh_identity(job);
     if (rv == 0 && objects_rv != 0)
         output_note("parley: backup %" PRIu64 " was saved, but without all its S3 objects\n",
                     job->backup.number);

@@ -114,10 +114,8 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     struct folder_options *options = task_alloc(link->task, sizeof(*options));
     bool named = name != NULL;
     struct backup_env env = backup_env_read(link->task);
-    /* systemd passes an invalid folder with its comment, and without its quotes. */
-    if (given->writes && env.invalid_dir != NULL &&
-        (!named || strcmp(name, env.invalid_dir) == 0 ||
-         starts_with(name, scheduled_setting(link->task, "DIR"))))
+    /* systemd passes an invalid folder with its comment, or with the rest of the file. */
+    if (given->writes && env.invalid_dir && (!named || strpbrk(name, "#;\n") != NULL))
         return cli_fail(EXIT_FAILED, "%s", env.fault);
     if (!named) name = scheduled_setting(link->task, "DIR");
     if (name[0] == '\0')

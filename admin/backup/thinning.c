@@ -25,6 +25,18 @@ bool thinning_has_rules(const struct thinning_rules *rules)
     return memcmp(rules, &(struct thinning_rules){0}, sizeof(*rules)) != 0;
 }
 
+bool thinning_widen(struct thinning_rules *rules, const struct thinning_rules *other)
+{
+    const struct thinning_rules old = *rules;
+    *rules = (struct thinning_rules){
+        MAX(old.last, other->last),       MAX(old.hourly, other->hourly),
+        MAX(old.daily, other->daily),     MAX(old.weekly, other->weekly),
+        MAX(old.monthly, other->monthly), MAX(old.whole_months, other->whole_months)};
+    if (!thinning_has_rules(&old) || !thinning_has_rules(other))
+        *rules = (struct thinning_rules){0};
+    return memcmp(rules, &old, sizeof(old)) != 0;
+}
+
 bool thinning_parse(const char *text, struct thinning_rules *out)
 {
     char why[OPTIONS_WHY_BYTES], *words = mem_string(slice_str(text)), *rest;

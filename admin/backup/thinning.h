@@ -23,6 +23,9 @@ bool thinning_has_rules(const struct thinning_rules *rules); /* Whether any rule
  */
 MUST_CHECK bool thinning_parse(const char *text, struct thinning_rules *out);
 const char *thinning_text(struct task *task, const struct thinning_rules *rules);
+/* Widen `rules` to keep all that `other` keeps, and return whether they changed. Without any rule,
+ * nothing is deleted. */
+bool thinning_widen(struct thinning_rules *rules, const struct thinning_rules *other);
 /* Return the start of the month that is `months` after that of `time_ms`. */
 int64_t thinning_month_start_ms(int64_t time_ms, uint64_t months);
 /* Return when the rules stop keeping any backup of the month of `time_ms`, provided that a backup

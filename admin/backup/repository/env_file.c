@@ -87,9 +87,8 @@ static const char *read_line(struct task *task, char *line, struct backup_env *e
            !slice_is(task_format(task, PREFIX "%s", NAMES[known]), name))
         known++;
     if (known == ARRAY_COUNT(NAMES)) return "there is no such variable";
-    const char *whole = unquote(task, equals + 1);
     const char *fault = clean_value(equals + 1, known < COMMENTABLE_COUNT);
-    if (strcmp(NAMES[known], "DIR") == 0) env->invalid_dir = fault != NULL ? whole : NULL;
+    if (strcmp(NAMES[known], "DIR") == 0) env->invalid_dir = fault != NULL;
     json_object_set_new(env->values, NAMES[known], json_string_nocheck(unquote(task, equals + 1)));
     return fault;
 }

@@ -10,9 +10,9 @@
 #include "admin/cli/cli.h"
 
 struct backup_env {
-    json_t *values;          /* The variables, by their names without PARLEY_BACKUP_. */
-    const char *fault;       /* Describes an invalid line, or is NULL. */
-    const char *invalid_dir; /* The value of PARLEY_BACKUP_DIR if that line is invalid, or NULL. */
+    json_t *values;    /* The variables, by their names without PARLEY_BACKUP_. */
+    const char *fault; /* Describes an invalid line, or is NULL. */
+    bool invalid_dir;  /* The line with PARLEY_BACKUP_DIR is invalid. */
 };
 
 /* Read the file. A missing or unreadable one has no variables. */

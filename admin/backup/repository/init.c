@@ -206,6 +206,21 @@ static void plan_contents(struct init *init)
     if (init->options.no_objects) set(init, "OBJECTS", "");
 }
 
+/* This machine's rules may be only the defaults. Returns whether they changed. */
+static bool add_old_owners_rules(struct init *init)
+{
+    const struct repository *old = &init->repository;
+    struct thinning_rules rules;
+    if (old->id == 0 || old->cluster == client_cluster(init->task->client) ||
+        !thinning_parse(old->keep, &rules) || !thinning_widen(&init->options.rules, &rules))
+        return false;
+    fprintf(stderr,
+            "parley: warning: backup.env now also keeps what the previous cluster kept (%s); to "
+            "change that, pass --keep-* options to `parley backup init`\n",
+            old->keep[0] != '\0' ? old->keep : "all backups");
+    return true;
+}
+
 /* Existing backups never get the default rules, or those of another folder, which could delete
  * them. */
 static int plan_rules(struct init *init)
@@ -216,7 +231,7 @@ static int plan_rules(struct init *init)
         bool same = scheduled_is_folder(init->task, init->folder.path);
         if ((same || is_new) && !scheduled_rules(init->task, rules))
             return cli_fail(EXIT_FAILED, SCHEDULED_INVALID_RULES);
-        if (same && !(is_new && init->named)) return 0;
+        if (same && !(is_new && init->named) && !add_old_owners_rules(init)) return 0;
         if (!thinning_has_rules(rules))
             (void)!thinning_parse(is_new ? DEFAULT_RULES : init->repository.keep, rules);
     }

@@ -46,7 +46,7 @@ class Repository(MonthlyCase):
 
         for words in *WRITERS, ["backup", "forget"], ["backup", "init", "--take-over"]:
             self.parley(*words, "--key", self.cluster.secret).want("another key", 1, "--key does not match")
-        overwrite(next(Path("backups/repository").iterdir()), 70, b"rust")
+        overwrite(max(Path("backups/repository").iterdir()), 70, b"rust")
         self.refused("is damaged")
         shutil.rmtree("backups")
         self.refused("is gone")
@@ -66,6 +66,39 @@ class Repository(MonthlyCase):
         self.parley("backup", "init", "backups", "--take-over", *second).want("its rules", 0, "--keep-monthly 12")
         self.parley("backup", *second).ok()
         self.refused("belongs to another cluster", "backups")
+
+    def test_a_new_owner_deletes_nothing_that_the_old_one_kept(self) -> None:
+        cli("backup", "init", "backups", "--keep-monthly", 12).ok()
+        cli("backup").ok()
+        second = self.restore_beside()
+        write_settings(Path("etc/parley.ini"), nodes=at(2))
+        ENV.write_text(ENV.read_text().replace("KEEP=--keep-monthly 12", "MONTHS=2"))
+        self.parley("backup", "init", "--take-over", *second).want("both rules", 0, "warning")
+        self.assertIn("KEEP=--keep-monthly 12 --keep-months 2\n", ENV.read_text())
+
+    def test_the_identity_follows_edited_rules(self) -> None:
+        cli("backup", "init", "backups", "--keep-monthly", 2).ok()
+        cli("backup").ok()
+        ENV.write_text(ENV.read_text().replace("monthly 2", "monthly 24"))
+        self.parley("backup").ok()
+        ENV.unlink()
+        self.parley("backup", "init", "backups").want("a new machine", 0, "--keep-monthly 24")
+
+    def test_the_identity_outlives_a_rule_that_expires_old_files(self) -> None:
+        cli("backup", "init", "backups").ok()
+        cli("backup").ok()
+        old = [path for path in Path("backups").rglob("*") if path.is_file()]
+        self.parley("backup", "--new-folder").ok()
+        for path in old:
+            path.unlink()
+        self.parley("backup").ok()
+
+    def test_an_invalid_folder_line_stops_only_the_misread_folder(self) -> None:
+        ENV.write_text('PARLEY_BACKUP_DIR="backups\n')
+        with self.subTest("systemd reads on to the end of the file"):
+            self.refused("closing quote", "backups\n", "--monthly")
+        ENV.write_text("PARLEY_BACKUP_DIR= # not yet\n")
+        self.parley("backup", "elsewhere").ok()
 
     def test_a_monthly_folder_is_protected_without_init(self) -> None:
         place = "backups", "--monthly"

@@ -229,6 +229,16 @@ class Server(unittest.TestCase):
         server.save({"backup-mount": "/nas"})
         self.assertRaisesRegex(SystemExit, "255", server.check_backup_duty, None)
 
+    def test_a_rebuild_starts_no_repository_beneath_a_missing_mount(self):
+        server = self.server
+        server.BACKUP_SETTINGS.write_text(f"PARLEY_BACKUP_DIR={self.work}\n")
+        server.save({"backup-mount": str(self.work), "rebuilding": "yes"})
+        server.run = mock.Mock()
+        for file_system in "ext4", "nfs4":
+            server.attempt = mock.Mock(return_value=mock.Mock(returncode=0, stdout=file_system, stderr=""))
+            server.start_backups(as_repository=True)
+            self.assertEqual("init" in server.attempt.call_args.args, file_system == "nfs4")
+
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt
         server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)

@@ -9,22 +9,15 @@ import sys
 import time
 from pathlib import Path
 
-from .backups import BACKUP_TIMERS, backup_setting, is_bucket
+from .backups import BACKUP_TIMERS, backup_setting, shares_destination
 from .cluster import Cluster, is_clustered
 from .files import old_name, own_number, saved
 from .paths import BACKUP_SETTINGS
-from .system import Failure, attempt, run
+from .system import Failure, run
 
-LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs"}
 BACKUP_SERVICES = [timer.removesuffix(".timer") for timer in BACKUP_TIMERS]
 HANDOVER_SECONDS = 10  # The previous writer's agent notices the change within a second, and stops its jobs.
 EXIT_SKIP, EXIT_FAIL = 1, 255  # As systemd defines them for ExecCondition.
-
-
-def shares_destination() -> bool:
-    folder = backup_setting("DIR")
-    return is_bucket(folder) or not set(attempt("findmnt", "--noheadings", "--output=FSTYPE", "--target",
-                                                folder).stdout.split()[-1:]) <= LOCAL_FILE_SYSTEMS
 
 
 def set_local_backups_aside() -> None:

@@ -9,6 +9,7 @@ from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, DEFAULT_BACKUPS, E
 from .system import attempt, run, show, systemctl
 
 BACKUP_TIMERS = ["parley-backup.timer", "parley-backup-revocations.timer", "parley-backup-verify.timer"]
+LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs"}
 S3_OPTIONS = ["--s3-endpoint", "--s3-region", "--s3-login", "--outbound-proxy", "--outbound-proxy-login"]
 # A pattern for the names of settings that hold a path. data-key is left out, because it belongs on another disk.
 FILE_SETTINGS = r"(?:[^=#;\s]*-(?:account|ca|cert|file|login|secret|token)|tls-key|apns-key|key|turn)"
@@ -20,6 +21,12 @@ def is_bucket(folder: str) -> bool:
 
 def backup_setting(name: str) -> str:
     return (values(BACKUP_SETTINGS, f"PARLEY_BACKUP_{name}") or [""])[-1]
+
+
+def shares_destination() -> bool:
+    folder = backup_setting("DIR")
+    return is_bucket(folder) or not set(attempt("findmnt", "--noheadings", "--output=FSTYPE", "--target",
+                                                folder).stdout.split()[-1:]) <= LOCAL_FILE_SYSTEMS
 
 
 def without(words: list[str], *names: str) -> list[str]:
@@ -76,9 +83,14 @@ def warn_of_files_without_backup() -> None:
 
 def init_repository(*, take_over: bool) -> None:
     """A folder that cannot become a repository may still take backups, so the next backup decides."""
+    if saved("backup-mount") == backup_setting("DIR") and not shares_destination():
+        print(f"Warning: {backup_setting('DIR')} should be a network mount, but is not mounted.")
+        return
     done = attempt("parley", "backup", "init", *(["--take-over"] if take_over else []))
     if done.returncode != 0:
         print(f"Warning: `parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}")
+    else:
+        print(done.stderr, end="")
 
 
 def start_backups(*, as_repository: bool) -> None:

@@ -11,8 +11,8 @@ import shutil
 import time
 from pathlib import Path
 
-from .backup_duty import set_local_backups_aside, shares_destination
-from .backups import backup_setting, init_repository
+from .backup_duty import set_local_backups_aside
+from .backups import init_repository, shares_destination
 from .certificates import issue, public_key, renew_internal_certificates
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import (change, content, old_name, own_number, save, saved, scratch_folder, set_aside, value, write,
@@ -232,8 +232,7 @@ def finish_joining() -> None:
     nodes = cluster.status().nodes
     set_nodes(nodes.values())
     if not shares_destination():
-        if saved("backup-mount") != backup_setting("DIR"):  # Otherwise, a network mount is missing.
-            init_repository(take_over=True)
+        init_repository(take_over=True)
         systemctl("start", "--no-block", "parley-backup")
     save({"joining": ""})
     if value(ETC / "chatd.ini", "tls-cert") == str(WEB_CERTIFICATE):

@@ -7,8 +7,7 @@ import shlex
 import socket
 from pathlib import Path
 
-from .backup_duty import shares_destination
-from .backups import backup_setting, configure_backups, start_backups, warn_of_files_without_backup
+from .backups import backup_setting, configure_backups, shares_destination, start_backups, warn_of_files_without_backup
 from .certificates import public_key, renew_internal_certificates
 from .cluster import Cluster, LEVEL_VAULT, LOCAL_NODE, Status, has_agent, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
