@@ -23,6 +23,7 @@ add_library(parley_raft STATIC
   tls/tls.c
   tls/tls_keys.c
   tls/tls_error.c
+  wire/cut.c
   wire/deadline.c
   wire/frame.c
   wire/identity.c
@@ -60,6 +61,7 @@ add_library(parley_raft STATIC
   client/client_claim.c
   client/client_cold.c
   client/client_conn.c
+  client/client_cut.c
   client/client_feed.c
   client/client_hold.c
   client/client_lane.c
@@ -105,6 +107,7 @@ add_library(parley_raft STATIC
   cold/scrub.c
   serve/rights.c
   serve/serve.c
+  serve/serve_cut.c
   serve/serve_relay.c
   serve/serve_request.c
   serve/serve_rows.c

@@ -3,6 +3,7 @@ target_sources(parley PRIVATE
   backup.c
   chain.c
   chain_pieces.c
+  cut/cut.c
   dispute.c
   folder.c
   forget.c

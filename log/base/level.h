@@ -54,6 +54,7 @@ enum {
     LEVEL_SUPERSEDE = 13,    /* A recovered cluster stops the one that it replaces. */
     LEVEL_VAULT = 13,        /* Sealed documents, such as settings (admin/config/vault.h). */
     LEVEL_JOB_REPORTS = 13,  /* Front-ends and periodic jobs report that they are running. */
+    LEVEL_CUT = 13,          /* Backups take a consistent cut (raft/wire/cut.h). */
     LEVEL_MAX = 13,          /* Of this build. */
 };
 

@@ -63,7 +63,7 @@ static void freeze(struct store *store)
     unsigned count = store->view->tables_count;
     CHECK(count < STORE_TABLES_MAX);
     memtable_freeze(store->active);
-    tables[0] = (struct view_table){.table = store->active};
+    tables[0] = (struct view_table){.table = store->active, .last = store->facts.index};
     memcpy(tables + 1, store->view->tables, count * sizeof(tables[0]));
     store_view_set(store,
                    view_create(tables, count + 1, store->view->runs, store->view->runs_count));
@@ -164,13 +164,6 @@ static void checkpoint_run(struct job *base)
 }
 
 /* ---- loop ---- */
-
-static bool view_has(const struct view *view, const struct memtable *table)
-{
-    for (unsigned i = 0; i < view->tables_count; i++)
-        if (view->tables[i].table == table) return true;
-    return false;
-}
 
 /* The tables of the view, with the state rows in front of those that they come from. Returns their
  * count. */

@@ -3,7 +3,7 @@
  * Happy path: step by step a worker merges the runs that reach beyond the index, keeps each key's
  * newest row if it was written after it, and writes a file that nothing names; it is deleted with
  * the delta, or at the next start. A streamed delta (delta.h) also merges the memtables, and
- * discards the output of this pass. Reading it repeats the pass. */
+ * discards the output of this pass unless it is small. Reading it repeats the pass. */
 #include "log/store/delta.h"
 
 #include <stdio.h>
@@ -17,12 +17,13 @@ enum {
     STEP_BYTES = 2 * 1024 * 1024, /* Row bytes per step: about 10 ms of CPU. */
     /* A changed row may be the only one in its 16 KiB block, so it counts as at least this much. */
     SPARSE_ROW_BYTES = 4096,
+    KEPT_BYTES_MAX = 1024 * 1024, /* A streamed delta up to this size is generated only once. */
 };
 
 /* One pass over the rows. */
 struct delta_pass {
     struct view *view;       /* What has rows beyond `from`, and nothing else. */
-    struct memtable *newest; /* A copy of the memtable that could not be frozen, or NULL. */
+    struct memtable *newest; /* A copy of the active memtable's changes, or NULL. */
     struct merge merge;
     struct trim_walk trim;
     struct run_writer *writer;
@@ -41,6 +42,11 @@ struct store_delta {
     struct delta_pass pass;
     struct buf window; /* A streamed delta has its bytes from window_offset on here. */
     uint64_t window_offset;
+    /* Until a pinned delta has its rows, it is in the list of `store` and waits for this entry. */
+    struct store *store;
+    struct store_delta *next;
+    index_t index;
+    term_t term;
 };
 
 struct delta_job {
@@ -52,6 +58,7 @@ struct delta_job {
     void (*done)(void *arg, int err, struct store_delta *delta);
     void *arg;
     bool unfinished;
+    bool discards; /* The streamed delta is too large to keep. */
     int err;
 };
 
@@ -115,13 +122,15 @@ static void delta_run(struct job *base)
     struct store_delta *delta = job->delta;
     job->err = delta->pass.writer == NULL ? output_begin(job) : 0;
     if (job->err == 0) job->err = pass_step(&delta->pass, &delta->manifest.facts);
-    delta->window.len = 0;
+    job->discards |= delta->window.len > KEPT_BYTES_MAX;
+    if (job->discards) delta->window.len = 0;
     delta->bytes = delta->pass.bytes;
     job->unfinished = job->err == 0 && delta->bytes == 0;
     if (job->err != 0 || job->unfinished) return;
-    job->err = delta->path == NULL
-                   ? output_begin(job)
-                   : data_reader_open(job->env, delta->path, &job->key, false, &delta->file);
+    if (delta->path != NULL)
+        job->err = data_reader_open(job->env, delta->path, &job->key, false, &delta->file);
+    else if (job->discards)
+        job->err = output_begin(job);
 }
 
 /* Make the window reach `end`. It keeps enough before `offset` for reads that are repeated. */
@@ -188,7 +197,8 @@ static void sources_take(struct delta_pass *pass, const struct view *view, bool 
     struct view_table tables[STORE_TABLES_MAX];
     unsigned count = 0, tables_count = 0;
     for (unsigned i = 0; with_tables && i < view->tables_count; i++)
-        if (!view->tables[i].written) tables[tables_count++] = view->tables[i];
+        if (!view->tables[i].written && view->tables[i].last > pass->from)
+            tables[tables_count++] = view->tables[i];
     for (unsigned i = 0; i < view->runs_count; i++)
         if (run_reaches(view->runs[i], pass->from)) runs[count++] = view->runs[i];
     pass->view = view_create(tables, tables_count, runs, count);
@@ -204,57 +214,62 @@ static void sources_take(struct delta_pass *pass, const struct view *view, bool 
     free(runs);
 }
 
-static struct delta_job *job_create(struct store *store, index_t from, const bool *unwanted,
+static struct store_delta *delta_create(struct store *store, index_t from)
+{
+    struct store_delta *delta = mem_zero(sizeof(*delta));
+    delta->folder = &store->folder;
+    delta->pass.from = from;
+    delta->pass.id = env_random(store->env);
+    delta->pass.bytes_max = UINT64_MAX;
+    return delta;
+}
+
+static struct delta_job *job_create(struct store *store, struct store_delta *delta,
+                                    const bool *unwanted,
                                     void (*done)(void *arg, int err, struct store_delta *delta),
                                     void *arg)
 {
     struct delta_job *job = mem_zero(sizeof(*job));
-    *job = (struct delta_job){.env = store->env, .unwanted = unwanted, .done = done, .arg = arg};
-    job->delta = mem_zero(sizeof(*job->delta));
-    job->delta->folder = &store->folder;
-    job->delta->pass.from = from;
+    *job = (struct delta_job){
+        .env = store->env, .delta = delta, .unwanted = unwanted, .done = done, .arg = arg};
     return job;
-}
-
-static void job_submit(struct store *store, struct delta_job *job, uint64_t bytes_max)
-{
-    struct store_delta *delta = job->delta;
-    bool streamed = delta->path == NULL;
-    delta->pass.bytes_max = bytes_max;
-    delta->pass.id = env_random(store->env);
-    manifest_set_facts(&delta->manifest, streamed ? &store->facts : &store->folder.manifest.facts);
-    sources_take(&delta->pass, store->view, streamed);
-    job_start(store->env, &store->jobs, &delta_kind, &job->job);
 }
 
 int store_delta_make(struct store *store, index_t from, uint64_t bytes_max, const bool *unwanted,
                      void (*done)(void *arg, int err, struct store_delta *delta), void *arg)
 {
     char path[STORE_PATH_BYTES_MAX];
+    struct file_key key;
     if (store->installing) return ERR_BUSY;
     if (from > store->folder.manifest.facts.index) return ERR_INVAL;
-    struct delta_job *job = job_create(store, from, unwanted, done, arg);
-    uint64_t number = folder_add(store, &job->key);
-    if (MUTANT(delta_plain)) job->key = (struct file_key){0};
+    uint64_t number = folder_add(store, &key);
+    struct store_delta *delta = delta_create(store, from);
+    struct delta_job *job = job_create(store, delta, unwanted, done, arg);
+    if (!MUTANT(delta_plain)) job->key = key;
     int len = snprintf(path, sizeof(path), "%s/delta-%016llx.tmp", store->folder.path,
                        (unsigned long long)number);
     CHECK(len > 0 && (size_t)len < sizeof(path));
-    job->delta->number = number;
-    job->delta->path = mem_string(slice_str(path));
-    job_submit(store, job, bytes_max);
+    delta->number = number;
+    delta->path = mem_string(slice_str(path));
+    delta->pass.bytes_max = bytes_max;
+    manifest_set_facts(&delta->manifest, &store->folder.manifest.facts);
+    sources_take(&delta->pass, store->view, false);
+    job_start(store->env, &store->jobs, &delta_kind, &job->job);
     return 0;
 }
 
-static struct memtable *active_copy(const struct store *store)
+/* Give a streamed delta the store's current rows. Few changes are copied, because each frozen
+ * memtable slows reads down until the next checkpoint. */
+static void rows_capture(struct store *store, struct store_delta *delta)
 {
-    struct memtable *copy = memtable_create(store->budget);
-    struct memtable_iter iter;
-    struct row row;
-    for (memtable_seek(store->active, slice_str(""), &iter); memtable_row(&iter, &row);
-         memtable_step(&iter))
-        (void)memtable_put(copy, &row, NULL);
-    memtable_freeze(copy);
-    return copy;
+    struct delta_pass *pass = &delta->pass;
+    pass->newest = memtable_copy_since(store->active, pass->from, store->pace);
+    /* Without checkpoints, frozen memtables accumulate until the view can take no more. */
+    if (pass->newest == NULL && !store_freeze(store))
+        pass->newest = memtable_copy_since(store->active, pass->from, SIZE_MAX / 2);
+    if (pass->newest != NULL) store->applier.work += memtable_rows(pass->newest);
+    manifest_set_facts(&delta->manifest, &store->facts);
+    sources_take(pass, store->view, true);
 }
 
 int store_delta_stream(struct store *store, index_t from, const bool *unwanted,
@@ -262,13 +277,71 @@ int store_delta_stream(struct store *store, index_t from, const bool *unwanted,
 {
     if (store->installing || store->applier.entry != NULL) return ERR_BUSY;
     if (from > store->facts.index) return ERR_INVAL;
-    struct delta_job *job = job_create(store, from, unwanted, done, arg);
-    /* Without checkpoints, frozen memtables accumulate until the view can take no more. */
-    if (memtable_rows(store->active) > 0 && !store_freeze(store))
-        job->delta->pass.newest = active_copy(store);
-    job_submit(store, job, UINT64_MAX);
+    struct store_delta *delta = delta_create(store, from);
+    rows_capture(store, delta);
+    return store_delta_start(store, delta, unwanted, done, arg);
+}
+
+/* ---- pins ---- */
+
+struct store_delta *store_delta_pin(struct store *store, index_t from, index_t index, term_t term)
+{
+    CHECK(from < index);
+    struct store_delta *delta = delta_create(store, from);
+    delta->store = store;
+    delta->index = index;
+    delta->term = term;
+    delta->next = store->pins;
+    store->pins = delta;
+    return delta;
+}
+
+static void pin_unlink(struct store_delta *delta)
+{
+    struct store_delta **at = &delta->store->pins;
+    while (*at != delta)
+        at = &(*at)->next;
+    *at = delta->next;
+    delta->store = NULL;
+}
+
+void pins_capture(struct store *store)
+{
+    if (store->installing || store->applier.entry != NULL) return;
+    for (struct store_delta *delta = store->pins, *next; delta != NULL; delta = next) {
+        next = delta->next;
+        if (delta->index > store->facts.index) continue;
+        pin_unlink(delta);
+        if (delta->index == store->facts.index && delta->term == store->facts.term)
+            rows_capture(store, delta);
+    }
+}
+
+int store_delta_start(struct store *store, struct store_delta *delta, const bool *unwanted,
+                      void (*done)(void *arg, int err, struct store_delta *delta), void *arg)
+{
+    pins_capture(store);
+    if (delta->store != NULL) return ERR_BUSY;
+    if (delta->pass.view == NULL) return ERR_NOT_FOUND;
+    struct delta_job *job = job_create(store, delta, unwanted, done, arg);
+    job_start(store->env, &store->jobs, &delta_kind, &job->job);
     return 0;
 }
+
+void store_delta_retained(const struct store *store, const struct store_delta *delta,
+                          struct delta_retained *sum)
+{
+    const struct view *view = delta->pass.view;
+    if (view == NULL) return;
+    if (delta->pass.newest != NULL) sum->memory_bytes += memtable_bytes(delta->pass.newest);
+    for (unsigned i = 0; i < view->tables_count; i++)
+        if (!view_has(store->view, view->tables[i].table))
+            sum->memory_bytes += memtable_bytes(view->tables[i].table);
+    for (unsigned i = 0; i < view->runs_count; i++)
+        if (run_is_doomed(view->runs[i])) sum->disk_bytes += run_file_bytes(view->runs[i]);
+}
+
+/* ---- all deltas ---- */
 
 uint64_t store_delta_estimate(const struct store *store, index_t from)
 {
@@ -303,6 +376,7 @@ int store_delta_read(struct store_delta *delta, uint64_t offset, void *out, size
 
 void store_delta_release(struct store_delta *delta)
 {
+    if (delta->store != NULL) pin_unlink(delta);
     data_reader_close(delta->file);
     pass_close(&delta->pass);
     buf_free(&delta->window);

@@ -19,6 +19,8 @@ enum {
     CHUNK_BYTES_MIN = 4096,  /* The first ones are as large as the table: many stay small. */
     SLOTS_FIRST = 128,
     LINE_BYTES = 64, /* Of the processor's cache. */
+
+    COPY_ROW_BYTES = 512, /* Copying this much of a value takes about as long as adding a row. */
 };
 
 struct memtable_node {
@@ -63,6 +65,10 @@ struct memtable {
     bool frozen;
     size_t rows_count;
     bool has_packed;
+    /* Pointers to the nodes that were written after entry changed_since, each once. They are
+     * tracked only from the first memtable_copy_since on. */
+    struct buf changed;
+    index_t changed_since;
     struct memtable_node *first[HEIGHT_MAX];
 };
 
@@ -82,6 +88,7 @@ struct memtable *memtable_create(struct store_budget *budget)
     }
     table->chance = 0x9e3779b97f4a7c15; /* Any odd number. */
     table->refs = 1;
+    table->changed_since = UINT64_MAX;
     table_grew(table, sizeof(*table) + SHELVES * SLOTS_FIRST * sizeof(struct slot));
     return table;
 }
@@ -104,6 +111,7 @@ void memtable_unref(struct memtable *table)
         }
         free(shelf->slots);
     }
+    buf_free(&table->changed);
     table->budget->used_bytes -= table->bytes;
     free(table);
 }
@@ -169,11 +177,21 @@ static struct slice node_key(const struct memtable_node *node)
     return (struct slice){node->next + node->height, node->key_len};
 }
 
+__attribute__((noinline)) static void changed_add(struct memtable *table,
+                                                  const struct memtable_node *node)
+{
+    size_t capacity = table->changed.capacity;
+    buf_put(&table->changed, &node, sizeof(node));
+    table_grew(table, table->changed.capacity - capacity);
+}
+
 static void node_set(struct memtable *table, struct memtable_node *node, const struct row *row)
 {
     size_t len = row->value.len;
     CHECK(len <= ROW_VALUE_BYTES_MAX);
     CHECK(node->index <= row->index);
+    if (row->index > table->changed_since && node->index <= table->changed_since)
+        changed_add(table, node);
     if (len > node->value_room) {
         /* A value that was outgrown once will be again: producers and tags fill up. */
         size_t room = node->value_room == 0 ? len : len + len / 2;
@@ -460,6 +478,44 @@ bool memtable_get_next(const struct memtable *table, struct slice key, struct me
     while (iter->node != NULL && slice_compare(node_key(iter->node), key) < 0)
         memtable_step(iter);
     return iter->node != NULL && record_row(iter->node, key, out);
+}
+
+/* Make `changed` list exactly the nodes after entry `since`. Returns false, and changes nothing, if
+ * that means visiting more than visits_max nodes. */
+static bool changed_select(struct memtable *table, index_t since, size_t visits_max)
+{
+    struct memtable_node **nodes = (void *)table->changed.data;
+    bool covered = table->changed_since <= since;
+    size_t count = covered ? table->changed.len / sizeof(*nodes) : table->rows_count;
+    if (count > visits_max) return false;
+    table->changed_since = since;
+    table->changed.len = 0;
+    for (size_t i = 0; covered && i < count; i++)
+        if (nodes[i]->index > since) changed_add(table, nodes[i]);
+    for (struct memtable_node *node = table->first[0]; !covered && node != NULL;
+         node = node->next[0])
+        if (node->index > since) changed_add(table, node);
+    return true;
+}
+
+struct memtable *memtable_copy_since(struct memtable *table, index_t since, size_t rows_max)
+{
+    CHECK(!table->frozen);
+    /* The list usually still has the rows of the previous copy, so it is twice as long. */
+    if (!changed_select(table, since, 2 * rows_max)) return NULL;
+    struct memtable_node **nodes = (void *)table->changed.data;
+    size_t count = table->changed.len / sizeof(*nodes), cost = count;
+    for (size_t i = 0; i < count; i++)
+        cost += nodes[i]->value_len / COPY_ROW_BYTES;
+    if (cost > rows_max) return NULL;
+    struct memtable *copy = memtable_create(table->budget);
+    for (size_t i = 0; i < count; i++) {
+        struct row row;
+        node_row(nodes[i], &row);
+        (void)memtable_put(copy, &row, NULL);
+    }
+    memtable_freeze(copy);
+    return copy;
 }
 
 void memtable_freeze(struct memtable *table)

@@ -43,6 +43,11 @@ struct memtable_expected memtable_expect(const struct memtable *table, struct sl
 void memtable_expect_row(struct memtable_expected *expected);
 void memtable_expect_value(const struct memtable_expected *expected);
 
+/* Return a frozen copy of the rows that were written after entry `since`, or NULL if that is more
+ * work than copying rows_max small rows. The table then tracks its changes, so that a call with the
+ * same or a later `since` visits only the rows that changed. */
+struct memtable *memtable_copy_since(struct memtable *table, index_t since, size_t rows_max);
+
 void memtable_freeze(struct memtable *table); /* No put follows. */
 size_t memtable_bytes(const struct memtable *table);
 size_t memtable_rows(const struct memtable *table);

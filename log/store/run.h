@@ -58,6 +58,7 @@ void run_unref(struct run *run);
 /* With the last reference the file goes to remover, which is borrowed until then. NULL: it stays,
  * as at first. */
 void run_doom(struct run *run, struct remover *remover);
+bool run_is_doomed(const struct run *run);
 /* Damage was met in it: by reading, or by somebody who says so. Its rows are to be had anew. */
 void run_blame(struct run *run);
 bool run_is_damaged(const struct run *run);

@@ -240,6 +240,11 @@ void run_doom(struct run *run, struct remover *remover)
     run->remover = remover;
 }
 
+bool run_is_doomed(const struct run *run)
+{
+    return run->remover != NULL;
+}
+
 const struct run_footer *run_facts(const struct run *run)
 {
     return &run->footer;

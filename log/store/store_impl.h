@@ -141,6 +141,7 @@ struct store {
     struct erasing erasing;
     struct scrub scrub;
     struct cold_source cold;
+    struct store_delta *pins; /* delta.c: the pinned deltas that have no rows yet. */
 };
 
 /* What the loop reads with; reading_end ends it. */
@@ -211,6 +212,9 @@ struct seqs {
 };
 struct seqs apply_repeated(const struct store *store);
 void applying_drop(struct store *store); /* No entry is any more: reads may go on. */
+
+/* delta.c: give the pins of the last applied entry their rows. Call it before the next entry. */
+void pins_capture(struct store *store);
 
 /* compact.c */
 void compaction_free(struct compaction *compaction); /* NULL is fine. Its steps have ended. */

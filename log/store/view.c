@@ -44,6 +44,13 @@ void view_unref(struct view *view)
     free(view);
 }
 
+bool view_has(const struct view *view, const struct memtable *table)
+{
+    for (unsigned i = 0; i < view->tables_count; i++)
+        if (view->tables[i].table == table) return true;
+    return false;
+}
+
 static bool tables_get(const struct reading *reading, const struct hashed_key *key, struct row *out)
 {
     if (memtable_get_hashed(reading->active, key, out)) return true;

@@ -18,6 +18,7 @@ struct view_table {
     bool states;  /* It has state rows of streams that changed lately, no records (checkpoint.c). */
     bool leaving; /* Stays only until every fetch up to `until` was applied. */
     uint64_t until;
+    index_t last; /* If it is not written: no row is of a later entry. */
 };
 
 struct view {
@@ -33,6 +34,7 @@ struct view *view_create(const struct view_table *tables, unsigned tables_count,
                          struct run *const *runs, unsigned runs_count);
 void view_ref(struct view *view);
 void view_unref(struct view *view);
+bool view_has(const struct view *view, const struct memtable *table);
 
 /* ---- reading rows through a view ---- */
 

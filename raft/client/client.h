@@ -285,7 +285,8 @@ struct client_rows {
     /* ERR_BUSY, ERR_TIMEOUT, ERR_NOT_FOUND (not as far as at_least yet): the same again, later.
      * ERR_CANCELED: they are given back. Others: from another node. */
     void (*done)(struct client_rows *req, int err);
-    void *impl; /* Private. */
+    void *impl;  /* Private. */
+    bool pinned; /* Open what a cut has pinned. `node` is then a node's number. */
 };
 void client_rows_open(struct client *client, struct client_rows *req);
 void client_rows_read(struct client *client, struct client_rows *req);

@@ -96,15 +96,17 @@ static void rows_ask(struct client *client, struct client_rows *req, enum instal
     buf_u16(&text, req->part);
     buf_u64(&text, first);
     buf_u64(&text, second);
-    client_ask(client, WIRE_ROWS, client_node_listed(client, req->node), buf_bytes(&text),
-               req->deadline_ms, req, &req->impl);
+    struct client_node *node = req->pinned ? client_node_by_number(client, (uint8_t)req->node)
+                                           : client_node_listed(client, req->node);
+    client_ask(client, WIRE_ROWS, node, buf_bytes(&text), req->deadline_ms, req, &req->impl);
     buf_free(&text);
 }
 
 void client_rows_open(struct client *client, struct client_rows *req)
 {
     req->id = 0;
-    rows_ask(client, req, INSTALL_OPEN, req->from, req->at_least);
+    rows_ask(client, req, req->pinned ? INSTALL_OPEN_PINNED : INSTALL_OPEN, req->from,
+             req->at_least);
 }
 
 void client_rows_read(struct client *client, struct client_rows *req)

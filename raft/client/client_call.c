@@ -269,6 +269,8 @@ void call_finish(struct call *call, int err, const struct outcome *outcome, uint
         req->done(req, err, text);
     } else if (frame == WIRE_ROWS) {
         client_rows_told(owner, err, text);
+    } else if (frame == WIRE_CUT) {
+        client_cut_answered(owner, err, text);
     } else if (frame == WIRE_SEED) {
         struct client_seed *req = owner;
         req->done(req, err);

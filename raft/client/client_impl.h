@@ -465,6 +465,9 @@ void client_ask(struct client *client, enum wire_kind frame, struct client_node 
 struct client_node *client_node_listed(const struct client *client, unsigned place);
 /* client_backup.c: the answer to WIRE_ROWS. text: borrowed. */
 void client_rows_told(struct client_rows *req, int err, struct slice text);
+/* client_cut.c: the answer to WIRE_CUT. text: borrowed. */
+struct cut_ask;
+void client_cut_answered(struct cut_ask *ask, int err, struct slice text);
 void client_map_take(struct client *client, const struct wire_map *map); /* A newer one. */
 void client_end_soon(struct client *client); /* Tell what ENDED, in a later turn. */
 /* A pause before the next attempt: doubles with attempts up to its bound; half of it is chance. */

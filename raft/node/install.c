@@ -49,6 +49,7 @@ int install_receive(struct install *install, uint64_t from, uint8_t kind, struct
     if (r.failed || part >= install->parts_count) return ERR_CORRUPT;
     switch (kind) {
         case INSTALL_OPEN:
+        case INSTALL_OPEN_PINNED:
         case INSTALL_READ:
             return export_receive(install, from, part, (enum install_item)kind, &r);
         case INSTALL_OPENED:

@@ -19,6 +19,7 @@
 
 #include "log/env/diag.h"
 #include "log/store/store.h"
+#include "raft/wire/cut.h"
 #include "raft/wire/links_msg.h"
 
 struct install; /* Opaque. Made by install_create, freed by install_close or install_abandon. */
@@ -53,6 +54,8 @@ struct install_host {
     void *arg;
     const unsigned *level; /* The cluster's, as for level_of. Borrowed. */
     const bool *disk_low;  /* Writes fail for lack of space. Borrowed; may be NULL. */
+
+    const struct store_budget *budget; /* Limits the memory of pins. Borrowed. */
 };
 
 struct install *install_create(struct env *env, unsigned parts_count, struct diag *diag,
@@ -67,6 +70,8 @@ void install_fetch(struct install *install, part_t part, uint64_t from, index_t 
  * else perhaps. */
 void install_repair(struct install *install, part_t part, uint64_t from, index_t index);
 void install_cancel(struct install *install, part_t part); /* No done follows. */
+/* Release the pins of program `whom`, and make these instead. ERR_BUSY: there are too many. */
+MUST_CHECK int install_pin(struct install *install, uint64_t whom, const struct cut_message *pins);
 /* From the links; malformed: ERR_CORRUPT. bytes: borrowed until return. */
 MUST_CHECK int install_receive(struct install *install, uint64_t from, uint8_t kind,
                                struct slice bytes);

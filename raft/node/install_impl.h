@@ -34,7 +34,7 @@ void exports_tick(struct install *install, uint64_t now_ms);
 /* Release each outgoing delta once its pending work is done. */
 void exports_end(struct install *install);
 void exports_abandon(struct install *install); /* Free all outgoing deltas immediately. */
-/* Handle an OPEN or READ request. */
+/* Handle an OPEN, OPEN_PINNED or READ request. */
 MUST_CHECK int export_receive(struct install *install, uint64_t from, part_t part,
                               enum install_item kind, struct reader *r);
 

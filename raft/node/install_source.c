@@ -5,7 +5,10 @@
  *
  * The node responds with REFUSED if it is short of disk space, has too many deltas, or has damaged
  * rows. It also refuses if the rows are not in a run yet, and then starts a checkpoint. Backups
- * work even on a full disk, because their delta can be streamed without a temporary file. */
+ * work even on a full disk, because their delta can be streamed without a temporary file.
+ *
+ * A cut (raft/wire/cut.h) pins streamed deltas, which OPEN_PINNED builds later. A pin keeps old
+ * memtables and runs alive, so it is released if it gets too old or too expensive. */
 #include <assert.h>
 #include <stdlib.h>
 
@@ -15,16 +18,25 @@
 static_assert(INSTALL_READS_MAX * INSTALL_CHUNK_BYTES <= DELTA_WINDOW_BYTES,
               "every open read can be repeated");
 
+enum {
+    PINS_PER_PART = 4,     /* Enough for several backups at once, and for some that have died. */
+    PINS_MEMORY_SHARE = 4, /* All pins together may retain this fraction of the memory budget. */
+    PIN_APPLY_MS = 3000,   /* If the pinned entry is not applied by then, a new cut is quicker. */
+};
+
 /* A delta that a replica or a backup is downloading from this node. */
 struct delta_export {
     struct install *install;
     uint64_t to;
     part_t part;
-    uint64_t id;
+    uint64_t id; /* 0 for a pin that has not been opened. */
     index_t base;
     uint64_t expected_bytes;   /* Disk space reserved while the delta is being built. */
     struct store_delta *delta; /* NULL while the delta is being built. */
     struct buf facts;
+    struct store *store;     /* This and the next two are set only for a pin. */
+    struct store_delta *pin; /* Owned until it is opened. Invalid once `over` is set. */
+    uint64_t pinned_ms;
     uint64_t used_ms;
     unsigned busy_count; /* Pending operations: making the delta, or reads. */
     bool streamed;       /* The delta is generated as it is read, without a temporary file. */
@@ -51,6 +63,7 @@ static void export_free(struct delta_export *delta_export)
         at = &(*at)->next;
     *at = delta_export->next;
     if (delta_export->delta != NULL) store_delta_release(delta_export->delta);
+    if (delta_export->id == 0) store_delta_release(delta_export->pin);
     buf_free(&delta_export->facts);
     free(delta_export);
 }
@@ -101,6 +114,7 @@ static void delta_made(void *arg, int err, struct store_delta *delta)
     const struct install_host *host = &delta_export->install->host;
     if (err == ERR_CORRUPT) host->damaged(host->arg, delta_export->part);
     delta_export->delta = err == 0 ? delta : NULL;
+    if (err == 0) facts_encode(store_delta_facts(delta), &delta_export->facts);
     if (err == 0 && !delta_export->over) opened_send(delta_export);
     if (err != 0 && !delta_export->over) {
         refuse(delta_export->install, delta_export->to, delta_export->part, 0, err);
@@ -126,11 +140,11 @@ static uint64_t export_free_space(const struct install *install)
     return room;
 }
 
-static unsigned exports_count(const struct install *install)
+static unsigned exports_count(const struct install *install, bool pins)
 {
     unsigned count = 0;
     for (const struct delta_export *l = install->exports.first; l != NULL; l = l->next)
-        count++;
+        count += (l->store != NULL) == pins;
     return count;
 }
 
@@ -168,7 +182,6 @@ static int export_create(struct install *install, uint64_t to, part_t part, inde
         .streamed = streamed,
         .next = install->exports.first};
     install->exports.first = delta_export;
-    facts_encode(streamed ? store_facts(store) : store_manifest(store), &delta_export->facts);
     int err =
         streamed
             ? store_delta_stream(store, base, &delta_export->over, delta_made, delta_export)
@@ -183,7 +196,7 @@ static int export_create(struct install *install, uint64_t to, part_t part, inde
 static bool export_satisfies(const struct delta_export *delta_export, index_t base,
                              index_t at_least)
 {
-    return delta_export->base == base &&
+    return delta_export->store == NULL && delta_export->base == base &&
            (delta_export->delta == NULL ||
             store_delta_facts(delta_export->delta)->index >= at_least);
 }
@@ -218,11 +231,69 @@ static int open_receive(struct install *install, uint64_t from, part_t part, str
     if (err == 0 && delta_export != NULL && delta_export->delta != NULL)
         /* Respond again, because the first OPENED was lost or is still in flight. */
         opened_send(delta_export);
-    else if (err == 0 && (delta_export != NULL || exports_count(install) >= INSTALL_LENDS_MAX))
+    else if (err == 0 &&
+             (delta_export != NULL || exports_count(install, false) >= INSTALL_LENDS_MAX))
         err = ERR_BUSY;
     else if (err == 0)
         err = export_create(install, from, part, base, streamed);
     if (err != 0) refuse(install, from, part, 0, err);
+    return 0;
+}
+
+/* A program fetches one partition at a time, so opening a pin releases the one that it had open. */
+static int pin_open(struct delta_export *pinned)
+{
+    struct install *install = pinned->install;
+    if (pinned->delta != NULL) opened_send(pinned);
+    if (pinned->id != 0) return pinned->delta != NULL ? 0 : ERR_BUSY;
+    for (struct delta_export *l = install->exports.first, *next; l != NULL; l = next) {
+        next = l->next;
+        if (l->to == pinned->to && l->store != NULL && l->id != 0) export_end(l);
+    }
+    int err = store_delta_start(pinned->store, pinned->pin, &pinned->over, delta_made, pinned);
+    bool late = env_now_ms(install->env) - pinned->pinned_ms > PIN_APPLY_MS;
+    if (err != 0) return late ? ERR_NOT_FOUND : err;
+    pinned->id = env_random(install->env) | 1;
+    pinned->busy_count = 1;
+    return 0;
+}
+
+static int pin_receive(struct install *install, uint64_t from, part_t part, struct reader *r)
+{
+    index_t base = read_u64(r);
+    (void)read_u64(r); /* The program checks the index in the response. */
+    if (!reader_done(r)) return ERR_CORRUPT;
+    struct delta_export *pinned = export_find(install, from, part);
+    bool found = pinned != NULL && pinned->store != NULL && pinned->base == base;
+    int err = found ? pin_open(pinned) : ERR_NOT_FOUND;
+    if (err != 0) refuse(install, from, part, 0, err);
+    return 0;
+}
+
+int install_pin(struct install *install, uint64_t whom, const struct cut_message *pins)
+{
+    for (struct delta_export *l = install->exports.first, *next; l != NULL; l = next) {
+        next = l->next;
+        if (l->to == whom) export_end(l);
+    }
+    if (exports_count(install, true) + pins->count > PINS_PER_PART * install->parts_count)
+        return ERR_BUSY;
+    for (const struct cut_row *row = pins->rows; row < pins->rows + pins->count; row++) {
+        if (row->from >= row->index) continue;
+        struct store *store = install->host.store(install->host.arg, row->part);
+        if (store == NULL) return ERR_BUSY;
+        struct delta_export *pinned = mem_zero(sizeof(*pinned));
+        *pinned =
+            (struct delta_export){.install = install,
+                                  .to = whom,
+                                  .part = row->part,
+                                  .base = row->from,
+                                  .store = store,
+                                  .pin = store_delta_pin(store, row->from, row->index, row->term),
+                                  .pinned_ms = env_now_ms(install->env),
+                                  .next = install->exports.first};
+        install->exports.first = pinned;
+    }
     return 0;
 }
 
@@ -300,17 +371,37 @@ static int read_receive(struct install *install, uint64_t from, part_t part, str
 int export_receive(struct install *install, uint64_t from, part_t part, enum install_item kind,
                    struct reader *r)
 {
+    if (kind == INSTALL_OPEN_PINNED) return pin_receive(install, from, part, r);
     return kind == INSTALL_OPEN ? open_receive(install, from, part, r)
                                 : read_receive(install, from, part, r);
 }
 
 /* ---- expiry and shutdown ---- */
 
+/* Add what a pin retains to *sum, unless that would exceed the limits. Pins may retain no more disk
+ * space than is still free. */
+static bool pin_fits(const struct delta_export *pinned, struct delta_retained *sum)
+{
+    const struct install_host *host = &pinned->install->host;
+    struct delta_retained with = *sum;
+    store_delta_retained(pinned->store, pinned->pin, &with);
+    if (with.memory_bytes > host->budget->limit_bytes / PINS_MEMORY_SHARE) return false;
+    if (with.disk_bytes > sum->disk_bytes && with.disk_bytes > host->room(host->arg)) return false;
+    *sum = with;
+    return true;
+}
+
+/* The newest exports come first, so the pins of a dead program are the first to lose out. */
 void exports_tick(struct install *install, uint64_t now_ms)
 {
+    struct delta_retained retained = {0};
     for (struct delta_export *l = install->exports.first, *next; l != NULL; l = next) {
         next = l->next;
-        if (l->busy_count == 0 && now_ms - l->used_ms > INSTALL_LEND_MS) export_end(l);
+        if (l->over) continue;
+        bool expired = l->store != NULL
+                           ? now_ms - l->pinned_ms > CUT_PIN_MS || !pin_fits(l, &retained)
+                           : l->busy_count == 0 && now_ms - l->used_ms > INSTALL_LEND_MS;
+        if (expired) export_end(l);
     }
 }
 

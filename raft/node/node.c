@@ -69,9 +69,16 @@ static int serve_wants_rows(void *arg, uint64_t whom, struct slice ask)
     struct node *node = arg;
     struct reader r = reader_of(ask);
     uint8_t kind = read_u8(&r);
-    if (r.failed || (kind != INSTALL_OPEN && kind != INSTALL_READ)) return ERR_CORRUPT;
+    if (r.failed || (kind != INSTALL_OPEN && kind != INSTALL_OPEN_PINNED && kind != INSTALL_READ))
+        return ERR_CORRUPT;
     if (node->state != NODE_RUNNING) return 0;
     return install_receive(node->member.install, whom, kind, (struct slice){r.at, reader_left(&r)});
+}
+
+static int serve_wants_pins(void *arg, uint64_t whom, const struct cut_message *pins)
+{
+    const struct node *node = arg;
+    return node->state == NODE_RUNNING ? install_pin(node->member.install, whom, pins) : ERR_BUSY;
 }
 
 static bool serve_wants_relay(void *arg, struct link_relay *relay, struct env_address *address)
@@ -87,6 +94,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
                                   .status = serve_wants_status,
                                   .form = form_asked,
                                   .rows = serve_wants_rows,
+                                  .pin = serve_wants_pins,
                                   .seed = seed_asked,
                                   .relay = serve_wants_relay,
                                   .diag = node->diag,

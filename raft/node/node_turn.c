@@ -203,6 +203,7 @@ struct install_host node_install_host(struct node *node)
                                  .done = install_wants_done,
                                  .take = install_wants_take,
                                  .checkpoint = install_wants_checkpoint,
+                                 .budget = &node->budget,
                                  .disk_low = &node->disk.low,
                                  .level = &node->identity.level,
                                  .arg = node};

@@ -86,6 +86,12 @@ struct part_confirm {
 };
 void part_confirm(struct part *part, struct part_confirm *req);
 
+/* For a cut (raft/wire/cut.h): queue transactions instead of proposing them, until part_resume or
+ * for at most `ms`. A hold that has already begun is not extended. */
+void part_hold(struct part *part, unsigned ms);
+void part_resume(struct part *part);
+index_t part_last_index(const struct part *part); /* The end of the log. Requires part_leads. */
+
 /* Listens to everything this partition applies, and to its leadership. One per partition: the
  * node's tails (raft/serve/tails.h). */
 struct part_observer {

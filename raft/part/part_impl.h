@@ -104,6 +104,7 @@ struct proposals {
     struct part_times times;
     uint64_t commit_us;         /* How long the last entry took from its proposal to its answers. */
     struct env_timer pace;      /* Between regions: runs for a moment after each proposal. */
+    struct env_timer hold;      /* Nothing is proposed while it runs (part_hold). */
     struct env_timer successor; /* Runs while inflight waits for another leader to commit it. */
     /* The memory of the entry that was proposed last, for the next one; a tick frees it. */
     struct entry spare;

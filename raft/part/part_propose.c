@@ -354,7 +354,7 @@ static void pace_start(struct part *part)
 static bool log_is_ready(const struct part *part)
 {
     return lead_settled(part) && gate_ready(part->gate) && !part_disk_lags(part) &&
-           !gate_transferring(part->gate);
+           !gate_transferring(part->gate) && !env_timer_started(&part->proposals.hold);
 }
 
 /* Of files, proposed and not committed. */
@@ -625,6 +625,28 @@ static void pace_fired(struct env_timer *timer)
     if (queued_bytes(&part->proposals) > 0) part_defer(part);
 }
 
+void part_hold(struct part *part, unsigned ms)
+{
+    struct env_timer *hold = &part->proposals.hold;
+    if (!env_timer_started(hold)) env_timer_start(part->env, hold, ms);
+}
+
+void part_resume(struct part *part)
+{
+    env_timer_stop(part->env, &part->proposals.hold);
+    if (queued_bytes(&part->proposals) > 0) part_defer(part);
+}
+
+index_t part_last_index(const struct part *part)
+{
+    return gate_last_index(part->gate);
+}
+
+static void hold_expired(struct env_timer *timer)
+{
+    part_resume(CONTAINER_OF(timer, struct part, proposals.hold));
+}
+
 static void throttle_granted(struct rotation_member *member)
 {
     part_run(CONTAINER_OF(member, struct part, proposals.throttled));
@@ -634,6 +656,7 @@ void propose_init(struct part *part)
 {
     struct proposals *p = &part->proposals;
     env_timer_init(&p->pace, pace_fired);
+    env_timer_init(&p->hold, hold_expired);
     env_timer_init(&p->successor, successor_is_late);
     p->queue_bytes_max = PART_QUEUE_BYTES_MAX;
     p->take_bytes_max = SIZE_MAX;
@@ -657,6 +680,7 @@ void propose_free(struct part *part)
 {
     struct proposals *p = &part->proposals;
     env_timer_stop(part->env, &p->pace);
+    env_timer_stop(part->env, &p->hold);
     env_timer_stop(part->env, &p->successor);
     spares_free(p);
     rotation_leave(&p->throttled);

@@ -22,6 +22,7 @@ static const struct right {
     [WIRE_FORM] = {.any = ADMIN_ROLES},
     /* WIRE_ROWS is restricted because it exposes all data, including hashes of secrets. */
     [WIRE_ROWS] = {.any = ADMIN_ROLES},
+    [WIRE_CUT] = {.any = ADMIN_ROLES},
     [WIRE_SEED] = {.any = ADMIN_ROLES},
     [WIRE_TXN] = {.any = DATA_ROLES, .map = ADMIN_ROLES},
     [WIRE_QUERY] = {.any = DATA_ROLES, .map = VIEW_ROLES},

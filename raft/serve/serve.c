@@ -269,9 +269,10 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
             err = serve_take_changed(c, body);
             break;
         case WIRE_ROWS:
+        case WIRE_CUT:
             if (drill_is_cluster(c->serve->map.cluster))
                 return serve_refuse(c, ERR_ROLE, "backups are " DRILL_REFUSAL);
-            err = serve_take_rows(c, body);
+            err = kind == WIRE_ROWS ? serve_take_rows(c, body) : serve_take_cut(c, body);
             break;
         case WIRE_TAIL_OPEN:
             err = serve_take_tail_open(c, body);

@@ -19,6 +19,7 @@
 #include "raft/wire/links_msg.h"
 #include "raft/wire/wire.h"
 
+struct cut_message;
 struct serve;
 struct supersedes;
 
@@ -33,6 +34,8 @@ struct serve_config {
     /* Program `whom` asks for rows from this node's disk, as WIRE_ROWS has it; serve_rows answers,
      * now or later, or never: then it asks again. ERR_CORRUPT: that is no question. */
     int (*rows)(void *arg, uint64_t whom, struct slice ask);
+    /* Replace the pins of program `whom` (raft/wire/cut.h). 0, or ERR_BUSY. */
+    int (*pin)(void *arg, uint64_t whom, const struct cut_message *pins);
     /* A step of WIRE_SEED, for a node of no cluster. 0 or ERR_*. */
     int (*seed)(void *arg, struct slice step);
     /* A client wants to be relayed to node relay->to: as links_relay. May be NULL. */

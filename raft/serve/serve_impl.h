@@ -91,6 +91,7 @@ MUST_CHECK int serve_take_heads(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_changed(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_ask(struct serve_conn *c, uint8_t kind, struct slice body);
 MUST_CHECK int serve_take_rows(struct serve_conn *c, struct slice body);
+MUST_CHECK int serve_take_cut(struct serve_conn *c, struct slice body);
 
 /* Likewise, for tails, signals and sessions. */
 MUST_CHECK int serve_take_tail_open(struct serve_conn *c, struct slice body);
@@ -104,6 +105,11 @@ void relay_received(struct serve_conn *c, struct slice bytes);
 void relay_drained(struct serve_conn *c);
 void relay_closed(struct serve_conn *c);
 
+/* Register an open request. request_unlink ends it, and returns whether to send the response. */
+void request_link(struct request *request, struct serve_conn *c, uint64_t id, struct part *part,
+                  void (*release)(struct request *request));
+bool request_unlink(struct request *request);
+bool requests_full(const struct serve_conn *c);
 /* The connection is about to go; its open requests stay, as orphans. */
 void serve_requests_orphan(struct serve_conn *c);
 /* Free those kept for the next ones; with `open`, also those that a partition held that is gone. */

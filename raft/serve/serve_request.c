@@ -112,8 +112,8 @@ void serve_answer_text(struct serve_conn *c, uint64_t id, int err, struct slice 
 
 /* ---- open requests ---- */
 
-static void request_link(struct request *request, struct serve_conn *c, uint64_t id,
-                         struct part *part, void (*release)(struct request *request))
+void request_link(struct request *request, struct serve_conn *c, uint64_t id, struct part *part,
+                  void (*release)(struct request *request))
 {
     *request =
         (struct request){.serve = c->serve, .conn = c, .id = id, .part = part, .release = release};
@@ -126,7 +126,7 @@ static void request_link(struct request *request, struct serve_conn *c, uint64_t
 }
 
 /* The partition is done with it. True: the connection is there and hears the answer. */
-static bool request_unlink(struct request *request)
+bool request_unlink(struct request *request)
 {
     CHECK(*request->at == request);
     *request->at = request->next;
@@ -167,7 +167,7 @@ void serve_requests_free(struct serve *serve, bool open)
     }
 }
 
-static bool requests_full(const struct serve_conn *c)
+bool requests_full(const struct serve_conn *c)
 {
     return c->requests_count >= SERVE_CONN_REQUESTS_MAX ||
            c->serve->stats.requests_open >= SERVE_REQUESTS_MAX;

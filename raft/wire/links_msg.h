@@ -45,7 +45,14 @@ enum link_class { LINK_MESSAGES, LINK_BULK, LINK_CLASSES };
 
 /* Items on the bulk link: how rows come from another node's disk (raft/node/install.h). Programs
  * ask for them in the same way, in WIRE_ROWS. */
-enum install_item { INSTALL_OPEN = 1, INSTALL_OPENED, INSTALL_READ, INSTALL_DATA, INSTALL_REFUSED };
+enum install_item {
+    INSTALL_OPEN = 1,
+    INSTALL_OPENED,
+    INSTALL_READ,
+    INSTALL_DATA,
+    INSTALL_REFUSED,
+    INSTALL_OPEN_PINNED, /* Like OPEN, for a program's pin (raft/wire/cut.h). */
+};
 
 enum {
     INSTALL_CHUNK_BYTES = 256 * 1024, /* What a READ returns, except at the end. */

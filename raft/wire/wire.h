@@ -34,6 +34,7 @@ enum wire_kind {
     WIRE_ROWS, /* A node says in its status that it answers this one and the next. */
     WIRE_SEED,
     WIRE_RELAY, /* In place of HELLO, from LEVEL_RELAY on. */
+    WIRE_CUT,   /* From LEVEL_CUT on. */
     /* Node to client. */
     WIRE_WELCOME = 32,
     WIRE_MAP,
@@ -220,7 +221,7 @@ void wire_changed_done_encode(const struct wire_changed_done *m, struct buf *out
 MUST_CHECK int wire_changed_done_decode(struct slice body, struct wire_changed_done *m);
 
 /* Of WIRE_STATUS (text empty), WIRE_FORM (text: the map to be, as JSON), WIRE_ROWS (u8 enum
- * install_item, then that item) and WIRE_SEED (raft/wire/seed.h). */
+ * install_item, then that item), WIRE_SEED (raft/wire/seed.h) and WIRE_CUT (raft/wire/cut.h). */
 struct wire_ask {
     uint64_t id;
     struct slice text;

@@ -11,6 +11,7 @@
 #include "log/stream/entry.h"
 #include "log/stream/packed.h"
 #include "raft/gate/gate_msg.h"
+#include "raft/wire/cut.h"
 #include "raft/wire/links_msg.h"
 #include "raft/wire/seed.h"
 #include "raft/wire/wire.h"
@@ -223,6 +224,8 @@ static void emit_requests(void)
     emit("wire", WIRE_CHANGED);
     seed_encode(&(struct seed){SEED_BYTES, 1, 0, 1, VALUE}, &out);
     emit("wire", WIRE_SEED);
+    cut_message_encode(&(struct cut_message){CUT_PIN, 0, 2, {{0, 1, 2, 1}, {3, 1, 2, 0}}}, &out);
+    emit("wire", WIRE_CUT);
 }
 
 static void emit_replies(void)

@@ -78,6 +78,9 @@ parley_fuzz(gate_fuzz parley_raft 100000
 parley_test(grid_test simulation parley_sim_grid
   grid_test.c
   grid_rig.c)
+parley_test(grid_cut_test simulation parley_sim_grid
+  grid_cut_test.c
+  grid_rig.c)
 parley_test(grid_fence_test simulation parley_sim_grid
   grid_fence_test.c
   grid_rig.c)

@@ -371,6 +371,23 @@ term_t part_term(const struct part *part)
     return log_of(part)->term;
 }
 
+/* Cuts are tested with real partitions, in grid_cut_test. */
+void part_hold(struct part *part, unsigned ms)
+{
+    (void)part;
+    (void)ms;
+}
+
+void part_resume(struct part *part)
+{
+    (void)part;
+}
+
+index_t part_last_index(const struct part *part)
+{
+    return part_applied(part);
+}
+
 /* ---- what the test does ---- */
 
 struct fake *fake_create(unsigned nodes_count, unsigned parts_count)

@@ -22,6 +22,7 @@ Test(rights, a_front_end_can_access_streams_but_not_change_the_cluster)
     cr_expect_not(may(CERT_FRONT_END, WIRE_FORM, NULL));
     cr_expect_not(may(CERT_FRONT_END, WIRE_ROWS, NULL));
     cr_expect_not(may(CERT_FRONT_END, WIRE_SEED, NULL));
+    cr_expect_not(may(CERT_FRONT_END, WIRE_CUT, NULL));
 }
 
 Test(rights, a_viewer_can_read_only_cluster_state)
@@ -31,7 +32,7 @@ Test(rights, a_viewer_can_read_only_cluster_state)
     cr_expect(may(CERT_VIEWER, WIRE_QUERY, "sys/restore"));
     static const enum wire_kind KINDS[] = {WIRE_TXN,     WIRE_QUERY,  WIRE_HEADS,  WIRE_TAIL_OPEN,
                                            WIRE_CHANGED, WIRE_SIGNAL, WIRE_CLAIMS, WIRE_FORM,
-                                           WIRE_ROWS,    WIRE_SEED};
+                                           WIRE_ROWS,    WIRE_SEED,   WIRE_CUT};
     for (size_t i = 0; i < ARRAY_COUNT(KINDS); i++)
         cr_expect_not(may(CERT_VIEWER, KINDS[i], "c/42"), "%d", KINDS[i]);
     cr_expect_not(may(CERT_VIEWER, WIRE_TXN, "sys/cluster"));

@@ -1,6 +1,7 @@
 /* tests/raft/wire_fuzz.c -- any bytes may come as any message: an error, never a crash. */
 #include <stdlib.h>
 
+#include "raft/wire/cut.h"
 #include "raft/wire/seed.h"
 #include "raft/wire/supersedes.h"
 #include "raft/wire/wire.h"
@@ -73,6 +74,7 @@ static void node_side(uint8_t kind, struct slice body)
     struct wire_signal signal;
     struct wire_ask ask;
     struct seed seed;
+    static struct cut_message cut;
     uint64_t tail;
     struct wire_changed changed;
     if (kind == WIRE_CHANGED && wire_changed_decode(body, &changed) == 0) touch(changed.after);
@@ -91,6 +93,7 @@ static void node_side(uint8_t kind, struct slice body)
     if (kind == WIRE_SIGNAL && wire_signal_decode(body, &signal) == 0) touch(signal.payload);
     if (kind == WIRE_STATUS && wire_ask_decode(body, &ask) == 0) touch(ask.text);
     if (kind == WIRE_SEED && seed_decode(body, &seed) == 0) touch(seed.bytes);
+    if (kind == WIRE_CUT) (void)!cut_message_decode(body, PARTITIONS_MAX, &cut);
     if (kind == WIRE_CLAIMS) claims(body);
     if (kind == WIRE_TAIL_EVENTS) events(body);
 }
