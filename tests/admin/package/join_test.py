@@ -118,7 +118,8 @@ def form_cluster():
 
 def check_agent(first, second, third):
     step("the agent renews certificates, shares the options of setup, and reports what it cannot fix")
-    third.run("""cd /etc/parley; systemctl stop parley-backup.timer
+    # The lock keeps the agent from finding only some of these changes.
+    third.run("""exec 9>/var/lib/parley-server/lock; flock 9; cd /etc/parley; systemctl stop parley-backup.timer
         faketime -f +30d parley cert new node3 --role node --node 3 --dir ca; cat ca/node3.pem >node3.pem
         openssl x509 -in ca.pem -signkey ca/ca.key -days 100 -out ca/ca.pem; cat ca/ca.pem >ca.pem""")
     second.run("echo 'PARLEY_BACKUP_KEEP=--keep-last 9' >>/etc/parley/backup.env; parley-server setup")
