@@ -150,6 +150,7 @@ SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local"
        "expected `local` or `proxy`")
 SETTER(compression, config_off, &config->no_compression)
 SETTER(previews, config_off, &config->no_previews)
+SETTER(health_messages, config_off, &config->no_health_messages)
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
 SETTER(check, config_flag, &config->check)
@@ -533,6 +534,9 @@ static const struct option OPTIONS[] = {
      "(default: 3600)",
      set_mail_after},
     {.name = "mail-after"},
+    {"health-messages", "on|off",
+     "tell administrators and channels about health conditions, by message and email (default: on)",
+     set_health_messages},
     {"apns", "SERVER",
      "send push notifications to your iOS app through this server: https://api.push.apple.com",
      set_apns},

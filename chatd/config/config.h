@@ -94,6 +94,7 @@ struct front_config {
     struct logging logging;
     bool no_compression;
     bool no_previews; /* Of links. */
+    bool no_health_messages;
     bool check;       /* Only read the configuration. */
     bool help, version, protocol;
 };

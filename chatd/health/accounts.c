@@ -106,6 +106,7 @@ static void scan_bots(struct task *task, struct worker *worker)
     if (scan->err != 0 || health_report_read(task, REPORT_SUSPENDED_BOTS, &old) != 0 ||
         update_report(task, REPORT_SUSPENDED_BOTS, json_object_size(names) > 0 ? names : NULL) != 0)
         return;
+    if (worker->front->config->no_health_messages) return;
     const char *id;
     json_object_foreach(chats, id, chat)
     {

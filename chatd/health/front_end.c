@@ -166,6 +166,7 @@ static json_t *session_json(const struct front_end *self)
                   "ldap", front->config->ldap.urls_count > 0, "bucket", bucket_url(self),
                   "cluster_until_ms", (json_int_t)tls_keys_until_ms(front->keys), "tls_from_ms",
                   (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms));
+    if (front->config->no_health_messages) json_object_set(session, "quiet", json_true());
     if (env_now_ms(worker->env) - self->reached_ms > CUT_OFF_MS)
         json_object_set(session, "cut_off", json_true());
     /* The index thread reports its index later than this first session, but before the next. */

@@ -47,6 +47,21 @@ struct health_job {
     bool measures;    /* This front-end measures the lag. */
 };
 
+static bool is_quiet(const struct health_job *job)
+{
+    return job->worker->front->config->no_health_messages;
+}
+
+/* Return the front-ends that send health messages, or all of them if none does. */
+static const json_t *announcers_among(struct task *task, const json_t *front_ends)
+{
+    json_t *found = db_json(task, json_array());
+    for (size_t i = 0; i < json_array_size(front_ends); i++)
+        if (!health_flag(json_array_get(front_ends, i), "quiet"))
+            json_array_append(found, json_array_get(front_ends, i));
+    return json_array_size(found) > 0 ? found : front_ends;
+}
+
 /* Return whether this front-end should make the announcements. Front-ends that can send email are
  * preferred, and the lowest id breaks ties. */
 static bool should_announce(const struct health_job *job, const json_t *front_ends)
@@ -102,11 +117,13 @@ static void scan_accounts(struct task *task, void *arg)
     job->scans_accounts = false;
 }
 
-static void watch_accounts(struct health_job *job, const struct health_facts *facts)
+static void watch_accounts(struct health_job *job, const struct health_facts *facts,
+                           const json_t *announcers)
 {
     if (job->scans_accounts || facts->front_ends == NULL || job->worker->stop.under_way) return;
     job->lacks_ldap = health_lacks_ldap(facts);
-    job->scans_accounts = is_first(job, facts->front_ends, LEVEL_JOB_REPORTS);
+    job->scans_accounts = (!is_quiet(job) || announcers == facts->front_ends) &&
+                          is_first(job, announcers, LEVEL_JOB_REPORTS);
     if (job->scans_accounts)
         task_start(task_create(&job->worker->scheduler), scan_accounts, job);
     else
@@ -237,7 +254,8 @@ static void check(struct task *task, void *arg)
     conditions_check(facts, add_finding, &found);
     job->worker->stats.health.conditions = found.conditions;
     watch_namespaces(job, facts);
-    watch_accounts(job, facts);
+    const json_t *announcers = announcers_among(task, facts->front_ends);
+    watch_accounts(job, facts, announcers);
     watch_bucket(job);
 
     bool loaded = announcer_load(task, announcer, facts) && facts->front_ends != NULL;
@@ -247,10 +265,11 @@ static void check(struct task *task, void *arg)
         json_object_del(found.problems, backup_old);
     debounce(job, &found, loaded && health_is_complete(facts), start_ms);
     task->deadline_ms = 0; /* Writes to a slow disk need the default timeout. */
-    announcer_update(task, announcer, facts,
-                     !loaded                                   ? ANNOUNCER_CUT_OFF
-                     : should_announce(job, facts->front_ends) ? ANNOUNCER_ACTIVE
-                                                               : ANNOUNCER_STANDBY);
+    if (!is_quiet(job))
+        announcer_update(task, announcer, facts,
+                         !loaded                            ? ANNOUNCER_CUT_OFF
+                         : should_announce(job, announcers) ? ANNOUNCER_ACTIVE
+                                                            : ANNOUNCER_STANDBY);
     check_self(task, job, facts);
     job->checking = false;
 }

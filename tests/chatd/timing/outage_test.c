@@ -403,6 +403,20 @@ ParameterizedTest(const size_t *row, outage, an_administrator_hears_within_five_
     if (fault->condition != NULL) expect_status(fault->condition, false);
 }
 
+Test(outage, health_messages_come_only_from_front_ends_that_have_them_on)
+{
+    set_up(1, 2);
+    relaunch(1, "--health-messages off");
+    relaunch(2, "--health-messages off");
+    deactivate_webhook_owner();
+    cr_expect_not(email_arrives(5 * MINUTE));
+    expect_status("bot_suspended", true);
+    must("bob#", "hist", "'c':'$C','from':1");
+    cr_expect_eq(occurrences("is suspended"), 0);
+    relaunch(2, "");
+    expect_email("`Alerts ` is suspended");
+}
+
 /* Any worker may handle the upload, and the user does not try again. */
 Test(outage, a_bucket_that_stays_down_is_reported_after_one_upload)
 {
