@@ -107,6 +107,7 @@
     X(small_write_passes, "a small write passes a large one of the same stream")         \
     X(large_write_passes, "a large write passes a small one of the same stream")         \
     X(client_one_queue, "a client queues chat messages behind application writes")       \
+    X(cut_unchecked, "a cut is accepted although a log has grown since the hold began")  \
     X(cut_unconfirmed, "a cut is accepted from a leader that has been deposed")          \
     X(tie_unbroken, "two candidates whose pre-vote requests cross split the vote")       \
     X(cost_unsettled, "the simulator measures a request before followers apply it")      \

@@ -43,7 +43,7 @@ static int logs_check(const struct serve *serve, const struct cut_message *m)
         const struct part *part = serve->parts[row->part];
         if (part == NULL || !part_leads(part) || part_term(part) != row->term)
             return ERR_NOT_LEADER;
-        if (part_last_index(part) != row->index) return ERR_TIMEOUT;
+        if (part_last_index(part) != row->index && !MUTANT(cut_unchecked)) return ERR_TIMEOUT;
     }
     return 0;
 }

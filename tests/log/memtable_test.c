@@ -125,3 +125,48 @@ Test(memtable, values_of_any_size_waste_little_memory)
         cr_expect_leq(memtable_bytes(table) - before, stored + stored / 8, "%zu bytes", len);
     }
 }
+
+/* Return the number of rows in a copy, after checking them against the table; -1 if it refuses. */
+static int copy_count(index_t since, size_t rows_max)
+{
+    struct memtable *copy = memtable_copy_since(table, since, rows_max);
+    struct memtable_iter iter;
+    struct row row, copied;
+    if (copy == NULL) return -1;
+    for (memtable_seek(table, slice_str(""), &iter); memtable_row(&iter, &row);
+         memtable_step(&iter)) {
+        cr_assert_eq(memtable_get(copy, row.key, &copied), row.index > since);
+        cr_assert(row.index <= since || slice_equal(copied.value, row.value));
+    }
+    int count = (int)memtable_rows(copy);
+    memtable_unref(copy);
+    return count;
+}
+
+Test(memtable, a_copy_has_exactly_the_later_rows)
+{
+    for (index_t index = 1; index <= 3000; index++) {
+        char value[16];
+        int len = snprintf(value, sizeof(value), "%u", (unsigned)index);
+        put((unsigned)splitmix_below(&chance, KEYS), value, (size_t)len, index, false);
+        if (index % 50 == 0)
+            cr_assert_gt(copy_count(index - 1 - splitmix_below(&chance, 49), KEYS), 0);
+        if (index % 500 == 0) cr_assert_gt(copy_count(index - 200, KEYS), 100);
+    }
+}
+
+Test(memtable, a_repeated_copy_costs_only_what_changed)
+{
+    static const char large[64 * 1024];
+    for (unsigned i = 0; i < KEYS; i++)
+        put(i, "a", 1, 1, false);
+    cr_expect_eq(copy_count(1, 10), -1, "the first copy visits every row");
+    cr_expect_eq(copy_count(1, KEYS), 0);
+    for (index_t index = 2; index < 100; index++) {
+        put((unsigned)index, "b", 1, index, false);
+        put(0, "c", 1, index, false);
+        cr_assert_eq(copy_count(index - 1, 2), 2);
+    }
+    put(0, large, sizeof(large), 100, false);
+    cr_expect_eq(copy_count(99, 10), -1, "a large value counts as many rows");
+}

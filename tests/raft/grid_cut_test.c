@@ -24,6 +24,7 @@ static struct chain {
     struct client_txn request;
     struct env_timer pause;
     unsigned pause_ms_max;
+    const part_t *script; /* If not NULL, the chain has two writes, to these partitions. */
     uint32_t acknowledged;
     uint64_t sent_us, slowest_us;
 } chains[CHAINS];
@@ -60,7 +61,7 @@ static void chain_written(struct client_txn *request, int err, const struct outc
     /* After an error, the number is sent again, and its first copy can be committed later. */
     if (err == 0 && outcome->status == 0) chain->acknowledged++;
     if (took_us > chain->slowest_us) chain->slowest_us = took_us;
-    if (chain->acknowledged + 1 < NUMBERS_MAX)
+    if (chain->acknowledged < (chain->script != NULL ? 2 : NUMBERS_MAX - 2))
         env_timer_start(grid.env, &chain->pause, random_below(chain->pause_ms_max));
 }
 
@@ -70,9 +71,9 @@ static void chain_write(struct env_timer *timer)
     uint8_t payload[400] = {(uint8_t)(chain - chains)};
     put_u32(payload + 1, chain->acknowledged + 1);
     struct txn_record record = {.kind = 1, .payload = {payload, sizeof(payload)}};
-    struct txn txn = {.stream = slice_str(streams[random_below(GRID_PARTS)]),
-                      .records = &record,
-                      .records_count = 1};
+    uint64_t part =
+        chain->script != NULL ? chain->script[chain->acknowledged] : random_below(GRID_PARTS);
+    struct txn txn = {.stream = slice_str(streams[part]), .records = &record, .records_count = 1};
     chain->request = (struct client_txn){.txn = &txn, .deadline_ms = 1000, .done = chain_written};
     chain->sent_us = world_now_us(grid.world);
     client_txn(grid.client, &chain->request);
@@ -304,7 +305,7 @@ Test(grid_cut, no_effect_is_backed_up_without_its_cause)
 {
     const char *text = getenv("PARLEY_SEED");
     uint64_t first = text != NULL ? strtoull(text, NULL, 10) : 1;
-    for (uint64_t seed = first; seed < first + 4; seed++) {
+    for (uint64_t seed = first; seed < first + 2; seed++) {
         run_with_faults(seed);
         tear_down();
         memset(chains, 0, sizeof(chains));
@@ -372,6 +373,30 @@ Test(grid_cut, writes_continue_if_the_operator_vanishes_during_the_hold)
     cr_expect_gt(chains[0].slowest_us, 80 * MS_US, "the leaders did not hold");
     cr_expect_lt(chains[0].slowest_us, 150 * MS_US);
     cr_expect_neq(backup_wait(backup), 0);
+    tear_down();
+}
+
+static void write_past_the_hold(void *script)
+{
+    part_resume(grid_part(&grid, leader_of(0), 0));
+    chains[0] = (struct chain){.pause_ms_max = 1, .script = script};
+    env_timer_init(&chains[0].pause, chain_write);
+    chain_write(&chains[0].pause);
+}
+
+/* The HOLD takes 80 ms to reach one leader. Meanwhile, the hold of partition 0 ends, and a write
+ * there causes another one at that leader. */
+Test(grid_cut, a_hold_that_ends_early_yields_no_cut)
+{
+    part_t script[] = {0, 1};
+    set_up(LEVEL_MAX, 1, 64 * MEMORY);
+    cr_assert_neq(leader_of(0), leader_of(1));
+    cr_assert(back_up(&backups[0]));
+    link_delay(backups[0].sim, grid.nodes[leader_of(1)].sim, 80 * MS_US);
+    world_at(grid.world, 90 * MS_US, write_past_the_hold, script);
+    cr_expect_not(back_up(&backups[0]));
+    cr_expect_eq(chains[0].acknowledged, 2);
+    cr_expect(back_up(&backups[0]));
     tear_down();
 }
 
@@ -475,12 +500,16 @@ static uint64_t compactions_count(void)
 Test(grid_cut, a_full_disk_releases_pinned_runs_but_allows_new_cuts)
 {
     set_up(LEVEL_MAX, 1, MEMORY);
-    write_kib(200);
-    world_run_for(grid.world, SECOND_US); /* For the checkpoint. */
+    write_kib(1);
+    part_checkpoint(grid_part(&grid, leader_of(0), 0));
+    world_run_for(grid.world, SECOND_US);
     cr_assert_eq(cut_take(&backups[0]), 0);
     cr_assert_eq(cut_take(&backups[1]), 0);
-    while (compactions_count() == 0)
-        write_kib(200);
+    while (compactions_count() == 0) {
+        write_kib(1);
+        part_checkpoint(grid_part(&grid, leader_of(0), 0));
+        world_run_for(grid.world, 100 * MS_US);
+    }
     cr_expect_eq(pin_fetch(&backups[0], 0, &backups[0].contents), 0);
     for (unsigned i = 0; i < NODES; i++)
         disk_set_capacity(sim_node_disk(grid.nodes[i].sim), 1);

@@ -125,6 +125,7 @@ by_case(turn_unbounded grid_schedule a_restarted_node_applies "one turn applied"
 by_case(rotation_unfair grid_schedule partitions_catch_up "is starved")
 by_case(throttle_off grid_schedule a_message_passes_packed "a message took")
 by_case(throttle_held grid_schedule a_stuck_partition "the other partition")
+by_case(cut_unchecked grid_cut a_hold_that_ends "without its cause")
 by_case(cut_unconfirmed grid_cut a_deposed_leader "lacks the acknowledged write")
 by_case(small_write_passes grid_schedule writes_of_one_stream "out of order")
 by_case(large_write_passes grid_schedule writes_of_one_stream "out of order")
