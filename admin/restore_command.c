@@ -24,6 +24,9 @@ static const struct command_option OPTIONS[] = {
     {"dry-run", NULL,
      "Check the backup and any --nodes, print what would be restored, and change nothing",
      OPTION_FLAG(restore_command_options, restore.dry_run)},
+    {"supersede", NULL,
+     "Replace the old cluster for good: its nodes stop when they reach a new one",
+     OPTION_FLAG(restore_command_options, restore.supersede)},
     {"until", "DATE",
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_DATE(restore_command_options, restore.until_ms)},
@@ -56,6 +59,8 @@ static int run_drill(struct cli *cli, const struct restore_command_options *opti
                         "a drill starts its own node: leave out --nodes and --replicas");
     if (restore->objects[0] != '\0')
         return cli_fail(EXIT_USAGE, "a drill never writes to a bucket: leave out --objects");
+    if (restore->supersede)
+        return cli_fail(EXIT_USAGE, "a drill never replaces a cluster: leave out --supersede");
     cli->port = options->port != 0 ? options->port : DRILL_PORT;
     cli->tls = (struct tls_settings){0}; /* A drill has its own certificate authority. */
     int rv = cli_absolute(options->dir[0] != '\0' ? options->dir : "drill", cli->dir);

@@ -19,7 +19,7 @@ struct restore_options {
     struct folder_options folder;
     const char *revocations; /* A folder, "none", or empty to use the backup's folder. */
     const char *objects;     /* The folder with the buckets' settings; may be NULL or empty. */
-    bool salvage, dry_run;
+    bool salvage, dry_run, supersede;
     int64_t until_ms;    /* The value of --until, or 0. Only `parley restore` has this option. */
     uint64_t partitions; /* The new partition count, or 0 to keep the old one. */
     uint64_t replicas;   /* Replicas per partition, or 0 to keep the old number. */

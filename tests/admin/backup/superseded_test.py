@@ -97,6 +97,11 @@ class Superseded(ClusterCase):
         restored = cli("restore", "kept", "--json", "--nodes", at(1)).ok().json["cluster"]
         self.assertEqual(self.supersedes(), [self.old, first], "a restore inherits the list, and adds nothing")
         self.await_stop(restored)
+        cli("backup", "last", "--nodes", at(1)).ok()
+        self.empty_first_node("fourth")
+        cli("restore", "last", "--supersede", "--drill").want("a drill", 2, "leave out --supersede")
+        cli("restore", "last", "--supersede", "--nodes", at(1)).ok()
+        self.assertEqual(self.supersedes(), [self.old, first, restored])
 
 
 main()
