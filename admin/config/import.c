@@ -6,6 +6,16 @@
 #include "admin/config/ini.h"
 #include "chatd/db/cluster.h"
 
+struct import_options {
+    bool store_nothing;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"store-nothing", NULL, "Only remove the local settings that equal the stored ones",
+     OPTION_FLAG(import_options, store_nothing)},
+    {0},
+};
+
 struct plan {
     json_t
         *moved[LOCAL_DAEMONS_MAX]; /* For each daemon, the values that leave its file, by name. */
@@ -24,11 +34,13 @@ static const struct shared_setting *root_of(const struct shared_setting *row)
 static const char *conflict(const struct stored *stored, const struct local_daemon *daemon,
                             const struct shared_setting *row, const json_t *values)
 {
+    const struct import_options *options = stored->cli->options;
     const json_t *old = stored_get(stored, row);
     if (json_object_get(daemon->arguments, row->name) != NULL)
         return "is also set by a flag or variable";
     if (values == NULL && json_object_get(daemon->settings, row->name) != NULL)
         return row->parent == NULL ? "cannot be stored" : NULL;
+    if (options->store_nothing && values != NULL && old == NULL) return "is not stored";
     bool differs =
         old != NULL && shared_is_overridden(row, daemon->settings) && !json_equal(old, values);
     return differs ? "differs from the stored value" : NULL;
@@ -168,5 +180,6 @@ const struct command COMMAND_CONFIG_IMPORT = {
         "stored one stays as a local override. You can run the command again at any time.",
     .example = "parley config import",
     .shared = CLI_NODES,
+    COMMAND_OPTIONS(import_options, OPTIONS),
     .run = run,
 };

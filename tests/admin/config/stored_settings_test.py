@@ -199,6 +199,13 @@ class Settings(ClusterCase):
         self.assertEqual(self.two.secrets(), {})
         self.two.check().ok()
 
+    def test_import_can_leave_the_stored_settings_alone(self) -> None:
+        self.one.config("set", "limit-bots", 7).ok()
+        add(self.two.chatd, "limit-bots = 7", "allow-network = 10.0.0.0/8")
+        done = self.two.config("import", "--store-nothing", "--json").ok().json
+        self.assertEqual((done["version"], done["moved"]), (1, ["limit-bots"]))
+        self.assertIn("allow-network", self.two.chatd.read_text())
+
     @unittest.skipUnless(os.geteuid() == 0, "needs root")
     def test_root_imports_only_what_the_daemons_can_read(self) -> None:
         for folder in WORK, self.cluster.dir:
