@@ -212,8 +212,11 @@ def check_adoption(foreign):
     expect(first.run(f"parley-server setup {HOST}", 1), "--adopt")
     output = first.run(f"parley-server setup {HOST} --adopt parley-setup")
     expect(machines[1].run(f"parley-server setup {HOST} --adopt .", 1), "already manages")
-    for machine, token in zip(machines[1:], tokens_in(output), strict=True):
-        join(machine, token)
+    machines[1].run("echo 'allow-network = 10.0.0.0/8' >>/etc/parley/chatd.ini")
+    tokens = tokens_in(output)
+    expect(machines[1].run(f"parley-server join {tokens[0]}"), "keeps its own `allow-network`")
+    join(machines[2], tokens[1])
+    assert "allow-network" not in first.run("parley config get")
     assert [machine.run("systemctl show logd chatd") for machine in machines] == pids
     expect(machines[2].run("! grep ^limit-members /etc/parley/chatd.ini && parley config get limit-members"), "7")
 

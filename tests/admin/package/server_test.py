@@ -1,8 +1,11 @@
 """The decisions by which parley-server could destroy data, with the real `parley` and folders of the test's own.
 systemd_test.py runs the whole script."""
 import argparse
+import copy
 import importlib
+import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -199,11 +202,118 @@ class Server(unittest.TestCase):
         self.assertEqual(server.BACKUP_SETTINGS.read_text(), "A=2\n")
         self.assertEqual({path.read_bytes() for path in server.ETC.glob("backup.key*")}, {b"a" * 64, bytes(range(256))})
 
-    def test_a_shared_file_cannot_make_the_backups_load_code(self):
-        for text in "LD_PRELOAD=/a.so", "TZ=UTC\r PATH =/tmp":
-            files = {"backup.key": "", "backup.login": "", "backup.env": text}
-            self.assertRaisesRegex(self.server.Failure, "may not set", self.server.install_files, {"files": files})
-        self.assertFalse(self.server.BACKUP_SETTINGS.exists())
+    def test_a_shared_file_cannot_make_the_backups_load_code_or_upload_other_files(self):
+        server, etc = self.server, self.server.ETC
+        files = {"backup.key": "", "backup.login": "id:secret"}
+        backup = ("SETTINGS=/private/.ssh", f"OBJECTS={etc}/..", f"SETTINGS='{etc}' /a", "DIR=--settings=/private",
+                  f"OPTIONS=--key {etc}/k --settings /private", f"VERIFY_OPTIONS=--s3-login={etc}/../shadow",
+                  "OPTIONS=--s3-region a\\\n --settings /private", 'KEEP="--keep-last 1\n--s3-login /a"')
+        for text in ("LD_PRELOAD=/a.so", "TZ=UTC\r PATH =/tmp", "AWS_SHARED_CREDENTIALS_FILE=/private/.aws/credentials",
+                     *(f"PARLEY_BACKUP_{line}" for line in backup)):
+            with self.subTest(text), self.assertRaisesRegex(server.Failure, "may not set"):
+                server.install_files({"files": files | {"backup.env": text}})
+        self.assertFalse(server.BACKUP_SETTINGS.exists() or server.BACKUP_LOGIN.exists())
+        backup = ("DIR=s3://a/b", f"SETTINGS={etc}", "OBJECTS=", "MONTHS=2 # two", "KEEP='--keep-last 9'",
+                  f"OPTIONS=--key {etc}/backup.key  --s3-endpoint=https://[::1]:9 --s3-region eu-1")
+        text = "# It's ours.\n\n" + "".join(f"PARLEY_BACKUP_{line}\r\n" for line in backup)
+        server.install_files({"files": files | {"backup.env": text}})
+        self.assertEqual(server.content(server.BACKUP_SETTINGS), text)
+
+    def test_a_file_that_other_machines_would_refuse_stays_on_a_single_one(self):
+        server, stored = self.server, {}
+        cluster = mock.Mock(get=lambda _: stored, update=lambda _, edit, audit: edit(stored))
+        server.Cluster = lambda: cluster
+        server.BACKUP_SETTINGS.write_text("HTTPS_PROXY=http://localhost:1\n")
+        server.is_clustered = lambda: True
+        self.assertRaisesRegex(server.Failure, "HTTPS_PROXY", server.publish_options, cluster)
+        self.assertEqual(stored, {})
+        server.is_clustered = lambda: False
+        server.publish_options(cluster)
+        self.assertRaisesRegex(server.Failure, "HTTPS_PROXY", server.invite_machines, 2, None)
+
+    def agent_of_three(self):
+        server = self.server
+        machines = {"members": {str(n): {"id": str(n), "client": f"m{n}:7001", "joining": ""} for n in (1, 2, 3)}}
+        server.save({"id": "1"})
+        (server.ETC / "logd.ini").write_text("client = m1:7001\n")
+        server.set_nodes, server.forget_machine, server.stop_machine = mock.Mock(), mock.Mock(), mock.Mock()
+        agent = server.Agent()
+        agent.cluster.get = lambda _: copy.deepcopy(machines)
+        agent.cluster.update = lambda _, edit: edit(machines)
+        return agent, machines["members"]
+
+    def test_one_node_cannot_drop_machines_or_redirect_them(self):
+        def answer(number, version, *nodes):
+            return {"node": number, "address": f"m{number}:7001", "cluster": "1", "map": {
+                "cluster": "1", "level": 13, "version": version,
+                "nodes": [{"node": node, "client": f"m{node}:7001"} for node in nodes]}}
+
+        agent, members = self.agent_of_three()
+        for forged in [9], [3], [1, 3]:
+            agent.cluster.answers = lambda: [answer(1, 1, 1, 2, 3), answer(3, 99, *forged), answer(9, 99, *forged)]
+            agent.follow_members()
+            self.assertEqual(list(members), ["1", "2", "3"])
+        self.server.set_nodes.assert_not_called()
+        agent.cluster.answers = lambda: [answer(1, 2, 1, 3), answer(3, 2, 1, 3)]
+        agent.follow_members()
+        self.assertEqual(list(members), ["1", "3"])
+
+    def test_an_old_machine_stops_if_a_rebuilt_cluster_has_the_floating_address(self):
+        server, (agent, _) = self.server, self.agent_of_three()
+        server.save({"floating-address": "192.0.2.50"})
+        server.probe_port, server.is_own_address = lambda *_: "open", lambda _: False
+        agent.cluster.status = lambda: server.Status("", 13, {1: "", 2: "", 3: ""}, {1, 2})
+        server.Cluster = lambda nodes: mock.Mock(get=lambda _: {"members": {"1": {"id": "new"}}})
+        self.assertRaises(SystemExit, agent.follow_members)
+        server.stop_machine.assert_called_once()
+
+    def test_a_rebuilt_cluster_outranks_the_old_one_at_the_floating_address(self):
+        server = self.server
+        server.device_for, server.discard_foreign_documents, server.is_listed = lambda _: "eth0", mock.Mock(), bool
+
+        def number(name):
+            server.hold_floating_address("192.0.2.50")
+            return int(re.search(rf"{name} (\d+)", server.KEEPALIVED.read_text())[1])
+
+        old = number("priority") + number("weight")
+        server.save({"rebuilding": "yes"})
+        server.enroll(mock.MagicMock(), server.Status("", 13, {1: ""}, {1}))
+        self.assertGreater(number("priority"), old)
+
+    def test_an_interrupted_setup_recognizes_its_own_floating_address(self):
+        server = self.server
+        server.device_for, server.probe_port = lambda _: "eth0", lambda *_: "open"
+        server.systemctl.side_effect = [None, KeyboardInterrupt, None, None]
+        self.assertRaises(KeyboardInterrupt, server.hold_floating_address, "192.0.2.50")
+        server.check_floating_address("192.0.2.50")
+        server.hold_floating_address("192.0.2.50")
+        self.assertEqual(server.systemctl.call_count, 4)
+
+    def test_only_a_restore_that_replaces_a_cluster_supersedes_it(self):
+        self.server.restore_settings = mock.Mock()
+        for machines, floating, wanted in (None, None, False), (3, None, True), (None, "192.0.2.50", True):
+            options = argparse.Namespace(restore="/backup", backup_key=None, backup_dir=None, machines=machines,
+                                         floating_address=floating)
+            self.assertEqual("--supersede" in self.server.prepare_restore(options, self.work), wanted)
+
+    def test_a_finished_restore_or_recovery_is_not_repeated(self):
+        server = self.server
+        server.run = server.renew_internal_certificates = server.set_nodes = mock.Mock()
+        server.show = mock.Mock(side_effect=server.Failure("repeated"))
+        server.DATA.mkdir(parents=True)
+        for file in server.DATA / "identity", server.BACKUP_SETTINGS:
+            file.touch()
+        server.save({"recovering-from": "/old"})
+        server.Cluster.status = lambda _: server.Status("02", 13, {}, set())
+        report = {"nodes": [{"status": {"cluster": "02", "partitions": [{"leads": True}]}}],
+                  "conditions": [{"name": "restore_unfinished"}]}
+        server.attempt = lambda *_: mock.Mock(stdout=json.dumps(report))
+        for command in lambda: server.start_node(["/backup"]), server.recover:
+            self.assertRaisesRegex(server.Failure, "repeated", command)
+        report["conditions"] = []
+        server.start_node(["/backup"])
+        server.recover()
+        self.assertEqual(server.saved("recovering-from"), "")
 
     def test_an_operators_certificate_is_not_overwritten(self):
         server = self.server

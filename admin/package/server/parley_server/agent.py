@@ -18,11 +18,12 @@ from .backups import BACKUP_TIMERS
 from .certificates import renew_internal_certificates
 from .challenges import serve_challenges
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
-from .files import own_number, save, saved
+from .files import own_client, own_number, save, saved
 from .floating import ADDRESS_UNIT, ELECTION_SECONDS, hold_floating_address
 from .https import is_due, manages_https
 from .join import MACHINES_MAX
-from .members import AGENT_UNIT, drop_removed_machines, forget_machine, is_listed, stop_machine
+from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
+                      list_at_floating_address, record_address, stop_machine)
 from .network import probe_port
 from .paths import BACKUP_LOGIN
 from .sharing import apply_settings, install_options
@@ -50,7 +51,9 @@ class Agent:
 
     def follow_members(self) -> Status:
         cluster = self.cluster
-        machines, status = cluster.get("machines"), cluster.status()
+        machines = list_at_floating_address()
+        if not machines or is_listed(machines):
+            machines = cluster.get("machines")
         if not machines:
             raise Failure("the cluster has no list of machines; run `parley-server setup` again")
         if not is_listed(machines):
@@ -62,7 +65,11 @@ class Agent:
                     forget_machine(cluster, str(own_number()))
             stop_machine()
             sys.exit()
-        set_nodes(status.nodes.values())
+        if machines["members"][str(own_number())].get("client") != own_client():
+            record_address(cluster)
+        status = cluster.status()
+        if is_confirmed(machines, status):
+            set_nodes(status.nodes.values())
         drop_removed_machines(cluster, machines, status)
         if saved("joining"):
             self.problems.append("it has not finished joining; run `parley-server join` there again")

@@ -33,19 +33,25 @@ class Status(NamedTuple):
     nodes: dict[int, str]  # The client address of each member.
     up: set[int]  # The members that respond, and have their data.
     time: int = 0  # The median of their clocks, in seconds.
+    witnesses: frozenset[str] = frozenset()  # The addresses at which a member reported the same `nodes`.
+
+
+def nodes_of(cluster_map: Document) -> dict[int, str]:
+    return {int(node["node"]): node["client"] for node in cluster_map["nodes"]}
 
 
 class Cluster:
-    def __init__(self, folder: Path = ETC, key: str = CONFIG_KEY.name) -> None:
-        """`folder` has the parley.ini and the key to use."""
-        self.command = ["env", f"PARLEY_CONFIG={folder}/parley.ini", "parley"]
+    def __init__(self, folder: Path = ETC, key: str = CONFIG_KEY.name, nodes: str = "") -> None:
+        """`folder` has the parley.ini and the key to use. `nodes` overrides the addresses in that file."""
+        self.command = ["env", f"PARLEY_CONFIG={folder}/parley.ini", f"PARLEY_NODES={nodes}", "parley"]
         self.key = folder / key
 
     def answers(self) -> list[Document]:
-        """Return the status of each node that responds and has data."""
+        """Return the status of each node that responds and has data, with the `address` at which it did."""
         done = attempt(*self.command, "status", "--json")
         with contextlib.suppress(ValueError, KeyError):
-            return [node["status"] for node in json.loads(done.stdout)["nodes"] if "map" in node.get("status", {})]
+            return [node["status"] | {"address": node["address"]} for node in json.loads(done.stdout)["nodes"]
+                    if "map" in node.get("status", {})]
         return []
 
     def status(self) -> Status:
@@ -57,13 +63,23 @@ class Cluster:
         if len({answer["cluster"] for answer in answers}) > 1:
             raise Failure("the nodes belong to different clusters; see `parley status`")
         newest = max((answer["map"] for answer in answers), key=lambda found: int(found["version"]))
-        nodes = {int(node["node"]): node["client"] for node in newest["nodes"]}
+        nodes = nodes_of(newest)
         if not nodes or not all(re.fullmatch(r"[\w.:\[\]-]+:\d+", client, re.ASCII) for client in nodes.values()):
             raise Failure("the cluster map has an invalid address; see `parley status`")
         clocks = [int(answer["clock"]["wall_ms"]) for answer in answers if "clock" in answer]
         return Status(f"{int(newest['cluster'], 16):016x}", int(newest["level"]), nodes,
                       {answer["node"] for answer in answers} & set(nodes),
-                      statistics.median_low(clocks or [0]) // 1000)
+                      statistics.median_low(clocks or [0]) // 1000,
+                      frozenset(answer["address"] for answer in answers if nodes_of(answer["map"]) == nodes))
+
+    def is_restored(self) -> bool:
+        """Whether a restore or recovery on this one node has finished. A restored cluster has an even id."""
+        with contextlib.suppress(ValueError, KeyError):
+            report = json.loads(attempt(*self.command, "status", "--json").stdout)
+            node = report["nodes"][0]["status"]
+            return (int(node["cluster"], 16) % 2 == 0 and all(part["leads"] for part in node["partitions"])
+                    and all(condition["name"] != "restore_unfinished" for condition in report["conditions"]))
+        return False
 
     def vault(self, *words: str, stdin: object = None) -> Any:
         """Return the command's output, or None after a conflict."""

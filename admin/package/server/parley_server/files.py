@@ -87,6 +87,10 @@ def own_number() -> int:
     return int(saved("machine") or 1)
 
 
+def own_client() -> str:
+    return value(ETC / "logd.ini", "client")
+
+
 def require_setup() -> None:
     if not saved("host"):
         raise Failure("this machine is not set up yet; run `parley-server setup HOST` first")

@@ -1,7 +1,8 @@
 """The floating address, which keepalived keeps on one machine whose front-end is ready.
 
 All machines have the same priority, plus a bonus while they are ready. So the address moves only when it has to, and
-some machine holds it even during an outage, or before there is a certificate.
+some machine holds it even during an outage, or before there is a certificate. Each rebuild raises the priority by
+more than the bonus, so that the old cluster's machines cannot take the address from the new ones.
 """
 import ipaddress
 
@@ -29,13 +30,13 @@ vrrp_script ready {{
     interval 2
     fall 2
     rise 1
-    weight 50
+    weight 1
     init_fail
 }}
 vrrp_instance parley {{
     interface {device}
     virtual_router_id {router}
-    priority 100
+    priority {priority}
     advert_int 1
     # Two machines may take over at once. The one that stays must soon correct the neighbors' ARP caches.
     garp_master_delay 1
@@ -72,16 +73,19 @@ def check_floating_address(address: str) -> None:
 
 def hold_floating_address(address: str) -> None:
     """Compete for this address, or for none if it is empty."""
+    text = ""
     if address:
         floating = ipaddress.ip_address(address)
-        text = TEMPLATE.format(device=device_for(address), router=floating.packed[-1] or 255, address=floating)
-        if content(KEEPALIVED) != text:
-            save({"floating-address": ""})  # The next run then repeats these steps if they are interrupted.
-            write(KEEPALIVED, text)
-    if saved("floating-address") != address or (KEEPALIVED.exists() and not address):
-        systemctl("disable", "--now", ADDRESS_UNIT)
-        if address:
-            systemctl("enable", "--now", ADDRESS_UNIT)
-        else:
-            KEEPALIVED.unlink(missing_ok=True)
-        save({"floating-address": address})
+        text = TEMPLATE.format(device=device_for(address), router=floating.packed[-1] or 255, address=floating,
+                               priority=min(150 + 2 * int(saved("rebuilds") or 0), 252))
+    if content(KEEPALIVED) == text and saved("floating-address") == address and not saved("changing-address"):
+        return
+    save({"changing-address": "yes"})  # The next run then repeats these steps if they are interrupted.
+    systemctl("disable", "--now", ADDRESS_UNIT)
+    save({"floating-address": address})
+    if address:
+        write(KEEPALIVED, text)
+        systemctl("enable", "--now", ADDRESS_UNIT)
+    else:
+        KEEPALIVED.unlink(missing_ok=True)
+    save({"changing-address": ""})

@@ -23,7 +23,7 @@ from .members import MACHINE_UNITS, is_listed, stop_machine
 from .network import check_ports, is_own_address, own_address, probe_port, with_port, without_port
 from .node import adoptable_number, complete_settings, has_data, set_identity
 from .paths import AUTHORITY, CACHE, CLUSTER_ID, DATA, ETC, MANUAL, TRUSTED, WEBROOT, WEB_CERTIFICATE
-from .sharing import apply_settings, digest, import_settings, install_options
+from .sharing import apply_settings, check_shareable, digest, import_settings, install_options
 from .system import Failure, is_active, machine_lock, reload_if_pending, show, systemctl, wait_until
 from .tokens import KEY_FILES, Token, read_token
 
@@ -117,7 +117,8 @@ def redeem(token: Token, options: argparse.Namespace, folder: Path) -> None:
     https = [] if existing and is_active("chatd") else grant["https"]
     check_ports("chatd", *([80, 443] if https else [8001]), 8101)
     check_ports("logd", 7001, 7101, 7201)
-    if floating := cluster.get("server")["floating-address"]:
+    check_shareable(server := cluster.get("server"))
+    if floating := server["floating-address"]:
         device_for(floating)
     machine_id = digest(token.secret + client)  # An interrupted run finds its reservation again.
     if existing and is_listed(cluster.get("machines")):
@@ -197,7 +198,7 @@ def start_machine(cluster: Cluster) -> None:
     server = cluster.get("server")
     install_options(cluster, server)
     if has_data() and saved("joining"):  # An adopted machine's own copy of the settings would override later changes.
-        import_settings()
+        import_settings("--store-nothing")
     apply_settings()
     WEBROOT.mkdir(exist_ok=True)
     reload_if_pending()

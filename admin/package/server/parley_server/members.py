@@ -2,15 +2,16 @@
 
 A machine has its node's number. It also has a random id, by which it notices that another one has taken its place.
 """
+import contextlib
 import secrets
 import time
 
 from .backup_duty import BACKUP_SERVICES
 from .backups import BACKUP_TIMERS
 from .cluster import Cluster, Document, Status
-from .files import own_number, save, saved, scratch_folder, write
+from .files import own_client, own_number, save, saved, scratch_folder, write
 from .floating import hold_floating_address
-from .network import probe_port, without_port
+from .network import is_own_address, probe_port, with_port, without_port
 from .paths import CONFIG_KEY
 from .system import Failure, run, systemctl
 
@@ -72,33 +73,61 @@ def enroll(cluster: Cluster, status: Status) -> None:
             cluster.update(name, next_generation)
         for name in cluster.vault("list", "machine/"):
             forget_machine(cluster, name.removeprefix("machine/"))
+        if saved("rebuilding") != "counted":
+            save({"rebuilding": "counted", "rebuilds": str(int(saved("rebuilds") or 0) + 1)})
     number = own_number()
     save({"id": saved("id") or secrets.token_hex(16), "machine": str(number)})
 
     def add(machines: Document) -> None:
         if rebuilt or not machines:
-            machines.update(members={str(number): {"id": saved("id"), "joining": ""}}, tokens={})
+            machines.update(members={str(number): {"id": saved("id"), "client": own_client(), "joining": ""}},
+                            tokens={})
             next_generation(machines)
 
     if not is_listed(cluster.update("machines", add)):
         raise Failure("this machine is not one of the cluster's; run `parley-server join` to add it")
 
 
+def record_address(cluster: Cluster) -> None:
+    """The address changes when a single node opens to other machines, and with `parley cluster move`."""
+    cluster.update("machines", lambda machines: is_listed(machines)
+                   and machines["members"][str(own_number())].update(client=own_client()))
+
+
 def is_listed(machines: Document) -> bool:
     return bool(machines["members"].get(str(own_number()), {}).get("id") == saved("id"))
 
 
-def drop_removed_machines(cluster: Cluster, machines: Document, status: Status, *, waiting_too: bool = False) -> None:
+def list_at_floating_address() -> Document:
+    """Return the machines of the cluster that holds the address, if its node listens there and has this one's keys.
+
+    A rebuilt cluster may use none of the old addresses, so this can be the only way for an old machine to hear of it.
+    """
+    floating = saved("floating-address")
+    with contextlib.suppress(Failure):
+        if floating and not is_own_address(floating) and probe_port(floating, 7001) == "open":
+            return Cluster(nodes=with_port(floating, 7001)).get("machines")
+    return {}
+
+
+def is_confirmed(machines: Document, status: Status) -> bool:
+    """Whether most machines report the same nodes as `status`. A single one could have forged them."""
+    clients = [machine["client"] for machine in machines["members"].values() if not machine["joining"]]
+    return 2 * len(status.witnesses.intersection(clients)) > len(clients)
+
+
+def drop_removed_machines(cluster: Cluster, machines: Document, status: Status, *, silent_too: bool = False) -> None:
     """Follow `parley cluster remove`. `status` must be newer than `machines`, or a new machine would be dropped.
 
-    With `waiting_too`, also drop the machines that began to join and no longer respond.
+    With `silent_too`, also drop any machine that is not a node and no longer responds, such as one that began to join.
     """
     if 2 * len(status.up) <= len(status.nodes):
         return  # A minority may have an outdated map.
     for number, machine in machines["members"].items():
         if int(number) in status.nodes:
             continue
-        if not machine["joining"] or waiting_too and probe_port(without_port(machine["client"]), 7001) != "open":
+        if (not machine["joining"] and is_confirmed(machines, status)
+                or silent_too and probe_port(without_port(machine["client"]), 7001) != "open"):
             forget_machine(cluster, number)
             cluster.update("machines",
                            lambda latest: latest["members"].get(number) == machine and latest["members"].pop(number))

@@ -3,7 +3,7 @@ import shutil
 from pathlib import Path
 
 from .certificates import certificates_of
-from .cluster import LOCAL_NODE
+from .cluster import Cluster, LOCAL_NODE
 from .files import (change, content, daemon_settings, own_number, read, save, scratch_folder, value, values, write,
                     write_content)
 from .https import https_settings
@@ -109,7 +109,7 @@ def start_node(restore: list[str]) -> None:
             print(f'{DATA} already has data, so nothing is restored. To replace that data, see "Restore a backup" in '
                   f"{MANUAL}/one-machine.md.")
         return
-    if restore:
+    if restore and not (has_data() and Cluster().is_restored()):
         # An empty file lets the next run resume the restore, and still keeps it from creating an empty cluster.
         if CLUSTER_ID.exists():
             write(CLUSTER_ID, "")

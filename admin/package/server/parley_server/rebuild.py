@@ -110,8 +110,9 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
     """Return the arguments of `parley restore`."""
     key = restore_key(options, scratch)
     source = restore_source(options, key)
+    replaces_cluster = bool(options.machines) or options.floating_address not in (None, "none")  # Or it may be a test.
     if not CLUSTER_ID.exists():
-        restore_settings(source, options.backup_dir, replaces_cluster=options.machines is not None)
+        restore_settings(source, options.backup_dir, replaces_cluster=replaces_cluster)
         if not BACKUP_KEY.exists():
             write_content(BACKUP_KEY, content(key))
         save({"rebuilding": "yes"})
@@ -122,7 +123,7 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
         run("systemctl", "stop", "chatd", "logd")
         if has_grown():
             make_standalone(ETC)
-    return source
+    return [*source, "--supersede"] if replaces_cluster else source
 
 
 def undo_recovery() -> None:
@@ -168,8 +169,9 @@ def recover() -> None:
         print(f"Warning: {backup[0]} has no readable backup, so only this machine's data is used.")
     key = value(ETC / "logd.ini", "data-key")
     try:
-        show("parley", "cluster", "recover", saved("recovering-from"), "--nodes", client,
-             *(["--data-key", key] if key else []), *(["--backup", *backup] if usable else []))
+        if not (has_data() and Cluster().is_restored()):
+            show("parley", "cluster", "recover", saved("recovering-from"), "--nodes", client,
+                 *(["--data-key", key] if key else []), *(["--backup", *backup] if usable else []))
     except Failure:
         if not has_data():
             undo_recovery()

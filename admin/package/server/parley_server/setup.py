@@ -113,8 +113,7 @@ def set_origin(host: str, obsolete: str = "") -> None:
 
 def start_https(options: argparse.Namespace, host: str) -> None:
     server, email = options.acme_server or saved("acme-server") or LETS_ENCRYPT, options.email or saved("email")
-    if options.floating_address:
-        hold_floating_address(options.floating_address.replace("none", ""))
+    hold_floating_address((options.floating_address or saved("floating-address")).replace("none", ""))
     if (floating := saved("floating-address")) and not wait_until(lambda: probe_port(floating, 443), READY_SECONDS):
         raise Failure(f"no machine has taken the address {floating}; see `journalctl -u {ADDRESS_UNIT}`")
     if manages_https():

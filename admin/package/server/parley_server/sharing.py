@@ -7,16 +7,27 @@ from pathlib import Path
 
 from .backups import backup_setting
 from .certificates import lifetime, public_key
-from .cluster import Cluster, Document
+from .cluster import Cluster, Document, is_clustered
 from .files import content, old_name, own_number, save, saved, write_content
 from .https import install_web_certificate, manages_https
-from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, ETC, RELOAD_PENDING, WEB_CERTIFICATE
+from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, ETC, MANUAL, RELOAD_PENDING, WEB_CERTIFICATE
 from .system import Failure, attempt, run
 
-SHARED_OPTIONS = ["host", "acme-server", "email", "backup-mount"]
+SHARED_OPTIONS = ["host", "acme-server", "email", "backup-mount", "rebuilds"]
 SHARED_FILES = [BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS]
-# The backups run as root, so a variable such as LD_PRELOAD would let a stored document run code.
-SHARED_VARIABLES = r"PARLEY_BACKUP_\w+|AWS_\w+|SSL_CERT_FILE|TZ"
+# The backups run as root, so a stored backup.env must neither load code, nor send away files from outside ETC.
+WORD = r"""[^\s"'\\]"""
+OWN_FILE = rf"{re.escape(str(ETC))}(/\w[\w.-]*)+"
+BACKUP_OPTION = (rf"--(key|[\w-]+-login)(=| +){OWN_FILE}|--([\w-]+-region|keep-\w+)(=| +)\w[\w-]*"
+                 rf"|--(s3-endpoint|cold-bucket|[\w-]+-proxy)(=| +)https?://{WORD}+")
+SHARED_VARIABLES = {  # Patterns for names and their values. The first name that matches counts.
+    r"PARLEY_BACKUP_DIR": rf"(/|s3://)({WORD}| )*",
+    r"PARLEY_BACKUP_(SETTINGS|OBJECTS)": rf"{re.escape(str(ETC))}/?",
+    r"PARLEY_BACKUP_(\w*OPTIONS|KEEP)": rf"( *({BACKUP_OPTION})( |$))* *",
+    r"PARLEY_BACKUP_\w+": rf"\w+(\s+[#;]({WORD}|\s)*)?",
+    r"AWS_\w+_FILE": OWN_FILE,
+    r"AWS_\w+|SSL_CERT_FILE|TZ": rf"{WORD}+",
+}
 
 
 def digest(text: str) -> str:
@@ -31,6 +42,8 @@ def shareable_certificate() -> str:
 
 def publish_options(cluster: Cluster) -> None:
     files = {path.name: content(path) for path in SHARED_FILES}
+    if is_clustered():  # A single machine may keep any backup.env until it invites others.
+        check_shareable({"files": files})
     options = {name: saved(name) for name in (*SHARED_OPTIONS, "floating-address")}
     cluster.update("server", lambda server: server.update(options, files=files, certificate=shareable_certificate()),
                    "changed the options of parley-server")
@@ -38,24 +51,31 @@ def publish_options(cluster: Cluster) -> None:
     save({"digest-of-web.pem": digest(shareable_certificate()), "backup-dir": backup_setting("DIR")})
 
 
-def check_variables(text: str) -> None:
-    for name in re.findall(r"(?:^|[\r\n])\s*(\w+)\s*=", text):
-        if not re.fullmatch(SHARED_VARIABLES, name):
-            raise Failure(f"the shared {BACKUP_SETTINGS.name} may not set {name}; move that line to a systemd drop-in "
-                          "on the machine that has it, and run `parley-server setup` there")
+def check_shareable(server: Document) -> None:
+    """Accept only plain lines in backup.env, because systemd must not read any of them differently."""
+    for line in re.split(r"[\r\n]", server.get("files", {}).get(BACKUP_SETTINGS.name, "")):
+        name, _, text = (part.strip(" \t") for part in line.partition("="))
+        if re.fullmatch(r"[ \t]*([#;].*)?", line):
+            continue
+        text = re.sub(r"""^(["'])(.*)\1$""", r"\2", text)
+        allowed = next((pattern for names, pattern in SHARED_VARIABLES.items() if re.fullmatch(names, name)), None)
+        if not allowed or text and not re.fullmatch(allowed, text):
+            raise Failure(f"the shared {BACKUP_SETTINGS.name} may not set {name}{' to this value' if allowed else ''}; "
+                          f'see "Backups" in {MANUAL}/cluster.md. Correct that line on the machine that has it, and '
+                          "run `parley-server setup` there.")
 
 
 def install_files(server: Document) -> list[Path]:
     """Return the files that were changed on this machine. Those are left alone."""
-    edited = []
+    differing = [path for path in SHARED_FILES if content(path) != server["files"][path.name]]
+    edited = [path for path in differing if content(path) and digest(content(path)) != saved(f"digest-of-{path.name}")]
+    if BACKUP_SETTINGS in differing and BACKUP_SETTINGS not in edited:
+        check_shareable(server)
     for path in SHARED_FILES:
         own, stored = content(path), server["files"][path.name]
-        if own and own != stored and digest(own) != saved(f"digest-of-{path.name}"):
-            edited.append(path)
+        if path in edited:
             continue
         if stored and own != stored:
-            if path == BACKUP_SETTINGS:
-                check_variables(stored)
             if own and path == BACKUP_KEY:  # Earlier backups still need it.
                 write_content(old_name(path), own)
             write_content(path, stored)
@@ -93,9 +113,9 @@ def install_options(cluster: Cluster, server: Document) -> list[Path]:
     return install_files(server)
 
 
-def import_settings() -> None:
+def import_settings(*options: str) -> None:
     """The messages go to stderr, so that a token can go through a pipe."""
-    result = json.loads(run("parley", "config", "import", "--json"))
+    result = json.loads(run("parley", "config", "import", "--json", *options))
     if result["moved"]:
         print(f"All machines now share these settings: {', '.join(result['moved'])}. Change them with "
               "`parley config set`.", file=sys.stderr)

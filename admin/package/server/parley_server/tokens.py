@@ -23,7 +23,7 @@ from .members import drop_removed_machines, require_member
 from .network import own_address
 from .node import open_node
 from .paths import CONFIG_KEY, ETC, TRUSTED, WEB_CERTIFICATE
-from .sharing import digest, import_settings
+from .sharing import check_shareable, digest, import_settings
 from .system import Failure, systemctl
 
 TOKEN_PREFIX = "parley1-"
@@ -122,6 +122,7 @@ def create_token(cluster: Cluster, status: Status) -> Token:
 def invite_machines(count: int, address: str | None) -> list[str]:
     """Prepare the cluster for more machines, and return their tokens."""
     cluster = Cluster()
+    check_shareable(cluster.get("server"))
     if list(cluster.status().nodes.values()) == [LOCAL_NODE]:
         open_node(own_address(address, saved("floating-address")))
     status = cluster.status()
@@ -145,7 +146,7 @@ def print_token(options: argparse.Namespace) -> None:
                                   "revoked all join tokens")
         status = cluster.status()
         expire_tokens(cluster, status)
-        drop_removed_machines(cluster, machines, status, waiting_too=True)
+        drop_removed_machines(cluster, machines, status, silent_too=True)
         print("All unused tokens are revoked.")
         return
     print(*invite_machines(1, options.address))
