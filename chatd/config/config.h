@@ -95,7 +95,7 @@ struct front_config {
     bool no_compression;
     bool no_previews; /* Of links. */
     bool no_health_messages;
-    bool check;       /* Only read the configuration. */
+    bool check; /* Only read the configuration. */
     bool help, version, protocol;
 };
 
