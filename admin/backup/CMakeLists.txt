@@ -3,6 +3,13 @@ target_sources(parley PRIVATE
   backup.c
   chain.c
   chain_pieces.c
+  continuous/capture.c
+  continuous/command.c
+  continuous/files.c
+  continuous/segment.c
+  continuous/stage.c
+  continuous/tail.c
+  continuous/writer.c
   cut/cut.c
   dispute.c
   folder.c
@@ -23,6 +30,7 @@ target_sources(parley PRIVATE
   repository/erasure.c
   repository/init.c
   repository/repository.c
+  repository/space.c
   revocations.c
   revocations_access.c
   revocations_command.c

@@ -11,15 +11,32 @@ static void loop_yield(const struct chain_reader *reader)
     cli_sleep(reader->folder->link, 0);
 }
 
-/* Open a file, and check that it belongs to this cluster and matches `link` (unless NULL). */
-static int file_open(const struct chain_reader *reader, part_t part, uint64_t number,
-                     const struct backup_link *link, struct backup_reader **file,
+int chain_open(const struct backup_folder *folder, part_t part, const struct backup_link *link,
+               uint64_t position, struct backup_reader **file, const struct backup_rows **rows)
+{
+    if (link->number & CHAIN_STAGED)
+        return backup_rows_open(folder->link->env, folder->staged, &folder->key, position + 1, part,
+                                NULL, file, rows);
+    return backup_rows_open(folder->env, folder->path, &folder->key, link->number, part,
+                            link->to != 0 ? link : NULL, file, rows);
+}
+
+void chain_path(char out[BACKUP_PATH_BYTES], const struct backup_folder *folder, part_t part,
+                const struct backup_link *link)
+{
+    if (link->number & CHAIN_STAGED)
+        snprintf(out, BACKUP_PATH_BYTES, "%s", folder->staged);
+    else
+        backup_rows_path(out, folder->path, link->number, part);
+}
+
+/* Like chain_open, and check that the file belongs to this cluster. */
+static int file_open(const struct chain_reader *reader, part_t part, const struct backup_link *link,
+                     uint64_t position, struct backup_reader **file,
                      const struct backup_rows **rows)
 {
-    const struct backup_folder *folder = reader->folder;
     loop_yield(reader);
-    int err =
-        backup_rows_open(folder->env, folder->path, &folder->key, number, part, link, file, rows);
+    int err = chain_open(reader->folder, part, link, position, file, rows);
     if (err != 0 || (*rows)->cluster == reader->backup->cluster) return err;
     backup_rows_close(*file);
     return ERR_FOREIGN;
@@ -40,11 +57,14 @@ int chain_verify(struct chain_reader *reader, part_t part, const struct backup_l
 {
     struct backup_reader *file;
     const struct backup_rows *rows;
-    int err = file_open(reader, part, link->number, link, &file, &rows);
-    if (err != 0) return err;
-    backup_rows_watch(file, reader->each_row, reader->arg);
-    err = file_read(reader, part, file);
-    backup_rows_close(file);
+    int err = 0;
+    for (uint64_t i = 0; i < chain_files_count(link) && err == 0; i++) {
+        err = file_open(reader, part, link, i, &file, &rows);
+        if (err != 0) return err;
+        backup_rows_watch(file, reader->each_row, reader->arg);
+        err = file_read(reader, part, file);
+        backup_rows_close(file);
+    }
     return err;
 }
 
@@ -55,7 +75,7 @@ int chain_last_entry(const struct chain_reader *reader, part_t part,
     const struct backup_rows *rows;
     CHECK(chain->links_count > 0);
     const struct backup_link *link = &chain->links[chain->links_count - 1];
-    int err = file_open(reader, part, link->number, link, &file, &rows);
+    int err = file_open(reader, part, link, chain_files_count(link) - 1, &file, &rows);
     if (err != 0) return err;
     *term = rows->facts.term;
     *time_ms = rows->facts.time_ms;
@@ -116,7 +136,7 @@ static int file_adopt(struct chain_reader *reader, part_t part, uint64_t number,
 {
     struct backup_reader *file;
     const struct backup_rows *rows;
-    int err = file_open(reader, part, number, NULL, &file, &rows);
+    int err = file_open(reader, part, &(struct backup_link){.number = number}, 0, &file, &rows);
     if (err != 0) return err;
     struct backup_link link = backup_link_of(file, number);
     if (position_of(chain, &link) < BACKUP_LINKS_MAX) {

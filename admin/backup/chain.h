@@ -21,6 +21,22 @@ struct chain_reader {
     size_t files_count;
 };
 
+/* In a restore, a chain can end with a staged link, which stands for several temporary files
+ * (continuous/stage.h). Its number is their count, with this bit set. */
+#define CHAIN_STAGED (UINT64_C(1) << 63)
+static inline uint64_t chain_files_count(const struct backup_link *link)
+{
+    return link->number & CHAIN_STAGED ? link->number & ~CHAIN_STAGED : 1;
+}
+/* Like backup_rows_open, for the link's file at `position`, which starts at 0. A link that has
+ * only a number matches any file. */
+MUST_CHECK int chain_open(const struct backup_folder *folder, part_t part,
+                          const struct backup_link *link, uint64_t position,
+                          struct backup_reader **file, const struct backup_rows **rows);
+/* Write the path of the link's file, or of the folder with its staged files. */
+void chain_path(char out[BACKUP_PATH_BYTES], const struct backup_folder *folder, part_t part,
+                const struct backup_link *link);
+
 /* Read the whole file that `link` describes, and check that it matches. Returns 0 or an ERR_*. */
 MUST_CHECK int chain_verify(struct chain_reader *reader, part_t part,
                             const struct backup_link *link);

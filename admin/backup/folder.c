@@ -183,6 +183,8 @@ void folder_close(struct backup_folder *folder)
 {
     remote_close(folder->remote);
     folder->remote = NULL;
+    if (folder->staged[0] != '\0') (void)cli_remove_tree(folder->staged);
+    folder->staged[0] = '\0';
 }
 
 int folder_readable(const struct backup_folder *folder, int64_t until_ms, struct backup *out,

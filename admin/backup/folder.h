@@ -27,6 +27,8 @@ struct backup_folder {
     struct cli_link *link; /* Borrowed. */
     struct env *env;       /* Used to access the files. */
     struct remote *remote; /* NULL for a local folder. */
+    /* A temporary folder (continuous/stage.h) that folder_close removes, or "". */
+    char staged[CLI_PATH_BYTES];
 };
 
 /* Set up *out for the folder `name`, which is a local path or an S3 URL. The folder borrows `link`

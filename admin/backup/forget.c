@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/continuous/files.h"
 #include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/prune.h"
 #include "admin/backup/repository/erasure.h"
@@ -170,7 +171,8 @@ static int empty_folder(const struct backup_folder *folder, const struct thinnin
 {
     char lock[BACKUP_PATH_BYTES];
     backup_tidy(folder->env, folder->path);
-    int rv = delete_rows(folder, backups, count, UINT64_MAX);
+    int rv = segments_prune(folder, backups, count);
+    if (rv == 0) rv = delete_rows(folder, backups, count, UINT64_MAX);
     if (rv == 0) rv = settings_prune(folder, backups, count);
     if (rv == 0) rv = prune_inventories(folder, backups, count);
     if (rv == 0) rv = revocations_delete(folder);
@@ -186,6 +188,7 @@ static int delete_dropped(const struct backup_folder *folder,
                           const struct thinning_backup backups[], size_t count)
 {
     int rv = delete_manifests(folder, backups, count);
+    if (rv == 0) rv = segments_prune(folder, backups, count);
     if (rv == 0) rv = settings_prune(folder, backups, count);
     if (rv == 0) rv = prune_inventories(folder, backups, count);
     for (size_t i = 0; i < count; i++)

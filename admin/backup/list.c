@@ -1,13 +1,15 @@
 /* admin/backup/list.c -- parley backup list: list the complete backups in a folder. */
 #include <stdlib.h>
 
+#include "admin/backup/continuous/tail.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 
 /* A backup's size counts only its new files, not those shared with earlier backups. */
-static void list_one(const char *folder, const struct backup *backup, bool flat, json_t *rows)
+static void list_one(const char *folder, const struct backup *backup, int64_t end_ms, bool flat,
+                     json_t *rows)
 {
     char time[DATE_TEXT_BYTES];
     uint64_t bytes = 0;
@@ -16,12 +18,14 @@ static void list_one(const char *folder, const struct backup *backup, bool flat,
             if (backup->parts[i].links[k].number == backup->number)
                 bytes += backup->parts[i].links[k].file_bytes;
     json_array_append_new(
-        rows, json_pack("{s:I, s:I, s:I, s:o}", "backup", (json_int_t)backup->number, "time_ms",
-                        (json_int_t)backup->time_ms, "bytes", (json_int_t)bytes, "folder",
-                        json_of_text(slice_str(folder))));
+        rows, json_pack("{s:I, s:I, s:I, s:o, s:I}", "backup", (json_int_t)backup->number,
+                        "time_ms", (json_int_t)backup->time_ms, "bytes", (json_int_t)bytes,
+                        "folder", json_of_text(slice_str(folder)), "continuous_ms",
+                        (json_int_t)(end_ms != 0 ? end_ms : backup->time_ms)));
     if (!flat) output_text("%6" PRIu64 "  ", backup->number);
     output_text("%s  %10.1f MB", date_text(backup->time_ms, time), (double)bytes / 1e6);
     if (flat) output_text("  cluster %016" PRIx64, backup->cluster);
+    if (end_ms != 0) output_text("  continuous until %s", date_text(end_ms, time));
     output_text("\n");
 }
 
@@ -33,6 +37,9 @@ static int list_folder(const struct backup_folder *folder, bool flat, json_t *ro
     unsigned count;
     int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = EXIT_FINE;
     if (err != 0) return folder_fail(folder, folder->path, err);
+    struct segment_list segments;
+    err = segments_list(folder, SEGMENT_SUFFIX, &segments);
+    if (err != 0) rv = folder_fail(folder, folder->path, err);
     if (count == 0 && !flat) output_text("%s: no complete backup found\n", folder->path);
     for (unsigned i = 0; i < count; i++) {
         struct backup backup;
@@ -43,9 +50,11 @@ static int list_folder(const struct backup_folder *folder, bool flat, json_t *ro
             if (folder_is_damage(folder, err)) continue;
             break;
         }
-        list_one(folder->path, &backup, flat, rows);
+        int64_t end_ms = tail_end_ms(folder, &segments, backup.number, &backup, &(bool){false});
+        list_one(folder->path, &backup, end_ms, flat, rows);
         backup_free(&backup);
     }
+    free(segments.files);
     free(numbers);
     return rv;
 }

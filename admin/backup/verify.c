@@ -6,6 +6,7 @@
 
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
+#include "admin/backup/continuous/tail.h"
 #include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/revocations.h"
@@ -158,10 +159,15 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     struct copies copies = {0};
     unsigned files_count = 0;
     uint64_t bytes = 0;
+    /* The segments come first, because they are deleted soon after the next backups. */
+    struct tail tail = {.until_ms = options->until_ms, .lenient = options->until_ms != 0};
+    int rv = tail_read(folder, backup, &(struct segment_visitor){0}, &tail);
+    *damaged = tail.damaged;
+    if (rv != 0) return rv;
     cold->pieces = (struct chain_pieces){.each = piece_found, .arg = cold};
     cold_check_init(&cold->check, &cold->objects);
-    int rv = cold_finish(cold, backup,
-                         files_verify(&reader, &cold->pieces, &files_count, &bytes, damaged));
+    rv = cold_finish(cold, backup,
+                     files_verify(&reader, &cold->pieces, &files_count, &bytes, damaged));
     chain_pieces_reset(&cold->pieces);
     if (rv == 0 && !options->rows_only) rv = settings_verify(folder, backup->number);
     if (rv == 0 && !options->rows_only)
@@ -169,19 +175,22 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     if (rv == 0 && options->record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
     uint64_t omitted = omitted_count(folder, backup->number);
-    output_result(
-        json_pack(
-            "{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o, s:o}", "backup",
-            (json_int_t)backup->number, "cluster", json_sprintf("%016" PRIx64, backup->cluster),
-            "time_ms", (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-            files_count, "bytes", (json_int_t)bytes, "revocations_ms", (json_int_t)revocations_ms,
-            "cold_records", json_of_uint(cold->check.records), "cold_checked", cold->checked,
-            "objects", json_of_uint(copies.count), "uploads_omitted", json_of_uint(omitted)),
-        "backup %" PRIu64 " is intact: %" PRIu64
-        " file%s, %.1f MB, with every write acknowledged before %s\n"
-        "a restore will preserve deletions and revocations made before %s\n",
-        backup->number, PLURAL(files_count), (double)bytes / 1e6, date_text(backup->time_ms, time),
-        date_text(revocations_ms, revoked));
+    output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o, s:o, s:I}",
+                            "backup", (json_int_t)backup->number, "cluster",
+                            json_sprintf("%016" PRIx64, backup->cluster), "time_ms",
+                            (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
+                            files_count, "bytes", (json_int_t)bytes, "revocations_ms",
+                            (json_int_t)revocations_ms, "cold_records",
+                            json_of_uint(cold->check.records), "cold_checked", cold->checked,
+                            "objects", json_of_uint(copies.count), "uploads_omitted",
+                            json_of_uint(omitted), "continuous_ms", (json_int_t)tail.time_ms),
+                  "backup %" PRIu64 " is intact: %" PRIu64
+                  " file%s, %.1f MB, with every write acknowledged before %s\n"
+                  "a restore will preserve deletions and revocations made before %s\n",
+                  backup->number, PLURAL(files_count), (double)bytes / 1e6,
+                  date_text(backup->time_ms, time), date_text(revocations_ms, revoked));
+    if (tail.count > 0)
+        output_text("the continuous backup extends it to %s\n", date_text(tail.time_ms, time));
     if (omitted > 0) output_text("it " BACKUP_OMITS, PLURAL(omitted));
     if (copies.included)
         output_text("it includes %" PRIu64 " S3 object%s, %s\n", PLURAL(copies.count),

@@ -1,5 +1,6 @@
 # admin/cluster/: the commands that create a cluster, show its state, and change its nodes.
 target_sources(parley PRIVATE
+  backup_progress.c
   backup_report.c
   bootstrap.c
   bootstrap_command.c

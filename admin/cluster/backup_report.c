@@ -2,12 +2,26 @@
 #include "admin/cluster/backup_report.h"
 
 #include "admin/cli/dates.h"
+#include "admin/cluster/backup_progress.h"
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
+#include "chatd/proto/duration.h"
 #include "chatd/proto/json.h"
 
 /* A folder is no longer in use once another one has a backup that is this much newer. */
 enum { UNUSED_MS = 8 * 24 * 3600 * 1000 };
+
+/* Return how far back a restore from this folder would take the cluster now. */
+static int64_t loss_ms(struct task *task, const json_t *record)
+{
+    struct backup_progress *progress = task_alloc(task, sizeof(*progress));
+    uint64_t repository = (uint64_t)health_number(record, "repository");
+    int64_t time_ms = health_number(record, "time_ms"), now_ms = env_wall_ms(task->env);
+    if (repository != 0 && backup_progress_read(task, repository, progress) == 0 &&
+        progress->time_ms > time_ms)
+        time_ms = progress->time_ms;
+    return now_ms > time_ms ? now_ms - time_ms : 0;
+}
 
 json_t *backup_report_read(struct task *task)
 {
@@ -25,10 +39,12 @@ json_t *backup_report_read(struct task *task)
     json_object_foreach(all, name, record)
     {
         int64_t time_ms = health_number(record, "time_ms");
+        if (time_ms <= 0 || time_ms <= newest_ms - UNUSED_MS) continue;
+        json_object_set_new(record, "loss_ms", json_integer(loss_ms(task, record)));
         json_object_del(record, "cluster");
         json_object_del(record, "updated_ms");
         json_object_del(record, "repository");
-        if (time_ms > 0 && time_ms > newest_ms - UNUSED_MS) json_array_append(backups, record);
+        json_array_append(backups, record);
     }
     return backups;
 }
@@ -44,7 +60,8 @@ void backup_report_print(const json_t *backups)
         output_escaped(json_member_slice(backup, "folder"));
         if (host.len > 0) printf(" on ");
         output_escaped(host);
-        printf("\n  ");
+        printf("\n  a restore would lose the last %s\n  ",
+               DURATION_TEXT((health_number(backup, "loss_ms") / 1000 + 1) * 1000));
         output_escaped(json_member_slice(backup, "erasure"));
         putchar('\n');
         if (omitted > 0) printf("  it " BACKUP_OMITS, PLURAL(omitted));

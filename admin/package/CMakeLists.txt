@@ -45,6 +45,7 @@ install(FILES completion DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/co
 foreach(unit parley-backup parley-backup-revocations parley-backup-verify)
   install(FILES ${unit}.service ${unit}.timer DESTINATION ${UNITS} COMPONENT parley)
 endforeach()
+install(FILES parley-backup-continuous.service DESTINATION ${UNITS} COMPONENT parley)
 install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
 

@@ -57,8 +57,9 @@ debian_package(chatd parley-chatd
   PURGE "rm -rf /var/cache/parley/search")
 debian_package(parley parley
   SUMMARY "manage a Parley cluster"
-  DETAILS "This package contains the parley command, the backup timers and the manual."
+  DETAILS "This package contains the parley command, the backup services and the manual."
   DEPENDS ca-certificates
+  DAEMON parley-backup-continuous
   PATTERNS "'parley-backup*.timer' 'parley-backup*.service'"
   PURGE "rm -f /var/lib/systemd/timers/stamp-parley-backup*.timer")
 set(least "(>= ${PROJECT_VERSION})")

@@ -51,10 +51,11 @@ static void map_row(void *arg, const struct row *row)
     }
 }
 
-static int file_fail(const struct restore_job *job, part_t part, uint64_t number, int err)
+static int file_fail(const struct restore_job *job, part_t part, const struct backup_link *link,
+                     int err)
 {
     char path[BACKUP_PATH_BYTES];
-    backup_rows_path(path, job->folder.path, number, part);
+    chain_path(path, &job->folder, part, link);
     return folder_fail_salvage(&job->folder, path, err);
 }
 
@@ -70,7 +71,7 @@ static int stored_map_read(const struct restore_job *job, struct identity *out)
     int rv = 0;
     for (unsigned i = 0; i < chain->links_count && rv == 0; i++) {
         int err = chain_verify(&reader, 0, &chain->links[i]);
-        if (err != 0) rv = file_fail(job, 0, chain->links[i].number, err);
+        if (err != 0) rv = file_fail(job, 0, &chain->links[i], err);
     }
     for (size_t i = 0; i < MAP_PIECES_MAX; i++) {
         if (text.len == i * VALUE_BYTES_MAX)
@@ -96,9 +97,8 @@ static int first_map_infer(const struct restore_job *job, struct identity *out)
         const struct backup_rows *rows;
         if (chain->links_count == 0) continue;
         const struct backup_link *last = &chain->links[chain->links_count - 1];
-        int err = backup_rows_open(folder->env, folder->path, &folder->key, last->number, (part_t)p,
-                                   last, &file, &rows);
-        if (err != 0) return file_fail(job, (part_t)p, last->number, err);
+        int err = chain_open(folder, (part_t)p, last, chain_files_count(last) - 1, &file, &rows);
+        if (err != 0) return file_fail(job, (part_t)p, last, err);
         unsigned count = offline_members(rows->facts.configuration, members);
         if (count > most) most = count;
         backup_rows_close(file);

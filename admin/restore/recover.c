@@ -146,7 +146,7 @@ static int backup_end(struct restore_job *job, part_t part, struct offline_end *
     if (chain->links_count == 0) return 0;
     int err = chain_last_entry(&reader, part, chain, &out->term, &out->time_ms);
     if (err == 0) return 0;
-    backup_rows_path(path, job->folder.path, chain->links[chain->links_count - 1].number, part);
+    chain_path(path, &job->folder, part, &chain->links[chain->links_count - 1]);
     return folder_fail_salvage(&job->folder, path, err);
 }
 

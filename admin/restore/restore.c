@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/continuous/stage.h"
 #include "admin/backup/fork.h"
 #include "admin/backup/lineage.h"
 #include "admin/backup/series.h"
@@ -90,13 +91,13 @@ static int unfinished_find(struct restore_job *job, bool *unfinished)
     return rv;
 }
 
-/* Identify the data being restored: the backup's number or, for mixed sources, a hash of each
- * partition's last index. */
+/* Identify the data being restored: the backup's number or, for mixed sources and continuous
+ * backups, a hash of each partition's last index. */
 static uint64_t plan_id(const struct restore_job *job)
 {
     uint8_t end[8];
     uint64_t id = 0;
-    if (!job->mixed) return job->backup.number;
+    if (!job->mixed && job->segments_count == 0) return job->backup.number;
     for (unsigned i = 0; i < job->backup.parts_count; i++) {
         put_u64(end, backup_part_end(&job->backup.parts[i]));
         id = hash64_seed((struct slice){end, sizeof(end)}, id);
@@ -266,6 +267,28 @@ static int part_salvage(struct restore_job *job, struct chain_reader *reader, pa
     return err == 0 ? 0 : folder_fail(&job->folder, job->folder.path, err);
 }
 
+/* Add the continuous backup to each chain that still ends where the manifest says. */
+static int add_tail(struct restore_job *job, const struct backup *listed)
+{
+    struct tail tail = {.until_ms = job->options.until_ms};
+    struct backup_link *links = task_alloc(job->link.task, listed->parts_count * sizeof(*links));
+    tail.lenient = job->options.salvage || tail.until_ms != 0;
+    int rv = stage_tail(&job->folder, listed, &tail, links);
+    if (rv != 0 || tail.count == 0) return rv;
+    job->segments_count = tail.count;
+    job->backup.level = tail.level;
+    for (unsigned i = 0; i < listed->parts_count; i++) {
+        struct backup_part *chain = &job->backup.parts[i];
+        /* A salvage may have added the files of an unfinished backup, which end before the tail. */
+        for (unsigned k = 0; k < chain->links_count && backup_part_end(chain) < links[i].to; k++)
+            if (chain->links[k].to == links[i].from) chain->links_count = k + 1;
+        if (backup_part_end(chain) != backup_part_end(&listed->parts[i])) continue;
+        if (links[i].number != 0) chain->links[chain->links_count++] = links[i];
+        job->sources[i].complete_ms = tail.time_ms;
+    }
+    return 0;
+}
+
 int restore_plan_backup(struct restore_job *job, const char *folder)
 {
     const struct restore_options *options = &job->options;
@@ -274,12 +297,18 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
     int rv = series_find(&options->folder, &job->link, folder, options->until_ms, &job->folder);
     if (rv == 0) rv = folder_backup(&job->folder, options->until_ms, options->salvage, backup);
     if (rv == 0 && backup->number == 0) rv = backup_guess(job);
+    if (rv == 0 && backup->number != 0)
+        rv = tail_choose_backup(&job->folder, options->until_ms, backup);
+    if (rv != 0) return rv;
+    struct backup listed = *backup; /* A salvage changes the chains. */
+    size_t bytes = backup->parts_count * sizeof(backup->parts[0]);
+    listed.parts = memcpy(task_alloc(job->link.task, bytes), backup->parts, bytes);
     for (unsigned i = 0; i < backup->parts_count && rv == 0; i++) {
         job->sources[i].complete_ms = backup->time_ms;
         if (options->salvage) rv = part_salvage(job, &reader, (part_t)i);
     }
     chain_forget_files(&reader);
-    return rv;
+    return rv != 0 || backup->number == 0 ? rv : add_tail(job, &listed);
 }
 
 /* ---- the whole restore ---- */
@@ -406,7 +435,7 @@ static int verify_files(const struct restore_job *job)
         const struct backup_part *chain = &job->backup.parts[part];
         for (unsigned i = 0; i < chain->links_count; i++) {
             int err = chain_verify(&reader, part, &chain->links[i]);
-            backup_rows_path(path, job->folder.path, chain->links[i].number, part);
+            chain_path(path, &job->folder, part, &chain->links[i]);
             if (err != 0) return folder_fail_salvage(&job->folder, path, err);
         }
     }

@@ -40,6 +40,7 @@ struct restore_job {
         int64_t last_ms;   /* If `node` is set, the time of its last log entry. */
         index_t committed; /* If `node` is set, its entries after this index may be uncommitted. */
     } sources[PARTITIONS_MAX];
+    size_t segments_count; /* How many segments of the continuous backup are used. */
     bool mixed;            /* The partitions do not all come from one backup manifest. */
     bool resuming;         /* The nodes hold an interrupted restore. */
     struct offline *nodes; /* The open folders of surviving nodes. Owned. */

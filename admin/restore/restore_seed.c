@@ -2,6 +2,7 @@
  * protocol in raft/wire/seed.h; see restore.h. */
 #include <stdlib.h>
 
+#include "admin/backup/chain.h"
 #include "admin/cli/sync.h"
 #include "admin/restore/restore.h"
 #include "admin/restore/survivor.h"
@@ -75,20 +76,19 @@ static int fail(const struct restore_job *job, const char *path, int read_err, i
                     err_text(send_err));
 }
 
-static int rows_send(struct restore_job *job, part_t part, const struct backup_link *link)
+static int rows_send(struct restore_job *job, part_t part, const struct backup_link *link,
+                     uint64_t position)
 {
     char path[BACKUP_PATH_BYTES];
     struct backup_reader *reader;
     const struct backup_rows *rows;
     const struct backup_folder *folder = &job->folder;
-    struct env *env = folder->env;
     struct slice bytes = {0};
-    backup_rows_path(path, folder->path, link->number, part);
-    int read_err =
-        backup_rows_open(env, folder->path, &folder->key, link->number, part, link, &reader, &rows);
+    chain_path(path, folder, part, link);
+    int read_err = chain_open(folder, part, link, position, &reader, &rows);
     if (read_err != 0) return fail(job, path, read_err, 0);
     if (rows->cluster != job->backup.cluster) read_err = ERR_FOREIGN;
-    int send_err = read_err == 0 ? link_begin(job, link->from, &rows->facts) : 0;
+    int send_err = read_err == 0 ? link_begin(job, rows->from, &rows->facts) : 0;
     while (read_err == 0 && send_err == 0) {
         read_err = backup_rows_next(reader, &bytes);
         if (read_err != 0 || bytes.len == 0) break;
@@ -124,7 +124,8 @@ static int source_send(struct restore_job *job, part_t number)
     int rv = 0;
     if (node == NULL) {
         for (unsigned i = 0; i < part->links_count && rv == 0; i++)
-            rv = rows_send(job, number, &part->links[i]);
+            for (uint64_t k = 0; k < chain_files_count(&part->links[i]) && rv == 0; k++)
+                rv = rows_send(job, number, &part->links[i], k);
         return rv;
     }
     rv = survivor_copy_open(&job->link, node, number, &copy);

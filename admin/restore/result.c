@@ -1,4 +1,5 @@
 /* admin/restore/result.c -- reports what a restore did, or would do; see restore.h. */
+#include "admin/backup/chain.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/size_text.h"
 #include "admin/cluster/cold_nodes.h"
@@ -20,6 +21,7 @@ static const char *source_text(const struct restore_job *job, unsigned part, cha
     const struct backup_part *chain = &job->backup.parts[part];
     const struct offline *node = job->sources[part].node;
     if (chain->links_count == 0) return "none";
+    if (chain->links[chain->links_count - 1].number & CHAIN_STAGED) return "continuous";
     if (node != NULL)
         snprintf(out, 32, "node %u", (unsigned)node->identity.node);
     else
@@ -167,8 +169,9 @@ json_t *restore_report_plan(const struct restore_job *job)
     if (job->mixed)
         output_text("; writes after these times may be missing\n");
     else
-        output_text(" from backup %" PRIu64 ", with every write acknowledged before %s\n",
-                    job->backup.number, date_text(job->backup.time_ms, time));
+        output_text(" from backup %" PRIu64 "%s, with every write acknowledged before %s\n",
+                    job->backup.number, job->segments_count > 0 ? " and the continuous backup" : "",
+                    date_text(job->backup.time_ms, time));
     if (job->revocations.time_ms == 0)
         output_text(
             "would apply no revocations: anything deleted, erased or revoked since would come "

@@ -32,7 +32,8 @@ struct backup_link {
 
 struct backup_part {
     unsigned links_count; /* At least 1 in a completed backup. */
-    struct backup_link links[BACKUP_LINKS_MAX];
+    /* A restore adds one more link in memory, for the continuous backup. */
+    struct backup_link links[BACKUP_LINKS_MAX + 1];
 };
 
 /* Return the index of the last entry that the partition's files cover, or 0 if it has no files. */

@@ -25,6 +25,7 @@
 
 struct copier {
     struct object_copy *copy;
+    const struct object_changes *changes; /* If set, these rows take the place of a backup. */
     struct task *task;
     struct pool pool;
     struct buckets buckets;
@@ -65,12 +66,31 @@ static int load_previous(struct copier *copier, struct inventory *out)
     return err == 0 || folder_is_damage(folder, err) ? 0 : pool_fail(&copier->pool, err);
 }
 
+static bool next_change(struct reader *r, struct row *row)
+{
+    if (reader_left(r) == 0) return false;
+    *row = (struct row){.key = read_slice(r, ROW_KEY_BYTES_MAX)};
+    row->value = read_slice(r, ROW_VALUE_BYTES_MAX);
+    return true;
+}
+
+static int visit_changed_pieces(struct copier *copier, pieces_cb *each)
+{
+    struct chain_pieces pieces = {.each = each, .arg = copier};
+    struct reader r = reader_of(buf_bytes(&copier->changes->rows));
+    for (struct row row; next_change(&r, &row);)
+        chain_pieces_row(&pieces, &row);
+    chain_pieces_reset(&pieces);
+    return pieces.err < 0 ? cluster_fail(pieces.err) : pieces.err;
+}
+
 /* Call `each` for every piece of cold history in the backup's rows. With `only_new`, read only the
  * files added since the previous backup. `each` returns 0 or an exit code. */
 static int visit_pieces(struct copier *copier, bool only_new, pieces_cb *each)
 {
     char path[BACKUP_PATH_BYTES];
     const struct object_copy *copy = copier->copy;
+    if (copier->changes != NULL) return visit_changed_pieces(copier, each);
     struct chain_pieces pieces = {.each = each, .arg = copier};
     struct chain_reader reader = {.folder = copy->folder,
                                   .backup = copy->backup,
@@ -349,6 +369,90 @@ int object_copy_run(struct object_copy *copy)
     buckets_close(&copier.buckets);
     backup_free(&copier.previous);
     buf_free(&copier.changed_files);
+    free(copier.needed.entries);
+    return rv;
+}
+
+/* ---- copying for a continuous backup ---- */
+
+void object_changes_add(struct object_changes *changes, const struct row *row)
+{
+    struct slice stream, rest;
+    enum row_class class;
+    struct stream_head head;
+    if (!row_key_split(row->key, &stream, &class, &rest)) return;
+    if (class == ROW_PIECE ||
+        (class == ROW_HEAD && (upload_of_stream(stream, &(struct inventory_entry){0}) ||
+                               (head_row_get(row->value, &head) && head.cold_ever)))) {
+        buf_slice(&changes->rows, row->key);
+        buf_slice(&changes->rows, row->value);
+    }
+}
+
+void object_changes_free(struct object_changes *changes)
+{
+    buf_free(&changes->rows);
+}
+
+static int list_changes(struct copier *copier)
+{
+    struct reader r = reader_of(buf_bytes(&copier->changes->rows));
+    struct slice stream, rest;
+    enum row_class class;
+    for (struct row row; next_change(&r, &row);) {
+        int err = row_key_split(row.key, &stream, &class, &rest) && class == ROW_HEAD
+                      ? add_upload(copier, stream, NULL)
+                      : 0;
+        if (err != 0) return cluster_fail(err);
+    }
+    int rv = visit_changed_pieces(copier, add_piece);
+    inventory_sort(&copier->needed);
+    return rv;
+}
+
+/* Unlike mark_stored, this does not list the whole pool. */
+static int probe_stored(struct copier *copier)
+{
+    for (size_t i = 0; i < copier->needed.count; i++) {
+        struct inventory_entry *entry = &copier->needed.entries[i];
+        struct sealed_reader *reader;
+        int err = pool_open(&copier->pool, &entry->id, &reader);
+        entry->stored = err == 0;
+        if (err == 0) sealed_close(reader);
+        if (err != 0 && !folder_is_damage(copier->copy->folder, err))
+            return pool_fail(&copier->pool, err);
+    }
+    return 0;
+}
+
+static int copy_changes(struct copier *copier, const char *dir, const char *path)
+{
+    const struct backup_folder *folder = copier->copy->folder;
+    struct buf *list = task_buf(copier->task);
+    struct env_file *lock;
+    int err = pool_lock(&copier->pool, true, &lock);
+    if (err != 0) return pool_fail(&copier->pool, err);
+    /* The list comes first, so that a `forget` on another machine keeps the copies. */
+    inventory_encode(&copier->needed, list);
+    err = backup_file_save(folder->env, dir, path, &copier->pool.root.key, buf_bytes(list));
+    int rv = err != 0 ? folder_fail(folder, path, err)
+                      : buckets_open(&copier->buckets, folder->link, copier->copy->settings);
+    if (rv == 0) rv = probe_stored(copier);
+    if (rv == 0) rv = copy_kind(copier, OBJECT_COLD);
+    if (rv == 0) rv = copy_kind(copier, OBJECT_UPLOAD);
+    env_file_close(folder->env, lock);
+    return rv;
+}
+
+int object_copy_changes(struct object_copy *copy, const struct object_changes *changes,
+                        const char *dir, const char *path)
+{
+    if (changes->rows.len == 0) return 0;
+    struct copier copier = {.copy = copy, .changes = changes, .task = copy->folder->link->task};
+    pool_init(&copier.pool, copy->folder);
+    int rv = list_changes(&copier);
+    if (rv == 0 && copier.needed.count > 0) rv = copy_changes(&copier, dir, path);
+    buckets_close(&copier.buckets);
     free(copier.needed.entries);
     return rv;
 }

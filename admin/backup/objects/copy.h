@@ -30,4 +30,16 @@ MUST_CHECK int object_copy_run(struct object_copy *copy);
  * level 13, a quick backup does not count them. Returns like object_copy_run. */
 MUST_CHECK int object_copy_omit(struct object_copy *copy);
 
+/* The rows of a continuous backup's segment that can refer to S3 objects. It starts as zeroes. */
+struct object_changes {
+    struct buf rows; /* Private. */
+};
+struct row;
+void object_changes_add(struct object_changes *changes, const struct row *row);
+void object_changes_free(struct object_changes *changes);
+/* Copy the objects that these rows need, and list them in the file `path` in `dir`, unless there
+ * are none. `copy` needs no `backup`. Lost objects are left for the next backup to report. */
+MUST_CHECK int object_copy_changes(struct object_copy *copy, const struct object_changes *changes,
+                                   const char *dir, const char *path);
+
 #endif /* ADMIN_BACKUP_OBJECTS_COPY_H_ */

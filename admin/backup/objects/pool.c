@@ -181,15 +181,22 @@ int pool_check(struct pool *pool, const struct object_id *id, uint64_t *bytes)
 
 /* ---- inventories ---- */
 
-int pool_load_inventory(struct pool *pool, const char *dir, uint64_t number, struct inventory *out)
+int pool_load_list(struct pool *pool, const char *path, struct inventory *out)
 {
     struct buf bytes = {0};
-    folder_file_path(pool->path, dir, number, INVENTORY_SUFFIX);
+    snprintf(pool->path, sizeof(pool->path), "%s", path);
     int err =
         backup_file_load(pool->root.env, pool->path, &pool->root.key, INVENTORY_BYTES_MAX, &bytes);
     if (err == 0) err = inventory_decode(buf_bytes(&bytes), out);
     buf_free(&bytes);
     return err;
+}
+
+int pool_load_inventory(struct pool *pool, const char *dir, uint64_t number, struct inventory *out)
+{
+    char path[BACKUP_PATH_BYTES];
+    folder_file_path(path, dir, number, INVENTORY_SUFFIX);
+    return pool_load_list(pool, path, out);
 }
 
 int pool_save_inventory(struct pool *pool, const char *dir, uint64_t number,

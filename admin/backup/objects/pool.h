@@ -52,6 +52,8 @@ MUST_CHECK int pool_open(struct pool *pool, const struct object_id *id, struct s
 /* Verify the copy of an object by reading all of it, and add the object's size to *bytes. */
 MUST_CHECK int pool_check(struct pool *pool, const struct object_id *id, uint64_t *bytes);
 
+/* Append the inventory in any file to `out`. */
+MUST_CHECK int pool_load_list(struct pool *pool, const char *path, struct inventory *out);
 /* Load or save the inventory of backup `number` in `dir`. Loading appends to `out`. */
 MUST_CHECK int pool_load_inventory(struct pool *pool, const char *dir, uint64_t number,
                                    struct inventory *out);

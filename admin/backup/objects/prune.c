@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "admin/backup/continuous/files.h"
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/series.h"
 
@@ -49,11 +50,12 @@ struct pruning {
 
 /* Keep the copies that one inventory lists. Ignore an inventory that is encrypted with another key,
  * because it belongs to another pool. */
-static int keep_named(struct pruning *pruning, const struct backup_folder *folder, uint64_t number)
+static int keep_listed(struct pruning *pruning, const struct backup_folder *folder,
+                       const char *path)
 {
     struct pool *pool = &pruning->pool;
     struct inventory named = {0};
-    int err = pool_load_inventory(pool, folder->path, number, &named);
+    int err = pool_load_list(pool, path, &named);
     for (size_t i = 0; i < named.count; i++) {
         struct inventory_entry *entry = inventory_find(&pruning->unused, named.entries[i].id);
         if (entry != NULL) entry->dropped = true;
@@ -65,6 +67,26 @@ static int keep_named(struct pruning *pruning, const struct backup_folder *folde
     folder_warn(pool->path, err, "no objects are deleted while this backup is kept");
     pruning->uncertain = true;
     return 0;
+}
+
+static int keep_named(struct pruning *pruning, const struct backup_folder *folder, uint64_t number)
+{
+    char path[BACKUP_PATH_BYTES];
+    folder_file_path(path, folder->path, number, INVENTORY_SUFFIX);
+    return keep_listed(pruning, folder, path);
+}
+
+static int keep_for_segments(struct pruning *pruning, const struct backup_folder *folder)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct segment_list lists;
+    int err = segments_list(folder, SEGMENT_OBJECTS_SUFFIX, &lists);
+    int rv = err == 0 ? 0 : folder_fail(folder, folder->path, err);
+    for (size_t i = 0; rv == 0 && pruning->unused.count > 0 && i < lists.count; i++)
+        rv = keep_listed(pruning, folder,
+                         segment_path(folder, &lists.files[i].name, SEGMENT_OBJECTS_SUFFIX, path));
+    free(lists.files);
+    return rv;
 }
 
 /* Keep the copies that a folder's inventories list. If the newest backup was interrupted, keep all
@@ -90,6 +112,7 @@ static int keep_for_folder(struct pruning *pruning, const char *subfolder, bool 
         if (k == found.count || found.numbers[k] != marked.numbers[i])
             rv = keep_named(pruning, &folder, marked.numbers[i]);
     }
+    if (rv == 0 && pruning->unused.count > 0) rv = keep_for_segments(pruning, &folder);
     free(marked.numbers);
     free(found.numbers);
     return rv;

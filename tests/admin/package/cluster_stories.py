@@ -227,10 +227,14 @@ def check_backup_failover(machines, writer):
         until(lambda: "Machine 1 makes the backups" in machine.run(log))
     writer.survives("the first machine is destroyed", machines[0].cut_power)
     until(lambda: re.search("Machine [23] makes the backups", machines[1].run(log) + machines[2].run(log)), 240)
-    writer.stop()
-    # The rebuild shows that this backup ran, although another machine had the duty.
     idle = machines[1] if "Machine 3 makes" in machines[1].run(log) else machines[2]
     idle.run("systemctl start parley-backup")
+    expect(idle.run("journalctl -u parley-backup"), "contains every write")
+    writer.stop()
+    # The rebuild shows that the continuous backup has the messages after that.
+    stopped = time.monotonic()
+    until(lambda: (time.monotonic() - stopped) * 1000
+          > min(backup["loss_ms"] for backup in json.loads(idle.run("parley status --json", None))["backups"]) + 3000)
 
 
 def check_rebuild(old, key, writer):

@@ -14,7 +14,7 @@ import time
 from collections.abc import Iterator
 
 from .backup_duty import BACKUP_SERVICES, yield_backups
-from .backups import BACKUP_TIMERS
+from .backups import BACKUP_UNITS
 from .certificates import renew_internal_certificates
 from .challenges import serve_challenges
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
@@ -99,7 +99,7 @@ class Agent:
             systemctl("start", "--no-block", "parley-renew")
 
     def check_units(self) -> None:
-        running = ["parley-renew.timer", *BACKUP_TIMERS, *([ADDRESS_UNIT] if saved("floating-address") else [])]
+        running = ["parley-renew.timer", *BACKUP_UNITS, *([ADDRESS_UNIT] if saved("floating-address") else [])]
         units = [*running, "parley-renew", *BACKUP_SERVICES]
         for unit, state in zip(units, attempt("systemctl", "is-active", *units).stdout.split()):
             if state == "failed":

@@ -9,6 +9,8 @@ from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, DEFAULT_BACKUPS, E
 from .system import attempt, run, show, systemctl
 
 BACKUP_TIMERS = ["parley-backup.timer", "parley-backup-revocations.timer", "parley-backup-verify.timer"]
+CONTINUOUS_UNIT = "parley-backup-continuous"
+BACKUP_UNITS = [*BACKUP_TIMERS, CONTINUOUS_UNIT]  # These run on every machine.
 LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs"}
 S3_OPTIONS = ["--s3-endpoint", "--s3-region", "--s3-login", "--outbound-proxy", "--outbound-proxy-login"]
 # A pattern for the names of settings that hold a path. data-key is left out, because it belongs on another disk.
@@ -95,13 +97,13 @@ def init_repository(*, take_over: bool) -> None:
 
 def start_backups(*, as_repository: bool) -> None:
     # The timers' jobs take the same lock as the backup.
-    run("systemctl", "stop", *BACKUP_TIMERS, "parley-backup-revocations", "parley-backup-verify")
+    run("systemctl", "stop", *BACKUP_UNITS, "parley-backup-revocations", "parley-backup-verify")
     try:
         if as_repository:
             init_repository(take_over=bool(saved("rebuilding")))
         systemctl("start", "parley-backup")
     finally:
-        systemctl("enable", "--now", *BACKUP_TIMERS)
+        systemctl("enable", "--now", *(BACKUP_UNITS if as_repository else BACKUP_TIMERS))
 
 
 def prune(options: argparse.Namespace) -> None:

@@ -7,7 +7,7 @@ import secrets
 import time
 
 from .backup_duty import BACKUP_SERVICES
-from .backups import BACKUP_TIMERS
+from .backups import BACKUP_UNITS
 from .cluster import Cluster, Document, Status
 from .files import own_client, own_number, save, saved, scratch_folder, write
 from .floating import hold_floating_address
@@ -16,7 +16,7 @@ from .paths import CONFIG_KEY
 from .system import Failure, run, systemctl
 
 AGENT_UNIT = "parley-agent"
-MACHINE_UNITS = ["parley-renew.timer", *BACKUP_TIMERS, "chatd", "logd", AGENT_UNIT]
+MACHINE_UNITS = ["parley-renew.timer", *BACKUP_UNITS, "chatd", "logd", AGENT_UNIT]
 PERMANENT_DOCUMENTS = ["settings", "server", "machines", "backups"]
 
 
@@ -136,6 +136,6 @@ def drop_removed_machines(cluster: Cluster, machines: Document, status: Status, 
 def stop_machine() -> None:
     """Stop all services, and keep them from starting at the next boot. The agent may call this, so it goes last."""
     hold_floating_address("")
-    run("systemctl", "stop", *BACKUP_TIMERS, *BACKUP_SERVICES)
+    run("systemctl", "stop", *BACKUP_UNITS, *BACKUP_SERVICES)
     for unit in MACHINE_UNITS:
         systemctl("disable", "--now", unit)

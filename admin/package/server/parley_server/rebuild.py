@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from .backup_duty import BACKUP_SERVICES
-from .backups import BACKUP_TIMERS, backup_setting, bucket_options, is_bucket, without
+from .backups import BACKUP_UNITS, backup_setting, bucket_options, is_bucket, without
 from .certificates import certificates_of, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, set_nodes
 from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
@@ -138,7 +138,7 @@ def undo_recovery() -> None:
     set_nodes(saved("old-nodes").split(","))
     save({name: "" for name in ("rebuilding", "recovering-from", "moving-data", "old-nodes")})
     shutil.rmtree(old)
-    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *BACKUP_TIMERS)
+    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *BACKUP_UNITS)
     print(f"The recovery could not start, so the data is back in {DATA}.")
 
 
@@ -155,7 +155,7 @@ def recover() -> None:
         save({"rebuilding": "yes", "recovering-from": str(old_name(DATA)), "moving-data": "yes",
               "old-nodes": value(ETC / "parley.ini", "nodes")})
     if saved("moving-data"):
-        run("systemctl", "stop", *BACKUP_TIMERS, *BACKUP_SERVICES, "chatd")
+        run("systemctl", "stop", *BACKUP_UNITS, *BACKUP_SERVICES, "chatd")
         systemctl("disable", "--now", "logd")  # After a power cut, it must not start on half of its files.
         set_aside(DATA, Path(saved("recovering-from")))
         save({"moving-data": ""})

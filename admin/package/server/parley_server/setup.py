@@ -167,7 +167,8 @@ def setup(options: argparse.Namespace) -> None:
     print("Parley is running.")
     start_backups(as_repository=status.level >= LEVEL_VAULT)
     backups = backup_setting("DIR")
-    print(f"Backups go to {backups} every hour, and are verified every night.")
+    pace = "continuously" if status.level >= LEVEL_VAULT else "every hour"
+    print(f"Backups go to {backups} {pace}, and are verified every night.")
     start_https(options, host)
     save({"rebuilding": ""})
     if has_agent():

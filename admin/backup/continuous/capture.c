@@ -1,0 +1,192 @@
+/* admin/backup/continuous/capture.c -- see capture.h. */
+#include "admin/backup/continuous/capture.h"
+
+#include "admin/backup/continuous/files.h"
+#include "admin/backup/objects/copy.h"
+#include "admin/backup/repository/space.h"
+#include "chatd/db/schema.h"
+#include "log/base/bytes.h"
+#include "log/stream/row.h"
+
+#define TEMP_SUFFIX SEGMENT_SUFFIX ".new"
+
+enum {
+    BUFFER_BYTES_MAX = 32 << 20,
+    /* Cuts are retried for this long, which covers an election. */
+    RETRY_MS = 10 * 1000,
+    RETRY_PAUSE_MS = 200,
+};
+
+/* These streams change even if nobody uses the cluster, and a restore does not need their latest
+ * state. The next segment includes their changes. */
+static const char *const HOUSEKEEPING[] = {BACKUPS_STREAM, FEED_STREAM, HEALTH_STREAM, JOBS_STREAM,
+                                           SEARCH_STREAM};
+
+/* A segment that is being written. */
+struct draft {
+    struct capture *capture;
+    struct segment_name name;
+    struct segment_parser *parser;
+    struct buf pending;         /* The bytes that are not in `file` yet. */
+    struct sealed_writer *file; /* NULL until the first bytes are stored. */
+    struct object_changes objects;
+    bool is_needed;
+};
+
+static void inspect_row(void *arg, const struct row *row)
+{
+    struct draft *draft = arg;
+    struct slice stream, rest;
+    enum row_class class;
+    if (draft->capture->objects[0] != '\0') object_changes_add(&draft->objects, row);
+    if (draft->is_needed || !row_key_split(row->key, &stream, &class, &rest)) return;
+    for (size_t i = 0; i < ARRAY_COUNT(HOUSEKEEPING); i++)
+        if (slice_starts(stream, HOUSEKEEPING[i])) return;
+    draft->is_needed = true;
+}
+
+/* ---- storing; these functions return 0 or an exit code ---- */
+
+static int check_space(void *arg, uint64_t bytes)
+{
+    const struct capture *capture = arg;
+    return space_require(&capture->folder, capture->reserve_bytes, bytes);
+}
+
+static int store_pending(struct draft *draft)
+{
+    char path[BACKUP_PATH_BYTES];
+    const struct backup_folder *folder = &draft->capture->folder;
+    int rv = check_space(draft->capture, draft->pending.len);
+    if (rv != 0) return rv;
+    segment_path(folder, &draft->name, TEMP_SUFFIX, path);
+    int err =
+        draft->file == NULL ? sealed_create(folder->env, path, &folder->key, &draft->file) : 0;
+    if (err == 0) err = sealed_put(draft->file, buf_bytes(&draft->pending));
+    draft->pending.len = 0;
+    return err == 0 ? 0 : folder_fail(folder, path, err);
+}
+
+static int copy_objects(struct draft *draft)
+{
+    char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
+    struct capture *capture = draft->capture;
+    struct object_copy copy = {.folder = &capture->objects_folder,
+                               .settings = capture->objects,
+                               .admit = check_space,
+                               .arg = capture};
+    return object_copy_changes(
+        &copy, &draft->objects, segments_dir(&capture->folder, dir),
+        segment_path(&capture->folder, &draft->name, SEGMENT_OBJECTS_SUFFIX, path));
+}
+
+static int commit(struct draft *draft)
+{
+    char dir[BACKUP_PATH_BYTES], temp[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
+    const struct backup_folder *folder = &draft->capture->folder;
+    int rv = copy_objects(draft);
+    if (rv == 0) rv = store_pending(draft);
+    if (rv != 0) return rv;
+    segment_path(folder, &draft->name, TEMP_SUFFIX, temp);
+    segment_path(folder, &draft->name, SEGMENT_SUFFIX, path);
+    int err = sealed_end(draft->file, &(uint64_t){0});
+    draft->file = NULL;
+    if (err == 0) err = env_replace(folder->env, segments_dir(folder, dir), temp, path);
+    if (err == 0) return 0;
+    rv = folder_fail(folder, path, err);
+    if (folder->remote == NULL) (void)!env_unlink(folder->env, temp);
+    return rv;
+}
+
+static void draft_free(struct draft *draft)
+{
+    char temp[BACKUP_PATH_BYTES];
+    const struct backup_folder *folder = &draft->capture->folder;
+    sealed_drop(draft->file);
+    if (draft->file != NULL)
+        (void)!env_unlink(folder->env, segment_path(folder, &draft->name, TEMP_SUFFIX, temp));
+    segment_parser_destroy(draft->parser);
+    buf_free(&draft->pending);
+    object_changes_free(&draft->objects);
+}
+
+/* ---- fetching; these functions can also return an ERR_* of the cluster ---- */
+
+static int parse_from(struct draft *draft, size_t start)
+{
+    int err = segment_parser_put(draft->parser, slice_from(buf_bytes(&draft->pending), start));
+    return err != 0 || draft->pending.len < BUFFER_BYTES_MAX ? err : store_pending(draft);
+}
+
+static int begin_rows(void *arg, const struct backup_rows *rows)
+{
+    struct draft *draft = arg;
+    size_t start = draft->pending.len;
+    segment_put_rows(rows, &draft->pending);
+    return parse_from(draft, start);
+}
+
+static int take_bytes(void *arg, struct slice bytes)
+{
+    struct draft *draft = arg;
+    size_t start = draft->pending.len;
+    buf_append(&draft->pending, bytes);
+    return parse_from(draft, start);
+}
+
+static int fetch(struct draft *draft, const struct backup_progress *progress)
+{
+    struct cut *cut = &draft->capture->cut;
+    struct cli_link *link = draft->capture->folder.link;
+    for (unsigned i = 0; i < progress->parts_count; i++)
+        cut->parts[i].from = progress->ends[i];
+    int err = cut_take(link, cut);
+    if (err != 0) return err;
+    segment_put_head(
+        &(struct segment_head){client_cluster(link->client), client_level(link->client),
+                               progress->backup_ms, cut->time_ms, draft->name.id},
+        &draft->pending);
+    err = parse_from(draft, 0);
+    for (unsigned i = 0; i < cut->parts_count && err == 0; i++) {
+        if (cut->parts[i].index < cut->parts[i].from)
+            err = cli_fail(EXIT_FAILED, "the cluster was rolled back, so %s has later changes",
+                           draft->capture->folder.path);
+        else if (cut->parts[i].index > cut->parts[i].from)
+            err = cut_fetch(link, cut, (part_t)i, begin_rows, take_bytes, draft);
+    }
+    cut_release(link, cut);
+    return err != 0 ? err : segment_parser_end(draft->parser);
+}
+
+static int attempt(struct capture *capture, struct backup_progress *progress)
+{
+    struct draft draft = {
+        .capture = capture,
+        .name = {capture->backup, capture->next_number,
+                 (uint32_t)env_random(capture->folder.link->env) | 1, progress->id}};
+    draft.parser =
+        segment_parser_create((struct segment_visitor){.row = inspect_row, .arg = &draft});
+    int rv = fetch(&draft, progress);
+    if (rv == 0 && draft.is_needed) rv = commit(&draft);
+    if (rv == 0) progress->time_ms = capture->cut.time_ms;
+    if (rv == 0 && draft.is_needed) {
+        progress->number = capture->next_number++;
+        progress->id = draft.name.id;
+        for (unsigned i = 0; i < progress->parts_count; i++)
+            progress->ends[i] = capture->cut.parts[i].index;
+    }
+    draft_free(&draft);
+    return rv;
+}
+
+int capture_changes(struct capture *capture, struct backup_progress *progress)
+{
+    struct cli_link *link = capture->folder.link;
+    uint64_t since_ms = env_now_ms(link->env);
+    int rv;
+    while ((rv = attempt(capture, progress)) < 0 && env_now_ms(link->env) - since_ms < RETRY_MS)
+        cli_sleep(link, RETRY_PAUSE_MS);
+    return rv >= 0 ? rv
+                   : cli_fail(EXIT_UNHEALTHY, "cannot read the latest changes from the cluster: %s",
+                              err_text(rv));
+}

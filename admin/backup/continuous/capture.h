@@ -1,0 +1,33 @@
+/* admin/backup/continuous/capture.h -- takes a consistent cut of the cluster, and stores what has
+ * changed as one segment.
+ *
+ * Up to 32 MiB are fetched before anything is stored, so a slow destination does not keep the
+ * nodes' snapshots open. New S3 objects are copied before the segment that needs them is complete.
+ *
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
+ * Tests: continuous_test. */
+#ifndef ADMIN_BACKUP_CONTINUOUS_CAPTURE_H_
+#define ADMIN_BACKUP_CONTINUOUS_CAPTURE_H_
+
+#include "admin/backup/cut/cut.h"
+#include "admin/backup/folder.h"
+#include "admin/cluster/backup_progress.h"
+
+/* The caller sets all fields but `cut`, which starts as zeroes. */
+struct capture {
+    struct backup_folder folder; /* The subfolder with the backup that the segments continue. */
+    /* The same repository, with its own connection, because each can write only one file at a time.
+     * It is used only if `objects` is not empty. */
+    struct backup_folder objects_folder;
+    const char *objects;    /* The folder with the buckets' settings, or "". Borrowed. */
+    uint64_t reserve_bytes; /* The space to leave free. */
+    uint64_t backup;        /* The backup's number. */
+    uint64_t next_number;
+    struct cut cut;
+};
+
+/* Continue from `progress`, and update it. If only the cluster's housekeeping has changed, nothing
+ * is stored, and only the time advances. */
+MUST_CHECK int capture_changes(struct capture *capture, struct backup_progress *progress);
+
+#endif /* ADMIN_BACKUP_CONTINUOUS_CAPTURE_H_ */

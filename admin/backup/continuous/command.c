@@ -1,0 +1,192 @@
+/* admin/backup/continuous/command.c -- parley backup continuous: runs a writer until it is stopped.
+ *
+ * The processes that share a repository choose one writer among themselves. Two writers at once are
+ * harmless (tail.h). After a failure, the process leaves that group and starts again, so it also
+ * picks up renewed certificates and credentials. */
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "admin/backup/continuous/writer.h"
+#include "admin/backup/repository/env_file.h"
+#include "admin/cli/machine.h"
+#include "admin/cluster/advice.h"
+#include "admin/cluster/conditions.h"
+#include "chatd/health/records.h"
+#include "chatd/proto/duration.h"
+#include "chatd/proto/json.h"
+#include "raft/client/assignment.h"
+
+#define JOB_NAME "backup-continuous"
+
+enum {
+    /* With hourly backups, this keeps the writes to a bucket below 25,000 a day. */
+    EVERY_S = 5,
+    JOIN_MS = 1000, /* A new member needs this long to hear from the others. */
+    STANDBY_POLL_MS = 100,
+    SETTINGS_POLL_MS = 5000,
+    REPORT_MS = 60 * 1000,
+    MISSED_ROUNDS = 12, /* A failure or a delay is reported once it lasts this many intervals. */
+    /* A success does not replace a failure that another machine has reported this recently. */
+    OTHER_FAILURE_MS = 3 * REPORT_MS,
+    RETRY_MS_MIN = 1000,
+    RETRY_MS_MAX = 30 * 1000,
+};
+
+struct continuous_options {
+    uint64_t every_s;
+};
+
+static const struct command_option OPTIONS[] = {
+    {"every", "SECONDS", "Store the changes at this interval",
+     OPTION_NUMBER(continuous_options, every_s, 1, 60, "seconds", EVERY_S)},
+    {0},
+};
+
+/* The times are those of the event loop, and 0 means never. */
+struct service {
+    struct cli *cli;
+    uint64_t every_ms, retry_ms;
+    uint64_t reported_ms, failing_since_ms;
+    bool reported_failure;
+};
+
+/* ---- health ---- */
+
+static void report(struct service *service, const char *failure)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    struct task *task = service->cli->link->task;
+    uint64_t now_ms = env_now_ms(task->env);
+    bool is_news = service->reported_ms == 0 || service->reported_failure != (failure != NULL);
+    if (isatty(fileno(stderr)) || (!is_news && now_ms - service->reported_ms < REPORT_MS)) return;
+    service->reported_failure = failure != NULL;
+    service->reported_ms = now_ms;
+    (void)gethostname(host, HOST_NAME_MAX);
+    const char *advice =
+        task_format(task, "See `journalctl -u parley-" JOB_NAME "` on %s", host).data;
+    const json_t *last = json_object_get(records_read(task, HEALTH_STREAM, RECORD_JOB), JOB_NAME);
+    if (failure == NULL && json_member_slice(last, "text").len > 0 &&
+        !json_is_text(json_object_get(last, "advice"), advice) &&
+        imaxabs(env_wall_ms(task->env) - health_number(last, "time_ms")) < OTHER_FAILURE_MS)
+        return;
+    (void)!conditions_record_run(task, JOB_NAME,
+                                 &(struct job_run){REPORT_MS / 1000, advice, failure, true});
+}
+
+static void note_success(struct service *service, const struct continuous_writer *writer)
+{
+    struct task *task = service->cli->link->task;
+    int64_t behind_ms = env_wall_ms(task->env) - writer->progress.time_ms;
+    service->failing_since_ms = 0;
+    service->retry_ms = RETRY_MS_MIN;
+    report(
+        service,
+        behind_ms < MISSED_ROUNDS * (int64_t)service->every_ms || writer->progress.time_ms == 0
+            ? NULL
+            : task_format(task, "it took %s to store the latest changes", DURATION_TEXT(behind_ms))
+                  .data);
+}
+
+/* The cluster's own problems have health conditions already. */
+static bool is_cluster_problem(int rv)
+{
+    return rv == EXIT_NO_NODE || rv == EXIT_UNHEALTHY;
+}
+
+static void note_failure(struct service *service, int rv, uint64_t since_ms)
+{
+    const struct cli_link *link = service->cli->link;
+    if (service->failing_since_ms == 0) service->failing_since_ms = since_ms;
+    if (!is_cluster_problem(rv) &&
+        env_now_ms(link->env) - service->failing_since_ms >= MISSED_ROUNDS * service->every_ms)
+        report(service, cli_last_failure());
+}
+
+/* ---- running ---- */
+
+/* Write or stand by. Returns 0 when backup.env has changed. */
+static int serve(struct service *service, struct continuous_writer *writer, const json_t *settings)
+{
+    struct cli_link *link = service->cli->link;
+    struct slice group = task_format(link->task, BACKUPS_STREAM "/%016" PRIx64, writer->repository);
+    struct assignment *assignment = assignment_open(link->client, group);
+    const struct task_block *mark = task_mark(link->task);
+    uint64_t due_ms = 0, settings_ms = 0;
+    int rv = 0;
+    for (cli_sleep(link, JOIN_MS); rv == 0; cli_sleep(link, STANDBY_POLL_MS)) {
+        uint64_t now_ms = env_now_ms(link->env);
+        task_free_since(link->task, mark);
+        if (now_ms >= settings_ms) {
+            settings_ms = now_ms + SETTINGS_POLL_MS;
+            if (!json_equal(settings, backup_env_read(link->task).values)) break;
+        }
+        if (now_ms < due_ms || assignment_role(assignment, group, 0) != ASSIGNED_PRIMARY) continue;
+        due_ms = now_ms + service->every_ms;
+        rv = continuous_write(writer);
+        if (rv == 0) note_success(service, writer);
+        if (rv == 0) rv = continuous_tidy(writer, due_ms);
+        if (rv != 0) note_failure(service, rv, now_ms);
+    }
+    assignment_close(assignment);
+    return rv;
+}
+
+static int connect_and_serve(struct service *service)
+{
+    struct cli *cli = service->cli;
+    struct survey survey;
+    int rv = survey_one_cluster(cli, &survey);
+    if (rv != 0) return rv;
+    rv = survey.restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
+    if (rv == 0) {
+        struct continuous_writer *writer = mem_zero(sizeof(*writer));
+        const json_t *settings = backup_env_read(cli->link->task).values;
+        uint64_t since_ms = env_now_ms(cli->link->env);
+        rv = continuous_open(cli->link, &survey, writer);
+        if (rv != 0) note_failure(service, rv, since_ms);
+        if (rv == 0) rv = serve(service, writer, settings);
+        continuous_close(writer);
+        free(writer);
+    }
+    survey_free(&survey);
+    cli_disconnect(cli);
+    return rv;
+}
+
+static int run(struct cli *cli)
+{
+    const struct continuous_options *options = cli->options;
+    struct service service = {
+        .cli = cli, .every_ms = options->every_s * 1000, .retry_ms = RETRY_MS_MIN};
+    if (!machine_has("backup.env"))
+        return cli_fail(EXIT_USAGE, "this machine has no repository: run `parley backup init`");
+    const struct cli given = *cli;
+    int rv = machine_require_own(cli, "run this command on one of that cluster's machines");
+    if (rv != 0) return rv;
+    while (rv != EXIT_USAGE) {
+        *cli = given; /* The nodes may have changed, or a restore may have replaced the cluster. */
+        rv = connect_and_serve(&service);
+        if (rv == 0 || rv == EXIT_USAGE) continue;
+        uv_sleep(is_cluster_problem(rv) ? RETRY_MS_MIN : (unsigned)service.retry_ms);
+        if (!is_cluster_problem(rv))
+            service.retry_ms =
+                2 * service.retry_ms < RETRY_MS_MAX ? 2 * service.retry_ms : RETRY_MS_MAX;
+    }
+    return rv;
+}
+
+const struct command COMMAND_BACKUP_CONTINUOUS = {
+    .name = "backup continuous",
+    .summary = "Keep adding the latest changes to the newest backup",
+    .details =
+        "The command uses the repository of `parley backup init`, and runs until it is stopped. "
+        "Run "
+        "it on every machine, as parley-backup-continuous.service does. If they share a "
+        "repository, "
+        "one writes, and another takes over when it fails.",
+    .example = "parley backup continuous",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(continuous_options, OPTIONS),
+    .run = run,
+};

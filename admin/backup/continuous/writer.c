@@ -1,0 +1,201 @@
+/* admin/backup/continuous/writer.c -- see writer.h. */
+#include "admin/backup/continuous/writer.h"
+
+#include <stdlib.h>
+
+#include "admin/backup/continuous/tail.h"
+#include "admin/backup/repository/repository.h"
+#include "admin/backup/repository/space.h"
+#include "admin/backup/scheduled.h"
+#include "admin/backup/series.h"
+#include "admin/cluster/backup_report.h"
+#include "chatd/health/facts.h"
+#include "chatd/health/records.h"
+
+static int fail_cluster(int err)
+{
+    return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster's record of its backups: %s",
+                    err_text(err));
+}
+
+static int check_repository(struct continuous_writer *writer)
+{
+    struct backup_folder *folder = &writer->capture.folder;
+    struct repository repository;
+    folder_enter(folder, NULL);
+    int rv = repository_load(folder, &repository);
+    if (rv == 0) rv = repository_check(folder, &repository, REPOSITORY_ANYTHING);
+    if (rv == 0 && repository.id == 0)
+        return cli_fail(EXIT_FAILED, "%s is not a repository: run `parley backup init`",
+                        folder->path);
+    if (rv == 0 && writer->repository != 0 && writer->repository != repository.id)
+        return cli_fail(EXIT_FAILED, "another repository has replaced the one in %s", folder->path);
+    writer->repository = repository.id;
+    return rv;
+}
+
+int continuous_open(struct cli_link *link, const struct survey *survey,
+                    struct continuous_writer *out)
+{
+    const struct folder_options options = {"", "", "", "", "", "", .writes = true};
+    struct capture *capture = &out->capture;
+    capture->objects = scheduled_setting(link->task, "OBJECTS");
+    int rv = folder_find(&options, link, NULL, &capture->folder);
+    if (rv == 0 && capture->objects[0] != '\0')
+        rv = folder_find(&options, link, NULL, &capture->objects_folder);
+    if (rv != 0) return rv;
+    capture->reserve_bytes = space_reserve(&capture->folder, survey);
+    return check_repository(out);
+}
+
+void continuous_close(struct continuous_writer *writer)
+{
+    folder_close(&writer->capture.folder);
+    folder_close(&writer->capture.objects_folder);
+    free(writer->obsolete.files);
+}
+
+/* ---- finding the place to continue from ---- */
+
+/* Get the time of the repository's last backup, as the cluster has recorded it. */
+static int read_backup_time(const struct continuous_writer *writer, int64_t *time_ms)
+{
+    struct task *task = writer->capture.folder.link->task;
+    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
+    const char *name;
+    *time_ms = 0;
+    json_object_foreach(all, name, record)
+    {
+        if ((uint64_t)health_number(record, "repository") == writer->repository &&
+            (uint64_t)health_number(record, "cluster") == client_cluster(task->client) &&
+            health_number(record, "time_ms") > *time_ms)
+            *time_ms = health_number(record, "time_ms");
+    }
+    return all != NULL ? 0 : fail_cluster(ERR_NO_LEADER);
+}
+
+/* Enter the subfolder with the newest backup, which must be the one that the cluster knows. */
+static int load_backup(struct backup_folder *folder, int64_t time_ms, struct backup *out)
+{
+    struct series series;
+    uint64_t damaged;
+    int rv = series_list(folder, &series);
+    for (size_t i = series.count; rv == 0 && out->number == 0 && i-- > 0;) {
+        if (series_is_set_aside(series.names[i])) continue;
+        folder_enter(folder, series.names[i]);
+        rv = folder_readable(folder, 0, out, &damaged);
+    }
+    free(series.names);
+    if (rv != 0 ||
+        (out->time_ms == time_ms && out->cluster == client_cluster(folder->link->client)))
+        return rv;
+    return cli_fail(EXIT_FAILED,
+                    "the newest backup in %.*s is not the one that this cluster made last: run "
+                    "`parley backup`",
+                    (int)folder->root_len, folder->path);
+}
+
+static const struct segment_name *last_segment(const struct segment_list *list, uint64_t backup)
+{
+    for (size_t i = list->count; i-- > 0;)
+        if (list->files[i].name.backup == backup &&
+            strcmp(list->files[i].suffix, SEGMENT_SUFFIX) == 0)
+            return &list->files[i].name;
+    return NULL;
+}
+
+/* Reduce the list to the files that are older than the previous backup's. */
+static void keep_obsolete(struct segment_list *list, uint64_t backup)
+{
+    while (list->count > 0 && list->files[list->count - 1].name.backup >= backup)
+        list->count--;
+    uint64_t previous = list->count > 0 ? list->files[list->count - 1].name.backup : 0;
+    while (list->count > 0 && list->files[list->count - 1].name.backup == previous)
+        list->count--;
+}
+
+/* Continue the segment that the cluster has recorded. If that or a predecessor is missing, start
+ * again from the backup. */
+static int resume(struct continuous_writer *writer, const struct backup *backup,
+                  const struct backup_progress *recorded)
+{
+    struct backup_progress *progress = &writer->progress;
+    const struct segment_name *last = last_segment(&writer->obsolete, backup->number);
+    bool same =
+        recorded->backup_ms == backup->time_ms && recorded->parts_count == backup->parts_count;
+    uint32_t id = same ? recorded->id : 0;
+    /* A writer can die between storing a segment and recording it, but that leaves only one. */
+    if (last != NULL && last->previous != id && last->number > (same ? recorded->number : 0) + 1)
+        return cli_fail(EXIT_FAILED,
+                        "%s has changes that the cluster has no record of: it was rolled back, or "
+                        "its disks were full. To get them back, restore now. To continue without "
+                        "them, run `parley backup`",
+                        writer->capture.folder.path);
+    writer->capture.backup = backup->number;
+    writer->capture.next_number = last != NULL ? last->number + 1 : 1;
+    *progress = *recorded;
+    progress->writer = env_random(writer->capture.folder.link->env) | 1;
+    if (id != 0 && tail_reaches(&writer->obsolete, backup->number, id)) return 0;
+    progress->backup_ms = progress->time_ms = backup->time_ms;
+    progress->number = writer->capture.next_number - 1;
+    progress->id = 0;
+    progress->parts_count = backup->parts_count;
+    for (unsigned i = 0; i < backup->parts_count; i++)
+        progress->ends[i] = backup_part_end(&backup->parts[i]);
+    return 0;
+}
+
+static int take_over(struct continuous_writer *writer, int64_t backup_ms,
+                     const struct backup_progress *recorded)
+{
+    char dir[BACKUP_PATH_BYTES];
+    struct backup_folder *folder = &writer->capture.folder;
+    struct backup backup = {0};
+    free(writer->obsolete.files);
+    writer->obsolete = (struct segment_list){0};
+    int rv = check_repository(writer);
+    if (rv == 0) rv = load_backup(folder, backup_ms, &backup);
+    int err = rv == 0 ? env_dir_make(folder->env, segments_dir(folder, dir)) : 0;
+    if (rv == 0 && err == 0 && folder->remote == NULL)
+        err = env_dir_sync(folder->env, folder->path);
+    if (rv == 0 && err == 0) err = segments_list(folder, NULL, &writer->obsolete);
+    if (err != 0) rv = folder_fail(folder, dir, err);
+    if (rv == 0) rv = resume(writer, &backup, recorded);
+    keep_obsolete(&writer->obsolete, backup.number);
+    if (rv == 0)
+        output_note("parley: continuing backup %" PRIu64 " in %s\n", backup.number, folder->path);
+    backup_free(&backup);
+    return rv;
+}
+
+/* ---- writing ---- */
+
+int continuous_write(struct continuous_writer *writer)
+{
+    struct task *task = writer->capture.folder.link->task;
+    struct backup_progress *progress = &writer->progress, recorded;
+    int64_t backup_ms;
+    int rv = read_backup_time(writer, &backup_ms);
+    if (rv != 0 || backup_ms == 0) return rv;
+    int err = backup_progress_read(task, writer->repository, &recorded);
+    if (err != 0) return fail_cluster(err);
+    bool is_own = recorded.writer == progress->writer || recorded.version == progress->version;
+    if (!is_own || backup_ms != progress->backup_ms) rv = take_over(writer, backup_ms, &recorded);
+    progress->version = recorded.version;
+    if (rv == 0) rv = capture_changes(&writer->capture, progress);
+    /* If another writer was faster, the next call notices. Full disks must not stop the backup. */
+    if (rv == 0) (void)!backup_progress_write(task, writer->repository, progress);
+    return rv;
+}
+
+int continuous_tidy(struct continuous_writer *writer, uint64_t until_ms)
+{
+    char dir[BACKUP_PATH_BYTES];
+    const struct backup_folder *folder = &writer->capture.folder;
+    int err = 0;
+    while (err == 0 && writer->obsolete.count > 0 && env_now_ms(folder->link->env) < until_ms) {
+        err = segments_delete_last(folder, &writer->obsolete);
+        cli_sleep(folder->link, 0);
+    }
+    return err == 0 ? 0 : folder_fail(folder, segments_dir(folder, dir), err);
+}

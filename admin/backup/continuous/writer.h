@@ -1,0 +1,33 @@
+/* admin/backup/continuous/writer.h -- continues a repository's newest backup with segments.
+ *
+ * A writer lists the repository only when it takes over, and when the cluster records a new backup.
+ * It keeps the segments of the last two backups in a month, and deletes the older ones.
+ *
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
+ * Tests: continuous_test. */
+#ifndef ADMIN_BACKUP_CONTINUOUS_WRITER_H_
+#define ADMIN_BACKUP_CONTINUOUS_WRITER_H_
+
+#include "admin/backup/continuous/capture.h"
+#include "admin/backup/continuous/files.h"
+#include "admin/cli/survey.h"
+
+struct continuous_writer {
+    uint64_t repository;             /* The repository's id. */
+    struct backup_progress progress; /* The fields after this one are private. */
+    struct capture capture;
+    struct segment_list obsolete;
+};
+
+/* Open the scheduled repository. *out is large, and must be zeroed. It uses the memory of
+ * link->task. Call continuous_close even after a failure. */
+MUST_CHECK int continuous_open(struct cli_link *link, const struct survey *survey,
+                               struct continuous_writer *out);
+void continuous_close(struct continuous_writer *writer);
+/* Store what has changed since the last segment, whichever writer stored that. Does nothing
+ * until the cluster has made a backup in the repository. */
+MUST_CHECK int continuous_write(struct continuous_writer *writer);
+/* Delete obsolete segments, until the event loop's clock reaches `until_ms`. */
+MUST_CHECK int continuous_tidy(struct continuous_writer *writer, uint64_t until_ms);
+
+#endif /* ADMIN_BACKUP_CONTINUOUS_WRITER_H_ */
