@@ -11,6 +11,7 @@ target_sources(parley PRIVATE
   continuous/tail.c
   continuous/writer.c
   cut/cut.c
+  cut/rows_copy.c
   dispute.c
   folder.c
   forget.c

@@ -1,16 +1,14 @@
 /* admin/backup/backup.c -- parley backup: copy all of a cluster's data to a folder.
  *
- * The command first verifies the last backup's files. For each partition, it then gets the current
- * Raft index from the leader, fetches the changed rows (from a follower if possible), writes them
- * to a file, and reads that file back. Writing the manifest completes the backup. Partition 0 is
- * copied first, so that the feed positions stored in it are never ahead of the other partitions.
+ * The command first verifies the last backup's files. It then copies the rows that have changed
+ * (cut/rows_copy.h) and the S3 objects. Writing the manifest completes the backup.
  *
- * Failure modes: if a node fails, the partition is fetched from another node. After an
- * interruption, the next backup reuses complete files and deletes partial ones. If an earlier file
- * is missing or damaged, its data is copied again. */
+ * Failure modes: after an interruption, the next backup reuses complete files and deletes partial
+ * ones. If an earlier file is missing or damaged, its data is copied again. */
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/cut/rows_copy.h"
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/env_file.h"
@@ -21,7 +19,6 @@
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/backup/settings.h"
-#include "admin/backup/transfer.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
@@ -33,25 +30,9 @@
 #include "admin/cluster/conditions.h"
 #include "admin/data/hot_rule.h"
 #include "chatd/proto/json.h"
-#include "raft/program/device.h"
 
-enum {
-    REQUEST_TIMEOUT_MS = 10000,
-    /* The first retry delay is short, because a node prepares a small partition almost at once. */
-    RETRY_MS_MIN = 10,
-    /* The retry delay doubles up to this limit. Preparing a large partition takes minutes. */
-    RETRY_MS_MAX = 500,
-    LAG_MS = 20 * 1000, /* How long to wait for a lagging follower before trying another node. */
-    /* The timeout for preparing rows: enough for a node to merge about 100 GB of runs. */
-    PREPARE_TIMEOUT_MS = 2 * 3600 * 1000,
-    RATE_MIB = 32, /* The default MiB per second. It leaves disk and network capacity for users. */
-    /* Space to leave free on a disk that is shared with a node. A node rejects uploads when its
-     * free space falls below RESERVE_BYTES + (its data size / 8). */
-    RESERVE_BYTES = 768 << 20,
-    ATTEMPTS_MAX = 3, /* Attempts per node. */
-    /* From this version of the backup protocol on, a node needs no free space to send rows. */
-    BACKUP_STREAMS = 2,
-};
+/* The default MiB per second. It leaves disk and network capacity for users. */
+enum { RATE_MIB = 32 };
 
 struct backup_options {
     struct folder_options folder;
@@ -98,254 +79,12 @@ struct job {
     struct env_file *lock; /* The folder's lock, or NULL if it is not held. */
     struct backup backup;  /* The previous backup, updated in place to become the new one. */
     struct chain_reader reader;
+    struct rows_copy rows;
     struct object_copy objects;
     /* The cluster may have been rolled back, so the folder's existing files cannot be reused. */
     bool rolled_back;
-    unsigned written_count;
-    uint64_t written_bytes;
-    /* For rate limiting: when the transfer began, and the bytes transferred since then. */
-    uint64_t since_ms, sent_bytes;
-    uint64_t copied_bytes;
-    struct window windows[NODES_MAX]; /* Each node's transfer window, indexed like cli->nodes. */
-    /* Set to the folder's path if writing to it fails. This stops the retries, because fetching
-     * from another node would not help. */
-    const char *failed_path;
     bool quick; /* Check only the sizes of earlier backups' files, without reading them. */
-    uint64_t reserve_bytes; /* The space to leave free if a node has its data on the same disk. */
 };
-
-SYNC_FUNCTION(ask_point, client_point)
-SYNC_FUNCTION(ask_rows, client_rows)
-
-/* ---- copying a partition's rows from one node ---- */
-
-/* Ask a node to prepare a partition's rows for reading, and retry until they are ready. The node
- * returns ERR_BUSY while it flushes its memtable and prepares the rows. */
-static int rows_open(struct job *job, struct client_rows *rows)
-{
-    uint64_t since_ms = env_now_ms(job->link->env), retry_ms = RETRY_MS_MIN;
-    for (;;) {
-        int err = ask_rows(job->link->task, client_rows_open, rows);
-        uint64_t ms = env_now_ms(job->link->env) - since_ms;
-        bool lags = err == ERR_NOT_FOUND && ms < LAG_MS;
-        bool preparing = (err == ERR_BUSY || err == ERR_TIMEOUT) && ms < PREPARE_TIMEOUT_MS;
-        if (!lags && !preparing) return err;
-        cli_sleep(job->link, retry_ms);
-        retry_ms = 2 * retry_ms < RETRY_MS_MAX ? 2 * retry_ms : RETRY_MS_MAX;
-    }
-}
-
-static void throttle_transfer(struct job *job, uint64_t bytes)
-{
-    uint64_t rate = job->options->rate_mib * 1024 * 1024;
-    uint64_t now_ms = env_now_ms(job->link->env);
-    if (job->since_ms == 0) job->since_ms = now_ms;
-    job->sent_bytes += bytes;
-    uint64_t due_ms = job->since_ms + job->sent_bytes * 1000 / rate;
-    if (due_ms > now_ms) cli_sleep(job->link, due_ms - now_ms);
-}
-
-struct rows_sink {
-    struct job *job;
-    struct backup_writer *writer;
-    part_t part;
-};
-
-static int chunk_write(void *arg, struct slice bytes)
-{
-    const struct rows_sink *rows_sink = arg;
-    struct job *job = rows_sink->job;
-    int err = backup_rows_put(rows_sink->writer, bytes);
-    if (err != 0) {
-        if (err != ERR_CORRUPT) job->failed_path = job->folder.path;
-        return err;
-    }
-    folder_progress(&job->copied_bytes, bytes.len, rows_sink->part, job->backup.parts_count);
-    throttle_transfer(job, bytes.len);
-    return 0;
-}
-
-static int rows_copy(struct job *job, struct client_rows *rows, struct backup_writer *writer)
-{
-    struct task *task = job->link->task;
-    int err = transfer_fetch(task, &job->windows[rows->node], rows, chunk_write,
-                             &(struct rows_sink){job, writer, rows->part});
-    /* A final read at the end of the data tells the node that it can delete the prepared rows. */
-    if (err == 0) (void)ask_rows(task, client_rows_read, rows);
-    return err;
-}
-
-static uint64_t reserve_of(const struct job *job)
-{
-    char disk[DEVICE_ID_BYTES];
-    uint64_t bytes = 0;
-    if (job->folder.remote != NULL || device_id(job->folder.path, disk) == NULL) return 0;
-    for (unsigned i = 0; i < job->cli->nodes_count; i++) {
-        const json_t *node = job->survey.nodes[i].tree;
-        const json_t *parts = json_object_get(node, "partitions");
-        if (!json_is_text(json_object_get(node, "disk_id"), disk)) continue;
-        if (bytes == 0) bytes = RESERVE_BYTES;
-        for (size_t p = 0; p < json_array_size(parts); p++)
-            bytes +=
-                survey_number(json_object_get(json_array_get(parts, p), "store"), "runs_bytes") / 8;
-    }
-    return bytes;
-}
-
-static bool has_space(const struct job *job, uint64_t bytes)
-{
-    uint64_t free_bytes;
-    return job->reserve_bytes == 0 ||
-           env_disk_free(job->folder.env, job->folder.path, &free_bytes) != 0 ||
-           free_bytes >= job->reserve_bytes + bytes;
-}
-
-static int fail_no_space(const struct job *job)
-{
-    return cli_fail(EXIT_FAILED,
-                    "%s is on the same disk as the cluster's data, and the backup would leave less "
-                    "than %s free: use another disk, or run `parley backup forget`",
-                    job->folder.path, SIZE_TEXT(job->reserve_bytes));
-}
-
-static int rows_write(struct job *job, struct client_rows *rows, struct backup_link *link)
-{
-    struct backup_writer *writer;
-    struct backup_rows head = {.cluster = job->backup.cluster,
-                               .part = rows->part,
-                               .from = rows->from,
-                               .run_bytes = rows->run_bytes};
-    struct buf facts = rows->answer; /* Take ownership, so the next response gets a new buffer. */
-    struct reader r = reader_of(buf_bytes(&facts));
-    rows->answer = (struct buf){0};
-    facts_decode(&r, &head.facts);
-    int err = reader_done(&r) && head.facts.index >= rows->at_least ? 0 : ERR_CORRUPT;
-    if (err != 0) goto out;
-    remote_expect(job->folder.remote, head.run_bytes);
-    err = backup_rows_create(job->folder.env, job->folder.path, &job->folder.key,
-                             job->backup.number, &head, &writer);
-    if (err != 0) {
-        job->failed_path = job->folder.path;
-        goto out;
-    }
-    err = rows_copy(job, rows, writer);
-    if (err != 0) {
-        backup_rows_drop(writer);
-        goto out;
-    }
-    err = backup_rows_end(writer, link);
-    if (err != 0 && err != ERR_CORRUPT) job->failed_path = job->folder.path;
-out:
-    buf_free(&facts);
-    return err;
-}
-
-/* ---- choosing a node, and retrying on the others ---- */
-
-/* Returns the partition's leader, or 0 if no node reports one. */
-static uint64_t leader_of(const struct job *job, part_t part)
-{
-    for (unsigned i = 0; i < job->cli->nodes_count; i++) {
-        const json_t *parts = json_object_get(job->survey.nodes[i].tree, "partitions");
-        uint64_t leader = survey_number(json_array_get(parts, part), "leader");
-        if (leader != 0) return leader;
-    }
-    return 0;
-}
-
-static bool node_supports_backup(const struct job *job, unsigned place)
-{
-    return survey_number(job->survey.nodes[place].tree, "backup") > 0;
-}
-
-/* Whether the node can send rows. Nodes older than 0.4 first write the rows to their own disk, so
- * they cannot send while the disk is full. */
-static bool node_can_send(const struct job *job, unsigned place)
-{
-    const json_t *node = job->survey.nodes[place].tree;
-    return node_supports_backup(job, place) && (survey_number(node, "backup") >= BACKUP_STREAMS ||
-                                                !json_is_true(json_object_get(node, "disk_low")));
-}
-
-/* Choose the node for this attempt. Try the followers first, in an order that varies by partition.
- * Then try the leader. Try the other nodes last, in case the partition has moved since the status
- * poll. */
-static unsigned node_choose(const struct job *job, part_t part, unsigned try)
-{
-    unsigned count = job->cli->nodes_count, order[NODES_MAX], found = 0;
-    uint64_t leader = leader_of(job, part);
-    for (unsigned rank = 0; rank < 3; rank++)
-        for (unsigned i = 0; i < count; i++) {
-            unsigned place = (part + i) % count;
-            if (!node_can_send(job, place)) continue;
-            bool leads = survey_node(&job->survey, place) == leader;
-            bool holds = survey_holds(&job->survey.nodes[place], part);
-            if ((leads ? 1u : holds ? 0u : 2u) == rank) order[found++] = place;
-        }
-    CHECK(found > 0);
-    return order[try % found];
-}
-
-/* Verify a new file by reading it back, and then add it to the partition's chain of files. */
-static int verify_and_append(struct job *job, part_t number, const struct backup_link *link)
-{
-    char path[BACKUP_PATH_BYTES];
-    backup_rows_path(path, job->folder.path, link->number, number);
-    int err = chain_verify(&job->reader, number, link);
-    if (err != 0) return folder_fail(&job->folder, path, err);
-    chain_append(&job->backup.parts[number], link);
-    job->written_count++;
-    job->written_bytes += link->file_bytes;
-    return 0;
-}
-
-/* Return the Raft index to copy from when a partition's chain has the maximum number of files. The
- * new file replaces all files from that index on, which shortens the chain.
- *
- * Always replace the newer half of the chain. If an older file is no larger than all later files
- * combined, start at that file instead. This way, each byte is recopied only a few times. */
-static index_t merge_start(const struct backup_part *part)
-{
-    unsigned first = BACKUP_LINKS_MAX / 2;
-    uint64_t later_bytes = 0;
-    for (unsigned i = part->links_count; i-- > 0; later_bytes += part->links[i].file_bytes)
-        if (i < first && part->links[i].file_bytes <= later_bytes) first = i;
-    return part->links[first].from;
-}
-
-static int back_up_partition(struct job *job, part_t number)
-{
-    struct backup_part *part = &job->backup.parts[number];
-    struct backup_link link;
-    struct client_point point = {.part = number};
-    int err = ask_point(job->link->task, client_point, &point);
-    index_t index = point.index, from = backup_part_end(part);
-    if (err != 0)
-        return cli_fail(EXIT_FAILED, "cannot back up partition %u: %s", (unsigned)number,
-                        err_text(err));
-    if (index == from) return 0;
-    if (index < from)
-        from = 0;
-    else if (part->links_count == BACKUP_LINKS_MAX)
-        from = merge_start(part);
-    for (unsigned try = 0; try < ATTEMPTS_MAX * job->cli->nodes_count; try++) {
-        struct client_rows rows = {.node = node_choose(job, number, try),
-                                   .part = number,
-                                   .from = from,
-                                   .at_least = index,
-                                   .deadline_ms = REQUEST_TIMEOUT_MS};
-        err = rows_open(job, &rows);
-        bool fits = err != 0 || has_space(job, rows.run_bytes);
-        if (err == 0 && fits) err = rows_write(job, &rows, &link);
-        buf_free(&rows.answer);
-        if (!fits) return fail_no_space(job);
-        if (err == 0) return verify_and_append(job, number, &link);
-        if (job->failed_path != NULL) return folder_fail(&job->folder, job->failed_path, err);
-        if (err == ERR_ROLE) break;
-    }
-    return cli_fail(EXIT_FAILED, "cannot copy partition %u from any node: %s", (unsigned)number,
-                    err_text(err));
-}
 
 /* ---- checking the existing backups ---- */
 
@@ -407,7 +146,6 @@ static int folder_lock_and_load(struct job *job)
     if (err == 0) err = backup_numbers(env, path, &numbers);
     if (err != 0) return folder_fail(&job->folder, path, err);
     backup_tidy(env, path);
-    job->reserve_bytes = reserve_of(job);
     job->quick =
         job->options->quick && !conditions_reported(job->link, REPORT_BACKUP_DAMAGED, path);
     int rv = load_previous(job);
@@ -421,38 +159,25 @@ static int folder_lock_and_load(struct job *job)
 
 static int copy_rows(struct job *job)
 {
-    int rv = 0;
-    /* Record in the cluster that this backup has started. If a rollback is suspected, wait until
-     * all rows are copied, because the record hides the rollback. If this backup were interrupted,
-     * the next backup would wrongly reuse the old files. */
-    if (job->rolled_back)
-        fprintf(stderr,
-                "parley: warning: making a full backup, because the cluster has no record of the "
-                "last one: the cluster was rolled back or upgraded, its disk was full, or the "
-                "folder was moved\n");
-    else
-        rv = rollback_mark(&job->folder, job->backup.number, false);
-    for (unsigned i = 0; i < job->backup.parts_count && rv == 0; i++)
-        rv = back_up_partition(job, (part_t)i);
-    return rv == 0 ? rollback_mark(&job->folder, job->backup.number, true) : rv;
-}
-
-static int admit_object_bytes(void *job, uint64_t bytes)
-{
-    throttle_transfer(job, bytes);
-    return has_space(job, bytes) ? 0 : fail_no_space(job);
+    job->rows = (struct rows_copy){.survey = &job->survey,
+                                   .nodes_count = job->cli->nodes_count,
+                                   .folder = &job->folder,
+                                   .backup = &job->backup,
+                                   .reader = &job->reader,
+                                   .rate_mib = job->options->rate_mib,
+                                   .rolled_back = job->rolled_back};
+    return rows_copy_run(&job->rows);
 }
 
 static int copy_objects(struct job *job)
 {
-    job->since_ms = job->sent_bytes = 0;
     job->objects = (struct object_copy){.folder = &job->folder,
                                         .backup = &job->backup,
                                         .previous = job->objects.previous,
                                         .settings = job->options->objects,
                                         .quick = job->quick,
-                                        .admit = admit_object_bytes,
-                                        .arg = job};
+                                        .admit = rows_copy_admit,
+                                        .arg = &job->rows};
     return (job->options->objects[0] != '\0' ? object_copy_run : object_copy_omit)(&job->objects);
 }
 
@@ -460,7 +185,7 @@ static int copy_objects(struct job *job)
 static bool is_verified(const struct job *job)
 {
     for (unsigned i = 0; job->quick && i < job->backup.parts_count; i++)
-        if (job->backup.parts[i].links[0].number != job->backup.number) return false;
+        if (job->backup.parts[i].links[0].number < job->rows.first_number) return false;
     return !job->quick || job->objects.copied_count == job->objects.count;
 }
 
@@ -566,15 +291,15 @@ static void backup_print(const struct job *job)
             "{s:I, s:o, s:I, s:i, s:i, s:I, s:o, s:o, s:o, s:o}", "backup",
             (json_int_t)backup->number, "cluster", json_sprintf("%016" PRIx64, backup->cluster),
             "time_ms", (json_int_t)backup->time_ms, "partitions", backup->parts_count, "files",
-            job->written_count, "bytes", (json_int_t)job->written_bytes, "folder",
+            job->rows.written_count, "bytes", (json_int_t)job->rows.written_bytes, "folder",
             json_of_text(slice_str(job->folder.path)), "objects", json_of_uint(objects->count),
             "objects_copied", json_of_uint(objects->copied_count), "uploads_omitted",
             json_of_uint(objects->omitted_count)),
         "backup %" PRIu64
         " contains every write acknowledged before %s\n"
         "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
-        backup->number, date_text(backup->time_ms, time), (double)job->written_bytes / 1e6,
-        job->written_count, PLURAL(backup->parts_count));
+        backup->number, date_text(backup->time_ms, time), (double)job->rows.written_bytes / 1e6,
+        job->rows.parts_count, PLURAL(backup->parts_count));
     if (job->options->monthly) output_text("it is in %s\n", job->folder.path);
     if (objects->omitted_count > 0)
         output_text("without --objects, it " BACKUP_OMITS, PLURAL(objects->omitted_count));
@@ -609,7 +334,7 @@ static int nodes_check(const struct job *job)
         return cli_fail(EXIT_UNHEALTHY,
                         "nothing to back up: none of the reachable nodes belongs to a cluster yet");
     for (unsigned i = 0; i < job->cli->nodes_count; i++)
-        if (node_supports_backup(job, i)) return 0;
+        if (survey_number(job->survey.nodes[i].tree, "backup") > 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "none of the reachable nodes supports backups: upgrade them to this version");
 }
@@ -617,7 +342,7 @@ static int nodes_check(const struct job *job)
 static int disks_check(const struct job *job)
 {
     for (unsigned i = 0; i < job->cli->nodes_count; i++)
-        if (node_can_send(job, i)) return 0;
+        if (rows_copy_can_use(&job->survey, i)) return 0;
     return cli_fail(EXIT_FAILED,
                     "all nodes have full disks, and need Parley 0.4 or later to be backed up like "
                     "that. Upgrade one, or stop logd and copy its data directory");

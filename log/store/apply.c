@@ -830,7 +830,7 @@ int store_apply(struct store *store, index_t index, term_t term, struct slice en
                 applied_cb each, void *arg)
 {
     CHECK(index == store->facts.index + 1 && term >= store->facts.term && !store->installing);
-    if (store->pins != NULL) pins_capture(store);
+    if (store->applier.pins != NULL) pins_capture(store);
     struct fetch_job *fetch = fetch_begin(store);
     const struct entry_txns *txns;
     int err = fetch_txns(fetch, entry, &txns);

@@ -291,14 +291,14 @@ struct store_delta *store_delta_pin(struct store *store, index_t from, index_t i
     delta->store = store;
     delta->index = index;
     delta->term = term;
-    delta->next = store->pins;
-    store->pins = delta;
+    delta->next = store->applier.pins;
+    store->applier.pins = delta;
     return delta;
 }
 
 static void pin_unlink(struct store_delta *delta)
 {
-    struct store_delta **at = &delta->store->pins;
+    struct store_delta **at = &delta->store->applier.pins;
     while (*at != delta)
         at = &(*at)->next;
     *at = delta->next;
@@ -308,7 +308,7 @@ static void pin_unlink(struct store_delta *delta)
 void pins_capture(struct store *store)
 {
     if (store->installing || store->applier.entry != NULL) return;
-    for (struct store_delta *delta = store->pins, *next; delta != NULL; delta = next) {
+    for (struct store_delta *delta = store->applier.pins, *next; delta != NULL; delta = next) {
         next = delta->next;
         if (delta->index > store->facts.index) continue;
         pin_unlink(delta);

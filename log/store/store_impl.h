@@ -64,8 +64,9 @@ struct dependents_count {
 struct applier {
     struct applying *entry;            /* That is applied in part; NULL: none is. */
     struct dependents_count counts[8]; /* A cache, by hash. */
-    index_t next_index; /* Any other entry may follow an install, and empties that cache. */
-    uint64_t work;      /* As store_work tells. */
+    index_t next_index;       /* Any other entry may follow an install, and empties that cache. */
+    uint64_t work;            /* As store_work tells. */
+    struct store_delta *pins; /* Pinned deltas that wait for an entry. delta.c writes this. */
     /* Kept between transactions, so that applying allocates little. */
     struct sha sha;
     struct buf scratch, header, value;
@@ -141,7 +142,6 @@ struct store {
     struct erasing erasing;
     struct scrub scrub;
     struct cold_source cold;
-    struct store_delta *pins; /* delta.c: the pinned deltas that have no rows yet. */
 };
 
 /* What the loop reads with; reading_end ends it. */

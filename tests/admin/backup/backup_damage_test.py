@@ -12,8 +12,8 @@ import subprocess
 import time
 import unittest
 
-from kit import (BUILD, DATA, HERE, PORT, SEED, SOAK, TESTED, WORK, User, cli, dev, dev_pid, lone_node, main, metric,
-                 minio, needs_minio, paused, until, watch)
+from kit import (BUILD, DATA, HERE, PORT, SEED, SOAK, TESTED, WORK, User, at, checkpoint, cli, dev, dev_pid, lone_node,
+                 main, metric, minio, needs_minio, paused, until, watch)
 
 dev().ok()
 STORE = f"http://127.0.0.1:{PORT + 9}"
@@ -150,7 +150,7 @@ def feed_index(folder):
 
 def live_feed_index():
     """No command shows the cursor of a running cluster, so this reads a copy of the node's folder."""
-    run("backup", WORK / "checkpointed", *HERE)
+    checkpoint(at(1))
     shutil.rmtree(WORK / "copy", ignore_errors=True)
     with paused(dev_pid("logd-1")):
         shutil.copytree(DATA / "logd-1", WORK / "copy")
@@ -228,7 +228,7 @@ class Damage(unittest.TestCase):
             self.assertIn("--salvage", run("restore", place.path, *NEW, code=1).stderr)
             done = run("restore", place.path, *NEW, "--salvage", "--json", build=TESTED)
             parts, found = json.loads(done.stdout)["partitions"], messages(NEW)
-            run("backup", WORK / "flushed", *NEW)
+            checkpoint(NEW[-1])
             node.kill()
         self.assertEqual([part["source"] for part in parts[1:3]], ["none", "backup 1"])
         self.assertLess(parts[2]["time_ms"], parts[3]["time_ms"])

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from kit import BUILD, WORK, ClusterCase, WebSocket, at, cli, main, overwrite, run, watch
+from kit import BUILD, WORK, ClusterCase, WebSocket, at, checkpoint, cli, main, overwrite, run, watch
 
 OLD, NEW, KEY = f"--nodes={at(1)}", f"--nodes={at(2, 3, 4)}", "--key=key"
 CHAT = "d/alice/bob"
@@ -44,6 +44,7 @@ class Backup(ClusterCase):
         self.back_up_the_changes()
         self.use_keys_with_a_byte_order_mark()
         history = cli(*TAIL, OLD).want("what was said", 0, "message 20").out
+        checkpoint(at(1))
         cli("chat", "post", CHAT, "too late", OLD).ok()
         self.select_by_time()
         damaged = self.damage_a_copy()
@@ -106,7 +107,7 @@ class Backup(ClusterCase):
         node = self.cluster.folder(1)
         cli("log", "stat", node).want("nobody reads a folder in use", 1, "stop it first")
         self.cluster.fronts[1].kill()
-        self.cluster.kill(1)  # What came after the last backup is only in its write-ahead log.
+        self.cluster.kill(1)  # What came after the checkpoint is only in its write-ahead log.
         cli("log", "stat", node).want("whose folder it is", 0, "node 1,", "incarnation 1,")
         cli("log", "verify", node).want("a node that was killed left all whole", 0, "16 partitions")
         dump = cli("log", "dump", node, CHAT).want("a stream's attributes", 0, f'attribute stream="{CHAT}" key="m/bob"')

@@ -9,7 +9,7 @@ import re
 import time
 from pathlib import Path
 
-from kit import TESTED, ClusterCase, at, cli, main, until, watch
+from kit import TESTED, ClusterCase, at, checkpoint, cli, main, until, watch
 
 ALL = f"--nodes={at(1, 2, 3)}"
 CHATS = [f"d/alice/friend{i}" for i in range(1, 10)]  # Every partition has one.
@@ -53,7 +53,7 @@ class Recover(ClusterCase):
         self.old_id = created.stdout.split()[1]
         self.cluster.front(1, ALL)
         self.say("in a run")
-        cli("backup", "flushed", ALL).ok()  # This makes the nodes write checkpoints.
+        checkpoint(at(1, 2, 3))
         before_ms = int(time.time() * 1000)
         self.say("in the log")
         settle()

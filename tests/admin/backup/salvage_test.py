@@ -5,7 +5,7 @@ import random
 import re
 from pathlib import Path
 
-from kit import TESTED, OneNodeCase, at, cli, main, overwrite, watch
+from kit import TESTED, OneNodeCase, at, checkpoint, cli, main, overwrite, watch
 
 CHAT = "d/alice/alice"
 
@@ -45,7 +45,7 @@ class OneNode(OneNodeCase):
 
     def test_a_damaged_log_keeps_every_message_before_the_damage(self):
         self.send(5)
-        cli("backup", "unused").ok()  # This moves them into a run.
+        checkpoint(at(1))
         self.send(15)
         printed, kept = self.follow(self.damage_the_log_at(self.sent[10]))
         self.assertEqual(kept, self.sent[:10])
@@ -57,7 +57,7 @@ class OneNode(OneNodeCase):
 
     def test_a_checkpoint_after_the_damage_is_kept_whole(self):
         self.send(10)
-        cli("backup", "unused").ok()
+        checkpoint(at(1))
         self.send(1)
         _, kept = self.follow(self.damage_the_log_at(self.sent[3]))
         self.assertEqual(kept, self.sent[:10])
@@ -65,6 +65,7 @@ class OneNode(OneNodeCase):
     def test_status_reports_a_damaged_run_and_the_backup_replaces_it(self):
         self.send(100)
         cli("backup", "FOLDER").ok()
+        checkpoint(at(1))
         self.cluster.stop(1)
         run = max(Path("logd-1").glob("part-000/*.run"), key=lambda file: file.stat().st_size)
         overwrite(run, run.stat().st_size // 2, b"rust")

@@ -8,7 +8,7 @@ from typing import Any
 if "IN_MOUNT_NAMESPACE" not in os.environ:  # The small disks are mounts.
     os.execvp("unshare", ["unshare", "--map-root-user", "--mount", "env", "IN_MOUNT_NAMESPACE=1", *sys.orig_argv])
 
-from kit import PORT, TESTED, ClusterCase, Result, at, cli, main, metric, run, until
+from kit import PORT, TESTED, ClusterCase, Result, at, checkpoint, cli, main, metric, run, until
 
 APPEND = TESTED / "parley", "bench", "append", "--json", "--seconds", 500, "--inflight", 2, "--streams", 3
 
@@ -29,7 +29,7 @@ class Append(ClusterCase):
         self.addCleanup(run, "umount", "--lazy", "small")
 
     def flush_and_stop(self) -> None:
-        cli("backup", "backup").ok()  # This forces a checkpoint.
+        checkpoint(at(1))
         self.cluster.stop(1)
 
     def stored(self, what: str) -> list[dict[str, Any]]:

@@ -19,8 +19,9 @@ import time
 import unittest
 from pathlib import Path
 
-from kit import (BUILD, DATA, HERE, PORT, SOAK, TESTED, WORK, Cluster, User, at, cli, dev_pid, helper, lines, lone_node,
-                 main, metric, minio, needs_minio, request, resume_dev, stop_dev, until, watch, zipped)
+from kit import (BUILD, DATA, HERE, PORT, SOAK, TESTED, WORK, Cluster, User, at, checkpoint, cli, dev_pid, helper,
+                 lines, lone_node, main, metric, minio, needs_minio, request, resume_dev, stop_dev, until, watch,
+                 zipped)
 
 LOGIN = WORK / "s3.login"
 STORE = f"http://127.0.0.1:{PORT + 9}"
@@ -229,6 +230,7 @@ class Nodes(Scenario):
         self.assertEqual(objects(), set())
 
         helper("backup", WORK / "hot")
+        checkpoint(at(1, 2, 3))
         self.restart()
         before = sum(path.stat().st_size for path in WORK.glob("hot/*") if path.is_file())
         self.assertGreater(before, 2 * self.MESSAGES * self.TEXT_BYTES)

@@ -4,7 +4,7 @@ import re
 import shutil
 import time
 
-from kit import at, until
+from kit import at, checkpoint, until
 from ledger import DENIED, revocations
 from machine import BACKUPS, DATA, Refused
 
@@ -47,6 +47,7 @@ class Administrator:
     def back_up(self, *options):
         if not self.job("backup", self.folder(), *options, *(["--quick"] if self.quick else [])):
             return False
+        checkpoint(at(1))  # So that there are runs to damage.
         self.saved = set(self.ledger.facts)
         if self.repair_due or not self.quick:
             self.backup_damaged = self.repair_due = False

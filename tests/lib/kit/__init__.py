@@ -7,6 +7,7 @@ the programs that a test singles out as under test, usually a sanitized build (d
 """
 # flake8: noqa: F401
 from .case import ClusterCase, main
+from .checkpoint import checkpoint
 from .client import FRONT, User, WebSocket, direct, metric, metrics, post, request
 from .cluster import Cluster, extra_front, lone_node
 from .commands import Result, cli, run, watch
