@@ -179,6 +179,12 @@ void folder_enter(struct backup_folder *folder, const char *subfolder)
     key_choose(folder);
 }
 
+const char *folder_temporary(void)
+{
+    const char *path = getenv("TMPDIR");
+    return path != NULL && path[0] != '\0' ? path : "/var/tmp";
+}
+
 void folder_close(struct backup_folder *folder)
 {
     remote_close(folder->remote);

@@ -38,6 +38,8 @@ MUST_CHECK int folder_locate(const struct folder_options *options, struct cli_li
                              const char *name, struct backup_folder *out);
 /* Read the folder's key from a file. */
 MUST_CHECK int folder_use_key(struct backup_folder *folder, const char *path);
+/* Return TMPDIR, or else /var/tmp. */
+const char *folder_temporary(void);
 void folder_close(struct backup_folder *folder);
 /* Enter a subfolder of the root folder, or return to the root if `subfolder` is NULL. */
 void folder_enter(struct backup_folder *folder, const char *subfolder);

@@ -50,7 +50,7 @@ static int list_folder(const struct backup_folder *folder, bool flat, json_t *ro
             if (folder_is_damage(folder, err)) continue;
             break;
         }
-        int64_t end_ms = tail_end_ms(folder, &segments, backup.number, &backup, &(bool){false});
+        int64_t end_ms = tail_end_ms(folder, &segments, &backup);
         list_one(folder->path, &backup, end_ms, flat, rows);
         backup_free(&backup);
     }

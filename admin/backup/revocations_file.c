@@ -190,7 +190,10 @@ static int refresh(const struct backup_folder *folder, enum revocations_mode mod
     uint64_t digest = revocations_digest(known);
     int64_t time_ms = env_wall_ms(folder->link->env);
     memcpy(marks, known->marks, sizeof(known->marks));
-    int err = record_changes(folder->link, mode, known);
+    /* The continuous backup can notice a rollback that is too short for the lineage to show. */
+    int err = conditions_reported(folder->link, REPORT_ROLLBACK, folder->path)
+                  ? ERR_RESET
+                  : record_changes(folder->link, mode, known);
     known->time_ms = time_ms;
     *changed = mode != REVOCATIONS_TRY || revocations_digest(known) != digest;
     if (!*changed) memcpy(known->marks, marks, sizeof(known->marks));

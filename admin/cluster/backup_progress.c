@@ -16,7 +16,7 @@ int backup_progress_read(struct task *task, uint64_t repository, struct backup_p
     int err = db_get(task, slice_str(BACKUPS_STREAM), key_of(task, repository), &item);
     if (err != 0) return err;
     struct reader r = reader_of(item.value);
-    *out = (struct backup_progress){.version = item.version, .writer = read_u64(&r)};
+    *out = (struct backup_progress){.version = item.version};
     out->backup_ms = (int64_t)read_u64(&r);
     out->time_ms = (int64_t)read_u64(&r);
     out->number = read_u64(&r);
@@ -27,12 +27,10 @@ int backup_progress_read(struct task *task, uint64_t repository, struct backup_p
     return 0;
 }
 
-int backup_progress_write(struct task *task, uint64_t repository,
-                          const struct backup_progress *progress)
+int backup_progress_write(struct task *task, uint64_t repository, struct backup_progress *progress)
 {
     struct buf *value = task_buf(task);
     struct slice key = key_of(task, repository);
-    buf_u64(value, progress->writer);
     buf_u64(value, (uint64_t)progress->backup_ms);
     buf_u64(value, (uint64_t)progress->time_ms);
     buf_u64(value, progress->number);
@@ -42,5 +40,7 @@ int backup_progress_write(struct task *task, uint64_t repository,
     struct db_txn *txn = db_txn(task, slice_str(BACKUPS_STREAM));
     db_if_version(txn, key, progress->version);
     db_set(txn, key, buf_bytes(value));
-    return db_commit(txn);
+    int err = db_commit(txn);
+    if (err == 0) progress->version = txn->outcome.version;
+    return err;
 }

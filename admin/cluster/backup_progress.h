@@ -13,7 +13,6 @@
 
 struct backup_progress {
     uint64_t version;  /* The version of the attribute, or 0 if there is none. */
-    uint64_t writer;   /* A random number that a writer chooses when it takes over. */
     int64_t backup_ms; /* The time of the backup that the segments continue. */
     int64_t time_ms;   /* A restore has every write that was acknowledged before this time. */
     uint64_t number;   /* The last segment's number and id, or 0 if there is none. */
@@ -25,8 +24,9 @@ struct backup_progress {
 /* If there is no valid record, all fields but `version` are zeroed. */
 MUST_CHECK int backup_progress_read(struct task *task, uint64_t repository,
                                     struct backup_progress *out);
-/* Returns ERR_REJECTED if the record's version is no longer progress->version. */
+/* Write the record, and update progress->version. Returns ERR_REJECTED if the stored version was
+ * another one. */
 MUST_CHECK int backup_progress_write(struct task *task, uint64_t repository,
-                                     const struct backup_progress *progress);
+                                     struct backup_progress *progress);
 
 #endif /* ADMIN_CLUSTER_BACKUP_PROGRESS_H_ */

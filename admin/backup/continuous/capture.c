@@ -1,14 +1,17 @@
 /* admin/backup/continuous/capture.c -- see capture.h. */
 #include "admin/backup/continuous/capture.h"
 
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "admin/backup/continuous/files.h"
 #include "admin/backup/objects/copy.h"
+#include "admin/backup/remote.h"
 #include "admin/backup/repository/space.h"
 #include "chatd/db/schema.h"
 #include "log/base/bytes.h"
 #include "log/stream/row.h"
-
-#define TEMP_SUFFIX SEGMENT_SUFFIX ".new"
 
 enum {
     BUFFER_BYTES_MAX = 32 << 20,
@@ -27,8 +30,11 @@ struct draft {
     struct capture *capture;
     struct segment_name name;
     struct segment_parser *parser;
-    struct buf pending;         /* The bytes that are not in `file` yet. */
-    struct sealed_writer *file; /* NULL until the first bytes are stored. */
+    uint64_t bytes;
+    /* The content is that of the temporary file `spool`, if any, followed by `pending`. */
+    struct sealed_writer *spool;
+    int spool_fd; /* The file has no name, so it cannot outlive the process. */
+    struct buf pending;
     struct object_changes objects;
     bool is_needed;
 };
@@ -47,31 +53,59 @@ static void inspect_row(void *arg, const struct row *row)
 
 /* ---- storing; these functions return 0 or an exit code ---- */
 
+static const char *spool_path(const struct draft *draft)
+{
+    return task_format(draft->capture->folder.link->task, "/proc/self/fd/%d", draft->spool_fd).data;
+}
+
+static int spill(struct draft *draft)
+{
+    char path[BACKUP_PATH_BYTES];
+    const struct capture *capture = draft->capture;
+    const struct backup_folder *temporary = &capture->temporary;
+    int rv = space_require(temporary, capture->temporary_reserve_bytes, draft->pending.len),
+        err = 0;
+    if (rv != 0) return rv;
+    if (draft->spool_fd < 0) {
+        snprintf(path, sizeof(path), "%s/parley-segment-XXXXXX", temporary->path);
+        if ((draft->spool_fd = mkstemp(path)) < 0 || unlink(path) != 0)
+            return cli_fail(EXIT_FAILED, "cannot create a temporary file in %s: %s. Set TMPDIR",
+                            temporary->path, strerror(errno));
+        err = sealed_create(temporary->env, spool_path(draft), &capture->folder.key, &draft->spool);
+    }
+    if (err == 0) err = sealed_put(draft->spool, buf_bytes(&draft->pending));
+    draft->pending.len = 0;
+    return err == 0 ? 0 : folder_fail(temporary, temporary->path, err);
+}
+
+static int copy_spool(struct draft *draft, struct sealed_writer *file)
+{
+    const struct backup_folder *folder = &draft->capture->folder;
+    struct sealed_reader *reader = NULL;
+    struct slice piece = {0};
+    int err = sealed_end(draft->spool, &(uint64_t){0});
+    draft->spool = NULL;
+    if (err == 0) err = sealed_open(folder->link->env, spool_path(draft), &folder->key, &reader);
+    while (err == 0 && (err = sealed_next(reader, SEALED_PIECE_BYTES, &piece)) == 0 &&
+           piece.len > 0) {
+        err = sealed_put(file, piece);
+        cli_sleep(folder->link, 0); /* The other writers need this one's heartbeats. */
+    }
+    sealed_close(reader);
+    return err;
+}
+
 static int check_space(void *arg, uint64_t bytes)
 {
     const struct capture *capture = arg;
     return space_require(&capture->folder, capture->reserve_bytes, bytes);
 }
 
-static int store_pending(struct draft *draft)
-{
-    char path[BACKUP_PATH_BYTES];
-    const struct backup_folder *folder = &draft->capture->folder;
-    int rv = check_space(draft->capture, draft->pending.len);
-    if (rv != 0) return rv;
-    segment_path(folder, &draft->name, TEMP_SUFFIX, path);
-    int err =
-        draft->file == NULL ? sealed_create(folder->env, path, &folder->key, &draft->file) : 0;
-    if (err == 0) err = sealed_put(draft->file, buf_bytes(&draft->pending));
-    draft->pending.len = 0;
-    return err == 0 ? 0 : folder_fail(folder, path, err);
-}
-
 static int copy_objects(struct draft *draft)
 {
     char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
     struct capture *capture = draft->capture;
-    struct object_copy copy = {.folder = &capture->objects_folder,
+    struct object_copy copy = {.folder = &capture->folder,
                                .settings = capture->objects,
                                .admit = check_space,
                                .arg = capture};
@@ -84,27 +118,33 @@ static int commit(struct draft *draft)
 {
     char dir[BACKUP_PATH_BYTES], temp[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
     const struct backup_folder *folder = &draft->capture->folder;
+    struct sealed_writer *file = NULL;
     int rv = copy_objects(draft);
-    if (rv == 0) rv = store_pending(draft);
+    if (rv == 0) rv = check_space(draft->capture, draft->bytes);
     if (rv != 0) return rv;
-    segment_path(folder, &draft->name, TEMP_SUFFIX, temp);
+    segment_path(folder, &draft->name, SEGMENT_SUFFIX ".new", temp);
     segment_path(folder, &draft->name, SEGMENT_SUFFIX, path);
-    int err = sealed_end(draft->file, &(uint64_t){0});
-    draft->file = NULL;
+    remote_expect(folder->remote, draft->bytes);
+    int err = sealed_create(folder->env, temp, &folder->key, &file);
+    if (err != 0) return folder_fail(folder, path, err);
+    if (draft->spool != NULL) err = copy_spool(draft, file);
+    if (err == 0) err = sealed_put(file, buf_bytes(&draft->pending));
+    if (err == 0)
+        err = sealed_end(file, &(uint64_t){0});
+    else
+        sealed_drop(file);
     if (err == 0) err = env_replace(folder->env, segments_dir(folder, dir), temp, path);
     if (err == 0) return 0;
     rv = folder_fail(folder, path, err);
+    /* In a bucket that is down, this would only wait again. It goes with the backup's segments. */
     if (folder->remote == NULL) (void)!env_unlink(folder->env, temp);
     return rv;
 }
 
 static void draft_free(struct draft *draft)
 {
-    char temp[BACKUP_PATH_BYTES];
-    const struct backup_folder *folder = &draft->capture->folder;
-    sealed_drop(draft->file);
-    if (draft->file != NULL)
-        (void)!env_unlink(folder->env, segment_path(folder, &draft->name, TEMP_SUFFIX, temp));
+    sealed_drop(draft->spool);
+    if (draft->spool_fd >= 0) close(draft->spool_fd);
     segment_parser_destroy(draft->parser);
     buf_free(&draft->pending);
     object_changes_free(&draft->objects);
@@ -114,8 +154,9 @@ static void draft_free(struct draft *draft)
 
 static int parse_from(struct draft *draft, size_t start)
 {
+    draft->bytes += draft->pending.len - start;
     int err = segment_parser_put(draft->parser, slice_from(buf_bytes(&draft->pending), start));
-    return err != 0 || draft->pending.len < BUFFER_BYTES_MAX ? err : store_pending(draft);
+    return err != 0 || draft->pending.len < BUFFER_BYTES_MAX ? err : spill(draft);
 }
 
 static int begin_rows(void *arg, const struct backup_rows *rows)
@@ -162,6 +203,7 @@ static int attempt(struct capture *capture, struct backup_progress *progress)
 {
     struct draft draft = {
         .capture = capture,
+        .spool_fd = -1,
         .name = {capture->backup, capture->next_number,
                  (uint32_t)env_random(capture->folder.link->env) | 1, progress->id}};
     draft.parser =
@@ -186,7 +228,11 @@ int capture_changes(struct capture *capture, struct backup_progress *progress)
     int rv;
     while ((rv = attempt(capture, progress)) < 0 && env_now_ms(link->env) - since_ms < RETRY_MS)
         cli_sleep(link, RETRY_PAUSE_MS);
+    /* If the nodes dropped a snapshot before it was fetched, retrying at once would only burden
+     * them. */
     return rv >= 0 ? rv
-                   : cli_fail(EXIT_UNHEALTHY, "cannot read the latest changes from the cluster: %s",
-                              err_text(rv));
+                   : cli_fail(rv == ERR_NOT_FOUND ? EXIT_FAILED : EXIT_UNHEALTHY,
+                              "cannot read the latest changes from the cluster: %s",
+                              rv == ERR_NOT_FOUND ? "there are too many, so run `parley backup`"
+                                                  : err_text(rv));
 }

@@ -1,8 +1,9 @@
 /* admin/backup/continuous/capture.h -- takes a consistent cut of the cluster, and stores what has
  * changed as one segment.
  *
- * Up to 32 MiB are fetched before anything is stored, so a slow destination does not keep the
- * nodes' snapshots open. New S3 objects are copied before the segment that needs them is complete.
+ * Everything is fetched before anything is stored, so a slow destination does not keep the nodes'
+ * snapshots open. What exceeds 32 MiB waits in an encrypted temporary file. New S3 objects are
+ * copied before the segment that needs them.
  *
  * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
  * Tests: continuous_test. */
@@ -15,13 +16,11 @@
 
 /* The caller sets all fields but `cut`, which starts as zeroes. */
 struct capture {
-    struct backup_folder folder; /* The subfolder with the backup that the segments continue. */
-    /* The same repository, with its own connection, because each can write only one file at a time.
-     * It is used only if `objects` is not empty. */
-    struct backup_folder objects_folder;
-    const char *objects;    /* The folder with the buckets' settings, or "". Borrowed. */
-    uint64_t reserve_bytes; /* The space to leave free. */
-    uint64_t backup;        /* The backup's number. */
+    struct backup_folder folder;    /* The subfolder with the backup that the segments continue. */
+    struct backup_folder temporary; /* See folder_temporary. */
+    const char *objects;            /* The folder with the buckets' settings, or "". Borrowed. */
+    uint64_t reserve_bytes, temporary_reserve_bytes; /* See space_reserve. */
+    uint64_t backup;                                 /* The backup's number. */
     uint64_t next_number;
     struct cut cut;
 };

@@ -8,23 +8,24 @@
 #include <unistd.h>
 
 #include "admin/backup/continuous/writer.h"
-#include "admin/backup/repository/env_file.h"
 #include "admin/cli/machine.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/conditions.h"
 #include "chatd/health/records.h"
 #include "chatd/proto/duration.h"
 #include "chatd/proto/json.h"
+#include "log/base/pack.h"
 #include "raft/client/assignment.h"
+#include "raft/program/small_file.h"
 
 #define JOB_NAME "backup-continuous"
 
 enum {
-    /* With hourly backups, this keeps the writes to a bucket below 25,000 a day. */
-    EVERY_S = 5,
+    EVERY_S = 5,    /* A restore then loses under ten seconds, even after a takeover. */
     JOIN_MS = 1000, /* A new member needs this long to hear from the others. */
     STANDBY_POLL_MS = 100,
     SETTINGS_POLL_MS = 5000,
+    SETTINGS_BYTES_MAX = 16 * 1024,
     REPORT_MS = 60 * 1000,
     MISSED_ROUNDS = 12, /* A failure or a delay is reported once it lasts this many intervals. */
     /* A success does not replace a failure that another machine has reported this recently. */
@@ -48,6 +49,7 @@ struct service {
     struct cli *cli;
     uint64_t every_ms, retry_ms;
     uint64_t reported_ms, failing_since_ms;
+    uint64_t settings_hash;
     bool reported_failure;
 };
 
@@ -105,8 +107,17 @@ static void note_failure(struct service *service, int rv, uint64_t since_ms)
 
 /* ---- running ---- */
 
+static uint64_t settings_hash(void)
+{
+    char path[CLI_PATH_BYTES], memory[SETTINGS_BYTES_MAX];
+    struct slice text;
+    return small_file_read(machine_path("backup.env", path), memory, sizeof(memory), &text)
+               ? hash64(text)
+               : 0;
+}
+
 /* Write or stand by. Returns 0 when backup.env has changed. */
-static int serve(struct service *service, struct continuous_writer *writer, const json_t *settings)
+static int serve(struct service *service, struct continuous_writer *writer)
 {
     struct cli_link *link = service->cli->link;
     struct slice group = task_format(link->task, BACKUPS_STREAM "/%016" PRIx64, writer->repository);
@@ -119,7 +130,7 @@ static int serve(struct service *service, struct continuous_writer *writer, cons
         task_free_since(link->task, mark);
         if (now_ms >= settings_ms) {
             settings_ms = now_ms + SETTINGS_POLL_MS;
-            if (!json_equal(settings, backup_env_read(link->task).values)) break;
+            if (settings_hash() != service->settings_hash) break;
         }
         if (now_ms < due_ms || assignment_role(assignment, group, 0) != ASSIGNED_PRIMARY) continue;
         due_ms = now_ms + service->every_ms;
@@ -141,11 +152,10 @@ static int connect_and_serve(struct service *service)
     rv = survey.restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
     if (rv == 0) {
         struct continuous_writer *writer = mem_zero(sizeof(*writer));
-        const json_t *settings = backup_env_read(cli->link->task).values;
         uint64_t since_ms = env_now_ms(cli->link->env);
         rv = continuous_open(cli->link, &survey, writer);
         if (rv != 0) note_failure(service, rv, since_ms);
-        if (rv == 0) rv = serve(service, writer, settings);
+        if (rv == 0) rv = serve(service, writer);
         continuous_close(writer);
         free(writer);
     }
@@ -164,7 +174,11 @@ static int run(struct cli *cli)
     const struct cli given = *cli;
     int rv = machine_require_own(cli, "run this command on one of that cluster's machines");
     if (rv != 0) return rv;
+    const uint64_t first_hash = settings_hash();
     while (rv != EXIT_USAGE) {
+        service.settings_hash = settings_hash();
+        /* systemd starts the service again, with any new credentials in its environment. */
+        if (service.settings_hash != first_hash && getenv("INVOCATION_ID") != NULL) return 0;
         *cli = given; /* The nodes may have changed, or a restore may have replaced the cluster. */
         rv = connect_and_serve(&service);
         if (rv == 0 || rv == EXIT_USAGE) continue;

@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "admin/backup/remote.h"
-
 const char *segments_dir(const struct backup_folder *folder, char out[BACKUP_PATH_BYTES])
 {
     snprintf(out, BACKUP_PATH_BYTES, "%s/continuous", folder->path);
@@ -85,8 +83,7 @@ int segments_delete_last(const struct backup_folder *folder, struct segment_list
     CHECK(list->count > 0);
     const struct segment_file *file = &list->files[--list->count];
     int err = env_unlink(folder->env, segment_path(folder, &file->name, file->suffix, path));
-    return err == ERR_NOT_FOUND || (err == ERR_IO && remote_clear_refusal(folder->remote)) ? 0
-                                                                                           : err;
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 int segments_prune(const struct backup_folder *folder, const struct thinning_backup backups[],

@@ -33,7 +33,7 @@ MUST_CHECK int segments_list(const struct backup_folder *folder, const char *suf
 MUST_CHECK int segment_read(const struct backup_folder *folder, const struct segment_name *name,
                             const struct segment_visitor *visitor);
 /* Delete the last file of the list, and take it off the list. In this order, an interruption leaves
- * no segment without its predecessors. A bucket's refusal, as under Object Lock, is ignored. */
+ * no segment without its predecessors. */
 MUST_CHECK int segments_delete_last(const struct backup_folder *folder, struct segment_list *list);
 /* Delete the files that belong to none of the kept backups. `backups` lists all backups in the
  * folder. Returns 0, or an exit code after printing an error. */

@@ -45,8 +45,7 @@ static int fail_temporary(const struct stage *stage, int err)
 
 static int make_folder(struct backup_folder *folder)
 {
-    const char *parent = getenv("TMPDIR");
-    if (parent == NULL || parent[0] == '\0') parent = "/var/tmp";
+    const char *parent = folder_temporary();
     snprintf(folder->staged, sizeof(folder->staged), "%s/parley-restore-XXXXXX", parent);
     if (mkdtemp(folder->staged) != NULL) return 0;
     folder->staged[0] = '\0';

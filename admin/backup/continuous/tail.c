@@ -164,14 +164,15 @@ int tail_read(const struct backup_folder *folder, const struct backup *backup,
 
 struct comparison {
     const struct backup *other;
-    int64_t time_ms;
-    bool ahead;
+    int64_t until_ms, time_ms;
+    bool ahead; /* The segment has entries that `other` lacks. */
 };
 
 static int note_time(void *arg, const struct segment_head *head)
 {
-    ((struct comparison *)arg)->time_ms = head->time_ms;
-    return 0;
+    struct comparison *comparison = arg;
+    comparison->time_ms = head->time_ms;
+    return is_after(head->time_ms, comparison->until_ms) ? ERR_CANCELED : 0;
 }
 
 static int compare_run(void *arg, const struct backup_rows *rows)
@@ -183,17 +184,42 @@ static int compare_run(void *arg, const struct backup_rows *rows)
     return 0;
 }
 
-int64_t tail_end_ms(const struct backup_folder *folder, const struct segment_list *list,
-                    uint64_t number, const struct backup *other, bool *ahead)
+/* Read the last segment of backup `number` that is not after `until_ms`. The result is zeroed if
+ * there is none, or if it is unreadable. */
+static struct comparison compare_end(const struct backup_folder *folder,
+                                     const struct segment_list *list, uint64_t number,
+                                     int64_t until_ms, const struct backup *other)
 {
-    struct comparison comparison = {.other = other};
-    const struct segment_visitor visitor = {note_time, compare_run, .arg = &comparison};
+    for (size_t i = list->count; i-- > 0;) {
+        struct comparison comparison = {.other = other, .until_ms = until_ms};
+        const struct segment_visitor visitor = {note_time, compare_run, .arg = &comparison};
+        if (list->files[i].name.backup != number) continue;
+        int err = segment_read(folder, &list->files[i].name, &visitor);
+        if (err == 0) return comparison;
+        if (err != ERR_CANCELED) break;
+    }
+    return (struct comparison){0};
+}
+
+int64_t tail_end_ms(const struct backup_folder *folder, const struct segment_list *list,
+                    const struct backup *backup)
+{
+    return compare_end(folder, list, backup->number, 0, backup).time_ms;
+}
+
+/* Reduce the list to the segments of earlier backups. Returns whether `backup` has one of its own
+ * that is not after `until_ms`. */
+static bool keep_earlier(const struct backup_folder *folder, struct segment_list *list,
+                         const struct backup *backup, int64_t until_ms)
+{
     size_t count = list->count;
-    while (count > 0 && list->files[count - 1].name.backup != number)
-        count--;
-    bool readable = count > 0 && segment_read(folder, &list->files[count - 1].name, &visitor) == 0;
-    *ahead = readable && comparison.ahead;
-    return readable ? comparison.time_ms : 0;
+    while (list->count > 0 && list->files[list->count - 1].name.backup >= backup->number)
+        list->count--;
+    if (list->count == count || list->files[list->count].name.backup != backup->number)
+        return false;
+    const struct segment_list first = {list->files + list->count, 1};
+    return until_ms == 0 ||
+           compare_end(folder, &first, backup->number, until_ms, backup).time_ms != 0;
 }
 
 /* Set *found if there is a monthly subfolder before the folder's own, and enter it. */
@@ -219,22 +245,22 @@ int tail_choose_backup(struct backup_folder *folder, int64_t until_ms, struct ba
     struct backup_folder source = *folder;
     struct backup earlier;
     struct segment_list list;
-    bool moved = false, ahead = false;
+    bool moved = false;
     int err = segments_list(&source, SEGMENT_SUFFIX, &list), rv = 0;
-    while (list.count > 0 && list.files[list.count - 1].name.backup > backup->number)
-        list.count--;
-    if (err == 0 && list.count == 0) rv = enter_previous_month(&source, &moved);
+    if (keep_earlier(&source, &list, backup, until_ms))
+        list.count = 0;
+    else if (err == 0 && list.count == 0)
+        rv = enter_previous_month(&source, &moved);
     if (moved) {
         free(list.files);
         err = segments_list(&source, SEGMENT_SUFFIX, &list);
     }
     uint64_t number = list.count > 0 ? list.files[list.count - 1].name.backup : 0;
-    int64_t end_ms =
-        moved || number < backup->number ? tail_end_ms(&source, &list, number, backup, &ahead) : 0;
+    struct comparison end = compare_end(&source, &list, number, until_ms, backup);
     free(list.files);
     if (err != 0) return folder_fail(folder, segments_dir(&source, dir), err);
     /* Indexes alone would mislead after a rollback, and times alone after a wrong clock. */
-    if (rv != 0 || !ahead || end_ms <= backup->time_ms || is_after(end_ms, until_ms)) return rv;
+    if (rv != 0 || !end.ahead || end.time_ms <= backup->time_ms) return rv;
     err = backup_load(source.env, source.path, &source.key, number, &earlier);
     if (err != 0) return folder_is_damage(folder, err) ? 0 : folder_fail(folder, source.path, err);
     backup_free(backup);

@@ -29,10 +29,9 @@ MUST_CHECK int tail_read(const struct backup_folder *folder, const struct backup
                          const struct segment_visitor *visitor, struct tail *tail);
 /* Whether `list` has the segment `id` of backup `number`, and all its predecessors. */
 bool tail_reaches(const struct segment_list *list, uint64_t number, uint32_t id);
-/* Return the time of the last segment of this backup in `list`, or 0 if there is no readable one.
- * Set *ahead if that segment has entries that `other` lacks. */
+/* Return the time of the backup's last segment in `list`, or 0 if there is no readable one. */
 int64_t tail_end_ms(const struct backup_folder *folder, const struct segment_list *list,
-                    uint64_t number, const struct backup *other, bool *ahead);
+                    const struct backup *backup);
 /* While a backup is being copied, segments still continue the one before it. If those reach further
  * than `backup`, and it has none of its own yet, replace it and its folder with the earlier one. */
 MUST_CHECK int tail_choose_backup(struct backup_folder *folder, int64_t until_ms,

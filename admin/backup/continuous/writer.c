@@ -4,13 +4,17 @@
 #include <stdlib.h>
 
 #include "admin/backup/continuous/tail.h"
+#include "admin/backup/remote.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/repository/space.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cluster/backup_report.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
+
+enum { RECHECK_MS = 2 * 60 * 1000 }; /* Longer than the longest interval. */
 
 static int fail_cluster(int err)
 {
@@ -41,17 +45,17 @@ int continuous_open(struct cli_link *link, const struct survey *survey,
     struct capture *capture = &out->capture;
     capture->objects = scheduled_setting(link->task, "OBJECTS");
     int rv = folder_find(&options, link, NULL, &capture->folder);
-    if (rv == 0 && capture->objects[0] != '\0')
-        rv = folder_find(&options, link, NULL, &capture->objects_folder);
+    if (rv == 0) rv = folder_locate(&options, link, folder_temporary(), &capture->temporary);
     if (rv != 0) return rv;
     capture->reserve_bytes = space_reserve(&capture->folder, survey);
+    capture->temporary_reserve_bytes = space_reserve(&capture->temporary, survey);
     return check_repository(out);
 }
 
 void continuous_close(struct continuous_writer *writer)
 {
     folder_close(&writer->capture.folder);
-    folder_close(&writer->capture.objects_folder);
+    folder_close(&writer->capture.temporary);
     free(writer->obsolete.files);
 }
 
@@ -114,6 +118,18 @@ static void keep_obsolete(struct segment_list *list, uint64_t backup)
         list->count--;
 }
 
+/* The report keeps the other backup jobs from adding the new history to this folder. */
+static int fail_rolled_back(const struct backup_folder *folder)
+{
+    int rv =
+        cli_fail(EXIT_FAILED,
+                 "%s has changes that the cluster has no record of: it was rolled back, or its "
+                 "disks were full. To get them back, restore from there. To continue without "
+                 "them, run `parley backup --monthly --new-folder`",
+                 folder->path);
+    return conditions_report_failure(folder->link, REPORT_ROLLBACK, folder->path, rv);
+}
+
 /* Continue the segment that the cluster has recorded. If that or a predecessor is missing, start
  * again from the backup. */
 static int resume(struct continuous_writer *writer, const struct backup *backup,
@@ -126,15 +142,10 @@ static int resume(struct continuous_writer *writer, const struct backup *backup,
     uint32_t id = same ? recorded->id : 0;
     /* A writer can die between storing a segment and recording it, but that leaves only one. */
     if (last != NULL && last->previous != id && last->number > (same ? recorded->number : 0) + 1)
-        return cli_fail(EXIT_FAILED,
-                        "%s has changes that the cluster has no record of: it was rolled back, or "
-                        "its disks were full. To get them back, restore now. To continue without "
-                        "them, run `parley backup`",
-                        writer->capture.folder.path);
+        return fail_rolled_back(&writer->capture.folder);
     writer->capture.backup = backup->number;
     writer->capture.next_number = last != NULL ? last->number + 1 : 1;
     *progress = *recorded;
-    progress->writer = env_random(writer->capture.folder.link->env) | 1;
     if (id != 0 && tail_reaches(&writer->obsolete, backup->number, id)) return 0;
     progress->backup_ms = progress->time_ms = backup->time_ms;
     progress->number = writer->capture.next_number - 1;
@@ -179,9 +190,12 @@ int continuous_write(struct continuous_writer *writer)
     if (rv != 0 || backup_ms == 0) return rv;
     int err = backup_progress_read(task, writer->repository, &recorded);
     if (err != 0) return fail_cluster(err);
-    bool is_own = recorded.writer == progress->writer || recorded.version == progress->version;
-    if (!is_own || backup_ms != progress->backup_ms) rv = take_over(writer, backup_ms, &recorded);
-    progress->version = recorded.version;
+    /* A virtual machine that is reverted with its memory notices only that its clock jumps. */
+    int64_t now_ms = env_wall_ms(task->env);
+    if (recorded.version != progress->version || backup_ms != progress->backup_ms ||
+        imaxabs(now_ms - writer->written_ms) > RECHECK_MS)
+        rv = take_over(writer, backup_ms, &recorded);
+    writer->written_ms = now_ms;
     if (rv == 0) rv = capture_changes(&writer->capture, progress);
     /* If another writer was faster, the next call notices. Full disks must not stop the backup. */
     if (rv == 0) (void)!backup_progress_write(task, writer->repository, progress);
@@ -197,5 +211,10 @@ int continuous_tidy(struct continuous_writer *writer, uint64_t until_ms)
         err = segments_delete_last(folder, &writer->obsolete);
         cli_sleep(folder->link, 0);
     }
-    return err == 0 ? 0 : folder_fail(folder, segments_dir(folder, dir), err);
+    if (err == 0) return 0;
+    writer->obsolete.count = 0;
+    /* A bucket that keeps its objects locked must still get new segments. */
+    return err == ERR_IO && remote_clear_refusal(folder->remote)
+               ? 0
+               : folder_fail(folder, segments_dir(folder, dir), err);
 }

@@ -15,6 +15,7 @@
 struct continuous_writer {
     uint64_t repository;             /* The repository's id. */
     struct backup_progress progress; /* The fields after this one are private. */
+    int64_t written_ms;              /* The wall clock at the last continuous_write. */
     struct capture capture;
     struct segment_list obsolete;
 };

@@ -425,22 +425,22 @@ static int probe_stored(struct copier *copier)
     return 0;
 }
 
+/* This does not take the pool's lock, which a backup can hold for hours. Saving the list first
+ * keeps `parley backup forget` from deleting the copies. */
 static int copy_changes(struct copier *copier, const char *dir, const char *path)
 {
     const struct backup_folder *folder = copier->copy->folder;
     struct buf *list = task_buf(copier->task);
-    struct env_file *lock;
-    int err = pool_lock(&copier->pool, true, &lock);
-    if (err != 0) return pool_fail(&copier->pool, err);
-    /* The list comes first, so that a `forget` on another machine keeps the copies. */
+    copier->pool.own_temp_path = task_format(copier->task, "%s.copy", path).data;
     inventory_encode(&copier->needed, list);
-    err = backup_file_save(folder->env, dir, path, &copier->pool.root.key, buf_bytes(list));
+    int err = env_dir_make(folder->env, copier->pool.dir);
+    if (err == 0)
+        err = backup_file_save(folder->env, dir, path, &copier->pool.root.key, buf_bytes(list));
     int rv = err != 0 ? folder_fail(folder, path, err)
                       : buckets_open(&copier->buckets, folder->link, copier->copy->settings);
     if (rv == 0) rv = probe_stored(copier);
     if (rv == 0) rv = copy_kind(copier, OBJECT_COLD);
     if (rv == 0) rv = copy_kind(copier, OBJECT_UPLOAD);
-    env_file_close(folder->env, lock);
     return rv;
 }
 

@@ -125,7 +125,10 @@ int pool_create(struct pool *pool, const struct object_id *id, uint64_t bytes,
                 struct sealed_writer **out)
 {
     remote_expect(pool->root.remote, bytes);
-    int err = sealed_create(pool->root.env, set_path(pool, id, TEMP_SUFFIX), &pool->root.key, out);
+    set_path(pool, id, TEMP_SUFFIX);
+    if (pool->own_temp_path != NULL && pool->root.remote == NULL)
+        snprintf(pool->path, sizeof(pool->path), "%s", pool->own_temp_path);
+    int err = sealed_create(pool->root.env, pool->path, &pool->root.key, out);
     if (err != 0) return err;
     err = sealed_put(*out, (struct slice){id, sizeof(*id)});
     if (err != 0) pool_discard(pool, *out);

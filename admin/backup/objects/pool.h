@@ -20,6 +20,8 @@ struct pool {
     struct backup_folder root;
     char dir[CLI_PATH_BYTES];
     char path[BACKUP_PATH_BYTES]; /* The path that the last call used, for error messages. */
+    /* In a local folder, a writer without the lock needs a temporary file of its own. Borrowed. */
+    const char *own_temp_path;
 };
 /* Locate the pool for `folder`. The argument may be a plain backup folder, a monthly subfolder, or
  * the parent of monthly subfolders. */

@@ -115,25 +115,37 @@ class Folder(Machine, MonthlyCase):
         self.restore()
         self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
 
-    def test_a_cluster_that_was_rolled_back_does_not_hide_what_it_lost(self):
-        self.writer.kill()
-        self.stop()
-        shutil.copytree(self.cluster.folder(1), "snapshot")
-        self.start()
-        self.writer = self.start_writer()
-        self.store("one", "two")
-        self.writer.kill()
-        self.stop()
-        self.cluster.wipe(1)
-        os.rename("snapshot", self.cluster.folder(1))
-        self.start()
-        for number in range(50):  # The Raft index passes that of the segments.
-            self.alice.send(CHAT, f"another history {number}")
-        self.writer = self.start_writer()
-        self.writer.says("it was rolled back")
+    def roll_back(self):
+        """The writer outlives the rollback, and wakes up when the Raft index has passed that of its segments."""
+        with paused(self.writer.pid):
+            self.stop()
+            shutil.copytree(self.cluster.folder(1), "snapshot")
+            self.start()
+        self.store("one", "two", "three")
+        with paused(self.writer.pid):
+            self.stop()
+            self.cluster.wipe(1)
+            os.rename("snapshot", self.cluster.folder(1))
+            self.start()
+            seqs = [self.alice.send(CHAT, f"another history {number}") for number in range(50)]
+            self.alice.send(CHAT, k="del", re=seqs[0])
+        watch("status", "--json").says('"rolled_back"')
+        for writer in ["backup"], ["backup", "revocations"]:
+            self.parley(*writer).want("the folder has later changes", 10, "rolled back")
+
+    def test_what_a_rollback_lost_can_be_restored(self):
+        self.roll_back()
         self.writer.kill()
         self.restore()
-        self.assertEqual(self.texts(CHAT), ["backed up", "one", "two"])
+        self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
+
+    def test_a_rollback_can_be_accepted(self):
+        self.roll_back()
+        self.parley("backup", "--monthly", "--new-folder").ok()
+        self.store("afterward")
+        self.assertNotIn("rolled_back", self.conditions())
+        self.restore()
+        self.assertEqual(self.texts(CHAT)[-2:], ["another history 49", "afterward"])
 
     def test_segments_go_after_two_more_backups_or_with_their_own(self):
         self.store("one")
@@ -210,10 +222,15 @@ class Bucket(Machine, WithBuckets):
         backup = self.cluster.spawn("backup", self.tested / "parley", "backup")
         until(finishing.is_set)
         self.store("during the backup")
+        second = int(time.time())
+        until(lambda: time.time() > second + 1)
+        with paused(self.writer.pid):
+            may_finish.set()
+            backup.wait().ok()
+            self.parley("restore", "--dry-run").want("the newest state", 0, "backup 1 and the continuous")
+        self.store("too late")
         self.writer.kill()
-        may_finish.set()
-        backup.wait().ok()
-        self.restore()
+        self.restore("--until", time.strftime("%F %T", time.gmtime(second)))
         self.assertEqual(self.texts(CHAT), ["during the backup"])
 
 
