@@ -6,6 +6,7 @@ target_sources(parley PRIVATE
   continuous/capture.c
   continuous/command.c
   continuous/files.c
+  continuous/history.c
   continuous/segment.c
   continuous/stage.c
   continuous/tail.c

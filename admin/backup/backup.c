@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/continuous/history.h"
 #include "admin/backup/cut/rows_copy.h"
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
@@ -149,6 +150,8 @@ static int folder_lock_and_load(struct job *job)
     job->quick =
         job->options->quick && !conditions_reported(job->link, REPORT_BACKUP_DAMAGED, path);
     int rv = load_previous(job);
+    if (rv == 0 && job->repository.id != 0)
+        rv = history_check_folder(&job->folder, job->repository.id, &job->backup);
     if (rv != 0) return rv;
     job->objects.previous = job->rolled_back || job->options->full ? 0 : job->backup.number;
     job->backup.number = numbers.any + 1;

@@ -6,6 +6,7 @@
 #include "admin/backup/lineage.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/rollback.h"
 #include "admin/cluster/conditions.h"
 #include "log/base/level.h"
 
@@ -147,18 +148,6 @@ static int load_existing(const struct backup_folder *folder, struct location *lo
     return folder_foreign(folder, out->cluster);
 }
 
-static int fail_rolled_back(const struct backup_folder *folder)
-{
-    int rv = cli_fail(
-        EXIT_UNHEALTHY,
-        "the cluster was rolled back to an older copy of its data, so %s was left alone: it has "
-        "later changes. To get them back, restore from it. To continue without them, back up to a "
-        "new "
-        "folder (with --monthly, add --new-folder once)",
-        folder->path);
-    return conditions_report_failure(folder->link, REPORT_ROLLBACK, folder->path, rv);
-}
-
 /* Record new revocations. Returns ERR_RESET if the cluster was rolled back since `known` was
  * saved. */
 static int record_changes(struct cli_link *link, enum revocations_mode mode,
@@ -201,7 +190,7 @@ static int refresh(const struct backup_folder *folder, enum revocations_mode mod
         err = lineage_advance(folder);
         if (err == 0) err = lineage_read(folder->link, &known->lineage);
     }
-    if (err == ERR_RESET) return fail_rolled_back(folder);
+    if (err == ERR_RESET) return rollback_fail(folder);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "cannot read the revocations from the cluster: %s", err_text(err));
 }

@@ -2,6 +2,7 @@
 #include "admin/backup/rollback.h"
 
 #include "admin/cli/sync.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/db/schema.h"
 #include "log/base/pack.h"
 
@@ -46,4 +47,15 @@ int rollback_check(const struct backup_folder *folder, bool *suspected)
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "cannot read the cluster's record of its last backup: %s",
                     err_text(err));
+}
+
+int rollback_fail(const struct backup_folder *folder)
+{
+    int rv = cli_fail(
+        EXIT_UNHEALTHY,
+        "the cluster was rolled back to an older copy of its data, so %s was left alone: it has "
+        "later changes. To get them back, restore from it. To continue without them, back up to a "
+        "new folder (with --monthly, add --new-folder once)",
+        folder->path);
+    return conditions_report_failure(folder->link, REPORT_ROLLBACK, folder->path, rv);
 }

@@ -20,5 +20,7 @@ MUST_CHECK int rollback_mark(const struct backup_folder *folder, uint64_t number
  * but so does moving the folder. Older releases also did not record their backups in the
  * cluster. */
 MUST_CHECK int rollback_check(const struct backup_folder *folder, bool *suspected);
+/* Report a proven rollback, to the operator and in the cluster. Returns EXIT_UNHEALTHY. */
+int rollback_fail(const struct backup_folder *folder);
 
 #endif /* ADMIN_BACKUP_ROLLBACK_H_ */

@@ -16,11 +16,14 @@ static int64_t loss_ms(struct task *task, const json_t *record)
 {
     struct backup_progress *progress = task_alloc(task, sizeof(*progress));
     uint64_t repository = (uint64_t)health_number(record, "repository");
-    int64_t time_ms = health_number(record, "time_ms"), now_ms = env_wall_ms(task->env);
+    int64_t time_ms = health_number(record, "time_ms");
+    /* Just after a backup, the segments may still continue the one before it. */
     if (repository != 0 && backup_progress_read(task, repository, progress) == 0 &&
-        progress->time_ms > time_ms)
+        (progress->backup_ms == time_ms ||
+         (progress->backup_ms < time_ms && progress->time_ms > time_ms)))
         time_ms = progress->time_ms;
-    return now_ms > time_ms ? now_ms - time_ms : 0;
+    return imaxabs(env_wall_ms(task->env) -
+                   time_ms); /* A wrong clock must not look like no loss. */
 }
 
 json_t *backup_report_read(struct task *task)

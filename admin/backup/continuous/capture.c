@@ -185,7 +185,8 @@ static int fetch(struct draft *draft, const struct backup_progress *progress)
     if (err != 0) return err;
     segment_put_head(
         &(struct segment_head){client_cluster(link->client), client_level(link->client),
-                               progress->backup_ms, cut->time_ms, draft->name.id},
+                               progress->backup_ms, cut->time_ms, draft->name.id,
+                               draft->capture->repository},
         &draft->pending);
     err = parse_from(draft, 0);
     for (unsigned i = 0; i < cut->parts_count && err == 0; i++) {
@@ -204,6 +205,7 @@ static int attempt(struct capture *capture, struct backup_progress *progress)
     struct draft draft = {
         .capture = capture,
         .spool_fd = -1,
+        .is_needed = capture->is_forced,
         .name = {capture->backup, capture->next_number,
                  (uint32_t)env_random(capture->folder.link->env) | 1, progress->id}};
     draft.parser =
@@ -212,6 +214,7 @@ static int attempt(struct capture *capture, struct backup_progress *progress)
     if (rv == 0 && draft.is_needed) rv = commit(&draft);
     if (rv == 0) progress->time_ms = capture->cut.time_ms;
     if (rv == 0 && draft.is_needed) {
+        capture->is_forced = false;
         progress->number = capture->next_number++;
         progress->id = draft.name.id;
         for (unsigned i = 0; i < progress->parts_count; i++)

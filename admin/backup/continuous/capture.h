@@ -20,8 +20,10 @@ struct capture {
     struct backup_folder temporary; /* See folder_temporary. */
     const char *objects;            /* The folder with the buckets' settings, or "". Borrowed. */
     uint64_t reserve_bytes, temporary_reserve_bytes; /* See space_reserve. */
+    uint64_t repository;                             /* The repository's id. */
     uint64_t backup;                                 /* The backup's number. */
     uint64_t next_number;
+    bool is_forced; /* Store the next segment even if idle, to overtake an abandoned one. */
     struct cut cut;
 };
 

@@ -31,7 +31,7 @@ enum {
     /* A success does not replace a failure that another machine has reported this recently. */
     OTHER_FAILURE_MS = 3 * REPORT_MS,
     RETRY_MS_MIN = 1000,
-    RETRY_MS_MAX = 30 * 1000,
+    RETRY_MS_MAX = 16 * 1000,
 };
 
 struct continuous_options {
@@ -182,10 +182,11 @@ static int run(struct cli *cli)
         *cli = given; /* The nodes may have changed, or a restore may have replaced the cluster. */
         rv = connect_and_serve(&service);
         if (rv == 0 || rv == EXIT_USAGE) continue;
-        uv_sleep(is_cluster_problem(rv) ? RETRY_MS_MIN : (unsigned)service.retry_ms);
-        if (!is_cluster_problem(rv))
-            service.retry_ms =
-                2 * service.retry_ms < RETRY_MS_MAX ? 2 * service.retry_ms : RETRY_MS_MAX;
+        /* Without nodes, no request reaches the repository, and the backup must resume promptly. */
+        if (rv == EXIT_NO_NODE) service.retry_ms = RETRY_MS_MIN;
+        uv_sleep((unsigned)service.retry_ms);
+        service.retry_ms =
+            2 * service.retry_ms < RETRY_MS_MAX ? 2 * service.retry_ms : RETRY_MS_MAX;
     }
     return rv;
 }

@@ -56,6 +56,15 @@ int segments_list(const struct backup_folder *folder, const char *suffix, struct
     return err == ERR_NOT_FOUND || err == ERR_NOT_DIR ? 0 : err;
 }
 
+const struct segment_name *segments_last(const struct segment_list *list, uint64_t backup)
+{
+    for (size_t i = list->count; i-- > 0;)
+        if (list->files[i].name.backup == backup &&
+            strcmp(list->files[i].suffix, SEGMENT_SUFFIX) == 0)
+            return &list->files[i].name;
+    return NULL;
+}
+
 int segment_read(const struct backup_folder *folder, const struct segment_name *name,
                  const struct segment_visitor *visitor)
 {

@@ -29,6 +29,8 @@ const char *segment_path(const struct backup_folder *folder, const struct segmen
 /* List the files with this suffix, or all of them if it is NULL. *out is empty after an error. */
 MUST_CHECK int segments_list(const struct backup_folder *folder, const char *suffix,
                              struct segment_list *out);
+/* Return the segment of this backup with the highest number, or NULL. */
+const struct segment_name *segments_last(const struct segment_list *list, uint64_t backup);
 /* Pass a segment's content to `visitor`. */
 MUST_CHECK int segment_read(const struct backup_folder *folder, const struct segment_name *name,
                             const struct segment_visitor *visitor);

@@ -59,6 +59,7 @@ void segment_put_head(const struct segment_head *head, struct buf *out)
     buf_u64(out, (uint64_t)head->backup_ms);
     buf_u64(out, (uint64_t)head->time_ms);
     buf_u32(out, head->id);
+    buf_u64(out, head->repository);
     set_length(out, start);
 }
 
@@ -100,6 +101,7 @@ static int parse_head(struct segment_parser *parser, struct slice bytes)
     head.backup_ms = (int64_t)read_u64(&r);
     head.time_ms = (int64_t)read_u64(&r);
     head.id = read_u32(&r);
+    head.repository = read_u64(&r);
     if (!reader_done(&r)) return ERR_CORRUPT;
     if (head.level > LEVEL_MAX) return ERR_VERSION;
     parser->has_head = true;

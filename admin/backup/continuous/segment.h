@@ -32,6 +32,7 @@ struct segment_head {
     int64_t backup_ms; /* The backup's time, which tells apart backups with the same number. */
     int64_t time_ms;   /* The segment has every write acknowledged before this time. */
     uint32_t id;
+    uint64_t repository;
 };
 /* Append the start of a segment, or the start of one partition's rows. The run follows that. */
 void segment_put_head(const struct segment_head *head, struct buf *out);

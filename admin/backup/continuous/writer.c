@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "admin/backup/continuous/history.h"
 #include "admin/backup/continuous/tail.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/repository.h"
@@ -10,7 +11,6 @@
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cluster/backup_report.h"
-#include "admin/cluster/conditions.h"
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
 
@@ -34,7 +34,7 @@ static int check_repository(struct continuous_writer *writer)
                         folder->path);
     if (rv == 0 && writer->repository != 0 && writer->repository != repository.id)
         return cli_fail(EXIT_FAILED, "another repository has replaced the one in %s", folder->path);
-    writer->repository = repository.id;
+    writer->repository = writer->capture.repository = repository.id;
     return rv;
 }
 
@@ -99,15 +99,6 @@ static int load_backup(struct backup_folder *folder, int64_t time_ms, struct bac
                     (int)folder->root_len, folder->path);
 }
 
-static const struct segment_name *last_segment(const struct segment_list *list, uint64_t backup)
-{
-    for (size_t i = list->count; i-- > 0;)
-        if (list->files[i].name.backup == backup &&
-            strcmp(list->files[i].suffix, SEGMENT_SUFFIX) == 0)
-            return &list->files[i].name;
-    return NULL;
-}
-
 /* Reduce the list to the files that are older than the previous backup's. */
 static void keep_obsolete(struct segment_list *list, uint64_t backup)
 {
@@ -118,46 +109,29 @@ static void keep_obsolete(struct segment_list *list, uint64_t backup)
         list->count--;
 }
 
-/* The report keeps the other backup jobs from adding the new history to this folder. */
-static int fail_rolled_back(const struct backup_folder *folder)
-{
-    int rv =
-        cli_fail(EXIT_FAILED,
-                 "%s has changes that the cluster has no record of: it was rolled back, or its "
-                 "disks were full. To get them back, restore from there. To continue without "
-                 "them, run `parley backup --monthly --new-folder`",
-                 folder->path);
-    return conditions_report_failure(folder->link, REPORT_ROLLBACK, folder->path, rv);
-}
-
 /* Continue the segment that the cluster has recorded. If that or a predecessor is missing, start
  * again from the backup. */
-static int resume(struct continuous_writer *writer, const struct backup *backup,
-                  const struct backup_progress *recorded)
+static void resume(struct continuous_writer *writer, const struct backup *backup)
 {
     struct backup_progress *progress = &writer->progress;
-    const struct segment_name *last = last_segment(&writer->obsolete, backup->number);
-    bool same =
-        recorded->backup_ms == backup->time_ms && recorded->parts_count == backup->parts_count;
-    uint32_t id = same ? recorded->id : 0;
-    /* A writer can die between storing a segment and recording it, but that leaves only one. */
-    if (last != NULL && last->previous != id && last->number > (same ? recorded->number : 0) + 1)
-        return fail_rolled_back(&writer->capture.folder);
+    const struct segment_name *last = segments_last(&writer->obsolete, backup->number);
+    bool continues = progress->backup_ms == backup->time_ms &&
+                     progress->parts_count == backup->parts_count &&
+                     tail_reaches(&writer->obsolete, backup->number, progress->id);
     writer->capture.backup = backup->number;
-    writer->capture.next_number = last != NULL ? last->number + 1 : 1;
-    *progress = *recorded;
-    if (id != 0 && tail_reaches(&writer->obsolete, backup->number, id)) return 0;
+    /* The previous writer may only be frozen, and may yet store a segment with the next number. */
+    writer->capture.next_number = (last != NULL ? last->number : 0) + 2;
+    writer->capture.is_forced = last != NULL && (!continues || last->id != progress->id);
+    if (continues) return;
     progress->backup_ms = progress->time_ms = backup->time_ms;
-    progress->number = writer->capture.next_number - 1;
+    progress->number = writer->capture.next_number - 2;
     progress->id = 0;
     progress->parts_count = backup->parts_count;
     for (unsigned i = 0; i < backup->parts_count; i++)
         progress->ends[i] = backup_part_end(&backup->parts[i]);
-    return 0;
 }
 
-static int take_over(struct continuous_writer *writer, int64_t backup_ms,
-                     const struct backup_progress *recorded)
+static int take_over(struct continuous_writer *writer, int64_t backup_ms)
 {
     char dir[BACKUP_PATH_BYTES];
     struct backup_folder *folder = &writer->capture.folder;
@@ -171,7 +145,10 @@ static int take_over(struct continuous_writer *writer, int64_t backup_ms,
         err = env_dir_sync(folder->env, folder->path);
     if (rv == 0 && err == 0) err = segments_list(folder, NULL, &writer->obsolete);
     if (err != 0) rv = folder_fail(folder, dir, err);
-    if (rv == 0) rv = resume(writer, &backup, recorded);
+    if (rv == 0)
+        rv = history_check_segments(folder, writer->repository, &backup, &writer->obsolete,
+                                    &writer->progress);
+    if (rv == 0) resume(writer, &backup);
     keep_obsolete(&writer->obsolete, backup.number);
     if (rv == 0)
         output_note("parley: continuing backup %" PRIu64 " in %s\n", backup.number, folder->path);
@@ -194,10 +171,15 @@ int continuous_write(struct continuous_writer *writer)
     int64_t now_ms = env_wall_ms(task->env);
     if (recorded.version != progress->version || backup_ms != progress->backup_ms ||
         imaxabs(now_ms - writer->written_ms) > RECHECK_MS)
-        rv = take_over(writer, backup_ms, &recorded);
+        rv = take_over(writer, backup_ms);
     writer->written_ms = now_ms;
-    if (rv == 0) rv = capture_changes(&writer->capture, progress);
-    /* If another writer was faster, the next call notices. Full disks must not stop the backup. */
+    if (rv != 0) return rv;
+    /* At most one segment may be unrecorded (history.h), so full disks pause the writer. */
+    if ((progress->id != recorded.id || progress->backup_ms != recorded.backup_ms) &&
+        backup_progress_write(task, writer->repository, progress) != 0)
+        return 0;
+    rv = capture_changes(&writer->capture, progress);
+    /* The next call notices if this fails, or if another writer was faster. */
     if (rv == 0) (void)!backup_progress_write(task, writer->repository, progress);
     return rv;
 }

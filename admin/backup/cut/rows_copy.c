@@ -13,12 +13,11 @@
 
 #include "admin/backup/cut/cut.h"
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/space.h"
 #include "admin/backup/rollback.h"
 #include "admin/backup/transfer.h"
-#include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "chatd/proto/json.h"
-#include "raft/program/device.h"
 
 enum {
     REQUEST_TIMEOUT_MS = 10000,
@@ -29,9 +28,6 @@ enum {
     LAG_MS = 20 * 1000, /* How long to wait for a lagging follower before trying another node. */
     /* The timeout for preparing rows: enough for a node to merge about 100 GB of runs. */
     PREPARE_TIMEOUT_MS = 2 * 3600 * 1000,
-    /* Space to leave free on a disk that is shared with a node. A node rejects uploads when its
-     * free space falls below RESERVE_BYTES + (its data size / 8). */
-    RESERVE_BYTES = 768 << 20,
     ATTEMPTS_MAX = 3, /* Attempts per node. */
     /* From this version of the backup protocol on, a node needs no free space to send rows. */
     BACKUP_STREAMS = 2,
@@ -55,43 +51,11 @@ static void throttle_transfer(struct rows_copy *copy, uint64_t bytes)
     if (due_ms > now_ms) cli_sleep(copy->folder->link, due_ms - now_ms);
 }
 
-static uint64_t reserve_of(const struct rows_copy *copy)
+int rows_copy_admit(void *arg, uint64_t bytes)
 {
-    char disk[DEVICE_ID_BYTES];
-    uint64_t bytes = 0;
-    if (copy->folder->remote != NULL || device_id(copy->folder->path, disk) == NULL) return 0;
-    for (unsigned i = 0; i < copy->nodes_count; i++) {
-        const json_t *node = copy->survey->nodes[i].tree;
-        const json_t *parts = json_object_get(node, "partitions");
-        if (!json_is_text(json_object_get(node, "disk_id"), disk)) continue;
-        if (bytes == 0) bytes = RESERVE_BYTES;
-        for (size_t p = 0; p < json_array_size(parts); p++)
-            bytes +=
-                survey_number(json_object_get(json_array_get(parts, p), "store"), "runs_bytes") / 8;
-    }
-    return bytes;
-}
-
-static bool has_space(const struct rows_copy *copy, uint64_t bytes)
-{
-    uint64_t free_bytes;
-    return copy->reserve_bytes == 0 ||
-           env_disk_free(copy->folder->env, copy->folder->path, &free_bytes) != 0 ||
-           free_bytes >= copy->reserve_bytes + bytes;
-}
-
-static int fail_no_space(const struct rows_copy *copy)
-{
-    return cli_fail(EXIT_FAILED,
-                    "%s is on the same disk as the cluster's data, and the backup would leave less "
-                    "than %s free: use another disk, or run `parley backup forget`",
-                    copy->folder->path, SIZE_TEXT(copy->reserve_bytes));
-}
-
-int rows_copy_admit(void *copy, uint64_t bytes)
-{
+    struct rows_copy *copy = arg;
     throttle_transfer(copy, bytes);
-    return has_space(copy, bytes) ? 0 : fail_no_space(copy);
+    return space_require(copy->folder, copy->reserve_bytes, bytes);
 }
 
 /* ---- writing one partition's file ---- */
@@ -116,8 +80,8 @@ static int file_begin(void *arg, const struct backup_rows *head)
     struct rows_file *file = arg;
     const struct backup_folder *folder = file->copy->folder;
     if (head->run_bytes > file->bytes_max) return ERR_TOO_BIG;
-    if (!has_space(file->copy, head->run_bytes)) {
-        file->rv = fail_no_space(file->copy);
+    file->rv = space_require(file->copy->folder, file->copy->reserve_bytes, head->run_bytes);
+    if (file->rv != 0) {
         return ERR_NO_SPACE;
     }
     remote_expect(folder->remote, head->run_bytes);
@@ -351,7 +315,7 @@ static int rounds_run(struct rows_copy *copy)
 int rows_copy_run(struct rows_copy *copy)
 {
     copy->first_number = copy->backup->number;
-    copy->reserve_bytes = reserve_of(copy);
+    copy->reserve_bytes = space_reserve(copy->folder, copy->survey);
     if (copy->rolled_back)
         fprintf(stderr,
                 "parley: warning: making a full backup, because the cluster has no record of the "

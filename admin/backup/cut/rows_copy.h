@@ -37,8 +37,8 @@ struct rows_copy {
 
 /* Copy the rows, and record that in the cluster (rollback.h). Does not write the manifest. */
 MUST_CHECK int rows_copy_run(struct rows_copy *copy);
-/* Afterward, apply the same limits on rate and free space to other data. `copy` is the struct. */
-MUST_CHECK int rows_copy_admit(void *copy, uint64_t bytes);
+/* Afterward, apply the same limits on rate and free space to other data. `arg` is the struct. */
+MUST_CHECK int rows_copy_admit(void *arg, uint64_t bytes);
 /* Whether a node can send rows. Nodes older than 0.4 first write the rows to their own disk, so
  * they cannot send while the disk is full. */
 bool rows_copy_can_use(const struct survey *survey, unsigned place);

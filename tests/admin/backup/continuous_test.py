@@ -115,7 +115,14 @@ class Folder(Machine, MonthlyCase):
         self.restore()
         self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
 
-    def roll_back(self):
+    def test_a_new_identity_is_no_rollback(self):
+        self.store("one", "two")
+        self.writer.kill()
+        shutil.rmtree("backups/repository")
+        self.parley("backup", "init", "--take-over").ok()
+        self.parley("backup").ok()
+
+    def roll_back(self, backup_is_first):
         """The writer outlives the rollback, and wakes up when the Raft index has passed that of its segments."""
         with paused(self.writer.pid):
             self.stop()
@@ -129,18 +136,20 @@ class Folder(Machine, MonthlyCase):
             self.start()
             seqs = [self.alice.send(CHAT, f"another history {number}") for number in range(50)]
             self.alice.send(CHAT, k="del", re=seqs[0])
+            if backup_is_first:
+                self.parley("backup").want("the timer is faster", 10, "rolled back")
         watch("status", "--json").says('"rolled_back"')
         for writer in ["backup"], ["backup", "revocations"]:
             self.parley(*writer).want("the folder has later changes", 10, "rolled back")
 
     def test_what_a_rollback_lost_can_be_restored(self):
-        self.roll_back()
+        self.roll_back(backup_is_first=False)
         self.writer.kill()
         self.restore()
         self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
 
     def test_a_rollback_can_be_accepted(self):
-        self.roll_back()
+        self.roll_back(backup_is_first=True)
         self.parley("backup", "--monthly", "--new-folder").ok()
         self.store("afterward")
         self.assertNotIn("rolled_back", self.conditions())

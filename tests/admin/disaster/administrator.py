@@ -53,6 +53,29 @@ class Administrator:
             self.backup_damaged = self.repair_due = False
         return True
 
+    def claim_repository(self):
+        if self.machine.continuous:
+            self.parley("backup", "init", BACKUPS, "--take-over", "--no-objects", "--no-settings",
+                        *self.machine.backup_key).ok()
+            self.machine.start_writer()
+
+    def await_segment(self):
+        """Wait until `status` promises that a restore would lose nothing that has happened so far."""
+        if not self.machine.continuous or self.saved is None or self.rolled_back:
+            return
+        since, facts = time.monotonic(), set(self.ledger.facts)
+        self.machine.start_writer()
+
+        def is_stored():
+            if "run `parley backup`" in self.machine.writer.out:
+                self.reached.add("segments_need_backup")
+                return self.back_up()
+            passed_ms = (time.monotonic() - since) * 1000
+            return any(one["loss_ms"] < passed_ms for one in self.parley("status", "--json").json["backups"] or [])
+
+        until(is_stored, lambda: f"the continuous backup is stuck: {self.machine.writer.out}", longest_pause=1)
+        self.saved = facts
+
     def save_revocations(self):
         if self.job("backup", "revocations", self.folder()) and self.saved is not None:
             self.saved |= revocations(self.ledger.facts)
@@ -129,6 +152,8 @@ class Administrator:
             else:
                 assert re.search("nothing can be salvaged|`parley restore`", result.out), f"a dead end: {result}"
                 raise TotalLoss
+        if any(part["source"] == "continuous" for part in result.json["partitions"]):
+            self.reached.add("segments_restored")
         if any(part["source"] == "none" for part in result.json["partitions"]):
             assert not good, f"a partition is lost although the backup was called good: {result}"
             raise TotalLoss
@@ -151,5 +176,6 @@ class Administrator:
         self.ledger.recover(promised)
         if not self.machine.ask("alice", "chat.get", DENIED, c=self.ledger.chats[0]):
             raise TotalLoss
+        self.claim_repository()
         self.back_up()
         self.backup_damaged = self.repair_due = False  # That was a full backup, in a new folder.

@@ -17,8 +17,9 @@ ISOLATED = ["unshare", "--map-root-user", "--mount", "sh", "-c",
             'mount -t tmpfs none /dev/shm && TMPDIR=/dev/shm exec "$@"', "sh"]
 
 
-def run_seed(seed, logs):
-    done = subprocess.run([*ISOLATED, sys.executable, "-Bu", Path(__file__).with_name("story.py"), str(seed)],
+def run_seed(seed, logs, continuous):
+    done = subprocess.run([*ISOLATED, sys.executable, "-Bu", Path(__file__).with_name("story.py"), str(seed),
+                           *(["--continuous"] if continuous else [])],
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
     if logs:
         logs.mkdir(exist_ok=True)
@@ -33,11 +34,13 @@ def main():
     parser.add_argument("--jobs", type=int, default=4, help="run this many seeds at a time (default 4)")
     parser.add_argument("--require", default="", help="fail unless each of these comma-separated events occurred")
     parser.add_argument("--logs", type=Path, help="write each seed's steps to this folder instead of printing failures")
+    parser.add_argument("--continuous", action="store_true", help="use a repository with a continuous backup")
     options = parser.parse_args()
     first = int(os.environ.get("PARLEY_SEED", 1))
     seeds, failed, reached = options.seeds or range(first, first + options.count), [], collections.Counter()
     with ThreadPoolExecutor(options.jobs) as pool:
-        for seed, done in zip(seeds, pool.map(lambda seed: run_seed(seed, options.logs), seeds)):
+        runs = pool.map(lambda seed: run_seed(seed, options.logs, options.continuous), seeds)
+        for seed, done in zip(seeds, runs):
             if done.returncode == 0:
                 reached.update(re.search("(?m)^reached: (.*)", done.stdout)[1].split())
                 continue

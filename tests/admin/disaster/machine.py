@@ -8,7 +8,7 @@ import os
 import time
 from pathlib import Path
 
-from kit import BUILD, FRONT, StrictS3, at, cli, clock_at, request, run, until
+from kit import BUILD, FRONT, StrictS3, at, cli, clock_at, request, run, until, write_settings
 from kit.process import listening
 
 DAY = 86400
@@ -25,7 +25,7 @@ def base64url(data):
 
 
 class Machine:
-    def __init__(self, cluster, later, encrypted):
+    def __init__(self, cluster, later, encrypted, continuous):
         self.offset, self.clock_error = FIRST_DAY - int(time.time()), 0
         self.is_0_3 = "--trust-clock" not in run(BUILD / "logd", "--help").out
         self.cluster, self.bucket = cluster, StrictS3(later, locked=not self.is_0_3)
@@ -36,6 +36,12 @@ class Machine:
         self.bucket_login = ["--cold-bucket-login", Path("login").absolute()]
         self.data_key = ["--data-key", Path("data.key").absolute()] if encrypted else []
         self.backup_key = ["--key", cluster.secret] if encrypted else []
+        self.continuous, self.writer = continuous, None
+        if continuous:
+            self.backup_key = ["--key", cluster.secret]
+            Path("etc").mkdir()
+            os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
+            write_settings(Path("etc/parley.ini"), nodes=at(1))
         if encrypted:
             self.parley("data-key", "add", "data.key").ok()
 
@@ -72,11 +78,23 @@ class Machine:
         self.cluster.front(1, nodes=at(1), workers=1, wait=False, env=self.environment()).listens(at(1101))
         until(ready, "chatd is ready")
 
+    def start_writer(self):
+        self.stop_writer()
+        if Path("etc/backup.env").exists():
+            self.writer = self.cluster.spawn("writer", BUILD / "parley", "backup", "continuous", "--every", 1,
+                                             env=self.environment())
+
+    def stop_writer(self):
+        if self.writer:
+            self.writer.kill()
+
     def start(self, *options):
         self.start_node(*options)
         self.start_front()
+        self.start_writer()
 
     def stop(self, crash=True):
+        self.stop_writer()
         self.cluster.fronts[1].kill()
         (self.cluster.kill if crash else self.cluster.stop)(1)
 

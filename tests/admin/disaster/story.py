@@ -17,11 +17,11 @@ HOT_DAYS = 10
 
 
 class Story:
-    def __init__(self, seed, cluster, later):
+    def __init__(self, seed, cluster, later, continuous):
         # Choices that depend on the server's timing have their own generator, so they do not change the plan.
         self.plan, self.detail = random.Random(seed), random.Random(f"{seed} detail")
         self.reached, self.names = set(), 0
-        self.machine = Machine(cluster, later, encrypted=self.chance(0.3))
+        self.machine = Machine(cluster, later, encrypted=self.chance(0.3), continuous=continuous)
         self.ledger = Ledger(self.machine)
         self.admin = Administrator(self.machine, self.ledger, self.reached, quick=self.chance(0.6))
         self.ask, self.parley = self.machine.ask, self.machine.parley
@@ -41,6 +41,7 @@ class Story:
         self.machine.start_node()
         self.parley("cluster", "init", "--nodes", at(1), "--partitions", self.plan.choice([1, 2, 3])).ok()
         self.machine.start_front()
+        self.admin.claim_repository()
         for user in self.members:
             self.ask(user, "me.set", name=user)
         self.group = self.ask("alice", "chat.new", key="g", title="G", users=self.members,
@@ -160,8 +161,11 @@ class Story:
             self.admin.salvage(GUIDE)
 
     def damage_backup(self):
-        self.flip_bit(max(BACKUPS.iterdir(), default=BACKUPS),
-                      self.plan.choice(["*.rows", "*.rows", "*.backup", "latest"]))
+        self.machine.stop_writer()
+        self.flip_bit(max(BACKUPS.glob("[0-9]*"), default=BACKUPS / "none"),
+                      self.plan.choice(["*.rows", "*.segment" if self.machine.continuous else "*.rows", "*.backup",
+                                        "latest"]))
+        self.machine.start_writer()
         self.admin.backup_damaged = True
         self.work()
         if self.chance(0.7):
@@ -175,12 +179,16 @@ class Story:
             self.do(self.switch_off)
         self.work()
         self.do(self.plan.choice([self.admin.back_up, self.admin.save_revocations]))
+        for _ in range(2 if self.machine.continuous else 0):  # The loss of one segment can go unnoticed.
+            self.do(self.write, self.admin.await_segment)
         self.machine.stop()
         shutil.rmtree(DATA)
         snapshot.rename(DATA)
         print("  the snapshot boots")
         self.ledger.facts, self.admin.rolled_back = facts, True
         self.machine.start()
+        if self.machine.continuous and self.admin.saved is not None:
+            self.admin.await_report("the rollback", "rolled back")
         self.work()
         self.ledger.check()
         self.admin.choose_history(restore=self.chance(0.5))
@@ -242,14 +250,15 @@ class Story:
     def lose_disk(self):
         if self.admin.saved is None:
             self.do(self.admin.back_up)
+        self.admin.await_segment()
         self.admin.restore()
 
 
-def main(seed):
+def main(seed, continuous):
     with contextlib.ExitStack() as stack:
         cluster = stack.enter_context(Cluster())
         stack.enter_context(contextlib.chdir(cluster.dir))
-        story = Story(seed, cluster, stack.callback)
+        story = Story(seed, cluster, stack.callback, continuous)
         try:
             story.run()
         except TotalLoss:
@@ -260,4 +269,4 @@ def main(seed):
     print("reached:", *sorted(story.reached | ({"expiry"} if story.ledger.subjects("expired") else set())))
 
 
-main(int(sys.argv[1]))
+main(int(sys.argv[1]), "--continuous" in sys.argv)
