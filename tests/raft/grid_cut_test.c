@@ -252,6 +252,7 @@ static void tear_down(void)
     for (struct backup *backup = backups; backup < backups + OPERATORS; backup++) {
         bool closed = false;
         client_destroy(backup->client, set_flag, &closed);
+        backup->client = NULL;
         cr_assert(world_run_until(grid.world, is_set, &closed, 30 * SECOND_US));
     }
     grid_tear_down(&grid);
@@ -272,6 +273,7 @@ static void link_delay(struct sim_node *from, struct sim_node *to, uint64_t dela
  * first one's holds early. */
 static void fault_inject(void *arg)
 {
+    if (backups[0].client == NULL) return; /* The run has ended. */
     unsigned node = (unsigned)random_below(NODES);
     struct sim_node *sim = grid.nodes[node].sim;
     uint64_t dice = random_below(100);

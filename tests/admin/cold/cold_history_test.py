@@ -230,7 +230,7 @@ class Nodes(Scenario):
         self.assertEqual(objects(), set())
 
         helper("backup", WORK / "hot")
-        checkpoint(at(1, 2, 3))
+        checkpoint(at(1, 2))
         self.restart()
         before = sum(path.stat().st_size for path in WORK.glob("hot/*") if path.is_file())
         self.assertGreater(before, 2 * self.MESSAGES * self.TEXT_BYTES)
