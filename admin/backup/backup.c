@@ -150,8 +150,6 @@ static int folder_lock_and_load(struct job *job)
     job->quick =
         job->options->quick && !conditions_reported(job->link, REPORT_BACKUP_DAMAGED, path);
     int rv = load_previous(job);
-    if (rv == 0 && job->repository.id != 0)
-        rv = history_check_folder(&job->folder, job->repository.id, &job->backup);
     if (rv != 0) return rv;
     job->objects.previous = job->rolled_back || job->options->full ? 0 : job->backup.number;
     job->backup.number = numbers.any + 1;
@@ -384,6 +382,8 @@ static int enter_destination(struct job *job, struct backup_options *options)
     rv = repository_check(
         folder, &job->repository,
         options->monthly && !options->new_folder ? REPOSITORY_A_BACKUP : REPOSITORY_ANYTHING);
+    if (rv == 0 && owned && !options->new_folder)
+        rv = history_check_rollback(folder, job->repository.id);
     if (rv != 0) return rv;
     return options->monthly ? series_enter_current(folder, options->new_folder, owned)
                             : warn_of_months(folder);

@@ -13,12 +13,23 @@
 #include "admin/backup/continuous/files.h"
 #include "admin/cluster/backup_progress.h"
 
-/* Check the segments of `backup`, which must be the newest in the folder. */
-MUST_CHECK int history_check_folder(const struct backup_folder *folder, uint64_t repository,
-                                    const struct backup *backup);
-/* The same for a caller that has listed the folder. Sets *out to the cluster's record. */
-MUST_CHECK int history_check_segments(const struct backup_folder *folder, uint64_t repository,
-                                      const struct backup *backup, const struct segment_list *list,
-                                      struct backup_progress *out);
+/* Read the cluster's record of the continuous backup, and the time of the repository's last backup,
+ * which is 0 if this cluster has made none. */
+MUST_CHECK int history_read_records(struct task *task, uint64_t repository,
+                                    struct backup_progress *recorded, int64_t *backup_ms);
+
+/* A repository's newest backup, and what the folder and the cluster know of its segments. */
+struct segment_history {
+    struct backup backup;      /* Zeroed if the cluster has no readable backup in the repository. */
+    struct segment_list files; /* All of `continuous` in the backup's subfolder. */
+    struct backup_progress recorded;
+};
+/* Enter the subfolder with the newest backup, and fail if the cluster was rolled back. Call
+ * history_free even after a failure. */
+MUST_CHECK int history_load(struct backup_folder *folder, uint64_t repository,
+                            struct segment_history *out);
+void history_free(struct segment_history *history);
+/* Only check for a rollback. */
+MUST_CHECK int history_check_rollback(const struct backup_folder *folder, uint64_t repository);
 
 #endif /* ADMIN_BACKUP_CONTINUOUS_HISTORY_H_ */

@@ -9,18 +9,8 @@
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/repository/space.h"
 #include "admin/backup/scheduled.h"
-#include "admin/backup/series.h"
-#include "admin/cluster/backup_report.h"
-#include "chatd/health/facts.h"
-#include "chatd/health/records.h"
 
 enum { RECHECK_MS = 2 * 60 * 1000 }; /* Longer than the longest interval. */
-
-static int fail_cluster(int err)
-{
-    return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster's record of its backups: %s",
-                    err_text(err));
-}
 
 static int check_repository(struct continuous_writer *writer)
 {
@@ -61,44 +51,6 @@ void continuous_close(struct continuous_writer *writer)
 
 /* ---- finding the place to continue from ---- */
 
-/* Get the time of the repository's last backup, as the cluster has recorded it. */
-static int read_backup_time(const struct continuous_writer *writer, int64_t *time_ms)
-{
-    struct task *task = writer->capture.folder.link->task;
-    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
-    const char *name;
-    *time_ms = 0;
-    json_object_foreach(all, name, record)
-    {
-        if ((uint64_t)health_number(record, "repository") == writer->repository &&
-            (uint64_t)health_number(record, "cluster") == client_cluster(task->client) &&
-            health_number(record, "time_ms") > *time_ms)
-            *time_ms = health_number(record, "time_ms");
-    }
-    return all != NULL ? 0 : fail_cluster(ERR_NO_LEADER);
-}
-
-/* Enter the subfolder with the newest backup, which must be the one that the cluster knows. */
-static int load_backup(struct backup_folder *folder, int64_t time_ms, struct backup *out)
-{
-    struct series series;
-    uint64_t damaged;
-    int rv = series_list(folder, &series);
-    for (size_t i = series.count; rv == 0 && out->number == 0 && i-- > 0;) {
-        if (series_is_set_aside(series.names[i])) continue;
-        folder_enter(folder, series.names[i]);
-        rv = folder_readable(folder, 0, out, &damaged);
-    }
-    free(series.names);
-    if (rv != 0 ||
-        (out->time_ms == time_ms && out->cluster == client_cluster(folder->link->client)))
-        return rv;
-    return cli_fail(EXIT_FAILED,
-                    "the newest backup in %.*s is not the one that this cluster made last: run "
-                    "`parley backup`",
-                    (int)folder->root_len, folder->path);
-}
-
 /* Reduce the list to the files that are older than the previous backup's. */
 static void keep_obsolete(struct segment_list *list, uint64_t backup)
 {
@@ -131,28 +83,38 @@ static void resume(struct continuous_writer *writer, const struct backup *backup
         progress->ends[i] = backup_part_end(&backup->parts[i]);
 }
 
-static int take_over(struct continuous_writer *writer, int64_t backup_ms)
+static int make_subfolder(const struct backup_folder *folder)
 {
     char dir[BACKUP_PATH_BYTES];
+    int err = env_dir_make(folder->env, segments_dir(folder, dir));
+    if (err == 0 && folder->remote == NULL) err = env_dir_sync(folder->env, folder->path);
+    return err == 0 ? 0 : folder_fail(folder, dir, err);
+}
+
+static int take_over(struct continuous_writer *writer, int64_t backup_ms)
+{
     struct backup_folder *folder = &writer->capture.folder;
-    struct backup backup = {0};
-    free(writer->obsolete.files);
-    writer->obsolete = (struct segment_list){0};
+    struct segment_history history;
     int rv = check_repository(writer);
-    if (rv == 0) rv = load_backup(folder, backup_ms, &backup);
-    int err = rv == 0 ? env_dir_make(folder->env, segments_dir(folder, dir)) : 0;
-    if (rv == 0 && err == 0 && folder->remote == NULL)
-        err = env_dir_sync(folder->env, folder->path);
-    if (rv == 0 && err == 0) err = segments_list(folder, NULL, &writer->obsolete);
-    if (err != 0) rv = folder_fail(folder, dir, err);
-    if (rv == 0)
-        rv = history_check_segments(folder, writer->repository, &backup, &writer->obsolete,
-                                    &writer->progress);
-    if (rv == 0) resume(writer, &backup);
-    keep_obsolete(&writer->obsolete, backup.number);
-    if (rv == 0)
-        output_note("parley: continuing backup %" PRIu64 " in %s\n", backup.number, folder->path);
-    backup_free(&backup);
+    if (rv != 0) return rv;
+    rv = history_load(folder, writer->repository, &history);
+    if (rv == 0 && history.backup.time_ms != backup_ms)
+        rv = cli_fail(EXIT_FAILED,
+                      "the newest backup in %.*s is not the one that this cluster made last: run "
+                      "`parley backup`",
+                      (int)folder->root_len, folder->path);
+    if (rv == 0) rv = make_subfolder(folder);
+    if (rv == 0) {
+        free(writer->obsolete.files);
+        writer->obsolete = history.files;
+        history.files = (struct segment_list){0};
+        writer->progress = history.recorded;
+        resume(writer, &history.backup);
+        keep_obsolete(&writer->obsolete, history.backup.number);
+        output_note("parley: continuing backup %" PRIu64 " in %s\n", history.backup.number,
+                    folder->path);
+    }
+    history_free(&history);
     return rv;
 }
 
@@ -163,10 +125,8 @@ int continuous_write(struct continuous_writer *writer)
     struct task *task = writer->capture.folder.link->task;
     struct backup_progress *progress = &writer->progress, recorded;
     int64_t backup_ms;
-    int rv = read_backup_time(writer, &backup_ms);
+    int rv = history_read_records(task, writer->repository, &recorded, &backup_ms);
     if (rv != 0 || backup_ms == 0) return rv;
-    int err = backup_progress_read(task, writer->repository, &recorded);
-    if (err != 0) return fail_cluster(err);
     /* A virtual machine that is reverted with its memory notices only that its clock jumps. */
     int64_t now_ms = env_wall_ms(task->env);
     if (recorded.version != progress->version || backup_ms != progress->backup_ms ||

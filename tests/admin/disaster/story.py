@@ -188,7 +188,7 @@ class Story:
         self.ledger.facts, self.admin.rolled_back = facts, True
         self.machine.start()
         if self.machine.continuous and self.admin.saved is not None:
-            self.admin.await_report("the rollback", "rolled back")
+            assert not self.admin.back_up(), "the rollback went unnoticed"
         self.work()
         self.ledger.check()
         self.admin.choose_history(restore=self.chance(0.5))
