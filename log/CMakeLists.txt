@@ -48,6 +48,8 @@ add_library(parley_log STATIC
   store/apply_keys.c
   store/apply_packed.c
   store/backup.c
+  store/backup_merge.c
+  store/backup_segment.c
   store/cache.c
   store/changed.c
   store/checkpoint.c

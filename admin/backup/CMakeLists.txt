@@ -7,7 +7,6 @@ target_sources(parley PRIVATE
   continuous/command.c
   continuous/files.c
   continuous/history.c
-  continuous/segment.c
   continuous/stage.c
   continuous/tail.c
   continuous/writer.c

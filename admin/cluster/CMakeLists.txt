@@ -1,7 +1,7 @@
 # admin/cluster/: the commands that create a cluster, show its state, and change its nodes.
 target_sources(parley PRIVATE
-  backup_progress.c
   backup_report.c
+  backups/progress.c
   bootstrap.c
   bootstrap_command.c
   cert_list.c

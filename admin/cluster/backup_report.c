@@ -2,7 +2,7 @@
 #include "admin/cluster/backup_report.h"
 
 #include "admin/cli/dates.h"
-#include "admin/cluster/backup_progress.h"
+#include "admin/cluster/backups/progress.h"
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
 #include "chatd/proto/duration.h"

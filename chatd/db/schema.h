@@ -658,7 +658,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * revocations are saved. If it ever decreases, the cluster was rolled back
  * (admin/backup/lineage.h). It is written only at cluster level LEVEL_HOLDS or higher. */
 #define BACKUPS_GENERATION "generation/"
-/* continuous/<repository id> holds a struct backup_progress (admin/cluster/backup_progress.h). */
+/* continuous/<repository id> holds a struct backup_progress (admin/cluster/backups/progress.h). */
 #define BACKUPS_CONTINUOUS "continuous/"
 
 /* Cluster health (chatd/health/facts.h). Each front-end registers a log store session on this

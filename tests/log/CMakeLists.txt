@@ -141,3 +141,4 @@ parley_fuzz(data_keys_fuzz parley_log 5000
 parley_test(store_keys_test unit parley_sim
   store_keys_test.c
   store_rig.c)
+parley_fuzz(segment_fuzz parley_log 5000 segment_fuzz.c)

@@ -12,7 +12,7 @@
 
 #include "admin/backup/cut/cut.h"
 #include "admin/backup/folder.h"
-#include "admin/cluster/backup_progress.h"
+#include "admin/cluster/backups/progress.h"
 
 /* The caller sets all fields but `cut`, which starts as zeroes. */
 struct capture {

@@ -5,8 +5,8 @@
 #ifndef ADMIN_BACKUP_CONTINUOUS_FILES_H_
 #define ADMIN_BACKUP_CONTINUOUS_FILES_H_
 
-#include "admin/backup/continuous/segment.h"
 #include "admin/backup/thinning.h"
+#include "log/store/backup_segment.h"
 
 /* The suffix of the list of S3 objects that were copied for a segment. */
 #define SEGMENT_OBJECTS_SUFFIX ".objects"

@@ -11,7 +11,7 @@
 #define ADMIN_BACKUP_CONTINUOUS_HISTORY_H_
 
 #include "admin/backup/continuous/files.h"
-#include "admin/cluster/backup_progress.h"
+#include "admin/cluster/backups/progress.h"
 
 /* Read the cluster's record of the continuous backup, and the time of the repository's last backup,
  * which is 0 if this cluster has made none. */

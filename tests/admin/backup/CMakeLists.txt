@@ -4,14 +4,12 @@ parley_fuzz(revocations_fuzz parley_chat 60000
 parley_fuzz(inventory_fuzz parley_log 60000
   ${CMAKE_SOURCE_DIR}/admin/backup/objects/inventory.c
   inventory_fuzz.c)
-parley_fuzz(segment_fuzz parley_log 5000
-  ${CMAKE_SOURCE_DIR}/admin/backup/continuous/segment.c
-  segment_fuzz.c)
 kit_tests(backup_objects_test continuous_test)
 script_test(quickstart_restore_test process release)
 kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test recover_test rollback_test
   salvage_test series_test)
-kit_tests(cut_test repository_test restore_layout_test superseded_test)
+kit_tests(cut_test repository_test restore_layout_test)
+kit_test(superseded_test process superseded_test NEEDS logd)
 kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test second_restore_test)
 kit_test_per_class(restore process repartition_test)
 kit_test(drill_test process drill_test Drill DryRun MissingContent)

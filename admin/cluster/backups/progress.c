@@ -1,5 +1,5 @@
-/* admin/cluster/backup_progress.c -- see backup_progress.h. */
-#include "admin/cluster/backup_progress.h"
+/* admin/cluster/backups/progress.c -- see progress.h. */
+#include "admin/cluster/backups/progress.h"
 
 #include <inttypes.h>
 

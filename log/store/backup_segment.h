@@ -1,12 +1,12 @@
-/* admin/backup/continuous/segment.h -- the names and the content of segments.
+/* log/store/backup_segment.h -- the names and the content of segments.
  *
  * A segment has the rows that changed in all partitions between two consistent cuts. The first one
  * after a backup starts at that backup, and each later one names its predecessor.
  *
  * Thread: any. Errors: ERR_CORRUPT and ERR_VERSION. Format: log/FORMAT.md, "Continuous backup".
  * Tests: segment_fuzz, continuous_test. */
-#ifndef ADMIN_BACKUP_CONTINUOUS_SEGMENT_H_
-#define ADMIN_BACKUP_CONTINUOUS_SEGMENT_H_
+#ifndef LOG_STORE_BACKUP_SEGMENT_H_
+#define LOG_STORE_BACKUP_SEGMENT_H_
 
 #include "log/store/backup.h"
 
@@ -59,4 +59,4 @@ MUST_CHECK int segment_parser_put(struct segment_parser *parser, struct slice by
 MUST_CHECK int segment_parser_end(const struct segment_parser *parser);
 void segment_parser_destroy(struct segment_parser *parser);
 
-#endif /* ADMIN_BACKUP_CONTINUOUS_SEGMENT_H_ */
+#endif /* LOG_STORE_BACKUP_SEGMENT_H_ */

@@ -1,4 +1,4 @@
-/* admin/cluster/backup_progress.h -- the cluster's record of a repository's continuous backup.
+/* admin/cluster/backups/progress.h -- the cluster's record of a repository's continuous backup.
  *
  * The record names a segment only after it was stored. That proves that the cluster's history
  * includes the segment, so another writer may continue it. A cluster that was rolled back has an
@@ -6,8 +6,8 @@
  *
  * Borrows: the task. Thread: blocks. Errors: those of chatd/db/db.h. Format: log/FORMAT.md,
  * "Continuous backup". Tests: continuous_test. */
-#ifndef ADMIN_CLUSTER_BACKUP_PROGRESS_H_
-#define ADMIN_CLUSTER_BACKUP_PROGRESS_H_
+#ifndef ADMIN_CLUSTER_BACKUPS_PROGRESS_H_
+#define ADMIN_CLUSTER_BACKUPS_PROGRESS_H_
 
 #include "chatd/db/db.h"
 
@@ -29,4 +29,4 @@ MUST_CHECK int backup_progress_read(struct task *task, uint64_t repository,
 MUST_CHECK int backup_progress_write(struct task *task, uint64_t repository,
                                      struct backup_progress *progress);
 
-#endif /* ADMIN_CLUSTER_BACKUP_PROGRESS_H_ */
+#endif /* ADMIN_CLUSTER_BACKUPS_PROGRESS_H_ */

@@ -1,9 +1,9 @@
-/* tests/admin/backup/segment_fuzz.c -- fuzzes the parsers of segments and of their names.
+/* tests/log/segment_fuzz.c -- fuzzes the parsers of segments and of their names.
  *
  * A run has checksums, so the input is also used as a recipe: a chunk size, and then offsets and
  * bytes that change a valid segment. The result must not depend on how the bytes are divided. */
-#include "admin/backup/continuous/segment.h"
 #include "log/base/bytes.h"
+#include "log/store/backup_segment.h"
 #include "log/store/run.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

@@ -1,5 +1,5 @@
-/* admin/backup/continuous/segment.c -- see segment.h. */
-#include "admin/backup/continuous/segment.h"
+/* log/store/backup_segment.c -- see backup_segment.h. */
+#include "log/store/backup_segment.h"
 
 #include <inttypes.h>
 #include <stdio.h>
