@@ -15,7 +15,8 @@ static void put_partition(part_t part, struct buf *out)
     struct row_key key;
     struct run_writer *writer = run_writer_to_memory(&run, 1);
     row_key_make(&key, slice_str("stream"), ROW_CURSOR, slice_str("key"));
-    CHECK(run_writer_add(writer, &(struct row){row_key_bytes(&key), slice_str("value"), 4}) == 0);
+    CHECK(run_writer_add(writer, &(struct row){row_key_bytes(&key), slice_str("value"), 4, 0}) ==
+          0);
     CHECK(run_writer_finish(writer, rows.from, rows.facts.index, 0, &rows.run_bytes) == 0);
     run_writer_close(writer);
     segment_put_rows(&rows, out);

@@ -4,7 +4,7 @@ import random
 import shutil
 from pathlib import Path
 
-from kit import MonthlyCase, StrictS3, at, cli, main, overwrite, request, until, watch, write_settings, zipped
+from kit import StrictS3, at, cli, main, overwrite, until
 from with_buckets import CHAT, WithBuckets
 
 KEY, OBJECTS = ["--key", "secret"], ["--objects", "."]
