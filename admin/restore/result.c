@@ -13,7 +13,9 @@ static int64_t revoked_until_ms(const struct restore_job *job)
     const struct revocations *last = &job->revocations;
     while (last->next != NULL)
         last = last->next;
-    return last->time_ms;
+    /* The segments themselves have all revocations up to their time. */
+    bool is_outdated = last->time_ms != 0 && last->time_ms < job->backup.time_ms;
+    return is_outdated && job->segments_count > 0 ? job->backup.time_ms : last->time_ms;
 }
 
 static const char *source_text(const struct restore_job *job, unsigned part, char out[32])

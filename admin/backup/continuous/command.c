@@ -196,10 +196,8 @@ const struct command COMMAND_BACKUP_CONTINUOUS = {
     .summary = "Keep adding the latest changes to the newest backup",
     .details =
         "The command uses the repository of `parley backup init`, and runs until it is stopped. "
-        "Run "
-        "it on every machine, as parley-backup-continuous.service does. If they share a "
-        "repository, "
-        "one writes, and another takes over when it fails.",
+        "Run it on every machine, as parley-backup-continuous.service does. If they share a "
+        "repository, one writes, and another takes over when it fails.",
     .example = "parley backup continuous",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(continuous_options, OPTIONS),

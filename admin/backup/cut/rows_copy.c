@@ -81,9 +81,7 @@ static int file_begin(void *arg, const struct backup_rows *head)
     const struct backup_folder *folder = file->copy->folder;
     if (head->run_bytes > file->bytes_max) return ERR_TOO_BIG;
     file->rv = space_require(file->copy->folder, file->copy->reserve_bytes, head->run_bytes);
-    if (file->rv != 0) {
-        return ERR_NO_SPACE;
-    }
+    if (file->rv != 0) return ERR_NO_SPACE;
     remote_expect(folder->remote, head->run_bytes);
     return file_fail(file, backup_rows_create(folder->env, folder->path, &folder->key,
                                               file->copy->backup->number, head, &file->writer));
