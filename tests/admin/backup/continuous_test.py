@@ -185,13 +185,15 @@ class Bucket(Machine, WithBuckets):
             shutil.copy(f"{daemon}.ini", "etc")
 
     def test_a_segment_takes_one_write_and_no_listing_and_an_idle_cluster_none(self):
+        def is_silent():
+            self.requests.clear()
+            cli("job", "report", "housekeeping", "--every", 3600, "--advice", "None").ok()
+            for _ in range(2):
+                wait_until_stored()
+            return not self.requests
+
         self.store("first")
-        wait_until_stored()  # The message's notifications and inbox entries follow it.
-        self.requests.clear()
-        cli("job", "report", "housekeeping", "--every", 3600, "--advice", "None").ok()
-        for _ in range(2):
-            wait_until_stored()
-        self.assertEqual(self.requests, [])
+        until(is_silent, "the work that follows a message has ended")
         self.store("second")
         writes = [one for one in self.requests if one.method != "GET" or "list-type" in one.query]
         self.assertTrue(writes and all(one.method == "PUT" and one.key.endswith(".segment") for one in writes), writes)
