@@ -58,8 +58,8 @@ int chain_verify(struct chain_reader *reader, part_t part, const struct backup_l
     struct backup_reader *file;
     const struct backup_rows *rows;
     int err = 0;
-    for (uint64_t i = 0; i < chain_files_count(link) && err == 0; i++) {
-        err = file_open(reader, part, link, i, &file, &rows);
+    for (uint64_t i = 0, count = chain_files_count(link); i < count && err == 0; i++) {
+        err = file_open(reader, part, link, reader->newest_first ? count - 1 - i : i, &file, &rows);
         if (err != 0) return err;
         backup_rows_watch(file, reader->each_row, reader->arg);
         err = file_read(reader, part, file);

@@ -12,6 +12,7 @@ struct chain_reader {
     const struct backup_folder *folder;
     const struct backup *backup; /* Names the cluster that the files must belong to. */
     bool quick;                  /* Makes chain_trim check only the sizes of the files. */
+    bool newest_first; /* Makes chain_verify read the files of a staged link in reverse. */
     /* If not NULL, chain_verify calls this for every row that it reads. */
     void (*each_row)(void *arg, const struct row *row);
     void *arg;

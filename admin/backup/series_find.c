@@ -27,7 +27,11 @@ int series_find(const struct folder_options *options, struct cli_link *link, con
         folder_enter(out, series.names[i]);
         rv = has_backup(out, until_ms, &found);
     }
-    if (found) output_note("parley: using %s\n", out->path);
+    static char announced[CLI_PATH_BYTES]; /* A drill opens its source twice. */
+    if (found && strcmp(announced, out->path) != 0) {
+        output_note("parley: using %s\n", out->path);
+        memcpy(announced, out->path, sizeof(announced));
+    }
     if (rv == 0 && !found && series.count > 0) folder_enter(out, NULL);
     free(series.names);
     return rv;

@@ -51,8 +51,8 @@ static json_t *result_json(const struct chat_restore *restore, bool written)
     json_t *json = json_pack(
         "{s:s, s:s, s:o, s:o, s:I, s:b, s:b}", "c", restore->copy.data, "source",
         restore->chat.data, "folder", json_of_text(slice_str(restore->folder.path)), "backup",
-        json_of_uint(restore->backup.number), "time_ms", (json_int_t)restore->backup.time_ms,
-        "dry_run", restore->options->dry_run, "already_restored", written);
+        json_of_uint(restore->backup.number), "time_ms", (json_int_t)restore->time_ms, "dry_run",
+        restore->options->dry_run, "already_restored", written);
     if (written) return json;
     const struct {
         const char *key;
@@ -179,13 +179,13 @@ static int write_audited(struct chat_restore *restore, const char *time)
     return rv;
 }
 
-static int restore_chat(struct chat_restore *restore)
+static int restore_chat(struct chat_restore *restore, const char *chat)
 {
     char time[DATE_TEXT_BYTES];
     bool written = false, dry_run = restore->options->dry_run;
-    int rv = search_backups(restore, restore->cli->words[1]);
+    int rv = search_backups(restore, chat);
     if (rv != 0) return rv;
-    date_text(restore->backup.time_ms, time);
+    date_text(restore->time_ms, time);
     output_text("found %s in backup %" PRIu64 " of %s, in %s\n", (const char *)restore->chat.data,
                 restore->backup.number, time, restore->folder.path);
     fflush(stdout);
@@ -212,7 +212,9 @@ static int run(struct cli *cli)
     if (title.len > COPY_TITLE_BYTES_MAX || utf8_valid_bytes(title) != title.len)
         return cli_fail(EXIT_USAGE, "--title: expected at most %d bytes of UTF-8",
                         COPY_TITLE_BYTES_MAX);
-    int rv = find_chat_check(cli->words[1], FIND_CHAT);
+    bool has_folder = cli->words[1] != NULL;
+    const char *folder = has_folder ? cli->words[0] : NULL, *chat = cli->words[has_folder];
+    int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = options->dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
     if (rv != 0) return rv;
     if (client_level(cli->link->client) < LEVEL_WORKPLACE)
@@ -224,8 +226,8 @@ static int run(struct cli *cli)
     restore.stage.yield = run_loop;
     restore.stage.yield_arg = &restore;
     rv = chat_restore_check(&restore, 0);
-    if (rv == 0) rv = folder_find(&options->folder, cli->link, cli->words[0], &restore.folder);
-    if (rv == 0) rv = restore_chat(&restore);
+    if (rv == 0) rv = folder_find(&options->folder, cli->link, folder, &restore.folder);
+    if (rv == 0) rv = restore_chat(&restore, chat);
     objects_close(&restore.bucket);
     backup_free(&restore.backup);
     folder_close(&restore.folder);
@@ -235,13 +237,14 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_CHAT_RESTORE = {
     .name = "chat restore",
-    .arguments = "FOLDER CHAT",
+    .arguments = "[FOLDER] CHAT",
     .summary = "Restore one chat from a backup, as a new channel",
     .details =
         "The command uses the newest backup that has messages which the chat has lost. Deleted "
         "messages, erased users and removed members stay gone. If the command is interrupted, run "
-        "it again. CHAT is a chat id, or the exact title that a channel had in a backup.",
-    .example = "parley chat restore /var/backups/parley 'Summer party' --dry-run",
+        "it again. CHAT is a chat id, or the exact title that a channel had in a backup. Without "
+        "FOLDER, the command uses the repository of `parley backup init`.",
+    .example = "parley chat restore 'Summer party' --dry-run",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(chat_restore_options, OPTIONS),
     .run = run,

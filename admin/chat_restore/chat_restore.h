@@ -37,7 +37,8 @@ struct chat_restore {
     struct stage stage;
     uint64_t steps_count; /* Counts SQLite steps, so that the event loop can run periodically. */
     struct backup_folder folder;
-    struct backup backup;
+    struct backup backup;  /* Its chains can end with staged segments. */
+    int64_t time_ms;       /* The time of the last of those, or else of the backup. */
     struct pool pool;      /* The backup's copies of S3 objects, if it was made with --objects. */
     struct objects bucket; /* The cold history bucket, which is opened on first use. */
     bool bucket_open;
@@ -85,7 +86,7 @@ static inline int chat_restore_check(const struct chat_restore *restore, int err
 /* ---- search.c ---- */
 
 /* Find the chat and the backup to restore it from, and enter the backup's subfolder. Sets `chat`,
- * `original`, `deleted` and `backup`. */
+ * `original`, `deleted`, `backup` and `time_ms`. */
 MUST_CHECK int search_backups(struct chat_restore *restore, const char *typed);
 
 /* ---- extract.c: results are allocated from restore->task ---- */

@@ -73,7 +73,7 @@ static int load_partition(struct extraction *extraction, struct chain_reader *re
         int err = chain_verify(reader, part, &chain->links[i]);
         if (err == 0 && extraction->damaged) err = ERR_CORRUPT;
         if (err == 0) continue;
-        backup_rows_path(path, restore->folder.path, chain->links[i].number, part);
+        chain_path(path, &restore->folder, part, &chain->links[i]);
         if (restore->saved.version == 0) return folder_fail(&restore->folder, path, err);
         if (!restore->options->salvage || !folder_is_damage(&restore->folder, err))
             return folder_fail_salvage(&restore->folder, path, err);
@@ -85,8 +85,8 @@ static int load_partition(struct extraction *extraction, struct chain_reader *re
 int extract_load(struct chat_restore *restore)
 {
     struct extraction extraction = {.restore = restore};
-    struct chain_reader reader = {&restore->folder, &restore->backup, .each_row = save_row,
-                                  .arg = &extraction};
+    struct chain_reader reader = {&restore->folder, &restore->backup, .newest_first = true,
+                                  .each_row = save_row, .arg = &extraction};
     sqlite3_stmt *row = stage_query(&restore->stage, "SELECT DISTINCT part FROM requested", "");
     int rv = 0;
     while (rv == 0 && stage_row(&restore->stage, row))

@@ -224,7 +224,7 @@ static int write_kept(struct replay *replay, int64_t seq, bool placeholder)
     if (seq == CLOSING_SEQ) {
         (void)note_time(replay, INT64_MAX);
         text = task_format(restore->task, "This chat was restored from the backup of %s.",
-                           date_text(restore->backup.time_ms, time));
+                           date_text(restore->time_ms, time));
     }
     write_text(replay, found ? event_user(&old) : slice_str(OPERATOR), text);
     return 0;

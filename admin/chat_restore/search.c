@@ -2,10 +2,12 @@
  *
  * By the time somebody notices a loss, the latest backups usually lack the messages too. So both
  * the search by title and the search by id go from the newest backup to older ones. The backups in
- * a folder share most of their files, so each file's result is cached. */
+ * a folder share most of their files, so each file's result is cached. For a deleted chat, the
+ * backup is extended with the segments from before the deletion. */
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/continuous/stage.h"
 #include "admin/backup/series.h"
 #include "admin/chat_restore/chat_restore.h"
 #include "admin/cli/dates.h"
@@ -21,7 +23,11 @@ struct backup_search {
     /* Called for each backup, which is in restore->backup. */
     int (*visit)(struct backup_search *search);
     struct slice title;
-    bool found;  /* Stop searching after the current folder. */
+    struct segment_list segments; /* Those in the current folder. */
+    struct tail tail;             /* The current backup's segments. */
+    size_t usable_count;          /* How many of them precede the chat's deletion, */
+    seq_t usable_first;           /* and the chat's first seq after those. */
+    bool found;                   /* Stop searching after the current folder. */
     bool chosen; /* Stop searching at the current backup, which is the one to restore from. */
     bool seen;   /* At least one backup contains the chat. */
     unsigned backups_count;
@@ -62,6 +68,19 @@ static int read_file(struct backup_search *search, part_t part, const struct bac
     return chat_restore_check(search->restore, 0);
 }
 
+static bool has_segments(const struct backup_search *search)
+{
+    return segments_last(&search->segments, search->restore->backup.number) != NULL;
+}
+
+static int read_segments(struct backup_search *search, void (*each)(void *, const struct row *))
+{
+    const struct chat_restore *restore = search->restore;
+    search->tail = (struct tail){.until_ms = restore->options->until_ms, .lenient = true};
+    return tail_read(&restore->folder, &restore->backup,
+                     &(struct segment_visitor){.row = each, .arg = search}, &search->tail);
+}
+
 /* Call search->visit for the current backup. Skip a backup that is newer than --until or has
  * another cluster id. A restore changes the cluster id, so a restored cluster accepts backups with
  * any id. */
@@ -88,6 +107,8 @@ static int visit_folder(struct backup_search *search)
     unsigned count;
     int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = 0;
     if (err != 0) return folder_fail(folder, folder->path, err);
+    if ((err = segments_list(folder, SEGMENT_SUFFIX, &search->segments)) != 0)
+        rv = folder_fail(folder, folder->path, err);
     while (rv == 0 && err != ERR_PERM && !search->chosen && count-- > 0) {
         backup_free(backup);
         backup_list_path(path, folder->path, numbers[count]);
@@ -102,6 +123,7 @@ static int visit_folder(struct backup_search *search)
             rv = folder_fail(folder, path, err);
     }
     free(numbers);
+    free(search->segments.files);
     return rv;
 }
 
@@ -149,6 +171,7 @@ static int collect_titles(struct backup_search *search)
     for (unsigned i = 0; i < restore->backup.parts_count; i++)
         for (unsigned k = 0; rv == 0 && k < restore->backup.parts[i].links_count; k++)
             rv = read_file(search, (part_t)i, &restore->backup.parts[i].links[k]);
+    if (rv == 0 && has_segments(search)) rv = read_segments(search, match_title);
     sqlite3_stmt *row =
         stage_query(&restore->stage, "SELECT chat FROM titled WHERE lost IS NULL", "");
     const struct task_block *mark = task_mark(restore->task);
@@ -208,9 +231,46 @@ static void match_chat(void *arg, const struct row *row)
     if (class == ROW_ATTRIBUTE && slice_is(key, CHAT_DELETED)) search->file.deleted = true;
 }
 
+static void match_until_deleted(void *arg, const struct row *row)
+{
+    struct backup_search *search = arg;
+    if (search->file.deleted) return;
+    seq_t first = search->file.first;
+    match_chat(search, row);
+    /* The deletion may be anywhere in a segment, so one counts only once the next begins. */
+    if (search->tail.count > search->usable_count) {
+        search->usable_count = search->tail.count;
+        search->usable_first = first;
+    }
+}
+
+/* Add the segments from before the chat's deletion to the backup, if the chat exists in it or in
+ * them. Updates *first. */
+static int add_segments(struct backup_search *search, seq_t *first)
+{
+    struct chat_restore *restore = search->restore;
+    struct backup *backup = &restore->backup;
+    search->file = (struct file_facts){.first = *first};
+    search->usable_count = 0;
+    int rv = read_segments(search, match_until_deleted);
+    if (!search->file.deleted && !search->tail.damaged) {
+        search->usable_count = search->tail.count;
+        search->usable_first = search->file.first;
+    }
+    if (rv != 0 || search->usable_count == 0 || search->usable_first == 0) return rv;
+    struct tail tail = {.count_max = search->usable_count};
+    struct backup_link *links = task_alloc(restore->task, backup->parts_count * sizeof(*links));
+    rv = stage_tail(&restore->folder, backup, &tail, links);
+    for (unsigned i = 0; rv == 0 && i < backup->parts_count; i++)
+        if (links[i].number != 0) backup->parts[i].links[backup->parts[i].links_count++] = links[i];
+    *first = search->usable_first;
+    restore->time_ms = tail.time_ms;
+    return rv;
+}
+
 static int consider_backup(struct backup_search *search)
 {
-    const struct chat_restore *restore = search->restore;
+    struct chat_restore *restore = search->restore;
     part_t part = partition_of(restore->chat, restore->backup.parts_count);
     const struct backup_part *chain = &restore->backup.parts[part];
     seq_t first = 0;
@@ -219,7 +279,9 @@ static int consider_backup(struct backup_search *search)
         if (rv != 0 || search->file.deleted || search->file.damaged) return rv;
         if (first == 0) first = search->file.first;
     }
-    if (first == 0) return 0;
+    restore->time_ms = restore->backup.time_ms;
+    int rv = restore->deleted && has_segments(search) ? add_segments(search, &first) : 0;
+    if (rv != 0 || first == 0) return rv;
     search->seen = true;
     search->found = search->chosen =
         first == 1 || first < restore->original.first || restore->options->until_ms != 0;
