@@ -7,6 +7,8 @@ target_sources(parley PRIVATE
   continuous/command.c
   continuous/files.c
   continuous/history.c
+  continuous/schedule.c
+  continuous/spawn.c
   continuous/stage.c
   continuous/tail.c
   continuous/writer.c
@@ -31,6 +33,7 @@ target_sources(parley PRIVATE
   repository/erasure.c
   repository/init.c
   repository/repository.c
+  repository/shared_lock.c
   repository/space.c
   revocations.c
   revocations_access.c

@@ -141,7 +141,9 @@ static int folder_lock_and_load(struct job *job)
     const char *path = job->folder.path;
     struct backup_numbers numbers;
     int err = env_dir_make(env, path);
-    if (err == 0) err = env_dir_lock(env, path, &job->lock);
+    /* In a repository, the operator cannot know when the schedule starts a backup. */
+    uint64_t wait_ms = job->repository.id != 0 ? FOLDER_LOCK_WAIT_MS : 0;
+    if (err == 0) err = folder_lock(&job->folder, path, wait_ms, &job->lock);
     if (err == ERR_LOCKED)
         return cli_fail(EXIT_FAILED, "%s: another backup to this folder is in progress", path);
     if (err == 0) err = backup_numbers(env, path, &numbers);
@@ -373,6 +375,7 @@ static int enter_destination(struct job *job, struct backup_options *options)
 {
     struct backup_folder *folder = &job->folder;
     int rv = folder_find(&options->folder, job->link, job->cli->words[0], folder);
+    remote_reuse_listing(folder->remote);
     if (rv == 0) rv = repository_load(folder, &job->repository);
     if (rv != 0) return rv;
     bool owned = job->repository.id != 0;

@@ -16,7 +16,7 @@
 
 #define SALVAGE_HINT "restore with --salvage to recover whatever is readable"
 
-enum { SECRET_BYTES_MAX = 64 * 1024, SUBFOLDER_BYTES_MAX = 64 };
+enum { SECRET_BYTES_MAX = 64 * 1024, SUBFOLDER_BYTES_MAX = 64, LOCK_RETRY_MS = 100 };
 
 const struct command_option FOLDER_OPTIONS[] = {
     {"key", "FILE", "Encrypt and decrypt with the secret in FILE (at least 32 bytes)",
@@ -265,6 +265,21 @@ uint64_t folder_id(const struct backup_folder *folder)
     bool local = folder->remote == NULL && !is_network_mount(folder) &&
                  small_file_read("/etc/machine-id", memory, sizeof(memory), &machine);
     return local && machine.len > 0 ? id ^ hash64(machine) : id;
+}
+
+int folder_lock(const struct backup_folder *folder, const char *dir, uint64_t wait_ms,
+                struct env_file **lock)
+{
+    struct env *env = folder->link->env;
+    uint64_t until_ms = env_now_ms(env) + wait_ms;
+    int err;
+    while ((err = env_dir_lock(folder->env, dir, lock)) == ERR_LOCKED &&
+           env_now_ms(env) < until_ms) {
+        output_progress("waiting for another backup job to finish with %s", dir);
+        /* The pause is random, because two machines that try at once can both fail. */
+        cli_sleep(folder->link, LOCK_RETRY_MS + env_random_below(env, LOCK_RETRY_MS));
+    }
+    return err;
 }
 
 void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,

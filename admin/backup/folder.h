@@ -48,6 +48,11 @@ void folder_enter(struct backup_folder *folder, const char *subfolder);
  * id, because several machines may each have their own folder at the same path. */
 uint64_t folder_id(const struct backup_folder *folder);
 
+/* Like env_dir_lock, but wait up to `wait_ms` for another process to release the lock. */
+enum { FOLDER_LOCK_WAIT_MS = 10 * 60 * 1000 };
+MUST_CHECK int folder_lock(const struct backup_folder *folder, const char *dir, uint64_t wait_ms,
+                           struct env_file **lock);
+
 /* Build the path of a numbered auxiliary file, such as dir/00000007.settings. */
 void folder_file_path(char out[BACKUP_PATH_BYTES], const char *dir, uint64_t number,
                       const char *suffix);

@@ -18,6 +18,7 @@
 #include "admin/backup/settings.h"
 #include "admin/backup/thinning.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/machine.h"
 #include "admin/cli/prompt.h"
 #include "chatd/db/cluster.h"
 
@@ -289,7 +290,7 @@ static int forget(struct forget_job *all, const struct forget_options *options)
     size_t dropped = count_dropped(all, options->dry_run), kept = all->count - dropped;
     if (dropped > 0) rv = check_newest(all);
     if (rv == 0 && dropped > 0 && !options->dry_run)
-        rv = prompt_deletion(NULL, "This deletes %" PRIu64 " backup%s, and keeps %zu.",
+        rv = prompt_deletion(all->folder.link, "This deletes %" PRIu64 " backup%s, and keeps %zu.",
                              PLURAL(dropped), kept);
     if (rv == 0 && !options->dry_run) rv = thin_all(all);
     return rv != 0 ? rv : print_result(all, options);
@@ -311,7 +312,10 @@ static int run(struct cli *cli)
     struct forget_options options = *(const struct forget_options *)cli->options;
     struct forget_job all = {0};
     options.folder.writes = true;
-    int rv = cli_start_loop(cli);
+    /* On a machine of the cluster, the locks must also exclude the other machines. */
+    int rv = machine_has("backup.env") && machine_has("parley.ini") && cli->words[0] == NULL
+                 ? cli_start_client(cli)
+                 : cli_start_loop(cli);
     if (rv == 0) rv = choose_rules(cli->link->task, cli->words[0], &options.rules);
     if (rv == 0) rv = folder_find(&options.folder, cli->link, cli->words[0], &all.folder);
     if (rv == 0) rv = repository_load(&all.folder, &(struct repository){0}); /* Checks the key. */
@@ -332,8 +336,6 @@ const struct command COMMAND_BACKUP_FORGET = {
         "Periods are in UTC. A rule with periods to spare also keeps the oldest backup.",
     .example =
         "parley backup forget /var/backups/parley --keep-hourly 48 --keep-daily 30 --dry-run",
-    /* The cluster options are accepted but unused, because the systemd timers pass the same options
-     * to every command. */
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(forget_options, OPTIONS),
     .run = run,

@@ -8,6 +8,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "admin/backup/repository/shared_lock.h"
+#include "admin/backup/series.h"
 #include "admin/data/in_bucket.h"
 #include "admin/data/s3_client.h"
 #include "chatd/task/task.h"
@@ -38,6 +40,10 @@ struct remote {
     struct writing writing;
     json_t *sizes; /* The sizes of listed objects, by key, so that opening one needs no request. */
     uint64_t expected_bytes; /* The size of the next file to be written. */
+    /* See remote_reuse_listing. The names are the keys of an object, which is NULL without one. */
+    bool reuses_listing;
+    struct buf listed_folder;
+    json_t *listed_names;
 };
 
 /* An open file or a lock. Callers receive a pointer to it as a `struct env_file *`. */
@@ -48,6 +54,7 @@ struct object {
     uint64_t range_from; /* The offset of `range` in the object. */
     /* The Unix socket that dir_lock binds to lock a folder, or -1 if this is an open file. */
     int lock;
+    uint64_t shared_id; /* The id of the lock in the cluster. */
 };
 
 static struct remote *remote_of(struct env *env)
@@ -64,6 +71,7 @@ static struct slice key_of(const struct remote *remote, const char *path)
 
 struct folder_walk {
     json_t *sizes; /* NULL when listing subfolders. */
+    json_t *names; /* Collects the names, or is NULL. */
     struct buf prefix;
     env_name_cb each;
     void *arg;
@@ -74,10 +82,10 @@ static void name_listed(void *arg, const char *key, uint64_t bytes)
     const struct folder_walk *walk = arg;
     if (strlen(key) <= walk->prefix.len || strchr(key + walk->prefix.len, '/') != NULL) return;
     const char *name = key + walk->prefix.len;
-    /* Other processes replace revocations/latest, which is the only file without a suffix. */
-    if (walk->sizes != NULL && strchr(name, '.') != NULL &&
-        json_object_size(walk->sizes) < SIZES_MAX)
+    /* Only revocations/latest can change its size, and it is listed before each read. */
+    if (walk->sizes != NULL && json_object_size(walk->sizes) < SIZES_MAX)
         json_object_set_new(walk->sizes, key, json_of_uint(bytes));
+    if (walk->names != NULL) json_object_set_new(walk->names, name, json_null());
     walk->each(walk->arg, name);
 }
 
@@ -101,9 +109,58 @@ static int names_list(struct remote *remote, const char *path, bool folders,
     return err;
 }
 
+static void listing_drop(struct remote *remote)
+{
+    json_decref(remote->listed_names);
+    remote->listed_names = NULL;
+}
+
+static bool is_listed(const struct remote *remote, struct slice folder)
+{
+    return remote->listed_names != NULL && slice_equal(folder, buf_bytes(&remote->listed_folder));
+}
+
+/* Keep the listing and the sizes current after this process has created or deleted a file. */
+static void listing_update(struct remote *remote, const char *path, const uint64_t *bytes)
+{
+    struct slice key = key_of(remote, path);
+    const char *name = strrchr(path, '/');
+    bool listed = is_listed(remote, (struct slice){path, (size_t)(name++ - path)});
+    json_object_deln(remote->sizes, key.data, key.len);
+    if (bytes != NULL && json_object_size(remote->sizes) < SIZES_MAX)
+        json_object_setn_new(remote->sizes, key.data, key.len, json_of_uint(*bytes));
+    if (listed && bytes != NULL) json_object_set_new(remote->listed_names, name, json_null());
+    if (listed && bytes == NULL) json_object_del(remote->listed_names, name);
+}
+
 static int dir_list(struct env *env, const char *path, env_name_cb each, void *arg)
 {
-    return names_list(remote_of(env), path, false, (struct folder_walk){.each = each, .arg = arg});
+    struct remote *remote = remote_of(env);
+    if (is_listed(remote, slice_str(path))) {
+        json_t *names = json_copy(remote->listed_names), *value; /* `each` may delete files. */
+        const char *name;
+        json_object_foreach(names, name, value) each(arg, name);
+        json_decref(names);
+        return 0;
+    }
+    bool is_month = remote->reuses_listing && series_is_month(strrchr(path, '/') + 1);
+    if (is_month) {
+        listing_drop(remote);
+        remote->listed_names = json_object();
+        buf_keep(&remote->listed_folder, slice_str(path));
+    }
+    struct folder_walk walk = {
+        .names = is_month ? remote->listed_names : NULL, .each = each, .arg = arg};
+    int err = names_list(remote, path, false, walk);
+    if (is_month && err != 0) listing_drop(remote);
+    return err;
+}
+
+void remote_reuse_listing(struct remote *remote)
+{
+    if (remote == NULL) return;
+    listing_drop(remote);
+    remote->reuses_listing = true;
 }
 
 int remote_subfolders(struct remote *remote, const char *path, env_name_cb each, void *arg)
@@ -151,12 +208,17 @@ static int dir_lock(struct env *env, const char *path, struct env_file **lock)
     snprintf(name.sun_path + 1, sizeof(name.sun_path) - 1, "parley-backup-%016" PRIx64, hash);
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0) return ERR_IO;
-    if (bind(fd, (const struct sockaddr *)&name, sizeof(name)) != 0) {
+    /* Machines may reach the same bucket under different addresses. */
+    uint64_t shared_id = hash64(slice_str(path));
+    if (bind(fd, (const struct sockaddr *)&name, sizeof(name)) != 0 ||
+        !shared_lock_take(remote_of(env)->s3.link, shared_id)) {
         close(fd);
         return ERR_LOCKED;
     }
     struct object *object = mem_zero(sizeof(*object));
+    if (is_listed(remote_of(env), slice_str(path))) listing_drop(remote_of(env));
     object->lock = fd;
+    object->shared_id = shared_id;
     *lock = (struct env_file *)object;
     return 0;
 }
@@ -199,7 +261,7 @@ static int file_unlink(struct env *env, const char *path)
     struct remote *remote = remote_of(env);
     struct slice key = key_of(remote, path);
     struct buf upload = {0};
-    json_object_deln(remote->sizes, key.data, key.len);
+    listing_update(remote, path, NULL);
     if (key.len <= strlen(TEMP_SUFFIX) ||
         !slice_is(slice_from(key, key.len - strlen(TEMP_SUFFIX)), TEMP_SUFFIX))
         return s3_delete(&remote->s3.session, key);
@@ -326,11 +388,11 @@ static int file_replace(struct env *env, const char *dir, const char *from, cons
     struct writing *writing = &remote->writing;
     struct slice key = key_of(remote, to);
     (void)dir;
-    json_object_deln(remote->sizes, key.data, key.len);
     CHECK(slice_equal(key_of(remote, from), buf_bytes(&writing->key)));
     CHECK(slice_equal(key, final_key(buf_bytes(&writing->key))));
     int err = writing->upload.len > 0 ? part_send(remote) : 0;
     if (err == 0) err = writing_commit(remote);
+    if (err == 0) listing_update(remote, to, &writing->bytes);
     if (err == 0 && writing->upload.len > 0) err = marker_delete(remote, buf_bytes(&writing->key));
     writing_end(writing);
     return err;
@@ -365,8 +427,10 @@ static int file_allocate(struct env *env, struct env_file *file, uint64_t bytes)
 static void file_close(struct env *env, struct env_file *file)
 {
     struct object *object = (struct object *)file;
-    (void)env;
-    if (object->lock >= 0) close(object->lock);
+    if (object->lock >= 0) {
+        shared_lock_release(remote_of(env)->s3.link, object->shared_id);
+        close(object->lock);
+    }
     buf_free(&object->key);
     buf_free(&object->range);
     free(object);
@@ -498,6 +562,8 @@ void remote_close(struct remote *remote)
     s3_client_close(&remote->s3);
     writing_end(&remote->writing);
     json_decref(remote->sizes);
+    listing_drop(remote);
+    buf_free(&remote->listed_folder);
     free(remote);
 }
 

@@ -6,8 +6,9 @@
  * name that ends in ".new", and become objects when renamed. A large file uses a multipart upload.
  * Its ".new" object stores the upload id, and unlinking that object aborts the upload.
  *
- * Locks exclude only processes on this machine. To protect against writers elsewhere, a rename
- * fails rather than replace a numbered file such as 00000002.backup.
+ * Locks exclude processes on this machine, and those that are connected to the same cluster
+ * (repository/shared_lock.h). To protect against other writers, a rename fails rather than replace
+ * a numbered file such as 00000002.backup.
  *
  * Owns: its connections. Borrows: the `struct cli_link`, whose event loop it runs. Bounds: it
  * buffers one upload part (8 MiB or 1/9,000 of the file, whichever is larger) and one downloaded
@@ -31,6 +32,10 @@ void remote_close(struct remote *remote); /* `remote` may be NULL. */
 /* Set the approximate size of the next file to be written, which determines the part size of its
  * multipart upload. Without this call, a file is limited to 80 GB. `remote` may be NULL. */
 void remote_expect(struct remote *remote, uint64_t bytes);
+
+/* From now on, list a monthly subfolder only once, and once more after locking it. Each listing
+ * takes up to 14 requests. Calling this again discards the last one. `remote` may be NULL. */
+void remote_reuse_listing(struct remote *remote);
 
 /* List subfolders, which env_dir_list omits in a bucket. */
 MUST_CHECK int remote_subfolders(struct remote *remote, const char *path, env_name_cb each,

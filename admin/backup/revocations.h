@@ -148,7 +148,7 @@ MUST_CHECK int revocations_load(const struct backup_folder *folder, const struct
 MUST_CHECK int revocations_read(const struct backup_folder *folder, struct revocations *out);
 MUST_CHECK int revocations_delete(const struct backup_folder *folder);
 enum revocations_mode {
-    REVOCATIONS_TRY,  /* Fail if another process is updating the revocations. */
+    REVOCATIONS_TRY,  /* Wait only briefly if another process is updating the revocations. */
     REVOCATIONS_WAIT, /* Wait if another process is updating the revocations. */
     /* Like REVOCATIONS_WAIT, but also rebuild a version 1 file from scratch, because it may have
      * been written before a rollback. */

@@ -89,7 +89,7 @@ const struct command COMMAND_BACKUP_REVOCATIONS = {
     .summary = "Record deletions and revoked access, so that a restore does not undo them",
     .details =
         "Each backup also records deletions and revoked access, but this command is much cheaper. "
-        "Run it every minute between backups, as the packaged systemd timer does.",
+        "`parley backup continuous` runs it within a minute of each change.",
     .example = "parley backup revocations /var/backups/parley --monthly",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(revocations_options, OPTIONS),

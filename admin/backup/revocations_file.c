@@ -14,9 +14,8 @@
 
 enum {
     FILE_BYTES_MAX = 1 << 30, /* Enough for millions of users. */
-    /* How long to wait for the lock. The first update holds it while it reads every chat. */
-    LOCK_MS = 10 * 60 * 1000,
-    LOCK_RETRY_MS = 100,
+    /* This is enough for another update, except the first, which reads every chat. */
+    SHORT_WAIT_MS = 20 * 1000,
 };
 
 struct location {
@@ -111,11 +110,7 @@ static int lock_take(const struct backup_folder *folder, const char *dir, bool w
     int err = env_dir_make(folder->env, folder->path);
     if (err != 0) return folder_fail(folder, folder->path, err);
     err = env_dir_make(folder->env, dir);
-    if (err == 0) err = env_dir_lock(folder->env, dir, lock);
-    for (unsigned ms = 0; err == ERR_LOCKED && wait && ms < LOCK_MS; ms += LOCK_RETRY_MS) {
-        cli_sleep(folder->link, LOCK_RETRY_MS);
-        err = env_dir_lock(folder->env, dir, lock);
-    }
+    if (err == 0) err = folder_lock(folder, dir, wait ? FOLDER_LOCK_WAIT_MS : SHORT_WAIT_MS, lock);
     if (err == ERR_LOCKED)
         return cli_fail(EXIT_FAILED, "%s: another process is updating the revocations", dir);
     return err == 0 ? 0 : folder_fail(folder, dir, err);

@@ -7,12 +7,28 @@
 #include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/series.h"
+#include "admin/cluster/conditions.h"
 #include "log/base/bytes.h"
 
 const char *scheduled_setting(struct task *task, const char *name)
 {
     const char *value = json_string_value(json_object_get(backup_env_read(task).values, name));
     return value != NULL ? value : "";
+}
+
+int64_t scheduled_every_ms(struct task *task, enum scheduled_job job)
+{
+    static const struct {
+        const char *name;
+        uint64_t default_s;
+    } JOBS[] = {[SCHEDULED_BACKUP] = {"EVERY", 3600},
+                [SCHEDULED_REVOCATIONS] = {"REVOCATIONS_EVERY", 60},
+                [SCHEDULED_VERIFY] = {"VERIFY_EVERY", 86400}};
+    const char *why;
+    uint64_t seconds = JOBS[job].default_s;
+    (void)!option_number(scheduled_setting(task, JOBS[job].name), 1, JOB_EVERY_S_MAX, &seconds,
+                         &why);
+    return 1000 * (int64_t)seconds;
 }
 
 bool scheduled_is_on(const char *value)

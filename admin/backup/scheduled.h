@@ -18,6 +18,9 @@ MUST_CHECK bool scheduled_rules(struct task *task, struct thinning_rules *out);
 #define SCHEDULED_INVALID_RULES                                                               \
     "backup.env: PARLEY_BACKUP_KEEP takes only --keep-* options, and PARLEY_BACKUP_MONTHS a " \
     "number of months, at least 1"
+/* Return the interval of a periodic job. */
+enum scheduled_job { SCHEDULED_BACKUP, SCHEDULED_REVOCATIONS, SCHEDULED_VERIFY };
+int64_t scheduled_every_ms(struct task *task, enum scheduled_job job);
 /* Whether the value of a switch, which may be NULL, turns it on. */
 bool scheduled_is_on(const char *value);
 /* If `name` is the scheduled folder or is inside it, add its key and S3 options. */

@@ -37,7 +37,7 @@ static int name_order(const void *a, const void *b)
     return months != 0 ? months : x != y ? (x < y ? -1 : 1) : strcmp(a, b);
 }
 
-static bool is_month(const char *name)
+bool series_is_month(const char *name)
 {
     return strlen(name) < SERIES_NAME_BYTES &&
            (fnmatch(MONTH_PATTERN, name, 0) == 0 || fnmatch(MONTH_PATTERN ".?*", name, 0) == 0);
@@ -53,7 +53,7 @@ void series_leave_month(struct backup_folder *folder)
         if (real != NULL && strlen(real) + SERIES_NAME_BYTES < sizeof(folder->path))
             memcpy(path, real, strlen(real) + 1);
         char *slash = strrchr(path, '/');
-        if (slash > path && slash[-1] != '/' && is_month(slash + 1)) *slash = '\0';
+        if (slash > path && slash[-1] != '/' && series_is_month(slash + 1)) *slash = '\0';
         folder->root_len = strlen(path);
     }
     free(real);
@@ -62,7 +62,7 @@ void series_leave_month(struct backup_folder *folder)
 static void add_name(void *arg, const char *name)
 {
     struct series *series = arg;
-    if (!is_month(name)) return;
+    if (!series_is_month(name)) return;
     series->names = mem_resize(series->names, (series->count + 1) * SERIES_NAME_BYTES);
     memcpy(series->names[series->count++], name, strlen(name) + 1);
 }
@@ -165,7 +165,8 @@ struct adoption {
 
 /* Move *later into the list of revocations at adoption->own. If the list has older revocations of
  * the same cluster, replace them. If *later comes from another cluster with the same history,
- * append it. If its history is different, return false and leave *later unchanged. */
+ * append it. If it adds nothing, ignore it. If its history is different, return false and leave
+ * *later unchanged. */
 static bool adopt(struct adoption *adoption, struct revocations *later)
 {
     struct revocations_mark forks[PARTITIONS_MAX];
@@ -174,6 +175,10 @@ static bool adopt(struct adoption *adoption, struct revocations *later)
         last = last->next;
     bool same = last->cluster == later->cluster;
     if (same && !lineage_follows(buf_bytes(&later->lineage), buf_bytes(&last->lineage))) {
+        /* Until a month's first backup ends, the schedule updates the previous month's file. */
+        if (later->lineage.len > 0 && later->time_ms < last->time_ms &&
+            lineage_follows(buf_bytes(&last->lineage), buf_bytes(&later->lineage)))
+            return true;
         adoption->rolled_back = true;
         return false;
     }

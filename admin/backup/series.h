@@ -29,6 +29,8 @@ MUST_CHECK int series_list_all(const struct backup_folder *folder, struct series
 /* Move from a monthly subfolder to its parent, even if the user named the subfolder directly. */
 void series_leave_month(struct backup_folder *folder);
 
+/* Whether this is the name of a monthly subfolder. */
+bool series_is_month(const char *name);
 /* Whether an operator renamed this subfolder, for example to 2026-12.keep. Such a subfolder is
  * never written to or deleted. */
 bool series_is_set_aside(const char *name);

@@ -115,6 +115,8 @@ struct cli_link {
  * requests, so none may be left in memory that is gone by then. */
 MUST_CHECK int cli_connect(struct cli *cli);
 MUST_CHECK int cli_connect_to_change(struct cli *cli); /* Calls cli_acts first. */
+/* Like cli_connect, but succeeds even if no node responds. */
+MUST_CHECK int cli_start_client(struct cli *cli);
 /* Like cli_connect, for commands without a cluster: the link has a loop, but no client. */
 MUST_CHECK int cli_start_loop(struct cli *cli);
 void cli_disconnect(struct cli *cli); /* Closes cli->link early, if it is open. */

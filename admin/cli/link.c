@@ -137,6 +137,12 @@ int cli_connect(struct cli *cli)
     return keep_link(cli, link, cli_open(cli, link, true));
 }
 
+int cli_start_client(struct cli *cli)
+{
+    struct cli_link *link = mem_alloc(sizeof(*link));
+    return keep_link(cli, link, cli_open(cli, link, false));
+}
+
 int cli_start_loop(struct cli *cli)
 {
     if (cli->dir[0] != '\0' && drill_is_folder(cli->dir)) drill_enter();

@@ -133,15 +133,14 @@ static bool fails_elsewhere(struct task *task, const char *kind, uint64_t every_
                (int64_t)every_s * 1500;
 }
 
-/* The job has the name of its systemd unit, without "parley-". */
-static void record_scheduled_run(struct task *task, const char *kind, uint64_t every_s)
+/* The job has the name of its systemd timer, without "parley-". */
+void conditions_record_scheduled(struct task *task, const char *kind, uint64_t every_s)
 {
     const char *name =
         strcmp(kind, REPORT_BACKUP_FAILED) == 0 ? kind : task_format(task, "backup-%s", kind).data;
-    struct slice advice = task_format(task,
-                                      "It last ran on %s. Check it there, or move it to another "
-                                      "machine: see `systemctl status parley-%s.timer`",
-                                      json_string_value(host_name(task)), name);
+    struct slice advice = task_format(
+        task, "It last ran on %s. Check it there with `systemctl status 'parley-backup*'`",
+        json_string_value(host_name(task)));
     task->deadline_ms = REPORT_MS;
     (void)!conditions_record_run(task, name,
                                  &(struct job_run){every_s, advice.data, .survives_restore = true});
@@ -155,7 +154,7 @@ int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, i
         return rv;
     if (rv == 0 && !fails_elsewhere(cli->link->task, kind, every_s))
         conditions_clear(cli->link, kind);
-    if (every_s > 0) record_scheduled_run(cli->link->task, kind, every_s);
+    if (every_s > 0) conditions_record_scheduled(cli->link->task, kind, every_s);
     /* Store no failure if stderr is a terminal, because the operator has already seen it. */
     return rv == 0 || isatty(fileno(stderr)) ? rv
                                              : conditions_report_failure(cli->link, kind, "", rv);

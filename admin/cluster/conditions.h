@@ -33,6 +33,8 @@ MUST_CHECK int conditions_record_run(struct task *task, const char *name,
  * Failures at a terminal are not stored, because the operator has already seen them. Unless
  * `every_s` is 0, the cluster expects further runs at that interval. Returns `rv`. */
 int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, int rv);
+/* Only record that such a job is on schedule. */
+void conditions_record_scheduled(struct task *task, const char *kind, uint64_t every_s);
 /* The option that sets the field `every_s` of `struct tag`. */
 #define OPTION_EVERY(tag)                                                                       \
     "every", "SECONDS",                                                                         \

@@ -133,7 +133,7 @@ static void backup_old(const struct health_facts *facts, struct buf *lines)
     if (facts->verified_ms == 0)
         buf_str(lines, "there is no verified backup yet: see `parley backup --help`\n");
     else if (facts->now_ms - facts->verified_ms > BACKUP_AGE_MS_MAX)
-        buf_printf(lines, "the newest verified backup is %s old: check the backup timers\n",
+        buf_printf(lines, "the newest verified backup is %s old: check the backup service\n",
                    DURATION_TEXT(facts->now_ms - facts->verified_ms));
 }
 

@@ -231,11 +231,11 @@ int capture_changes(struct capture *capture, struct backup_progress *progress)
     int rv;
     while ((rv = attempt(capture, progress)) < 0 && env_now_ms(link->env) - since_ms < RETRY_MS)
         cli_sleep(link, RETRY_PAUSE_MS);
-    /* If the nodes dropped a snapshot before it was fetched, retrying at once would only burden
-     * them. */
+    /* If the nodes dropped a snapshot before it was fetched, another would fare no better. */
+    capture->needs_backup = rv == ERR_NOT_FOUND;
     return rv >= 0 ? rv
                    : cli_fail(rv == ERR_NOT_FOUND ? EXIT_FAILED : EXIT_UNHEALTHY,
                               "cannot read the latest changes from the cluster: %s",
-                              rv == ERR_NOT_FOUND ? "there are too many, so run `parley backup`"
+                              rv == ERR_NOT_FOUND ? "there are too many, so they need a new backup"
                                                   : err_text(rv));
 }

@@ -23,7 +23,8 @@ struct capture {
     uint64_t repository;                             /* The repository's id. */
     uint64_t backup;                                 /* The backup's number. */
     uint64_t next_number;
-    bool is_forced; /* Store the next segment even if idle, to overtake an abandoned one. */
+    bool is_forced;    /* Store the next segment even if idle, to overtake an abandoned one. */
+    bool needs_backup; /* Set after a failure that only a new backup can end. */
     struct cut cut;
 };
 

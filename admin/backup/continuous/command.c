@@ -1,4 +1,4 @@
-/* admin/backup/continuous/command.c -- parley backup continuous: runs a writer until it is stopped.
+/* admin/backup/continuous/command.c -- parley backup continuous: runs a writer and the schedule.
  *
  * The processes that share a repository choose one writer among themselves. Two writers at once are
  * harmless (tail.h). After a failure, the process leaves that group and starts again, so it also
@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "admin/backup/continuous/writer.h"
+#include "admin/backup/continuous/schedule.h"
 #include "admin/cli/machine.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/conditions.h"
@@ -30,6 +30,7 @@ enum {
     MISSED_ROUNDS = 12, /* A failure or a delay is reported once it lasts this many intervals. */
     /* A success does not replace a failure that another machine has reported this recently. */
     OTHER_FAILURE_MS = 3 * REPORT_MS,
+    BUSY = 1, /* A member with a long job stays the writer, so that no other repeats the job. */
     RETRY_MS_MIN = 1000,
     RETRY_MS_MAX = 16 * 1000,
 };
@@ -51,6 +52,7 @@ struct service {
     uint64_t reported_ms, failing_since_ms;
     uint64_t settings_hash;
     bool reported_failure;
+    struct schedule schedule;
 };
 
 /* ---- health ---- */
@@ -132,9 +134,13 @@ static int serve(struct service *service, struct continuous_writer *writer)
             settings_ms = now_ms + SETTINGS_POLL_MS;
             if (settings_hash() != service->settings_hash) break;
         }
-        if (now_ms < due_ms || assignment_role(assignment, group, 0) != ASSIGNED_PRIMARY) continue;
+        schedule_poll(&service->schedule, service->cli, writer);
+        assignment_set_skills(assignment, schedule_is_busy(&service->schedule) ? BUSY : 0);
+        if (now_ms < due_ms || assignment_role(assignment, group, BUSY) != ASSIGNED_PRIMARY)
+            continue;
         due_ms = now_ms + service->every_ms;
         rv = continuous_write(writer);
+        schedule_start(&service->schedule, service->cli, writer);
         if (rv == 0) note_success(service, writer);
         if (rv == 0) rv = continuous_tidy(writer, due_ms);
         if (rv != 0) note_failure(service, rv, now_ms);
@@ -193,11 +199,13 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BACKUP_CONTINUOUS = {
     .name = "backup continuous",
-    .summary = "Keep adding the latest changes to the newest backup",
+    .summary = "Keep the repository up to date, until stopped",
     .details =
-        "The command uses the repository of `parley backup init`, and runs until it is stopped. "
-        "Run it on every machine, as parley-backup-continuous.service does. If they share a "
-        "repository, one writes, and another takes over when it fails.",
+        "The command uses the repository of `parley backup init`. It stores the latest changes "
+        "every few seconds, and makes a backup every hour. Once a day, it verifies the newest "
+        "backup, and deletes those that have expired. Run it on every machine, as "
+        "parley-backup-continuous.service does. If they share a repository, one writes, and "
+        "another takes over when it fails.",
     .example = "parley backup continuous",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(continuous_options, OPTIONS),

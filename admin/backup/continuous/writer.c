@@ -95,13 +95,15 @@ static int take_over(struct continuous_writer *writer, int64_t backup_ms)
 {
     struct backup_folder *folder = &writer->capture.folder;
     struct segment_history history;
+    remote_reuse_listing(folder->remote);
     int rv = check_repository(writer);
     if (rv != 0) return rv;
     rv = history_load(folder, writer->repository, &history);
-    if (rv == 0 && history.backup.time_ms != backup_ms)
+    writer->capture.needs_backup = rv == 0 && history.backup.time_ms != backup_ms;
+    if (writer->capture.needs_backup)
         rv = cli_fail(EXIT_FAILED,
-                      "the newest backup in %.*s is not the one that this cluster made last: run "
-                      "`parley backup`",
+                      "the newest backup in %.*s is not the one that this cluster made last, so "
+                      "the latest changes need a new backup",
                       (int)folder->root_len, folder->path);
     if (rv == 0) rv = make_subfolder(folder);
     if (rv == 0) {
@@ -124,8 +126,10 @@ int continuous_write(struct continuous_writer *writer)
 {
     struct task *task = writer->capture.folder.link->task;
     struct backup_progress *progress = &writer->progress, recorded;
-    int64_t backup_ms;
-    int rv = history_read_records(task, writer->repository, &recorded, &backup_ms);
+    int rv = history_read_records(task, writer->repository, &recorded, &writer->backup_ms);
+    const int64_t backup_ms = writer->backup_ms;
+    writer->is_informed = rv == 0;
+    writer->is_writing = false;
     if (rv != 0 || backup_ms == 0) return rv;
     /* A virtual machine that is reverted with its memory notices only that its clock jumps. */
     int64_t now_ms = env_wall_ms(task->env);
@@ -139,6 +143,7 @@ int continuous_write(struct continuous_writer *writer)
         backup_progress_write(task, writer->repository, progress) != 0)
         return 0;
     rv = capture_changes(&writer->capture, progress);
+    writer->is_writing = rv == 0;
     /* The next call notices if this fails, or if another writer was faster. */
     if (rv == 0) (void)!backup_progress_write(task, writer->repository, progress);
     return rv;

@@ -13,10 +13,14 @@
 #include "admin/cli/survey.h"
 
 struct continuous_writer {
-    uint64_t repository;             /* The repository's id. */
-    struct backup_progress progress; /* The fields after this one are private. */
-    int64_t written_ms;              /* The wall clock at the last continuous_write. */
-    struct capture capture;
+    uint64_t repository; /* The repository's id. */
+    /* Whether the last continuous_write read the cluster's records, and whether it also stored all
+     * changes, in the subfolder capture.folder. */
+    bool is_informed, is_writing;
+    int64_t backup_ms; /* The time of the cluster's last backup in the repository, or 0. */
+    struct backup_progress progress;
+    struct capture capture; /* The fields after this one are private. */
+    int64_t written_ms;     /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;
 };
 

@@ -13,8 +13,6 @@
 enum {
     INVENTORY_BYTES_MAX = INT32_MAX, /* Enough for about 50 million objects. */
     KEY_ID_BYTES = 8,
-    LOCK_MS = 10 * 60 * 1000,
-    LOCK_RETRY_MS = 100,
     /* Run the event loop after reading this many blocks (8 MiB), to keep connections alive. */
     YIELD_PIECES = 128,
 };
@@ -62,12 +60,8 @@ int pool_lock(struct pool *pool, bool create, struct env_file **lock)
 {
     snprintf(pool->path, sizeof(pool->path), "%s", pool->dir);
     int err = create ? env_dir_make(pool->root.env, pool->dir) : 0;
-    if (err == 0) err = env_dir_lock(pool->root.env, pool->dir, lock);
-    for (unsigned ms = 0; err == ERR_LOCKED && create && ms < LOCK_MS; ms += LOCK_RETRY_MS) {
-        cli_sleep(pool->root.link, LOCK_RETRY_MS);
-        err = env_dir_lock(pool->root.env, pool->dir, lock);
-    }
-    return err;
+    return err != 0 ? err
+                    : folder_lock(&pool->root, pool->dir, create ? FOLDER_LOCK_WAIT_MS : 0, lock);
 }
 
 struct listing {

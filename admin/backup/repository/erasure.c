@@ -7,13 +7,12 @@
 #include "admin/backup/remote.h"
 #include "admin/backup/scheduled.h"
 #include "admin/cli/dates.h"
-#include "admin/cluster/conditions.h"
 #include "log/base/bytes.h"
 #include "raft/s3/xml.h"
 
 #define LIFECYCLE_RULE "a lifecycle rule with NoncurrentVersionExpiration"
 
-enum { HOUR_S = 3600, DAY_S = 24 * HOUR_S, DAY_MS = 1000 * DAY_S, DAYS_MAX = 1000000 };
+enum { DAY_MS = 24 * 3600 * 1000, DAYS_MAX = 1000000 };
 
 /* ---- versions in a bucket ---- */
 
@@ -70,18 +69,12 @@ static const char *add_versions(const struct backup_folder *root, int64_t writte
 
 /* ---- monthly subfolders ---- */
 
-static int64_t interval_ms(struct task *task, const char *name, uint64_t seconds)
-{
-    const char *why;
-    (void)!option_number(scheduled_setting(task, name), 1, JOB_EVERY_S_MAX, &seconds, &why);
-    return 1000 * (int64_t)seconds;
-}
-
 /* Return the midnight by which `forget` deletes the month of `time_ms`. */
 static int64_t deletion_ms(struct task *task, const struct thinning_rules *rules, int64_t time_ms)
 {
-    int64_t due_ms = thinning_expiry_ms(rules, time_ms, interval_ms(task, "EVERY", HOUR_S)) +
-                     interval_ms(task, "VERIFY_EVERY", DAY_S);
+    int64_t due_ms =
+        thinning_expiry_ms(rules, time_ms, scheduled_every_ms(task, SCHEDULED_BACKUP)) +
+        scheduled_every_ms(task, SCHEDULED_VERIFY);
     return (due_ms + DAY_MS - 1) / DAY_MS * DAY_MS;
 }
 

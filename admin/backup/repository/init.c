@@ -142,7 +142,7 @@ static int check_characters(const char *value, const char *forbidden)
     const char *found = strpbrk(value, forbidden);
     return found == NULL
                ? 0
-               : cli_fail(EXIT_USAGE, "%s: the timers cannot use a name that contains '%c'", value,
+               : cli_fail(EXIT_USAGE, "%s: backup.env cannot hold a name that contains '%c'", value,
                           *found);
 }
 
@@ -231,7 +231,13 @@ static int plan_rules(struct init *init)
         bool same = scheduled_is_folder(init->task, init->folder.path);
         if ((same || is_new) && !scheduled_rules(init->task, rules))
             return cli_fail(EXIT_FAILED, SCHEDULED_INVALID_RULES);
-        if (same && !(is_new && init->named) && !add_old_owners_rules(init)) return 0;
+        /* MONTHS applies only to a local folder, so a new bucket gets it as a rule. */
+        const char *months = scheduled_setting(init->task, "MONTHS");
+        bool takes_months =
+            is_new && !thinning_has_rules(rules) && months[0] != '\0' &&
+            thinning_parse(task_format(init->task, "--keep-months %s", months).data, rules);
+        if (same && !(is_new && init->named) && !takes_months && !add_old_owners_rules(init))
+            return 0;
         if (!thinning_has_rules(rules))
             (void)!thinning_parse(is_new ? DEFAULT_RULES : init->repository.keep, rules);
     }
@@ -326,7 +332,7 @@ const struct command COMMAND_BACKUP_INIT = {
     .summary = "Set up the repository that holds this cluster's backups",
     .details =
         "FOLDER may be s3://BUCKET/NAME. The command saves its options in /etc/parley/backup.env "
-        "for the other backup commands and the timers. The default key is /etc/parley/backup.key, "
+        "for the other backup commands. The default key is /etc/parley/backup.key, "
         "which is created if necessary. A new repository's default retention is " DEFAULT_RULES
         ". Without FOLDER, only the options that you pass change.",
     .example = "parley backup init /backup --keep-daily 30 --keep-monthly 12",

@@ -44,3 +44,27 @@ int backup_progress_write(struct task *task, uint64_t repository, struct backup_
     if (err == 0) progress->version = txn->outcome.version;
     return err;
 }
+
+static struct slice verified_key(struct task *task, uint64_t repository)
+{
+    return task_format(task, BACKUPS_CONTINUOUS "%016" PRIx64 "/verified", repository);
+}
+
+int backup_verified_read(struct task *task, uint64_t repository, int64_t *time_ms)
+{
+    struct item_view item;
+    int err = db_get(task, slice_str(BACKUPS_STREAM), verified_key(task, repository), &item);
+    if (err != 0) return err;
+    struct reader r = reader_of(item.value);
+    *time_ms = (int64_t)read_u64(&r);
+    return 0;
+}
+
+int backup_verified_write(struct task *task, uint64_t repository, int64_t time_ms)
+{
+    struct buf *value = task_buf(task);
+    buf_u64(value, (uint64_t)time_ms);
+    struct db_txn *txn = db_txn(task, slice_str(BACKUPS_STREAM));
+    db_set(txn, verified_key(task, repository), buf_bytes(value));
+    return db_commit(txn);
+}

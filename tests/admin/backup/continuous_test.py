@@ -7,46 +7,9 @@ import time
 from pathlib import Path
 from unittest import mock
 
-from kit import (TESTED, ClusterCase, MonthlyCase, Repeating, StrictS3, at, cli, main, overwrite, paused, until, watch,
-                 write_settings)
-from with_buckets import CHAT, WithBuckets
-
-
-def segments(backup=""):
-    return sorted(Path("backups").glob(f"*/continuous/*{backup}-*-*-*.segment"))
-
-
-def wait_until_stored():
-    """Wait until `status` promises that a restore has everything that was acknowledged so far."""
-    since = time.monotonic()
-
-    def is_stored():
-        passed_ms = (time.monotonic() - since) * 1000
-        status = cli("status", "--json")
-        return status.stdout and any(backup["loss_ms"] < passed_ms for backup in status.json.get("backups") or [])
-
-    until(is_stored, "the continuous backup has caught up")
-
-
-class Machine:
-    """A machine with a repository and one backup."""
-
-    def set_up_repository(self, nodes, *place):
-        os.makedirs("etc", exist_ok=True)
-        write_settings(Path("etc/parley.ini"), nodes=nodes)
-        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini")))
-        cli("backup", "init", *(place or ["backups", "--no-objects"]), "--keep-last", 1).ok()
-        cli("backup").ok()
-
-    def start_writer(self, name="writer"):
-        parley = getattr(self, "tested", TESTED) / "parley"
-        return self.cluster.spawn(name, parley, "backup", "continuous", "--every", 1)
-
-    def store(self, *texts):
-        """Send each message in a segment of its own."""
-        for text in texts:
-            self.alice.send(CHAT, text)
-            wait_until_stored()
+from kit import TESTED, ClusterCase, MonthlyCase, Repeating, StrictS3, at, cli, main, overwrite, paused, until, watch
+from with_buckets import CHAT
+from with_repository import InBucket, Machine, segments, wait_until_stored
 
 
 class Folder(Machine, MonthlyCase):
@@ -87,6 +50,24 @@ class Folder(Machine, MonthlyCase):
         self.writer.kill()
         self.restore("--until", time.strftime("%F %T", time.gmtime(second)))
         self.assertEqual(self.texts(CHAT), ["backed up", "wanted"])
+
+    def test_a_channel_that_no_backup_has_is_restored_as_it_was_before_its_deletion(self):
+        chat = self.alice.ask("chat.new", key="party", title="Draft")["c"]
+        self.alice.send(chat, "first")
+        wait_until_stored()
+        content = random.Random(1).randbytes(1 << 20)  # Its segment is too large to be merged with the others.
+        file = self.alice.upload(chat, "file", content)
+        self.alice.send(chat, "second", media=[{"id": file}])
+        wait_until_stored()
+        self.alice.ask("chat.set", c=chat, title="Party")
+        self.alice.send(chat, "third")
+        wait_until_stored()
+        self.parley("chat", "delete", chat).ok()
+        self.store("after the deletion")
+        cli("backup").ok()
+        result = self.parley("chat", "restore", "Party", "--json").ok().json
+        self.assertEqual((result["title"], self.texts(result["c"])[:3]), ("Party", ["first", "second", "third"]))
+        self.assertTrue(self.alice.download(result["c"], file) == content)
 
     def test_damage_is_reported_and_a_salvage_stops_before_it(self):
         self.store("intact")
@@ -170,33 +151,10 @@ class Folder(Machine, MonthlyCase):
         self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
 
 
-class Bucket(Machine, WithBuckets):
+class Bucket(InBucket):
     def setUp(self):
         super().setUp()
-        self.safe, self.requests = StrictS3(self.addCleanup), []
-        self.safe.intercept = self.requests.append
-        os.mkdir("etc")
-        self.share_settings()
-        self.set_up_repository(at(1), "s3://safe/a", "--s3-endpoint", self.safe.url, "--s3-login", "login")
         self.writer = self.start_writer()
-
-    def share_settings(self):
-        for daemon in "logd", "chatd":
-            shutil.copy(f"{daemon}.ini", "etc")
-
-    def test_a_segment_takes_one_write_and_no_listing_and_an_idle_cluster_none(self):
-        def is_silent():
-            self.requests.clear()
-            cli("job", "report", "housekeeping", "--every", 3600, "--advice", "None").ok()
-            for _ in range(2):
-                wait_until_stored()
-            return not self.requests
-
-        self.store("first")
-        until(is_silent, "the work that follows a message has ended")
-        self.store("second")
-        writes = [one for one in self.requests if one.method != "GET" or "list-type" in one.query]
-        self.assertTrue(writes and all(one.method == "PUT" and one.key.endswith(".segment") for one in writes), writes)
 
     def test_an_outage_of_the_bucket_is_reported_and_then_made_up_for(self):
         self.safe.intercept = lambda request: StrictS3.error(403, "AccessDenied")

@@ -372,7 +372,7 @@ static const struct fault_case {
     {1, 1, stop_job, "parley-agent`. If it is no longer needed", "job_overdue", forget_job},
     {1, 1, fail_second_job, "job two failed: line 1; line 2. See", "job_failed", NULL},
     {1, 1, fail_job_and_mail_server, "job one failed", "job_failed", NULL},
-    {1, 1, miss_three_backups_and_restart, "parley-backup.timer", "job_overdue", NULL},
+    {1, 1, miss_three_backups_and_restart, "systemctl status", "job_overdue", NULL},
     {1, 1, skip_first_backup_and_restart, "no verified backup yet", "backup_old", NULL},
     {1, 1, add_ldap_account, "Nothing syncs the LDAP", "ldap_unsynced", deactivate_ldap_account},
     {1, 1, deactivate_webhook_owner, "`Alerts ` is suspended", "bot_suspended",

@@ -1,0 +1,170 @@
+/* admin/backup/continuous/schedule.c -- see schedule.h. */
+#include "admin/backup/continuous/schedule.h"
+
+#include <sys/param.h>
+#include <sys/wait.h>
+
+#include "admin/backup/continuous/spawn.h"
+#include "admin/backup/scheduled.h"
+#include "admin/cluster/conditions.h"
+
+enum {
+    VERIFY_AT_MS = (3 * 60 + 30) * 60 * 1000, /* A daily verification starts at 03:30 UTC. */
+    /* The first retry comes after this fraction of a job's interval. A damaged backup is thus
+     * verified again after the next hourly backup has repaired it. */
+    RETRY_DIVISOR = 24,
+    DOUBLINGS_MAX = 5,
+};
+
+struct round {
+    struct schedule *schedule;
+    const struct cli *cli;
+    const struct continuous_writer *writer;
+    struct task *task;
+};
+
+static bool has_passed(const struct round *round, uint64_t since_ms, int64_t ms)
+{
+    return since_ms == 0 || env_now_ms(round->task->env) - since_ms >= (uint64_t)ms;
+}
+
+static bool may_start(const struct round *round, enum schedule_kind kind, int64_t every_ms)
+{
+    const struct schedule_job *job = &round->schedule->jobs[kind];
+    unsigned doublings = MIN(MAX(job->runs_count, 1) - 1, DOUBLINGS_MAX);
+    int64_t pause_ms = MIN((every_ms << doublings) / RETRY_DIVISOR, every_ms);
+    return job->pid == 0 && (job->runs_count == 0 || has_passed(round, job->started_ms, pause_ms));
+}
+
+static void start(const struct round *round, enum schedule_kind kind,
+                  const struct spawn_request *request)
+{
+    struct schedule_job *job = &round->schedule->jobs[kind];
+    job->started_ms = env_now_ms(round->task->env);
+    job->runs_count++;
+    job->pid = spawn_backup_command(round->cli, request);
+}
+
+static const char *every_option(const struct round *round, int64_t every_ms)
+{
+    return task_format(round->task, "--every=%" PRId64, every_ms / 1000).data;
+}
+
+/* ---- the jobs ---- */
+
+static void start_backup(const struct round *round)
+{
+    struct schedule_job *job = &round->schedule->jobs[JOB_BACKUP];
+    int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_BACKUP);
+    /* While its disks are full, the cluster cannot record a backup, so that is not repeated. */
+    bool is_due = imaxabs(env_wall_ms(round->task->env) - round->writer->backup_ms) >= every_ms &&
+                  has_passed(round, job->succeeded_ms, every_ms);
+    /* Extra backups count as retries, so a writer that never catches up causes only a few. */
+    if (job->succeeded_ms == job->started_ms && has_passed(round, job->started_ms, every_ms))
+        job->runs_count = 0;
+    if ((is_due || round->writer->capture.needs_backup) &&
+        round->schedule->jobs[JOB_FORGET].pid == 0 && may_start(round, JOB_BACKUP, every_ms))
+        start(round, JOB_BACKUP, &(struct spawn_request){.words = {every_option(round, every_ms)}});
+}
+
+/* Nothing can have been revoked without a new segment. Naming the subfolder of that segment saves
+ * most requests to a bucket. */
+static void start_revocations(const struct round *round)
+{
+    struct schedule *schedule = round->schedule;
+    const struct backup_folder *folder = &round->writer->capture.folder;
+    int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_REVOCATIONS);
+    uint32_t id = round->writer->progress.id;
+    if (schedule->jobs[JOB_REVOCATIONS].pid != 0 ||
+        !has_passed(round, schedule->jobs[JOB_REVOCATIONS].started_ms, every_ms))
+        return;
+    if (id == 0 || id == schedule->recorded_id) {
+        if (!has_passed(round, schedule->idle_reported_ms, every_ms)) return;
+        schedule->idle_reported_ms = env_now_ms(round->task->env);
+        conditions_record_scheduled(round->task, REPORT_REVOCATIONS_FAILED,
+                                    (uint64_t)every_ms / 1000);
+        return;
+    }
+    struct folder_options options = {"", "", "", "", "", "", .writes = true};
+    scheduled_options(round->task, folder->path, &options);
+    schedule->started_id = id;
+    start(round, JOB_REVOCATIONS,
+          &(struct spawn_request){
+              .words = {"revocations", folder->path, every_option(round, every_ms),
+                        options.key[0] != '\0' ? "--key" : NULL, options.key},
+              .quiet = true});
+}
+
+static void start_verification(const struct round *round)
+{
+    const struct schedule *schedule = round->schedule;
+    int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_VERIFY), last_ms;
+    int64_t now_ms = env_wall_ms(round->task->env);
+    if (round->writer->backup_ms == 0 || schedule->must_forget ||
+        schedule->jobs[JOB_FORGET].pid != 0 || !may_start(round, JOB_VERIFY, every_ms) ||
+        backup_verified_read(round->task, round->writer->repository, &last_ms) != 0)
+        return;
+    if (last_ms == 0) {
+        (void)!backup_verified_write(round->task, round->writer->repository, now_ms);
+    } else if ((now_ms - VERIFY_AT_MS) / every_ms != (last_ms - VERIFY_AT_MS) / every_ms) {
+        start(
+            round, JOB_VERIFY,
+            &(struct spawn_request){.words = {"verify", "--record", every_option(round, every_ms)},
+                                    .options = scheduled_setting(round->task, "VERIFY_OPTIONS")});
+    }
+}
+
+void schedule_start(struct schedule *schedule, const struct cli *cli,
+                    const struct continuous_writer *writer)
+{
+    const struct round round = {schedule, cli, writer, cli->link->task};
+    if (!writer->is_informed) return;
+    start_backup(&round);
+    start_verification(&round);
+    if (writer->is_writing) start_revocations(&round);
+}
+
+/* ---- ending ---- */
+
+static bool has_just_succeeded(struct schedule_job *job)
+{
+    int status = -1;
+    if (job->pid == 0 || waitpid(job->pid, &status, WNOHANG) == 0) return false;
+    job->pid = 0;
+    if (status == 0) job->succeeded_ms = job->started_ms;
+    return status == 0;
+}
+
+/* If the cluster cannot record this, the pause between runs still applies. */
+static void end_verification(const struct round *round)
+{
+    if (backup_verified_write(round->task, round->writer->repository,
+                              env_wall_ms(round->task->env)) == 0)
+        round->schedule->jobs[JOB_VERIFY].runs_count = 0;
+}
+
+void schedule_poll(struct schedule *schedule, const struct cli *cli,
+                   const struct continuous_writer *writer)
+{
+    const struct round round = {schedule, cli, writer, cli->link->task};
+    struct schedule_job *jobs = schedule->jobs;
+    struct thinning_rules rules;
+    (void)has_just_succeeded(&jobs[JOB_BACKUP]);
+    if (has_just_succeeded(&jobs[JOB_REVOCATIONS])) schedule->recorded_id = schedule->started_id;
+    if (has_just_succeeded(&jobs[JOB_FORGET])) end_verification(&round);
+    schedule->must_forget |= has_just_succeeded(&jobs[JOB_VERIFY]);
+    /* `forget` would skip the folder that a backup is writing to. */
+    if (!schedule->must_forget || jobs[JOB_BACKUP].pid != 0) return;
+    schedule->must_forget = false;
+    if (scheduled_rules(round.task, &rules) && !thinning_has_rules(&rules))
+        end_verification(&round);
+    else
+        start(&round, JOB_FORGET, &(struct spawn_request){.words = {"forget"}});
+}
+
+bool schedule_is_busy(const struct schedule *schedule)
+{
+    const struct schedule_job *jobs = schedule->jobs;
+    return jobs[JOB_BACKUP].pid != 0 || jobs[JOB_VERIFY].pid != 0 || jobs[JOB_FORGET].pid != 0 ||
+           schedule->must_forget;
+}
