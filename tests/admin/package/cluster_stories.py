@@ -8,8 +8,8 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from internet import (ACME, HOST, HOSTS, INSTALL, TOP, WORK, Browser, assert_nothing_failed, boot, expect, log_in,
-                      serial, setup, start_pebble, step, trust_pebble)
+from internet import (ACME, HOST, HOSTS, INSTALL, TOP, WORK, Browser, assert_backup_units, assert_nothing_failed, boot,
+                      expect, log_in, serial, setup, start_pebble, step, trust_pebble)
 from machines import GATEWAY, set_hosts, sh, until
 
 FLOATING = "192.0.2.50"
@@ -204,6 +204,7 @@ def three_machines():
     writer.check()
     for machine in new, *machines:
         machine.run("systemctl start parley-backup parley-backup-verify; systemctl start parley-backup-revocations")
+        assert_backup_units(machine)
         assert_nothing_failed(machine)
 
 
@@ -221,14 +222,24 @@ def set_up_with_0_4(machines):
 
 
 def check_backup_failover(machines, writer):
+    """This destroys a machine, and removes it from `machines`."""
     step("backups to a bucket have one writer, and continue without it")
-    log = "journalctl -u parley-backup-revocations"
-    for machine in machines[1:]:
-        until(lambda: "Machine 1 makes the backups" in machine.run(log))
-    writer.survives("the first machine is destroyed", machines[0].cut_power)
-    until(lambda: re.search("Machine [23] makes the backups", machines[1].run(log) + machines[2].run(log)), 240)
-    idle = machines[1] if "Machine 3 makes" in machines[1].run(log) else machines[2]
-    idle.run("systemctl start parley-backup")
+    for machine in machines:
+        assert_backup_units(machine)
+        expect(machine.run("cat /etc/parley/backup.env"), "PARLEY_BACKUP_KEEP=--keep-months 2\n")
+
+    def last_takeover(machine):
+        found = re.findall(r"^(\S+) .* continuing backup .* in s3:", machine.run(
+            "journalctl --output=short-unix -u parley-backup-continuous"), re.MULTILINE)
+        return float(found[-1]) if found else 0
+
+    until(lambda: any(map(last_takeover, machines)))
+    lost, since = max(machines, key=last_takeover), time.time()
+    machines.remove(lost)
+    writer.survives(f"{lost.name}, which writes them, is destroyed", lost.cut_power)
+    until(lambda: max(map(last_takeover, machines)) > since)
+    idle = min(machines, key=last_takeover)
+    idle.run("systemctl start parley-backup parley-backup-verify")
     expect(idle.run("journalctl -u parley-backup"), "contains every write")
     writer.stop()
     # The rebuild shows that the continuous backup has the messages after that.
@@ -251,6 +262,7 @@ def check_rebuild(old, key, writer):
     writer.check()
     for machine in machines:
         expect(machine.run("curl -ksI https://127.0.0.1/frame.html"), "intranet.example.org")
+        assert_backup_units(machine)
     print(machines[2].run("parley status"))
 
 
@@ -270,6 +282,7 @@ def adoption():
     first.run("systemctl start parley-renew parley-backup")
     expect(setup(first), "run `parley cluster upgrade`")
     assert first.show("parley-agent", "ActiveState") == "inactive"
+    assert_backup_units(first, timers=True)
 
     step("parley-server adopts the other two")
     first.run("parley cluster upgrade")
@@ -279,4 +292,4 @@ def adoption():
     set_hosts(WORK, {**HOSTS, HOST: FLOATING})
     key = first.run("cat /etc/parley/backup.key").strip()
     check_backup_failover(machines, writer)
-    check_rebuild(machines[1:], key, writer)
+    check_rebuild(machines, key, writer)

@@ -47,6 +47,16 @@ def assert_nothing_failed(machine):
     assert not failed.strip(), failed
 
 
+def assert_backup_units(machine, *, timers=False):
+    """Either the three timers or the continuous backup must be enabled and running, and not both."""
+    wanted = ([f"parley-backup{job}.timer" for job in ("-revocations", "-verify", "")] if timers else
+              ["parley-backup-continuous.service"])
+    enabled = machine.run("systemctl list-unit-files --no-legend --state=enabled 'parley-backup*'")
+    assert sorted(line.split()[0] for line in enabled.splitlines()) == wanted, enabled
+    until(lambda: all(machine.show(unit, "ActiveState") == "active" for unit in wanted))
+    assert bool(machine.run("systemctl list-units --no-legend --state=active 'parley-backup*.timer'")) == timers
+
+
 def start_pebble(days=90):
     """Return a TLS context that trusts the certificates that pebble issues."""
     sh(f"cd {WORK} && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -keyout pebble.key -out pebble.crt "

@@ -27,7 +27,7 @@ class Machine:
     def __init__(self, number):
         self.name, self.address = f"machine{number}", f"192.0.2.{number}"
         self.root = WORK / self.name
-        sh(f"""set -e; mkdir {self.root}; cd {self.root}; mkdir -p etc var/backups var/lib/units var/home
+        sh(f"""set -e; mkdir {self.root}; cd {self.root}; mkdir -p etc var/backups var/lib/units var/home var/tmp
             cp -a /etc/hosts /etc/ssl /etc/alternatives /etc/ld.so.cache etc; printf %032x {number} >etc/machine-id
             printf 'root:x:0:0::/var/home:\nparley:x:900:900::/:\n' >etc/passwd
             printf 'root:x:0:\nparley:x:900:\n' >etc/group
@@ -72,6 +72,11 @@ class Machine:
         """Ending the agent's wait makes it start its next round early."""
         return self.run("pkill --older 3 -f '^parley vault list --key' || true; ls /var/lib/units") == ""
 
+    def wait_for_backups(self, folder="/var/backups/parley"):
+        """The continuous backup must do all the work, without the timers."""
+        until(lambda: any(self.root.glob(f"{folder[1:]}/*/continuous")))
+        assert self.run("cd /var/lib/units; echo parley-backup*") == "parley-backup-continuous\n"
+
     def embeds(self, origin):
         return origin in self.run("curl -ksI https://127.0.0.1/frame.html", None)
 
@@ -86,7 +91,8 @@ def check_test_restore(production, spare):
     step("a spare server restores a backup without taking its settings, and then joins")
     sh(f"cp -a {production.root}/etc/parley/backup.key {spare.root}/etc/parley")
     sh(f"cp -a {production.root}/var/backups/parley {spare.root}/var/home")
-    spare.run(f"""parley-server setup {HOST}; systemctl stop chatd logd; rm -r /var/lib/parley/* /var/backups/parley/*
+    spare.run(f"""parley-server setup {HOST}; systemctl stop parley-backup-continuous chatd logd
+        rm -r /var/lib/parley/* /var/backups/parley/*
         parley-server setup --restore parley""")
     expect(spare.run("parley bot list"), "Survivor")
     assert "a.example.org" not in spare.run("parley config get")
@@ -111,6 +117,7 @@ def form_cluster():
     for machine in machines:
         until(lambda: machine.embeds("a.example.org"))
         until(lambda: machine.run("grep ^nodes /etc/parley/chatd.ini").count(":7001") == 3)
+        machine.wait_for_backups()
     for secret in "ca/ca.key", "operator.pem", "backup.key", "config.key":
         expect(third.run(f"setpriv --reuid parley --regid parley --clear-groups cat /etc/parley/{secret}", 1), "denied")
     return machines
@@ -119,15 +126,16 @@ def form_cluster():
 def check_agent(first, second, third):
     step("the agent renews certificates, shares the options of setup, and reports what it cannot fix")
     # The lock keeps the agent from finding only some of these changes.
-    third.run("""exec 9>/var/lib/parley-server/lock; flock 9; cd /etc/parley; systemctl stop parley-backup.timer
+    third.run("""exec 9>/var/lib/parley-server/lock; flock 9; cd /etc/parley
+        systemctl stop parley-backup-continuous
         faketime -f +30d parley cert new node3 --role node --node 3 --dir ca; cat ca/node3.pem >node3.pem
         openssl x509 -in ca.pem -signkey ca/ca.key -days 100 -out ca/ca.pem; cat ca/ca.pem >ca.pem""")
     second.run("echo 'PARLEY_BACKUP_KEEP=--keep-last 9' >>/etc/parley/backup.env; parley-server setup")
-    until(lambda: "systemctl start parley-backup.timer" in first.run("parley status", None))
+    until(lambda: "systemctl start parley-backup-continuous" in first.run("parley status", None))
     until(lambda: "--keep-last 9" in third.run("cat /etc/parley/backup.env"))
     expect(third.run("parley cert show /etc/parley/ca.pem; parley cert show /etc/parley/node3.pem"),
            "3650 days", "397 days")
-    third.run("systemctl restart logd parley-backup.timer")
+    third.run("systemctl restart logd parley-backup-continuous")
     wait_until_healthy(first, 3)
 
     step("another machine's backups to the same path do not make this one's full")
@@ -137,6 +145,14 @@ def check_agent(first, second, third):
     for machine in first, third:
         expect(machine.run("cd /var/backups; mv parley unmounted; parley backup", 1), "repository in", "is gone")
         machine.run("cd /var/backups; mv -T unmounted parley; parley backup")
+
+    step("every machine makes a new local folder its own repository")
+    first.run("parley-server setup --backup-dir /var/backups/new")
+    for machine in first, second, third:
+        machine.wait_for_backups("/var/backups/new")
+    first.run("parley-server setup --backup-dir /var/backups/parley")
+    for machine in second, third:
+        until(lambda: "backup-dir = /var/backups/parley" in machine.run("cat /etc/parley/server.ini"))
 
 
 def check_replacement(first, second, third):
@@ -152,6 +168,7 @@ def check_replacement(first, second, third):
     join(new, token, "--replace 1")
     wait_until_healthy(new, 3)
     assert new.embeds("b.example.org")
+    new.wait_for_backups()
     first.boot()
     until(first.has_retired)
 
@@ -194,6 +211,8 @@ def check_rebuilds(survivor, others):
     wait_until_healthy(new, 3)
     expect(others[0].run("parley bot list"), "Survivor")
     assert all(machine.embeds("b.example.org") for machine in (new, *others))
+    for machine in new, *others:
+        machine.wait_for_backups()
     return new
 
 
@@ -213,9 +232,12 @@ def check_adoption(foreign):
     output = first.run(f"parley-server setup {HOST} --adopt parley-setup")
     expect(machines[1].run(f"parley-server setup {HOST} --adopt .", 1), "already manages")
     machines[1].run("echo 'allow-network = 10.0.0.0/8' >>/etc/parley/chatd.ini")
+    machines[1].run("systemctl enable --now parley-backup{,-verify,-revocations}.timer")
     tokens = tokens_in(output)
     expect(machines[1].run(f"parley-server join {tokens[0]}"), "keeps its own `allow-network`")
     join(machines[2], tokens[1])
+    for machine in machines:
+        machine.wait_for_backups()
     assert "allow-network" not in first.run("parley config get")
     assert [machine.run("systemctl show logd chatd") for machine in machines] == pids
     expect(machines[2].run("! grep ^limit-members /etc/parley/chatd.ini && parley config get limit-members"), "7")

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from kit import BUILD, WORK, StrictS3, helper, main
+from kit import BUILD, WORK, StrictS3, at, helper, main
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "admin/package/server"))
 os.environ["PATH"] = f"{BUILD}:{os.environ['PATH']}"
@@ -184,15 +184,6 @@ class Server(unittest.TestCase):
         for host, replace in ("a", None), ("e", None), ("e", 1), ("e", 0), ("e", 9), ("d", 2):
             self.assertRaises(server.Failure, server.choose_number, members, damaged, f"{host}:7001", replace)
 
-    def test_a_bucket_changes_its_writer_only_if_that_is_down_or_an_operator_asks(self):
-        server = self.server
-        server.HANDOVER_SECONDS = 0
-        for up, forced, writer in ({1, 2}, False, 2), ({1, 3}, False, 1), ({3}, False, 2), ({1, 2}, True, 1):
-            duty = {"writer": 2}
-            cluster = mock.Mock(get=lambda _: duty, update=lambda _, edit: edit(duty) or duty,
-                                status=lambda: server.Status("", 13, {1: "", 2: "", 3: ""}, up))
-            self.assertEqual((server.claim_backups(cluster, forced=forced), duty["writer"]), (writer, writer))
-
     def test_shared_files_replace_neither_local_edits_nor_the_only_copy_of_a_key(self):
         server, files = self.server, {"backup.key": "a" * 64, "backup.login": "", "backup.env": "TZ=1\n"}
         self.assertEqual(server.install_files({"files": files}), [])
@@ -331,23 +322,72 @@ class Server(unittest.TestCase):
         self.server.expire_tokens(cluster, self.server.Status("", 13, {}, set(), 1000))
         self.assertEqual(list(machines["tokens"]), ["valid"])
 
-    def test_a_missing_network_mount_gets_no_backups(self):
-        server = self.server
-        server.is_clustered, server.shares_destination = lambda: True, lambda: False
-        server.BACKUP_SETTINGS.write_text("PARLEY_BACKUP_DIR=/nas\n")
-        server.check_backup_duty(None)
-        server.save({"backup-mount": "/nas"})
-        self.assertRaisesRegex(SystemExit, "255", server.check_backup_duty, None)
+    def fake_units(self, *enabled):
+        """Return the set of enabled units. `parley` stays real, and uses this machine's settings."""
+        server, real, units = self.server, self.server.attempt, set(enabled)
 
-    def test_a_rebuild_starts_no_repository_beneath_a_missing_mount(self):
+        def systemctl(verb, *words):
+            {"enable": units.update, "disable": units.difference_update}.get(verb, len)(set(words) - {"--now"})
+
+        server.systemctl.side_effect = systemctl
+        server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)
+        (server.ETC / "parley.ini").write_text(f"[parley]\nnodes = {at(1)}\n")
+        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=str(server.ETC / "parley.ini")))
+        return units
+
+    def configure_backups(self, folder, **more):
+        options = {"backup_dir": str(folder), "s3_endpoint": None, "s3_region": None, "s3_login": None, **more}
+        self.server.configure_backups(argparse.Namespace(**options))
+
+    def test_timers_run_only_while_the_folder_is_not_a_repository(self):
+        server, units, folder = self.server, self.fake_units(), self.work / "backups"
+        self.configure_backups(folder)
+        self.assertFalse(server.start_backups(as_repository=False))
+        self.assertEqual(units, set(server.BACKUP_TIMERS))
+        for schedule in lambda: server.start_backups(as_repository=True), lambda: server.follow_backups(take_over=True):
+            helper("backup", folder, "--key", server.BACKUP_KEY)  # Without --monthly, this makes `init` fail.
+            schedule()
+            self.assertEqual(units, set(server.BACKUP_UNITS))
+            shutil.rmtree(folder)
+            schedule()
+            self.assertEqual(units, {server.CONTINUOUS_UNIT})
+            self.assertTrue((folder / "repository").exists())
+            self.configure_backups(folder := self.work / "second")
+
+    def test_a_new_bucket_gets_a_retention_rule(self):
+        server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
+        units = self.fake_units(*server.BACKUP_TIMERS)
+        login.write_text("parley:a-secret-word\n")
+        self.configure_backups("s3://safe/new", s3_endpoint=store.url, s3_login=str(login))
+        self.assertTrue(server.start_backups(as_repository=True))
+        self.assertEqual((units, server.backup_setting("KEEP")), ({server.CONTINUOUS_UNIT}, "--keep-months 2"))
+        server.check_shareable({"files": {"backup.env": server.content(server.BACKUP_SETTINGS)}})
+
+    def test_a_missing_mount_gets_no_repository_and_no_backup_but_the_service_waits_for_it(self):
+        server, units, folder = self.server, self.fake_units(), self.work / "nas"
+        self.configure_backups(folder)
+        server.save({"backup-mount": str(folder), "rebuilding": "yes"})
+        server.shares_destination = lambda: False
+        self.assertRaisesRegex(server.Failure, "is not mounted", server.start_backups, as_repository=True)
+        self.assertEqual(units, {server.CONTINUOUS_UNIT})
+        units.clear()
+        server.follow_backups(take_over=True)
+        self.assertEqual((units, os.listdir(folder)), ({server.CONTINUOUS_UNIT}, []))
+        self.assertNotIn("start", [call.args[0] for call in server.systemctl.call_args_list])
+        server.shares_destination = lambda: True
+        self.assertTrue(server.start_backups(as_repository=True))
+
+    def test_the_agent_reports_only_the_backup_units_that_should_run(self):
         server = self.server
-        server.BACKUP_SETTINGS.write_text(f"PARLEY_BACKUP_DIR={self.work}\n")
-        server.save({"backup-mount": str(self.work), "rebuilding": "yes"})
-        server.run = mock.Mock()
-        for file_system in "ext4", "nfs4":
-            server.attempt = mock.Mock(return_value=mock.Mock(returncode=0, stdout=file_system, stderr=""))
-            server.start_backups(as_repository=True)
-            self.assertEqual("init" in server.attempt.call_args.args, file_system == "nfs4")
+        states = {"parley-renew.timer": "active", "parley-backup": "failed", server.CONTINUOUS_UNIT: "activating"}
+        for timers, result, wanted in (([], "success", []), ([], "exit-code", [server.CONTINUOUS_UNIT]),
+                                       (["parley-backup.timer"], "success", ["parley-backup.timer", "parley-backup"])):
+            server.is_enabled = timers.__contains__
+            server.attempt = lambda _, verb, *units: mock.Mock(stdout=f"Result={result}" if verb == "show" else
+                                                               " ".join(states.get(unit, "inactive") for unit in units))
+            agent = server.Agent()
+            agent.check_units()
+            self.assertEqual([problem.split()[0] for problem in agent.problems], wanted)
 
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt

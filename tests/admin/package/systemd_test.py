@@ -27,8 +27,8 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from cluster_stories import adoption, three_machines  # noqa: E402
 from internet import (ACME, DEBIAN, HOST, HOSTS, INSTALL, MACHINES, THREE_PACKAGES, TOP, WORK, Browser,  # noqa: E402
-                      QuietHandler, assert_nothing_failed, boot, expect, log_in, serial, setup, start_pebble, step,
-                      trust_pebble)
+                      QuietHandler, assert_backup_units, assert_nothing_failed, boot, expect, log_in, serial, setup,
+                      start_pebble, step, trust_pebble)
 from machines import GATEWAY, create_network, own_cgroup, set_hosts, sh, until  # noqa: E402
 
 IDLE_BYTES_MAX = 60_000_000
@@ -251,6 +251,7 @@ def check_restore(old, trust, chat, sent):
     machine.run(f"test ! -e /var/lib/parley-server; {INSTALL} /debs/new/*.deb")
     setup(machine)
     assert Browser(trust, log_in(trust, "login")).texts(chat) == sent
+    assert_backup_units(machine)
     check_backup_folder(machine)
     machine.shut_down()
 
@@ -286,8 +287,9 @@ def one_machine():
     step("everything starts again after a reboot")
     machine.shut_down()
     machine.boot()
-    for unit in "logd", "chatd", "parley-renew.timer", "parley-backup.timer", "parley-backup-verify.timer":
+    for unit in "logd", "chatd", "parley-renew.timer":
         assert machine.show(unit, "ActiveState") == "active", unit
+    assert_backup_units(machine)
     check_memory(machine, "after a reboot")
     assert_nothing_failed(machine)
     sent = check_growth(machine, trust, cookie, chat)

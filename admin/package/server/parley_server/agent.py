@@ -13,8 +13,7 @@ import sys
 import time
 from collections.abc import Iterator
 
-from .backup_duty import BACKUP_SERVICES, yield_backups
-from .backups import BACKUP_UNITS
+from .backups import BACKUP_TIMERS, CONTINUOUS_UNIT, backup_setting, follow_backups
 from .certificates import renew_internal_certificates
 from .challenges import serve_challenges
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
@@ -25,9 +24,9 @@ from .join import MACHINES_MAX
 from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
                       list_at_floating_address, record_address, stop_machine)
 from .network import probe_port
-from .paths import BACKUP_LOGIN
+from .paths import BACKUP_LOGIN, BACKUP_SETTINGS
 from .sharing import apply_settings, install_options
-from .system import Failure, attempt, machine_lock, reload_if_pending, systemctl, wait_until
+from .system import Failure, attempt, is_enabled, machine_lock, reload_if_pending, systemctl, wait_until
 from .tokens import expire_tokens
 
 REPORT_SECONDS = 60
@@ -88,10 +87,14 @@ class Agent:
             raise Failure("its setup is unfinished; run `parley-server setup` there again")
         with self.step():
             hold_floating_address(server["floating-address"])
-        for path in install_options(self.cluster, server):
+        edited = install_options(self.cluster, server)
+        for path in edited:
             if len(status.nodes) > 1 and path != BACKUP_LOGIN:  # Another program may renew temporary credentials.
                 self.problems.append(f"its {path} differs from the other machines'; run `parley-server setup` there "
                                      "to share it, or move it away to get theirs")
+        if BACKUP_SETTINGS not in edited and backup_setting("DIR") != saved("backup-dir"):
+            with self.step():
+                follow_backups(take_over=False)
         # Every machine also has a timer for this, in case the first one cannot reach the certificate authority.
         if (manages_https() and own_number() == min(status.up, default=0) and time.monotonic() > self.next_renewal
                 and is_due(server["host"])):
@@ -99,11 +102,14 @@ class Agent:
             systemctl("start", "--no-block", "parley-renew")
 
     def check_units(self) -> None:
-        running = ["parley-renew.timer", *BACKUP_UNITS, *([ADDRESS_UNIT] if saved("floating-address") else [])]
-        units = [*running, "parley-renew", *BACKUP_SERVICES]
+        timers = ["parley-renew.timer", *filter(is_enabled, BACKUP_TIMERS)]
+        running = [*timers, CONTINUOUS_UNIT, *([ADDRESS_UNIT] if saved("floating-address") else [])]
+        units = [*running, *(timer.removesuffix(".timer") for timer in timers)]
         for unit, state in zip(units, attempt("systemctl", "is-active", *units).stdout.split()):
             if state == "failed":
                 self.problems.append(f"{unit} failed; see `journalctl -u {unit}` there")
+            elif state == "activating" and "=success" in attempt("systemctl", "show", "-pResult", unit).stdout:
+                continue  # The continuous backup restarts when backup.env changes.
             elif state != "active" and unit in running:
                 self.problems.append(f"{unit} is not running; run `systemctl start {unit}` there")
         floating = saved("floating-address")
@@ -129,13 +135,10 @@ class Agent:
     def round(self, documents: Document) -> bool:
         """Return False if another command is changing this machine, so that the round must be repeated soon."""
         earlier, self.problems = self.problems, []
-        # Other machines wait for these two steps, so they do not need the lock.
+        # Other machines wait for this step, so it does not need the lock.
         with self.step():
             names = [name for name in documents if name.startswith("challenge/")][:MACHINES_MAX]
             serve_challenges(list(filter(None, map(self.cluster.get, names))))
-        with self.step():
-            if "backups" in documents:
-                yield_backups(self.cluster)
         complete = True
         try:
             with machine_lock(wait=False):

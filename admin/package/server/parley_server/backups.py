@@ -1,16 +1,21 @@
-"""Configures and schedules the backups."""
+"""Configures and schedules the backups.
+
+From cluster level 13, every machine runs the continuous backup, which does all the work for a repository. The timers
+run only for a folder that could not become one. The continuous backup then keeps warning the administrators.
+"""
 import argparse
 import re
 import secrets
 from pathlib import Path
 
-from .files import change, daemon_settings, read, saved, values, write
+from .files import change, daemon_settings, old_name, read, save, saved, values, write
 from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, DEFAULT_BACKUPS, ETC
-from .system import attempt, run, show, systemctl
+from .system import Failure, attempt, run, show, systemctl
 
-BACKUP_TIMERS = ["parley-backup.timer", "parley-backup-revocations.timer", "parley-backup-verify.timer"]
+BACKUP_SERVICES = ["parley-backup", "parley-backup-revocations", "parley-backup-verify"]
+BACKUP_TIMERS = [f"{service}.timer" for service in BACKUP_SERVICES]
 CONTINUOUS_UNIT = "parley-backup-continuous"
-BACKUP_UNITS = [*BACKUP_TIMERS, CONTINUOUS_UNIT]  # These run on every machine.
+BACKUP_UNITS = [*BACKUP_TIMERS, CONTINUOUS_UNIT]
 LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs"}
 S3_OPTIONS = ["--s3-endpoint", "--s3-region", "--s3-login", "--outbound-proxy", "--outbound-proxy-login"]
 # A pattern for the names of settings that hold a path. data-key is left out, because it belongs on another disk.
@@ -29,6 +34,10 @@ def shares_destination() -> bool:
     folder = backup_setting("DIR")
     return is_bucket(folder) or not set(attempt("findmnt", "--noheadings", "--output=FSTYPE", "--target",
                                                 folder).stdout.split()[-1:]) <= LOCAL_FILE_SYSTEMS
+
+
+def lacks_mount() -> bool:
+    return saved("backup-mount") == backup_setting("DIR") and not shares_destination()
 
 
 def without(words: list[str], *names: str) -> list[str]:
@@ -83,27 +92,72 @@ def warn_of_files_without_backup() -> None:
             print(f"Warning: {settings} names {path}, but backups include only {ETC}. {advice}")
 
 
-def init_repository(*, take_over: bool) -> None:
-    """A folder that cannot become a repository may still take backups, so the next backup decides."""
-    if saved("backup-mount") == backup_setting("DIR") and not shares_destination():
-        print(f"Warning: {backup_setting('DIR')} should be a network mount, but is not mounted.")
+def set_local_backups_aside() -> None:
+    """They belong to the cluster that this machine leaves, and need its key."""
+    if not BACKUP_SETTINGS.exists() or not backup_setting("DIR").startswith("/") or shares_destination():
         return
+    folder = Path(backup_setting("DIR"))
+    target = old_name(folder / "parley")
+    for path in [*folder.glob("[0-9][0-9][0-9][0-9]-[01][0-9]*"), *folder.glob("objects-*"),
+                 *folder.glob("repository")]:
+        target.mkdir(mode=0o700, exist_ok=True)
+        path.rename(target / path.name)
+    if target.exists():
+        print(f"Moved this machine's backups to {target}.")
+
+
+def init_repository(*, take_over: bool) -> bool:
+    """Return whether the folder is now a repository. If it is not, it may still take backups."""
     done = attempt("parley", "backup", "init", *(["--take-over"] if take_over else []))
     if done.returncode != 0:
-        print(f"Warning: `parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}")
+        print(f"Warning: `parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}\n"
+              "Timers make hourly backups instead. Fix the cause, and run `parley-server setup` on this machine.")
     else:
         print(done.stderr, end="")
+    return done.returncode == 0
 
 
-def start_backups(*, as_repository: bool) -> None:
-    # The timers' jobs take the same lock as the backup.
+def enable_backups(*, continuous: bool, timers: bool) -> None:
+    wanted = [*(BACKUP_TIMERS if timers else []), *([CONTINUOUS_UNIT] if continuous else [])]
+    systemctl("enable", "--now", *wanted)
+    if unwanted := [unit for unit in BACKUP_UNITS if unit not in wanted]:
+        systemctl("disable", "--now", *unwanted)
+    if not timers:  # No later run would clear a failure.
+        attempt("systemctl", "reset-failed", *BACKUP_SERVICES)
+
+
+def start_backups(*, as_repository: bool) -> bool:
+    """Make a backup for `setup`, and schedule the next ones even if that fails. Return whether they are continuous."""
     run("systemctl", "stop", *BACKUP_UNITS, "parley-backup-revocations", "parley-backup-verify")
+    timers = not as_repository
     try:
-        if as_repository:
-            init_repository(take_over=bool(saved("rebuilding")))
+        if lacks_mount():
+            raise Failure(f"{backup_setting('DIR')} should be a network mount, but is not mounted. Mount it, or pass "
+                          "--backup-dir to use a local folder.")
+        timers = timers or not init_repository(take_over=bool(saved("rebuilding")))
         systemctl("start", "parley-backup")
     finally:
-        systemctl("enable", "--now", *(BACKUP_UNITS if as_repository else BACKUP_TIMERS))
+        enable_backups(continuous=as_repository, timers=timers)
+    return not timers
+
+
+def follow_backups(*, take_over: bool) -> None:
+    """Schedule the backups to the folder that `setup` chose on another machine.
+
+    That machine has prepared a shared folder, and runs the timers if they are needed. A local one is prepared here.
+    """
+    folder = backup_setting("DIR")
+    if folder.startswith("/"):
+        Path(folder).mkdir(mode=0o700, parents=True, exist_ok=True)
+    timers = False
+    if lacks_mount():
+        print(f"Warning: {folder} should be a network mount. This machine makes no backups until it is mounted.")
+    elif not shares_destination():
+        timers = not init_repository(take_over=take_over)
+    enable_backups(continuous=True, timers=timers)
+    if timers:
+        systemctl("start", "--no-block", "parley-backup")
+    save({"backup-dir": folder})
 
 
 def prune(options: argparse.Namespace) -> None:

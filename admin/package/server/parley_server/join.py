@@ -11,8 +11,7 @@ import shutil
 import time
 from pathlib import Path
 
-from .backup_duty import set_local_backups_aside
-from .backups import init_repository, shares_destination
+from .backups import follow_backups, set_local_backups_aside
 from .certificates import issue, public_key, renew_internal_certificates
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import (change, content, old_name, own_number, save, saved, scratch_folder, set_aside, value, write,
@@ -232,9 +231,7 @@ def finish_joining() -> None:
     joined = add_node(cluster)
     nodes = cluster.status().nodes
     set_nodes(nodes.values())
-    if not shares_destination():
-        init_repository(take_over=True)
-        systemctl("start", "--no-block", "parley-backup")
+    follow_backups(take_over=True)
     save({"joining": ""})
     if value(ETC / "chatd.ini", "tls-cert") == str(WEB_CERTIFICATE):
         wait_for_https()

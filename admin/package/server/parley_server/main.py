@@ -7,7 +7,6 @@ from pathlib import Path
 
 from .agent import run_agent
 from .arguments import backup_folder, floating_address, host_name, machine_address, machine_count, single_word
-from .backup_duty import check_backup_duty
 from .backups import prune
 from .challenges import share_challenge
 from .grow import grow
@@ -85,13 +84,12 @@ def parse_arguments() -> argparse.Namespace:
     command.set_defaults(run=renew)
     command.add_argument("--force", action="store_true", help="Get a new HTTPS certificate and key even if not due")
 
-    commands.add_parser("prune", help="Delete old months of backups; runs after each nightly verification"
+    commands.add_parser("prune", help="Delete old months of backups; parley-backup-verify.service runs this"
                         ).set_defaults(run=prune)
     commands.add_parser("agent", help="Keep this machine's settings and certificates current; a service runs this"
                         ).set_defaults(run=run_agent, locked=False)
-    # certbot and systemd run these while another command holds the lock.
+    # certbot runs this while another command holds the lock.
     commands.add_parser("share-challenge").set_defaults(run=share_challenge, locked=False)
-    commands.add_parser("check-backup-duty").set_defaults(run=check_backup_duty, locked=False)
     return parser.parse_args(sys.argv[1:] or ["--help"])
 
 

@@ -6,8 +6,7 @@ import contextlib
 import secrets
 import time
 
-from .backup_duty import BACKUP_SERVICES
-from .backups import BACKUP_UNITS
+from .backups import BACKUP_SERVICES, BACKUP_UNITS
 from .cluster import Cluster, Document, Status
 from .files import own_client, own_number, save, saved, scratch_folder, write
 from .floating import hold_floating_address
@@ -16,8 +15,8 @@ from .paths import CONFIG_KEY
 from .system import Failure, run, systemctl
 
 AGENT_UNIT = "parley-agent"
-MACHINE_UNITS = ["parley-renew.timer", *BACKUP_UNITS, "chatd", "logd", AGENT_UNIT]
-PERMANENT_DOCUMENTS = ["settings", "server", "machines", "backups"]
+MACHINE_UNITS = ["parley-renew.timer", "chatd", "logd", AGENT_UNIT]
+PERMANENT_DOCUMENTS = ["settings", "server", "machines"]
 
 
 def require_member() -> None:
@@ -137,5 +136,5 @@ def stop_machine() -> None:
     """Stop all services, and keep them from starting at the next boot. The agent may call this, so it goes last."""
     hold_floating_address("")
     run("systemctl", "stop", *BACKUP_UNITS, *BACKUP_SERVICES)
-    for unit in MACHINE_UNITS:
+    for unit in *BACKUP_UNITS, *MACHINE_UNITS:
         systemctl("disable", "--now", unit)

@@ -6,8 +6,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from .backup_duty import BACKUP_SERVICES
-from .backups import BACKUP_UNITS, backup_setting, bucket_options, is_bucket, without
+from .backups import BACKUP_SERVICES, BACKUP_UNITS, backup_setting, bucket_options, is_bucket, without
 from .certificates import certificates_of, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, set_nodes
 from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
@@ -17,7 +16,7 @@ from .network import is_own_address, probe_port, without_port
 from .node import has_data, has_grown, set_identity
 from .paths import (AUTHORITY, BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, DATA, DEFAULT_BACKUPS, ETC, KEEPALIVED,
                     SETTINGS, STATE, TRUSTED)
-from .system import Failure, attempt, run, show, systemctl
+from .system import Failure, attempt, is_enabled, run, show, systemctl
 
 
 def restore_key(options: argparse.Namespace, scratch: Path) -> Path:
@@ -138,7 +137,7 @@ def undo_recovery() -> None:
     set_nodes(saved("old-nodes").split(","))
     save({name: "" for name in ("rebuilding", "recovering-from", "moving-data", "old-nodes")})
     shutil.rmtree(old)
-    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *BACKUP_UNITS)
+    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *filter(is_enabled, BACKUP_UNITS))
     print(f"The recovery could not start, so the data is back in {DATA}.")
 
 

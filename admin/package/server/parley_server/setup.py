@@ -165,9 +165,8 @@ def setup(options: argparse.Namespace) -> None:
     host = options.host or saved("host")
     systemctl("enable", "--now", "chatd")
     print("Parley is running.")
-    start_backups(as_repository=status.level >= LEVEL_VAULT)
+    pace = "continuously" if start_backups(as_repository=status.level >= LEVEL_VAULT) else "every hour"
     backups = backup_setting("DIR")
-    pace = "continuously" if status.level >= LEVEL_VAULT else "every hour"
     print(f"Backups go to {backups} {pace}, and are verified every night.")
     start_https(options, host)
     save({"rebuilding": ""})

@@ -80,9 +80,6 @@ def install_files(server: Document) -> list[Path]:
                 write_content(old_name(path), own)
             write_content(path, stored)
         save({f"digest-of-{path.name}": digest(stored)})
-    if backup_setting("DIR").startswith("/") and backup_setting("DIR") != saved("backup-dir"):
-        Path(backup_setting("DIR")).mkdir(mode=0o700, parents=True, exist_ok=True)
-        save({"backup-dir": backup_setting("DIR")})
     return edited
 
 

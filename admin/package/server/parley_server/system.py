@@ -49,13 +49,17 @@ def reload_if_pending() -> None:
         for unit in "logd", "chatd":
             systemctl("try-reload-or-restart", unit)
             # With an expired certificate, a daemon refuses to start, and systemd does not try again.
-            if all(attempt("systemctl", test, unit).returncode == 0 for test in ("is-failed", "is-enabled")):
+            if attempt("systemctl", "is-failed", unit).returncode == 0 and is_enabled(unit):
                 attempt("systemctl", "start", "--no-block", unit)
         RELOAD_PENDING.unlink()
 
 
 def is_active(unit: str) -> bool:
     return attempt("systemctl", "is-active", unit).returncode == 0
+
+
+def is_enabled(unit: str) -> bool:
+    return attempt("systemctl", "is-enabled", unit).returncode == 0
 
 
 @contextlib.contextmanager
