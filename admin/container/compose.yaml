@@ -110,13 +110,16 @@ services:
     secrets: [ca.pem, operator.pem]
     volumes: ["admin:/var/lib/parley", "./secrets/keys:/run/keys"]
 
-  # Backs up every hour. Copy its volume to another machine, or replace the folder with s3://BUCKET/NAME.
+  # Backs up continuously. Copy its volume to another machine, or replace the folder with s3://BUCKET/NAME.
   backup:
     <<: *common
-    command: [backups, /var/backups/parley, --key, /run/secrets/backup.key]
-    environment: *operator-environment
+    command: [backup-continuous, /var/backups/parley, --key, /run/secrets/backup.key]
+    environment:
+      <<: *operator-environment
+      PARLEY_CONFIG: /tmp/parley.ini
     secrets: [ca.pem, operator.pem, backup.key]
-    volumes: ["backups:/var/backups/parley"]
+    # Temporary files can be too large for /tmp, which is in memory.
+    volumes: ["backups:/var/backups/parley", "backup-tmp:/var/tmp"]
 
   # Builds the image and fills the folder `secrets`. `docker compose up` does not start it.
   secrets:
@@ -147,3 +150,4 @@ volumes:
   chatd-2:
   admin:
   backups:
+  backup-tmp:

@@ -1,4 +1,4 @@
-# Backs up every hour. To keep the backups outside this Kubernetes cluster, replace the folder with
+# Backs up continuously. To keep the backups outside this Kubernetes cluster, replace the folder with
 # s3://BUCKET/NAME. See admin/docs/containers.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -34,11 +34,13 @@ spec:
       containers:
         - name: backup
           image: parley:local
-          args: [backups, /var/backups/parley, --key, /secrets/backup.key]
+          args: [backup-continuous, /var/backups/parley, --key, /secrets/backup.key]
           env:
             - { name: PARLEY_NODES, value: "logd-0.logd:7001,logd-1.logd:7001,logd-2.logd:7001" }
             - { name: PARLEY_CLUSTER_CA, value: /secrets/ca.pem }
             - { name: PARLEY_CLUSTER_CERT, value: /secrets/operator.pem }
+            - { name: PARLEY_CONFIG, value: /tmp/parley.ini }
+            - { name: TMPDIR, value: /tmp }
           resources:
             requests: { cpu: 10m, memory: 64Mi }
             limits: { memory: 1Gi }

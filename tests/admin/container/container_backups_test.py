@@ -1,8 +1,12 @@
-"""The image's `backups` command, run outside a container."""
+"""The image's commands `backups` and `backup-continuous`, run outside a container."""
 import os
+import shutil
 from pathlib import Path
 
-from kit import BUILD, TOP, OneNodeCase, main, run
+from kit import BUILD, TOP, ClusterCase, OneNodeCase, at, cli, main, run, until, watch
+
+ENTRYPOINT = TOP / "admin/container/entrypoint"
+RELEASE = TOP / "build/a8a4845"
 
 
 class Backups(OneNodeCase):
@@ -23,11 +27,115 @@ class Backups(OneNodeCase):
             Path("bin", name).write_text(f"#!/bin/sh\n{script}\n")
             Path("bin", name).chmod(0o755)
 
-        result = run(TOP / "admin/container/entrypoint", "backups", "backups", "--rate", 64, "--quick",
+        result = run(ENTRYPOINT, "backups", "backups", "--rate", 64, "--quick",
                      "--settings=settings", "--objects", "settings", "--key", self.cluster.secret,
                      env={**os.environ, "PATH": f"{Path('bin').resolve()}:{os.environ['PATH']}"})
         result.want("the first round makes a backup", 1, "backup 1")
         self.assertIn("revocations/latest", run("diff", "-rq", "first", "backups").stdout, result)
+
+
+class ContainerCase(ClusterCase):
+    """Each case starts with a node that has no cluster yet."""
+
+    def setUp(self):
+        super().setUp()
+        os.environ.update(PARLEY_NODES=at(1), PATH=f"{BUILD}:{os.environ['PATH']}")
+        self.repository = [Path("backups").absolute(), "--key", self.cluster.secret]
+        self.new_container()
+        self.cluster.start(1)
+
+    def new_container(self):
+        shutil.rmtree("tmp", ignore_errors=True)
+        Path("tmp").mkdir()
+        os.environ["PARLEY_CONFIG"] = str(Path("tmp/parley.ini").absolute())
+
+    def start(self, *flags):
+        self.new_container()
+        container = self.cluster.spawn("backup", ENTRYPOINT, "backup-continuous", *self.repository, *flags,
+                                       start_new_session=True)
+        self.addCleanup(container.stop)
+        return container
+
+    def processes(self, container):
+        """Return the names of the container's live processes."""
+        found = run("ps", "--no-headers", "--format", "state,comm", "--sid", container.pid).stdout.splitlines()
+        return [line.split()[1] for line in found if line[0] != "Z"]
+
+    def stop(self, container):
+        container.stop().want("SIGTERM", 0)
+        until(lambda: not self.processes(container), lambda: str(self.processes(container)))
+
+    def wait_for_segment(self, container, bot):
+        container.says("continuing backup")
+        before = set(Path("backups").glob("*/continuous/*"))
+        cli("bot", "add", bot).ok()
+        until(lambda: set(Path("backups").glob("*/continuous/*")) - before, "a new segment")
+
+
+class Continuous(ContainerCase):
+    def test_it_waits_for_the_cluster_and_remembers_the_rules(self):
+        container = self.start()
+        container.says("parley: ")
+        self.stop(container)
+        container = self.start()
+        self.cluster.init(at(1), "--partitions", 1)
+        container.says("retention: --keep-hourly 48 --keep-daily 30", "backup 1 contains")
+        self.wait_for_segment(container, "Survivor")
+        cli("backup", "list").want("`exec` needs no options", 0, "continuous until")
+        cli("backup", "init", "--keep-daily", 90).ok()
+        self.stop(container)
+        self.start().says("retention: --keep-daily 90\n", "continuing backup 1")
+
+    def test_another_cluster_needs_an_explicit_take_over(self):
+        self.cluster.init(at(1), "--partitions", 1)
+        container = self.start("--keep-daily", 90)
+        self.wait_for_segment(container, "Survivor")
+        self.stop(container)
+        before = set(Path("backups").rglob("*"))
+        self.cluster.wipe(1)
+        self.cluster.start(1)
+        self.cluster.init(at(1), "--partitions", 1)
+        container = self.start()
+        watch("status").says("belongs to another cluster")
+        self.assertEqual(set(Path("backups").rglob("*")), before)
+
+        self.cluster.wipe(1)
+        self.cluster.start(1)
+        cli("restore", *self.repository, "--nodes", at(1)).ok()
+        watch("status").says("belongs to another cluster")
+        # As with `docker compose run`, the command has a settings folder of its own.
+        Path("run").mkdir()
+        run(ENTRYPOINT, "parley", "backup", "init", *self.repository, "--take-over",
+            env={**os.environ, "PARLEY_CONFIG": "run/parley.ini"}).ok()
+        container.says("retention: --keep-daily 90\n", "backup 1 contains")
+        self.assertNotIn("another cluster", cli("status").out)
+
+    def test_flags_that_would_lose_backups_are_refused(self):
+        for words in [], ["backups"], [*self.repository, "--take-over"]:
+            run(ENTRYPOINT, "backup-continuous", *words).want("a refusal", 2, "usage")
+        run(ENTRYPOINT, "backup-continuous", *self.repository, "--rate", 1).want("an unknown flag", 2, "--rate")
+
+
+class Release(ContainerCase):
+    def setUp(self):
+        super().setUp()
+        self.cluster.wipe(1)
+        self.cluster.node(1, build=RELEASE)
+        cli("cluster", "init", "--nodes", at(1), "--partitions", 1, build=RELEASE).ok()
+        watch("backup", *self.repository, "--monthly", build=RELEASE).ok()
+        self.cluster.stop(1)
+        self.cluster.start(1)
+
+    def test_a_volume_of_0_4_gets_backups_before_the_upgrade_and_keeps_all(self):
+        container = self.start("--keep-last", 1, "--keep-daily=1", "--no-objects")
+        container.says("making hourly backups", "contains every write")
+        self.stop(container)
+        container = self.start()
+        container.says("contains every write")
+        cli("cluster", "upgrade").ok()
+        container.says("retention: all backups are kept")
+        self.wait_for_segment(container, "Survivor")
+        self.assertNotIn("sleep", self.processes(container), "the hourly loops have ended")
 
 
 main()

@@ -238,26 +238,33 @@ class Compose(Case):
         person = Person(admin)
         person.send_and_read_all()
         backup = runtime.start(self.spec("backup"))
-        self.wait_for_log(backup, "copied ")
-        month, = (self.work / "backups").iterdir()
-        first = (month / "revocations/latest").read_bytes()
-        # If the month ends meanwhile, the update goes to the next month's folder.
-        until(lambda: max(self.work.glob("backups/????-??/revocations/latest")).read_bytes() != first,
-              "the revocations are updated")
+        self.wait_for_log(backup, "continuing backup 1")
+        person.send_and_read_all()
+        sent = time.monotonic()
+
+        def has_last_message():
+            asked = time.monotonic()
+            status = json.loads(admin.execute("parley", "status", "--json").stdout)
+            return status["backups"][0]["loss_ms"] < (asked - sent) * 1000
+
+        until(has_last_message, "the continuous backup has the last message")
+        self.assertIn("continuous until", backup.execute("parley", "backup", "list").stdout)
         self.assertEqual([running[name].stop() for name in ("backup", "admin", "chatd-1", "chatd-2")], [0] * 4)
 
         for spec in [self.lose_volume(name) for name in nodes]:
             runtime.start(spec)
         page = (FOLDER.parent / "docs/containers.md").read_text().replace("\\\n", "")
         commands = re.findall(r"^ *docker compose run --rm backup (.*)", page, re.MULTILINE)
-        self.assertEqual(len(commands), 2)
+        self.assertEqual(len(commands), 3)
         for command in commands:
+            shutil.rmtree(self.work / "backup.tmp")  # Each container has its own.
             self.assertEqual(self.job(replace(self.spec("backup"), args=command.split())), 0, command)
         for name in "admin", "chatd-1", "chatd-2":
             runtime.start(self.spec(name))
         self.wait_up()
         person.send_and_read_all()
         backup.log.unlink()
+        shutil.rmtree(self.work / "backup.tmp")
         self.wait_for_log(runtime.start(self.spec("backup")), "backup 1 contains")
 
     def test_nodes_that_are_reachable_only_through_translated_ports(self):
