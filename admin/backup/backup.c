@@ -149,8 +149,7 @@ static int folder_lock_and_load(struct job *job)
     if (err == 0) err = backup_numbers(env, path, &numbers);
     if (err != 0) return folder_fail(&job->folder, path, err);
     backup_tidy(env, path);
-    job->quick =
-        job->options->quick && !conditions_reported(job->link, REPORT_BACKUP_DAMAGED, path);
+    job->quick = job->options->quick && !damage_is_reported(&job->folder, path);
     int rv = load_previous(job);
     if (rv != 0) return rv;
     job->objects.previous = job->rolled_back || job->options->full ? 0 : job->backup.number;
@@ -245,7 +244,7 @@ static int record_success(struct job *job)
     conditions_clear(job->link, REPORT_ROLLBACK);
     conditions_report_operator(job->cli);
     if (!is_verified(job)) return 0;
-    if (conditions_reported(job->link, REPORT_BACKUP_DAMAGED, named.path))
+    if (damage_is_reported(&job->folder, named.path))
         conditions_clear(job->link, REPORT_BACKUP_DAMAGED);
     return verified_record(job->link, &job->backup);
 }

@@ -20,7 +20,13 @@
 #include "admin/cli/dates.h"
 #include "admin/cli/machine.h"
 #include "admin/cli/prompt.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/db/cluster.h"
+#include "chatd/health/records.h"
+
+#define JOB_NAME "backup-forget"
+
+enum { REPORT_MS = 3000 };
 
 struct forget_options {
     struct thinning_rules rules;
@@ -307,19 +313,33 @@ static int choose_rules(struct task *task, const char *name, struct thinning_rul
                : cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
 }
 
+/* Only a failure is recorded, because a repository may have no rules. */
+static void report_result(struct task *task, int rv)
+{
+    task->deadline_ms = REPORT_MS;
+    if (rv == 0)
+        (void)!record_write(task, RECORD_JOB, JOB_NAME, NULL);
+    else if (rv != EXIT_USAGE && !isatty(fileno(stderr)))
+        (void)!conditions_record_run(
+            task, JOB_NAME,
+            &(struct job_run){JOB_EVERY_S_MAX, "Correct that, and run `parley backup forget`",
+                              .failure = cli_last_failure()});
+}
+
 static int run(struct cli *cli)
 {
     struct forget_options options = *(const struct forget_options *)cli->options;
     struct forget_job all = {0};
     options.folder.writes = true;
     /* On a machine of the cluster, the locks must also exclude the other machines. */
-    int rv = machine_has("backup.env") && machine_has("parley.ini") && cli->words[0] == NULL
-                 ? cli_start_client(cli)
-                 : cli_start_loop(cli);
+    bool uses_cluster =
+        machine_has("backup.env") && machine_has("parley.ini") && cli->words[0] == NULL;
+    int rv = uses_cluster ? cli_start_client(cli) : cli_start_loop(cli);
     if (rv == 0) rv = choose_rules(cli->link->task, cli->words[0], &options.rules);
     if (rv == 0) rv = folder_find(&options.folder, cli->link, cli->words[0], &all.folder);
     if (rv == 0) rv = repository_load(&all.folder, &(struct repository){0}); /* Checks the key. */
     if (rv == 0) rv = forget(&all, &options);
+    if (uses_cluster && cli->link != NULL && !options.dry_run) report_result(cli->link->task, rv);
     folder_close(&all.folder);
     free(all.series.names);
     free(all.backups);

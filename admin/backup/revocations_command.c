@@ -51,6 +51,27 @@ static int warn_if_unprotected(const struct backup_folder *folder)
     return rv;
 }
 
+/* Check that the cluster may write to the folder, and enter the current month if it has those. */
+static int enter_folder(struct backup_folder *folder, bool *monthly)
+{
+    struct repository repository = {0};
+    struct backup_folder parent = *folder;
+    /* The folder may itself be a month of a repository. */
+    if (!*monthly && series_is_month(strrchr(folder->path, '/') + 1)) {
+        series_leave_month(&parent);
+        int rv = repository_load(&parent, &repository);
+        if (rv != 0) return rv;
+        if (repository.generation > 0)
+            return repository_check(&parent, &repository, REPOSITORY_ANYTHING);
+    }
+    int rv = repository_load(folder, &repository);
+    *monthly |= repository.id != 0;
+    if (rv == 0)
+        rv = repository_check(folder, &repository,
+                              *monthly ? REPOSITORY_A_MONTH : REPOSITORY_ANYTHING);
+    return rv != 0 || !*monthly ? rv : series_enter_current(folder, false, repository.id != 0);
+}
+
 static int run(struct cli *cli)
 {
     const struct revocations_options *options = cli->options;
@@ -67,13 +88,7 @@ static int run(struct cli *cli)
     struct folder_options target = options->folder;
     target.writes = true;
     if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &folder);
-    struct repository repository = {0};
-    if (rv == 0) rv = repository_load(&folder, &repository);
-    monthly |= repository.id != 0;
-    if (rv == 0)
-        rv = repository_check(&folder, &repository,
-                              monthly ? REPOSITORY_A_MONTH : REPOSITORY_ANYTHING);
-    if (rv == 0 && monthly) rv = series_enter_current(&folder, false, repository.id != 0);
+    if (rv == 0) rv = enter_folder(&folder, &monthly);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     if (rv == 0 && monthly) rv = warn_if_unprotected(&folder);
     folder_close(&folder);

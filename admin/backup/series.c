@@ -163,9 +163,21 @@ struct adoption {
     bool rolled_back;
 };
 
+/* Whether a later month's revocations lack changes that `own` has from the same history. The
+ * schedule keeps updating a month's file until the next month's first backup ends. */
+static bool lags_behind(const struct revocations *later, const struct revocations *own)
+{
+    struct slice theirs = buf_bytes(&later->lineage), ours = buf_bytes(&own->lineage);
+    bool lags = false;
+    for (unsigned i = 0; i < own->parts_count; i++)
+        lags |= later->marks[i].index < own->marks[i].index;
+    return lags && theirs.len > 0 && ours.len > 0 &&
+           (lineage_follows(theirs, ours) || lineage_follows(ours, theirs));
+}
+
 /* Move *later into the list of revocations at adoption->own. If the list has older revocations of
  * the same cluster, replace them. If *later comes from another cluster with the same history,
- * append it. If it adds nothing, ignore it. If its history is different, return false and leave
+ * append it. If it lags behind, ignore it. If its history is different, return false and leave
  * *later unchanged. */
 static bool adopt(struct adoption *adoption, struct revocations *later)
 {
@@ -174,11 +186,8 @@ static bool adopt(struct adoption *adoption, struct revocations *later)
     while (last->cluster != later->cluster && last->next != NULL)
         last = last->next;
     bool same = last->cluster == later->cluster;
+    if (same && lags_behind(later, last)) return true;
     if (same && !lineage_follows(buf_bytes(&later->lineage), buf_bytes(&last->lineage))) {
-        /* Until a month's first backup ends, the schedule updates the previous month's file. */
-        if (later->lineage.len > 0 && later->time_ms < last->time_ms &&
-            lineage_follows(buf_bytes(&last->lineage), buf_bytes(&later->lineage)))
-            return true;
         adoption->rolled_back = true;
         return false;
     }

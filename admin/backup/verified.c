@@ -2,7 +2,9 @@
 #include "admin/backup/verified.h"
 
 #include "admin/cli/sync.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/db/schema.h"
+#include "log/base/pack.h"
 
 int verified_record(struct cli_link *link, const struct backup *backup)
 {
@@ -26,4 +28,11 @@ int verified_record(struct cli_link *link, const struct backup *backup)
     return cli_fail(EXIT_FAILED,
                     "backup %" PRIu64 " is intact, but the cluster did not record the check: %s",
                     backup->number, err_text(err));
+}
+
+bool damage_is_reported(const struct backup_folder *folder, const char *path)
+{
+    bool is_local = folder_id(folder) != hash64(slice_str(folder->path));
+    return conditions_reported(folder->link, REPORT_BACKUP_DAMAGED, path) &&
+           !(is_local && conditions_reported_elsewhere(folder->link, REPORT_BACKUP_DAMAGED));
 }

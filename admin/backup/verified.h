@@ -5,11 +5,13 @@
 #ifndef ADMIN_BACKUP_VERIFIED_H_
 #define ADMIN_BACKUP_VERIFIED_H_
 
-#include "admin/cli/cli.h"
-#include "log/store/backup.h"
+#include "admin/backup/folder.h"
 
 /* Record the backup's time, unless a later backup is recorded. Returns 0, or an exit code after
  * printing an error. */
 MUST_CHECK int verified_record(struct cli_link *link, const struct backup *backup);
+/* Whether `backup verify --record` has reported damage at or below `path`, in this folder. That
+ * excludes another machine's own folder at the same path. */
+bool damage_is_reported(const struct backup_folder *folder, const char *path);
 
 #endif /* ADMIN_BACKUP_VERIFIED_H_ */

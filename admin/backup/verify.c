@@ -210,7 +210,7 @@ static int record_result(struct cli *cli, const struct verify_options *options,
 {
     if (damaged)
         return conditions_report_failure(cli->link, REPORT_BACKUP_DAMAGED, folder->path, rv);
-    if (rv == 0 && conditions_reported(cli->link, REPORT_BACKUP_DAMAGED, folder->path))
+    if (rv == 0 && damage_is_reported(folder, folder->path))
         conditions_clear(cli->link, REPORT_BACKUP_DAMAGED);
     return conditions_report_job(cli, REPORT_VERIFY_FAILED, options->every_s, rv);
 }

@@ -29,7 +29,7 @@ static struct slice source_of(const struct chat_restore *restore)
 {
     const struct backup *backup = &restore->backup;
     return task_format(restore->task, "%016" PRIx64 " %" PRIu64 " %" PRId64, backup->cluster,
-                       backup->number, backup->time_ms);
+                       backup->number, restore->time_ms);
 }
 
 /* Set restore->copy to the group that was already restored from this backup, or else to the first

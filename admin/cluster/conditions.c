@@ -141,9 +141,11 @@ void conditions_record_scheduled(struct task *task, const char *kind, uint64_t e
     struct slice advice = task_format(
         task, "It last ran on %s. Check it there with `systemctl status 'parley-backup*'`",
         json_string_value(host_name(task)));
+    uint32_t deadline_ms = task->deadline_ms;
     task->deadline_ms = REPORT_MS;
     (void)!conditions_record_run(task, name,
                                  &(struct job_run){every_s, advice.data, .survives_restore = true});
+    task->deadline_ms = deadline_ms;
 }
 
 int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, int rv)
@@ -182,6 +184,11 @@ bool conditions_reported(struct cli_link *link, const char *kind, const char *wh
     return health_report_read(link->task, kind, &report) == 0 &&
            slice_after(json_member_slice(report, "where"), where, &rest) &&
            (rest.len == 0 || slice_starts(rest, "/"));
+}
+
+bool conditions_reported_elsewhere(struct cli_link *link, const char *kind)
+{
+    return fails_elsewhere(link->task, kind, DAY_MS / 1000);
 }
 
 void conditions_report_operator(struct cli *cli)

@@ -46,6 +46,8 @@ void conditions_record_scheduled(struct task *task, const char *kind, uint64_t e
 int conditions_report_failure(struct cli_link *link, const char *kind, const char *where, int rv);
 /* Whether the last report of this kind is about the path `where` or a path below it. */
 bool conditions_reported(struct cli_link *link, const char *kind, const char *where);
+/* Whether another machine made that report recently. It repeats the report until it is obsolete. */
+bool conditions_reported_elsewhere(struct cli_link *link, const char *kind);
 void conditions_clear(struct cli_link *link, const char *kind);
 /* Record in the cluster when the local operator certificate expires, so that health checks can warn
  * before backups start to fail. */

@@ -170,6 +170,13 @@ static int connect_and_serve(struct service *service)
     return rv;
 }
 
+/* A process that a service has started inherits the variable too. */
+static bool is_systemd_service(void)
+{
+    const char *pid = getenv("SYSTEMD_EXEC_PID");
+    return pid != NULL && strtol(pid, NULL, 10) == getpid();
+}
+
 static int run(struct cli *cli)
 {
     const struct continuous_options *options = cli->options;
@@ -184,7 +191,7 @@ static int run(struct cli *cli)
     while (rv != EXIT_USAGE) {
         service.settings_hash = settings_hash();
         /* systemd starts the service again, with any new credentials in its environment. */
-        if (service.settings_hash != first_hash && getenv("INVOCATION_ID") != NULL) return 0;
+        if (service.settings_hash != first_hash && is_systemd_service()) return 0;
         *cli = given; /* The nodes may have changed, or a restore may have replaced the cluster. */
         rv = connect_and_serve(&service);
         if (rv == 0 || rv == EXIT_USAGE) continue;

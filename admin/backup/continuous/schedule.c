@@ -67,46 +67,50 @@ static void start_backup(const struct round *round)
         start(round, JOB_BACKUP, &(struct spawn_request){.words = {every_option(round, every_ms)}});
 }
 
-/* Nothing can have been revoked without a new segment. Naming the subfolder of that segment saves
- * most requests to a bucket. */
+/* While segments are being stored, nothing can have been revoked without a new one, and naming
+ * their subfolder saves most requests to a bucket. */
 static void start_revocations(const struct round *round)
 {
     struct schedule *schedule = round->schedule;
-    const struct backup_folder *folder = &round->writer->capture.folder;
+    const struct continuous_writer *writer = round->writer;
     int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_REVOCATIONS);
-    uint32_t id = round->writer->progress.id;
-    if (schedule->jobs[JOB_REVOCATIONS].pid != 0 ||
+    struct spawn_request request = {.words = {"revocations", every_option(round, every_ms)},
+                                    .quiet = true};
+    uint32_t id = writer->is_writing ? writer->progress.id : 0;
+    if (writer->backup_ms == 0 || schedule->jobs[JOB_REVOCATIONS].pid != 0 ||
         !has_passed(round, schedule->jobs[JOB_REVOCATIONS].started_ms, every_ms))
         return;
-    if (id == 0 || id == schedule->recorded_id) {
+    if (writer->is_writing && (id == 0 || id == schedule->recorded_id)) {
         if (!has_passed(round, schedule->idle_reported_ms, every_ms)) return;
         schedule->idle_reported_ms = env_now_ms(round->task->env);
         conditions_record_scheduled(round->task, REPORT_REVOCATIONS_FAILED,
                                     (uint64_t)every_ms / 1000);
         return;
     }
-    struct folder_options options = {"", "", "", "", "", "", .writes = true};
-    scheduled_options(round->task, folder->path, &options);
+    if (writer->is_writing) {
+        struct folder_options options = {"", "", "", "", "", "", .writes = true};
+        scheduled_options(round->task, writer->capture.folder.path, &options);
+        request.words[2] = writer->capture.folder.path;
+        request.words[3] = options.key[0] != '\0' ? "--key" : NULL;
+        request.words[4] = options.key;
+    }
     schedule->started_id = id;
-    start(round, JOB_REVOCATIONS,
-          &(struct spawn_request){
-              .words = {"revocations", folder->path, every_option(round, every_ms),
-                        options.key[0] != '\0' ? "--key" : NULL, options.key},
-              .quiet = true});
+    start(round, JOB_REVOCATIONS, &request);
 }
 
 static void start_verification(const struct round *round)
 {
-    const struct schedule *schedule = round->schedule;
+    struct schedule *schedule = round->schedule;
     int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_VERIFY), last_ms;
     int64_t now_ms = env_wall_ms(round->task->env);
-    if (round->writer->backup_ms == 0 || schedule->must_forget ||
-        schedule->jobs[JOB_FORGET].pid != 0 || !may_start(round, JOB_VERIFY, every_ms) ||
+    if (round->writer->backup_ms == 0 || schedule->jobs[JOB_FORGET].pid != 0 ||
+        !may_start(round, JOB_VERIFY, every_ms) ||
         backup_verified_read(round->task, round->writer->repository, &last_ms) != 0)
         return;
     if (last_ms == 0) {
         (void)!backup_verified_write(round->task, round->writer->repository, now_ms);
     } else if ((now_ms - VERIFY_AT_MS) / every_ms != (last_ms - VERIFY_AT_MS) / every_ms) {
+        schedule->must_forget = false; /* It depends on the new result. */
         start(
             round, JOB_VERIFY,
             &(struct spawn_request){.words = {"verify", "--record", every_option(round, every_ms)},
@@ -121,50 +125,54 @@ void schedule_start(struct schedule *schedule, const struct cli *cli,
     if (!writer->is_informed) return;
     start_backup(&round);
     start_verification(&round);
-    if (writer->is_writing) start_revocations(&round);
+    start_revocations(&round);
 }
 
 /* ---- ending ---- */
 
-static bool has_just_succeeded(struct schedule_job *job)
+enum job_outcome { NO_NEWS, SUCCEEDED, FAILED };
+
+static enum job_outcome collect(struct schedule_job *job)
 {
     int status = -1;
-    if (job->pid == 0 || waitpid(job->pid, &status, WNOHANG) == 0) return false;
+    if (job->pid == 0 || waitpid(job->pid, &status, WNOHANG) == 0) return NO_NEWS;
     job->pid = 0;
     if (status == 0) job->succeeded_ms = job->started_ms;
-    return status == 0;
+    return status == 0 ? SUCCEEDED : FAILED;
 }
 
-/* If the cluster cannot record this, the pause between runs still applies. */
 static void end_verification(const struct round *round)
 {
+    struct thinning_rules rules;
+    struct schedule *schedule = round->schedule;
+    /* If the rules are invalid, `forget` reports that. */
+    schedule->must_forget = !scheduled_rules(round->task, &rules) || thinning_has_rules(&rules);
+    schedule->jobs[JOB_FORGET].runs_count = 0;
+    /* If the cluster cannot record this, the pause between runs still applies. */
     if (backup_verified_write(round->task, round->writer->repository,
                               env_wall_ms(round->task->env)) == 0)
-        round->schedule->jobs[JOB_VERIFY].runs_count = 0;
+        schedule->jobs[JOB_VERIFY].runs_count = 0;
 }
 
 void schedule_poll(struct schedule *schedule, const struct cli *cli,
-                   const struct continuous_writer *writer)
+                   struct continuous_writer *writer)
 {
     const struct round round = {schedule, cli, writer, cli->link->task};
     struct schedule_job *jobs = schedule->jobs;
-    struct thinning_rules rules;
-    (void)has_just_succeeded(&jobs[JOB_BACKUP]);
-    if (has_just_succeeded(&jobs[JOB_REVOCATIONS])) schedule->recorded_id = schedule->started_id;
-    if (has_just_succeeded(&jobs[JOB_FORGET])) end_verification(&round);
-    schedule->must_forget |= has_just_succeeded(&jobs[JOB_VERIFY]);
+    enum job_outcome revocations = collect(&jobs[JOB_REVOCATIONS]);
+    if (revocations == SUCCEEDED) schedule->recorded_id = schedule->started_id;
+    /* The job may have found that another cluster has taken over the repository. */
+    if (collect(&jobs[JOB_BACKUP]) == FAILED || revocations == FAILED) continuous_recheck(writer);
+    if (collect(&jobs[JOB_FORGET]) == SUCCEEDED) schedule->must_forget = false;
+    if (collect(&jobs[JOB_VERIFY]) == SUCCEEDED) end_verification(&round);
     /* `forget` would skip the folder that a backup is writing to. */
-    if (!schedule->must_forget || jobs[JOB_BACKUP].pid != 0) return;
-    schedule->must_forget = false;
-    if (scheduled_rules(round.task, &rules) && !thinning_has_rules(&rules))
-        end_verification(&round);
-    else
+    if (schedule->must_forget && jobs[JOB_BACKUP].pid == 0 &&
+        may_start(&round, JOB_FORGET, scheduled_every_ms(round.task, SCHEDULED_VERIFY)))
         start(&round, JOB_FORGET, &(struct spawn_request){.words = {"forget"}});
 }
 
 bool schedule_is_busy(const struct schedule *schedule)
 {
     const struct schedule_job *jobs = schedule->jobs;
-    return jobs[JOB_BACKUP].pid != 0 || jobs[JOB_VERIFY].pid != 0 || jobs[JOB_FORGET].pid != 0 ||
-           schedule->must_forget;
+    return jobs[JOB_BACKUP].pid != 0 || jobs[JOB_VERIFY].pid != 0 || jobs[JOB_FORGET].pid != 0;
 }

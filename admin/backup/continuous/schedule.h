@@ -28,12 +28,12 @@ struct schedule {
     /* The last segment when the revocations were last started, and when they last succeeded. */
     uint32_t started_id, recorded_id;
     uint64_t idle_reported_ms;
-    bool must_forget; /* A verification has succeeded, and the deletion has not started yet. */
+    bool must_forget; /* A verification has succeeded, and the deletion has not yet. */
 };
 
 /* Collect the jobs that have ended, and finish a verification. Call this often on every machine. */
 void schedule_poll(struct schedule *schedule, const struct cli *cli,
-                   const struct continuous_writer *writer);
+                   struct continuous_writer *writer);
 /* Start the jobs that are due. Call this after continuous_write, even if that has failed. */
 void schedule_start(struct schedule *schedule, const struct cli *cli,
                     const struct continuous_writer *writer);

@@ -10,7 +10,11 @@
 #include "admin/backup/repository/space.h"
 #include "admin/backup/scheduled.h"
 
-enum { RECHECK_MS = 2 * 60 * 1000 }; /* Longer than the longest interval. */
+enum {
+    RECHECK_MS = 2 * 60 * 1000, /* Longer than the longest interval. */
+    RECORD_MS = 10 * 1000,      /* A backup is recorded within this time of saving its manifest. */
+    RECORD_POLL_MS = 100,
+};
 
 static int check_repository(struct continuous_writer *writer)
 {
@@ -91,7 +95,22 @@ static int make_subfolder(const struct backup_folder *folder)
     return err == 0 ? 0 : folder_fail(folder, dir, err);
 }
 
-static int take_over(struct continuous_writer *writer, int64_t backup_ms)
+/* The folder may have a backup that has ended since the cluster's records were read. */
+static int await_record(struct continuous_writer *writer, struct segment_history *history)
+{
+    struct cli_link *link = writer->capture.folder.link;
+    uint64_t until_ms = env_now_ms(link->env) + RECORD_MS;
+    int rv = 0;
+    while (rv == 0 && history->backup.time_ms > writer->backup_ms &&
+           env_now_ms(link->env) < until_ms) {
+        cli_sleep(link, RECORD_POLL_MS);
+        rv = history_read_records(link->task, writer->repository, &history->recorded,
+                                  &writer->backup_ms);
+    }
+    return rv;
+}
+
+static int take_over(struct continuous_writer *writer)
 {
     struct backup_folder *folder = &writer->capture.folder;
     struct segment_history history;
@@ -99,7 +118,8 @@ static int take_over(struct continuous_writer *writer, int64_t backup_ms)
     int rv = check_repository(writer);
     if (rv != 0) return rv;
     rv = history_load(folder, writer->repository, &history);
-    writer->capture.needs_backup = rv == 0 && history.backup.time_ms != backup_ms;
+    if (rv == 0) rv = await_record(writer, &history);
+    writer->capture.needs_backup = rv == 0 && history.backup.time_ms != writer->backup_ms;
     if (writer->capture.needs_backup)
         rv = cli_fail(EXIT_FAILED,
                       "the newest backup in %.*s is not the one that this cluster made last, so "
@@ -135,7 +155,7 @@ int continuous_write(struct continuous_writer *writer)
     int64_t now_ms = env_wall_ms(task->env);
     if (recorded.version != progress->version || backup_ms != progress->backup_ms ||
         imaxabs(now_ms - writer->written_ms) > RECHECK_MS)
-        rv = take_over(writer, backup_ms);
+        rv = take_over(writer);
     writer->written_ms = now_ms;
     if (rv != 0) return rv;
     /* At most one segment may be unrecorded (history.h), so full disks pause the writer. */
@@ -147,6 +167,11 @@ int continuous_write(struct continuous_writer *writer)
     /* The next call notices if this fails, or if another writer was faster. */
     if (rv == 0) (void)!backup_progress_write(task, writer->repository, progress);
     return rv;
+}
+
+void continuous_recheck(struct continuous_writer *writer)
+{
+    writer->written_ms = 0;
 }
 
 int continuous_tidy(struct continuous_writer *writer, uint64_t until_ms)

@@ -32,6 +32,8 @@ void continuous_close(struct continuous_writer *writer);
 /* Store what has changed since the last segment, whichever writer stored that. Does nothing
  * until the cluster has made a backup in the repository. */
 MUST_CHECK int continuous_write(struct continuous_writer *writer);
+/* Make the next continuous_write check the repository again. */
+void continuous_recheck(struct continuous_writer *writer);
 /* Delete obsolete segments, until the event loop's clock reaches `until_ms`. */
 MUST_CHECK int continuous_tidy(struct continuous_writer *writer, uint64_t until_ms);
 

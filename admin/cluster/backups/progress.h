@@ -29,7 +29,7 @@ MUST_CHECK int backup_progress_read(struct task *task, uint64_t repository,
 MUST_CHECK int backup_progress_write(struct task *task, uint64_t repository,
                                      struct backup_progress *progress);
 
-/* When the schedule last verified the repository and deleted its expired backups, or 0. */
+/* When the schedule last verified the repository, or 0. */
 MUST_CHECK int backup_verified_read(struct task *task, uint64_t repository, int64_t *time_ms);
 MUST_CHECK int backup_verified_write(struct task *task, uint64_t repository, int64_t time_ms);
 

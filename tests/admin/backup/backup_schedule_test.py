@@ -6,13 +6,17 @@ import threading
 import time
 from pathlib import Path
 
-from kit import MonthlyCase, at, cli, main, overwrite, until, watch
+from kit import MonthlyCase, at, cli, main, overwrite, run, until, watch, write_settings
 from with_buckets import CHAT
 from with_repository import InBucket, Machine, segments, wait_until_stored
 
 
 def backups():
     return sorted(int(path.stem) for path in Path("backups").glob("*/*.backup"))
+
+
+def as_host(name):
+    return ["unshare", "--map-root-user", "--uts", "sh", "-c", f'hostname {name} && exec "$@"', "sh"]
 
 
 class Folder(Machine, MonthlyCase):
@@ -73,8 +77,71 @@ class Folder(Machine, MonthlyCase):
         self.restore()
         self.assertEqual(self.texts(CHAT), ["first", "second", "third"])
 
+    def test_the_service_stops_writing_when_another_cluster_takes_over(self):
+        self.set_intervals(revocations_every=1)
+        writer = self.start_writer()
+        self.store("second")
+        self.cluster.start(2)
+        cli("restore", "--nodes", at(2)).ok()
+        shutil.copytree("etc", "new")
+        write_settings(Path("new/parley.ini"), nodes=at(2))
+        new = {**os.environ, "PARLEY_CONFIG": os.path.abspath("new/parley.ini"), "PARLEY_NODES": at(2)}
+        cli("backup", "init", "--take-over", env=new).ok()
+        self.alice.send(CHAT, "third")
+        until(lambda: writer.out.count("belongs to another cluster") > 1)
+        before = segments()
+        self.alice.send(CHAT, "too late")
+        watch("status").says("job backup-continuous failed")
+        self.assertEqual(segments(), before)
+
+    def test_a_machine_repairs_its_own_folder_whatever_the_others_do(self):
+        def on(host, *words):
+            """Each machine has its own folder at the same path."""
+            os.rename(host, "backups")
+            result = run(*as_host(host), self.tested / "parley", "backup", *words)
+            os.rename("backups", host)
+            return result
+
+        os.rename("backups", "unused")
+        for host in "a", "b":
+            os.mkdir(host)
+            on(host, "init", "backups").ok()
+            on(host).ok()
+        overwrite(max(Path("b").glob("*/00000001-*.rows"), key=lambda path: path.stat().st_size), 100, b"rust")
+        on("b", "verify", "--record").want("damage", 1)
+        on("a", "verify", "--record").ok()
+        on("a").ok()
+        self.assertIn("backup_damaged", self.conditions())
+        on("b").ok()
+        self.assertNotIn("backup_damaged", self.conditions())
+        on("b", "verify").ok()
+
 
 class Bucket(InBucket):
+    def test_deletions_are_recorded_even_if_segments_fail(self):
+        doomed = self.alice.send(CHAT, "doomed")
+        cli("backup").ok()
+        self.attach(b"a file that cannot be copied")
+        self.files.intercept = lambda request: self.files.error(403, "AccessDenied")
+        self.alice.send(CHAT, k="del", re=doomed)
+        self.requests.clear()
+        writer = self.start_writer()
+        until(lambda: any(one.method == "PUT" and one.key.endswith("/latest") for one in self.requests))
+        until(lambda: writer.out.count("AccessDenied") > 1)
+        writer.kill()
+        self.files.intercept = lambda request: None
+        self.restore()
+        self.assertEqual(self.texts(CHAT), [])
+
+    def test_a_refused_deletion_is_reported_until_it_succeeds(self):
+        cli("backup").ok()
+        self.safe.intercept = lambda one: self.safe.error(403, "AccessDenied") if one.method == "DELETE" else None
+        self.set_intervals(verify_every=3)
+        self.start_writer()
+        watch("status").says("job backup-forget failed").want("the cause", 0, "AccessDenied")
+        self.safe.intercept = lambda request: None
+        until(lambda: "job_failed" not in self.conditions())
+
     def test_a_day_takes_at_most_25000_writes_and_listings_and_idling_none(self):
         def pages(request):
             """Return how many billed requests this stands for at the end of a month, with 16 busy partitions."""
@@ -123,8 +190,8 @@ class Bucket(InBucket):
         shutil.copytree("etc", "other")
         settings = Path("other/backup.env")
         settings.write_text(settings.read_text().replace("//127.0.0.1:", "//localhost:"))
-        other = ["unshare", "--map-root-user", "--uts", "sh", "-c", 'hostname other && exec "$@"', "sh", "env",
-                 f"PARLEY_CONFIG={os.path.abspath('other/parley.ini')}", self.tested / "parley", "backup"]
+        other = [*as_host("other"), "env", f"PARLEY_CONFIG={os.path.abspath('other/parley.ini')}",
+                 self.tested / "parley", "backup"]
         self.safe.intercept = hold_manifest
         first = self.cluster.spawn("first", self.tested / "parley", "backup")
         until(finishing.is_set)
