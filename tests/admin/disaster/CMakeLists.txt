@@ -4,7 +4,13 @@ string(JOIN "," events
   damage_at_start failed_verification rollback_accepted rollback_undone fill_disk lose_disk
   clock_ahead clock_behind loss_in_bucket)
 kit_test(disaster_test process disaster_test 1 4 10 12 18 29 --jobs 3 --require ${events})
-kit_test(disaster_continuous_test process disaster_test 4 5 --continuous --require roll_back,segments_restored)
-kit_test(disaster_continuous_soak soak disaster_test --count 100 --continuous --require ${events},segments_restored)
+kit_test(disaster_continuous_test process disaster_test 101 106 --continuous
+  --require service_finds_rollback,service_forget,segments_restored)
+kit_test(disaster_three_nodes_test process disaster_test 120 122 --continuous --nodes 3
+  --require writer_lost,machine_replaced,lose_majority,damage_replica,rollback_undone,switch_off,segments_restored)
+string(JOIN "," service_events segments_restored service_extra_backup service_finds_rollback service_forget)
+kit_test(disaster_continuous_soak soak disaster_test --count 100 --continuous --require ${events},${service_events})
+kit_test(disaster_three_nodes_soak soak disaster_test --count 100 --continuous --nodes 3
+  --require ${events},${service_events},writer_lost,machine_replaced,lose_majority,one_disk_full,service_revocations)
 kit_test(disaster_soak soak disaster_test --count 200 --require ${events},damage_in_status,expiry)
 kit_test(disaster_0_3_soak soak known_bugs_test FIXTURES release_0_3)

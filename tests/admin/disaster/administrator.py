@@ -1,12 +1,11 @@
-"""Runs the backup timers' commands, remembers what they promised, and follows the printed advice."""
+"""Runs the backup commands, remembers what they and the service promised, and follows the printed advice."""
 import json
 import re
-import shutil
 import time
 
 from kit import at, checkpoint, until
 from ledger import DENIED, revocations
-from machine import BACKUPS, DATA, Refused
+from machine import BACKUP_ENV, BACKUPS, Refused, data_dir
 
 # "Salvage the only copy" in the troubleshooting guide.
 GUIDE = f"`parley cluster recover OLD-FOLDER --salvage --nodes {at(1)}`"
@@ -17,9 +16,9 @@ class TotalLoss(Exception):
 
 
 class Administrator:
-    def __init__(self, machine, ledger, reached, quick):
-        self.machine, self.ledger, self.reached, self.quick = machine, ledger, reached, quick
-        self.parley = machine.parley
+    def __init__(self, machines, ledger, reached, quick):
+        self.machines, self.ledger, self.reached, self.quick = machines, ledger, reached, quick
+        self.parley = machines.parley
         self.saved = None  # The facts that a restore must bring back; None before the first backup.
         self.backup_damaged = False  # The test has damaged a file since the backup was last called good.
         self.repair_due = False  # A verification has failed since then.
@@ -29,11 +28,17 @@ class Administrator:
 
     def folder(self):
         """Release 0.3 has no --monthly, and needs a new folder after a restore."""
-        return BACKUPS / str(self.restores) if self.machine.is_0_3 else BACKUPS
+        return BACKUPS / str(self.restores) if self.machines.is_0_3 else BACKUPS
+
+    def place(self, *options):
+        """Return the arguments that select the backups. A repository needs none, which implies --quick."""
+        if self.machines.continuous and self.quick:
+            return []
+        return [self.folder(), *self.machines.backup_key, *([] if self.machines.is_0_3 else options)]
 
     def job(self, *words):
         """Return whether it succeeded. Only a rollback is a reason to fail."""
-        result = self.parley(*words, *self.machine.backup_key, *([] if self.machine.is_0_3 else ["--monthly"]))
+        result = self.parley(*words, *self.place("--monthly"))
         if self.rolled_back and result.has(10, "rolled back"):
             return False
         if result.code != 0:
@@ -45,56 +50,74 @@ class Administrator:
         return True
 
     def back_up(self, *options):
-        if not self.job("backup", self.folder(), *options, *(["--quick"] if self.quick else [])):
+        if not self.job("backup", *options, *(["--quick"] if self.quick and self.place() else [])):
             return False
-        checkpoint(at(1))  # So that there are runs to damage.
+        checkpoint(at(*self.machines.running()))  # So that there are runs to damage.
         self.saved = set(self.ledger.facts)
         if self.repair_due or not self.quick:
             self.backup_damaged = self.repair_due = False
         return True
 
-    def claim_repository(self):
-        if self.machine.continuous:
-            self.parley("backup", "init", BACKUPS, "--take-over", "--no-objects", "--no-settings",
-                        *self.machine.backup_key).ok()
-            self.machine.start_writer()
+    def start_backups(self):
+        """Give the repository to a new cluster. The service must make the first backup by itself."""
+        self.parley("backup", "init", BACKUPS, "--take-over", "--no-objects", "--no-settings", "--keep-daily", 2,
+                    *self.machines.backup_key).ok()
+        self.machines.start_services()
+        self.await_segment()  # The backup itself fulfills this promise,
+        self.await_segment()  # and a segment fulfills this one.
+
+    def set_intervals(self, backup_s, revocations_s, verify_s):
+        BACKUP_ENV.write_text(f"PARLEY_BACKUP_EVERY={backup_s}\nPARLEY_BACKUP_REVOCATIONS_EVERY={revocations_s}\n"
+                              f"PARLEY_BACKUP_VERIFY_EVERY={verify_s}\n")
 
     def await_segment(self):
         """Wait until `status` promises that a restore would lose nothing that has happened so far."""
-        if not self.machine.continuous or self.saved is None or self.rolled_back:
+        if self.rolled_back or len(set(self.machines.clock_errors.values())) > 1:
+            time.sleep(2)  # There is no such promise now, but the service gets time to act.
             return
         since, facts = time.monotonic(), set(self.ledger.facts)
-        self.machine.start_writer()
 
         def is_stored():
-            if "run `parley backup`" in self.machine.writer.out:
-                self.reached.add("segments_need_backup")
-                return self.back_up()
             passed_ms = (time.monotonic() - since) * 1000
-            return any(one["loss_ms"] < passed_ms for one in self.parley("status", "--json").json["backups"] or [])
+            backups = self.parley("status", "--json", quiet=True).json["backups"]
+            return any(one["loss_ms"] < passed_ms for one in backups or [])
 
-        until(is_stored, lambda: f"the continuous backup is stuck: {self.machine.writer.out}", longest_pause=1)
+        until(is_stored, lambda: f"the continuous backup is stuck: {self.parley('status')}", longest_pause=1)
         self.saved = facts
 
+    def await_revocations(self, since):
+        """Wait until the service has recorded the revocations. Something must have changed since that time."""
+        until(lambda: self.parley("backup", "verify", "--json", quiet=True).ok().json["revocations_ms"] > since * 1000,
+              "the service records the revocations", longest_pause=1)
+        self.reached.add("service_revocations")
+
+    def await_replication(self):
+        """Wait until every node has everything that has happened so far."""
+        def partitions():
+            return self.parley("status", "--json", quiet=True).json["partitions"]
+
+        until(lambda: all(part["up"] == part["replicas"] and part["applied_min"] >= part["commit"] > 0
+                          for part in partitions()), "all nodes catch up", longest_pause=1)
+
     def save_revocations(self):
-        if self.job("backup", "revocations", self.folder()) and self.saved is not None:
+        if self.job("backup", "revocations") and self.saved is not None:
             self.saved |= revocations(self.ledger.facts)
 
     def verify(self):
         if self.saved is None:
             return
-        result = self.parley("backup", "verify", self.folder(), *self.machine.backup_key, "--record")
+        result = self.parley("backup", "verify", *self.place(), "--record")
         if result.code != 0:
             assert self.backup_damaged, f"a backup that was called good fails verification: {result}"
             self.repair_due = True
             self.reached.add("failed_verification")
             return
         self.backup_damaged = self.repair_due = False
-        if not self.machine.is_0_3:
-            self.parley("backup", "forget", BACKUPS, *self.machine.backup_key, "--keep-daily", 2).ok()
+        if not self.machines.is_0_3:
+            self.parley("backup", "forget", *self.place("--keep-daily", 2)).ok()
 
     def verify_bucket(self):
-        result = self.parley("cold", "verify", *self.machine.bucket_login, "--json")
+        result = self.parley("cold", "verify", *self.machines.bucket_login, "--json")
         self.ledger.lost_ranges = [line for line in map(json.loads, result.stdout.splitlines()) if "problem" in line]
         result.want("cold verify", 1 if self.ledger.lost_ranges else 0)
 
@@ -121,28 +144,44 @@ class Administrator:
             self.back_up(re.search(r"add (--[\w-]+) once", advice)[1])
 
     def restore(self):
-        self.machine.stop()
-        shutil.rmtree(DATA)
-        self.machine.start_node()
-        self.rebuild(["restore", self.folder(), "--nodes", at(1), *self.machine.backup_key])
+        self.machines.destroy()
+        self.machines.start_nodes()
+        self.rebuild(["restore", self.folder(), "--nodes", self.machines.addresses, *self.machines.backup_key])
+
+    def replace(self, number):
+        self.machines.destroy([number])
+        self.machines.start_nodes(only=[number])
+        self.parley("cluster", "replace", number).ok()
+        self.machines.start_services([number])
+
+    def set_aside(self, number):
+        """Keep only this machine's data, and start all nodes with empty directories. Return where it is."""
+        self.machines.stop()
+        old = data_dir(number).rename(f"{data_dir(number)}.{time.monotonic_ns()}")
+        self.machines.destroy()
+        self.machines.start_nodes()
+        return old
+
+    def recover(self, survivor, its_facts, option):
+        """Recover from a lost majority. `option` is --backup or --revocations."""
+        self.rebuild(["cluster", "recover", self.set_aside(survivor), "--nodes", self.machines.addresses,
+                      option, BACKUPS, *self.machines.backup_key, *self.machines.data_key], its_facts)
 
     def salvage(self, advice):
         print("  advice:", advice)
         assert "empty the directory" not in advice, f"the advice destroys the only copy: {advice}"
         command = re.search("`parley (cluster recover [^`]*)`", GUIDE if "troubleshooting guide" in advice else advice)
         assert command, f"there is no advice for the damage: {advice}"
-        self.machine.stop()
-        old = DATA.rename(f"{DATA}.{time.monotonic_ns()}")
-        self.machine.start_node()
+        old = self.set_aside(1)
         words = command[1].replace("OLD-FOLDER", str(old)).replace("--backup FOLDER", "").split()
-        backup = [] if self.saved is None else ["--backup", self.folder(), *self.machine.backup_key]
-        self.rebuild([*words, *backup, *self.machine.data_key])
+        backup = [] if self.saved is None else ["--backup", self.folder(), *self.machines.backup_key]
+        self.rebuild([*words, *backup, *self.machines.data_key])
 
-    def rebuild(self, words):
+    def rebuild(self, words, surviving=frozenset()):
         """Run a command that builds a new cluster, with the options that its errors ask for."""
         good = self.saved is not None and not self.backup_damaged
         while (result := self.parley(*words, "--json")).code != 0:
-            if "run `parley restore`" in result.out and self.saved is not None:
+            if "run `parley restore`" in result.out and self.saved is not None and not surviving:
                 return self.restore()
             assert not good, f"a backup that was called good does not restore: {result}"
             if "--salvage" in result.out and "--salvage" not in words:
@@ -150,14 +189,16 @@ class Administrator:
             elif "or with 'none'" in result.out and "none" not in words:
                 words += ["--revocations", "none"]
             else:
+                assert not surviving, f"an intact data directory cannot be recovered: {result}"
                 assert re.search("nothing can be salvaged|`parley restore`", result.out), f"a dead end: {result}"
                 raise TotalLoss
         if any(part["source"] == "continuous" for part in result.json["partitions"]):
             self.reached.add("segments_restored")
         if any(part["source"] == "none" for part in result.json["partitions"]):
-            assert not good, f"a partition is lost although the backup was called good: {result}"
+            assert not good and not surviving, f"a partition is lost although it has a good copy: {result}"
             raise TotalLoss
-        self.resume((self.saved if good else set()) | self.claimed(result.json))
+        has_backup = good and "--revocations" not in words
+        self.resume((self.saved if has_backup else set()) | surviving | self.claimed(result.json))
 
     def claimed(self, report):
         """Return the facts from before the times that the command has printed."""
@@ -170,12 +211,14 @@ class Administrator:
 
     def resume(self, promised):
         self.restores += 1
-        self.machine.start_front()
-        if self.machine.bucket.objects or self.ledger.lost_ranges:
+        self.machines.start_front()
+        if self.machines.bucket.objects or self.ledger.lost_ranges:
             self.verify_bucket()
         self.ledger.recover(promised)
-        if not self.machine.ask("alice", "chat.get", DENIED, c=self.ledger.chats[0]):
+        if not self.machines.ask("alice", "chat.get", DENIED, c=self.ledger.chats[0]):
             raise TotalLoss
-        self.claim_repository()
-        self.back_up()
+        if self.machines.continuous:
+            self.start_backups()
+        else:
+            self.back_up()
         self.backup_damaged = self.repair_due = False  # That was a full backup, in a new folder.

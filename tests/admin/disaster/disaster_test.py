@@ -1,4 +1,4 @@
-"""Seeded disasters on a server of one node, whose administrator follows the printed advice.
+"""Seeded disasters on one or three nodes, whose administrator follows the printed advice.
 
 Every acknowledged message must be readable, deleted on purpose, or reported as lost. Whatever was
 revoked must stay revoked, and a backup that was called good must restore. A seed determines the
@@ -17,13 +17,13 @@ ISOLATED = ["unshare", "--map-root-user", "--mount", "sh", "-c",
             'mount -t tmpfs none /dev/shm && TMPDIR=/dev/shm exec "$@"', "sh"]
 
 
-def run_seed(seed, logs, continuous):
+def run_seed(seed, options):
     done = subprocess.run([*ISOLATED, sys.executable, "-Bu", Path(__file__).with_name("story.py"), str(seed),
-                           *(["--continuous"] if continuous else [])],
+                           str(options.nodes), *(["--continuous"] if options.continuous else [])],
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
-    if logs:
-        logs.mkdir(exist_ok=True)
-        (logs / f"{seed}.log").write_text(done.stdout)
+    if options.logs:
+        options.logs.mkdir(exist_ok=True)
+        (options.logs / f"{seed}.log").write_text(done.stdout)
     return done
 
 
@@ -35,11 +35,14 @@ def main():
     parser.add_argument("--require", default="", help="fail unless each of these comma-separated events occurred")
     parser.add_argument("--logs", type=Path, help="write each seed's steps to this folder instead of printing failures")
     parser.add_argument("--continuous", action="store_true", help="use a repository with a continuous backup")
+    parser.add_argument("--nodes", type=int, choices=[1, 3], default=1, help="run this many machines (default 1)")
     options = parser.parse_args()
+    if options.nodes > 1 and not options.continuous:
+        parser.error("--nodes 3 requires --continuous")
     first = int(os.environ.get("PARLEY_SEED", 1))
     seeds, failed, reached = options.seeds or range(first, first + options.count), [], collections.Counter()
     with ThreadPoolExecutor(options.jobs) as pool:
-        runs = pool.map(lambda seed: run_seed(seed, options.logs, options.continuous), seeds)
+        runs = pool.map(lambda seed: run_seed(seed, options), seeds)
         for seed, done in zip(seeds, runs):
             if done.returncode == 0:
                 reached.update(re.search("(?m)^reached: (.*)", done.stdout)[1].split())

@@ -28,21 +28,21 @@ def policy(facts):
 
 
 class Ledger:
-    def __init__(self, machine):
-        self.machine, self.chats = machine, []
+    def __init__(self, machines):
+        self.machines, self.chats = machines, []
         self.facts = set()  # The history of the running server.
         self.may_expire = set()  # Texts that have been older than a policy.
         self.lost_ranges = []  # What `parley cold verify` reports as lost.
 
     def add(self, kind, subject, chat="", seq=0):
-        self.facts.add(Fact(kind, subject, self.machine.now(), chat, seq))
+        self.facts.add(Fact(kind, subject, self.machines.now(), chat, seq))
 
     def subjects(self, *kinds):
         return {fact.subject for fact in self.facts if fact.kind in kinds}
 
     def apply_policy(self):
         if days := policy(self.facts):
-            limit = self.machine.now() - (days - EARLY_DAYS) * DAY
+            limit = self.machines.now() - (days - EARLY_DAYS) * DAY
             self.may_expire |= {fact.subject for fact in self.facts if fact.kind == "sent" and fact.time < limit}
 
     def messages(self):
@@ -56,7 +56,7 @@ class Ledger:
 
     def read_range(self, chat, first, last):
         while first <= last:
-            page = self.machine.ask("alice", "hist", DENIED, c=chat, limit=500, to=last, **{"from": first})
+            page = self.machines.ask("alice", "hist", DENIED, c=chat, limit=500, to=last, **{"from": first})
             yield from page["ev"] if page else ()
             if not page or not page["more"]:
                 return
@@ -82,9 +82,9 @@ class Ledger:
             case "deleted" | "expired":
                 return fact.subject not in readable
             case "banned":  # The group is open, so only a ban keeps a user out.
-                return self.machine.ask(fact.subject, "chat.join", DENIED, c=fact.chat) is None
+                return self.machines.ask(fact.subject, "chat.join", DENIED, c=fact.chat) is None
             case "deactivated":
-                return self.machine.ask(fact.subject, "me.get", DENIED) is None
+                return self.machines.ask(fact.subject, "me.get", DENIED) is None
         return True
 
     def check(self):
@@ -102,9 +102,9 @@ class Ledger:
         """Check that a new cluster has the promised facts, and find out which of the others it has."""
         readable, others = self.read(), self.facts - promised
         allowed = {policy(promised), *(fact.subject for fact in others if fact.kind == "policy")}
-        shown = self.machine.parley("org", "retention")
+        shown = self.machines.parley("org", "retention")
         if len(allowed) > 1 and shown.has(1, "set it again"):  # The partitions come from different times.
-            shown = self.machine.set_retention(policy(self.facts))
+            shown = self.machines.set_retention(policy(self.facts))
         days = int(re.search(r"groups: (\d*)", shown.ok().stdout)[1] or 0)
         assert days in allowed, f"the retention policy is {days} days instead of {allowed}"
         # Whether a deletion in a lost object has survived shows only when the object is back.

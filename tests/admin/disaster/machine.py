@@ -1,10 +1,12 @@
-"""A server on one machine, with a clock, a disk and a bucket that the test controls.
+"""One or three machines, with clocks, disks and a bucket that the test controls.
 
-It mounts file systems, so it must run in its own mount namespace."""
+Each machine has a node and, optionally, a backup service. The front-end and the administrator use the clock of
+machine 1, but outlive it. This module mounts file systems, so it must run in its own mount namespace."""
 import base64
 import hmac
 import json
 import os
+import shutil
 import time
 from pathlib import Path
 
@@ -13,7 +15,8 @@ from kit.process import listening
 
 DAY = 86400
 FIRST_DAY = 1894276800  # 2030-01-10 12:00 UTC, so that a seed always crosses the same ends of months.
-DISK, DATA, BACKUPS = Path("disk"), Path("disk/data"), Path("backups")
+BACKUPS, BACKUP_ENV = Path("backups"), Path("etc/backup.env")
+TAKEOVER = "continuing backup"  # A service logs this when it becomes the writer, and after each backup.
 
 
 class Refused(AssertionError):
@@ -24,49 +27,63 @@ def base64url(data):
     return base64.urlsafe_b64encode(data).rstrip(b"=")
 
 
-class Machine:
-    def __init__(self, cluster, later, encrypted, continuous):
-        self.offset, self.clock_error = FIRST_DAY - int(time.time()), 0
+def data_dir(number):
+    return Path(f"disk{number}/data")
+
+
+class Machines:
+    """A method with the argument `only` applies to the machines with those numbers, or by default to all."""
+
+    def __init__(self, cluster, later, count, encrypted, continuous):
+        self.numbers = range(1, count + 1)
+        self.offset, self.clock_errors = FIRST_DAY - int(time.time()), dict.fromkeys(self.numbers, 0)
         self.is_0_3 = "--trust-clock" not in run(BUILD / "logd", "--help").out
         self.cluster, self.bucket = cluster, StrictS3(later, locked=not self.is_0_3)
-        os.environ["PARLEY_NODES"] = at(1)
-        DISK.mkdir()
-        run("mount", "-t", "tmpfs", "-o", "size=8g", "none", DISK).ok()
+        self.addresses = os.environ["PARLEY_NODES"] = at(*self.numbers)
+        for number in self.numbers:
+            data_dir(number).parent.mkdir()
+            run("mount", "-t", "tmpfs", "-o", "size=8g", "none", data_dir(number).parent).ok()
         Path("login").write_text("key:secret\n")
         self.bucket_login = ["--cold-bucket-login", Path("login").absolute()]
         self.data_key = ["--data-key", Path("data.key").absolute()] if encrypted else []
         self.backup_key = ["--key", cluster.secret] if encrypted else []
-        self.continuous, self.writer = continuous, None
+        self.continuous, self.services = continuous, {}
         if continuous:
             self.backup_key = ["--key", cluster.secret]
             Path("etc").mkdir()
             os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
-            write_settings(Path("etc/parley.ini"), nodes=at(1))
+            write_settings(Path("etc/parley.ini"), nodes=self.addresses)
         if encrypted:
             self.parley("data-key", "add", "data.key").ok()
 
     def now(self):
-        """Return the true time of the story, whatever the machine's clock says."""
+        """Return the true time of the story, whatever the machines' clocks say."""
         return time.time() + self.offset
 
-    def environment(self):
-        return clock_at(f"{self.offset + self.clock_error:+}")
+    def environment(self, number=1):
+        return clock_at(f"{self.offset + self.clock_errors[number]:+}")
 
-    def parley(self, *words):
+    def parley(self, *words, quiet=False):
         result = cli(*words, env=self.environment(), timeout=120)
-        print("  $ parley", *words, f"-> {result.code}\n   ", result.out.strip().replace("\n", "\n    "))
+        if not quiet:
+            print("  $ parley", *words, f"-> {result.code}\n   ", result.out.strip().replace("\n", "\n    "))
         assert result.code >= 0, result
         return result
 
     def set_retention(self, days):
         return self.parley("org", "retention", *(["--days", days] if days else ["--forever"])).ok()
 
-    def start_node(self, *options):
-        node = self.cluster.node(1, *options, *self.data_key, *self.bucket_login, dir=DATA.absolute(), wait=False,
-                                 cold_bucket=f"{self.bucket.url}/history", env=self.environment())
-        until(lambda: not node.running or listening(at(1)), "logd starts or exits")
-        if not node.running:
-            raise Refused(node.wait())
+    def running(self):
+        return [number for number in self.numbers if self.cluster.nodes[number].running]
+
+    def start_nodes(self, *options, only=None):
+        for number in only or self.numbers:
+            node = self.cluster.node(number, *options, *self.data_key, *self.bucket_login, wait=False,
+                                     dir=data_dir(number).absolute(), cold_bucket=f"{self.bucket.url}/history",
+                                     env=self.environment(number))
+            until(lambda: not node.running or listening(at(number)), "logd starts or exits")
+            if not node.running:
+                raise Refused(node.wait())
 
     def start_front(self, give_up=lambda: False):
         def ready():
@@ -75,36 +92,59 @@ class Machine:
             if give_up():
                 raise Refused("chatd does not become ready")
 
-        self.cluster.front(1, nodes=at(1), workers=1, wait=False, env=self.environment()).listens(at(1101))
+        self.cluster.front(1, nodes=self.addresses, workers=1, wait=False, env=self.environment()).listens(at(1101))
         until(ready, "chatd is ready")
 
-    def start_writer(self):
-        self.stop_writer()
-        if Path("etc/backup.env").exists():
-            self.writer = self.cluster.spawn("writer", BUILD / "parley", "backup", "continuous", "--every", 1,
-                                             env=self.environment())
+    def start_services(self, only=None):
+        """The services share the repository's folder, as they would on a network mount."""
+        for number in (only or self.numbers) if BACKUP_ENV.exists() else ():
+            self.services[number] = self.cluster.spawn(f"backup-{number}", BUILD / "parley", "backup", "continuous",
+                                                       "--every", 1, env=self.environment(number))
 
-    def stop_writer(self):
-        if self.writer:
-            self.writer.kill()
+    def stop_services(self, only=None):
+        for number in only or self.numbers:
+            if service := self.services.pop(number, None):
+                assert service.running, f"the backup service has exited: {service.wait()}"
+                service.kill()
 
-    def start(self, *options):
-        self.start_node(*options)
-        self.start_front()
-        self.start_writer()
+    def service_logs(self):
+        return "".join(path.read_text() for path in sorted(self.cluster.dir.glob("backup-*.log")))
 
-    def stop(self, crash=True):
-        self.stop_writer()
-        self.cluster.fronts[1].kill()
-        (self.cluster.kill if crash else self.cluster.stop)(1)
+    def await_jobs(self, *texts):
+        """Wait until the running services have logged each text."""
+        until(lambda: all(any(text in service.out for service in self.services.values()) for text in texts),
+              f"the backup service logs {texts}")
 
-    def set_free_space(self, free_bytes):
-        disk = os.statvfs(DISK)
+    def writer(self):
+        """Return the machine that has most recently begun to write segments."""
+        return max(self.services, key=lambda number: (TAKEOVER in self.services[number].out,
+                                                      self.services[number].log.stat().st_mtime))
+
+    def start(self, *options, only=None):
+        self.start_nodes(*options, only=only)
+        if not only:
+            self.start_front()
+        self.start_services(only)
+
+    def stop(self, crash=True, only=None):
+        self.stop_services(only)
+        if not only:
+            self.cluster.fronts[1].kill()
+        (self.cluster.kill if crash else self.cluster.stop)(*(only or self.numbers))
+
+    def destroy(self, only=None):
+        self.stop(only=only)
+        for number in only or self.numbers:
+            shutil.rmtree(data_dir(number), ignore_errors=True)
+
+    def set_free_space(self, number, free_bytes):
+        path = data_dir(number).parent
+        disk = os.statvfs(path)
         size = (disk.f_blocks - disk.f_bfree) * disk.f_frsize + free_bytes
-        return run("mount", "--options-mode", "ignore", "-o", f"remount,size={size}", DISK).code == 0
+        return run("mount", "--options-mode", "ignore", "-o", f"remount,size={size}", path).code == 0
 
     def token(self, user):
-        claims = {"sub": user, "exp": int(self.now() + self.clock_error + 3600)}
+        claims = {"sub": user, "exp": int(self.now() + self.clock_errors[1] + 3600)}
         signed = b".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
         signature = hmac.digest(self.cluster.secret.read_bytes().strip(), signed, "sha256")
         return (signed + b"." + base64url(signature)).decode()
