@@ -28,7 +28,8 @@ static const struct command_option OPTIONS[] = {
      "Replace the old cluster for good: its nodes stop when they reach a new one",
      OPTION_FLAG(restore_command_options, restore.supersede)},
     {"until", "DATE",
-     "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
+     "Restore the latest state that the backups have from DATE or earlier, such as '2026-12-24 "
+     "18:30' (UTC)",
      OPTION_DATE(restore_command_options, restore.until_ms)},
     {"partitions", "N",
      "Give the new cluster N partitions, a multiple of the backup's (default: as in the backup)",

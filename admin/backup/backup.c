@@ -369,6 +369,19 @@ static void add_scheduled_contents(struct task *task, struct backup_options *opt
     if (options->objects[0] == '\0') options->objects = scheduled_setting(task, "OBJECTS");
 }
 
+/* A restore from the parent would use a backup in a folder that is named like a month. */
+static int check_parent(const struct backup_folder *folder)
+{
+    struct backup_folder parent;
+    struct repository repository;
+    int rv = repository_load_parent(folder, &parent, &repository);
+    if (rv != 0 || parent.path[0] == '\0') return rv;
+    if (repository.generation > 0)
+        return cli_fail(EXIT_FAILED, "%s is part of the repository %s: name that instead",
+                        folder->path, parent.path);
+    return series_enter_current(&parent, false, false);
+}
+
 /* Check that the folder is this cluster's, and enter the subfolder for the backup. */
 static int enter_destination(struct job *job, struct backup_options *options)
 {
@@ -376,6 +389,7 @@ static int enter_destination(struct job *job, struct backup_options *options)
     int rv = folder_find(&options->folder, job->link, job->cli->words[0], folder);
     remote_reuse_listing(folder->remote);
     if (rv == 0) rv = repository_load(folder, &job->repository);
+    if (rv == 0 && !options->monthly && job->repository.generation == 0) rv = check_parent(folder);
     if (rv != 0) return rv;
     bool owned = job->repository.id != 0;
     options->monthly |= owned;
@@ -426,7 +440,8 @@ static int use_schedule(struct task *task, struct backup_options *options)
     const char *dir = scheduled_setting(task, "DIR");
     if (dir[0] == '\0')
         return cli_fail(EXIT_USAGE,
-                        "backup needs FOLDER, because no readable backup.env names one");
+                        "backup needs FOLDER, because no readable backup.env names one: see "
+                        "`parley backup init`");
     scheduled_options(task, dir, &options->folder);
     options->monthly = true;
     options->quick |= scheduled_is_on(scheduled_setting(task, "QUICK"));

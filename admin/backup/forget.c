@@ -47,6 +47,7 @@ struct forget_job {
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
     size_t count;
+    bool is_scheduled;      /* backup.env names the folder. */
     bool skipped;           /* A subfolder has backups that cannot be read. */
     uint64_t objects_count; /* How many backup copies of S3 objects were deleted. */
 };
@@ -263,10 +264,14 @@ static int print_result(const struct forget_job *all, const struct forget_option
                              json_pack("{s:b, s:o, s:o, s:o}", "dry_run", options->dry_run,
                                        "deleted", json_of_uint(dropped), "kept", json_of_uint(kept),
                                        "objects_deleted", json_of_uint(all->objects_count)));
+    /* Rules that were passed for one run say nothing about the future. */
+    struct thinning_rules rules;
+    if (!all->is_scheduled || !scheduled_rules(all->folder.link->task, &rules) ||
+        !thinning_has_rules(&rules))
+        rules = options->rules;
     bool predictable = all->count > 0 && !all->skipped;
-    int rv = predictable
-                 ? erasure_forecast(&all->folder, &options->rules, all->series.count > 0, result)
-                 : 0;
+    int rv =
+        predictable ? erasure_forecast(&all->folder, &rules, all->series.count > 0, result) : 0;
     if (rv != 0) return rv;
     if (all->objects_count > 0)
         output_text("deleted the copies of %" PRIu64 " S3 object%s\n", PLURAL(all->objects_count));
@@ -338,6 +343,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = choose_rules(cli->link->task, cli->words[0], &options.rules);
     if (rv == 0) rv = folder_find(&options.folder, cli->link, cli->words[0], &all.folder);
     if (rv == 0) rv = repository_load(&all.folder, &(struct repository){0}); /* Checks the key. */
+    all.is_scheduled = rv == 0 && scheduled_is_folder(cli->link->task, cli->words[0]);
     if (rv == 0) rv = forget(&all, &options);
     if (uses_cluster && cli->link != NULL && !options.dry_run) report_result(cli->link->task, rv);
     folder_close(&all.folder);

@@ -55,16 +55,11 @@ static int warn_if_unprotected(const struct backup_folder *folder)
 static int enter_folder(struct backup_folder *folder, bool *monthly)
 {
     struct repository repository = {0};
-    struct backup_folder parent = *folder;
-    /* The folder may itself be a month of a repository. */
-    if (!*monthly && series_is_month(strrchr(folder->path, '/') + 1)) {
-        series_leave_month(&parent);
-        int rv = repository_load(&parent, &repository);
-        if (rv != 0) return rv;
-        if (repository.generation > 0)
-            return repository_check(&parent, &repository, REPOSITORY_ANYTHING);
-    }
-    int rv = repository_load(folder, &repository);
+    struct backup_folder parent;
+    int rv = *monthly ? 0 : repository_load_parent(folder, &parent, &repository);
+    if (rv == 0 && repository.generation > 0)
+        return repository_check(&parent, &repository, REPOSITORY_ANYTHING);
+    if (rv == 0) rv = repository_load(folder, &repository);
     *monthly |= repository.id != 0;
     if (rv == 0)
         rv = repository_check(folder, &repository,

@@ -72,3 +72,13 @@ void backup_report_print(const json_t *backups)
             printf("  it leaves out cold history: a restore needs that bucket too\n");
     }
 }
+
+void backup_report_print_erasure(const json_t *backups)
+{
+    for (size_t i = 0; i < json_array_size(backups); i++) {
+        output_escaped(json_member_slice(json_array_get(backups, i), "folder"));
+        printf(": ");
+        output_escaped(json_member_slice(json_array_get(backups, i), "erasure"));
+        putchar('\n');
+    }
+}

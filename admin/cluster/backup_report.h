@@ -13,5 +13,7 @@
 /* Return an array, which the task owns, with the last backup in each folder that is in use. */
 json_t *backup_report_read(struct task *task);
 void backup_report_print(const json_t *backups); /* `backups` is borrowed, and may be NULL. */
+/* Print only when erased data leaves each folder. */
+void backup_report_print_erasure(const json_t *backups);
 
 #endif /* ADMIN_CLUSTER_BACKUP_REPORT_H_ */

@@ -3,6 +3,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
+#include "admin/cluster/backup_report.h"
 #include "admin/cluster/conditions.h"
 #include "admin/data/deletion_preview.h"
 #include "admin/data/erase.h"
@@ -26,6 +27,7 @@ static void print_result(const struct erasure *erasure, const struct person_view
                   who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
                   PLURAL(erasure->files_count), date_text(until_ms, until));
     free(who);
+    if (!output_is_json()) backup_report_print_erasure(backup_report_read(erasure->link->task));
     /* These warnings are printed with --json too. */
     if (erasure->held_count > 0)
         fprintf(stderr,

@@ -30,7 +30,11 @@ enum {
     MISSED_ROUNDS = 12, /* A failure or a delay is reported once it lasts this many intervals. */
     /* A success does not replace a failure that another machine has reported this recently. */
     OTHER_FAILURE_MS = 3 * REPORT_MS,
-    BUSY = 1, /* A member with a long job stays the writer, so that no other repeats the job. */
+    /* The member with the most of these bits writes. A busy one has a long job, which no other
+     * should repeat. A prompt one is not stuck, as it is if its bucket hangs. */
+    BUSY = 1,
+    PROMPT = 2 | 4,
+    WATCH_MS = 1000,
     RETRY_MS_MIN = 1000,
     RETRY_MS_MAX = 16 * 1000,
 };
@@ -50,6 +54,8 @@ struct service {
     struct cli *cli;
     uint64_t every_ms, retry_ms;
     uint64_t reported_ms, failing_since_ms;
+    uint64_t working_since_ms;     /* When the current use of the repository began. */
+    struct assignment *assignment; /* NULL unless the process is in the group. */
     uint64_t settings_hash;
     bool reported_failure;
     struct schedule schedule;
@@ -57,10 +63,9 @@ struct service {
 
 /* ---- health ---- */
 
-static void report(struct service *service, const char *failure)
+static void report(struct service *service, struct task *task, const char *failure)
 {
     char host[HOST_NAME_MAX + 1] = "";
-    struct task *task = service->cli->link->task;
     uint64_t now_ms = env_now_ms(task->env);
     bool is_news = service->reported_ms == 0 || service->reported_failure != (failure != NULL);
     if (isatty(fileno(stderr)) || (!is_news && now_ms - service->reported_ms < REPORT_MS)) return;
@@ -85,7 +90,7 @@ static void note_success(struct service *service, const struct continuous_writer
     service->failing_since_ms = 0;
     service->retry_ms = RETRY_MS_MIN;
     report(
-        service,
+        service, task,
         behind_ms < MISSED_ROUNDS * (int64_t)service->every_ms || writer->progress.time_ms == 0
             ? NULL
             : task_format(task, "it took %s to store the latest changes", DURATION_TEXT(behind_ms))
@@ -104,7 +109,25 @@ static void note_failure(struct service *service, int rv, uint64_t since_ms)
     if (service->failing_since_ms == 0) service->failing_since_ms = since_ms;
     if (!is_cluster_problem(rv) &&
         env_now_ms(link->env) - service->failing_since_ms >= MISSED_ROUNDS * service->every_ms)
-        report(service, cli_last_failure());
+        report(service, link->task, cli_last_failure());
+}
+
+/* A request to a bucket can hang for minutes, so this runs beside the writer. */
+static void watch(struct task *task, void *arg)
+{
+    struct service *service = arg;
+    const struct task_block *mark = task_mark(task);
+    for (; task_sleep(task, WATCH_MS) == 0; task_free_since(task, mark)) {
+        uint64_t ms = env_now_ms(task->env) - service->working_since_ms;
+        if (service->working_since_ms == 0 || ms < MISSED_ROUNDS * service->every_ms) continue;
+        if (service->assignment != NULL) assignment_set_skills(service->assignment, 0);
+        report(service, task,
+               task_format(task,
+                           "the latest changes are not stored after %s, because they are large or "
+                           "a bucket is not responding",
+                           DURATION_TEXT((int64_t)ms))
+                   .data);
+    }
 }
 
 /* ---- running ---- */
@@ -123,10 +146,11 @@ static int serve(struct service *service, struct continuous_writer *writer)
 {
     struct cli_link *link = service->cli->link;
     struct slice group = task_format(link->task, BACKUPS_STREAM "/%016" PRIx64, writer->repository);
-    struct assignment *assignment = assignment_open(link->client, group);
+    struct assignment *assignment = service->assignment = assignment_open(link->client, group);
     const struct task_block *mark = task_mark(link->task);
     uint64_t due_ms = 0, settings_ms = 0;
     int rv = 0;
+    assignment_set_skills(assignment, PROMPT);
     for (cli_sleep(link, JOIN_MS); rv == 0; cli_sleep(link, STANDBY_POLL_MS)) {
         uint64_t now_ms = env_now_ms(link->env);
         task_free_since(link->task, mark);
@@ -135,16 +159,21 @@ static int serve(struct service *service, struct continuous_writer *writer)
             if (settings_hash() != service->settings_hash) break;
         }
         schedule_poll(&service->schedule, service->cli, writer);
-        assignment_set_skills(assignment, schedule_is_busy(&service->schedule) ? BUSY : 0);
-        if (now_ms < due_ms || assignment_role(assignment, group, BUSY) != ASSIGNED_PRIMARY)
+        assignment_set_skills(assignment,
+                              PROMPT | (schedule_is_busy(&service->schedule) ? BUSY : 0));
+        if (now_ms < due_ms ||
+            assignment_role(assignment, group, PROMPT | BUSY) != ASSIGNED_PRIMARY)
             continue;
         due_ms = now_ms + service->every_ms;
+        service->working_since_ms = now_ms;
         rv = continuous_write(writer);
+        service->working_since_ms = 0;
         schedule_start(&service->schedule, service->cli, writer);
         if (rv == 0) note_success(service, writer);
         if (rv == 0) rv = continuous_tidy(writer, due_ms);
         if (rv != 0) note_failure(service, rv, now_ms);
     }
+    service->assignment = NULL;
     assignment_close(assignment);
     return rv;
 }
@@ -158,8 +187,10 @@ static int connect_and_serve(struct service *service)
     rv = survey.restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
     if (rv == 0) {
         struct continuous_writer *writer = mem_zero(sizeof(*writer));
-        uint64_t since_ms = env_now_ms(cli->link->env);
+        uint64_t since_ms = service->working_since_ms = env_now_ms(cli->link->env);
+        task_start(task_create(&cli->link->scheduler), watch, service);
         rv = continuous_open(cli->link, &survey, writer);
+        service->working_since_ms = 0;
         if (rv != 0) note_failure(service, rv, since_ms);
         if (rv == 0) rv = serve(service, writer);
         continuous_close(writer);
@@ -188,6 +219,8 @@ static int run(struct cli *cli)
     int rv = machine_require_own(cli, "run this command on one of that cluster's machines");
     if (rv != 0) return rv;
     const uint64_t first_hash = settings_hash();
+    output_note(
+        "parley: started; while another machine writes to the repository, this one stands by\n");
     while (rv != EXIT_USAGE) {
         service.settings_hash = settings_hash();
         /* systemd starts the service again, with any new credentials in its environment. */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "admin/cli/machine.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/db/cluster.h"
 #include "log/base/bytes.h"
 #include "raft/program/settings.h"
@@ -74,6 +75,20 @@ static const char *clean_value(char *value, bool may_have_comment)
     return NULL;
 }
 
+static const char *check_value(const char *name, const char *value)
+{
+    static const char *const SWITCHES[] = {"1", "y", "yes", "on",  "true",
+                                           "0", "n", "no",  "off", "false"};
+    const char *why;
+    if (value[0] == '\0') return NULL;
+    if (strstr(name, "EVERY") != NULL &&
+        option_number(value, 1, JOB_EVERY_S_MAX, &(uint64_t){0}, &why) != 0)
+        return "expected a number of seconds, up to a year";
+    for (size_t i = 0; i < ARRAY_COUNT(SWITCHES); i++)
+        if (slice_is_nocase(slice_str(value), SWITCHES[i])) return NULL;
+    return strcmp(name, "QUICK") == 0 ? "expected yes or no" : NULL;
+}
+
 /* Returns what is wrong with the line, or NULL. */
 static const char *read_line(struct task *task, char *line, struct backup_env *env)
 {
@@ -89,8 +104,9 @@ static const char *read_line(struct task *task, char *line, struct backup_env *e
     if (known == ARRAY_COUNT(NAMES)) return "there is no such variable";
     const char *fault = clean_value(equals + 1, known < COMMENTABLE_COUNT);
     if (strcmp(NAMES[known], "DIR") == 0) env->invalid_dir = fault != NULL;
-    json_object_set_new(env->values, NAMES[known], json_string_nocheck(unquote(task, equals + 1)));
-    return fault;
+    const char *value = unquote(task, equals + 1);
+    json_object_set_new(env->values, NAMES[known], json_string_nocheck(value));
+    return fault != NULL ? fault : check_value(NAMES[known], value);
 }
 
 struct backup_env backup_env_read(struct task *task)

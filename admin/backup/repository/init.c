@@ -296,6 +296,10 @@ static int print_result(const struct init *init)
                   objects ? "included" : "left out",
                   keep[0] != '\0' ? keep : "all backups are kept",
                   json_string_value(json_object_get(result, "erasure")));
+    if (json_object_get(backup_env_read(init->task).values, "OBJECTS") == NULL && init->named)
+        output_text(
+            "to include S3 objects, put their settings in logd.ini or chatd.ini beside backup.env, "
+            "and run this command again\n");
     if (key[0] != '\0')
         output_text("copy %s to a safe place: you cannot restore without it\n", key);
     return 0;

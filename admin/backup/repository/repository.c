@@ -65,6 +65,18 @@ int repository_load(const struct backup_folder *folder, struct repository *out)
     return err == 0 || folder_is_damage(folder, err) ? 0 : folder_fail(folder, path, err);
 }
 
+int repository_load_parent(const struct backup_folder *folder, struct backup_folder *parent,
+                           struct repository *out)
+{
+    *out = (struct repository){.keep = ""};
+    *parent = *folder;
+    if (series_is_month(strrchr(folder->path, '/') + 1)) series_leave_month(parent);
+    if (series_is_month(strrchr(folder->path, '/') + 1) && strcmp(parent->path, folder->path) != 0)
+        return repository_load(parent, out);
+    parent->path[0] = '\0';
+    return 0;
+}
+
 int repository_save(const struct backup_folder *folder, struct repository *repository)
 {
     char path[BACKUP_PATH_BYTES];

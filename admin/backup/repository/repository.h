@@ -23,6 +23,10 @@ struct repository {
 bool repository_exists(const struct backup_folder *folder);
 /* Read the identity. A wrong key is an error, but a missing or damaged file is not. */
 MUST_CHECK int repository_load(const struct backup_folder *folder, struct repository *out);
+/* If the user named a monthly subfolder, set *parent to its parent and read that one's identity.
+ * Otherwise set *parent to a folder with an empty path. */
+MUST_CHECK int repository_load_parent(const struct backup_folder *folder,
+                                      struct backup_folder *parent, struct repository *out);
 /* Write the next generation. In a bucket, only one of two simultaneous writers succeeds. */
 MUST_CHECK int repository_save(const struct backup_folder *folder, struct repository *repository);
 

@@ -133,6 +133,26 @@ class Bucket(InBucket):
         self.restore()
         self.assertEqual(self.texts(CHAT), [])
 
+    def test_a_bucket_that_hangs_is_reported_and_another_machine_takes_over(self):
+        released = threading.Event()
+        self.addCleanup(released.set)
+        stuck = self.start_writer()
+        self.store("first")
+
+        def hang_once(request):
+            if request.method == "PUT" and request.key.endswith(".segment"):
+                self.safe.intercept = lambda request: None
+                released.wait(120)
+
+        self.safe.intercept = hang_once
+        self.alice.send(CHAT, "second")
+        watch("status").says("a bucket is not responding")
+        self.start_writer("other").says("continuing backup 1")
+        wait_until_stored()
+        stuck.kill()
+        self.restore()
+        self.assertEqual(self.texts(CHAT), ["first", "second"])
+
     def test_a_refused_deletion_is_reported_until_it_succeeds(self):
         cli("backup").ok()
         self.safe.intercept = lambda one: self.safe.error(403, "AccessDenied") if one.method == "DELETE" else None

@@ -60,6 +60,7 @@ class Repository(MonthlyCase):
         cli("backup").ok()
         second = self.restore_beside()
         self.refused("belongs to another cluster", "backups", *second)
+        self.refused("the repository", f"{next(Path('backups').glob('2*'))}.2", "--key", "etc/backup.key", *second)
         ENV.unlink()
         write_settings(Path("etc/parley.ini"), nodes=at(2))
         self.parley("backup", "init", "backups", *second).want("no flag", 1, "--take-over")
@@ -116,6 +117,7 @@ class Repository(MonthlyCase):
         os.mkdir("old")
         cli("backup", "old/2001-01", *second).ok()
         self.refused("another cluster", "old", "--monthly")
+        self.parley("backup", "old/2001-02").want("a month by name", 1, "another cluster")
 
     def test_an_invalid_line_stops_deletions_but_no_backup(self) -> None:
         folder = os.path.abspath("backups")
@@ -123,12 +125,13 @@ class Repository(MonthlyCase):
         self.refused("backup.env:1: move the comment", f"{folder}  # the NAS", "--monthly")
         self.assertEqual(list(Path().glob("backups*")), [])
         valid = f'PARLEY_BACKUP_DIR="{folder}"\r\n\r\nPARLEY_BACKUP_MONTHS=2 # two\nPARLEY_BACKUP_QUICK=No\n'
-        for line in "export PARLEY_BACKUP_KEEP=x", "PARLEY_BACKUP_KEPP=x", "--keep-daily 3", "PARLEY_BACKUP_KEEP='x":
+        for line in ("export PARLEY_BACKUP_KEEP=x", "PARLEY_BACKUP_KEPP=x", "--keep-daily 3", "PARLEY_BACKUP_KEEP='x",
+                     "PARLEY_BACKUP_EVERY=1h", "PARLEY_BACKUP_QUICK=nope"):
             ENV.write_text(valid + line)
             self.parley("backup").want(line, 1, "backup.env:5", "was saved")
             self.parley("backup", "forget", folder, "--keep-last", 1).want(line, 1, "backup.env:5")
         ENV.write_text(valid)
-        self.parley("backup", "forget").want("two months", 0, "kept 4")
+        self.parley("backup", "forget").want("two months", 0, "kept 6")
         self.parley("backup", "forget", "--keep-monthly", 12).want("the oldest stays", 0, "kept 2")
         self.parley("backup", "forget", "etc", "--keep-last", 1).want("a wrong folder", 1, "no complete backup")
         overwrite(min(Path("backups").glob("*/*.rows")), 200, b"rust")
@@ -165,6 +168,10 @@ class Repository(MonthlyCase):
         self.assertFalse(has_text("plain"))
 
         due_ms = self.parley("backup", "forget", "--json").ok().json["erased_by_ms"]
+        once = self.parley("backup", "forget", "--keep-monthly", 99, "--json").ok().json
+        self.assertEqual(once["erased_by_ms"], due_ms, "the date follows the saved rules")
+        self.cluster.user("bob").send("d/bob/bob", "hello")
+        self.parley("user", "erase", "u/bob").want("the date", 0, time.strftime("%F", time.gmtime(due_ms / 1000)))
         self.assertEqual({one["erased_by_ms"] for one in self.parley("status", "--json").json["backups"]},
                          {due_ms, None})
         late = clock_at(f"{int(due_ms / 1000 + DAY - time.time()):+}")
