@@ -2,6 +2,7 @@
 
 # What a client of the protocol needs: who it is, and a connection.
 add_library(parley_chat_client STATIC
+  proto/audit_text.c
   proto/base64.c
   proto/ids.c
   proto/json.c

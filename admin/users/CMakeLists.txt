@@ -1,7 +1,6 @@
 # admin/users/: the commands for users, bots, invitations, organization settings and the audit log.
 target_sources(parley PRIVATE
   audit.c
-  audit_text.c
   bot_add.c
   bot_list.c
   bot_setup.c

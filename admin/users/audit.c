@@ -3,9 +3,9 @@
 #include <strings.h>
 
 #include "admin/cli/dates.h"
-#include "admin/users/audit_text.h"
 #include "admin/users/people.h"
 #include "chatd/db/audit.h"
+#include "chatd/proto/audit_text.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 

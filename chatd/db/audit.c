@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/proto/audit_text.h"
 #include "chatd/proto/out.h"
 #include "raft/part/keep.h"
 
@@ -34,6 +35,9 @@ static void key_text(struct buf *out, const char *key, struct slice text)
 
 struct audit *audit_make(const struct audit_event *act)
 {
+#ifndef NDEBUG /* In production, a missing sentence must not stop the action. */
+    CHECK(audit_action_is_known(act->what));
+#endif
     struct audit *audit = mem_zero(sizeof(*audit));
     out_object(&audit->payload);
     out_key_string(&audit->payload, act->by_operator ? "operator" : "by", act->by);

@@ -54,6 +54,9 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
 parley_add_test(web_build_test compute NEEDS build:web
   COMMAND ${NODE} ${NODE_18} --test --test-reporter=tap app/build.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+parley_add_test(audit_text_test unit NEEDS web
+  COMMAND ${NODE} --test --test-reporter=tap admin/audit_text.test.mjs
+  DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(translations_test unit NEEDS web
   COMMAND ${NODE} --test --test-reporter=tap i18n/translations.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

@@ -166,6 +166,16 @@ const WORDS = new Map([
     ['cluster.upgrade', () => t('Finalized an upgrade')],
     ['cluster.backup', () => t('Created a backup')],
     ['cluster.restore', ({ how }) => t('Restored the backup from {how}', { how })],
+    ['hold.add', ({ on }) => t('Placed a legal hold on {on}', { on })],
+    ['hold.lift', ({ on }) => t('Lifted the legal hold on {on}', { on })],
+    ['bot.token', ({ on }) => t('Issued a new token for {on}', { on })],
+    ['cluster.supersede', () => t('Recorded which clusters this one replaces')],
+    ['cold.rule', ({ how }) => t('Set the rule for cold history: {how}', { how })],
+    ['cold.recall', () => t('Moved cold history back to the servers')],
+    ['cold.sweep', () => t('Deleted unused objects from the bucket')],
+    ['objects.restore', () => t('Restored lost objects from a backup')],
+    ['search.rebuild', () => t('Started rebuilding the search index')],
+    ['search.cancel', () => t('Canceled the rebuild of the search index')],
 ]);
 
 /**

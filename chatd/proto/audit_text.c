@@ -1,5 +1,5 @@
-/* admin/users/audit_text.c -- see audit_text.h. */
-#include "admin/users/audit_text.h"
+/* chatd/proto/audit_text.c -- see audit_text.h. */
+#include "chatd/proto/audit_text.h"
 
 #include "log/base/bytes.h"
 
@@ -68,6 +68,8 @@ static const struct line {
     {"chat.archive", NULL, "archived {on} {how}"},
     {"chat.unarchive", NULL, "unarchived {on} {how}"},
     {"chat.delete", NULL, "deleted the channel {on} {how}"},
+    {"hold.add", NULL, "placed a legal hold on {on}"},
+    {"hold.lift", NULL, "lifted the legal hold on {on}"},
     {"chat.restore", NULL, "restored {on} {how}"},
     {"stream.reset", NULL, "changed the consumer {how} of {on}"},
     {"stream.read", NULL, "read {on}"},
@@ -121,6 +123,13 @@ static const struct line {
     {"cluster.restore", NULL, "restored the backup of {how}"},
     {"cluster.supersede", NULL, "recorded which clusters this one supersedes"},
 };
+
+bool audit_action_is_known(struct slice what)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(LINES); i++)
+        if (slice_is(what, LINES[i].what)) return true;
+    return false;
+}
 
 static bool fits(const struct line *line, const char *what, const char *on, const char *how)
 {
