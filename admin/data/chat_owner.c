@@ -7,6 +7,7 @@
 #include "admin/cli/find_chat.h"
 #include "admin/data/batch.h"
 #include "admin/users/people.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/rank.h"
 
@@ -50,9 +51,9 @@ static int transfer(struct task *task, struct slice chat, struct slice user)
 
 int chat_owner_set(struct task *task, struct slice chat, struct slice user)
 {
-    int err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && (err == ERR_REJECTED || err == ERR_UNKNOWN); i++)
-        err = transfer(task, chat, user);
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_UNKNOWN; i++)
+        err = RETRY_CONFLICTS(task, transfer(task, chat, user));
     return err;
 }
 

@@ -2,13 +2,13 @@
 #include "chatd/accounts/login_throttle.h"
 
 #include "chatd/accounts/account.h"
+#include "chatd/db/conflicts.h"
 #include "log/base/pack.h"
 
 enum {
     /* How many times to try the commit. A retry is needed only if another guess is counted
      * concurrently. */
-    ATTEMPTS_MAX = 10,
-    CONTENDED_MS = 1000, /* How long the client must wait after ATTEMPTS_MAX failed commits. */
+    CONTENDED_MS = 1000, /* How long the client must wait after too many conflicts. */
 };
 
 /* Each counter is a token bucket. As in rates.c, it is stored as the time at which the bucket will
@@ -52,7 +52,8 @@ int throttle_count(struct task *task, struct login_guess *guess)
     uint64_t who = guess->browser.len == 0 ? 0 : hash64(guess->browser) | 1;
     db_if_absent(account, slice_str(USER_OFF));
     if (guess->login.len > 0) db_if_present(account, guess->login);
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    struct conflicts conflicts = conflicts_begin(task);
+    for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {
         struct slice rows;
         /* The prefix USER_PASSWORD matches both the password hash and USER_TRIES. */
         int err = account_read(account, USER_PASSWORD, 2, &rows);

@@ -7,11 +7,10 @@
  * Tests: device_test. */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-
-enum { ATTEMPTS_MAX = 5 };
 
 static int op_me_devices(struct rpc *rpc)
 {
@@ -104,7 +103,8 @@ static int op_me_device_drop(struct rpc *rpc)
     bool own, all = arg_flag(rpc->args, "all");
     if (all == (device.len > 0))
         return rpc_bad_field(rpc, "dev", "or all:true must be given, not both");
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    struct conflicts conflicts = conflicts_begin(rpc->task);
+    for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {
         struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
         int err = access_rows_get(rpc->task, rpc->user_stream, &rows, NULL);
         /* A new user who has made only HTTP requests may have no stream yet. */

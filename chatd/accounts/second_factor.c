@@ -6,13 +6,10 @@
 #include "chatd/accounts/second_factor.h"
 
 #include "chatd/accounts/account.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/rank.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-
-/* How many times to try the commit. A retry is needed only if another code is checked
- * concurrently. */
-enum { ATTEMPTS_MAX = 10 };
 
 int second_factor_required(struct task *task, struct slice user, bool *required)
 {
@@ -131,7 +128,8 @@ int second_factor_verify(struct rpc *rpc, struct db_txn *txn, struct slice otp, 
     db_if_version(txn, slice_str(USER_FACTOR), enabled.version);
     if (enabled.version == 0) return second_factor_refuse_password(rpc, user, true);
     if (otp.len == 0) return rpc_refuse(rpc, (struct fault){.kind = FAULT_OTP});
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    struct conflicts conflicts = conflicts_begin(rpc->task);
+    for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {
         err = use_code(rpc, user, otp, how);
         if (err != ERR_NOT_FOUND) return err;
     }

@@ -7,6 +7,7 @@
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
@@ -14,9 +15,6 @@
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
-
-/* How many times to try a transaction. A retry is needed only after a concurrent change. */
-enum { ATTEMPTS_MAX = 10 };
 
 /* Check that `by` (an operator if empty) may change the user, and add the same checks to `txn`. The
  * user must not be erased, and only an operator may change an administrator. */
@@ -73,10 +71,7 @@ static int try_set_login(struct task *task, struct identity_login *request)
 int identity_set_login(struct task *task, struct identity_login *request)
 {
     CHECK(!request->confirmed || request->by.len == 0);
-    int err = ERR_REJECTED;
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
-        err = try_set_login(task, request);
-    return err == ERR_REJECTED ? ERR_BUSY : err;
+    return RETRY_CONFLICTS(task, try_set_login(task, request));
 }
 
 /* ---- sessions ---- */
@@ -129,9 +124,7 @@ static int try_expire_devices(struct task *task, struct slice user)
 static int expire_devices(struct task *task, struct slice user)
 {
     if (client_level(task->client) < LEVEL_ENCRYPTION) return 0;
-    int err = ERR_REJECTED;
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
-        err = try_expire_devices(task, user);
+    int err = RETRY_CONFLICTS(task, try_expire_devices(task, user));
     if (err == 0) return roster_fence(task, user);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
@@ -166,10 +159,8 @@ int identity_logout_details(struct task *task, struct identity_logout request, c
 
 int identity_log_out(struct task *task, struct identity_logout request)
 {
-    int err = ERR_REJECTED;
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
-        err = try_log_out(task, &request);
-    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    int err = RETRY_CONFLICTS(task, try_log_out(task, &request));
+    if (err != 0) return err;
     /* Clean up any sessions that were created between the read and the commit in `try_log_out`. The
      * cutoff time already invalidates them, but their rows remain. */
     err = browser_log_out(account_txn(task, request.user), (struct browser_filter){0});

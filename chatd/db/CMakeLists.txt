@@ -3,6 +3,7 @@ target_sources(parley_chat PRIVATE
   audit.c
   chat_codec.c
   cluster.c
+  conflicts.c
   custom_emoji.c
   db.c
   directory.c

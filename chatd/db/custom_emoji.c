@@ -1,13 +1,13 @@
 /* chatd/db/custom_emoji.c -- see custom_emoji.h. */
 #include "chatd/db/custom_emoji.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/proto/secret.h"
 #include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
 
 enum {
     PARTS = (PHOTO_BYTES_MAX + VALUE_BYTES_MAX - 1) / VALUE_BYTES_MAX,
-    ATTEMPTS_MAX = 16, /* An attempt is repeated only after a concurrent change. */
 };
 
 bool custom_emoji_name_valid(struct slice name)
@@ -109,13 +109,7 @@ int custom_emoji_add(struct task *task, struct slice name, struct slice image, b
 {
     CHECK(custom_emoji_name_valid(name));
     CHECK(custom_emoji_type(image) != NULL);
-    const struct task_block *mark = task_mark(task);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        int err = try_add(task, name, image, imported);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(task, mark);
-    }
-    return ERR_BUSY;
+    return RETRY_CONFLICTS(task, try_add(task, name, image, imported));
 }
 
 int custom_emoji_remove(struct task *task, struct slice name)
@@ -149,11 +143,5 @@ static int try_publish(struct task *task)
 
 int custom_emoji_publish(struct task *task)
 {
-    const struct task_block *mark = task_mark(task);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        int err = try_publish(task);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(task, mark);
-    }
-    return ERR_BUSY;
+    return RETRY_CONFLICTS(task, try_publish(task));
 }

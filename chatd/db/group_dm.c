@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/conflicts.h"
 #include "chatd/db/group_state.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
@@ -11,7 +12,6 @@ enum {
     /* Group direct messages had no member limit in version 0.3. Those with more members than this
      * are not converted, and remain channels. */
     OLD_MEMBERS_MAX = 256,
-    ATTEMPTS_MAX = 8,  /* An attempt fails only if the group changes at the same moment. */
     SETS_AT_ONCE = 32, /* How many candidate sets of initial members to hash before yielding. */
     /* The most candidate sets to try. This covers all subsets of 10 users, or all pairs among 44
      * users. */
@@ -208,16 +208,18 @@ static int convert(struct task *task, const struct group_state *state)
     return db_commit(txn);
 }
 
+static int try_resolve(struct task *task, struct slice chat, bool *is_dm)
+{
+    struct group_state state;
+    bool old = false;
+    int err = group_state_read(task, chat, &state);
+    if (err == 0 && !state.rules.group_dm) err = is_old_dm(task, &state, &old);
+    if (err == 0 && old) err = convert(task, &state);
+    *is_dm = err == 0 && (old || state.rules.group_dm);
+    return err == ERR_NO_STREAM || err == ERR_TOO_BIG ? 0 : err;
+}
+
 int group_dm_resolve(struct task *task, struct slice chat, bool *is_dm)
 {
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        struct group_state state;
-        bool old = false;
-        int err = group_state_read(task, chat, &state);
-        if (err == 0 && !state.rules.group_dm) err = is_old_dm(task, &state, &old);
-        if (err == 0 && old) err = convert(task, &state);
-        *is_dm = err == 0 && (old || state.rules.group_dm);
-        if (err != ERR_REJECTED) return err == ERR_NO_STREAM || err == ERR_TOO_BIG ? 0 : err;
-    }
-    return ERR_BUSY;
+    return RETRY_CONFLICTS(task, try_resolve(task, chat, is_dm));
 }

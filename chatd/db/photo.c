@@ -3,13 +3,13 @@
  * A photo's URL path is PHOTO_ROUTE, followed by the hash of the owner and a random secret. */
 #include "chatd/db/photo.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/secret.h"
 #include "log/base/bytes.h"
 
 enum {
     PARTS = (PHOTO_BYTES_MAX + VALUE_BYTES_MAX - 1) / VALUE_BYTES_MAX,
-    ATTEMPTS_MAX = 8, /* An attempt fails only if the profile changes concurrently. */
 };
 
 const struct photo_format *photo_format(struct slice image)
@@ -81,12 +81,7 @@ int photo_store(struct task *task, struct slice owner, struct slice image, struc
 {
     CHECK(image.len <= PHOTO_BYTES_MAX);
     int err = write_image(task, photo_stream(task, owner), image);
-    if (err != 0) return err;
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        err = update_profile(task, owner, path, version);
-        if (err != ERR_REJECTED) return err;
-    }
-    return ERR_BUSY;
+    return err != 0 ? err : RETRY_CONFLICTS(task, update_profile(task, owner, path, version));
 }
 
 int photo_read(struct task *task, struct slice path, struct slice *image)

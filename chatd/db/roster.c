@@ -7,12 +7,11 @@
  * the entry can be deleted. */
 #include "chatd/db/roster.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/db/keys.h"
 #include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
-
-enum { ATTEMPTS_MAX = 8 }; /* An attempt is retried only after a write conflict. */
 
 int encryption_allowed(struct task *task, bool *allowed)
 {
@@ -213,12 +212,9 @@ int roster_list(struct task *task, struct slice chat, uint64_t as_of, const stru
     CHECK(as_of > 0);
     int err = roster_find_missing(task, users, count, missing);
     if (err != 0 || any_missing(missing, count)) return err;
-    err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++) {
-        err = list_once(task, key, as_of, users, count, missing);
-        task_free_since(task, mark);
-    }
-    return err == ERR_REJECTED ? ERR_BUSY : err;
+    err = RETRY_CONFLICTS(task, list_once(task, key, as_of, users, count, missing));
+    task_free_since(task, mark);
+    return err;
 }
 
 int roster_unlist(struct task *task, struct slice chat, struct slice user)
@@ -300,19 +296,22 @@ int roster_fence(struct task *task, struct slice user)
     return err == ERR_REJECTED ? 0 : err;
 }
 
+/* Returns ERR_NOT_FOUND if the user has no keys. */
+static int try_request_fence(struct task *task, struct slice user)
+{
+    struct user_keys *keys;
+    int err = keys_read(task, user, &keys);
+    if (err != 0 || keys->version == 0) return err != 0 ? err : ERR_NOT_FOUND;
+    keys->fence = true;
+    keys->activated_ms = env_wall_ms(task->env);
+    err = keys_edit(task, keys);
+    return err != 0 ? err : keys_commit(keys);
+}
+
 int roster_fence_account(struct task *task, struct slice user)
 {
-    int err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++) {
-        struct user_keys *keys;
-        err = keys_read(task, user, &keys);
-        if (err != 0 || keys->version == 0) return err;
-        keys->fence = true;
-        keys->activated_ms = env_wall_ms(task->env);
-        err = keys_edit(task, keys);
-        if (err == 0) err = keys_commit(keys);
-    }
-    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    int err = RETRY_CONFLICTS(task, try_request_fence(task, user));
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
     return roster_fence(task, user);
 }
 

@@ -1,10 +1,11 @@
 /* chatd/db/user_groups.c -- see user_groups.h. */
 #include "chatd/db/user_groups.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
 
-enum { ATTEMPTS_MAX = 8 };
+enum { ATTEMPTS_MAX = 8 }; /* For a write whose outcome is unknown. */
 
 bool user_group_mentionable(struct slice handle)
 {
@@ -106,9 +107,9 @@ static int try_remove(struct task *task, struct slice user)
 
 int user_groups_remove(struct task *task, struct slice user)
 {
-    int err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && (err == ERR_REJECTED || err == ERR_UNKNOWN); i++)
-        err = try_remove(task, user);
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_UNKNOWN; i++)
+        err = RETRY_CONFLICTS(task, try_remove(task, user));
     return err;
 }
 

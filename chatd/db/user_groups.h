@@ -52,7 +52,7 @@ MUST_CHECK int user_groups_read(struct task *task, struct user_group **groups, s
 struct db_txn *user_group_txn(struct task *task, const struct user_group *group);
 /* Describe the group for the audit log, for example "@oncall (3 members)". */
 struct slice user_group_text(struct task *task, const struct user_group *group);
-/* Remove a user from all user groups. Returns ERR_REJECTED if every attempt conflicted with a
+/* Remove a user from all user groups. Returns ERR_BUSY if every attempt conflicted with a
  * concurrent change. */
 MUST_CHECK int user_groups_remove(struct task *task, struct slice user);
 

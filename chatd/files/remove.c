@@ -1,6 +1,7 @@
 /* chatd/files/remove.c -- see remove.h. */
 #include "chatd/files/remove.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/files/cluster_record.h"
 #include "chatd/files/quota.h"
 #include "log/base/level.h"
@@ -36,6 +37,12 @@ static int erase_part(struct task *task, struct slice stream, seq_t last)
     return err;
 }
 
+static int try_erase_part(struct task *task, struct slice stream, struct stream_head *head)
+{
+    int err = db_head(task, stream, head);
+    return err != 0 ? err : erase_part(task, stream, head->last);
+}
+
 int file_erase_bytes(struct task *task, const struct file *file)
 {
     CHECK(file->data.len == FILE_DATA_BYTES);
@@ -43,11 +50,7 @@ int file_erase_bytes(struct task *task, const struct file *file)
         char name[FILE_STREAM_BYTES];
         struct slice stream = file_part_stream(name, file->data, part);
         struct stream_head head;
-        int err;
-        do {
-            err = db_head(task, stream, &head);
-            if (err == 0) err = erase_part(task, stream, head.last);
-        } while (err == ERR_REJECTED);
+        int err = RETRY_CONFLICTS(task, try_erase_part(task, stream, &head));
         /* Parts are written in order, so all the parts after an empty one are empty too. */
         if (err != 0 || head.last == 0) return err;
     }

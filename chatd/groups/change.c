@@ -16,7 +16,7 @@ enum {
      * attempts than that. */
     ATTEMPTS_MAX = CHANGES_MAX + 5,
     /* An upper bound on the users that are being added to one group concurrently. */
-    JOINING_MAX = 4 * CHANGES_MAX * CHANGE_USERS_MAX,
+    JOINING_MAX = 2 * CHANGES_MAX * CHANGE_USERS_MAX,
 };
 
 /* ---- helpers for `check` callbacks ---- */

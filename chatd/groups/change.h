@@ -30,7 +30,7 @@ enum {
     CHANGE_USERS_MAX = 500,
     /* The maximum number of concurrent changes per connection. Each change may read the chat lists
      * of 500 users. */
-    CHANGES_MAX = 16,
+    CHANGES_MAX = 32,
 };
 
 /* The return values of a `check` callback, other than errors. */

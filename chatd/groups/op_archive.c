@@ -3,14 +3,13 @@
  * These operations are for the group's owner and admins. An administrator of the organization may
  * also use them, on open groups and on groups that they belong to. The transactions themselves are
  * in chatd/db/group_state.h. */
+#include "chatd/db/conflicts.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/rank.h"
 #include "chatd/groups/change.h"
 #include "chatd/limits/quotas.h"
 #include "log/base/level.h"
-
-enum { ATTEMPTS_MAX = 8 }; /* An attempt fails only if the group changes at the same moment. */
 
 static int read_role(struct rpc *rpc, struct slice chat, enum role *role)
 {
@@ -47,7 +46,8 @@ static int run_action(struct rpc *rpc, enum group_action action)
     if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
         return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
     bool audited = false;
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
+    struct conflicts conflicts = conflicts_begin(rpc->task);
+    for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {
         struct group_state state = {0};
         enum role role;
         int err = authorize(rpc, &state, &role);
@@ -63,6 +63,7 @@ static int run_action(struct rpc *rpc, enum group_action action)
             audited = true;
             /* Log the title only for an open group: administrators must not see private titles. */
             err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));
+            conflicts = conflicts_begin(rpc->task); /* The audit entry must outlive this attempt. */
         }
         if (err != 0) return err;
         err = group_apply_action(rpc->task, &state, action, rpc->user, role);

@@ -1,6 +1,7 @@
 /* chatd/keys/device.c -- see device.h. */
 #include "chatd/keys/device.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/keys/one_time.h"
 #include "chatd/keys/signatures.h"
 
@@ -77,7 +78,7 @@ static int try_use(struct task *task, void *arg)
 
 int device_use(struct device_use *use)
 {
-    return keys_retry(use->rpc->task, try_use, use);
+    return RETRY_CONFLICTS(use->rpc->task, try_use(use->rpc->task, use));
 }
 
 seq_t device_queue_start(const struct task *task, const struct key_device *device, seq_t first)

@@ -7,6 +7,7 @@
  * keys_test. */
 #include "chatd/keys/op_backup.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/keys/request.h"
 #include "chatd/limits/quotas.h"
 #include "log/base/bytes.h"
@@ -60,7 +61,7 @@ static int try_reset(struct task *task, void *user)
 
 int key_backup_reset(struct task *task, struct slice user)
 {
-    return keys_retry(task, try_reset, &user);
+    return RETRY_CONFLICTS(task, try_reset(task, &user));
 }
 
 /* Return the attribute name under which a room key is backed up. If `session` is empty, the result
@@ -164,7 +165,7 @@ static int op_keys_backup(struct rpc *rpc)
     if (err != 0) return err;
     if (!quota_bytes(rpc->worker, rpc->user, args_json(rpc->args).len, &fault))
         return rpc_refuse(rpc, fault);
-    return keys_retry(rpc->task, try_backup, batch);
+    return RETRY_CONFLICTS(rpc->task, try_backup(rpc->task, batch));
 }
 
 /* ---- keys.restore ---- */

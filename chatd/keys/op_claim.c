@@ -4,6 +4,7 @@
  * gets the same keys. The responses are stored in a ring of CLAIMS_MAX slots. The attribute
  * KEYS_CLAIMS indexes the ring. It holds the next slot to use (u8), followed by three u64 values
  * per slot: a hash of the request, a hash of the caller's id, and the time. Tests: keys_test. */
+#include "chatd/db/conflicts.h"
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/one_time.h"
 #include "log/base/mutant.h"
@@ -129,7 +130,7 @@ static int claim_from_user(struct task *task, void *target)
 {
     enum reachability reach;
     int err = target_reach(task, target, PURPOSE_CLAIM, &reach);
-    return err != 0 || reach != REACH_OPEN ? err : keys_retry(task, try_claim, target);
+    return err != 0 || reach != REACH_OPEN ? err : RETRY_CONFLICTS(task, try_claim(task, target));
 }
 
 static int op_keys_claim(struct rpc *rpc)

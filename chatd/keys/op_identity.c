@@ -4,6 +4,7 @@
  * Tests: keys_test. */
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reauth.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
 #include "chatd/keys/op_backup.h"
@@ -162,7 +163,7 @@ static int op_keys_secret(struct rpc *rpc)
     if (err != 0 || keys->txn == NULL) return err;
     err = rpc_audit(rpc, rpc->user, slice_str(""));
     if (err == 0) err = keys_commit(keys);
-    return err == ERR_REJECTED ? keys_retry(rpc->task, try_secret, &change) : err;
+    return err == ERR_REJECTED ? RETRY_CONFLICTS(rpc->task, try_secret(rpc->task, &change)) : err;
 }
 
 /* ---- keys.identity ---- */
@@ -311,7 +312,7 @@ static int op_keys_identity(struct rpc *rpc)
     if (err == 0) err = read_dehydrated(rpc, &request);
     if (err == 0) err = validate_secrets(rpc, request.secrets);
     if (err == 0) err = approve(&request);
-    if (err == 0) err = keys_retry(rpc->task, try_identity, &request);
+    if (err == 0) err = RETRY_CONFLICTS(rpc->task, try_identity(rpc->task, &request));
     if (err == 0) err = roster_fence(rpc->task, rpc->user);
     if (err == 0) err = key_backup_reset(rpc->task, rpc->user);
     if (err == 0) out_key_uint(rpc->reply, "ver", request.version);

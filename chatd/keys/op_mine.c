@@ -1,6 +1,7 @@
 /* chatd/keys/op_mine.c -- keys.mine: returns the caller's own identity, devices and secret storage.
  *
  * Tests: keys_test. */
+#include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
 #include "chatd/live/key_logins.h"
@@ -130,7 +131,7 @@ static int op_keys_mine(struct rpc *rpc)
     int err = device_use_open(rpc, &use);
     /* Remove the devices whose login has expired, because no background job does so. */
     if (err == 0) err = key_logins_sweep(rpc->task, rpc->worker, rpc->user);
-    return err != 0 ? err : keys_retry(rpc->task, try_mine, &use);
+    return err != 0 ? err : RETRY_CONFLICTS(rpc->task, try_mine(rpc->task, &use));
 }
 
 const struct op_row KEYS_MINE_OPS[] = {

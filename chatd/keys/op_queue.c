@@ -6,6 +6,7 @@
  *
  * If the quota is used up, keys.send skips the recipient and says so in the response. A member who
  * never comes back online therefore cannot block a chat. Tests: keys_test. */
+#include "chatd/db/conflicts.h"
 #include "chatd/keys/device.h"
 #include "chatd/keys/fan_out.h"
 #include "chatd/keys/one_time.h"
@@ -170,7 +171,7 @@ static int send_to_user(struct task *task, void *arg)
     if (value_count(target->value) == 0) return 0;
     int err = target_reach(task, target, PURPOSE_SEND, &reach);
     if (err != 0 || reach == REACH_GONE) return err;
-    if (reach == REACH_OPEN) return keys_retry(task, try_append, arg);
+    if (reach == REACH_OPEN) return RETRY_CONFLICTS(task, try_append(task, arg));
     return rpc_fail(target->rpc, FAULT_DENIED, "you cannot send keys to %.*s",
                     (int)target->user.len, (const char *)target->user.data);
 }

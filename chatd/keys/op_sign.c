@@ -3,6 +3,7 @@
  *
  * A signature on another user's key reveals that the two users have met, so it is stored with the
  * signer's keys and shown to nobody else. Tests: keys_test. */
+#include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
 #include "chatd/keys/fan_out.h"
@@ -85,8 +86,9 @@ static int op_keys_sign(struct rpc *rpc)
             err = rpc_bad_field(rpc, "signed", "must map users to key ids, and those to objects");
     for (size_t i = 0; err == 0 && i < users.count; i++) {
         struct target *target = &users.targets[i];
-        err = slice_equal(target->user, rpc->user) ? keys_retry(rpc->task, try_sign_own, target)
-                                                   : sign_other(rpc->task, target);
+        err = slice_equal(target->user, rpc->user)
+                  ? RETRY_CONFLICTS(rpc->task, try_sign_own(rpc->task, target))
+                  : sign_other(rpc->task, target);
     }
     return err != 0 ? err : roster_fence(rpc->task, rpc->user);
 }

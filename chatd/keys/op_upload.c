@@ -4,6 +4,7 @@
  * An earlier attempt may have committed its change and then died before updating the rosters.
  * Tests: keys_test. */
 #include "chatd/accounts/browser_session.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/keys/device.h"
 #include "chatd/keys/one_time.h"
@@ -91,7 +92,7 @@ static int op_keys_upload(struct rpc *rpc)
         upload.use.counter = (uint64_t)arg_number(rpc->args, "counter");
         upload.use.counter_use = COUNTER_USE_UPLOAD;
     }
-    if (err == 0) err = keys_retry(rpc->task, try_upload, &upload);
+    if (err == 0) err = RETRY_CONFLICTS(rpc->task, try_upload(rpc->task, &upload));
     /* A logout during this request would have missed the new device, which was not stored yet. So
      * remove any devices whose login has been revoked. */
     if (err == 0 && upload.added) err = key_logins_sweep(rpc->task, rpc->worker, rpc->user);
@@ -180,7 +181,7 @@ static int op_keys_remove(struct rpc *rpc)
     struct device_use use;
     int err = device_use_open(rpc, &use);
     if (err == 0) err = end_login(&use);
-    if (err == 0) err = keys_retry(rpc->task, try_remove, &use);
+    if (err == 0) err = RETRY_CONFLICTS(rpc->task, try_remove(rpc->task, &use));
     /* Remove any other devices that used the revoked login, and update the chats' rosters. */
     if (err == 0) err = key_logins_expire(rpc->task, rpc->worker, rpc->user);
     if (err == 0) err = trim_queue(rpc->task, rpc->user, use.keys);

@@ -7,9 +7,6 @@
 #include "log/base/pack.h"
 
 enum {
-    ATTEMPTS_MAX = 10,
-    /* The initial retry backoff. It doubles with each attempt, for at most about 2 s in total. */
-    PAUSE_MS = 2,
     VERSION_BITS = 52,
     CLOCK_SKEW_MS = 30000,
 };
@@ -97,18 +94,4 @@ int keys_refuse_rate(struct rpc *rpc, uint32_t after_ms, const char *why)
     (void)fault_set(&fault, FAULT_RATE, "%s: try again shortly", why);
     fault.after_ms = after_ms;
     return rpc_refuse(rpc, fault);
-}
-
-int keys_retry(struct task *task, int (*attempt)(struct task *task, void *arg), void *arg)
-{
-    const struct task_block *mark = task_mark(task);
-    for (unsigned count = 0; count < ATTEMPTS_MAX; count++) {
-        int err = count == 0
-                      ? 0
-                      : task_sleep(task, env_random_below(task->env, (uint64_t)PAUSE_MS << count));
-        if (err == 0) err = attempt(task, arg);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(task, mark);
-    }
-    return ERR_BUSY;
 }

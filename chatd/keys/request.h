@@ -44,9 +44,4 @@ void keys_hashes_add(struct buf *hashes, uint64_t hash, size_t count_max);
 uint32_t keys_spend(struct task *task, int64_t *full_ms, int64_t cost_ms, int64_t burst_ms);
 MUST_CHECK int keys_refuse_rate(struct rpc *rpc, uint32_t after_ms, const char *why);
 
-/* Call `attempt` until it returns anything but ERR_REJECTED, with random backoff. The memory of a
- * rejected attempt is freed. Returns ERR_BUSY if too many attempts are rejected. */
-MUST_CHECK int keys_retry(struct task *task, int (*attempt)(struct task *task, void *arg),
-                          void *arg);
-
 #endif /* CHATD_KEYS_REQUEST_H_ */

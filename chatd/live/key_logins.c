@@ -4,13 +4,12 @@
 #include <stdio.h>
 
 #include "chatd/db/access_rows.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
 #include "chatd/live/session.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
-
-enum { ATTEMPTS_MAX = 10 };
 
 struct sweep {
     struct worker *worker;
@@ -64,11 +63,9 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
 static int run_sweep(struct task *task, struct sweep sweep)
 {
     if (client_level(task->client) < LEVEL_ENCRYPTION) return 0;
-    int err = ERR_REJECTED;
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX && err == ERR_REJECTED; attempt++)
-        err = try_sweep(task, &sweep);
+    int err = RETRY_CONFLICTS(task, try_sweep(task, &sweep));
     if (err == 0) return roster_fence(task, sweep.user);
-    return err == ERR_NOT_FOUND ? 0 : err == ERR_REJECTED ? ERR_BUSY : err;
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 int key_logins_sweep(struct task *task, struct worker *worker, struct slice user)

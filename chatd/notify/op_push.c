@@ -4,6 +4,7 @@
 
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/proto/time_zone.h"
 #include "chatd/rpc/rpc.h"
@@ -121,10 +122,8 @@ static int op_push_set(struct rpc *rpc)
     int err = parse_quiet_hours(rpc, &quiet_hours);
     if (err == 0) err = read_address(rpc, &address);
     if (err != 0) return err;
-    err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++)
-        err = write_prefs(rpc, &quiet_hours, address);
-    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    err = RETRY_CONFLICTS(rpc->task, write_prefs(rpc, &quiet_hours, address));
+    if (err != 0) return err;
     return arg_flag(args, "mail") ? list_subscriber(rpc, true) : 0;
 }
 

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "chatd/db/conflicts.h"
 #include "chatd/streams/catalog.h"
 #include "log/base/bytes.h"
 
@@ -92,8 +93,8 @@ static int try_commit(struct task *task, void *arg)
 int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
                       seq_t previous, struct app_consumer *consumer)
 {
-    return retry_conflicts(task, try_commit,
-                           &(struct plain_commit){stream, how, previous, consumer});
+    return RETRY_CONFLICTS(
+        task, try_commit(task, &(struct plain_commit){stream, how, previous, consumer}));
 }
 
 /* ---- instances with a lease; their positions are "EPOCH~SEQ~STREAM~" ---- */

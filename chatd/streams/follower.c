@@ -1,6 +1,7 @@
 /* chatd/streams/follower.c -- see follower.h. */
 #include "chatd/streams/follower.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/streams/consumer.h"
 #include "chatd/streams/shared.h"
 
@@ -17,7 +18,7 @@ int follower_sync(struct task *task, struct lease_request *request)
     if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
     if (request->lease == 0 && request->position.len > 0) return ERR_LOCKED;
     if (request->lease == 0 && request->action != LEASE_REBALANCE) return 0;
-    return retry_conflicts(task, try_sync, request);
+    return RETRY_CONFLICTS(task, try_sync(task, request));
 }
 
 int follower_read(struct task *task, const struct lease_request *request, struct prefix_page *page)

@@ -4,8 +4,6 @@
 #include "chatd/streams/catalog.h"
 #include "log/base/mutant.h"
 
-enum { CONFLICT_PAUSE_MS_MIN = 8, CONFLICT_PAUSE_MS_MAX = 512 };
-
 struct lease lease_decode(struct slice value)
 {
     struct reader r = reader_of(value);
@@ -66,20 +64,4 @@ void lease_monitor_check(struct task *task, struct lease_monitor *monitor)
         db_commit_later(txn);
     }
     buf_keep(monitor->seen, buf_bytes(seen));
-}
-
-int retry_conflicts(struct task *task, int (*attempt)(struct task *task, void *arg), void *arg)
-{
-    const struct task_block *mark = task_mark(task);
-    uint64_t pause_ms = CONFLICT_PAUSE_MS_MIN;
-    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        int err = attempt(task, arg);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(task, mark);
-        /* Only one of several concurrent attempts succeeds, so back off for a random time. */
-        err = task_sleep(task, env_random(task->env) % pause_ms);
-        if (err != 0) return err;
-        if (pause_ms < CONFLICT_PAUSE_MS_MAX) pause_ms *= 2;
-    }
-    return ERR_BUSY;
 }

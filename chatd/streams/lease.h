@@ -49,9 +49,4 @@ struct lease_monitor {
 /* End the leases that have expired. Call this about every LEASE_CHECK_MS. */
 void lease_monitor_check(struct task *task, struct lease_monitor *monitor);
 
-/* Call attempt(task, arg) until it returns something other than ERR_REJECTED, which means that a
- * concurrent change won. Returns ERR_BUSY if it never does. */
-MUST_CHECK int retry_conflicts(struct task *task, int (*attempt)(struct task *task, void *arg),
-                               void *arg);
-
 #endif /* CHATD_STREAMS_LEASE_H_ */

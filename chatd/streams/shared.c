@@ -1,6 +1,7 @@
 /* chatd/streams/shared.c -- see shared.h. */
 #include "chatd/streams/shared.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/streams/catalog.h"
 #include "log/base/bytes.h"
 
@@ -274,5 +275,5 @@ static int try_reset(struct task *task, void *arg)
 int shared_reset(struct task *task, struct shared_reset *reset)
 {
     if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
-    return retry_conflicts(task, try_reset, reset);
+    return RETRY_CONFLICTS(task, try_reset(task, reset));
 }

@@ -5,12 +5,12 @@
  * as the entries, so it always equals their sum. */
 #include "chatd/streams/usage.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/streams/key_expiry.h"
 #include "log/base/bytes.h"
 
 enum {
     PAGE_RECORDS = 4096,
-    CONFLICT_STEP_MS = 32,
     RECOUNT_BYTES_MAX = 1024 * 1024,
 };
 
@@ -176,14 +176,14 @@ int usage_measure(struct task *task, struct catalog_batch *batch, const struct u
         results[i].bytes = catalog_entry_bytes(&entry);
         catalog_entry_encode(&entry, results[i].value);
     }
-    for (unsigned tries = 0; tries < CATALOG_TRIES && err == 0; tries++) {
+    struct conflicts conflicts = conflicts_begin(task);
+    while (err == 0) {
         err = try_store(task, batch, results, errs);
         if (err != ERR_REJECTED) return err;
-        /* Only one of several concurrent measurements succeeds, so back off for a random time. */
-        err = task_sleep(task, env_random(task->env) % (1 + tries * CONFLICT_STEP_MS));
+        err = conflicts_pause(&conflicts);
         if (err == 0) err = catalog_read(task, batch);
     }
-    return err != 0 ? err : ERR_BUSY;
+    return err;
 }
 
 int usage_measure_stream(struct task *task, struct app_stream stream)

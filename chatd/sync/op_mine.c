@@ -3,10 +3,9 @@
  *
  * The preferences are one attribute in the user's stream, which is updated by compare-and-swap. */
 #include "chatd/chat/chat_prefs.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
-
-enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only if another device writes concurrently. */
 
 /* Copy the preferences that the request specifies from `want` to `prefs`. */
 static void merge(const struct args *args, const struct chat_prefs *want, struct chat_prefs *prefs)
@@ -107,10 +106,8 @@ static int op_chat_mine(struct rpc *rpc)
     }
     if (want.unseen) want.read = room_member_find(room, rpc->user)->read;
 
-    err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++)
-        err = store(rpc, KEY(USER_CHAT_PREFS, chat), &want);
-    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    err = RETRY_CONFLICTS(rpc->task, store(rpc, KEY(USER_CHAT_PREFS, chat), &want));
+    if (err != 0) return err;
     if (rpc_session(rpc) == NULL) return 0;
     inbox_cursor_write(rpc_session(rpc), rpc->reply);
     return 0;

@@ -7,6 +7,7 @@
  * notifies their devices. */
 #include <stdlib.h>
 
+#include "chatd/db/conflicts.h"
 #include "chatd/db/message_ref.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
@@ -15,7 +16,6 @@ enum {
     SAVED_MAX = 1000, /* Saved messages per user; few enough for a single read. */
     PAGE_DEFAULT = 50,
     SWEEP_CHANGES = 100,
-    ATTEMPTS_MAX = 10, /* An attempt fails only if the list changes concurrently. */
 };
 
 static struct slice saved_stream(struct rpc *rpc)
@@ -114,13 +114,7 @@ static int try_change(struct rpc *rpc, struct slice key, struct slice value)
 
 static int change(struct rpc *rpc, struct slice key, struct slice value)
 {
-    const struct task_block *mark = task_mark(rpc->task);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        int err = try_change(rpc, key, value);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(rpc->task, mark);
-    }
-    return ERR_BUSY;
+    return RETRY_CONFLICTS(rpc->task, try_change(rpc, key, value));
 }
 
 static int add(struct rpc *rpc, struct message_ref *ref, struct slice key)

@@ -2,6 +2,7 @@
  *
  * The checks here only report errors early. `send` makes the authoritative checks when the timer
  * fires. */
+#include "chatd/db/conflicts.h"
 #include "chatd/db/timers.h"
 #include "chatd/messages/metadata.h"
 #include "chatd/rpc/rpc.h"
@@ -9,24 +10,22 @@
 
 enum {
     TEXT_BYTES_MAX = 4096,
-    PAGE_TIMERS = 10,  /* Timers per page, which keeps a page within 450 KB. */
-    ATTEMPTS_MAX = 10, /* An attempt fails only if the user's timers change concurrently. */
+    PAGE_TIMERS = 10, /* Timers per page, which keeps a page within 450 KB. */
     RECORDS_KEPT = 32,
 };
+
+static int try_with_timers(struct rpc *rpc, int (*attempt)(struct rpc *rpc, struct timers *timers))
+{
+    struct timers *timers;
+    int err = timers_read(rpc->task, rpc->user, &timers);
+    return err != 0 ? err : attempt(rpc, timers);
+}
 
 /* Call `attempt` with the user's current timers, and retry if it returns ERR_REJECTED. */
 static int with_timers(struct rpc *rpc, int (*attempt)(struct rpc *rpc, struct timers *timers))
 {
     if (client_level(rpc->task->client) < LEVEL_TIMERS) return ERR_LEVEL;
-    const struct task_block *mark = task_mark(rpc->task);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        struct timers *timers;
-        int err = timers_read(rpc->task, rpc->user, &timers);
-        if (err == 0) err = attempt(rpc, timers);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(rpc->task, mark);
-    }
-    return ERR_BUSY;
+    return RETRY_CONFLICTS(rpc->task, try_with_timers(rpc, attempt));
 }
 
 /* Return the timer with this id, or NULL. An empty `id` finds a free slot. */

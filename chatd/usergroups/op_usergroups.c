@@ -1,11 +1,10 @@
 /* chatd/usergroups/op_usergroups.c -- operations that manage and list user groups, and that preview
  * which users a group mention would notify. */
+#include "chatd/db/conflicts.h"
 #include "chatd/ldap/settings.h"
 #include "chatd/live/visibility.h"
 #include "chatd/messages/group_mentions.h"
 #include "chatd/usergroups/handle.h"
-
-enum { ATTEMPTS_MAX = 16 }; /* An attempt is repeated only after a concurrent change. */
 
 static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
@@ -98,13 +97,8 @@ static int op_set(struct rpc *rpc)
         return rpc_fail(rpc, FAULT_OP,
                         "user groups are not available until the upgrade is finalized");
     bool erased[USER_GROUP_MEMBERS_MAX] = {0};
-    const struct task_block *mark = task_mark(rpc->task);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        int err = try_set(rpc, i == 0, erased);
-        if (err != ERR_REJECTED) return err;
-        task_free_since(rpc->task, mark);
-    }
-    return ERR_BUSY;
+    unsigned attempt = 0;
+    return RETRY_CONFLICTS(rpc->task, try_set(rpc, attempt++ == 0, erased));
 }
 
 static int op_delete(struct rpc *rpc)

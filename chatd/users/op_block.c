@@ -3,6 +3,7 @@
  * The handler first updates the list, and appends a record to the user's stream. It then copies the
  * change to the two users' direct chat (chatd/live/block.h). Each later message in that chat is
  * checked against the block at commit time. */
+#include "chatd/db/conflicts.h"
 #include "chatd/live/block.h"
 #include "chatd/rpc/rpc.h"
 
@@ -11,7 +12,6 @@ enum {
     RECORDS_MAX = 1000,
     RECORDS_KEPT = 100,
     LIST_ROWS_MAX = 4000,
-    ATTEMPTS_MAX = 10, /* An attempt fails only if another worker changes the list. */
 };
 
 /* Refuse a new block if the list is full. If this function reads the list, it also refreshes *head,
@@ -66,10 +66,8 @@ static int set_blocked(struct rpc *rpc, bool block)
     struct slice user = arg_text(rpc->args, "user");
     if (slice_equal(user, rpc->user)) return rpc_bad_field(rpc, "user", "must not be yourself");
     seq_t seq = 0;
-    int err = ERR_REJECTED;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_REJECTED; i++)
-        err = write_list(rpc, user, block, &seq);
-    if (err != 0) return err == ERR_REJECTED ? ERR_BUSY : err;
+    int err = RETRY_CONFLICTS(rpc->task, write_list(rpc, user, block, &seq));
+    if (err != 0) return err;
     rpc_leave_pool(rpc);
 
     err = block_apply(rpc->task, rpc->user, user, block, seq);

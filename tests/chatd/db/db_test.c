@@ -4,7 +4,9 @@
 #include "chatd/db/db.h"
 
 #include <criterion/criterion.h>
+#include <limits.h>
 
+#include "chatd/db/conflicts.h"
 #include "jepsen/sim/grid.h"
 
 static struct grid grid;
@@ -120,4 +122,20 @@ Test(db, nothing_is_sent_once_the_scheduler_has_stopped)
     scheduler_stop(&scheduler);
     cr_expect_eq(db_head(task, STREAM, &head), ERR_CANCELED);
     cr_expect_eq(db_commit(db_txn(task, STREAM)), ERR_CANCELED);
+}
+
+static int fail_with(unsigned *count, unsigned failures_count, int err)
+{
+    return ++*count <= failures_count ? err : 0;
+}
+
+Test(db, only_conflicts_are_retried_and_not_forever)
+{
+    unsigned count = 0;
+    cr_expect_eq(RETRY_CONFLICTS(task, fail_with(&count, 29, ERR_REJECTED)), 0);
+    count = 0;
+    cr_expect_eq(RETRY_CONFLICTS(task, fail_with(&count, 1, ERR_UNKNOWN)), ERR_UNKNOWN);
+    uint64_t since_ms = env_now_ms(task->env);
+    cr_expect_eq(RETRY_CONFLICTS(task, fail_with(&count, UINT_MAX, ERR_REJECTED)), ERR_BUSY);
+    cr_expect_lt(env_now_ms(task->env) - since_ms, 10000, "clients wait for 30 s");
 }

@@ -516,9 +516,9 @@ Test(groups, pinned_chats_come_first)
 
 /* Send one request more than the limit. The node is paused, so that no request can complete before
  * the last one reaches the front-end. */
-Test(groups, a_connection_has_at_most_16_open_changes)
+Test(groups, a_connection_has_at_most_32_open_changes)
 {
-    enum { OPEN_MAX = 16, FIRST = 100 };
+    enum { OPEN_MAX = 32, FIRST = 100 };
     make_group("");
     pid_t node = cluster_pid(&cluster, "logd", 1);
     cr_assert_eq(kill(node, SIGSTOP), 0);

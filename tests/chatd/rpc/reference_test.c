@@ -8,6 +8,7 @@
 
 #include "chatd/db/rows.h"
 #include "chatd/operations.h"
+#include "log/base/bytes.h"
 #include "tests/chatd/lib/authenticator.h"
 #include "tests/chatd/lib/browser.h"
 #include "tests/chatd/lib/receiver.h"
@@ -399,6 +400,81 @@ Test(examples, leave_an_audit_entry_exactly_if_their_row_says_so)
 {
     checks_audit = true;
     run_examples();
+}
+
+enum { BURST_COUNT = 30 };
+
+/* Return the row's example, changed so that it names another item for each `number`. */
+static json_t *variant(const struct op_row *row, int number)
+{
+    static const char *const NAMES[] = {"id", "key", "handle", "name", "user", "s"};
+    json_t *args = fill(row->example);
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
+        const json_t *value = json_object_get(args, NAMES[i]);
+        const char *text = json_string_value(value);
+        bool must_exist = text != NULL && (strcmp(text, file) == 0 || strcmp(text, bot) == 0 ||
+                                           strcmp(text, account) == 0);
+        if (json_is_integer(value))
+            json_object_set_new(args, NAMES[i], json_integer(json_integer_value(value) + number));
+        else if (text != NULL && !must_exist && number > 0)
+            json_object_set_new(args, NAMES[i], json_sprintf("%s%d", text, number));
+    }
+    return args;
+}
+
+/* Send the variants in one frame, and return how many succeed. Others may be invalid, but none may
+ * be told to try again, unless the operation has a low rate limit. */
+static int send_burst(const struct op_row *row)
+{
+    struct talker *who = strncmp(row->name, "me.pass", 7) == 0 ? &zoe : caller_of(row);
+    struct buf frame = {0};
+    int first = asked + 1, ok_count = 0;
+    bool has_low_limit = strcmp(row->name, "report") == 0 || strcmp(row->name, "call.join") == 0;
+    for (int i = 0; i < BURST_COUNT; i++) {
+        json_t *request = json_pack("{s:i, s:o}", "i", ++asked, row->name, variant(row, i));
+        char *text = json_dumps(request, JSON_COMPACT);
+        buf_printf(&frame, "%s%s", i > 0 ? "\n" : "", text);
+        free(text);
+        json_decref(request);
+    }
+    buf_u8(&frame, 0);
+    ws_send(&who->ws, (const char *)frame.data);
+    buf_free(&frame);
+    for (int count = 0; count < BURST_COUNT;) {
+        json_t *tree = hear(who, "i"), *err = json_object_get(tree, "err");
+        json_int_t code = json_integer_value(json_object_get(err, "code"));
+        count += json_integer_value(json_object_get(tree, "i")) >= first;
+        ok_count += json_object_get(tree, "ok") != NULL;
+        cr_expect(code < 429 || has_low_limit, "%s: %s", row->name,
+                  json_string_value(json_object_get(err, "msg")));
+        json_decref(tree);
+    }
+    return ok_count;
+}
+
+Test(examples, every_writing_operation_survives_thirty_requests_at_once)
+{
+    /* These examples work only once, and need a new state for each request. */
+    static const char USED_UP[] =
+        " hello keys.upload chat.encrypt command bot.adopt report.delete "
+        "me.password me.passkey.new stream.renew ";
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    run_examples();
+    json_t *made =
+        ask_ok(&alice, "chat.new", json_pack("{s:s, s:[s]}", "key", "b", "users", "bob"));
+    snprintf(group, sizeof(group), "%s", json_string_value(json_object_get(made, "c")));
+    json_decref(made);
+    for (int i = 0; i < 2 * BURST_COUNT; i++)
+        json_decref(ask_ok(&alice, "send",
+                           json_pack("{s:s, s:o, s:s, s:{}}", "c", i % 2 ? group : "d/alice/bob",
+                                     "key", json_sprintf("b%d", i), "k", "msg", "b")));
+    for (size_t i = 0; i < count; i++) {
+        char name[64];
+        snprintf(name, sizeof(name), " %s ", rows[i].name);
+        if (!(rows[i].guards & GUARD_READ_ONLY) && strstr(USED_UP, name) == NULL)
+            cr_expect_gt(send_burst(&rows[i]), 0, "no %s succeeded", rows[i].name);
+    }
 }
 
 /* A value of another type than the field's, or larger than its limit. */
