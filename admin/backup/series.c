@@ -1,7 +1,6 @@
 /* admin/backup/series.c -- see series.h. */
 #include "admin/backup/series.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 
 #include "admin/backup/fork.h"
@@ -10,8 +9,6 @@
 #include "admin/backup/revocations.h"
 #include "admin/cli/dates.h"
 #include "chatd/db/cluster.h"
-
-#define MONTH_PATTERN "[0-9][0-9][0-9][0-9]-[01][0-9]"
 
 /* ---- names ---- */
 
@@ -35,12 +32,6 @@ static int name_order(const void *a, const void *b)
     int months = memcmp(a, b, MONTH_BYTES);
     unsigned long x = position_in_month(a), y = position_in_month(b);
     return months != 0 ? months : x != y ? (x < y ? -1 : 1) : strcmp(a, b);
-}
-
-bool series_is_month(const char *name)
-{
-    return strlen(name) < SERIES_NAME_BYTES &&
-           (fnmatch(MONTH_PATTERN, name, 0) == 0 || fnmatch(MONTH_PATTERN ".?*", name, 0) == 0);
 }
 
 void series_leave_month(struct backup_folder *folder)

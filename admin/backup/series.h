@@ -10,7 +10,11 @@
 #ifndef ADMIN_BACKUP_SERIES_H_
 #define ADMIN_BACKUP_SERIES_H_
 
+#include <fnmatch.h>
+
 #include "admin/backup/folder.h"
+
+#define MONTH_PATTERN "[0-9][0-9][0-9][0-9]-[01][0-9]"
 
 enum { SERIES_NAME_BYTES = 48, MONTH_BYTES = 7 };
 
@@ -30,7 +34,11 @@ MUST_CHECK int series_list_all(const struct backup_folder *folder, struct series
 void series_leave_month(struct backup_folder *folder);
 
 /* Whether this is the name of a monthly subfolder. */
-bool series_is_month(const char *name);
+static inline bool series_is_month(const char *name)
+{
+    return strlen(name) < SERIES_NAME_BYTES &&
+           (fnmatch(MONTH_PATTERN, name, 0) == 0 || fnmatch(MONTH_PATTERN ".?*", name, 0) == 0);
+}
 /* Whether an operator renamed this subfolder, for example to 2026-12.keep. Such a subfolder is
  * never written to or deleted. */
 bool series_is_set_aside(const char *name);

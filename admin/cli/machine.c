@@ -6,6 +6,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "log/base/bytes.h"
 #include "raft/program/settings.h"
 
 static const char *cli_file(void)
@@ -53,6 +54,23 @@ bool machine_is_in(const struct cli *cli)
         for (unsigned k = 0; k < cli->nodes_count; k++)
             if (strcmp(ADDRESS_TEXT(&own.nodes[i]), ADDRESS_TEXT(&cli->nodes[k])) == 0) return true;
     return false;
+}
+
+static int take_number(void *number, const struct setting *setting,
+                       char fault[SETTINGS_FAULT_BYTES])
+{
+    (void)fault;
+    if (strcmp(setting->name, "machine") == 0)
+        (void)!slice_number(slice_str(setting->value), number);
+    return 0;
+}
+
+uint64_t machine_number(void)
+{
+    char path[CLI_PATH_BYTES], why[SETTINGS_WHY_BYTES];
+    uint64_t number = 0;
+    (void)!settings_read(machine_path("server.ini", path), take_number, &number, why);
+    return number;
 }
 
 static int note_retired(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])

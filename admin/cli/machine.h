@@ -14,6 +14,8 @@ const char *machine_path(const char *name, char out[CLI_PATH_BYTES]);
 bool machine_has(const char *name);
 /* Whether parley.ini lists one of cli's nodes. */
 bool machine_is_in(const struct cli *cli);
+/* Return the number that parley-server has given this machine and its node, or 0. */
+uint64_t machine_number(void);
 /* Tell the operator if parley-server has taken this machine out of its cluster. */
 void machine_note_if_retired(void);
 /* Return 0 if machine_is_in, or else an exit code after a message that ends with `advice`. */

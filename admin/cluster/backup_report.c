@@ -26,6 +26,24 @@ static int64_t loss_ms(struct task *task, const json_t *record)
                    time_ms); /* A wrong clock must not look like no loss. */
 }
 
+/* Whether the folder is on a machine that was removed, or that another one has replaced. */
+static bool is_retired(struct task *task, json_t *all, const json_t *record)
+{
+    uint8_t members[NODES_MAX];
+    int64_t machine = health_number(record, "machine");
+    const char *name;
+    const json_t *other;
+    if (machine == 0) return false;
+    json_object_foreach(all, name, other)
+    {
+        if (health_number(other, "machine") == machine &&
+            health_number(other, "updated_ms") > health_number(record, "updated_ms") &&
+            json_equal(json_object_get(other, "folder"), json_object_get(record, "folder")))
+            return true;
+    }
+    return memchr(members, (int)machine, client_members(task->client, members)) == NULL;
+}
+
 json_t *backup_report_read(struct task *task)
 {
     json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
@@ -42,12 +60,15 @@ json_t *backup_report_read(struct task *task)
     json_object_foreach(all, name, record)
     {
         int64_t time_ms = health_number(record, "time_ms");
-        if (time_ms <= 0 || time_ms <= newest_ms - UNUSED_MS) continue;
-        json_object_set_new(record, "loss_ms", json_integer(loss_ms(task, record)));
-        json_object_del(record, "cluster");
-        json_object_del(record, "updated_ms");
-        json_object_del(record, "repository");
-        json_array_append(backups, record);
+        if (time_ms <= 0 || time_ms <= newest_ms - UNUSED_MS || is_retired(task, all, record))
+            continue;
+        json_t *shown = json_copy(record);
+        json_object_set_new(shown, "loss_ms", json_integer(loss_ms(task, record)));
+        json_object_del(shown, "cluster");
+        json_object_del(shown, "machine");
+        json_object_del(shown, "updated_ms");
+        json_object_del(shown, "repository");
+        json_array_append_new(backups, shown);
     }
     return backups;
 }

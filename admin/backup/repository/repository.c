@@ -7,6 +7,7 @@
 
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/machine.h"
 #include "admin/cluster/backup_report.h"
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
@@ -140,6 +141,7 @@ int repository_record(const struct backup_folder *folder, const struct repositor
                   json_of_text(slice_str(host)), "cluster",
                   json_of_uint(client_cluster(task->client)), "repository",
                   json_of_uint(repository->id), "updated_ms", (json_int_t)env_wall_ms(task->env)));
+    if (host[0] != '\0') json_object_set_new(facts, "machine", json_of_uint(machine_number()));
     int err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
     if (err == ERR_TOO_BIG && (err = delete_oldest_record(task)) == 0)
         err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);

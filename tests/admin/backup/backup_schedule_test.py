@@ -94,7 +94,7 @@ class Folder(Machine, MonthlyCase):
         watch("status").says("job backup-continuous failed")
         self.assertEqual(segments(), before)
 
-    def test_a_machine_repairs_its_own_folder_whatever_the_others_do(self):
+    def test_each_machine_repairs_its_own_folder_which_counts_until_it_is_replaced(self):
         def on(host, *words):
             """Each machine has its own folder at the same path."""
             os.rename(host, "backups")
@@ -115,6 +115,13 @@ class Folder(Machine, MonthlyCase):
         on("b").ok()
         self.assertNotIn("backup_damaged", self.conditions())
         on("b", "verify").ok()
+
+        for number, host in (1, "a"), (2, "b"), (1, "c"):  # The cluster has no node 2, and c replaces a.
+            write_settings(Path("etc/server.ini"), machine=number)
+            os.makedirs(host, exist_ok=True)
+            on(host, "init", "backups").ok()
+            on(host).ok()
+        self.assertEqual([backup["host"] for backup in cli("status", "--json").json["backups"]], ["c"])
 
 
 class Bucket(InBucket):
