@@ -104,6 +104,28 @@ static int load_unread(struct rpc *rpc, const struct followed threads[], unsigne
     return task_wait_all(rpc->task, asked);
 }
 
+/* Reduce `threads` to the first `wanted` whose chat the user is still in, and update *count. A page
+ * that ended at another thread would reveal the time of its latest reply. */
+static int keep_readable(struct rpc *rpc, struct followed threads[], unsigned *count,
+                         unsigned wanted, struct chat_unread *unread[])
+{
+    struct chat_unread *batch[PAGE_MAX + 1];
+    unsigned kept = 0;
+    for (unsigned at = 0, size = wanted; at < *count && kept < wanted; at += size) {
+        if (at > 0) size = ARRAY_COUNT(batch);
+        if (size > *count - at) size = *count - at;
+        int err = load_unread(rpc, threads + at, size, batch);
+        if (err != 0) return err;
+        for (unsigned i = 0; i < size && kept < wanted; i++) {
+            unread[kept] = batch[i];
+            threads[kept] = threads[at + i];
+            kept += batch[i]->member;
+        }
+    }
+    *count = kept;
+    return 0;
+}
+
 /* Count the thread's unread replies after the seq `read`. If `mentions` is set, count only
  * mentions, and otherwise count only the other replies. The user's thread list can lag behind the
  * chat. The count may therefore be nonzero even if that list says that the user replied last. */
@@ -136,7 +158,7 @@ static int skip_deleted(struct task *task, const struct followed threads[], unsi
     for (unsigned i = 0; i < count && err == 0; i++) {
         const struct followed *thread = &threads[i];
         const struct replies_query *chat = &unread[i]->query;
-        if (!unread[i]->member || thread->seq == thread->thread) continue;
+        if (thread->seq == thread->thread) continue;
         if (errs[i] != ERR_REJECTED)
             err = errs[i];
         else if (thread->seq <= thread_reads_of(&chat->reads, thread->thread))
@@ -171,19 +193,19 @@ static int op_threads(struct rpc *rpc)
 {
     unsigned limit = (unsigned)arg_number(rpc->args, "limit"), count = 0;
     struct followed *threads = NULL;
-    struct chat_unread *unread[PAGE_MAX];
+    struct chat_unread *unread[PAGE_MAX + 1];
     struct followed *shown = task_alloc(rpc->task, PAGE_MAX * sizeof(*shown));
     int err = read_list(rpc, &threads, &count);
+    if (err == 0) err = keep_readable(rpc, threads, &count, limit + 1, unread);
     bool more = count > limit;
     if (more) count = limit;
-    if (err == 0) err = load_unread(rpc, threads, count, unread);
     if (err == 0) err = skip_deleted(rpc->task, threads, count, unread, shown);
     if (err != 0) return err;
 
     out_key(rpc->reply, "threads");
     out_array(rpc->reply);
     for (unsigned i = 0; i < count; i++)
-        if (unread[i]->member) write_thread(&shown[i], &unread[i]->query, rpc->reply);
+        write_thread(&shown[i], &unread[i]->query, rpc->reply);
     out_array_end(rpc->reply);
     if (more) {
         const struct followed *last = &threads[count - 1];

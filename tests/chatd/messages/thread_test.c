@@ -541,6 +541,10 @@ Test(thread, followed_threads_are_listed_newest_first)
     say(&alice, "{\"i\":4,\"chat.kick\":{\"c\":\"%s\",\"users\":[\"bob\"]}}", group);
     expect_ok(&alice, 4);
     await_threads(&bob, "", "");
+    say(&bob, "{\"i\":6,\"threads\":{\"limit\":1}}");
+    json_t *page = answer(&bob, 6);
+    cr_expect_null(json_object_get(json_object_get(page, "ok"), "next"), "it has a reply's time");
+    json_decref(page);
 }
 
 /* Follow more threads than the server keeps. Paging must return each of the 200 most recent exactly
