@@ -105,8 +105,13 @@ static int op_mention_send(struct rpc *rpc)
     enum addable wanted[USERS_MAX];
     size_t count = arg_user_list(rpc->args, "users", users);
     int err = block_check(rpc->task, rpc->user, users, count, wanted);
+    struct item_view blocked = {0};
+    if (err == 0 && chat_parse(query.stream, NULL, NULL) == CHAT_DIRECT)
+        err = db_get(rpc->task, query.stream, slice_str(CHAT_BLOCKED), &blocked);
     if (err == 0) err = read_chat(rpc, &query, &room);
     if (err != 0) return err;
+    if (blocked.version != 0)
+        return rpc_fail(rpc, FAULT_DENIED, "you cannot send messages to this user");
     if (seq < room_first_visible(room, rpc->user) ||
         !is_own_message(rpc, buf_bytes(&query.rows), seq))
         return rpc_bad_field(rpc, "s", "must be the seq of one of your own messages");

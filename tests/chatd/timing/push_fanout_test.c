@@ -374,6 +374,16 @@ Test(push_fanout, a_late_mention_notifies_only_its_users_and_only_once)
     expect_sent("edited", 1);
 }
 
+Test(push_fanout, a_late_mention_does_not_get_around_a_block)
+{
+    static const char MENTION[] = "'c':'d/ann#/bob#','users':['bob#'],'s':1";
+    must("ann#", "send", "'c':'d/ann#/bob#','key':'k','k':'msg','b':{'text':'hello'}");
+    must("ann#", "me.block", "'user':'bob#'");
+    cr_expect_eq(attempt("ann#", "mention.send", MENTION), 403, "Bob could not answer");
+    must("ann#", "me.unblock", "'user':'bob#'");
+    must("ann#", "mention.send", MENTION);
+}
+
 Test(push_fanout, a_late_mention_does_not_get_around_slow_mode)
 {
     json_int_t seq = post_draft();

@@ -26,7 +26,7 @@ export function compose(t, author) {
     return { markers, b: { text: markers.join('\n') } };
 }
 
-function notBlocked(chat) {
+export function notBlocked(chat) {
     // The protocol does not say whether erasing a user lifts their blocks.
     const erased = chat.pair?.some((user) => user.erased && user.blocks.size > 0);
     return (erased ? mayRefuse : refuse)(403, isBlocked(chat), 'blocked');

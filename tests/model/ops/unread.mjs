@@ -10,6 +10,7 @@ import {
     threadPosition,
     unreadReplies,
 } from '../rules.mjs';
+import { notBlocked } from './messages.mjs';
 
 function checkEntry(t, user, entry, source) {
     const chat = t.world.chat(entry.c);
@@ -266,7 +267,8 @@ export default {
             const user = byAuthor ? message.user : t.choose.actorIn(chat);
             const other = t.choose.actorIn(chat);
             const own = user === message.user && !message.gone && chat.canRead(user, s);
-            const rules = needsWriter(chat, user, refuse([410, 422], !own, 'not their message'));
+            const isOwn = refuse([410, 422], !own, 'not their message');
+            const rules = needsWriter(chat, user, notBlocked(chat), isOwn);
             const fields = { c: chat.id, s, users: [other.id] };
             const ok = await t.request(user, 'mention.send', fields, rules);
             const reached = other !== user && chat.members.has(other) && chat.canRead(other, s);
