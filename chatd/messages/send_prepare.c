@@ -77,7 +77,8 @@ static int find_old_dm(struct task *task, struct send *send)
  * followers. */
 static void write_prerequisites(struct task *task, struct send *send)
 {
-    bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE;
+    bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE &&
+                   target_verdict(send->kind, send->sender.role, &send->target) != VERDICT_DENIED;
     seq_t erased = deletes ? send->re : send->commit.withdrawn;
     int err = erased != 0 ? hold_read(task, send_chat(send), &send->commit.held) : 0;
     if (err == 0 && send->commit.held) err = hold_preserve(task, send_chat(send), erased);

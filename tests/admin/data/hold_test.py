@@ -38,6 +38,11 @@ class Hold(OneNodeCase):
         exported = self.export()
         self.assertEqual([text for text in evidence if text in exported], [])
 
+    def test_a_refused_deletion_is_not_kept_as_one(self):
+        self.parley("hold", "add", "Falcon").ok()
+        refusal = self.bob.ask("send", c=self.chat, key="k", k="del", re=self.alice.send(self.chat, "mine"))
+        self.assertEqual((refusal["t"], self.parley("hold", "list", "--json").ok().json[0]["deleted"]), ("DENIED", 0))
+
     def test_neither_an_administrator_nor_an_erasure_gets_past_it(self):
         self.bob.do("me.set", name="Bob")
         self.bob.send(self.chat, "said by Bob")
