@@ -191,7 +191,9 @@ static int create_and_log_in(struct rpc *rpc, struct account *account, bool keye
 static bool join_group(struct rpc *rpc, const struct account *account)
 {
     struct buf *fields = task_buf(rpc->task);
-    if (account->chat.len == 0 || account->by.len == 0) return false;
+    if (account->chat.len == 0 || account->by.len == 0 ||
+        welcome_has_left(rpc->task, account->user, account->chat))
+        return false;
     out_object(fields);
     out_key_string(fields, "c", account->chat);
     out_key(fields, "users");

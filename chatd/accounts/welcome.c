@@ -67,12 +67,22 @@ int welcome_set_up(struct rpc *rpc, struct slice user, struct slice name)
     return err != 0 ? err : call_as(rpc, user, "org.set", buf_bytes(fields));
 }
 
+bool welcome_has_left(struct task *task, struct slice user, struct slice chat)
+{
+    struct item_view item;
+    struct listing listing;
+    return db_get(task, db_name(task, USER_STREAM, user), db_name(task, USER_CHAT, chat), &item) !=
+               0 ||
+           (item.version != 0 && listing_decode(item.value, &listing) == 0 && !listing.member);
+}
+
 struct slice welcome_join_channels(struct rpc *rpc, struct slice user)
 {
     struct slice first = slice_str("");
     struct org_profile org;
     if (org_profile_read(rpc->task, &org) != 0) return first;
     for (unsigned i = 0; i < org.channels_count; i++) {
+        if (welcome_has_left(rpc->task, user, org.channels[i])) continue;
         struct buf *fields = task_buf(rpc->task);
         out_object(fields);
         out_key_string(fields, "c", org.channels[i]);

@@ -20,6 +20,10 @@ MUST_CHECK int welcome_is_new(struct task *task, const struct org_profile *org, 
  * can be repeated. */
 MUST_CHECK int welcome_set_up(struct rpc *rpc, struct slice user, struct slice name);
 
+/* Whether the user has left the chat or was removed from it. A repeated sign-up must not undo that.
+ * Also returns true if that cannot be read. */
+bool welcome_has_left(struct task *task, struct slice user, struct slice chat);
+
 /* Add the user to the default channels, and return the id of the first channel joined, or an empty
  * slice. This is best effort: channels that are full or no longer open are skipped. Guests are not
  * added to any. */

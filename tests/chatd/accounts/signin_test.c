@@ -197,6 +197,27 @@ Test(signin, a_join_retried_with_the_same_key_returns_the_same_account)
     free(code);
 }
 
+Test(signin, a_repeated_join_does_not_undo_a_removal)
+{
+    static const char KEY[] = ",\"key\":\"0123456789abcdef\"";
+    char owner[256], chat[64], body[256], *code = invite(&b, "--admin");
+    cr_assert_eq(join(&b, code, "Ann", ""), 200);
+    free(code);
+    snprintf(owner, sizeof(owner), "%s", b.cookie);
+    cr_assert_eq(post_as(&b, owner, 1, "chat.new", "{\"key\":\"k\",\"title\":\"Plans\"}"), 200);
+    snprintf(chat, sizeof(chat), "%s", said(&b, "c"));
+    code = invite(&b, "--guest --group Plans");
+    cr_assert_eq(join(&b, code, "Gus", KEY), 200);
+    cr_assert_eq(join(&b, code, "Gus", KEY), 200);
+    cr_expect_str_eq(said(&b, "c"), chat);
+    snprintf(body, sizeof(body), "{\"c\":\"%s\",\"users\":[\"%s\"]}", chat, said(&b, "user"));
+    cr_assert_eq(post_as(&b, owner, 1, "chat.kick", body), 200);
+    cr_assert_eq(join(&b, code, "Gus", KEY), 200);
+    snprintf(body, sizeof(body), "{\"c\":\"%s\"}", chat);
+    cr_expect_eq(post_as(&b, b.cookie, 1, "hist", body), 404);
+    free(code);
+}
+
 /* Method: send pairs of requests that share a key, all before reading any response. The invitation
  * has one use per pair, so a request may find that its duplicate took the last use. */
 Test(signin, concurrent_duplicate_joins_succeed_and_keep_the_login)
