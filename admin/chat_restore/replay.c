@@ -152,19 +152,34 @@ static uint64_t note_time(struct replay *replay, int64_t time_ms)
     return (uint64_t)time_ms;
 }
 
+/* Append an event's body, with the new seq of the message that it quotes. */
+static void put_body(struct chat_restore *restore, struct slice body, struct buf *out)
+{
+    struct slice quote, seq;
+    bool quotes = scan_member((struct slice){body.data, scan_value(body)}, "quote", &quote) &&
+                  scan_member(quote, "s", &seq);
+    seq_t renumbered = quotes ? new_seq(restore, (seq_t)slice_integer(seq)) : 0;
+    size_t at =
+        renumbered != 0 ? (size_t)((const char *)seq.data - (const char *)body.data) : body.len;
+    buf_put(out, body.data, at);
+    if (renumbered == 0) return;
+    buf_printf(out, "%" PRIu64, renumbered);
+    buf_append(out, slice_from(body, at + seq.len));
+}
+
 static struct slice build_payload(struct replay *replay, const struct record_view *old)
 {
     struct buf *out = task_buf(replay->restore->task);
     struct slice body = event_body(old), value;
     uint64_t time_ms = note_time(replay, event_written_ms(old));
     bool dated = event_beside(old, IMPORTED_AT, &value);
-    buf_append(out, body);
+    put_body(replay->restore, body, out);
     if (!dated && body.len + ADDED_BYTES_MAX > PAYLOAD_BYTES_MAX) {
         fprintf(stderr,
                 "parley: warning: message %" PRIu64
                 " is at the size limit, so it loses its attachments and mentions\n",
                 old->seq);
-        out->len = scan_value(body);
+        out->len = scan_value(buf_bytes(out));
         if (event_beside(old, "fwd", &value)) out_key_raw(out, "fwd", value);
     }
     if (!dated && old->kind == EVENT_EDIT) out_key_uint(out, IMPORTED_EDITED, time_ms);

@@ -57,6 +57,18 @@ class ChatRestore(MonthlyCase):
         cli(*policy).ok()
         until(lambda: cli("retention", chat, "--json").json["first"] > seq)
 
+    def test_a_quote_still_leads_to_its_message(self):
+        self.alice.send(self.chat, k="del", re=self.alice.send(self.chat, "gone"))
+        seq, decoy = self.bob.send(self.chat, "quoted"), '"quote":{"s":1}'
+        quote = next({"s": seq, "ts": event["ts"]} for event in self.bob.events(self.chat) if event["s"] == seq)
+        self.alice.send(self.chat, b={"text": decoy, "quote": quote})
+        self.back_up()
+        self.alice.do("chat.delete", c=self.chat)
+        copy = self.restored(self.chat)["c"]
+        quoted, quoting, _ = (event for event in self.alice.events(copy) if event["k"] == "msg")
+        self.assertNotEqual(quoted["s"], seq)
+        self.assertEqual(quoting["b"], {"text": decoy, "quote": {"s": quoted["s"], "ts": quoted["at"]}})
+
     def test_a_deleted_group_comes_back_by_its_title_from_an_encrypted_series_in_s3(self):
         alice, bob, chat = self.alice, self.bob, self.chat
         Path("key").write_text("k" * 32)
