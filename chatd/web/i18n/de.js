@@ -132,7 +132,8 @@ export default {
         'Nachrichten in einem verschlüsselten Chat lassen sich nicht planen, weil nur deine Geräte sie verschlüsseln können. Erstelle stattdessen eine Erinnerung.',
     'Messages with files cannot be scheduled.': 'Nachrichten mit Dateien lassen sich nicht planen.',
     'Monday at {time}': 'Montag um {time}',
-    'Moved cold history back to the servers': 'Hat den ausgelagerten Verlauf auf die Server zurückgeholt',
+    'Moved cold history back to the servers':
+        'Hat den ausgelagerten Verlauf auf die Server zurückgeholt',
     'New reminder': 'Neue Erinnerung',
     'Not sent, and kept for 30 days. {why}': 'Nicht gesendet, wird 30 Tage aufbewahrt. {why}',
     'Note': 'Notiz',
@@ -142,7 +143,8 @@ export default {
     'Remind me…': 'Erinnern…',
     'Reminder: {chat}': 'Erinnerung: {chat}',
     'Reminder': 'Erinnerung',
-    'Restored lost objects from a backup': 'Hat verlorene Objekte aus einem Backup wiederhergestellt',
+    'Restored lost objects from a backup':
+        'Hat verlorene Objekte aus einem Backup wiederhergestellt',
     'Revoked a token of the namespace {on}': 'Hat ein Token des Namespace {on} widerrufen',
     'Removed the namespace {on}': 'Hat den Namespace {on} entfernt',
     'Reply in {chat}': 'Antwort in {chat}',
@@ -158,7 +160,8 @@ export default {
     'Send now': 'Jetzt senden',
     'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
         'Erstelle eine Erinnerung im Menü einer Nachricht, oder plane eine Nachricht mit der Uhr neben „Senden“.',
-    'Set the rule for cold history: {how}': 'Hat die Regel für ausgelagerten Verlauf festgelegt: {how}',
+    'Set the rule for cold history: {how}':
+        'Hat die Regel für ausgelagerten Verlauf festgelegt: {how}',
     'Slash commands cannot be scheduled.': 'Slash-Befehle lassen sich nicht planen.',
     'Started rebuilding the search index': 'Hat den Neuaufbau des Suchindex gestartet',
     'Status ends': 'Status endet',

@@ -109,7 +109,8 @@ export default {
     'Archived {on}': 'A archivé {on}',
     'as administrators': 'en tant qu’administrateurs',
     'as guests': 'en tant qu’invités',
-    'Canceled the rebuild of the search index': 'A annulé la reconstruction de l’index de recherche',
+    'Canceled the rebuild of the search index':
+        'A annulé la reconstruction de l’index de recherche',
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
     'Clear after': 'Effacer automatiquement',

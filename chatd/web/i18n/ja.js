@@ -136,7 +136,8 @@ export default {
     'Note': 'メモ',
     'Nothing is scheduled': '予約はありません',
     'Placed a legal hold on {on}': '{on}にリーガルホールドを設定しました',
-    'Recorded which clusters this one replaces': 'このクラスターが置き換えるクラスターを記録しました',
+    'Recorded which clusters this one replaces':
+        'このクラスターが置き換えるクラスターを記録しました',
     'Remind me…': 'リマインド…',
     'Reminder: {chat}': 'リマインダー：{chat}',
     'Reminder': 'リマインダー',
