@@ -267,6 +267,11 @@ uint64_t folder_id(const struct backup_folder *folder)
     return local && machine.len > 0 ? id ^ hash64(machine) : id;
 }
 
+bool folder_is_local(const struct backup_folder *folder)
+{
+    return folder_id(folder) != hash64(slice_str(folder->path));
+}
+
 int folder_lock(const struct backup_folder *folder, const char *dir, uint64_t wait_ms,
                 struct env_file **lock)
 {

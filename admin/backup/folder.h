@@ -47,6 +47,8 @@ void folder_enter(struct backup_folder *folder, const char *subfolder);
 /* Return the id under which the cluster records this folder's backups. It includes the machine's
  * id, because several machines may each have their own folder at the same path. */
 uint64_t folder_id(const struct backup_folder *folder);
+/* Whether the id depends on the machine, unlike that of a bucket or a network mount. */
+bool folder_is_local(const struct backup_folder *folder);
 
 /* Like env_dir_lock, but wait up to `wait_ms` for another process to release the lock. */
 enum { FOLDER_LOCK_WAIT_MS = 10 * 60 * 1000 };

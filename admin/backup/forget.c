@@ -4,6 +4,7 @@
  * files that no remaining manifest needs. If a whole subfolder is deleted, its manifests are
  * deleted last. Either way, running the command again finishes an interrupted deletion. Unrelated
  * files are left alone. */
+#include <limits.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -23,6 +24,7 @@
 #include "admin/cluster/conditions.h"
 #include "chatd/db/cluster.h"
 #include "chatd/health/records.h"
+#include "chatd/proto/json.h"
 
 #define JOB_NAME "backup-forget"
 
@@ -267,7 +269,7 @@ static int print_result(const struct forget_job *all, const struct forget_option
     /* Rules that were passed for one run say nothing about the future. */
     struct thinning_rules rules;
     if (!all->is_scheduled || !scheduled_rules(all->folder.link->task, &rules) ||
-        !thinning_has_rules(&rules))
+        (!thinning_has_rules(&rules) && !repository_exists(&all->folder)))
         rules = options->rules;
     bool predictable = all->count > 0 && !all->skipped;
     int rv =
@@ -318,17 +320,23 @@ static int choose_rules(struct task *task, const char *name, struct thinning_rul
                : cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
 }
 
-/* Only a failure is recorded, because a repository may have no rules. */
-static void report_result(struct task *task, int rv)
+/* Only a failure is recorded, because a repository may have no rules. A success does not end the
+ * failure in another machine's own folder. */
+static void report_result(struct task *task, const struct backup_folder *folder, int rv)
 {
+    char host[HOST_NAME_MAX + 1] = "";
+    (void)gethostname(host, HOST_NAME_MAX);
+    const char *advice =
+        task_format(task, "Correct that, and run `parley backup forget` on %s", host).data;
     task->deadline_ms = REPORT_MS;
-    if (rv == 0)
+    const json_t *last = json_object_get(records_read(task, HEALTH_STREAM, RECORD_JOB), JOB_NAME);
+    if (rv == 0 && last != NULL &&
+        (!folder_is_local(folder) || json_is_text(json_object_get(last, "advice"), advice)))
         (void)!record_write(task, RECORD_JOB, JOB_NAME, NULL);
-    else if (rv != EXIT_USAGE && !isatty(fileno(stderr)))
+    if (rv != 0 && rv != EXIT_USAGE && !isatty(fileno(stderr)))
         (void)!conditions_record_run(
             task, JOB_NAME,
-            &(struct job_run){JOB_EVERY_S_MAX, "Correct that, and run `parley backup forget`",
-                              .failure = cli_last_failure()});
+            &(struct job_run){JOB_EVERY_S_MAX, advice, .failure = cli_last_failure()});
 }
 
 static int run(struct cli *cli)
@@ -345,7 +353,8 @@ static int run(struct cli *cli)
     if (rv == 0) rv = repository_load(&all.folder, &(struct repository){0}); /* Checks the key. */
     all.is_scheduled = rv == 0 && scheduled_is_folder(cli->link->task, cli->words[0]);
     if (rv == 0) rv = forget(&all, &options);
-    if (uses_cluster && cli->link != NULL && !options.dry_run) report_result(cli->link->task, rv);
+    if (uses_cluster && cli->link != NULL && !options.dry_run)
+        report_result(cli->link->task, &all.folder, rv);
     folder_close(&all.folder);
     free(all.series.names);
     free(all.backups);

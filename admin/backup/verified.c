@@ -4,7 +4,6 @@
 #include "admin/cli/sync.h"
 #include "admin/cluster/conditions.h"
 #include "chatd/db/schema.h"
-#include "log/base/pack.h"
 
 int verified_record(struct cli_link *link, const struct backup *backup)
 {
@@ -32,7 +31,7 @@ int verified_record(struct cli_link *link, const struct backup *backup)
 
 bool damage_is_reported(const struct backup_folder *folder, const char *path)
 {
-    bool is_local = folder_id(folder) != hash64(slice_str(folder->path));
     return conditions_reported(folder->link, REPORT_BACKUP_DAMAGED, path) &&
-           !(is_local && conditions_reported_elsewhere(folder->link, REPORT_BACKUP_DAMAGED));
+           !(folder_is_local(folder) &&
+             conditions_reported_elsewhere(folder->link, REPORT_BACKUP_DAMAGED));
 }

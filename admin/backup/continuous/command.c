@@ -120,7 +120,9 @@ static void watch(struct task *task, void *arg)
     for (; task_sleep(task, WATCH_MS) == 0; task_free_since(task, mark)) {
         uint64_t ms = env_now_ms(task->env) - service->working_since_ms;
         if (service->working_since_ms == 0 || ms < MISSED_ROUNDS * service->every_ms) continue;
-        if (service->assignment != NULL) assignment_set_skills(service->assignment, 0);
+        if (service->assignment != NULL)
+            assignment_set_skills(service->assignment,
+                                  schedule_is_busy(&service->schedule) ? BUSY : 0);
         report(service, task,
                task_format(task,
                            "the latest changes are not stored after %s, because they are large or "
@@ -141,6 +143,14 @@ static uint64_t settings_hash(void)
                : 0;
 }
 
+/* Announce that this member is not stuck, and return whether it should write. */
+static bool is_writer(const struct service *service, struct slice group)
+{
+    assignment_set_skills(service->assignment,
+                          PROMPT | (schedule_is_busy(&service->schedule) ? BUSY : 0));
+    return assignment_role(service->assignment, group, PROMPT | BUSY) == ASSIGNED_PRIMARY;
+}
+
 /* Write or stand by. Returns 0 when backup.env has changed. */
 static int serve(struct service *service, struct continuous_writer *writer)
 {
@@ -159,18 +169,15 @@ static int serve(struct service *service, struct continuous_writer *writer)
             if (settings_hash() != service->settings_hash) break;
         }
         schedule_poll(&service->schedule, service->cli, writer);
-        assignment_set_skills(assignment,
-                              PROMPT | (schedule_is_busy(&service->schedule) ? BUSY : 0));
-        if (now_ms < due_ms ||
-            assignment_role(assignment, group, PROMPT | BUSY) != ASSIGNED_PRIMARY)
-            continue;
+        if (!is_writer(service, group) || now_ms < due_ms) continue;
         due_ms = now_ms + service->every_ms;
         service->working_since_ms = now_ms;
         rv = continuous_write(writer);
-        service->working_since_ms = 0;
-        schedule_start(&service->schedule, service->cli, writer);
+        /* If that was slow, another member may have taken over and started the jobs. */
+        if (is_writer(service, group)) schedule_start(&service->schedule, service->cli, writer);
         if (rv == 0) note_success(service, writer);
         if (rv == 0) rv = continuous_tidy(writer, due_ms);
+        service->working_since_ms = 0;
         if (rv != 0) note_failure(service, rv, now_ms);
     }
     service->assignment = NULL;

@@ -203,6 +203,8 @@ class Repository(MonthlyCase):
             self.parley("backup", *place, "--monthly", "--quick", "--key", self.cluster.secret).ok()
         self.assertEqual([prefix for prefix in listed if "00000001-" in prefix], [])
         self.parley("backup", "init", *place, "--key", self.cluster.secret).want("old backups", 0, "all backups are")
+        self.assertIsNone(forecast()["erased_by_ms"], "the schedule deletes nothing")
+        self.parley("backup", "init", "--keep-last", 1).ok()
         self.assertIn("GetBucketVersioning", forecast()["erasure"])
         documents["versioning"] = 200, "<VersioningConfiguration/>"
         plain_ms = forecast()["erased_by_ms"]
