@@ -6,8 +6,6 @@
 #include "log/base/pack.h"
 
 enum {
-    /* How many times to try the commit. A retry is needed only if another guess is counted
-     * concurrently. */
     CONTENDED_MS = 1000, /* How long the client must wait after too many conflicts. */
 };
 

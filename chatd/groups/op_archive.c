@@ -63,7 +63,6 @@ static int run_action(struct rpc *rpc, enum group_action action)
             audited = true;
             /* Log the title only for an open group: administrators must not see private titles. */
             err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));
-            conflicts = conflicts_begin(rpc->task); /* The audit entry must outlive this attempt. */
         }
         if (err != 0) return err;
         err = group_apply_action(rpc->task, &state, action, rpc->user, role);

@@ -233,9 +233,7 @@ const struct op_row THREADS_OPS[] = {
                       OPTIONAL("limit", INT, "threads per page; default 20", .min = 1,
                                .max = PAGE_MAX, .absent = PAGE_DEFAULT)),
      .answers =
-         FIELDS(ALWAYS("threads", "thread[]",
-                       "a page of threads. If the user has left some chats, a page may be short "
-                       "even though more pages follow"),
+         FIELDS(ALWAYS("threads", "thread[]", "a page of threads"),
                 MAYBE("next", "string",
                       "if there are more results: pass this as `from` to read the next page"),
                 ALWAYS("more", "bool", "whether there are more")),

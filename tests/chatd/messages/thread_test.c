@@ -543,6 +543,7 @@ Test(thread, followed_threads_are_listed_newest_first)
     await_threads(&bob, "", "");
     say(&bob, "{\"i\":6,\"threads\":{\"limit\":1}}");
     json_t *page = answer(&bob, 6);
+    cr_expect(json_is_false(json_object_get(json_object_get(page, "ok"), "more")));
     cr_expect_null(json_object_get(json_object_get(page, "ok"), "next"), "it has a reply's time");
     json_decref(page);
 }
