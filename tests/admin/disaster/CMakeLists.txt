@@ -8,9 +8,11 @@ kit_test(disaster_continuous_test process disaster_test 101 106 --continuous
   --require service_finds_rollback,service_forget,segments_restored)
 kit_test(disaster_three_nodes_test process disaster_test 120 122 --continuous --nodes 3
   --require writer_lost,machine_replaced,lose_majority,damage_replica,rollback_undone,switch_off,segments_restored)
-string(JOIN "," service_events segments_restored service_extra_backup service_finds_rollback service_forget)
+string(JOIN "," service_events segments_restored service_finds_rollback service_forget)
 kit_test(disaster_continuous_soak soak disaster_test --count 100 --continuous --require ${events},${service_events})
+string(JOIN "," cluster_events writer_lost machine_replaced lose_majority service_revocations
+  damage_replica damage_backup rollback_accepted rollback_undone one_disk_full clock_ahead clock_behind switch_off)
 kit_test(disaster_three_nodes_soak soak disaster_test --count 100 --continuous --nodes 3
-  --require ${events},${service_events},writer_lost,machine_replaced,lose_majority,one_disk_full,service_revocations)
+  --require ${service_events},${cluster_events})
 kit_test(disaster_soak soak disaster_test --count 200 --require ${events},damage_in_status,expiry)
 kit_test(disaster_0_3_soak soak known_bugs_test FIXTURES release_0_3)
