@@ -108,7 +108,6 @@ int segments_prune(const struct backup_folder *folder, const struct thinning_bac
         bool kept = number > backups[count - 1].number;
         for (size_t i = 0; i < count; i++)
             kept |= backups[i].kept && backups[i].number == number;
-        any_kept |= kept;
         if (kept)
             list.count--;
         else
@@ -116,6 +115,9 @@ int segments_prune(const struct backup_folder *folder, const struct thinning_bac
     }
     free(list.files);
     segments_dir(folder, dir);
+    /* The writer needs the subfolder even before a kept backup has its first segment. */
+    for (size_t i = 0; i < count; i++)
+        any_kept |= backups[i].kept;
     if (!any_kept && folder->remote == NULL) (void)rmdir(dir);
     return err == 0 ? 0 : folder_fail(folder, dir, err);
 }

@@ -147,6 +147,10 @@ class Folder(Machine, MonthlyCase):
         self.assertTrue(segments(2))
         self.parley("backup", "forget").want("the rule", 0, "deleted 2")
         self.assertEqual(segments(), segments(3))
+        with paused(self.writer.pid):
+            cli("backup").ok()
+            cli("backup", "forget").ok()
+            self.assertTrue(list(Path("backups").glob("*/continuous")), "the writer's subfolder stays")
         self.restore()
         self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
 
