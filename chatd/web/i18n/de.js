@@ -108,6 +108,7 @@ export default {
     'Archived {on}': 'Hat {on} archiviert',
     'as administrators': 'als Administratoren',
     'as guests': 'als Gäste',
+    'Balanced the partitions': 'Hat die Partitionen neu verteilt',
     'Canceled the rebuild of the search index': 'Hat den Neuaufbau des Suchindex abgebrochen',
     'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
@@ -132,8 +133,10 @@ export default {
         'Nachrichten in einem verschlüsselten Chat lassen sich nicht planen, weil nur deine Geräte sie verschlüsseln können. Erstelle stattdessen eine Erinnerung.',
     'Messages with files cannot be scheduled.': 'Nachrichten mit Dateien lassen sich nicht planen.',
     'Monday at {time}': 'Montag um {time}',
+    'Moved all partitions off {on}': 'Hat alle Partitionen von {on} verschoben',
     'Moved cold history back to the servers':
         'Hat den ausgelagerten Verlauf auf die Server zurückgeholt',
+    'Moved partitions back onto {on}': 'Hat Partitionen zurück auf {on} verschoben',
     'New reminder': 'Neue Erinnerung',
     'Not sent, and kept for 30 days. {why}': 'Nicht gesendet, wird 30 Tage aufbewahrt. {why}',
     'Note': 'Notiz',
@@ -160,6 +163,8 @@ export default {
     'Send now': 'Jetzt senden',
     'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
         'Erstelle eine Erinnerung im Menü einer Nachricht, oder plane eine Nachricht mit der Uhr neben „Senden“.',
+    'Set the number of replicas: {on}': 'Hat die Anzahl der Replikate festgelegt: {on}',
+    'Set the preferred zones': 'Hat die bevorzugten Zonen festgelegt',
     'Set the rule for cold history: {how}':
         'Hat die Regel für ausgelagerten Verlauf festgelegt: {how}',
     'Slash commands cannot be scheduled.': 'Slash-Befehle lassen sich nicht planen.',

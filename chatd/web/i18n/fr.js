@@ -109,6 +109,7 @@ export default {
     'Archived {on}': 'A archivé {on}',
     'as administrators': 'en tant qu’administrateurs',
     'as guests': 'en tant qu’invités',
+    'Balanced the partitions': 'A équilibré les partitions',
     'Canceled the rebuild of the search index':
         'A annulé la reconstruction de l’index de recherche',
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
@@ -135,7 +136,9 @@ export default {
     'Messages with files cannot be scheduled.':
         'Les messages contenant des fichiers ne peuvent pas être programmés.',
     'Monday at {time}': 'Lundi à {time}',
+    'Moved all partitions off {on}': 'A retiré toutes les partitions de {on}',
     'Moved cold history back to the servers': 'A rapatrié l’historique froid sur les serveurs',
+    'Moved partitions back onto {on}': 'A replacé des partitions sur {on}',
     'New reminder': 'Nouveau rappel',
     'Not sent, and kept for 30 days. {why}': 'Non envoyé, conservé pendant 30 jours. {why}',
     'Note': 'Note',
@@ -161,6 +164,8 @@ export default {
     'Send now': 'Envoyer maintenant',
     'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
         'Créez un rappel depuis le menu d’un message, ou programmez un message avec l’horloge à côté du bouton Envoyer.',
+    'Set the number of replicas: {on}': 'A défini le nombre de réplicas\u00a0: {on}',
+    'Set the preferred zones': 'A défini les zones préférées',
     'Set the rule for cold history: {how}': 'A défini la règle de l’historique froid\u00a0: {how}',
     'Slash commands cannot be scheduled.': 'Les commandes slash ne peuvent pas être programmées.',
     'Started rebuilding the search index': 'A lancé la reconstruction de l’index de recherche',
