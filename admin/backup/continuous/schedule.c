@@ -103,6 +103,8 @@ static void start_verification(const struct round *round)
     struct schedule *schedule = round->schedule;
     int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_VERIFY), last_ms;
     int64_t now_ms = env_wall_ms(round->task->env);
+    /* The last verification's deletion comes first, or slow jobs could put it off forever. */
+    if (schedule->must_forget && schedule->jobs[JOB_FORGET].runs_count == 0) return;
     if (round->writer->backup_ms == 0 || schedule->jobs[JOB_FORGET].pid != 0 ||
         !may_start(round, JOB_VERIFY, every_ms) ||
         backup_verified_read(round->task, round->writer->repository, &last_ms) != 0)

@@ -29,7 +29,7 @@ class Folder(Machine, MonthlyCase):
         self.set_intervals(every=2, verify_every=3)
         writers = [self.start_writer(f"writer-{number}") for number in range(2)]
         until(lambda: backups() and backups()[0] > 1, "the first backup has expired")
-        lost = next(writer for writer in writers if "deleted" in writer.out)
+        lost = until(lambda: next((writer for writer in writers if "deleted" in writer.out), None))
         lost.kill()
         self.store("second")
         newest = backups()[-1]
