@@ -30,8 +30,8 @@ enum {
     MISSED_ROUNDS = 12, /* A failure or a delay is reported once it lasts this many intervals. */
     /* A success does not replace a failure that another machine has reported this recently. */
     OTHER_FAILURE_MS = 3 * REPORT_MS,
-    /* The member with the most of these bits writes. A busy one has a long job, which no other
-     * should repeat. A prompt one is not stuck, as it is if its bucket hangs. */
+    /* The member with the most of these bits writes. BUSY means that it is running a long job,
+     * which no other should repeat. It loses PROMPT while it is stuck, as when a bucket hangs. */
     BUSY = 1,
     PROMPT = 2 | 4,
     WATCH_MS = 1000,
