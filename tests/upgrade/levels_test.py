@@ -150,7 +150,7 @@ class Upgrade(ClusterCase):
 
     def raise_level(self):
         for attempt in "first", "second":
-            self.parley("cluster", "upgrade").want(f"the {attempt} upgrade", 0, "level is 13")
+            self.parley("cluster", "upgrade").want(f"the {attempt} upgrade", 0, "level is 14")
         self.parley("org", "encrypt").want("encryption is off after an upgrade", 0, "users cannot")
         self.check_front(OLD)
         with self.front(BUILD):

@@ -379,7 +379,7 @@ stepAtLevel9('edits, reactions and pins share one limit until the level is raise
 
 stepFromLevel10(`level 11 adds prefix reads, also of records that ${RELEASE} wrote`, async () => {
     for (const feature of features) await feature.beforeLevel11?.();
-    assert.match(await cluster.parley('cluster', 'upgrade'), /level is 13/);
+    assert.match(await cluster.parley('cluster', 'upgrade'), /level is 14/);
     for (const feature of features) await feature.atLevel11?.();
     await readFeatures();
 });
