@@ -3,14 +3,27 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/life_cycle/purge.h"
 #include "chatd/files/job.h"
 #include "chatd/streams/job.h"
 
-enum { FIRST_MS = 1000 };
+enum { FIRST_MS = 1000, PURGE_PAUSE_MS = 10 * 60 * 1000 };
+
+static uint64_t purge_old_values(struct task *task, struct worker *worker)
+{
+    unsigned count;
+    int err = purge_due_streams(task, &count);
+    if (count > 0) diag_info(&worker->diag, "purge", "purged removed values partitions=%u", count);
+    if (err != 0 && err != ERR_CANCELED)
+        diag_info(&worker->diag, "purge", "will try again to purge removed values: %s",
+                  err_text(err));
+    return PURGE_PAUSE_MS;
+}
 
 /* The sweeps run independently. Each run has its own task, which ends before the pause. */
 static uint64_t (*const SWEEPS[])(struct task *, struct worker *) = {
-    files_collect_due, files_empty_trash, streams_expire_keys, streams_finish_deletions};
+    files_collect_due, files_empty_trash, streams_expire_keys, streams_finish_deletions,
+    purge_old_values};
 
 struct sweep {
     uint64_t (*run)(struct task *task, struct worker *worker);

@@ -5,9 +5,6 @@
 #include <stdlib.h>
 
 #include "admin/backup/lineage.h"
-#include "chatd/accounts/invite.h"
-#include "chatd/db/user_codec.h"
-#include "chatd/streams/namespace.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
@@ -17,89 +14,21 @@ enum { VERSION_FIRST = 1, VERSION_POLICIES = 2 };
 
 /* ---- attributes ---- */
 
-/* How a restore treats each attribute. Every key that grants or withdraws access needs a row here,
- * and one in the table in admin/docs/backup-reference.md. A stream or key name that is empty or
- * ends in a slash matches as a prefix. */
-static const struct {
-    const char *stream, *key;
-    enum access_rule rule;
-} RULES[] = {
-    {USER_STREAM, USER_DEVICE, ACCESS_GRANT},
-    {USER_STREAM, USER_BROWSER, ACCESS_GRANT},
-    {USER_STREAM, USER_RESET, ACCESS_GRANT},
-    {USER_STREAM, USER_LINKING, ACCESS_GRANT},
-    {USER_STREAM, USER_RANK, ACCESS_GRANT},
-    {USER_STREAM, USER_PUSH_DEVICE, ACCESS_GRANT},
-    {USER_STREAM, USER_DIGEST, ACCESS_GRANT},
-    {USER_STREAM, USER_REVOKED_DEVICE, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_REVOKED_TOKEN, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_CUT, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_FLOOR, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_RESET_CUT, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_OFF, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_ERASED, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_SILENCE, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_GUEST, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_BLOCK, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_TOTP, ACCESS_RESTRICTION},
-    {USER_STREAM, USER_FACTOR, ACCESS_RESTRICTION},
-    {USER_STREAM, LOGIN_STREAMS, ACCESS_LOGIN},
-    {USER_STREAM, USER_PASSWORD, ACCESS_LOGIN},
-    {USER_STREAM, USER_PASSKEY, ACCESS_LOGIN},
-    {USER_STREAM, USER_MANAGED, ACCESS_LOGIN},
-    {USER_STREAM, USER_MANAGED_PENDING, ACCESS_LOGIN},
-    {USER_STREAM, USER_RESET_NOTICE, ACCESS_LOGIN},
-    {USER_STREAM, USER_LOGIN_NOTICE, ACCESS_LOGIN},
-    {USER_STREAM, USER_ACCOUNT, ACCESS_ORIGIN},
-    {USER_STREAM, USER_BOT, ACCESS_OWNER},
-    {USER_STREAM, USER_HOOK, ACCESS_SECRET},
-    /* After a restore, the latest recovery key must work, and replaced keys must not. */
-    {KEYS_STREAM, KEYS_SECRET, ACCESS_RESTRICTION},
-    /* The devices and identities that a restore must drop (admin/restore/encryption.h). */
-    {KEYS_STREAM, KEYS_REMOVED, ACCESS_LIST},
-    {KEYS_STREAM, KEYS_EARLIER, ACCESS_LIST},
-    {KEYS_STREAM, KEYS_IDENTITY, ACCESS_ORIGIN},
-    /* An invitation needs its latest value, which says how many uses are left. */
-    {INVITES_STREAM, "", ACCESS_SECRET},
-    /* The streams below are recorded only in version 2 of the file. OIDC issuers are included
-     * because undoing a change of issuer URL would change all user ids. */
-    {OIDC_ISSUERS_STREAM, "", ACCESS_RESTRICTION},
-    {ORG_STREAM, ORG_PEOPLE, ACCESS_RESTRICTION},
-    {ORG_STREAM, ORG_NOTICES, ACCESS_RESTRICTION},
-    {ORG_STREAM, ORG_ENCRYPTION, ACCESS_RESTRICTION},
-    {ORG_STREAM, ORG_ENCRYPTED, ACCESS_RESTRICTION},
-    {ORG_STREAM, ORG_FACTOR, ACCESS_RESTRICTION},
-    {HOOKS_STREAM, HOOKS_TARGET, ACCESS_GRANT},
-    {HOOKS_STREAM, HOOKS_COMMAND, ACCESS_SECRET},
-    {NAMESPACES_STREAM, NAMESPACE_TOKEN, ACCESS_SECRET},
-    /* Going back to a shorter lifetime would expire keys that an application relies on. */
-    {NAMESPACES_STREAM, NAMESPACE_KEY_TTL, ACCESS_SECRET},
-    {NAMESPACES_STREAM, NAMESPACE_REMOVED, ACCESS_RESTRICTION},
-};
-
-static bool name_matches(struct slice name, const char *pattern)
-{
-    size_t len = strlen(pattern);
-    if (len > 0 && pattern[len - 1] != '/') return slice_is(name, pattern);
-    return name.len > len && slice_starts(name, pattern);
-}
-
 bool access_stream_is(struct slice stream, struct slice *user)
 {
     *user = (struct slice){"", 0};
     if (key_strip(stream, USER_STREAM, user) || key_strip(stream, KEYS_STREAM, user))
         return id_valid(*user);
-    for (size_t i = 0; i < ARRAY_COUNT(RULES); i++)
-        if (name_matches(stream, RULES[i].stream)) return true;
+    const struct stream_kind *kind = stream_kind_of(stream);
+    if (kind == NULL) return false;
+    for (const struct life_cycle *row = kind->rows; row->keys != NULL; row++)
+        if (life_cycle_access(row) != ACCESS_NO_RULE) return true;
     return false;
 }
 
 enum access_rule access_rule_of(struct slice stream, struct slice key)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(RULES); i++)
-        if (name_matches(key, RULES[i].key) && name_matches(stream, RULES[i].stream))
-            return RULES[i].rule;
-    return ACCESS_NO_RULE;
+    return life_cycle_access(life_cycle_of(stream_kind_of(stream), key));
 }
 
 unsigned group_limits(struct chat_rules rules, bool archived)

@@ -17,6 +17,7 @@
 
 #include "admin/backup/folder.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/life_cycle/life_cycle.h"
 
 /* These numbers are on disk: never change them. */
 enum revocation_kind {
@@ -80,24 +81,6 @@ struct revocations {
     struct revocations *next;
 };
 
-/* How a restore treats an attribute that controls access. */
-enum access_rule {
-    ACCESS_NO_RULE,
-    /* Drop the attribute if it was removed after the backup. Its value is not recorded. */
-    ACCESS_GRANT,
-    /* Drop the attribute if it was removed after the backup. Otherwise give it its latest value. */
-    ACCESS_SECRET,
-    /* Give the attribute its latest value, if one is recorded. Older revocations files have
-     * none. */
-    ACCESS_OWNER,
-    ACCESS_RESTRICTION, /* Add, update or drop the attribute to match its latest state. */
-    /* Like ACCESS_RESTRICTION, but add the attribute only if the backup contains the account. */
-    ACCESS_LOGIN,
-    ACCESS_LIST, /* The attribute lists revoked keys. Merge the lists from all clusters. */
-    /* Never write the attribute. Its hash only shows whether two clusters have the same account or
-     * encryption identity. */
-    ACCESS_ORIGIN,
-};
 /* This key shows that a user's entry records all of the user's logins. Entries written before
  * version 0.4 lack the key, and also lack most ACCESS_LOGIN attributes. */
 #define ACCESS_HAS_LOGINS LOGIN_STREAMS

@@ -10,9 +10,6 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-/* An attribute that lists the valid identities that were lost in a restore. It has the format of
- * KEYS_EARLIER, and only restores use it. */
-#define KEYS_LOST "lost"
 enum { LEVEL_LOST_IDENTITIES = LEVEL_HOLDS };
 
 struct slice identity_recorded(const struct buf *pairs)

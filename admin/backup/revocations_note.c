@@ -49,8 +49,9 @@ static int gather_prefix(struct task *task, struct slice stream, const char *pre
                          struct buf *out)
 {
     struct db_scan *scan = scan_attributes(task, stream, prefix);
+    const struct stream_kind *kind = stream_kind_of(stream);
     for (struct item_view item; db_next_item(scan, &item);) {
-        enum access_rule rule = access_rule_of(stream, item.key);
+        enum access_rule rule = life_cycle_access(life_cycle_of(kind, item.key));
         if (rule == ACCESS_NO_RULE) continue;
         buf_slice(out, item.key);
         if (rule == ACCESS_ORIGIN) {
@@ -68,13 +69,13 @@ static int gather_prefix(struct task *task, struct slice stream, const char *pre
 
 int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
 {
-    /* In a user's encryption key stream, scan only these prefixes. The other attributes have no
-     * access rule, and change whenever a one-time key is claimed. */
-    static const char *const KEYS[] = {KEYS_EARLIER, KEYS_IDENTITY, KEYS_REMOVED, KEYS_SECRET};
     if (!slice_starts(stream, KEYS_STREAM)) return gather_prefix(link->task, stream, "", out);
+    /* Skip the keys without a rule, which change whenever a one-time key is claimed. */
     int err = 0;
-    for (size_t i = 0; i < ARRAY_COUNT(KEYS) && err == 0; i++)
-        err = gather_prefix(link->task, stream, KEYS[i], out);
+    for (const struct life_cycle *row = stream_kind_of(stream)->rows; row->keys != NULL; row++)
+        for (const char *const *key = row->keys; *key != NULL && err == 0; key++)
+            if (life_cycle_access(row) != ACCESS_NO_RULE)
+                err = gather_prefix(link->task, stream, *key, out);
     return err;
 }
 
@@ -122,9 +123,8 @@ int policy_gather(struct cli_link *link, struct slice stream, struct buf *out)
 {
     struct db_scan *scan = scan_attributes(link->task, stream, KEEP_PREFIX);
     for (struct item_view item; db_next_item(scan, &item);) {
-        if (!slice_is(item.key, KEEP_MS) && !slice_is(item.key, KEEP_BYTES) &&
-            !slice_is(item.key, KEEP_HOLD) && !slice_starts(item.key, KEEP_RULE))
-            continue;
+        const struct life_cycle *row = life_cycle_of(stream_kind_of(stream), item.key);
+        if (row == NULL || row->restore.action != RESTORE_POLICY) continue;
         buf_slice(out, item.key);
         buf_slice(out, item.value);
     }
@@ -136,10 +136,8 @@ static int record_policy(struct recorder *recorder)
 {
     struct slice stream = recorder->stream, nobody = slice_str("");
     bool rules = slice_starts(stream, RULE_STREAMS);
-    if (!rules && chat_parse(stream, NULL, NULL) == CHAT_INVALID &&
-        !slice_starts(stream, APP_STREAM) && !slice_is(stream, AUDIT_STREAM) &&
-        !slice_is(stream, REPORTS_STREAM))
-        return 0;
+    const struct stream_kind *kind = stream_kind_of(stream);
+    if (kind == NULL || !kind->restores_policy) return 0;
     struct buf *policy = task_buf(recorder->link->task);
     int err = policy_gather(recorder->link, stream, policy);
     if (rules || policy->len > 0 ||

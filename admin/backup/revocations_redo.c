@@ -14,6 +14,7 @@
 #include "admin/data/batch.h"
 #include "admin/data/chat_owner.h"
 #include "admin/data/erase.h"
+#include "chatd/db/deletion.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/hold.h"
@@ -83,14 +84,10 @@ static int message_delete(struct replay *replay, struct slice chat,
     if (!event_posted(record)) return 0;
     int err = hold_preserve(replay->task, chat, record->seq);
     if (err != 0) return err;
-    struct buf *notice = task_buf(replay->task), *body = task_buf(replay->task);
     struct db_txn *txn = db_txn(replay->task, chat);
-    deletion_body_write(body, record);
-    notice_encode(notice, event_user(record), body->len > 0 ? buf_bytes(body) : slice_str("{}"));
     db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = record->seq});
-    db_erase(txn, record->seq);
-    db_append(txn, (struct txn_record){
-                       .kind = EVENT_DEL, .ref = record->seq, .payload = buf_bytes(notice)});
+    /* Revocations do not say who deleted the message, and it may not have been its author. */
+    deletion_add(txn, slice_str("operator"), record);
     replay->redone->messages_count++;
     return checked_commit(txn);
 }
@@ -395,7 +392,7 @@ static void record_disputes(struct replay *replay, const struct revocation *one)
 
 static int account_redo(struct replay *replay, const struct revocation *one)
 {
-    struct erasure erasure = {.link = replay->link};
+    struct erasure erasure = {.task = replay->task};
     const struct revocations *eraser = erased_in(replay, one->stream);
     if (eraser != NULL && eraser != replay->revocations) return 0;
     if (erased_ms(one) == 0 || !key_strip(one->stream, USER_STREAM, &erasure.user)) {

@@ -21,8 +21,6 @@
 
 #include <stdlib.h>
 
-/* The attribute that marks a restored group as complete. Its value identifies the backup. */
-#define COPY_SOURCE "restored"
 #define TITLE_SUFFIX " (restored)"
 
 static struct slice source_of(const struct chat_restore *restore)

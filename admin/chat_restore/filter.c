@@ -53,7 +53,7 @@ int filter_late_erasures(struct chat_restore *restore)
     sqlite3_stmt *row = stage_query(&restore->stage, "SELECT id FROM users WHERE NOT erased", "");
     int err = 0;
     for (; err == 0 && stage_row(&restore->stage, row); task_free_since(restore->task, mark)) {
-        struct erasure erasure = {.link = restore->cli->link, .user = sql_text(row, 0)};
+        struct erasure erasure = {.task = restore->task, .user = sql_text(row, 0)};
         bool erased;
         err = read_erased(restore->task, erasure.user, &erased);
         if (erased) err = erase_chat(&erasure, restore->copy);

@@ -6,7 +6,6 @@
 
 #include "admin/cli/cli.h"
 
-#define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
 /* The end of a sentence about a backup. It takes PLURAL(count). */
 #define BACKUP_OMITS "leaves out %" PRIu64 " upload%s in S3: a restore needs that bucket too\n"
 

@@ -14,7 +14,6 @@ target_sources(parley PRIVATE
   expiry.c
   export.c
   export_events.c
-  forget.c
   hold.c
   hot_rule.c
   in_bucket.c
@@ -23,6 +22,7 @@ target_sources(parley PRIVATE
   org_retention.c
   outdir.c
   page.c
+  personal_data.c
   s3_client.c
   user_erase.c
   user_export.c)

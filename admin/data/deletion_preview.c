@@ -7,6 +7,7 @@
 #include "admin/data/erase.h"
 #include "chatd/db/cluster.h"
 #include "chatd/files/file.h"
+#include "log/base/level.h"
 
 enum {
     COUNT_MS_MAX = 10 * 1000, /* Stop counting after this long, and show the confirmation prompt. */
@@ -25,6 +26,7 @@ struct deletion_count {
     uint64_t start_ms;
     const struct erasure *erasure; /* Count only this user's events. If NULL, count all events. */
     uint64_t messages, reactions, attachments, chats, lost;
+    json_t *holds; /* For an erasure, the chats whose legal holds would keep data. */
 };
 
 static bool out_of_time(const struct deletion_count *count)
@@ -59,12 +61,36 @@ static int count_chat(void *arg, struct slice chat)
     return out_of_time(count) ? OUT_OF_TIME : scan->err;
 }
 
+static int find_hold(void *arg, struct slice chat)
+{
+    struct deletion_count *count = arg;
+    bool held;
+    int err = erase_meets_hold(count->erasure, chat, &held);
+    if (err == 0 && held) json_array_append_new(count->holds, json_of_text(chat));
+    return err;
+}
+
+static const char *holds_text(const struct deletion_count *count)
+{
+    uint64_t holds = json_array_size(count->holds);
+    if (holds == 0) return "";
+    return task_format(count->link->task,
+                       " Legal holds would keep their messages and files in %" PRIu64
+                       " chat%s (see `parley hold list`), %s.",
+                       PLURAL(holds),
+                       client_level(count->link->client) >= LEVEL_LIFE_CYCLE
+                           ? "with their name"
+                           : "but not their name, unless you run `parley cluster upgrade` first")
+        .data;
+}
+
 static json_t *count_json(const struct deletion_count *count, int err)
 {
-    return json_pack("{s:o, s:o, s:o, s:o, s:b}", "messages", json_of_uint(count->messages),
+    return json_pack("{s:o, s:o, s:o, s:o, s:b, s:O*}", "messages", json_of_uint(count->messages),
                      "reactions", json_of_uint(count->reactions), "attachments",
                      json_of_uint(count->attachments), "chats", json_of_uint(count->chats),
-                     "complete", err == 0 && count->lost == 0);
+                     "complete", err == 0 && count->lost == 0, "holds",
+                     json_array_size(count->holds) > 0 ? count->holds : NULL);
 }
 
 static int review(const struct deletion_count *count, int err, const char *action, const char *name)
@@ -83,9 +109,9 @@ static int review(const struct deletion_count *count, int err, const char *actio
     struct slice text =
         task_format(task,
                     "This would %s %s, with %s%" PRIu64 " message%s, %" PRIu64
-                    " reaction%s and %" PRIu64 " attachment%s%s.",
+                    " reaction%s and %" PRIu64 " attachment%s%s.%s",
                     action, name, err != 0 ? "at least " : "", PLURAL(count->messages),
-                    PLURAL(count->reactions), PLURAL(count->attachments), where);
+                    PLURAL(count->reactions), PLURAL(count->attachments), where, holds_text(count));
     if (!count->dry_run) return prompt_deletion(count->link, "%s", (const char *)text.data);
     return output_result(count_json(count, err), "%s Nothing was changed.\n",
                          (const char *)text.data);
@@ -102,8 +128,13 @@ int deletion_preview_group(struct cli_link *link, struct slice chat, const char 
 
 int deletion_preview_user(struct cli_link *link, struct slice user, const char *name, bool dry_run)
 {
-    struct erasure erasure = {.link = link, .user = user};
-    struct deletion_count count = {link, dry_run, env_now_ms(link->env), .erasure = &erasure};
+    struct erasure erasure = {.task = link->task, .user = user};
+    struct deletion_count count = {link, dry_run, .erasure = &erasure};
     if (!dry_run && !prompt_possible()) return 0;
-    return review(&count, sync_chats(link, count_chat, &count), "erase the account of", name);
+    /* The search for holds has no time limit, so that the warning is never missing. */
+    count.holds = db_json(link->task, json_array());
+    int err = sync_chats(link, find_hold, &count);
+    count.start_ms = env_now_ms(link->env);
+    if (err == 0) err = sync_chats(link, count_chat, &count);
+    return review(&count, err, "erase the account of", name);
 }

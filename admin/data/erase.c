@@ -3,10 +3,11 @@
 
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
-#include "admin/data/forget.h"
+#include "chatd/accounts/invite.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/keys.h"
-#include "chatd/db/photo.h"
+#include "chatd/db/life_cycle/life_cycle.h"
+#include "chatd/db/life_cycle/purge.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
 #include "chatd/db/user_groups.h"
@@ -50,8 +51,8 @@ static bool has_their_address(const struct erasure *erasure, const struct record
 static int erase_records(struct erasure *erasure, struct slice stream,
                          bool (*matches)(const struct erasure *, const struct record_view *))
 {
-    struct db_scan *scan = scan_records(erasure->link->task, stream);
-    struct batch batch = batch_begin(erasure->link->task, stream);
+    struct db_scan *scan = scan_records(erasure->task, stream);
+    struct batch batch = batch_begin(erasure->task, stream);
     int err = 0;
     for (struct record_view record; err == 0 && scan_next_record(scan, &record);) {
         if ((record.flags & RECORD_ERASED) || (matches != NULL && !matches(erasure, &record)))
@@ -67,7 +68,7 @@ static int erase_records(struct erasure *erasure, struct slice stream,
  * attached to another user's message. */
 static int erase_files(struct erasure *erasure)
 {
-    struct task *task = erasure->link->task;
+    struct task *task = erasure->task;
     struct db_scan *scan =
         scan_attributes(task, db_name(task, QUOTA_STREAM, erasure->user), FILE_TAG);
     const struct task_block *mark = task_mark(task);
@@ -126,27 +127,16 @@ static int release_logins(struct task *task, struct slice own, struct slice user
     }
 }
 
-/* The user's attributes that survive erasure. USER_OFF and USER_ERASED lock the user out.
- * publish_profile rewrites USER_PROFILE_VERSION. */
-static const char *const USER_KEPT[] = {USER_OFF, USER_ERASED, USER_PROFILE_VERSION, NULL};
-/* Keep the public master keys, so that others can still verify the messages they received. */
-static const char *const KEYS_KEPT[] = {KEYS_EARLIER, KEYS_VERSION, NULL};
-static const char *const NONE_KEPT[] = {NULL};
-
-static bool is_among(struct slice key, const char *const keys[])
+/* Empty one of the user's own streams, except for the keys that the table keeps. */
+static int drop_attributes(struct task *task, struct slice stream)
 {
-    while (*keys != NULL && !slice_is(key, *keys))
-        keys++;
-    return *keys != NULL;
-}
-
-static int drop_attributes(struct task *task, struct slice stream, const char *const kept[])
-{
+    const struct stream_kind *kind = stream_kind_of(stream);
     struct db_scan *scan = scan_attributes(task, stream, "");
     struct batch batch = batch_begin(task, stream);
     int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
-        if (is_among(item.key, kept) || slice_is(item.key, TXN_TRIMMED)) continue;
+        const struct life_cycle *row = life_cycle_of(kind, item.key);
+        if (row != NULL && row->erasure.action < ERASURE_DROP) continue;
         db_drop(batch.txn, task_copy(task, item.key));
         if (batch.txn->txn.sets_count == DROPS_MAX) err = batch_flush(&batch);
     }
@@ -161,7 +151,7 @@ static int erase_timers(struct task *task, struct slice user)
     struct stream_head head;
     int err = db_head(task, stream, &head);
     if (err != 0 || head.version == 0) return err;
-    err = drop_attributes(task, stream, NONE_KEPT);
+    err = drop_attributes(task, stream);
     return err != 0 ? err : timers_wake(task, user);
 }
 
@@ -175,12 +165,25 @@ static int erase_from_user_groups(struct task *task, struct slice user)
     return err != 0 ? err : purge_attribute_history(task, slice_str(USERGROUPS_STREAM));
 }
 
-/* Erase the user's encryption keys. roster_fence must run before the attributes are dropped,
- * because it needs the user's list of encrypted chats. */
-static int erase_keys(struct erasure *erasure)
+/* Delete the invitations that the user created. They no longer work, but have the user's notes. */
+static int erase_invitations(struct task *task, struct slice user)
 {
-    struct task *task = erasure->link->task;
-    struct slice user = erasure->user, queue = db_name(task, KEY_QUEUE_STREAM, user);
+    struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
+    struct invite invite;
+    struct slice rows;
+    int err = invites_read(task, &rows);
+    for (struct item_view item; err == 0 && next_item(&rows, &item);)
+        if (invite_decode(item.value, &invite) == 0 && !invite.by_operator &&
+            slice_equal(invite.by, user))
+            db_drop(txn, item.key);
+    if (txn->txn.sets_count > 0) err = sync_commit(txn);
+    return err != 0 ? err : purge_attribute_history(task, txn->txn.stream);
+}
+
+/* Remove the user's encryption identity and devices. roster_fence must run before the attributes
+ * are dropped, because it needs the user's list of encrypted chats. */
+static int erase_identity(struct task *task, struct slice user)
+{
     struct user_keys *keys;
     int err = keys_read(task, user, &keys);
     if (err == 0 && keys->identity.id.len > 0 && (err = keys_edit(task, keys)) == 0) {
@@ -189,11 +192,7 @@ static int erase_keys(struct erasure *erasure)
         keys_drop_identity(keys);
         err = keys_commit(keys);
     }
-    if (err == 0) err = roster_fence(task, user);
-    if (err == 0) err = drop_attributes(task, keys->stream, KEYS_KEPT);
-    if (err == 0) err = drop_attributes(task, db_name(task, KEY_BACKUP_STREAM, user), NONE_KEPT);
-    if (err == 0) err = erase_records(erasure, queue, NULL);
-    return err != 0 ? err : drop_attributes(task, queue, NONE_KEPT);
+    return err != 0 ? err : roster_fence(task, user);
 }
 
 static bool is_their_key(const struct erasure *erasure, const struct record_view *record)
@@ -207,7 +206,7 @@ static bool is_their_key(const struct erasure *erasure, const struct record_view
  * After an interruption, that attribute tells the next run to search the queue again. */
 static int erase_sent_keys(struct erasure *erasure, struct slice queue)
 {
-    struct task *task = erasure->link->task;
+    struct task *task = erasure->task;
     struct slice sender = db_name(task, KEY_QUEUE_SENDER, erasure->user);
     struct item_view item;
     int err = db_get(task, queue, sender, &item);
@@ -219,19 +218,105 @@ static int erase_sent_keys(struct erasure *erasure, struct slice queue)
     return sync_commit(txn);
 }
 
+/* ---- following the table ---- */
+
+static int drop_if_present(struct task *task, struct slice stream, struct slice key)
+{
+    struct item_view item;
+    int err = db_get(task, stream, key, &item);
+    if (err != 0 || item.version == 0) return err;
+    struct db_txn *txn = db_txn(task, stream);
+    db_drop(txn, key);
+    return sync_commit(txn);
+}
+
+/* Carry out ERASURE_DROP, except for what drop_attributes does afterwards. */
+static int drop_row(struct erasure *erasure, const struct life_cycle *row, struct slice stream)
+{
+    int err = 0;
+    for (const char *const *key = row->keys; *key != NULL && err == 0; key++) {
+        if (row->owner == OWNER_KEY_USER)
+            err = drop_if_present(erasure->task, stream, KEY(*key, erasure->user));
+        else if (strcmp(*key, STREAM_RECORDS) == 0)
+            err = erase_records(erasure, stream, NULL);
+    }
+    return err;
+}
+
+static int erase_row(struct erasure *erasure, const struct life_cycle *row, struct slice stream)
+{
+    switch (row->erasure.action) {
+        case ERASURE_NONE:
+        case ERASURE_ELSEWHERE:
+            break;
+        case ERASURE_FILES:
+            return erase_files(erasure);
+        case ERASURE_DROP:
+            return drop_row(erasure, row, stream);
+        case ERASURE_MEMBERSHIP:
+            return erase_membership(erasure, stream);
+        case ERASURE_EVENTS:
+            return erase_events(erasure, stream);
+        case ERASURE_TIMERS:
+            return erase_timers(erasure->task, erasure->user);
+        case ERASURE_IDENTITY:
+            return erase_identity(erasure->task, erasure->user);
+        case ERASURE_SENT_KEYS:
+            return erase_sent_keys(erasure, stream);
+        case ERASURE_REPORTS:
+            return erase_records(erasure, stream, is_their_report);
+        case ERASURE_AUDIT:
+            return erase_records(erasure, stream, has_their_address);
+        case ERASURE_INVITATIONS:
+            return erase_invitations(erasure->task, erasure->user);
+        case ERASURE_USER_GROUPS:
+            return erase_from_user_groups(erasure->task, erasure->user);
+        case ERASURE_LOGINS:
+            return release_logins(erasure->task, stream, erasure->user);
+    }
+    return 0;
+}
+
+/* `own` says whether the stream is named after the user. */
+static int erase_stream(struct erasure *erasure, struct slice stream, bool own)
+{
+    int err = 0;
+    for (const struct life_cycle *row = stream_kind_of(stream)->rows; row->keys != NULL && err == 0;
+         row++)
+        if (own == (row->owner == OWNER_STREAM_USER)) err = erase_row(erasure, row, stream);
+    return err != 0 || !own ? err : drop_attributes(erasure->task, stream);
+}
+
+int erase_chat(struct erasure *erasure, struct slice chat)
+{
+    return erase_stream(erasure, chat, false);
+}
+
+/* Erase from the streams whose names are known: the user's own, and those that exist only once. */
+static int erase_in_named_streams(struct erasure *erasure, bool first)
+{
+    int err = 0;
+    for (const struct stream_kind *kind = STREAM_KINDS; kind->name != NULL && err == 0; kind++) {
+        struct slice stream = stream_kind_for_user(erasure->task, kind, erasure->user);
+        if (stream.len > 0 && kind->erased_first == first)
+            err = erase_stream(erasure, stream, !stream_kind_is_single(kind));
+    }
+    return err;
+}
+
 static int erase_in_stream(void *erasure, struct slice stream, const struct stream_head *head)
 {
+    const struct stream_kind *kind = stream_kind_of(stream);
     (void)head;
-    if (slice_starts(stream, KEY_QUEUE_STREAM)) return erase_sent_keys(erasure, stream);
-    return chat_parse(stream, NULL, NULL) == CHAT_INVALID ? 0 : erase_chat(erasure, stream);
+    return kind == NULL || stream_kind_is_single(kind) ? 0 : erase_stream(erasure, stream, false);
 }
 
 static int erase_in_streams(struct erasure *erasure)
 {
     int err = 0;
-    for (unsigned part = 0; part < client_partitions(erasure->link->client) && err == 0; part++) {
+    for (unsigned part = 0; part < client_partitions(erasure->task->client) && err == 0; part++) {
         struct client_changed walk = {.part = (part_t)part};
-        err = db_changed(erasure->link->task, &walk, erase_in_stream, erasure);
+        err = db_changed(erasure->task, &walk, erase_in_stream, erasure);
     }
     return err;
 }
@@ -250,26 +335,13 @@ static int publish_profile(struct task *task, struct slice own)
 
 int erase_all(struct erasure *erasure)
 {
-    struct task *task = erasure->link->task;
+    struct task *task = erasure->task;
     const struct task_block *mark = task_mark(task);
     struct slice own = db_name(task, USER_STREAM, erasure->user);
     int err = deactivate(task, own);
-    if (err == 0) err = erase_timers(task, erasure->user);
-    if (err == 0) err = erase_keys(erasure);
+    if (err == 0) err = erase_in_named_streams(erasure, true);
     if (err == 0) err = erase_in_streams(erasure);
-    if (err == 0) err = erase_records(erasure, slice_str(REPORTS_STREAM), is_their_report);
-    if (err == 0) err = erase_records(erasure, slice_str(AUDIT_STREAM), has_their_address);
-    if (err == 0) err = erase_from_user_groups(task, erasure->user);
-    if (err == 0) err = erase_files(erasure);
-    if (err == 0)
-        err = drop_attributes(task, db_name(task, FOLLOWED_STREAM, erasure->user), NONE_KEPT);
-    if (err == 0)
-        err = drop_attributes(task, db_name(task, SAVED_STREAM, erasure->user), NONE_KEPT);
-    /* Erase the records in the user's own stream, because they show whom the user blocked. */
-    if (err == 0) err = erase_records(erasure, own, NULL);
-    if (err == 0) err = release_logins(task, own, erasure->user);
-    if (err == 0) err = drop_attributes(task, own, USER_KEPT);
-    if (err == 0) err = drop_attributes(task, photo_stream(task, own), NONE_KEPT);
+    if (err == 0) err = erase_in_named_streams(erasure, false);
     if (err == 0) err = publish_profile(task, own);
     task_free_since(task, mark);
     return err;

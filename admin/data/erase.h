@@ -1,35 +1,46 @@
 /* admin/data/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
  *
- * The account is deactivated first. Then the data is erased in this order: encryption keys, each
- * chat (see erase_chat.c) and key queue, message reports, files, and the user's own streams.
+ * The account is deactivated first. The rest follows the table of chatd/db/life_cycle/life_cycle.h:
+ * the streams marked `erased_first`, then every chat and key queue, then all others in order.
  *
  * Each step checks what is left to do, so running again resumes an interrupted erasure. The user's
  * name is erased last, so that the operator can still find the user for another run.
  *
- * Thread: the functions block, running the event loop of `link`.
+ * Thread: the task's.
  * Errors: they return 0 or an ERR_*. */
 #ifndef ADMIN_DATA_ERASE_H_
 #define ADMIN_DATA_ERASE_H_
 
-#include "admin/cli/cli.h"
+#include "chatd/db/db.h"
 
 struct erasure {
-    struct cli_link *link;
+    struct task *task;
     struct slice user;
     uint64_t chats_count; /* Chats that were read. */
     uint64_t messages_count, reactions_count, files_count;
-    uint64_t held_count; /* Events that a legal hold preserves. */
-    uint64_t pins_left;  /* Pins that cannot be deleted at this cluster level. */
+    uint64_t held_count;       /* Events that a legal hold preserves. */
+    uint64_t held_names_count; /* Legal holds that preserve the user's name. */
+    uint64_t pins_left;        /* Pins that cannot be deleted at this cluster level. */
     /* Cold records that could not be checked, because their S3 object is lost. */
     uint64_t lost_count;
 };
 
-/* Erase all of a user's data. The caller sets erasure->link and erasure->user. */
+/* Erase all of a user's data. The caller sets erasure->task and erasure->user. */
 MUST_CHECK int erase_all(struct erasure *erasure);
 
 /* Remove the user from the chat if it is a group. Delete their messages, calls, reactions and pins,
- * and the copies of their messages that others forwarded there. `arg` is the struct erasure. */
-MUST_CHECK int erase_chat(void *arg, struct slice chat);
+ * and the copies of their messages that others forwarded there. */
+MUST_CHECK int erase_chat(struct erasure *erasure, struct slice chat);
+
+/* ---- erase_chat.c ---- */
+
+/* The two main steps of erase_chat. */
+MUST_CHECK int erase_membership(struct erasure *erasure, struct slice chat);
+MUST_CHECK int erase_events(struct erasure *erasure, struct slice chat);
+
+/* Set *held to whether the chat is under a legal hold, and the user has been a member or has events
+ * in it. */
+MUST_CHECK int erase_meets_hold(const struct erasure *erasure, struct slice chat, bool *held);
 
 /* Whether the event still has to be erased. This covers the user's own events, and forwarded copies
  * of the user's messages. */

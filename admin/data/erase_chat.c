@@ -1,11 +1,12 @@
 /* admin/data/erase_chat.c -- erase one user's data from one chat: see erase.h.
  *
- * A `del` event is appended for each of the user's events, as if the user had deleted it. That
- * makes clients and search indexes drop their copies. */
+ * A `del` event is appended for each of the user's events, which makes clients and search indexes
+ * drop their copies. All new events name the operator, because the user did not cause them. */
 #include "admin/cli/sync.h"
 #include "admin/data/batch.h"
 #include "admin/data/erase.h"
 #include "chatd/db/deletion.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/hold.h"
 #include "chatd/db/timers.h"
 #include "chatd/proto/scan.h"
@@ -25,38 +26,22 @@ bool erase_field_is_user(const struct erasure *erasure, struct slice object, con
            slice_equal(slice_range(value, 1, value.len - 1), erasure->user);
 }
 
-static void append_notice(struct db_txn *txn, struct slice user, struct txn_record record,
-                          struct slice body)
+int erase_membership(struct erasure *erasure, struct slice chat)
 {
-    struct buf *payload = task_buf(txn->task);
-    notice_encode(payload, user, body);
-    record.payload = buf_bytes(payload);
-    db_append(txn, record);
-}
-
-static int leave_group(struct task *task, struct slice chat, struct slice user)
-{
-    struct slice key = db_name(task, CHAT_MEMBER, user);
+    if (chat_parse(chat, NULL, NULL) != CHAT_GROUP) return 0;
+    struct task *task = erasure->task;
+    struct slice user = erasure->user, key = db_name(task, CHAT_MEMBER, user);
     struct item_view member;
     int err = db_get(task, chat, key, &member);
     if (err != 0 || member.version == 0) return err;
     struct db_txn *txn = db_txn(task, chat);
     db_if_present(txn, key);
     db_drop(txn, key);
-    append_notice(txn, user, (struct txn_record){.kind = EVENT_LEAVE},
-                  task_format(task, "{\"users\":[\"%.*s\"]}", (int)user.len, (char *)user.data));
+    group_append_event(
+        txn, EVENT_KICK, slice_str("operator"),
+        task_format(task, "{\"users\":[\"%.*s\"]}", (int)user.len, (char *)user.data));
     err = sync_commit_removal(txn, user);
     return err == ERR_REJECTED ? 0 : err;
-}
-
-static int drop_thread_reads(struct task *task, struct slice chat, struct slice user)
-{
-    struct item_view reads;
-    int err = db_get(task, chat, db_name(task, CHAT_THREAD_READS, user), &reads);
-    if (err != 0 || reads.version == 0) return err;
-    struct db_txn *txn = db_txn(task, chat);
-    db_drop(txn, reads.key);
-    return sync_commit(txn);
 }
 
 bool erase_covers(const struct erasure *erasure, const struct record_view *record)
@@ -91,12 +76,11 @@ static int flush_deletions(struct batch *batch, bool preserved)
     return ERR_CANCELED;
 }
 
-static int delete_events(struct erasure *erasure, struct slice chat)
+static int delete_events(struct erasure *erasure, struct slice chat, bool held)
 {
-    bool held;
-    int err = hold_read(erasure->link->task, chat, &held);
-    struct db_scan *scan = scan_records(erasure->link->task, chat);
-    struct batch batch = batch_begin(erasure->link->task, chat);
+    int err = 0;
+    struct db_scan *scan = scan_records(erasure->task, chat);
+    struct batch batch = batch_begin(erasure->task, chat);
     seq_t first = 0, next = 0;
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &erasure->lost_count);) {
@@ -107,32 +91,62 @@ static int delete_events(struct erasure *erasure, struct slice chat)
         if (!needs_deletion(erasure, &record, first)) continue;
         /* Skip pins below this cluster level, because older front-ends treat a message as deleted
          * if its pin is erased. */
-        if (record.kind == EVENT_PIN && client_level(erasure->link->client) < LEVEL_DELETE_ANY) {
+        if (record.kind == EVENT_PIN && client_level(erasure->task->client) < LEVEL_DELETE_ANY) {
             erasure->pins_left++;
             continue;
         }
-        if (held) err = hold_preserve(erasure->link->task, chat, record.seq);
+        if (held) err = hold_preserve(erasure->task, chat, record.seq);
         if (err != 0) break;
         erasure->held_count += held;
         erasure->messages_count += record.kind == EVENT_MSG;
         erasure->reactions_count += record.kind == EVENT_REACT;
-        deletion_add(batch.txn, erasure->user, &record);
+        deletion_add(batch.txn, slice_str("operator"), &record);
         if (batch.txn->txn.erases_count == DELETIONS_MAX) err = flush_deletions(&batch, held);
     }
     if (err == 0) err = scan->err;
     return err != 0 ? err : flush_deletions(&batch, held);
 }
 
-/* Remove the user from a group first, so that the user cannot add events that the scan would
- * miss. */
-int erase_chat(void *arg, struct slice chat)
+int erase_meets_hold(const struct erasure *erasure, struct slice chat, bool *held)
 {
-    struct erasure *erasure = arg;
-    struct task *task = erasure->link->task;
-    bool group = chat_parse(chat, NULL, NULL) == CHAT_GROUP;
-    int err = group ? leave_group(task, chat, erasure->user) : 0;
-    if (err == 0) err = drop_thread_reads(task, chat, erasure->user);
-    if (err == 0) err = delete_events(erasure, chat);
+    struct task *task = erasure->task;
+    struct item_view listing;
+    int err = hold_read(task, chat, held);
+    if (err != 0 || !*held) return err;
+    err = db_get(task, KEY(USER_STREAM, erasure->user), KEY(USER_CHAT, chat), &listing);
+    if (err != 0 || listing.version != 0) return err;
+    /* Imports and forwards put a user's messages into chats that the user never joined. */
+    struct db_scan *scan = scan_records(task, chat);
+    const struct task_block *mark = task_mark(task);
+    for (struct record_view record; scan_next_readable(scan, &record, &(uint64_t){0});) {
+        if (record.flags & RECORD_ERASED) err = hold_recover(task, chat, &record);
+        if (err != 0 || erase_covers(erasure, &record)) return err;
+        task_free_since(task, mark);
+    }
+    *held = false;
+    return scan->err;
+}
+
+static int preserve_name(struct erasure *erasure, struct slice chat)
+{
+    bool needed;
+    int err = erase_meets_hold(erasure, chat, &needed);
+    if (err != 0 || !needed) return err;
+    err = hold_preserve_name(erasure->task, chat, erasure->user);
+    erasure->held_names_count += err == 0;
+    return err == ERR_LEVEL || err == ERR_NOT_FOUND ? 0 : err;
+}
+
+int erase_events(struct erasure *erasure, struct slice chat)
+{
+    bool held;
+    if (chat_parse(chat, NULL, NULL) == CHAT_INVALID) return 0;
+    int err = hold_read(erasure->task, chat, &held);
+    if (err == 0 && held) err = preserve_name(erasure, chat);
+    if (err == 0) err = delete_events(erasure, chat, held);
     erasure->chats_count++;
-    return err;
+    if (err != 0 || !held) return err;
+    /* If the hold was lifted meanwhile, its purge may have missed the latest copies. */
+    err = hold_read(erasure->task, chat, &held);
+    return err != 0 || held ? err : hold_purge(erasure->task, chat);
 }

@@ -167,6 +167,7 @@ static int write_events(struct chat_out *chat)
     /* Include deleted events that a legal hold preserves, except when exporting one user's data. */
     bool held = false;
     int err = export->user.len == 0 ? hold_read(export->task, chat->id, &held) : 0;
+    if (err == 0 && held) err = names_add_held(&export->names, chat->id);
     struct db_scan *scan = scan_records(export->task, chat->id);
     const struct task_block *mark = task_mark(export->task);
     for (struct record_view record;

@@ -7,6 +7,7 @@
 #include "admin/cli/sync.h"
 #include "chatd/admin/expiry.h"
 #include "chatd/db/cluster.h"
+#include "chatd/db/roster.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -32,21 +33,33 @@ static int find_existing(struct cli *cli, bool changes, const char **chat)
     return kind.version != 0 ? 0 : cli_fail(EXIT_FAILED, "%s: no such chat", *chat);
 }
 
-static int change(struct cli *cli, const char *chat, bool held, json_t *amount)
+/* Add or lift the hold. `encrypted` is the seq from which a chat that gets a hold is encrypted. */
+static int change(struct cli *cli, const char *chat, bool held, seq_t encrypted, json_t *amount)
 {
     struct audit *audit;
-    int rv = record_begin(cli, cli->link, held ? "hold.add" : "hold.lift", chat, "", &audit);
+    int rv = record_begin(cli, cli->link, held ? "hold.add" : "hold.lift", chat,
+                          encrypted != 0 ? "end-to-end encrypted" : "", &audit);
     if (rv != 0) return rv;
     struct db_txn *txn = db_txn(cli->link->task, slice_str(chat));
-    db_set_or_drop(txn, slice_str(KEEP_HOLD), slice_str(held ? VALUE_SET : ""));
+    const char *value = held ? VALUE_SET : "";
+    if (encrypted != 0 && client_level(cli->link->client) >= LEVEL_LIFE_CYCLE)
+        value = HOLD_OF_ENCRYPTED;
+    if (held && encrypted == 0) roster_if_plain(txn);
+    db_set_or_drop(txn, slice_str(KEEP_HOLD), slice_str(value));
     int err = sync_commit(txn);
     if (err == 0 && !held) err = hold_purge(cli->link->task, slice_str(chat));
     record_end(cli->link, audit, err);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "%s: %s; run the command again", chat, err_text(err));
-    return output_result(json_pack("{s:s, s:b, s:O*}", "c", chat, "held", held, "deleting", amount),
-                         "%s is %s\n", chat,
-                         held ? "under a legal hold" : "no longer under a legal hold");
+    if (encrypted != 0)
+        output_note(
+            "parley: %s is end-to-end encrypted, so the hold keeps only ciphertext after event "
+            "%" PRIu64 "\n",
+            chat, encrypted);
+    return output_result(
+        json_pack("{s:s, s:b, s:O*, s:o*}", "c", chat, "held", held, "deleting", amount,
+                  "encrypted", encrypted != 0 ? json_of_uint(encrypted) : NULL),
+        "%s is %s\n", chat, held ? "under a legal hold" : "no longer under a legal hold");
 }
 
 static int run_add(struct cli *cli)
@@ -55,15 +68,11 @@ static int run_add(struct cli *cli)
     int rv = find_existing(cli, true, &chat);
     if (rv == 0 && client_level(cli->link->client) < LEVEL_HOLDS)
         rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
-    return rv != 0 ? rv : change(cli, chat, true, NULL);
-}
-
-static int count_copies(struct task *task, struct slice chat, uint64_t *count)
-{
-    struct stream_head head = {0};
-    int err = db_head(task, db_name(task, HELD_STREAM, chat), &head);
-    *count = head.version == 0 ? 0 : head.last + 1 - head.first;
-    return err;
+    if (rv != 0) return rv;
+    struct roster roster;
+    int err = roster_read(cli->link->task, slice_str(chat), &roster);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
+    return change(cli, chat, true, roster.since, NULL);
 }
 
 static int count_expired(struct task *task, struct slice chat, struct expiry_count *out)
@@ -90,7 +99,7 @@ static int run_lift(struct cli *cli)
     int rv = find_existing(cli, !dry_run, &chat);
     if (rv != 0) return rv;
     int err = count_expired(cli->link->task, slice_str(chat), &expired);
-    if (err == 0) err = count_copies(cli->link->task, slice_str(chat), &copies);
+    if (err == 0) err = hold_count(cli->link->task, slice_str(chat), &copies);
     if (err != 0 && (dry_run || prompt_possible()))
         return cli_fail(EXIT_FAILED, "cannot count the records: %s", err_text(err));
     if (err != 0) output_note("parley: the count is incomplete: %s\n", err_text(err));
@@ -101,7 +110,7 @@ static int run_lift(struct cli *cli)
         return output_result(json_incref(amount), LIFT_TEXT " Nothing was changed.\n",
                              PLURAL(expired.records), copies);
     rv = prompt_deletion(cli->link, LIFT_TEXT, PLURAL(expired.records), copies);
-    return rv != 0 ? rv : change(cli, chat, false, err == 0 ? amount : NULL);
+    return rv != 0 ? rv : change(cli, chat, false, 0, err == 0 ? amount : NULL);
 }
 
 struct hold_list {
@@ -113,17 +122,21 @@ static int list_chat(void *arg, struct slice chat)
 {
     struct hold_list *list = arg;
     struct item_view title;
+    struct roster roster;
     uint64_t copies;
     bool held;
     int err = hold_read(list->task, chat, &held);
     if (err != 0 || !held) return err;
-    err = count_copies(list->task, chat, &copies);
+    err = hold_count(list->task, chat, &copies);
     if (err == 0) err = db_get(list->task, chat, slice_str(CHAT_TITLE), &title);
+    if (err == 0) err = roster_read(list->task, chat, &roster);
     if (err != 0) return err;
     output_row(&list->table,
-               json_pack("{s:o, s:o, s:o}", "c", json_of_text(chat), "title",
-                         json_of_text(title.value), "deleted", json_of_uint(copies)),
-               "%s\t%" PRIu64 "\t%s", (const char *)task_copy(list->task, chat).data, copies,
+               json_pack("{s:o, s:o, s:o, s:o*}", "c", json_of_text(chat), "title",
+                         json_of_text(title.value), "deleted", json_of_uint(copies), "encrypted",
+                         roster.since != 0 ? json_of_uint(roster.since) : NULL),
+               "%s\t%" PRIu64 "\t%s\t%s", (const char *)task_copy(list->task, chat).data, copies,
+               roster.since != 0 ? "yes" : "no",
                (const char *)task_copy(list->task, title.value).data);
     return 0;
 }
@@ -133,7 +146,7 @@ static int run_list(struct cli *cli)
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
     struct hold_list list = {.task = cli->link->task};
-    output_row(&list.table, NULL, "CHAT\tDELETED EVENTS KEPT\tTITLE");
+    output_row(&list.table, NULL, "CHAT\tDELETED EVENTS KEPT\tENCRYPTED\tTITLE");
     int err = sync_chats(cli->link, list_chat, &list);
     output_table_print(&list.table);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "the list is incomplete: %s", err_text(err));

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <uthash.h>
 
+#include "admin/data/batch.h"
 #include "admin/users/people.h"
+#include "chatd/db/hold.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
@@ -13,10 +15,9 @@ struct named {
     struct person_view person;
 };
 
-struct slice names_of(struct names *names, struct slice user)
+static struct person_view *look_up(struct names *names, struct slice user)
 {
     struct named *named;
-    if (!id_valid(user)) return slice_str("?");
     HASH_FIND(hh, names->by_id, user.data, user.len, named);
     if (named == NULL) {
         named = mem_zero(sizeof(*named));
@@ -26,7 +27,31 @@ struct slice names_of(struct names *names, struct slice user)
         task_free_since(names->link->task, mark);
         HASH_ADD_KEYPTR(hh, names->by_id, named->person.id, user.len, named);
     }
-    return slice_str(named->person.name != NULL ? named->person.name : named->person.id);
+    return &named->person;
+}
+
+struct slice names_of(struct names *names, struct slice user)
+{
+    if (!id_valid(user)) return slice_str("?");
+    const struct person_view *person = look_up(names, user);
+    return slice_str(person->name != NULL ? person->name : person->id);
+}
+
+int names_add_held(struct names *names, struct slice chat)
+{
+    struct task *task = names->link->task;
+    struct db_scan *scan = scan_attributes(task, db_name(task, HELD_STREAM, chat), HELD_NAME);
+    const struct task_block *mark = task_mark(task);
+    for (struct item_view item; db_next_item(scan, &item); task_free_since(task, mark)) {
+        struct slice user, name;
+        if (!key_strip(item.key, HELD_NAME, &user) || !id_valid(user)) return ERR_CORRUPT;
+        int err = hold_recover_name(task, chat, user, &name);
+        if (err == ERR_NOT_FOUND) continue;
+        if (err != 0) return err;
+        struct person_view *person = look_up(names, user);
+        if (person->name == NULL) person->name = mem_string(name);
+    }
+    return scan->err;
 }
 
 int names_of_chat(struct names *names, struct slice chat, struct buf *title)

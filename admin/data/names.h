@@ -16,6 +16,8 @@ struct names {
 
 /* The user's name, or their id if they have none. Valid until names_end. */
 struct slice names_of(struct names *names, struct slice user);
+/* Add the names of erased users that the chat's legal hold keeps. Returns 0 or an ERR_*. */
+MUST_CHECK int names_add_held(struct names *names, struct slice chat);
 /* Store the chat's title in `title`. For a direct chat, this is the two users' names, and for an
  * untitled group, it is the group's id. Returns 0 or an ERR_*. */
 MUST_CHECK int names_of_chat(struct names *names, struct slice chat, struct buf *title);

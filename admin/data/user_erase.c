@@ -16,7 +16,7 @@ enum { PURGE_MS = 24 * 3600 * 1000 };
 static void print_result(const struct erasure *erasure, const struct person_view *person)
 {
     char until[DATE_TEXT_BYTES], *who = person_text(person);
-    int64_t until_ms = env_wall_ms(erasure->link->env) + PURGE_MS;
+    int64_t until_ms = env_wall_ms(erasure->task->env) + PURGE_MS;
     output_result(json_pack("{s:s, s:o, s:o, s:o, s:I}", "user", person->id, "messages",
                             json_of_uint(erasure->messages_count), "reactions",
                             json_of_uint(erasure->reactions_count), "files",
@@ -27,13 +27,17 @@ static void print_result(const struct erasure *erasure, const struct person_view
                   who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
                   PLURAL(erasure->files_count), date_text(until_ms, until));
     free(who);
-    if (!output_is_json()) backup_report_print_erasure(backup_report_read(erasure->link->task));
+    if (!output_is_json()) backup_report_print_erasure(backup_report_read(erasure->task));
     /* These warnings are printed with --json too. */
     if (erasure->held_count > 0)
         fprintf(stderr,
                 "parley: legal holds keep copies of %" PRIu64
                 " event%s, with their files, until they are lifted: see `parley hold list`\n",
                 PLURAL(erasure->held_count));
+    if (erasure->held_names_count > 0)
+        fprintf(stderr,
+                "parley: legal holds keep the user's name for the exports of %" PRIu64 " chat%s\n",
+                PLURAL(erasure->held_names_count));
     if (erasure->pins_left == 0) return;
     fprintf(stderr,
             "parley: %" PRIu64
@@ -45,7 +49,7 @@ static void print_result(const struct erasure *erasure, const struct person_view
 static int erase_person(struct cli *cli, const struct person_view *person)
 {
     const struct deletion_options *options = cli->options;
-    struct erasure erasure = {.link = cli->link, .user = slice_str(person->id)};
+    struct erasure erasure = {.task = cli->link->task, .user = slice_str(person->id)};
     struct audit *audit;
     if (id_is_bot(erasure.user) && !person->off)
         return cli_fail(EXIT_FAILED, "%s is a bot; run `parley bot remove` first", person->id);

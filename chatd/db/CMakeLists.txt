@@ -12,6 +12,9 @@ target_sources(parley_chat PRIVATE
   group_state.c
   hold.c
   keys.c
+  life_cycle/life_cycle.c
+  life_cycle/purge.c
+  life_cycle/table.c
   lists.c
   lock.c
   message_ref.c

@@ -2,6 +2,7 @@
 #include "chatd/db/group_state.h"
 
 #include "chatd/db/directory.h"
+#include "chatd/db/life_cycle/life_cycle.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/tombstone.h"
@@ -202,12 +203,11 @@ int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
 
 static int write_deletion(struct db_txn *txn, const struct group_state *state)
 {
-    static const char *const DROPPED[] = {CHAT_TITLE, CHAT_TOPIC, CHAT_SETTINGS, CHAT_PREVIEW,
-                                          KEEP_TIMES};
     db_if_version(txn, slice_str(KEEP_MS), state->retention_version);
     db_if_version(txn, slice_str(KEEP_HOLD), state->hold_version);
-    for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
-        db_drop(txn, slice_str(DROPPED[i]));
+    for (const struct life_cycle *row = stream_kind_of(state->chat)->rows; row->keys != NULL; row++)
+        for (const char *const *key = row->keys; *key != NULL; key++)
+            if (row->deletion.action == DELETION_WITH_CHANNEL) db_drop(txn, slice_str(*key));
     db_put(txn, (struct txn_set){.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP});
     if (!state->rules.history_all) db_set(txn, slice_str(TOMBSTONE_NO_HISTORY), slice_str(""));
     return tombstone_trim(txn, state->last);

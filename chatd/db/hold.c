@@ -2,7 +2,10 @@
 #include "chatd/db/hold.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
+#include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
@@ -33,21 +36,37 @@ static int read_record(struct task *task, struct slice stream, seq_t seq, struct
     return next_record(&rows, out) && !(out->flags & RECORD_ERASED) ? 0 : ERR_NOT_FOUND;
 }
 
+/* Save a copy under `key`, unless there already is one. */
+static int write_copy(struct task *task, struct slice chat, struct slice key, struct slice payload)
+{
+    struct db_txn *txn = db_txn(task, db_name(task, HELD_STREAM, chat));
+    db_if_absent(txn, key);
+    db_put(txn, (struct txn_set){.key = key, .flags = TXN_SET_STAMP});
+    db_append(txn, (struct txn_record){.kind = HELD_PAYLOAD, .payload = payload});
+    int err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+static int read_copy(struct task *task, struct slice chat, struct slice key, struct slice *payload)
+{
+    struct slice copies = db_name(task, HELD_STREAM, chat);
+    struct record_view copy;
+    struct item_view place;
+    int err = db_get(task, copies, key, &place);
+    if (err == 0 && place.value.len < TXN_STAMP_BYTES) err = ERR_NOT_FOUND;
+    if (err == 0) err = read_record(task, copies, get_u64(place.value.data), &copy);
+    if (err == 0) *payload = copy.payload;
+    return err;
+}
+
 static int copy_payload(struct task *task, struct slice chat, seq_t seq)
 {
     const struct task_block *mark = task_mark(task);
     struct record_view record;
     int err = read_record(task, chat, seq, &record);
-    if (err == 0) {
-        struct db_txn *txn = db_txn(task, db_name(task, HELD_STREAM, chat));
-        struct slice key = event_key(task, seq);
-        db_if_absent(txn, key);
-        db_put(txn, (struct txn_set){.key = key, .flags = TXN_SET_STAMP});
-        db_append(txn, (struct txn_record){.kind = HELD_PAYLOAD, .payload = record.payload});
-        err = db_commit(txn);
-    }
+    if (err == 0) err = write_copy(task, chat, event_key(task, seq), record.payload);
     task_free_since(task, mark);
-    return err == ERR_NOT_FOUND || err == ERR_REJECTED ? 0 : err;
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 static int copy_edits(struct task *task, struct slice chat, seq_t seq)
@@ -85,24 +104,73 @@ int hold_preserve(struct task *task, struct slice chat, seq_t seq)
 
 int hold_recover(struct task *task, struct slice chat, struct record_view *record)
 {
-    struct slice copies = db_name(task, HELD_STREAM, chat);
-    struct record_view copy;
-    struct item_view place;
-    int err = db_get(task, copies, event_key(task, record->seq), &place);
-    if (err != 0 || place.value.len < TXN_STAMP_BYTES) return err;
-    err = read_record(task, copies, get_u64(place.value.data), &copy);
-    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
-    record->payload = copy.payload;
-    record->flags &= (uint8_t)~RECORD_ERASED;
+    int err = read_copy(task, chat, event_key(task, record->seq), &record->payload);
+    if (err == 0) record->flags &= (uint8_t)~RECORD_ERASED;
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
+int hold_preserve_name(struct task *task, struct slice chat, struct slice user)
+{
+    struct item_view name;
+    int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_NAME), &name);
+    if (err != 0 || name.value.len == 0) return err != 0 ? err : ERR_NOT_FOUND;
+    if (client_level(task->client) < LEVEL_LIFE_CYCLE) return ERR_LEVEL;
+    return write_copy(task, chat, KEY(HELD_NAME, user), name.value);
+}
+
+int hold_recover_name(struct task *task, struct slice chat, struct slice user, struct slice *name)
+{
+    return read_copy(task, chat, KEY(HELD_NAME, user), name);
+}
+
+static int compare_picks(const void *a, const void *b)
+{
+    return (get_u64(a) > get_u64(b)) - (get_u64(a) < get_u64(b));
+}
+
+/* Add to *count the seqs in `picks` whose events the chat no longer has. */
+static int count_deleted(struct task *task, struct slice chat, struct buf *picks, uint64_t *count)
+{
+    const struct task_block *mark = task_mark(task);
+    qsort(picks->data, picks->len / sizeof(seq_t), sizeof(seq_t), compare_picks);
+    *count += picks->len / sizeof(seq_t);
+    for (struct slice left = buf_bytes(picks); left.len > 0; task_free_since(task, mark)) {
+        struct store_query query = query_page(STORE_PICKED, chat, PAGE_ROWS);
+        query.picks = left;
+        query.hot_only = true;
+        int err = db_query(task, &query);
+        if (err != 0) return err;
+        struct slice rows = buf_bytes(&query.rows);
+        seq_t last = 0;
+        for (struct record_view record; next_record(&rows, &record); last = record.seq)
+            *count -= !(record.flags & RECORD_ERASED);
+        while (left.len > 0 && (!query.more || get_u64(left.data) <= last))
+            left = slice_from(left, sizeof(seq_t));
+    }
     return 0;
 }
 
-int hold_purge(struct task *task, struct slice chat)
+int hold_count(struct task *task, struct slice chat, uint64_t *count)
 {
     struct slice copies = db_name(task, HELD_STREAM, chat);
+    struct db_scan *scan =
+        db_scan(task, query_attributes(copies, slice_str(HELD_EVENT), PAGE_ROWS));
+    *count = 0;
+    for (struct buf *picks = task_buf(task);; picks->len = 0) {
+        struct item_view item;
+        while (picks->len < PAGE_ROWS * sizeof(seq_t) && db_next_item(scan, &item))
+            buf_u64(picks, (seq_t)slice_integer(slice_from(item.key, strlen(HELD_EVENT))));
+        if (picks->len == 0) return scan->err;
+        int err = count_deleted(task, chat, picks, count);
+        if (err != 0) return err;
+    }
+}
+
+static int purge_copies(struct task *task, struct slice copies, const char *prefix)
+{
     const struct task_block *mark = task_mark(task);
     for (;; task_free_since(task, mark)) {
-        struct store_query query = query_attributes(copies, slice_str(HELD_EVENT), PAGE_ROWS);
+        struct store_query query = query_attributes(copies, slice_str(prefix), PAGE_ROWS);
         int err = db_query(task, &query);
         if (err != 0 || query.rows_count == 0) return err == ERR_NO_STREAM ? 0 : err;
         struct db_txn *txn = db_txn(task, copies);
@@ -113,4 +181,11 @@ int hold_purge(struct task *task, struct slice chat)
         err = db_commit(txn);
         if (err != 0) return err;
     }
+}
+
+int hold_purge(struct task *task, struct slice chat)
+{
+    struct slice copies = db_name(task, HELD_STREAM, chat);
+    int err = purge_copies(task, copies, HELD_EVENT);
+    return err != 0 ? err : purge_copies(task, copies, HELD_NAME);
 }

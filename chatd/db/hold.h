@@ -3,7 +3,8 @@
  *
  * The attribute KEEP_HOLD suspends retention, the deletion of the group, and the garbage collection
  * of its files. Members can still delete messages, and see no difference. But the payload of each
- * event and of its edits is first copied to HELD_STREAM, which only an operator's export reads.
+ * event and of its edits is first copied to HELD_STREAM, which only an operator's export reads. So
+ * is the name of an erased user. A chat cannot be encrypted during a hold.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: hold_test. */
 #ifndef CHATD_DB_HOLD_H_
@@ -21,6 +22,16 @@ MUST_CHECK int hold_preserve(struct task *task, struct slice chat, seq_t seq);
 /* Restore the payload of an erased *record from its saved copy, if there is one. The payload is in
  * the task's memory. */
 MUST_CHECK int hold_recover(struct task *task, struct slice chat, struct record_view *record);
+
+/* Save a copy of the user's name with the chat's hold. Call this before erasing the name. Returns
+ * ERR_NOT_FOUND if the user has no name, and ERR_LEVEL below LEVEL_LIFE_CYCLE. */
+MUST_CHECK int hold_preserve_name(struct task *task, struct slice chat, struct slice user);
+/* Read that copy into the task's memory. Returns ERR_NOT_FOUND if there is none. */
+MUST_CHECK int hold_recover_name(struct task *task, struct slice chat, struct slice user,
+                                 struct slice *name);
+
+/* Count the events that only the hold keeps. A copy whose deletion then failed does not count. */
+MUST_CHECK int hold_count(struct task *task, struct slice chat, uint64_t *count);
 
 /* Delete the chat's saved copies. Call this after lifting the hold. */
 MUST_CHECK int hold_purge(struct task *task, struct slice chat);

@@ -10,7 +10,8 @@
  * log store's own names are in raft/part/keep.h (retention) and raft/client/restored.h.
  *
  * Every name and number here is on disk: never change one. tests/tidy rejects string literals as
- * streams, keys or prefixes in other files.
+ * streams, keys or prefixes in other files. Each stream and key also needs a row in
+ * chatd/db/life_cycle/table.c.
  * Thread: any; no state. */
 #ifndef CHATD_DB_SCHEMA_H_
 #define CHATD_DB_SCHEMA_H_
@@ -135,6 +136,8 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 /* Present, and empty, once the replaced group's records have been trimmed. */
 #define CHAT_IMPORT_ERASED "import/erased"
 enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT keys. */
+/* The attribute that marks a restored group as complete. Its value identifies the backup. */
+#define COPY_SOURCE "restored"
 
 #define CHAT_DELIVERED "d/" /* The cursor d/<user> is the last event delivered to the user. */
 #define CHAT_READ "r/"      /* The cursor r/<user> is the last event that the user has read. */
@@ -181,11 +184,16 @@ enum event_kind {
 };
 
 /* ---- Copies of events deleted during a legal hold (chatd/db/hold.h, LEVEL_HOLDS) ----
- * Each record is the payload of one event. */
+ * Each record is the payload of one event, or a name. */
 
 #define HELD_STREAM "held/" /* held/<chat> */
 #define HELD_EVENT "e/"     /* e/<seq in the chat> holds the seq of the event's copy, as a stamp. */
+/* name/<user> is stamped with the seq of the copy of an erased user's name (LEVEL_LIFE_CYCLE). */
+#define HELD_NAME "name/"
 enum { HELD_PAYLOAD = 1 };
+/* The value of KEEP_HOLD if the chat was already encrypted (LEVEL_LIFE_CYCLE). If a restore loses
+ * the encryption, members can turn it on again despite the hold. */
+#define HOLD_OF_ENCRYPTED "encrypted"
 
 /* ---- The followers of a chat's threads (chatd/messages/followers.h) ----
  * Keys are <seq of the thread's root>/<user>. The value is "1" if the user follows, or else "0". */
@@ -364,6 +372,9 @@ enum { TIMERS_CHANGED = 1 };
 /* p/<slot> holds the encrypted private keys of a dehydrated device. */
 #define KEYS_DEVICE_DATA "p/"
 #define KEYS_REMOVED "removed" /* The devices that were removed most recently. */
+/* An attribute that lists the valid identities that were lost in a restore. It has the format of
+ * KEYS_EARLIER, and only restores use it. */
+#define KEYS_LOST "lost"
 #define KEYS_SECRET "s/" /* s/<slot of the entry> holds an entry of the user's secret storage. */
 /* v/<other user> holds this user's signature on the other user's master key. */
 #define KEYS_SIGNATURE "v/"
@@ -629,6 +640,8 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* When the latest round of key expiry began, and the last key that it has reached. The key is empty
  * once the round is complete. */
 #define CATALOG_ROUND "round"
+/* The number of deletions that are left until the next rewrite. */
+#define CATALOG_COUNTDOWN "countdown"
 
 /* consumers/<namespace> has the namespace's prefix consumers (chatd/streams/shared.h). */
 #define SHARED_STREAM "consumers/"
@@ -671,10 +684,15 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* What the cluster expects to exist (chatd/health/records.h, LEVEL_JOB_REPORTS). */
 #define RECORD_JOB "j/"
 #define RECORD_FRONT_END "f/"
+#define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
 #define RECORD_BUCKET "x/"
 
 /* <name>#<letter> holds a part of an encrypted document (admin/config/vault.h, LEVEL_VAULT). */
 #define VAULT_STREAM "sys/config"
+
+/* Each key is a partition's number, and holds how far chatd/db/life_cycle/purge.h has come there
+ * (LEVEL_LIFE_CYCLE). */
+#define PURGE_STREAM "sys/purge"
 
 /* Written by `parley cold sweep`. */
 #define COLD_STREAM "sys/cold"

@@ -3,6 +3,7 @@
  * The chat is first added to every member's list of encrypted chats (encrypted_enroll). The
  * transaction then requires that the chat has no new event. This proves that nobody has joined in
  * the meantime. */
+#include "chatd/db/hold.h"
 #include "chatd/db/roster.h"
 #include "chatd/groups/encrypted.h"
 #include "chatd/groups/group_txn.h"
@@ -10,9 +11,11 @@
 #include "chatd/live/direct.h"
 #include "chatd/live/visibility.h"
 #include "log/base/bytes.h"
+#include "raft/part/keep.h"
 
 struct encryption {
     bool allowed; /* The organization allows encryption. */
+    struct item_view hold;
     struct enrollment enrollment;
 };
 
@@ -20,6 +23,12 @@ static int refuse_off(struct rpc *rpc)
 {
     return rpc_fail(rpc, FAULT_DENIED,
                     "end-to-end encryption is turned off: ask an administrator to allow it");
+}
+
+/* A legal hold would get only ciphertext. Members are not told about holds. */
+static int refuse_held(struct rpc *rpc)
+{
+    return rpc_fail(rpc, FAULT_DENIED, "end-to-end encryption is not available in this chat");
 }
 
 static int refuse_unreachable(struct rpc *rpc)
@@ -41,6 +50,8 @@ static int check_encrypt(struct rpc *rpc, struct change *change, struct room *ro
     if (room->about.rules.open)
         return rpc_fail(rpc, FAULT_DENIED,
                         "an open group cannot be encrypted: make it private first");
+    if (encryption->hold.version != 0 && !slice_is(encryption->hold.value, HOLD_OF_ENCRYPTED))
+        return refuse_held(rpc);
     int err = encrypted_check_size(rpc, room->members_count);
     if (err != 0) return err;
 
@@ -55,11 +66,13 @@ static int check_encrypt(struct rpc *rpc, struct change *change, struct room *ro
     return err != 0 ? err : CHANGE_RECHECK;
 }
 
-enum { BLOCK_CONDITION }; /* The index of BLOCK_CHECK in the transaction. */
+enum { BLOCK_CONDITION, HOLD_CONDITION }; /* The indexes of the transaction's first checks. */
 
 static void write_encrypt(const struct change *change, struct room *room, struct db_txn *txn)
 {
+    const struct encryption *encryption = change->arg;
     db_check(txn, BLOCK_CHECK);
+    db_if_version(txn, slice_str(KEEP_HOLD), encryption->hold.version);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = room->head.last});
     db_put(txn, (struct txn_set){.key = slice_str(CHAT_ROSTER), .flags = TXN_SET_STAMP});
     group_event(txn, change, EVENT_ENCRYPT, group_event_body(txn));
@@ -69,6 +82,7 @@ static int encrypt_rejected(struct rpc *rpc, const struct change *change,
                             const struct outcome *outcome)
 {
     (void)change;
+    if (outcome->failed == HOLD_CONDITION) return refuse_held(rpc);
     return outcome->failed == BLOCK_CONDITION ? refuse_unreachable(rpc) : 0;
 }
 
@@ -116,6 +130,7 @@ static int op_chat_encrypt(struct rpc *rpc)
     struct slice chat = arg_text(rpc->args, "c");
     struct encryption encryption = {0};
     int err = encryption_allowed(rpc->task, &encryption.allowed);
+    if (err == 0) err = db_get(rpc->task, chat, slice_str(KEEP_HOLD), &encryption.hold);
     if (err == 0 && rpc_session(rpc) != NULL && chat_parse(chat, NULL, NULL) == CHAT_DIRECT)
         err = create_direct(rpc, chat, encryption.allowed);
     if (err != 0) return err;

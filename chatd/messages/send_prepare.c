@@ -72,6 +72,20 @@ static int find_old_dm(struct task *task, struct send *send)
     return err;
 }
 
+/* If the chat is under a legal hold, save a copy of the event that the send erases. A send whose
+ * `if_head` is already stale will be rejected, and needs no copy. */
+static int preserve_erased(struct task *task, struct send *send, seq_t erased)
+{
+    struct stream_head head;
+    int err = hold_read(task, send_chat(send), &send->commit.held);
+    if (err != 0 || !send->commit.held) return err;
+    if (send->if_head >= 0) {
+        err = db_head(task, send_chat(send), &head);
+        if (err != 0 || head.last > (seq_t)send->if_head) return err;
+    }
+    return hold_preserve(task, send_chat(send), erased);
+}
+
 /* Do the writes that must come first, and then commit the send. If the send erases an event under
  * legal hold, preserve a copy of the event. If the send is a permitted reply, add the thread's new
  * followers. */
@@ -80,8 +94,7 @@ static void write_prerequisites(struct task *task, struct send *send)
     bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE &&
                    target_verdict(send->kind, send->sender.role, &send->target) != VERDICT_DENIED;
     seq_t erased = deletes ? send->re : send->commit.withdrawn;
-    int err = erased != 0 ? hold_read(task, send_chat(send), &send->commit.held) : 0;
-    if (err == 0 && send->commit.held) err = hold_preserve(task, send_chat(send), erased);
+    int err = erased != 0 ? preserve_erased(task, send, erased) : 0;
     if (err == 0 && send->thread != 0) err = find_old_dm(task, send);
     struct seat *seat = send_seat(send);
     if (err == 0 && seat == NULL) err = ERR_CANCELED;

@@ -125,9 +125,6 @@ int catalog_add(struct task *task, struct catalog_batch *batch)
 
 /* ---- removing tombstones ---- */
 
-/* The number of deletions that are left until the next rewrite. */
-#define CATALOG_COUNTDOWN "countdown"
-
 /* Read `page`, and set those of its attributes again that date from `version` or earlier. */
 static int rewrite_page(struct task *task, struct store_query *page, uint64_t version)
 {

@@ -16,6 +16,9 @@ parley_test(ids_test unit parley_chat
   proto/ids_test.c)
 parley_test(health_checks_test unit parley_chat
   health/health_checks_test.c)
+parley_test(life_cycle_test unit parley_chat
+  db/life_cycle_test.c)
+target_compile_definitions(life_cycle_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
 parley_test(position_test unit parley_chat
   proto/position_test.c)
 parley_test(chat_frame_test unit parley_chat
@@ -343,6 +346,7 @@ chat_test(reference_test parley_chat
   lib/browser.c
   lib/people.c
   lib/receiver.c
+  lib/store_walk.c
   rpc/reference_test.c)
 target_link_libraries(reference_test PRIVATE PkgConfig::CRYPTO)
 target_compile_definitions(reference_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")

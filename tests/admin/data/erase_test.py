@@ -70,6 +70,8 @@ class Person(unittest.TestCase):
         out = WORK / "zoe"
         self.zoe.do("me.prefs", keywords=["hers"])
         self.zoe.do("saved.set", c=self.group, s=self.root, saved=True)
+        self.zoe.do("push.set", rule="mentions", quiet="22:00-07:00", tz="Europe/London")
+        self.zoe.do("chat.mine", c=self.group, mute=True)
         self.set_timers()
         parley("user", "export", self.login, out)
         said = [event for path in out.glob("*/events.jsonl") for event in lines(path)]
@@ -80,8 +82,11 @@ class Person(unittest.TestCase):
         (person,) = lines(out / "person.json")
         self.assertEqual((person["logins"], person["profile"]["status"], person["blocked"]),
                          ([self.login], "hers", ["mallory"]))
+        notifications = {"rule": "mentions", "quiet": "22:00-07:00", "tz": "Europe/London"}
         self.assertEqual((person["preferences"], [one["s"] for one in person["saved"]]),
-                         ({"keywords": ["hers"]}, [self.root]))
+                         ({"keywords": ["hers"], "notifications": notifications}, [self.root]))
+        self.assertEqual([(one["c"], one["mute"]) for one in person["chat_preferences"]], [(self.group, True)])
+        self.assertEqual((person["account"]["via"], person["reports"]), ("invitation", []))
         self.assertEqual([timer["b"] for timer in person["timers"]], [{"text": "hers later"}])
         self.assertIn({"c": self.left, "member": False}, person["chats"])
 

@@ -1,7 +1,7 @@
 """A legal hold keeps everything that was said in a chat, until an operator lifts it."""
 from pathlib import Path
 
-from kit import OneNodeCase, cli, main, until
+from kit import OneNodeCase, cli, lines, main, until
 
 
 class Hold(OneNodeCase):
@@ -42,17 +42,37 @@ class Hold(OneNodeCase):
         self.parley("hold", "add", "Falcon").ok()
         refusal = self.bob.ask("send", c=self.chat, key="k", k="del", re=self.alice.send(self.chat, "mine"))
         self.assertEqual((refusal["t"], self.parley("hold", "list", "--json").ok().json[0]["deleted"]), ("DENIED", 0))
+        own = self.bob.send(self.chat, "his own")
+        for head in own - 1, own + 1:
+            refusal = self.bob.ask("send", c=self.chat, key=f"k{head}", k="del", re=own, if_head=head)
+            self.assertEqual((refusal["t"], self.parley("hold", "list", "--json").json[0]["deleted"]), ("HEAD", 0))
 
     def test_neither_an_administrator_nor_an_erasure_gets_past_it(self):
-        self.bob.do("me.set", name="Bob")
+        self.bob.do("me.set", name="Bob Quill")
         self.bob.send(self.chat, "said by Bob")
         self.parley("hold", "add", "Falcon").ok()
         self.alice.do("retention.set", c=self.chat, days=1)
         self.assertEqual(self.alice.ask("chat.delete", c=self.chat)["t"], "DENIED")
         self.parley("chat", "delete", self.chat).want("an operator's typo", 1, "legal hold")
+        self.parley("user", "erase", "u/bob", "--dry-run").want("a warning", 0, "Legal holds would keep")
+        cli("backup", "backups").ok()
         self.parley("user", "erase", "u/bob").want("an erasure", 0, "legal holds keep")
         self.assertEqual(self.texts(self.chat), [])
+        self.assert_erased_by_operator()
+        cli("backup", "revocations", "backups").ok()
+        self.restore("backups")
+        self.assert_erased_by_operator()
+        self.parley("hold", "lift", self.chat).ok()
+        self.parley("hold", "add", self.chat).ok()
+        self.assertNotIn("Bob", self.export())
+
+    def assert_erased_by_operator(self) -> None:
+        self.assertNotIn("Quill", self.export("user", "export", "u/bob"))
         self.assertIn("said by Bob", self.export())
+        folder = Path(f"export-{self.exports}")
+        self.assertIn({"u": "bob", "name": "Bob Quill"}, lines(folder / "people.jsonl"))
+        self.assertEqual({(event["k"], event["u"]) for event in lines(folder / "chat-1/events.jsonl")[-2:]},
+                         {("kick", "operator"), ("del", "operator")})
 
     def test_a_restore_keeps_a_hold_and_a_policy_that_are_newer_than_the_backup(self):
         message = self.alice.send(self.chat, "evidence")

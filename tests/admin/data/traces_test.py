@@ -1,15 +1,11 @@
 """What `parley user erase` leaves on the disks, as `parley log search` finds it.
 
 The cluster is stopped for each look. Its clock on the wall is put forward by libfaketime."""
-import contextlib
-import os
-import sqlite3
 import unittest
-from pathlib import Path
 
-from kit import BUILD, DATA, TESTED, WORK, User, cli, direct, helper, main, metric, resume_dev, stop_dev, until
+from kit import BUILD, DATA, TESTED, WORK, User, cli, direct, helper, main, resume_dev, stop_dev, until
+from traces import NODE, faked_clock, hours_later, index_rows, let_half_a_day_pass, write_runs
 
-NODE, CLOCK = DATA / "logd-1", WORK / "clock"
 NAME, LOGIN, EARLIER = "Zo\u00eb Quillfeather", "zq@heron.example", "Wrenfield"
 SAID = "meet me at the \u00e9tang behind xylophonics"
 HERS = [NAME, "quillfeather", EARLIER, LOGIN, SAID, "kestrel"]
@@ -25,25 +21,6 @@ def texts(found, ending, where=None):
     return {one["text"] for one in found if one["file"].endswith(ending) and where in (None, one["in"])}
 
 
-def hours_later(hours):
-    CLOCK.with_suffix(".new").write_text(f"+{hours}h")
-    CLOCK.with_suffix(".new").rename(CLOCK)
-
-
-def faked_clock():
-    """Return an environment in which programs go by that clock."""
-    (library,) = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    return {
-        **os.environ, "LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(CLOCK),
-        "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1", "LOGD_TRUST_CLOCK": "on"}
-
-
-def index_rows(which):
-    (index,) = DATA.glob("*/search.db")
-    with contextlib.closing(sqlite3.connect(index)) as db:
-        return db.execute(f"SELECT count(*) FROM {which}").fetchone()[0]
-
-
 class Traces(unittest.TestCase):
     def write(self):
         """All of it comes into runs."""
@@ -57,17 +34,8 @@ class Traces(unittest.TestCase):
         self.file = alice.upload(group, DELETED[0], DELETED[1].encode())
         self.group, self.carrier = group, alice.send(group, "see this", media=[{"id": self.file}])
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 3)
-        hours_later(2)
-        until(lambda: len({run.parent for run in NODE.glob("*/*.run")}) == 4)
+        write_runs(2)
         return alice, zoe
-
-    def let_half_a_day_pass(self):
-        logs = sorted(NODE.glob("wal/*.wal"))[:-1]  # The last one is newer than this start.
-        hours_later(15)
-        until(lambda: not any(log.exists() for log in logs))
-        until(lambda: metric(201, "parley_logd_part_erased_ms") == 0
-              and metric(201, "parley_logd_part_runs") == len(list(NODE.glob("*/*.run"))))
-        until(lambda: index_rows("dirty") == 0)
 
     def test_all_that_is_hers_is_found_before_and_nothing_but_her_id_a_day_after(self):
         self.assertIn("stop it first", search(NODE, NAME)[1])
@@ -90,7 +58,7 @@ class Traces(unittest.TestCase):
         until(lambda: index_rows("message WHERE text LIKE '%xylophonics%' OR text LIKE '%kestrel%'") == 0)
         stop_dev()
         resume_dev(env=faked_clock()).ok()  # An index forgets when it starts, and then every hour.
-        self.let_half_a_day_pass()
+        let_half_a_day_pass(15)
         stop_dev()
         search(DATA, *HERS, "xylophonics", code=0, build=BUILD)
         search(DATA, *DELETED, code=0, build=BUILD)

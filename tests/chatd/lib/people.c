@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/operations.h"
+#include "chatd/task/task.h"
 #include "log/base/level.h"
 #include "log/env/env_uv.h"
 #include "raft/client/client.h"
@@ -162,6 +163,26 @@ struct buf read_rows(const struct cluster *cluster, struct store_query query)
     client_query(behind.client, &behind.query);
     behind_close(&behind);
     return behind.query.query.rows;
+}
+
+static void run_behind(void *behind)
+{
+    uv_run(env_uv_loop(((struct behind *)behind)->uv), UV_RUN_ONCE);
+}
+
+void with_task(const struct cluster *cluster, void (*run)(struct task *task))
+{
+    struct behind behind = {.done = true};
+    behind_open(&behind, cluster);
+    while (client_partitions(behind.client) == 0)
+        run_behind(&behind);
+    struct scheduler scheduler = {env_uv_env(behind.uv), behind.client, .run_loop = run_behind,
+                                  .run_loop_arg = &behind};
+    struct task *task = task_create(&scheduler);
+    run(task);
+    task_destroy(task);
+    scheduler_close(&scheduler);
+    behind_close(&behind);
 }
 
 void require_real_time(struct cluster *cluster)

@@ -57,6 +57,9 @@ void put_imported(const struct cluster *cluster, const char *chat, const char *u
 void put_imported_with(const struct cluster *cluster, const char *chat, const char *user,
                        const char *text, int64_t at_ms, const char *fields);
 struct buf read_rows(const struct cluster *cluster, struct store_query query); /* Yours to free. */
+struct task;
+/* Call `run` with a task whose requests go to the log store, and block until they are answered. */
+void with_task(const struct cluster *cluster, void (*run)(struct task *task));
 
 /* Skip the case on virtual time, where it cannot wait for another program such as curl. */
 void require_real_time(struct cluster *cluster);

@@ -79,6 +79,48 @@ Test(deletion_faults, report_delete_respects_a_hold_that_is_added_before_it_comm
     cr_expect(contains(HELD_STREAM CHAT, "evidence"));
 }
 
+Test(deletion_faults, del_with_a_stale_head_leaves_no_copy)
+{
+    put_attribute(&cluster, CHAT, (struct txn_set){slice_str(KEEP_HOLD), slice_str(VALUE_SET), 0});
+    put_attribute(&cluster, HELD_STREAM CHAT,
+                  (struct txn_set){slice_str(KEEP_MS), slice_str("0"), 0});
+    cr_expect_eq(post(BOB, "send", IN_CHAT "\"key\":\"del\",\"k\":\"del\",\"re\":%d,\"if_head\":0}",
+                      message),
+                 409);
+    cr_expect_not(contains(HELD_STREAM CHAT, "evidence"));
+}
+
+static void expect_output(const char *command, const char *text)
+{
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "%s", command), 0, "%s", out);
+    cr_expect_not_null(strstr(out, text), "%s", out);
+    free(out);
+}
+
+Test(deletion_faults, a_hold_prevents_encryption_or_reports_that_it_came_too_late)
+{
+    static const char ENCRYPT[] = "{\"c\":\"" CHAT "\"}";
+    put_identity(&cluster, "alice");
+    put_identity(&cluster, "bob");
+    add_hold = true;
+    cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 403, "added during the request");
+    cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 403);
+    expect_output("hold lift " CHAT, "no longer");
+    cr_assert_eq(cluster_parley(&cluster, NULL, "backup %s/backup", cluster.dir.path), 0);
+    cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 200);
+    expect_output("hold add " CHAT, "only ciphertext");
+    expect_output("hold list --json", "\"encrypted\"");
+    expect_output("audit", "end-to-end encrypted");
+
+    char backups[PATH_MAX];
+    snprintf(backups, sizeof(backups), "%.1000s/backup", cluster.dir.path);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "backup revocations %s", backups), 0);
+    cluster_restore(&cluster, backups, 16);
+    expect_output("hold list", " no");
+    cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 200, "clients repeat what a restore lost");
+}
+
 Test(deletion_faults, the_author_can_delete_an_edit_of_a_lost_message)
 {
     cr_assert_eq(post(BOB, "send",

@@ -12,6 +12,7 @@
 #include "tests/chatd/lib/authenticator.h"
 #include "tests/chatd/lib/browser.h"
 #include "tests/chatd/lib/receiver.h"
+#include "tests/chatd/lib/store_walk.h"
 
 TestSuite(reference, .timeout = 120);
 
@@ -1065,6 +1066,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     free(out);
     hear_push(&alice, "encryption");
     hear_custom_emoji();
+    with_task(&cluster, expect_life_cycles); /* No other test stores as many kinds of data. */
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0);
     hear_push(&alice, "drain");
 

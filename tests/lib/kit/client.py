@@ -121,7 +121,7 @@ def direct(one, other):
 class WebSocket:
     """One device of a user. Unlike the HTTP API, this also works with version 0.1."""
 
-    def __init__(self, user, device="d", tls=None):
+    def __init__(self, user, device="d", tls=None, **hello):
         plain = socket.create_connection(("127.0.0.1", PORT + 1001), timeout=120)
         with tls.wrap_socket(plain, server_hostname="127.0.0.1") if tls else plain as connection:
             self.stream = connection.makefile("rwb")
@@ -134,7 +134,7 @@ class WebSocket:
         if not head or b" 101 " not in head[0]:
             self.stream.close()
             raise AssertionError(head)
-        self.hello = self.do("hello", v=[1, 1], dev=device, tok=user.token)
+        self.hello = self.do("hello", v=[1, 1], dev=device, tok=user.token, **hello)
 
     def __enter__(self):
         return self

@@ -83,6 +83,9 @@ export default {
         readOnly: true,
         run(t, { user = t.choose.subject((each) => !each.erased && !each.isProgram) }) {
             const events = eventsOf(t.world.chats).filter((event) => event.user === user);
+            // Of their own reports, users get the reason, but not the reported message.
+            for (const { by, why, gone } of t.world.reports)
+                if (by === user) events.push({ gone, files: [], allMarkers: [why] });
             return checkExport(t, 'user exports', ['user', 'export', user.id], events);
         },
     },

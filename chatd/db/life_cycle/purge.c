@@ -1,0 +1,195 @@
+/* chatd/db/life_cycle/purge.c -- see purge.h.
+ *
+ * The purge first reads the stream's version. It then rewrites every attribute at or below that
+ * version. A scan cannot miss these attributes, because they have not changed since the purge
+ * began.
+ *
+ * The attributes are rewritten in batches. A batch fails if another writer has changed one of its
+ * attributes. That attribute is then new enough, and the next scan retries the rest of the
+ * batch. */
+#include "chatd/db/life_cycle/purge.h"
+
+#include <stdlib.h>
+
+#include "chatd/db/cluster.h"
+#include "chatd/db/conflicts.h"
+#include "chatd/db/life_cycle/life_cycle.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+enum {
+    /* The most attributes per transaction. Each takes one version check and one write. */
+    BATCH_MAX = 200,
+    BATCH_BYTES = TXN_BYTES_MAX / 8,
+    PAGE_ROWS = 1000,
+    ROUND_MS = 3600 * 1000,
+};
+
+/* Every transaction of a purge is safe to repeat, so an unknown outcome counts as a conflict. */
+static int commit(struct db_txn *txn)
+{
+    int err = db_commit(txn);
+    return err == ERR_UNKNOWN ? ERR_REJECTED : err;
+}
+
+/* Rewrite the attributes whose version is at most `version`. Returns ERR_REJECTED if some were not
+ * rewritten because of a concurrent write. */
+static int rewrite_attributes(struct task *task, struct slice stream, uint64_t version)
+{
+    struct db_scan *scan = db_scan(task, query_attributes(stream, slice_str(""), PAGE_ROWS));
+    const struct task_block *mark = task_mark(task);
+    bool left = false;
+    for (bool more = true; more; task_free_since(task, mark)) {
+        struct db_txn *txn = db_txn(task, stream);
+        struct item_view item;
+        for (size_t bytes = 0; txn->txn.sets_count < BATCH_MAX && bytes < BATCH_BYTES;) {
+            more = db_next_item(scan, &item);
+            if (!more) break;
+            if (item.version > version) continue;
+            struct txn_set set = {task_copy(task, item.key), task_copy(task, item.value), 0};
+            if (slice_is(set.key, CHAT_ROSTER) && set.value.len >= TXN_STAMP_BYTES)
+                set =
+                    (struct txn_set){set.key, slice_from(set.value, TXN_STAMP_BYTES), TXN_SET_KEEP};
+            db_if_version(txn, set.key, item.version);
+            db_put(txn, set);
+            bytes += set.key.len + set.value.len;
+        }
+        int err = scan->err != 0 || txn->txn.sets_count == 0 ? scan->err : commit(txn);
+        if (err != 0 && err != ERR_REJECTED) return err;
+        left |= err == ERR_REJECTED;
+    }
+    return left ? ERR_REJECTED : 0;
+}
+
+static int try_purge(struct task *task, struct slice stream, uint64_t version)
+{
+    int err = rewrite_attributes(task, stream, version);
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(task, stream);
+    txn->txn.forget = version;
+    return commit(txn);
+}
+
+int purge_attribute_history(struct task *task, struct slice stream)
+{
+    struct stream_head head;
+    int err = db_head(task, stream, &head);
+    if (err != 0 || head.version == 0) return err;
+    return RETRY_CONFLICTS(task, try_purge(task, stream, head.version));
+}
+
+/* ---- the hourly round ---- */
+
+/* Find out whether the stream has a dropped key or, with PURGE_CHANGES, a value that was written
+ * since the last purge. A purge ends with a version in which no attribute changes. */
+static int has_history(struct task *task, struct slice stream, enum purge_rule rule, bool *found)
+{
+    struct buf *after = task_buf(task);
+    const struct task_block *mark = task_mark(task);
+    for (*found = false;; task_free_since(task, mark)) {
+        struct store_query query = query_page(STORE_CHANGES, stream, PAGE_ROWS);
+        query.after = buf_bytes(after);
+        int err = db_query(task, &query);
+        struct slice rows = buf_bytes(&query.rows);
+        for (struct item_view item; err == 0 && next_item(&rows, &item);) {
+            if (item.cursor) return 0; /* Cursors come after all attributes. */
+            *found = item.dropped || (rule == PURGE_CHANGES && item.version == query.head.version);
+            if (*found) return 0;
+            after->len = 0;
+            buf_u8(after, 0);
+            buf_append(after, item.key);
+        }
+        if (err != 0 || !query.more) return err;
+    }
+}
+
+static int needs_purge(struct task *task, struct slice stream, const struct stream_head *head,
+                       bool *needed)
+{
+    const struct stream_kind *kind = stream_kind_of(stream);
+    *needed = false;
+    if (kind == NULL || kind->purge == PURGE_NEVER) return 0;
+    if (kind->purge == PURGE_DELETED_CHAT) {
+        struct item_view deleted;
+        struct slice members;
+        if (head->first <= 1) return 0; /* A deletion trims the chat. */
+        int err = db_get(task, stream, slice_str(CHAT_DELETED), &deleted);
+        if (err != 0 || deleted.version == 0) return err;
+        /* Removing the last members changes the stream again, for a later round. */
+        err = db_list(task, stream, slice_str(CHAT_MEMBER), 1, &members);
+        if (err != 0 || members.len > 0) return err;
+    }
+    return has_history(task, stream, kind->purge, needed);
+}
+
+struct round {
+    struct task *task;
+    struct slice key; /* The partition's key in PURGE_STREAM. */
+    uint64_t version;
+    int64_t began_ms;
+    int err;
+};
+
+/* A stream that keeps conflicting does not hold up the others. The next round repeats this one. */
+static int visit_stream(void *arg, struct slice stream, const struct stream_head *head)
+{
+    struct round *round = arg;
+    bool needed;
+    int err = needs_purge(round->task, stream, head, &needed);
+    if (err == 0 && needed) err = purge_attribute_history(round->task, stream);
+    if (err != ERR_BUSY) return err;
+    round->err = err;
+    return 0;
+}
+
+static int save_round(struct round *round, index_t index)
+{
+    struct db_txn *txn = db_txn(round->task, slice_str(PURGE_STREAM));
+    struct buf *value = task_buf(round->task);
+    buf_u64(value, (uint64_t)round->began_ms);
+    buf_u64(value, client_cluster(round->task->client));
+    buf_u64(value, index);
+    db_if_version(txn, round->key, round->version);
+    db_set(txn, round->key, buf_bytes(value));
+    int err = db_commit(txn);
+    round->version = txn->outcome.version;
+    return err;
+}
+
+/* Returns ERR_REJECTED if no round is due, or another front-end has claimed it. */
+static int purge_partition(struct task *task, part_t part, struct slice rounds)
+{
+    struct round round = {task, task_format(task, "%u", part), .began_ms = env_wall_ms(task->env)};
+    struct item_view last = find_item(rounds, round.key);
+    struct reader r = reader_of(last.value);
+    /* A start in the far future comes from a wrong clock, and must not stop the rounds. */
+    if (llabs(round.began_ms - (int64_t)read_u64(&r)) < ROUND_MS) return ERR_REJECTED;
+    struct client_changed walk = {.part = part};
+    /* The index means nothing in a cluster that was restored from a backup. */
+    if (read_u64(&r) == client_cluster(task->client)) walk.since = read_u64(&r);
+    round.version = last.version;
+    int err = save_round(&round, walk.since);
+    if (err == 0) err = db_changed(task, &walk, visit_stream, &round);
+    if (err == 0) err = round.err;
+    return err != 0 ? err : save_round(&round, walk.index);
+}
+
+int purge_due_streams(struct task *task, unsigned *count)
+{
+    struct stream_head cluster;
+    struct slice rounds;
+    *count = 0;
+    int err = db_head(task, slice_str(CLUSTER_STREAM), &cluster);
+    /* The first round is due an hour after the cluster was created. */
+    if (err != 0 || client_level(task->client) < LEVEL_LIFE_CYCLE ||
+        llabs(env_wall_ms(task->env) - cluster.time_ms) < ROUND_MS)
+        return err;
+    err = db_list(task, slice_str(PURGE_STREAM), slice_str(""), PARTITIONS_MAX, &rounds);
+    if (err != 0) return err;
+    for (unsigned part = 0; part < client_partitions(task->client); part++) {
+        int result = purge_partition(task, (part_t)part, rounds);
+        *count += result == 0;
+        if (result != 0 && result != ERR_REJECTED) err = result;
+    }
+    return err;
+}
