@@ -60,6 +60,7 @@ add_library(parley_log STATIC
   store/compact.c
   store/contents.c
   store/delta.c
+  store/dependents.c
   store/erased.c
   store/feed.c
   store/feed_row.c

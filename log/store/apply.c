@@ -195,69 +195,6 @@ static void producer_note(struct change *c)
     c->outcome.last_n = c->txn->n;
 }
 
-/* ---- dependents ---- */
-
-static int seq_order(const void *a, const void *b)
-{
-    seq_t x = get_u64(a), y = get_u64(b);
-    return x < y ? -1 : x > y;
-}
-
-/* Append what a table knows to be DEPENDENT on ref, from seq first on. */
-static void table_dependents(const struct memtable *table, struct slice stream, seq_t ref,
-                             seq_t first, struct dependents *found)
-{
-    struct row_key from;
-    struct memtable_iter iter;
-    struct row row;
-    struct xref_row xref;
-    row_key_xref(&from, stream, ref, first);
-    struct slice prefix = {from.bytes, from.len - sizeof(seq_t)};
-    for (memtable_seek(table, row_key_bytes(&from), &iter);
-         memtable_row(&iter, &row) && slice_begins(row.key, prefix); memtable_step(&iter)) {
-        CHECK(xref_row_get(row.value, &xref));
-        if (xref.flags & RECORD_DEPENDENT) dependents_add(found, row_key_seq(row.key), xref.kind);
-    }
-}
-
-/* A record lies in a run and in a table that was written and still stays: keep each once. */
-static void seqs_settle(struct buf *seqs)
-{
-    size_t count = seqs->len / DEPENDENT_BYTES, kept = 0;
-    if (count == 0) return;
-    qsort(seqs->data, count, DEPENDENT_BYTES, seq_order);
-    for (size_t i = 0; i < count; i++) {
-        uint8_t *at = seqs->data + i * DEPENDENT_BYTES;
-        uint8_t *end = seqs->data + kept * DEPENDENT_BYTES;
-        if (kept > 0 && get_u64(at) == get_u64(end - DEPENDENT_BYTES)) continue;
-        memmove(end, at, DEPENDENT_BYTES);
-        kept++;
-    }
-    seqs->len = kept * DEPENDENT_BYTES;
-}
-
-static void add_from_tables(struct change *c, seq_t ref, seq_t first, struct dependents *found)
-{
-    const struct view *view = c->store->view;
-    table_dependents(c->store->active, c->txn->stream, ref, first, found);
-    for (unsigned i = 0; i < view->tables_count; i++)
-        table_dependents(view->tables[i].table, c->txn->stream, ref, first, found);
-    seqs_settle(&found->seqs);
-    c->work += found->seqs.len / DEPENDENT_BYTES / 4;
-}
-
-/* The records DEPENDENT on ref. They are gathered once for an entry; what it adds itself is
- * noted by xref_note. */
-static const struct buf *dependents_find(struct change *c, seq_t ref)
-{
-    struct dependents *found = fetch_dependents(c->fetch, c->txn->stream, ref);
-    CHECK(found != NULL); /* store_fetch made it ready. */
-    if (found->whole) return &found->seqs;
-    add_from_tables(c, ref, 0, found);
-    found->whole = true;
-    return &found->seqs;
-}
-
 /* ---- judging: the state before ---- */
 
 static bool check_holds(struct change *c, const struct txn_check *check)
@@ -300,42 +237,6 @@ static bool erased_here(struct change *c, seq_t seq)
     for (unsigned i = 0; i < c->txn->erases_count; i++)
         if (c->txn->erases[i] == seq) return true;
     return false;
-}
-
-static const struct dependents_count *dependents_count(struct change *c, seq_t ref, uint16_t kind)
-{
-    struct slice stream = c->txn->stream;
-    size_t slot = (hash64(stream) + ref + kind) % ARRAY_COUNT(c->store->applier.counts);
-    struct dependents_count *count = &c->store->applier.counts[slot];
-    if (count->ref != ref || count->kind != kind ||
-        !slice_equal((struct slice){count->stream, count->stream_len}, stream)) {
-        *count =
-            (struct dependents_count){.ref = ref, .kind = kind, .stream_len = (uint8_t)stream.len};
-        memcpy(count->stream, stream.data, stream.len);
-        (void)dependents_find(c, ref); /* Then another miss in this entry is cheap. */
-    }
-    const struct dependents *found = fetch_dependents(c->fetch, stream, ref);
-    struct dependents later = {0};
-    CHECK(found != NULL); /* store_fetch made it ready. */
-    size_t at = found->seqs.len;
-    while (at > 0 && get_u64(found->seqs.data + at - DEPENDENT_BYTES) > count->through)
-        at -= DEPENDENT_BYTES;
-    if (at < found->seqs.len) buf_put(&later.seqs, found->seqs.data + at, found->seqs.len - at);
-    if (!found->whole) add_from_tables(c, ref, count->through + 1, &later);
-    for (at = sizeof(seq_t); at < later.seqs.len; at += DEPENDENT_BYTES, count->all++)
-        count->same_kind += get_u16(later.seqs.data + at) == kind;
-    c->work += later.seqs.len / DEPENDENT_BYTES / 256;
-    count->through = c->head.last;
-    buf_free(&later.seqs);
-    return count;
-}
-
-static bool dependent_fits(struct change *c, const struct txn_record *record)
-{
-    if (c->txn->dependents_max == 0)
-        return dependents_find(c, record->ref)->len / DEPENDENT_BYTES < ERASE_DEPENDENTS_MAX;
-    const struct dependents_count *count = dependents_count(c, record->ref, record->kind);
-    return count->all < DEPENDENTS_MAX && count->same_kind < c->txn->dependents_max;
 }
 
 static bool erase_holds(struct change *c, seq_t seq)

@@ -37,6 +37,15 @@ struct change {
     uint64_t work;
 };
 
+/* ---- dependents.c ---- */
+
+/* Return the `seqs` of the record's struct dependents. They are gathered once per entry, and
+ * apply.c appends those that the entry adds. The list is complete if the entry erases the record.
+ */
+const struct buf *dependents_find(struct change *c, seq_t ref);
+/* Return whether the record's target may have another dependent of this kind. */
+bool dependent_fits(struct change *c, const struct txn_record *record);
+
 /* ---- apply_keys.c ---- */
 
 /* Return whether all of the transaction's keys are unused. If not, set c->outcome. */

@@ -281,18 +281,25 @@ static void name_list(struct naming *naming, seq_t ref)
     (void)name_key(naming, &key, &row);
 }
 
-/* What depends on ref; rows: it is going to be erased too. False: that was named before. */
-static bool name_dependents(struct naming *naming, seq_t ref, bool rows)
+/* What a step needs of a record's dependents. Erasing them takes their rows. */
+enum need { NEED_COUNT, NEED_LIST, NEED_ROWS };
+
+/* Name the dependents of `ref`. Returns false if they were named before. */
+static bool name_dependents(struct naming *naming, seq_t ref, enum need need)
 {
+    bool rows = need == NEED_ROWS;
     struct row_key from;
     row_key_xref(&from, naming->stream, ref, 0);
     struct fetch_range *range = range_find(naming->job, &from);
     if (MUTANT(dependents_again)) range = NULL;
+    if (range != NULL && need != NEED_COUNT) range->found.before = (struct dependents_count){0};
     if (range != NULL && (range->rows || !rows)) return false;
     if (range == NULL) {
         range = range_add(naming->job, &from);
         range->ref = ref;
         range->at = naming->at;
+        if (need == NEED_COUNT && !MUTANT(dependents_again))
+            range->found.before = dependents_counted(naming->job->store, naming->stream, ref);
     }
     range->rows = rows;
     if (rows) range->cold = cold_up_to(naming);
@@ -317,7 +324,7 @@ static void name_erase(struct naming *naming, seq_t seq)
 {
     if (known_erased(naming->reading, naming->stream, seq))
         name_record(naming, seq);
-    else if (name_dependents(naming, seq, true))
+    else if (name_dependents(naming, seq, NEED_ROWS))
         name_record(naming, seq);
 }
 
@@ -330,7 +337,8 @@ static void name_check(struct naming *naming, const struct txn_check *check)
 /* What a dependent record is judged by. */
 static void name_ref(struct naming *naming, const struct txn_record *record)
 {
-    if (record->flags & RECORD_DEPENDENT && name_dependents(naming, record->ref, false))
+    enum need need = record->kind < COUNTED_KINDS ? NEED_COUNT : NEED_LIST;
+    if (record->flags & RECORD_DEPENDENT && name_dependents(naming, record->ref, need))
         name_record(naming, record->ref);
 }
 
@@ -612,16 +620,16 @@ static int sweep_seek(struct sweep *sweep, const struct row_key *key)
 /* The seqs in a range, and their records when those are wanted too. */
 static int range_read(struct fetch_job *job, struct sweep *sweep, struct fetch_range *range)
 {
-    struct row_key from = {.len = range->key_len}, key;
+    struct row_key from, key;
     struct slice prefix = {range->key, range->key_len - sizeof(seq_t)}, stream, rest;
     enum row_class class;
     struct xref_row xref;
     bool asked = !range->rows; /* Whether the record is erased already. */
     seq_t piece = 0;           /* The last seq of the piece that was added most recently. */
-    memcpy(from.bytes, range->key, range->key_len);
+    CHECK(row_key_split((struct slice){range->key, range->key_len}, &stream, &class, &rest));
+    row_key_xref(&from, stream, range->ref, range->found.before.through + 1);
     int err = sweep_seek(sweep, &from);
     if (err != 0) return err;
-    CHECK(row_key_split(row_key_bytes(&from), &stream, &class, &rest));
     struct merge *merge = &sweep->merge;
     for (; merge->valid && slice_begins(merge->row.key, prefix); merge_next(merge)) {
         if (!xref_row_get(merge->row.value, &xref)) return ERR_CORRUPT;

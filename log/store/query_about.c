@@ -118,6 +118,7 @@ int query_about(struct reading *reading, struct store_query *ask)
         if (!reading->wait && passed > reading->pace) err = ERR_BUSY;
     }
     if (merge.err != 0) err = merge.err;
+    if (err == 0) ask->number = passed - ask->rows_count;
     merge_close(&merge);
     return err;
 }

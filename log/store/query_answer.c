@@ -373,7 +373,7 @@ static int scan_give(const struct reading *reading, struct merge *merge, struct 
     struct slice begins = row_key_bytes(&scan->begins);
     for (merge_seek(merge, row_key_bytes(&scan->from));
          merge->valid && slice_begins(merge->row.key, begins); merge_next(merge)) {
-        if (!reading->wait && ++*passed > reading->pace) return ERR_BUSY;
+        if (++*passed > reading->pace && !reading->wait) return ERR_BUSY;
         if (query_item_of(&merge->row, &item) != 0) return ERR_CORRUPT;
         if (scan_passed(scan, item.key) || !item_wanted(ask, &item)) continue;
         if (!query_add_item(ask, &item)) break;
@@ -456,6 +456,7 @@ static int answer_items(struct reading *reading, struct store_query *ask)
     if (err != 0) return err;
     for (unsigned i = 0; i < count && err == 0 && !ask->more; i++)
         err = scan_give(reading, &merge, ask, &scans[i], &passed);
+    if (err == 0) ask->number = passed - ask->rows_count;
     merge_close(&merge);
     return err;
 }

@@ -185,6 +185,13 @@ enum {
     QUERY_PICKS_MAX = 4096, /* Records of one query: some ms. */
     QUERY_ABOUT_SCAN_MAX = 3 * DEPENDENTS_MAX,
 };
+/* Whether a query of this kind sets `number` to how many rows it examined without returning them,
+ * such as dropped attributes. That measures its cost, and may differ between replicas. */
+static inline bool store_counts_skipped(enum store_query_kind kind)
+{
+    return kind == STORE_ATTRIBUTES || kind == STORE_CURSORS || kind == STORE_CHANGES ||
+           kind == STORE_ABOUT;
+}
 
 /* The caller's memory until done runs. */
 struct store_query {

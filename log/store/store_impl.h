@@ -50,20 +50,26 @@ struct fetches {
     uint64_t work; /* As store_work tells. */
 };
 
+enum { COUNTED_KINDS = 8 };
 /* How many dependents a record has up to a seq. That never changes, so only later ones are counted
  * when another is added. */
 struct dependents_count {
-    seq_t ref, through;
-    uint32_t all, same_kind;
-    uint16_t kind;
+    seq_t through;
+    uint32_t all, by_kind[COUNTED_KINDS];
+};
+struct cached_count {
+    seq_t ref;
+    uint64_t priority; /* The lowest is evicted first. */
+    struct dependents_count count;
     uint8_t stream_len;
     char stream[STREAM_NAME_BYTES_MAX];
 };
 
 /* apply.c */
 struct applier {
-    struct applying *entry;            /* That is applied in part; NULL: none is. */
-    struct dependents_count counts[8]; /* A cache, by hash. */
+    struct applying *entry;         /* That is applied in part; NULL: none is. */
+    uint64_t evicted_priority;      /* The priority of the count that was evicted last. */
+    struct cached_count counts[32]; /* The cache of dependents.c. */
     index_t next_index;       /* Any other entry may follow an install, and empties that cache. */
     uint64_t work;            /* As store_work tells. */
     struct store_delta *pins; /* Pinned deltas that wait for an entry. delta.c writes this. */
@@ -177,7 +183,8 @@ void fetch_lacks(struct fetch_job *job, struct place at);
 /* The records that are DEPENDENT on one that the entry erases or refers to. */
 struct dependents {
     struct buf seqs; /* u64 seq and u16 kind of each: those in runs, as the fetch found them; */
-    bool whole;      /* with those in tables, in order, each once, since apply.c added them. */
+    bool whole;      /* with those in tables, in order, each once, since dependents_find. */
+    struct dependents_count before; /* The earlier ones, which `seqs` leaves out. */
 };
 enum { DEPENDENT_BYTES = 10 };
 static inline void dependents_add(struct dependents *found, seq_t seq, uint16_t kind)
@@ -187,6 +194,9 @@ static inline void dependents_add(struct dependents *found, seq_t seq, uint16_t 
 }
 /* NULL: no step that is ready needs them. */
 struct dependents *fetch_dependents(const struct fetch_job *job, struct slice stream, seq_t ref);
+
+/* dependents.c: return the record's cached count, or zeros. */
+struct dependents_count dependents_counted(struct store *store, struct slice stream, seq_t ref);
 
 /* folder.c: read the manifest, or write the first one. On an error, *what names what failed. */
 MUST_CHECK int folder_open(struct store *store, const struct store_config *config,

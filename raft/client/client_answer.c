@@ -152,6 +152,8 @@ void answer_query(struct call *call, const struct wire_query_done *m)
     query->rows.len = 0;
     buf_put(&query->rows, m->rows.data, m->rows.len);
     charge_rows(call, m->rows_count, m->rows);
+    if (m->number > 0 && store_counts_skipped(query->kind))
+        meter_charge(call->client, call->payer, (struct client_usage){.skipped_rows = m->number});
     call_finish(call, m->end.err, NULL, 0, no_text);
 }
 

@@ -21,6 +21,7 @@ struct client_usage {
     /* A read reserves its largest possible response. When the read ends, the same amount is
      * refunded as a negative value. */
     int64_t reserved_bytes;
+    uint64_t skipped_rows; /* Rows that a read examined, but did not return. */
 };
 
 struct client_meter {

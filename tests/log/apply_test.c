@@ -5,6 +5,7 @@
 #include <sanitizer/allocator_interface.h>
 #include <stdio.h>
 
+#include "log/base/cost.h"
 #include "log/base/pack.h"
 #include "log/base/sha.h"
 #include "log/stream/row.h"
@@ -467,6 +468,10 @@ Test(apply, a_transaction_can_bound_the_dependents_of_one_kind)
     one.kind = 2;
     cr_assert_eq(run(&single).status, 0);
     expect_rejected(run(&single), 0, "the same kind, in memory");
+    one.kind = UINT16_MAX;
+    cr_assert_eq(run(&single).status, 0);
+    expect_rejected(run(&single), 0, "a kind whose count is not cached");
+    expect_rejected(run(&single), 0, "the same, once the cached count includes it");
 
     for (size_t i = 1; i < DEPENDENTS_MAX / ARRAY_COUNT(many); i++)
         cr_assert_eq(run(&bulk).status, 0);
@@ -477,6 +482,58 @@ Test(apply, a_transaction_can_bound_the_dependents_of_one_kind)
     struct txn_check kept = {.kind = TXN_IF_NOT_ERASED, .number = head().last};
     expect_rejected(run(&(struct txn){.stream = chat, .checks = &kept, .checks_count = 1}), 0,
                     "the last one is erased too");
+}
+
+/* Add `count` dependents to each of the first `targets` records, and return the steps taken. */
+static uint64_t add_dependents(seq_t targets, unsigned count)
+{
+    static struct txn_record many[1024];
+    struct txn txn = {
+        .stream = chat, .dependents_max = DEPENDENTS_MAX, .records = many, .records_count = count};
+    uint64_t before = cost_now().steps;
+    for (seq_t ref = 1; ref <= targets; ref++) {
+        for (unsigned i = 0; i < count; i++)
+            many[i] = (struct txn_record){
+                .kind = 4, .flags = RECORD_DEPENDENT, .ref = ref, .payload = {"x", 1}};
+        cr_assert_eq(run(&txn).status, 0);
+    }
+    return cost_now().steps - before;
+}
+
+/* Reading a row takes at least one step. */
+Test(apply, adding_a_dependent_does_not_read_the_earlier_ones)
+{
+    enum { TARGETS = 12, EARLIER = 4000 };
+    for (int i = 0; i < TARGETS; i++)
+        append("message");
+    for (int i = 0; i < EARLIER; i += 1000)
+        add_dependents(TARGETS, 1000);
+    add_dependents(TARGETS, 1);
+    int in_memory = (int)add_dependents(TARGETS, 1) / TARGETS;
+    cr_assert_eq(rig_checkpoint(&rig), 0);
+    int in_a_run = (int)add_dependents(TARGETS, 1) / TARGETS;
+    cr_expect(in_memory < EARLIER && in_a_run < EARLIER, "%d and %d steps", in_memory, in_a_run);
+}
+
+Test(apply, a_query_reports_the_rows_that_it_skipped)
+{
+    uint8_t pick[sizeof(seq_t)];
+    struct store_query about = {.kind = STORE_ABOUT,
+                                .stream = chat,
+                                .picks = {pick, sizeof(pick)},
+                                .latest_only = true,
+                                .limit_count = 9,
+                                .limit_bytes = 999};
+    struct store_query scan = {
+        .kind = STORE_ATTRIBUTES, .stream = chat, .limit_count = 9, .limit_bytes = 999};
+    put_u64(pick, append("message").last);
+    add_dependents(1, 100);
+    set("a", "1", 0);
+    set("a", "", TXN_SET_DROP);
+    cr_expect(rig_query(&rig, &about) == 0 && about.rows_count == 1 && about.number >= 99);
+    cr_expect(rig_query(&rig, &scan) == 0 && scan.rows_count == 0 && scan.number == 1);
+    buf_free(&about.rows);
+    buf_free(&scan.rows);
 }
 
 /* ---- chain, tags, time ---- */

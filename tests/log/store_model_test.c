@@ -364,7 +364,7 @@ static void ask(struct play *p, struct rig *rig)
     cr_assert_eq(q.head.trimmed, want.head.trimmed);
     cr_assert(q.head.index == want.head.index && q.head.time_ms == want.head.time_ms);
     cr_assert_eq(memcmp(q.head.chain, want.head.chain, 32), 0);
-    cr_assert_eq(q.number, want.number);
+    if (!store_counts_skipped(q.kind)) cr_assert_eq(q.number, want.number);
     if (err == ERR_REJECTED) cr_assert_eq(q.failed, want.failed);
     cr_assert_eq(q.rows_count, want.rows_count,
                  "kind %d from %llu to %llu back %d: %u rows, want %u", q.kind,
