@@ -169,6 +169,13 @@ static void inbox_timer(struct env_timer *timer)
     if (session->person == NULL) return;
     /* The connection cannot take more output. inbox_resume continues once it can. */
     if (conn_blocked(session->conn)) return;
+    /* Each row has a copy of the last message, so thousands at once could fill the memory. */
+    if (session->inbox.waiting == NULL && conn_congested(session->conn)) {
+        struct env *env = session->worker->env;
+        session->inbox.soon = false;
+        env_timer_start(env, timer, 1 + env_random(env) % INBOX_GATHER_MS);
+        return;
+    }
     struct inbox_waiter *next;
     for (struct inbox_waiter *waiter = session->inbox.waiting; waiter != NULL; waiter = next) {
         next = waiter->next;

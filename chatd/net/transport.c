@@ -170,6 +170,8 @@ static void handles_open(struct transport *t)
     CHECK(uv_idle_init(t->loop, &t->line.idle) == 0);
     CHECK(uv_idle_init(t->loop, &t->ws.idle) == 0);
     t->turn.tick.data = t->turn.check.data = t->turn.prepare.data = t->turn.idle.data = t;
+    list_init(&t->conns.dirty.fresh);
+    list_init(&t->conns.dirty.broadcast);
     tick_start(t);
     CHECK(uv_check_start(&t->turn.check, check_ran) == 0);
     CHECK(uv_prepare_start(&t->turn.prepare, prepare_ran) == 0);

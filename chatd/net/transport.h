@@ -225,8 +225,12 @@ struct slice conn_host(const struct conn *conn);
  */
 struct slice conn_origin(const struct conn *conn);
 
-/* True from CONN_QUEUE_BYTES_HIGH on until the unblocked callback. */
+/* True from CONN_QUEUE_BYTES_HIGH on until the unblocked callback. A slow reader is blocked sooner
+ * if the transport's queues are half full. */
 bool conn_blocked(const struct conn *conn);
+/* Whether megabytes of the transport's output wait for the next flush. Pushes that are built for
+ * each connection should then be postponed. */
+bool conn_congested(const struct conn *conn);
 bool conn_is_open(const struct conn *conn); /* Neither side has begun to close it. */
 /* Bytes held for it, in both directions. A message is divided among all who hold it. */
 size_t conn_buffered(const struct conn *conn);

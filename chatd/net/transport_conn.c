@@ -4,7 +4,8 @@
  * Happy path: conn_send queues a message that was framed once; at the end of the loop's turn
  * transport_flush writes what waits for each socket.
  * Failure: a write that fails ends the connection.
- * Invariant: a connection is in the dirty list exactly while dirty. */
+ * Invariant: a connection with messages that no flush has tried yet is in a dirty list. */
+#include <limits.h>
 #include <stdlib.h>
 
 #include "chatd/net/http_impl.h"
@@ -12,6 +13,11 @@
 enum {
     OPCODE_CLOSE = 0x88,          /* With FIN. */
     CLOSE_REASON_BYTES_MAX = 120, /* A control frame carries 125, two are the code. */
+    BROADCAST_CONNS_MIN = 256,    /* Writing to this many sockets takes about a millisecond. */
+    SLICE_CONNS_MIN = 64,
+    SLICES_MAX = 32,
+    SLOW_TURN_MS = 10, /* When turns take this long, slices would delay a broadcast too much. */
+    CONGESTED_BYTES = 2 * 1024 * 1024,
 };
 
 /* moves[from] holds the phases that may follow. */
@@ -45,27 +51,24 @@ void transport_stay_awake(uv_idle_t *idle)
 
 static void dirty_add(struct conn *conn)
 {
-    struct transport *t = conn->t;
-    if (conn->dirty.on) return;
-    if (t->conns.dirty == NULL) uv_idle_start(&t->turn.idle, transport_stay_awake);
-    conn->dirty.on = true;
-    conn->dirty.prev = NULL;
-    conn->dirty.next = t->conns.dirty;
-    if (t->conns.dirty != NULL) t->conns.dirty->dirty.prev = conn;
-    t->conns.dirty = conn;
+    struct transport_dirty *dirty = &conn->t->conns.dirty;
+    if (!list_empty(&conn->dirty.link)) return;
+    if (dirty->fresh_count++ == 0) uv_idle_start(&conn->t->turn.idle, transport_stay_awake);
+    list_append(dirty->fresh.next, &conn->dirty.link); /* This inserts it at the front. */
 }
 
 static void dirty_remove(struct conn *conn)
 {
-    struct transport *t = conn->t;
-    if (!conn->dirty.on) return;
-    conn->dirty.on = false;
-    if (conn->dirty.prev != NULL)
-        conn->dirty.prev->dirty.next = conn->dirty.next;
-    else
-        t->conns.dirty = conn->dirty.next;
-    if (conn->dirty.next != NULL) conn->dirty.next->dirty.prev = conn->dirty.prev;
-    if (t->conns.dirty == NULL) uv_idle_stop(&t->turn.idle);
+    list_remove(&conn->dirty.link);
+    conn->t->conns.dirty.bytes -= conn->dirty.bytes;
+    conn->dirty.bytes = 0;
+}
+
+/* Pushes to slow readers stop once half of the worker's queue memory is used. That leaves the other
+ * half for their responses, so that they need not be disconnected. */
+static bool must_drain(const struct conn *conn)
+{
+    return conn->behind && conn->t->conns.queue_bytes >= TRANSPORT_QUEUE_BYTES_MAX / 2;
 }
 
 int conn_flush(struct conn *conn)
@@ -73,27 +76,46 @@ int conn_flush(struct conn *conn)
     if (conn->phase != CONN_OPEN && conn->phase != CONN_CLOSING) return 0;
     int rv = conn->websocket == NULL ? stream_flush(conn) : websocket_flush(conn);
     if (rv != 0) return rv;
-    if (conn->blocked && conn->queue.bytes <= CONN_QUEUE_BYTES_LOW) {
+    conn->behind = conn->queue.count > 0;
+    if (must_drain(conn)) {
+        conn->blocked = true;
+    } else if (conn->blocked && conn->queue.bytes <= CONN_QUEUE_BYTES_LOW) {
         conn->blocked = false;
         if (conn->phase == CONN_OPEN) conn->t->handlers.unblocked(conn->user);
     }
     return 0;
 }
 
-/* The list is taken whole: what the unblocked handler sends meanwhile is flushed in the next turn,
- * so this ends. Nobody else leaves the list while it is walked. */
-void transport_flush(struct transport *t)
+static void flush_list(struct list *list, unsigned count)
 {
-    struct conn *list = t->conns.dirty;
-    if (list == NULL) return;
-    t->conns.dirty = NULL;
-    uv_idle_stop(&t->turn.idle);
-    while (list != NULL) {
-        struct conn *conn = list;
-        list = conn->dirty.next;
-        conn->dirty.on = false;
+    for (; count > 0 && !list_empty(list); count--) {
+        struct conn *conn = CONTAINER_OF(list->next, struct conn, dirty.link);
+        dirty_remove(conn);
         if (conn_flush(conn) != 0) conn_destroy(conn);
     }
+}
+
+/* A broadcast is written in slices, so that other users' requests are served in between. What a
+ * handler sends during the flush waits for the next one, so this ends. */
+void transport_flush(struct transport *t)
+{
+    struct transport_dirty *dirty = &t->conns.dirty;
+    struct list few;
+    bool continues = !list_empty(&dirty->broadcast);
+    if (dirty->fresh_count == 0 && !continues) return;
+    bool whole =
+        dirty->urgent || (continues && transport_now_ms(t) - dirty->flushed_ms > SLOW_TURN_MS);
+    if (!continues) dirty->slice = SLICE_CONNS_MIN;
+    if (dirty->slice < dirty->fresh_count / SLICES_MAX)
+        dirty->slice = dirty->fresh_count / SLICES_MAX;
+    list_init(&few);
+    list_splice(dirty->fresh_count < BROADCAST_CONNS_MIN ? &few : &dirty->broadcast, &dirty->fresh);
+    dirty->fresh_count = 0;
+    dirty->urgent = false;
+    dirty->flushed_ms = transport_now_ms(t);
+    flush_list(&few, UINT_MAX);
+    flush_list(&dirty->broadcast, whole ? UINT_MAX : dirty->slice);
+    if (dirty->fresh_count == 0 && list_empty(&dirty->broadcast)) uv_idle_stop(&t->turn.idle);
 }
 
 /* ---- a connection's life ---- */
@@ -115,6 +137,7 @@ struct conn *conn_create(struct transport *t)
     struct conn *conn = mem_zero(sizeof(*conn));
     conn->t = t;
     conn->phase = CONN_HANDSHAKE;
+    list_init(&conn->dirty.link);
     conn->times.since_ms = conn->times.heard_ms = transport_now_ms(t);
     conn->prev = t->conns.last;
     if (t->conns.last != NULL)
@@ -181,16 +204,24 @@ bool conn_backlog(const struct conn *conn)
 
 /* ---- for the handlers ---- */
 
+/* A reader who keeps up is never refused because of other connections' queues. */
 static bool queue_fits(const struct conn *conn, size_t bytes)
 {
     return conn->queue.bytes + bytes <= CONN_QUEUE_BYTES_MAX &&
-           conn->t->conns.queue_bytes + bytes <= TRANSPORT_QUEUE_BYTES_MAX;
+           (!conn->behind || conn->t->conns.queue_bytes + bytes <= TRANSPORT_QUEUE_BYTES_MAX);
 }
 
 static int enqueue(struct conn *conn, struct message *m)
 {
     if (conn->queue.count > 0 && !queue_fits(conn, m->len)) return ERR_BUSY;
+    if (m->queued == 0) {
+        conn->dirty.bytes += m->len;
+        conn->t->conns.dirty.bytes += m->len;
+    }
     conn_queue(conn, m);
+    /* Waiting for its slice must not block a reader who keeps up. */
+    if (conn->queue.bytes >= CONN_QUEUE_BYTES_HIGH / 2 && !conn->behind)
+        conn->t->conns.dirty.urgent = true;
     if (conn->queue.bytes >= CONN_QUEUE_BYTES_HIGH) conn->blocked = true;
     dirty_add(conn);
     return 0;
@@ -232,6 +263,11 @@ uint64_t conn_address(const struct conn *conn)
 bool conn_blocked(const struct conn *conn)
 {
     return conn->blocked;
+}
+
+bool conn_congested(const struct conn *conn)
+{
+    return conn->t->conns.dirty.bytes >= CONGESTED_BYTES;
 }
 
 bool conn_is_open(const struct conn *conn)

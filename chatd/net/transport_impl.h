@@ -35,6 +35,7 @@ enum { FRAME_COMPRESSED = 0x40 }; /* RSV1, in the first byte of a message. */
 
 struct message {
     unsigned refs;
+    unsigned queued;     /* How many of the references belong to send queues. */
     uint8_t text_at;     /* Where its text begins; 0: it has none. */
     uint8_t compression; /* An enum compression; COMPRESS_NONE unless it is worth trying. */
     size_t len;
@@ -95,8 +96,8 @@ struct conn_from {
 
 /* Its place in t->conns.dirty. */
 struct conn_dirty {
-    struct conn *prev, *next;
-    bool on;
+    struct list link;
+    size_t bytes; /* Its part of t->conns.dirty.bytes. */
 };
 
 /* What waits to be written: a ring of slots (a power of 2, or 0). */
@@ -132,6 +133,7 @@ struct conn {
     struct conn *next;
     struct conn_dirty dirty;
     bool blocked;
+    bool behind; /* The last flush left messages in the queue. */
     bool paused;
     bool deflate;         /* It is a WebSocket with permessage-deflate. */
     bool rx_compressed;   /* The message that is being received is compressed. */
@@ -171,15 +173,25 @@ struct transport_door {
     struct transport_group own_group;
 };
 
+/* transport_conn.c: the connections that wait for a flush. */
+struct transport_dirty {
+    struct list fresh;     /* Added since the last flush. */
+    struct list broadcast; /* Added together with many others. Each flush takes `slice` of them. */
+    unsigned fresh_count, slice;
+    bool urgent;  /* The next flush takes all. */
+    size_t bytes; /* The memory of their new messages. */
+    uint64_t flushed_ms;
+};
+
 /* transport_conn.c: those that are there. */
 struct transport_conns {
+    struct transport_dirty dirty;
     struct conn *first;
     struct conn *last;
     struct conn *cursor;  /* Where the walk goes on; NULL: at first. */
-    struct conn *dirty;   /* To be flushed at the end of this turn. */
     unsigned sockets;     /* In the list. */
     unsigned open;        /* WebSockets among them, until closed. */
-    size_t queue_bytes;   /* Sum over the connections. */
+    size_t queue_bytes;   /* The memory of all send queues. */
     size_t rx_bytes;      /* Their unfinished messages and request heads. */
     size_t partial_bytes; /* Likewise. */
     size_t tls_bytes;     /* Sum over the connections. */

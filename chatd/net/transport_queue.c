@@ -1,7 +1,8 @@
 /* chatd/net/transport_queue.c -- outgoing messages, framed once for all recipients, and each
  * socket's send queue.
  *
- * Invariant: the transport's conns.queue_bytes is the total size of all send queues. */
+ * Invariant: the transport's conns.queue_bytes counts each queued message once, however many
+ * queues share it, and a pointer for each of those. */
 #include <stdlib.h>
 
 #include "chatd/net/transport_impl.h"
@@ -114,7 +115,7 @@ void conn_queue(struct conn *conn, struct message *m)
         message_ref(m);
     conn->queue.count++;
     conn->queue.bytes += m->len;
-    conn->t->conns.queue_bytes += m->len;
+    conn->t->conns.queue_bytes += sizeof(struct message *) + (m->queued++ == 0 ? m->len : 0);
 }
 
 /* Remove the first message. An empty queue frees its ring, because most connections are idle. */
@@ -124,7 +125,7 @@ static void queue_pop(struct conn *conn)
     conn->queue.head = (conn->queue.head + 1) & (conn->queue.slots - 1);
     conn->queue.count--;
     conn->queue.bytes -= m->len;
-    conn->t->conns.queue_bytes -= m->len;
+    conn->t->conns.queue_bytes -= sizeof(struct message *) + (--m->queued == 0 ? m->len : 0);
     message_unref(m);
     if (conn->queue.count > 0) return;
     CHECK(conn->queue.bytes == 0);

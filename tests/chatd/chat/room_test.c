@@ -80,6 +80,12 @@ bool conn_blocked(const struct conn *conn)
     return blocked;
 }
 
+bool conn_congested(const struct conn *conn)
+{
+    (void)conn;
+    return false;
+}
+
 bool conn_is_open(const struct conn *conn)
 {
     (void)conn;

@@ -636,6 +636,106 @@ Test(transport, a_large_message_is_one_write)
     cr_expect_eq(frame.payload.len, FLOOD_TEXT_BYTES);
 }
 
+static void open_all(struct ws readers[], size_t count)
+{
+    struct ws_frame frame;
+    for (size_t i = 0; i < count; i++) {
+        ws_open(&readers[i], f.port);
+        ws_send(&readers[i], "so that it is open");
+        cr_assert(ws_read(&readers[i], &frame));
+    }
+}
+
+/* Send every connection the same two frames while other queues hold all of the worker's memory. */
+static void job_send_shared(struct fixture *at)
+{
+    static const char text[FLOOD_TEXT_BYTES];
+    struct message *m = message_text((struct slice){text, sizeof(text)});
+    at->t->conns.queue_bytes += TRANSPORT_QUEUE_BYTES_MAX;
+    for (struct conn *conn = at->t->conns.first; conn != NULL; conn = conn->next)
+        for (int i = 0; i < 2; i++)
+            at->flooded += conn_send(conn, m) == 0;
+    at->t->conns.queue_bytes -= TRANSPORT_QUEUE_BYTES_MAX;
+    at->blocked = at->t->conns.queue_bytes > 2 * sizeof(text);
+    message_unref(m);
+}
+
+Test(transport, shared_frames_count_once_and_readers_who_keep_up_are_not_refused)
+{
+    struct ws readers[3];
+    fixture_start(&f);
+    open_all(readers, ARRAY_COUNT(readers));
+    fixture_run(&f, job_send_shared);
+    cr_expect_eq(f.flooded, 2 * ARRAY_COUNT(readers));
+    cr_expect_not(f.blocked, "the frame was counted once per reader");
+    for (size_t i = 0; i < ARRAY_COUNT(readers); i++)
+        ws_close(&readers[i]);
+}
+
+/* Queue a frame of its own for each connection, and count those that one flush writes. */
+static void job_broadcast(struct fixture *at)
+{
+    static const char text[8 * 1024];
+    uint64_t before = at->t->stats.frames_out;
+    for (struct conn *conn = at->t->conns.first; conn != NULL; conn = conn->next) {
+        struct message *m = message_text((struct slice){text, sizeof(text)});
+        CHECK(conn_send(conn, m) == 0);
+        message_unref(m);
+    }
+    at->blocked = conn_congested(at->t->conns.first);
+    transport_flush(at->t);
+    at->flooded = (unsigned)(at->t->stats.frames_out - before);
+}
+
+static void job_check_congestion(struct fixture *at)
+{
+    at->blocked = conn_congested(at->t->conns.first);
+}
+
+Test(transport, a_broadcast_is_written_over_several_turns)
+{
+    static struct ws readers[260];
+    struct ws_frame frame;
+    fixture_start(&f);
+    open_all(readers, ARRAY_COUNT(readers));
+    fixture_run(&f, job_broadcast);
+    cr_expect(f.blocked, "over 2 MiB waited for the flush");
+    cr_expect_lt(f.flooded, ARRAY_COUNT(readers) / 2);
+    for (size_t i = 0; i < ARRAY_COUNT(readers); i++)
+        cr_assert(ws_read(&readers[i], &frame));
+    fixture_run(&f, job_check_congestion);
+    cr_expect_not(f.blocked);
+    for (size_t i = 0; i < ARRAY_COUNT(readers); i++)
+        ws_close(&readers[i]);
+}
+
+/* Fill the socket, and flush once more while other queues hold half of the worker's memory. */
+static void job_fall_behind(struct fixture *at)
+{
+    static const char text[FLOOD_TEXT_BYTES];
+    struct message *m = message_text((struct slice){text, sizeof(text)});
+    struct conn *conn = at->t->conns.first;
+    while (conn->queue.count == 0)
+        CHECK(conn_send(conn, m) == 0 && conn_flush(conn) == 0);
+    CHECK(!conn_blocked(conn));
+    at->t->conns.queue_bytes += TRANSPORT_QUEUE_BYTES_MAX / 2;
+    CHECK(conn_send(conn, m) == 0 && conn_flush(conn) == 0);
+    at->t->conns.queue_bytes -= TRANSPORT_QUEUE_BYTES_MAX / 2;
+    at->blocked = conn_blocked(conn);
+    message_unref(m);
+}
+
+Test(transport, a_slow_reader_is_blocked_before_the_worker_runs_out_of_queue_memory)
+{
+    struct ws_frame frame;
+    fixture_start(&f);
+    ws_open(&ws, f.port);
+    ws_send(&ws, "so that it is open");
+    cr_assert(ws_read(&ws, &frame));
+    fixture_run(&f, job_fall_behind);
+    cr_expect(f.blocked);
+}
+
 /* What the library is made with: this stands before its own function, and calls it. */
 static struct lws_context_creation_info made_with;
 static lws_retry_bo_t made_with_retry;
