@@ -13,6 +13,7 @@ enum {
     /* Holds about 60,000 reactions. The list in use is kept even if it is larger. */
     CACHE_BYTES = 4 * 1024 * 1024,
     OVERHEAD_BYTES = 32, /* The overhead per reaction: its pointer in `all`, and malloc's header. */
+    UNSORTED_MAX = 256,  /* Sorting moves the whole list, so a search scans this many instead. */
 };
 
 struct reaction {
@@ -29,6 +30,7 @@ struct reactions {
     size_t bytes;
     uint64_t erased;
     seq_t last;
+    struct reactions_tally tally;
     struct reaction **all; /* The first `sorted_count` entries are sorted by reaction_order. */
     unsigned count, sorted_count, capacity, added_count;
     uint8_t key[]; /* The message's seq, then its chat. */
@@ -153,6 +155,14 @@ unsigned reactions_added(const struct reactions *reactions)
 
 /* ---- counting ---- */
 
+struct reactions_tally reactions_tally(struct reactions *reactions, struct reactions_tally known)
+{
+    if (reactions->last > known.last)
+        known = (struct reactions_tally){reactions->last, reactions->added_count};
+    if (known.last > reactions->tally.last) reactions->tally = known;
+    return reactions->tally;
+}
+
 static struct slice emoji_of(const struct reaction *one)
 {
     return (struct slice){one->text, one->emoji_len};
@@ -194,16 +204,32 @@ static void sort_added(struct reactions *reactions)
     reactions->sorted_count = reactions->count;
 }
 
+/* Return the latest reaction with the user and emoji of `wanted`, whose seq is above all others. */
+static const struct reaction *find_latest(struct reactions *reactions, struct reaction *wanted)
+{
+    struct reaction **all = reactions->all;
+    if (reactions->count - reactions->sorted_count > UNSORTED_MAX) sort_added(reactions);
+    for (unsigned i = reactions->count; i > reactions->sorted_count; i--)
+        if (same_user_and_emoji(all[i - 1], wanted)) return all[i - 1];
+    unsigned low = 0;
+    for (unsigned high = reactions->sorted_count; low < high;) {
+        unsigned middle = (low + high) / 2;
+        if (reaction_order(&all[middle], &wanted) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low > 0 && same_user_and_emoji(all[low - 1], wanted) ? all[low - 1] : NULL;
+}
+
 seq_t reactions_find(struct reactions *reactions, const struct record_view *record)
 {
     struct reaction *wanted = reaction_create(record);
-    seq_t seq = 0;
-    for (unsigned i = 0; i < reactions->count && wanted != NULL; i++) {
-        const struct reaction *one = reactions->all[i];
-        if (same_user_and_emoji(one, wanted)) seq = one->on ? one->seq : 0;
-    }
+    if (wanted == NULL) return 0;
+    wanted->seq = UINT64_MAX;
+    const struct reaction *latest = find_latest(reactions, wanted);
     free(wanted);
-    return seq;
+    return latest != NULL && latest->on ? latest->seq : 0;
 }
 
 struct emoji {

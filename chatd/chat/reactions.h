@@ -41,6 +41,15 @@ seq_t reactions_last(const struct reactions *reactions); /* The last added seq, 
 /* Return the number of reactions added, including erased ones. */
 unsigned reactions_added(const struct reactions *reactions);
 
+/* How many reaction events a message has up to the seq `last`. */
+struct reactions_tally {
+    seq_t last;
+    unsigned count;
+};
+/* Merge `known` with what the list knows, and return the later tally. It may count reactions that
+ * were never added. */
+struct reactions_tally reactions_tally(struct reactions *reactions, struct reactions_tally known);
+
 /* Return the seq of the reaction that `record` would undo, or 0 if its author has no such
  * reaction. */
 seq_t reactions_find(struct reactions *reactions, const struct record_view *record);

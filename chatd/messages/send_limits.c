@@ -122,12 +122,14 @@ int send_find_withdrawn(struct task *task, struct send *send, struct room *room)
         .task = task, .read = read_chat, .arg = &(struct send_read){task, send}};
     struct reactions *cached =
         reactions_get(&room->rooms->reactions, send_chat(send), send->re, room->reactions_erased);
-    struct message_reactions reactions = {.message = send->re, .last = reactions_last(cached)};
-    unsigned count = reactions_added(cached);
+    struct reactions_tally tally = reactions_tally(cached, (struct reactions_tally){0});
     uint64_t version = 0;
+    int err = count_reactions(task, send, &tally.last, &tally.count, &version);
+    (void)reactions_tally(cached, tally); /* The next removal continues from here. */
     reactions_release(cached);
-    int err = count_reactions(task, send, &reactions.last, &count, &version);
-    if (err != 0 || count < CHECKED_FROM) return err;
+    if (err != 0 || tally.count < CHECKED_FROM) return err;
+    struct message_reactions reactions = {
+        .message = send->re, .last = tally.last, .search_only = true};
     err = call_await_room(task, &send->call, version, &reader.room);
     if (err == 0) err = reactions_read(&reader, (struct message_reactions *[]){&reactions}, 1, 1);
     if (err != 0) return err;
