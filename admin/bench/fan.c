@@ -1,10 +1,10 @@
 /* admin/bench/fan.c -- parley bench fan: how fast one group's messages reach all who follow it.
  *
- * Everybody logs in and follows one group. One of them writes: first a message at a time, the next
- * when all have the last one; then with OUTSTANDING under way. A delivery counts for the last who
- * gets the message. Beside it, in the same two ways, the same bytes go to as many bare sockets,
- * written by a thread that does nothing else, and read by the same loop: what the machine could do
- * at most. */
+ * Everybody logs in and follows one group. They take turns to write, because one user's budget
+ * would limit the rate: first a message at a time, the next when all have the last one; then with
+ * OUTSTANDING under way. A delivery counts for the last who gets the message. Beside it, in the
+ * same two ways, the same bytes go to as many bare sockets, written by a thread that does nothing
+ * else, and read by the same loop: what the machine could do at most. */
 #include <stdlib.h>
 
 #include "admin/bench/bench.h"
@@ -47,6 +47,7 @@ struct fan {
     unsigned joined_count, members_count, following_count;
     char group[CHAT_BYTES_MAX + 1];
     bool ready;
+    uint64_t first_seq; /* The seq of message number 1. */
 
     /* One way of delivering, for so many seconds. */
     void (*write)(struct fan *fan, uint64_t number);
@@ -109,7 +110,9 @@ static void deliver(struct fan *fan, void (*write)(struct fan *, uint64_t), unsi
 
 static void write_event(struct fan *fan, uint64_t number)
 {
-    crowd_message(&fan->users[0], REQUEST_SEND + number, fan->group, number, 0);
+    uint64_t users = fan->bench.options.users, turn = number - 1;
+    crowd_message(&fan->users[turn % users], REQUEST_SEND + number, fan->group, turn / users + 1,
+                  0);
 }
 
 /* ---- everybody joins and follows ---- */
@@ -166,15 +169,17 @@ static void answered(struct fan *fan, uint64_t id, const struct value *ok)
     }
 }
 
-/* Events come by the hundred thousand: of these the writer's number is all that counts. */
+/* Events come by the hundred thousand: only their seq is parsed. */
 static void told(struct crowd_user *user, struct slice line)
 {
-    static const char NUMBER[] = "\"n\":";
+    static const char NUMBER[] = "\"s\":";
     struct fan *fan = CONTAINER_OF(user->crowd, struct fan, bench.crowd);
     struct values values;
     if (crowd_line_is(line, "ev") && fan->ready) {
         const char *at = memmem(line.data, line.len, NUMBER, sizeof(NUMBER) - 1);
-        arrived(fan, at == NULL ? 0 : strtoull(at + sizeof(NUMBER) - 1, NULL, 10));
+        uint64_t seq = at == NULL ? 0 : strtoull(at + sizeof(NUMBER) - 1, NULL, 10);
+        if (fan->first_seq == 0) fan->first_seq = seq;
+        arrived(fan, seq - fan->first_seq + 1);
         return;
     }
     if (crowd_line_is(line, "closed")) fan->bench.crowd.errors++;

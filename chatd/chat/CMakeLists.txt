@@ -1,4 +1,5 @@
 target_sources(parley_chat PRIVATE
+  audience.c
   events.c
   kept.c
   meeting.c

@@ -111,6 +111,7 @@ static void room_record(void *arg, const struct record_view *record)
     if (event == NULL) return;
     room->change.torn = true;
     slow_mode_record(room, record);
+    audience_delivering(room, record->payload.len);
     if (record->kind == EVENT_DEL) events_erase(&room->events, record->ref);
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
         room->rooms->calls->event(seat, event);
@@ -241,8 +242,12 @@ static bool waiter_is_ready(struct room *room, const struct room_waiter *waiter)
 static void waiters_end(struct room *room, int err)
 {
     struct budgets *budgets = room->rooms->budgets;
-    struct room_waiter *waiter = room->waiters, *next;
-    room->waiters = NULL;
+    struct room_waiter *waiter = NULL, *next;
+    /* Reverse the list, so that requests continue in the order in which they arrived. */
+    while ((next = room->waiters) != NULL) {
+        room->waiters = next->next;
+        LL_PREPEND(waiter, next);
+    }
     for (; waiter != NULL; waiter = next) {
         next = waiter->next;
         if (err != 0 || waiter_is_ready(room, waiter)) {
@@ -309,6 +314,7 @@ static void room_started(void *arg, const struct stream_head *head)
 static void room_signal(void *arg, struct slice payload)
 {
     struct room *room = arg;
+    if (!audience_signal(room, payload)) return;
     for (struct room_seat *seat = room->seats; seat != NULL; seat = seat->next)
         room->rooms->calls->signal(seat, payload);
 }

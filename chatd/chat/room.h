@@ -15,6 +15,7 @@
 #ifndef CHATD_CHAT_ROOM_H_
 #define CHATD_CHAT_ROOM_H_
 
+#include "chatd/chat/audience.h"
 #include "chatd/chat/events.h"
 #include "chatd/chat/reactions.h"
 #include "chatd/chat/slow_mode.h"
@@ -165,7 +166,8 @@ struct room_usage {
     size_t bytes;        /* Roughly the room's memory, without events. */
     size_t events_bytes; /* As last added to the sum in struct rooms. */
     unsigned seats_count;
-    unsigned bots_count; /* Among the members. */
+    unsigned bots_count;      /* Among the members. */
+    struct audience audience; /* audience.c writes this one. */
 };
 
 struct room {

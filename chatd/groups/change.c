@@ -267,6 +267,15 @@ static void write_roster(const struct room *room, struct db_txn *txn)
         roster_if_plain(txn);
 }
 
+/* Even a change without an event pushes an inbox row or a call's participants to every reader. */
+static uint64_t delivery_ns(const struct room *room, const struct txn *txn)
+{
+    size_t bytes = 0;
+    for (unsigned i = 0; i < txn->records_count; i++)
+        bytes += txn->records[i].payload.len;
+    return audience_cost_ns(room, bytes);
+}
+
 static int apply(struct rpc *rpc, struct change *change)
 {
     const struct change_kind *kind = change->kind;
@@ -284,7 +293,9 @@ static int apply(struct rpc *rpc, struct change *change)
         kind->write(change, room, txn);
         if (kind->effect != TARGETS_STAY) write_roster(room, txn);
         if (rpc->op->flags & OP_SPEAKS) group_if_not_archived(txn);
+        uint64_t work_ns = delivery_ns(room, &txn->txn);
         err = change_commit(change, txn);
+        if (err == 0) budget_charge(budgets_payer(&rpc->worker->budgets), work_ns);
         outcome = txn->outcome;
         task_free_since(rpc->task, mark);
         /* Retry only if the log store evaluated the transaction and rejected it. */

@@ -23,12 +23,13 @@ enum {
     WRITE_NS = 70000,
     SIGNAL_NS = 15000,
     READ_ROW_NS = 1000,
+    SKIPPED_ROW_NS = 200,
     WRITTEN_ROW_NS = 5000,
     SENT_BYTE_NS = 20,
     READ_BYTE_NS = 8,
-    /* The cost of pushing a user's write back to each of their own connections. */
-    ECHO_NS = 5000,
-    ECHO_BYTE_NS = 1,
+    /* The cost of a push to one connection. */
+    PUSH_NS = 5000,
+    PUSH_BYTE_NS = 1,
 };
 
 struct budget {
@@ -78,14 +79,20 @@ void budget_charge(struct budget *budget, uint64_t work_ns)
 
 static void refunded(struct budget *budget);
 
+uint64_t work_push_ns(uint64_t count, size_t bytes)
+{
+    return count * (PUSH_NS + bytes * PUSH_BYTE_NS);
+}
+
 static uint64_t cost_ns(const struct budget *budget, const struct client_usage *usage)
 {
     uint64_t work_ns = (uint64_t)usage->reads * READ_NS + (uint64_t)usage->writes * WRITE_NS +
                        (uint64_t)usage->signals * SIGNAL_NS + usage->read_rows * READ_ROW_NS +
                        usage->written_rows * WRITTEN_ROW_NS + usage->sent_bytes * SENT_BYTE_NS;
+    /* A write may be pushed back to each of the user's own connections. */
     if (usage->writes + usage->signals > 0)
-        work_ns += budget->listeners * (ECHO_NS + usage->sent_bytes * ECHO_BYTE_NS);
-    return work_ns + usage->read_bytes * READ_BYTE_NS;
+        work_ns += work_push_ns(budget->listeners, usage->sent_bytes);
+    return work_ns + usage->read_bytes * READ_BYTE_NS + usage->skipped_rows * SKIPPED_ROW_NS;
 }
 
 static void meter_charge(void *payer, const struct client_usage *usage)
@@ -94,12 +101,23 @@ static void meter_charge(void *payer, const struct client_usage *usage)
     if (usage->reserved_bytes < 0) refunded(payer);
 }
 
+static struct budget_deposit take_deposit(struct budget *budget, uint64_t work_ns)
+{
+    charge(budget, 0, (int64_t)work_ns);
+    return (struct budget_deposit){budget_retain(budget), work_ns};
+}
+
 struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate)
 {
     if (budget == NULL) return (struct budget_deposit){0};
-    uint64_t work_ns = cost_ns(budget, &estimate);
-    charge(budget, 0, (int64_t)work_ns);
-    return (struct budget_deposit){budget_retain(budget), work_ns};
+    return take_deposit(budget, cost_ns(budget, &estimate));
+}
+
+struct budget_deposit budget_deposit_at_most(struct budget *budget, uint64_t work_ns)
+{
+    if (budget == NULL) return (struct budget_deposit){0};
+    uint64_t max_ns = budget->worker->front->config->limits.work_ms * BURST_US / 4;
+    return take_deposit(budget, work_ns < max_ns ? work_ns : max_ns);
 }
 
 void budget_refund(struct budget_deposit deposit)

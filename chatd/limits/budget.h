@@ -30,6 +30,9 @@ enum {
     WORK_INDEX_NS = 150,      /* Per byte of a message, for adding it to every search index. */
 };
 
+/* The cost of pushing a body of this size to `count` connections. */
+uint64_t work_push_ns(uint64_t count, size_t bytes);
+
 /* Slow or scarce resources. A user has only a few slots in each at a time. */
 enum pool {
     POOL_NONE, /* No slot is needed; wait only until the budget is not overdrawn. */
@@ -96,6 +99,9 @@ struct budget_deposit {
     uint64_t work_ns;
 };
 struct budget_deposit budget_deposit(struct budget *budget, struct client_usage estimate);
+/* A deposit for work that may turn out to be much less. It takes at most a quarter of a full
+ * budget, so that it delays only a user who has several such requests in flight. */
+struct budget_deposit budget_deposit_at_most(struct budget *budget, uint64_t work_ns);
 void budget_refund(struct budget_deposit deposit);
 /* How long until the budget is no longer overdrawn. */
 uint64_t budget_delay_ms(const struct budget *budget);

@@ -355,6 +355,9 @@ static struct message *presence_message(const struct person *person, struct slic
     return message;
 }
 
+/* Pushes about one user take at most a twentieth of the worker's time. */
+enum { PRESENCE_DIVISOR = 20 };
+
 static void person_push(struct env_task *task)
 {
     struct person *person = CONTAINER_OF(task, struct person, timers.push);
@@ -365,6 +368,12 @@ static void person_push(struct env_task *task)
     if (!person->seen || !person->loaded) return;
     if (load_defers(person->worker, LAG_PRESENCE_MS)) {
         env_timer_start(person->worker->env, &person->timers.later, LOAD_LATER_MS);
+        return;
+    }
+    uint64_t now_ms = env_now_ms(person->worker->env), count = 0;
+    if (now_ms < person->timers.next_push_ms) {
+        env_timer_start(person->worker->env, &person->timers.later,
+                        person->timers.next_push_ms - now_ms);
         return;
     }
     struct message *message = presence_message(person, (struct slice){NULL, 0});
@@ -378,7 +387,9 @@ static void person_push(struct env_task *task)
             block_contains(person, watcher) ? presence_message(person, watcher) : NULL;
         (void)session_push(watch->session, own != NULL ? own : message);
         if (own != NULL) message_unref(own);
+        count++;
     }
+    person->timers.next_push_ms = now_ms + work_push_ns(count, 0) * PRESENCE_DIVISOR / 1000000;
     message_unref(message);
 }
 

@@ -59,6 +59,7 @@ struct person_timers {
     struct env_timer grace; /* See PRESENCE_GRACE_MS. */
     struct env_timer later; /* The watchers are told when there is less to do. */
     struct env_task push;   /* The watchers are told at the end of the turn. */
+    uint64_t next_push_ms;  /* Changes before this time are combined into one push. */
 };
 
 struct person_privacy {

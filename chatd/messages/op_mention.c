@@ -92,6 +92,7 @@ static void request_notifications(struct rpc *rpc, const struct slice tags[], un
                                        .payload = buf_bytes(payload),
                                        .tags = tags,
                                        .tags_count = count});
+    audience_charge(rpc_room(rpc), payload->len);
     (void)db_commit_all(&txn, NULL, 1);
 }
 

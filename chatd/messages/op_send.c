@@ -166,11 +166,6 @@ static void op_send(struct session *session, struct op *op, struct args *args)
         return;
     }
     session->worker->stats.sends++;
-    if (send->kind != EVENT_NONE && send->kind != EVENT_DEL &&
-        !silence_allows_write(session, &fault)) {
-        send->refused = SEND_SILENCED;
-        send->sender.silenced_until_ms = fault.until_ms;
-    }
     send_prepare(send, seat);
 }
 

@@ -94,6 +94,7 @@ static void queue_response(struct send *send, const struct fault *fault)
 {
     struct seat *seat = send_seat(send);
     int result = fault == NULL ? 0 : fault->kind == FAULT_UNKNOWN ? ERR_UNKNOWN : ERR_REJECTED;
+    budget_refund(send->sender.delivery.deposit);
     audit_end(send->commit.audit, result, NULL, NULL);
     const struct request_result answered = {.id = send->call.id,
                                             .chat = send_chat(send),

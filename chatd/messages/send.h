@@ -36,6 +36,14 @@ enum send_refused {
     SEND_REFUSED_END
 };
 
+/* The charge for pushing the event to the chat's readers (chatd/chat/audience.h). */
+struct send_delivery {
+    struct budget_waiter turn;
+    struct budget_deposit deposit;
+    uint64_t cost_ns; /* The charge if the connection closes before the commit. */
+    bool waited;
+};
+
 struct send_sender {
     enum role role;
     bool archived;          /* The group is archived, according to the cached state. */
@@ -44,6 +52,7 @@ struct send_sender {
     /* The server sends on the user's behalf, and a task may be waiting for the response. */
     bool internal;
     int64_t silenced_until_ms;
+    struct send_delivery delivery;
 };
 
 /* The message that a forward copies. */

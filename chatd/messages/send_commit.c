@@ -321,6 +321,14 @@ static bool retry_key(struct send *send, const struct outcome *outcome)
     return true;
 }
 
+static void charge_delivery(const struct send *send, const struct seat *seat)
+{
+    if (seat != NULL)
+        audience_charge(seat->room, send->payload.len);
+    else
+        budget_charge(budgets_payer(&send->call.worker->budgets), send->sender.delivery.cost_ns);
+}
+
 static void committed(struct client_txn *request, int err, const struct outcome *outcome,
                       uint32_t after_ms)
 {
@@ -335,6 +343,8 @@ static void committed(struct client_txn *request, int err, const struct outcome 
         send->commit.has_outcome = true;
         if (seat != NULL && send->commit.key_attempts == 0)
             sends_used(&seat->sends, outcome->last_n);
+        if (outcome->status == 0 && outcome->last != 0 && !outcome->duplicate)
+            charge_delivery(send, seat);
         answer(send);
     }
 }

@@ -27,11 +27,25 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
+/* A cheaper delivery needs no deposit, because the price of the write limits a burst of those. */
+enum { DEPOSIT_NS_MIN = 250000 };
+
 /* Fail the send after a preparatory write has failed. Never report an unknown outcome, because the
  * message itself was certainly not sent. */
 static void fail_unsent(struct send *send, int err)
 {
     send_fail(send, err == ERR_UNKNOWN ? ERR_NO_LEADER : err);
+}
+
+static bool refuse_if_silenced(struct send *send)
+{
+    struct fault fault;
+    if (send->kind == EVENT_NONE || send->kind == EVENT_DEL ||
+        silence_allows_write(send->call.session, &fault))
+        return false;
+    send->refused = SEND_SILENCED;
+    send->sender.silenced_until_ms = fault.until_ms;
+    return true;
 }
 
 static bool has_permission(const struct send *send, struct room *room)
@@ -304,6 +318,41 @@ static void find_online(struct task *task, struct send *send)
     send_commit(send);
 }
 
+static void budget_refilled(struct budget_waiter *turn)
+{
+    struct send *send = CONTAINER_OF(turn, struct send, sender.delivery.turn);
+    struct seat *seat = send_seat(send);
+    /* The user may have lost access or been silenced during the wait. */
+    if (seat == NULL || !conn_is_open(seat->session->conn))
+        send_fail(send, ERR_CANCELED);
+    else if (refuse_if_silenced(send))
+        send_commit(send);
+    else
+        room_when_loaded(seat->room, &send->room_waiter);
+}
+
+/* Take a deposit for the delivery, or return false if the send first has to wait for the budget.
+ * The wait is needed because any number of sends may have been admitted while the chat was loading.
+ * Non-members pay nothing, since a delay would reveal that the chat exists. */
+static bool reserve_delivery(struct send *send, const struct room *room)
+{
+    struct send_delivery *delivery = &send->sender.delivery;
+    struct budget *budget = budgets_payer(room->rooms->budgets);
+    uint64_t estimate_ns = audience_estimate_ns(room, send->payload.len);
+    if (estimate_ns < DEPOSIT_NS_MIN || send->sender.role == ROLE_NONE) return true;
+    if (!delivery->waited && budget_delay_ms(budget) > 0) {
+        delivery->waited = true;
+        budget_wait(budget, POOL_NONE, &delivery->turn, budget_refilled);
+        return false;
+    }
+    delivery->deposit = budget_deposit_at_most(budget, estimate_ns);
+    /* A sender who disconnects at once may never hear about the readers on other workers. */
+    delivery->cost_ns = audience_cost_ns(room, send->payload.len);
+    if (delivery->cost_ns < delivery->deposit.work_ns)
+        delivery->cost_ns = delivery->deposit.work_ns;
+    return true;
+}
+
 static void room_loaded(struct room_waiter *waiter, int err)
 {
     struct send *send = CONTAINER_OF(waiter, struct send, room_waiter);
@@ -314,6 +363,7 @@ static void room_loaded(struct room_waiter *waiter, int err)
         return;
     }
     note_sender(send, seat->room);
+    if (!reserve_delivery(send, seat->room)) return;
     if (check_limits(send, seat->room, &fault) != 0) {
         send_refuse(send, &fault, false);
         return;
@@ -375,7 +425,7 @@ void send_prepare(struct send *send, struct seat *seat)
 {
     struct record_view record = send_record(send);
     struct slice media;
-    if (send->refused != 0)
+    if (refuse_if_silenced(send))
         send_commit(send); /* A refused send creates no chat and reads nothing. */
     else if (send->original.seq != 0 || send->mentions.groups_count > 0 ||
              (send->kind == EVENT_MSG && event_beside(&record, "media", &media)))

@@ -172,8 +172,10 @@ static void typing_loaded(struct room_waiter *waiter, int err)
     bool allowed = err == 0 && seat != NULL &&
                    person_shares(seat->session->person, chat, seat->room->head.last) &&
                    permission_held(&WRITERS, seat->room, reading_user(reading), &fault);
-    if (allowed && follow_typing(seat))
+    if (allowed && follow_typing(seat)) {
         client_signal(reading->call.worker->client, chat, buf_bytes(&typing->signal));
+        audience_charge(seat->room, typing->signal.len);
+    }
     if (allowed)
         note_ok(&reading->call);
     else if (reading->call.id.given)
