@@ -15,6 +15,7 @@ const ANSWER_MS_MAX = 60000; // The work budget can hold back a flood's first an
 class Flood {
     outcomes = {}; // How often each occurred: `ok`, or the name of a refusal.
     hasOutcome = false; // Unlike `outcomes`, this leaves out what came before the repetition.
+    readers = []; // Other users' connections, which the flood must not break.
     #repeated = [];
     #loops = [];
     #stop = new AbortController();
@@ -113,6 +114,9 @@ class Flood {
         this.#stop.abort();
         this.user.close();
         await Promise.all(this.#loops);
+        const replies = await Promise.allSettled(this.readers.map((one) => one.request('me.get')));
+        this.dropped = replies.filter(({ reason }) => reason?.t === 'CLOSED').length;
+        for (const reader of this.readers) reader.close();
         this.rig.hangUp();
         if (this.error) throw this.error;
     }
@@ -151,15 +155,18 @@ export async function measure(scene, workload, ms, beforeFlood) {
     const flood = new Flood(scene, await userFor(rig, workload));
     const expected = workload.expect ?? 'ok';
     const isAnswered = () => flood.hasOutcome && flood.outcomes[expected] > 0;
-    let start, round;
+    let start, round, before, after, seconds;
     try {
         await workload.run(flood);
         await beforeFlood?.(flood);
+        before = await rig.work();
         start = performance.now();
         flood.start();
         const deadline = performance.now() + ANSWER_MS_MAX;
         do round = await bystander.round(ms, workload.extra);
         while (!round.error && !isAnswered() && performance.now() < deadline);
+        after = await rig.work();
+        seconds = (performance.now() - start) / 1000;
     } finally {
         await flood.stop();
     }
@@ -167,7 +174,10 @@ export async function measure(scene, workload, ms, beforeFlood) {
     const peaks = await Promise.all(daemons.map((name) => rig.peakMemory(name)));
     return {
         ...round,
-        seconds: (performance.now() - start) / 1000,
+        seconds,
+        usedSeconds: after.used - before.used,
+        chargedSeconds: after.charged - before.charged,
+        dropped: flood.dropped,
         outcomes: flood.outcomes,
         answered: isAnswered(),
         chatdBytes: peaks[0],

@@ -124,6 +124,18 @@ export class Rig {
         return Number(/VmHWM:\s*(\d+)/.exec(status)[1]) * 1024;
     }
 
+    /* The CPU time that all daemons have used so far, and how much was charged, in seconds. */
+    async work() {
+        let used = 0;
+        for (const name of ['chatd-1', ...this.cluster.running('logd')]) {
+            const stat = (await readFile(`/proc/${this.cluster.pid(name)}/stat`, 'utf8')).split(
+                ' ',
+            );
+            used += (Number(stat[13]) + Number(stat[14])) / 100; // utime and stime, in ticks.
+        }
+        return { used, charged: await this.cluster.metric('chatd_work_seconds_total') };
+    }
+
     hangUp() {
         this.web.hangUp();
         this.smtp.hangUp();
