@@ -1,6 +1,7 @@
 """A consumer that runs during a slow backup of three nodes is never ahead of its output after a restore."""
 import json
 import os
+import signal
 import sys
 from pathlib import Path
 
@@ -40,7 +41,7 @@ class Cut(ClusterCase):
         with Repeating(self.work, pause=0.005):
             backup = self.cluster.spawn("backup", TESTED / "parley", "backup", "kept", "--nodes", NODES, "--rate", 1,
                                         "--json")
-            meanwhile()
+            meanwhile(backup)
             output = backup.wait().ok().out
         self.assertNotIn("warning", output)
         self.cluster.fronts[1].kill()
@@ -57,15 +58,23 @@ class Cut(ClusterCase):
         return json.loads(output)["backup"]
 
     def test_a_small_backup_is_one_cut(self):
-        self.assertEqual(self.back_up_and_restore(lambda: None), 1)
+        self.assertEqual(self.back_up_and_restore(lambda backup: None), 1)
 
     def test_a_backup_that_loses_its_cut_ends_with_another_one(self):
-        def restart_a_node():
+        def restart_the_nodes(backup):
+            # Only leaders hold the cut, and any node may lead no partition. The backup is paused, so that it
+            # cannot finish first.
             until(lambda: list(Path("kept").glob("*.rows")), "the first partition is copied")
-            self.cluster.kill(3)
-            self.cluster.start(3)
+            os.kill(backup.pid, signal.SIGSTOP)
+            try:
+                for node in 1, 2, 3:
+                    self.cluster.kill(node)
+                    self.cluster.start(node)
+                watch("upgrade-check", "--nodes", NODES).ok()
+            finally:
+                os.kill(backup.pid, signal.SIGCONT)
 
-        self.assertEqual(self.back_up_and_restore(restart_a_node), 2)
+        self.assertGreater(self.back_up_and_restore(restart_the_nodes), 1)
 
 
 if __name__ == "__main__":
