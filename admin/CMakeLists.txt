@@ -13,6 +13,6 @@ target_link_libraries(parley_status PUBLIC
   parley_conditions
   parley_raft)
 
-foreach(folder cli certs users cluster data cold import backup restore chat_restore log dev doctor config ldap namespaces jobs bench docs)
+foreach(folder cli certs users cluster data cold import backup restore chat_restore log dev doctor config ldap namespaces jobs check bench docs)
   add_subdirectory(${folder})
 endforeach()

@@ -2,11 +2,11 @@
 #include "chatd/front.h"
 
 #include "chatd/bots/relay.h"
-#include "chatd/groups/repair.h"
 #include "chatd/health/job.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/notify/push.h"
 #include "chatd/operations.h"
+#include "chatd/outbox/job.h"
 #include "chatd/provision/job.h"
 #include "chatd/search/directory_backfill.h"
 #include "chatd/sweeps.h"
@@ -16,7 +16,7 @@
 enum { LOCKSTEP_CONNS_MAX = 1000 };
 
 /* The worker begins the first job even if it cannot find the cluster. */
-static const struct job *const JOBS[] = {&HEALTH_JOB,    &REPAIR_JOB, &SWEEPS_JOB,
+static const struct job *const JOBS[] = {&HEALTH_JOB,    &OUTBOX_JOB, &SWEEPS_JOB,
                                          &PUSH_JOB,      &RELAY_JOB,  &DIRECTORY_BACKFILL_JOB,
                                          &LDAP_SYNC_JOB, &TIMERS_JOB};
 

@@ -285,6 +285,14 @@ static bool leave_over(struct run *run)
     return run->load->devices_open == 1; /* The watch. */
 }
 
+static void copies_begin(struct run *run)
+{
+    char result[RIG_WHY_BYTES / 2];
+    if (run->target.own != NULL && !run->hopeless &&
+        rig_check_copies(target_rig(&run->target), result) != 0)
+        load_trouble(run->load, "parley check: %s (see tools.log)", result);
+}
+
 static void compare_begin(struct run *run)
 {
     target_stop_fronts(&run->target); /* They write a little, also when nobody is there. */
@@ -372,6 +380,7 @@ static const struct phase LAST_PHASES[] = {
     {"read again", again_begin, again_over, 300, "a chat cannot be read from another replica",
      false},
     {"leave", leave_begin, leave_over, 20, "connections did not close", true},
+    {"check copies", copies_begin, leave_over, 20, "", false},
     {"compare", compare_begin, compare_over, 30, "the replicas did not reach the same index",
      false},
 };

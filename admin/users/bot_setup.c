@@ -100,7 +100,9 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
     int rv = record_begin(cli, cli->link, setup->action, target, name, &audit);
     if (rv != 0) return rv;
     if (!has_app(options)) (options->slack ? slack_key_make : secret_key_make)(setup->secret);
+    setup->bot.provisional = true;
     int err = has_app(options) ? 0 : bot_create(task, &setup->bot);
+    bool created = !has_app(options) && err == 0;
     for (unsigned i = 0; i < groups->count && err == 0; i++)
         err = bot_join_group(task, slice_str(setup->groups[i]), setup->bot.id,
                              slice_str("operator"), &setup->joined);
@@ -111,6 +113,7 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
         err = setup->configure(cli, setup, txn);
         if (err == 0) err = db_commit(txn);
     }
+    if (created) err = bot_settle(task, &setup->bot, err);
     record_end(cli->link, audit, err);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", name, err_text(err));
 }

@@ -70,12 +70,7 @@ static int user_add(struct cli *cli)
     struct task *task = cli->link->task;
     struct reset_link link = {.kind = RESET_FIRST, .user = account.user};
     int err = account_create(task, &account);
-    if (err == 0) {
-        directory_update(task->client, KEY(USER_STREAM, account.user), task_wake, task);
-        /* Ignore errors, because the user's first login also updates the user directory. */
-        (void)task_wait(task);
-        err = reset_link_create(task, &link);
-    }
+    if (err == 0) err = reset_link_create(task, &link);
     record_end(cli->link, audit, err);
     if (err == 0) return print_link(task, page, &link);
     return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));

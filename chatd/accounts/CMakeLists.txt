@@ -23,6 +23,7 @@ target_sources(parley_chat PRIVATE
   route_join.c
   route_passkey.c
   second_factor.c
+  sign_up.c
   text.c
   totp.c
   welcome.c)

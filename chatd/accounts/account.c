@@ -5,6 +5,8 @@
 #include <stdio.h>
 
 #include "chatd/accounts/passkey.h"
+#include "chatd/accounts/welcome.h"
+#include "chatd/db/directory.h"
 #include "chatd/net/sock.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -56,9 +58,15 @@ static struct db_txn *creation_txn(struct task *task, const struct account *acco
     return txn;
 }
 
+static int commit_creation(struct db_txn *txn)
+{
+    int err = intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT});
+    return txn->outcome.status != 0 ? ERR_NOT_FOUND : err;
+}
+
 int account_create(struct task *task, const struct account *account)
 {
-    return account_commit(creation_txn(task, account, account->user));
+    return commit_creation(creation_txn(task, account, account->user));
 }
 
 struct slice account_secret(struct task *task)
@@ -151,7 +159,8 @@ int account_sign_up(struct task *task, const struct account *account, const char
     account_id(slice_str(""), producer);
     struct db_txn *txn = creation_txn(task, account, task_copy(task, slice_str(producer)));
     db_if_absent(txn, slice_str(USER_ERASED));
-    int err = account_commit(txn);
+    intent_record(txn, (struct intent){&WELCOME_INTENT, .value = account->org});
+    int err = commit_creation(txn);
     if (err != 0) return err;
 
     const struct audit_event event = {.by = account->user,

@@ -37,6 +37,7 @@ struct account {
     struct slice login, login_stream;
     struct slice password; /* The password's hash. */
     struct slice managed;  /* The id of the account's entry in the company directory. */
+    struct slice org;      /* The name that a first administrator gives the organization. */
     bool confirmed;        /* `login` is an email address that is known to be the user's. */
     bool off;              /* The account starts deactivated. */
 };
@@ -45,7 +46,8 @@ struct account {
 MUST_CHECK int account_create(struct task *task, const struct account *account);
 /* Like account_create, for a user who signs up. If calls run concurrently, only one succeeds. The
  * successful call tries to write an audit entry. The entry has no IP address, because the audit log
- * is kept after a user is erased. `how` describes the sign-up, for example "by an invitation". */
+ * is kept after a user is erased. `how` describes the sign-up, for example "by an invitation".
+ * The caller must then call welcome_user. */
 MUST_CHECK int account_sign_up(struct task *task, const struct account *account, const char *how);
 
 /* ---- helpers ---- */

@@ -92,7 +92,9 @@ int browser_log_out(struct db_txn *txn, struct browser_filter which)
     int err = read_sessions(txn, &rows);
     if (err != 0) return err;
     bool more = revoke_matching(txn, rows, &which);
-    err = txn->txn.sets_count > 0 ? account_commit(txn) : ERR_NOT_FOUND;
+    if (txn->txn.sets_count == 0) return ERR_NOT_FOUND;
+    if (which.devices != NULL) intent_record(txn, (struct intent){.kind = which.devices});
+    err = account_commit(txn);
     return err == 0 && (which.recheck || more) ? revoke_rest(txn, &which, more) : err;
 }
 
@@ -155,6 +157,7 @@ static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secr
     }
     const struct browser_filter others = {.except = hash};
     bool more = revoke_matching(txn, rows, &others);
+    intent_record(txn, (struct intent){.kind = &DEVICE_EXPIRY_INTENT});
     err = account_commit(txn);
     return err != 0 ? err : revoke_rest(txn, &others, more);
 }

@@ -58,6 +58,8 @@ struct browser_filter {
     /* Set this if the transaction changes a credential. The sessions are then read again after the
      * commit, to catch a browser that logged in with the old credential in the meantime. */
     bool recheck;
+    /* The optional intent to record for the encryption devices (chatd/live/key_logins.h). */
+    const struct intent_kind *devices;
 };
 /* Commit `txn` and end the sessions that match `which`. Returns ERR_NOT_FOUND if there is no such
  * user, a check of `txn` failed, or there was nothing to write. */

@@ -4,12 +4,10 @@
 #include <stdio.h>
 
 #include "chatd/accounts/account.h"
+#include "chatd/db/conflicts.h"
 #include "raft/program/cert.h"
 
 enum {
-    /* How many times to try redeeming an invitation. A retry is needed only if another user redeems
-     * it concurrently. */
-    ATTEMPTS_MAX = 50,
     PRUNE_MAX = 16, /* The most expired invitations that one transaction deletes. */
     ALL_BYTES = 512 * 1024,
 };
@@ -111,23 +109,28 @@ int invite_find(struct task *task, struct slice code, struct found_invite *found
     return err;
 }
 
-int invite_redeem(struct task *task, struct found_invite *found, struct slice user)
+static int try_redeem(struct task *task, struct found_invite found, struct intent sign_up,
+                      unsigned attempt)
 {
-    for (unsigned attempt = 1;; attempt++) {
-        struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
-        struct invite after = found->invite;
-        /* Number the transaction, so that resending it after a leader change does not redeem the
-         * invitation twice. */
-        txn->txn.producer = user;
-        txn->txn.n = attempt;
-        db_if_version(txn, found->key, found->version);
-        if (--after.left == 0)
-            db_drop(txn, found->key);
-        else
-            db_set(txn, found->key, invite_encode(task, &after));
-        int err = db_commit(txn);
-        if (txn->outcome.status == 0) return err;
-        err = attempt == ATTEMPTS_MAX ? ERR_BUSY : read_valid(task, found);
-        if (err != 0) return err;
-    }
+    int err = attempt > 1 ? read_valid(task, &found) : 0;
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
+    /* Number the transaction, so that resending it after a leader change does not redeem the
+     * invitation twice. */
+    txn->txn.producer = sign_up.subject;
+    txn->txn.n = attempt;
+    txn->txn.flags = TXN_ANY_CONTENT;
+    db_if_version(txn, found.key, found.version);
+    if (--found.invite.left == 0)
+        db_drop(txn, found.key);
+    else
+        db_set(txn, found.key, invite_encode(task, &found.invite));
+    intent_record(txn, sign_up);
+    return db_commit(txn);
+}
+
+int invite_redeem(struct task *task, struct found_invite *found, struct intent sign_up)
+{
+    unsigned attempt = 0;
+    return RETRY_CONFLICTS(task, try_redeem(task, *found, sign_up, ++attempt));
 }

@@ -7,7 +7,7 @@
 #ifndef CHATD_ACCOUNTS_INVITE_H_
 #define CHATD_ACCOUNTS_INVITE_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
 #include "chatd/proto/secret.h"
 
 enum {
@@ -53,7 +53,7 @@ struct found_invite {
 /* Look up the invitation for `code`. Both this function and invite_redeem return ERR_NOT_FOUND if
  * the invitation is used up, expired or unknown. */
 MUST_CHECK int invite_find(struct task *task, struct slice code, struct found_invite *found);
-/* Spend one use of the invitation on a new user. */
-MUST_CHECK int invite_redeem(struct task *task, struct found_invite *found, struct slice user);
+/* Spend one use of the invitation, and record `sign_up`, whose subject is the new user. */
+MUST_CHECK int invite_redeem(struct task *task, struct found_invite *found, struct intent sign_up);
 
 #endif /* CHATD_ACCOUNTS_INVITE_H_ */

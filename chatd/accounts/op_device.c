@@ -114,6 +114,7 @@ static int op_me_device_drop(struct rpc *rpc)
         else
             drop_one(txn, rows, device, env_wall_ms(rpc->task->env));
         err = key_logins_before(rpc->task, rpc_session(rpc), &txn->txn, &own);
+        intent_record(txn, (struct intent){.kind = &DEVICE_REMOVAL_INTENT});
         if (err == 0) err = account_commit(txn);
         if (err == 0) return key_logins_after(rpc->task, rpc->worker, rpc->user, own);
         /* ERR_NOT_FOUND means that the rows changed after they were read, so retry. */

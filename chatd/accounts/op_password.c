@@ -61,7 +61,9 @@ static int op_me_password(struct rpc *rpc)
 
     db_set(txn, slice_str(USER_PASSWORD), hash);
     login_change_put(txn, &names, stays_confirmed(&names));
-    err = browser_log_out(txn, (struct browser_filter){.except = rpc->browser, .recheck = true});
+    err = browser_log_out(
+        txn, (struct browser_filter){
+                 .except = rpc->browser, .recheck = true, .devices = &DEVICE_EXPIRY_INTENT});
     /* ERR_NOT_FOUND means that the account changed concurrently, for example in another browser
      * tab. */
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err;

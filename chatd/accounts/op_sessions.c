@@ -74,6 +74,7 @@ static int op_me_session_end(struct rpc *rpc)
     const struct txn logout = {.sets = &revoked,
                                .sets_count = !all && access_by_browser(&rpc_session(rpc)->access)};
     bool own;
+    which.devices = &DEVICE_REMOVAL_INTENT;
     int err = key_logins_before(rpc->task, rpc_session(rpc), &logout, &own);
     if (err == 0) err = browser_log_out(txn, which);
     if (err != 0 && err != ERR_NOT_FOUND) return err;

@@ -89,7 +89,8 @@ static const struct reauth REAUTH_FACTOR = {check_change,
 
 static int commit_change(struct rpc *rpc, struct caller *caller, bool log_out_others)
 {
-    const struct browser_filter others = {.except = rpc->browser, .recheck = true};
+    const struct browser_filter others = {
+        .except = rpc->browser, .recheck = true, .devices = &DEVICE_EXPIRY_INTENT};
     struct fault fault = {0};
     if (!quota_factor_change(rpc->worker, rpc->user, &fault)) return rpc_refuse(rpc, fault);
     db_if_version(caller->txn, slice_str(USER_TOTP), caller->totp_version);

@@ -1,20 +1,17 @@
 /* chatd/accounts/route_join.c -- POST /v1/invitation and /v1/join: creating an account from an
  * invitation.
  *
- * Joining takes several transactions. If the front-end dies between two of them, at most one use of
- * the invitation is lost, and the reserved login name is freed after a timeout (login.h). The new
- * user is added to the invitation's group on the inviter's behalf. If the inviter no longer has
- * that permission, only the account is created.
+ * Redeeming the invitation decides the sign-up (sign_up.h). If the front-end dies before that, the
+ * reserved login name is freed after a timeout (login.h).
  *
  * After a lost response or a double click, the client repeats the request with the same idempotency
  * key. The repeated request returns the same account, even if the first request is still
  * running. */
 #include "chatd/accounts/browser_session.h"
-#include "chatd/accounts/invite.h"
 #include "chatd/accounts/password.h"
+#include "chatd/accounts/sign_up.h"
 #include "chatd/accounts/text.h"
 #include "chatd/accounts/welcome.h"
-#include "chatd/db/directory.h"
 #include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -94,7 +91,8 @@ static int read_fields(struct rpc *rpc, struct account *account)
     *account = (struct account){.user = slice_str(id),
                                 .created_via = slice_str("invitation"),
                                 .name = text_trim_name(arg_text(rpc->args, "name")),
-                                .login = text_trim(arg_text(rpc->args, "login"))};
+                                .login = text_trim(arg_text(rpc->args, "login")),
+                                .org = text_trim_name(arg_text(rpc->args, "org"))};
     if (key.len > 0 && key.len < KEY_MIN)
         return rpc_bad_field(rpc, "key", "must have at least 16 random characters");
     if (account->name.len == 0) return rpc_bad_field(rpc, "name", "must not be blank");
@@ -110,18 +108,16 @@ static int read_fields(struct rpc *rpc, struct account *account)
                          &account->login_stream);
 }
 
-/* Check whether an earlier request with this key created the account. If so, set account->by and
- * account->chat. */
-static int find_account(struct rpc *rpc, struct account *account, bool *found)
+/* Check whether an earlier request with this key created the account. */
+static int find_account(struct rpc *rpc, const struct account *account, bool *found)
 {
-    struct item_view item;
-    int err = db_get(rpc->task, db_name(rpc->task, USER_STREAM, account->user),
+    struct item_view item = {0};
+    int err = sign_up_resume(rpc->task, account->user);
+    if (err == 0)
+        err = db_get(rpc->task, db_name(rpc->task, USER_STREAM, account->user),
                      slice_str(USER_ACCOUNT), &item);
     struct reader reader = reader_of(item.value);
     int64_t made_ms = (int64_t)read_u64(&reader);
-    (void)read_slice(&reader, ID_BYTES_MAX); /* Skip the account's source, which is "invitation". */
-    account->by = read_slice(&reader, ID_BYTES_MAX);
-    account->chat = read_slice(&reader, CHAT_BYTES_MAX);
     *found = !reader.failed;
     if (*found && env_wall_ms(rpc->task->env) - made_ms > REPEAT_MS)
         return rpc_refuse(rpc, INVITE_INVALID);
@@ -145,23 +141,19 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
         if (err != 0)
             return err == ERR_EXISTS ? rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN}) : err;
     }
-    err = invite_redeem(task, &found, account->user);
-    /* On failure, release the login, unless the request has an idempotency key. A concurrent
-     * request with the same key may have succeeded, and its account needs the login. */
-    if (err != 0 && account->login.len > 0 && !keyed)
-        login_release(task, account->login_stream, account->user);
-    if (err != 0) return err;
-
     account->by = found.invite.by;
     account->chat = found.invite.chat;
     account->rank = found.invite.rank;
-    err = account_sign_up(task, account, "by an invitation");
+    err = sign_up_begin(task, &found, account);
+    /* On failure, release the login, unless the request has an idempotency key. A concurrent
+     * request with the same key may have succeeded, and its account needs the login. */
+    if (err != 0 && err != ERR_UNKNOWN && account->login.len > 0 && !keyed)
+        login_release(task, account->login_stream, account->user);
     if (err != 0) return err;
-    /* Add the name to the user directory. Errors are ignored, because the entry is repaired later
-     * (chatd/db/directory.h). */
-    directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
-    (void)task_wait(task);
-    return 0;
+    err = sign_up_finish(task, account);
+    /* Without a key, only the outbox can have created the account already. */
+    if (err == ERR_NOT_FOUND) return keyed ? err : 0;
+    return err == 0 ? 0 : ERR_UNKNOWN;
 }
 
 /* Make `txn` fail if the user has changed their password or logged out everywhere since joining.
@@ -187,24 +179,6 @@ static int create_and_log_in(struct rpc *rpc, struct account *account, bool keye
     return browser_log_in(rpc, txn, (struct browser_login){.how = "by an invitation"});
 }
 
-/* Add the user to the invitation's group on the inviter's behalf. This is safe to repeat. */
-static bool join_group(struct rpc *rpc, const struct account *account)
-{
-    struct buf *fields = task_buf(rpc->task);
-    if (account->chat.len == 0 || account->by.len == 0 ||
-        welcome_has_left(rpc->task, account->user, account->chat))
-        return false;
-    out_object(fields);
-    out_key_string(fields, "c", account->chat);
-    out_key(fields, "users");
-    out_array(fields);
-    out_string(fields, account->user);
-    out_array_end(fields);
-    out_object_end(fields);
-    return rpc_call(rpc->task, rpc->worker, account->by, "chat.add", buf_bytes(fields)).status ==
-           200;
-}
-
 static int route_join(struct rpc *rpc)
 {
     struct account account;
@@ -216,13 +190,13 @@ static int route_join(struct rpc *rpc)
         if (err == 0) err = create_and_log_in(rpc, &account, keyed);
     }
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
-    struct slice org = text_trim_name(arg_text(rpc->args, "org"));
-    err = org.len > 0 ? welcome_set_up(rpc, account.user, org) : 0;
-    if (err != 0) return err;
-    struct slice home = welcome_join_channels(rpc, account.user);
+    struct welcome welcome = welcome_user(rpc, account.user, account.org);
+    if (welcome.setup_failed)
+        return rpc_fail(rpc, FAULT_UNKNOWN,
+                        "the account was created, but the organization was not set up: try again");
     out_key_string(rpc->reply, "user", account.user);
-    if (home.len > 0) out_key_string(rpc->reply, "channel", home);
-    if (join_group(rpc, &account)) out_key_string(rpc->reply, "c", account.chat);
+    if (welcome.channel.len > 0) out_key_string(rpc->reply, "channel", welcome.channel);
+    if (welcome.group.len > 0) out_key_string(rpc->reply, "c", welcome.group);
     return 0;
 }
 

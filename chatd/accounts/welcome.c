@@ -34,20 +34,21 @@ static int set_default_notifications(struct task *task)
     return err == ERR_REJECTED ? 0 : err;
 }
 
-static int call_as(struct rpc *rpc, struct slice user, const char *op, struct slice fields)
+/* Returns ERR_PERM if the request is refused, and ERR_BUSY if a retry may succeed. */
+static int call_as(struct task *task, struct worker *worker, struct slice user, const char *op,
+                   struct slice fields)
 {
-    if (rpc_call(rpc->task, rpc->worker, user, op, fields).status == 200) return 0;
-    return rpc_fail(rpc, FAULT_UNKNOWN,
-                    "the account was created, but the organization was not set up: try again");
+    struct reply reply = rpc_call(task, worker, user, op, fields);
+    if (reply.status == 200) return 0;
+    return reply.status >= 500 || (reply.status == 429 && reply.after_ms > 0) ? ERR_BUSY : ERR_PERM;
 }
 
-int welcome_set_up(struct rpc *rpc, struct slice user, struct slice name)
+static int set_up(struct task *task, struct worker *worker, struct slice user, struct slice name)
 {
-    struct task *task = rpc->task;
     struct org_profile org;
     struct item_view rank;
     char general[GROUP_BYTES];
-    if (client_level(task->client) < LEVEL_WORKPLACE) return 0;
+    if (name.len == 0 || client_level(task->client) < LEVEL_WORKPLACE) return 0;
     int err = org_profile_read(task, &org);
     if (err == 0) err = db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_RANK), &rank);
     if (err != 0 || org.name.len > 0 || !slice_is(rank.value, RANK_ADMIN)) return err;
@@ -60,35 +61,90 @@ int welcome_set_up(struct rpc *rpc, struct slice user, struct slice name)
         out_array(fields);
         out_string(fields, chat_group(user, slice_str(GENERAL_KEY), general));
         out_array_end(fields);
-        err = call_as(rpc, user, "chat.new", slice_str(GENERAL_FIELDS));
+        err = call_as(task, worker, user, "chat.new", slice_str(GENERAL_FIELDS));
     }
     out_object_end(fields);
     if (err == 0) err = set_default_notifications(task);
-    return err != 0 ? err : call_as(rpc, user, "org.set", buf_bytes(fields));
+    return err != 0 ? err : call_as(task, worker, user, "org.set", buf_bytes(fields));
 }
 
-bool welcome_has_left(struct task *task, struct slice user, struct slice chat)
+/* Make the user join the chat, or let `inviter` add them. Returns ERR_PERM if that is refused, or
+ * if they have left it. */
+static int enter(struct task *task, const struct intent *intent, struct slice chat,
+                 struct slice inviter)
 {
+    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
     struct item_view item;
     struct listing listing;
-    return db_get(task, db_name(task, USER_STREAM, user), db_name(task, USER_CHAT, chat), &item) !=
-               0 ||
-           (item.version != 0 && listing_decode(item.value, &listing) == 0 && !listing.member);
+    int err = db_get(task, intent->stream, KEY(USER_CHAT, chat), &item);
+    if (err != 0) return err;
+    if (listing_decode(item.value, &listing) == 0) return listing.member ? 0 : ERR_PERM;
+    struct buf *fields = task_buf(task);
+    out_object(fields);
+    out_key_string(fields, "c", chat);
+    if (inviter.len > 0) {
+        out_key(fields, "users");
+        out_array(fields);
+        out_string(fields, user);
+        out_array_end(fields);
+    }
+    out_object_end(fields);
+    return inviter.len > 0 ? call_as(task, intent->worker, inviter, "chat.add", buf_bytes(fields))
+                           : call_as(task, intent->worker, user, "chat.join", buf_bytes(fields));
 }
 
-struct slice welcome_join_channels(struct rpc *rpc, struct slice user)
+static int enter_invited_group(struct task *task, const struct intent *intent, struct slice *group)
 {
-    struct slice first = slice_str("");
-    struct org_profile org;
-    if (org_profile_read(rpc->task, &org) != 0) return first;
+    struct item_view account;
+    int err = db_get(task, intent->stream, slice_str(USER_ACCOUNT), &account);
+    struct reader r = reader_of(account.value);
+    (void)read_u64(&r); /* Skip the account's creation time and source. */
+    (void)read_slice(&r, ID_BYTES_MAX);
+    struct slice inviter = read_slice(&r, ID_BYTES_MAX), chat = read_slice(&r, CHAT_BYTES_MAX);
+    if (err != 0 || r.failed || inviter.len == 0 || chat.len == 0) return err;
+    err = enter(task, intent, chat, inviter);
+    if (err == 0) *group = chat;
+    return err == ERR_PERM ? 0 : err;
+}
+
+static int run_steps(struct task *task, const struct intent *intent, struct welcome *out)
+{
+    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
+    struct org_profile org = {0};
+    int err = set_up(task, intent->worker, user, intent->value);
+    out->setup_failed = err != 0;
+    if (err == 0 || err == ERR_PERM) err = org_profile_read(task, &org);
     for (unsigned i = 0; i < org.channels_count; i++) {
-        if (welcome_has_left(rpc->task, user, org.channels[i])) continue;
-        struct buf *fields = task_buf(rpc->task);
-        out_object(fields);
-        out_key_string(fields, "c", org.channels[i]);
-        out_object_end(fields);
-        struct reply reply = rpc_call(rpc->task, rpc->worker, user, "chat.join", buf_bytes(fields));
-        if (reply.status == 200 && first.len == 0) first = org.channels[i];
+        int result = enter(task, intent, org.channels[i], slice_str(""));
+        if (result == 0 && out->channel.len == 0) out->channel = org.channels[i];
+        if (err == 0 && result != ERR_PERM) err = result;
     }
-    return first;
+    int result = enter_invited_group(task, intent, &out->group);
+    return err != 0 ? err : result;
+}
+
+static int finish_welcome(struct task *task, const struct intent *intent)
+{
+    struct slice rows;
+    struct item_view off;
+    int err = db_get(task, intent->stream, slice_str(USER_OFF), &off);
+    if (err != 0 || off.version != 0) return err;
+    err = db_list(task, intent->stream, slice_str(USER_MANAGED), 3, &rows);
+    if (err != 0) return err;
+    /* An LDAP account may turn out to be a guest's, so wait until it has been synced. */
+    if (rows.len > 0 && find_item(rows, slice_str(USER_MANAGED_PROFILE)).version == 0)
+        return ERR_BUSY;
+    return run_steps(task, intent, &(struct welcome){0});
+}
+
+const struct intent_kind WELCOME_INTENT = {"welcome", .run = finish_welcome};
+
+struct welcome welcome_user(struct rpc *rpc, struct slice user, struct slice org)
+{
+    struct intent intent = {&WELCOME_INTENT, KEY(USER_STREAM, user), .worker = rpc->worker};
+    struct welcome welcome = {0};
+    (void)!intent_load(rpc->task, &intent); /* After a failure, the job deletes the intent. */
+    if (org.len > 0) intent.value = org;
+    if (run_steps(rpc->task, &intent, &welcome) == 0) (void)intent_complete(rpc->task, &intent);
+    return welcome;
 }

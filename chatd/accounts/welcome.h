@@ -1,32 +1,33 @@
 /* chatd/accounts/welcome.h -- setup after an account is created: the first administrator sets up
- * the organization, and every new member joins its default channels.
+ * the organization, and every new member joins its default channels and their invitation's group.
  *
- * Both steps run as ordinary requests on the new user's behalf, so all permissions and limits
- * apply.
+ * These steps run as ordinary requests of the new user or the inviter, so all permissions and
+ * limits apply. A channel that is full or no longer open is skipped.
  *
  * Thread: the task's. Tests: welcome_test. */
 #ifndef CHATD_ACCOUNTS_WELCOME_H_
 #define CHATD_ACCOUNTS_WELCOME_H_
 
 #include "chatd/db/org_profile.h"
+#include "chatd/db/outbox/intent.h"
+
+/* Its value is the `org` of welcome_user. */
+extern const struct intent_kind WELCOME_INTENT;
 
 struct rpc;
 
 /* Set *is_new if the organization has no name yet, and no user has a display name. */
 MUST_CHECK int welcome_is_new(struct task *task, const struct org_profile *org, bool *is_new);
 
-/* Name the organization, and create the default channel "general" with `user` as its owner. This
- * does nothing if the organization already has a name or the user is not an administrator, so it
- * can be repeated. */
-MUST_CHECK int welcome_set_up(struct rpc *rpc, struct slice user, struct slice name);
-
-/* Whether the user has left the chat or was removed from it. A repeated sign-up must not undo that.
- * Also returns true if that cannot be read. */
-bool welcome_has_left(struct task *task, struct slice user, struct slice chat);
-
-/* Add the user to the default channels, and return the id of the first channel joined, or an empty
- * slice. This is best effort: channels that are full or no longer open are skipped. Guests are not
- * added to any. */
-struct slice welcome_join_channels(struct rpc *rpc, struct slice user);
+/* The slices are in the task's memory, and may be empty. */
+struct welcome {
+    bool setup_failed;    /* The organization could not be set up. */
+    struct slice channel; /* The first default channel that the user joined. Guests join none. */
+    struct slice group;   /* The invitation's group, if the user joined it. */
+};
+/* Welcome a user who has signed up. If `org` is not empty, the organization has no name and the
+ * user is an administrator, name it and create the default channel "general". A repetition never
+ * adds the user to a chat that they have left. The outbox finishes any step that fails. */
+struct welcome welcome_user(struct rpc *rpc, struct slice user, struct slice org);
 
 #endif /* CHATD_ACCOUNTS_WELCOME_H_ */

@@ -94,26 +94,35 @@ static int drop_credentials(struct db_txn *txn)
 static int try_log_out(struct task *task, const struct identity_logout *request)
 {
     struct db_txn *txn = account_txn(task, request->user);
+    struct stream_head timers;
     struct slice rows;
     int err = require_target(txn, request->by);
     if (err == 0 && request->password) err = drop_credentials(txn);
     if (err == 0) err = access_rows_get(task, txn->txn.stream, &rows, NULL);
+    if (err == 0) err = db_head(task, KEY(TIMERS_STREAM, request->user), &timers);
     if (err != 0) return err;
+    struct buf *value = task_buf(task);
+    buf_varint(value, timers.version);
     sessions_revoke_all(txn, rows);
-    return db_commit(txn);
+    return intent_commit(txn, (struct intent){&LOGOUT_INTENT, .value = buf_bytes(value)});
 }
 
 /* Remove the user's encryption devices. Mark them as expired, because an expired device keeps its
  * secrets for the next login. Otherwise an administrator could destroy the only keys to a user's
- * history. Returns ERR_NOT_FOUND if the user has no keys. */
-static int try_expire_devices(struct task *task, struct slice user)
+ * history. If `late`, keep the devices of logins that began since. Returns ERR_NOT_FOUND if the
+ * user has no keys. */
+static int try_expire_devices(struct task *task, struct slice user, bool late)
 {
     struct user_keys *keys;
     int err = keys_read(task, user, &keys);
     if (err != 0) return err;
     if (keys->version == 0) return ERR_NOT_FOUND;
+    struct slice rows = {0};
+    if (late) err = access_rows_get(task, KEY(USER_STREAM, user), &rows, NULL);
+    if (err != 0) return err;
     for (struct key_device *device = NULL; keys_next(keys, &device);) {
-        if (device->dehydrated) continue;
+        if (device->dehydrated || (late && !identity_login_has_ended(&device->login, rows)))
+            continue;
         if (keys->txn == NULL) err = keys_edit(task, keys);
         if (err != 0) return err;
         keys_drop_device(keys, device, true);
@@ -121,10 +130,10 @@ static int try_expire_devices(struct task *task, struct slice user)
     return keys->txn == NULL ? 0 : keys_commit(keys);
 }
 
-static int expire_devices(struct task *task, struct slice user)
+int identity_expire_devices(struct task *task, struct slice user, bool late)
 {
     if (client_level(task->client) < LEVEL_ENCRYPTION) return 0;
-    int err = RETRY_CONFLICTS(task, try_expire_devices(task, user));
+    int err = RETRY_CONFLICTS(task, try_expire_devices(task, user, late));
     if (err == 0) return roster_fence(task, user);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
@@ -157,14 +166,23 @@ int identity_logout_details(struct task *task, struct identity_logout request, c
     return err;
 }
 
-int identity_log_out(struct task *task, struct identity_logout request)
+/* The value is the version of the user's timers before the logout. A late handler must spare what
+ * the user has done since logging in again. */
+static int finish_logout(struct task *task, const struct intent *intent)
 {
-    int err = RETRY_CONFLICTS(task, try_log_out(task, &request));
-    if (err != 0) return err;
+    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
+    struct reader r = reader_of(intent->value);
     /* Clean up any sessions that were created between the read and the commit in `try_log_out`. The
      * cutoff time already invalidates them, but their rows remain. */
-    err = browser_log_out(account_txn(task, request.user), (struct browser_filter){0});
-    if (err == 0 || err == ERR_NOT_FOUND) err = expire_devices(task, request.user);
-    if (err == 0) err = timers_hold(task, request.user);
-    return err == 0 ? 0 : ERR_UNKNOWN;
+    int err =
+        intent->late ? 0 : browser_log_out(account_txn(task, user), (struct browser_filter){0});
+    if (err == 0 || err == ERR_NOT_FOUND) err = identity_expire_devices(task, user, intent->late);
+    return err != 0 ? err : timers_hold(task, user, intent->late ? read_varint(&r) : UINT64_MAX);
+}
+
+const struct intent_kind LOGOUT_INTENT = {"logout", .run = finish_logout};
+
+int identity_log_out(struct task *task, struct identity_logout request)
+{
+    return RETRY_CONFLICTS(task, try_log_out(task, &request));
 }

@@ -8,7 +8,9 @@
 #ifndef CHATD_ADMIN_IDENTITY_H_
 #define CHATD_ADMIN_IDENTITY_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
+
+extern const struct intent_kind LOGOUT_INTENT;
 
 /* Details for the audit log. They never include the login, because the log is kept after a user is
  * erased. */
@@ -53,5 +55,8 @@ struct key_login;
  * holds the user's rows from access_rows_get. A deactivation does not count, because it can be
  * undone. */
 bool identity_login_has_ended(const struct key_login *login, struct slice rows);
+
+/* Remove the user's encryption devices. If `late`, remove only those whose login has ended. */
+MUST_CHECK int identity_expire_devices(struct task *task, struct slice user, bool late);
 
 #endif /* CHATD_ADMIN_IDENTITY_H_ */

@@ -1,8 +1,10 @@
 /* chatd/admin/retention.c -- see retention.h. */
 #include "chatd/admin/retention.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/db/partition_stream.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 4 }; /* The most attempts for a write whose outcome is unknown. */
 
@@ -52,21 +54,55 @@ int retention_default_of(struct task *task, struct slice chat, uint64_t *ms)
                      kind == CHAT_DIRECT ? RETENTION_DIRECT : RETENTION_GROUPS, ms);
 }
 
-int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days)
+static int commit_repeatable(struct db_txn *txn)
+{
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_UNKNOWN; i++)
+        err = db_commit(txn);
+    return err;
+}
+
+/* Read the fence before the source, so that the write fails if a newer policy was copied. */
+static int try_copy(struct task *task, unsigned part, int64_t kind)
+{
+    struct db_txn *txn = db_txn(task, rule_stream(task, part));
+    struct item_view fence, rule;
+    int err = db_get(task, txn->txn.stream, slice_str(RULE_FENCE), &fence);
+    db_if_version(txn, slice_str(RULE_FENCE), fence.version);
+    if (client_level(task->client) >= LEVEL_OUTBOX)
+        db_set(txn, slice_str(RULE_FENCE), slice_str(VALUE_SET));
+    for (unsigned i = 0; i < RETENTION_KINDS && err == 0; i++) {
+        if (kind != RETENTION_KINDS && kind != i) continue;
+        err = db_get(task, rule_stream(task, 0), slice_str(RULE_KEYS[i]), &rule);
+        db_set_or_drop(txn, slice_str(RULE_KEYS[i]), rule.value);
+    }
+    return err != 0 ? err : commit_repeatable(txn);
+}
+
+/* Partition 0 decides the policy. The subject is an enum retention_kind, in decimal. */
+static int finish_default(struct task *task, const struct intent *intent)
 {
     const struct task_block *mark = task_mark(task);
     int err = 0;
-    for (unsigned part = 0; part < client_partitions(task->client) && err == 0; part++) {
-        struct db_txn *txn = db_txn(task, rule_stream(task, part));
-        for (unsigned i = 0; i < RETENTION_KINDS; i++)
-            if (kind == RETENTION_KINDS || kind == i)
-                db_set_or_drop(txn, slice_str(RULE_KEYS[i]), keep_value(task, days * DAY_MS));
-        err = ERR_UNKNOWN;
-        for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_UNKNOWN; i++)
-            err = db_commit(txn);
+    for (unsigned part = 1; part < client_partitions(task->client) && err == 0; part++) {
+        err = RETRY_CONFLICTS(task, try_copy(task, part, slice_integer(intent->subject)));
         task_free_since(task, mark);
     }
     return err;
+}
+
+const struct intent_kind RETENTION_INTENT = {"retention", .run = finish_default};
+
+int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days)
+{
+    const struct intent intent = {&RETENTION_INTENT, .subject = task_format(task, "%u", kind)};
+    struct db_txn *txn = db_txn(task, rule_stream(task, 0));
+    for (unsigned i = 0; i < RETENTION_KINDS; i++)
+        if (kind == RETENTION_KINDS || kind == i)
+            db_set_or_drop(txn, slice_str(RULE_KEYS[i]), keep_value(task, days * DAY_MS));
+    intent_record(txn, intent);
+    int err = commit_repeatable(txn);
+    return err != 0 ? err : intent_finish(txn, intent);
 }
 
 struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days)

@@ -7,8 +7,10 @@
 
 #include <inttypes.h>
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
 #include "raft/part/keep.h"
+
+extern const struct intent_kind RETENTION_INTENT;
 
 enum { DAY_MS = 24 * 3600 * 1000, KEEP_DAYS_MAX = 36500 };
 

@@ -30,20 +30,20 @@ struct user_state user_state_active(struct task *task, bool active)
     return state;
 }
 
+static int finish_activation(struct task *task, const struct intent *intent)
+{
+    int err = roster_fence_account(task, slice_from(intent->stream, strlen(USER_STREAM)));
+    return err != 0 ? err : DIRECTORY_INTENT.run(task, intent);
+}
+
+const struct intent_kind ACTIVATION_INTENT = {"activation", .run = finish_activation};
+
 int user_state_commit(struct db_txn *txn, const struct user_state *state)
 {
-    struct task *task = txn->task;
     for (size_t i = 0; i < ARRAY_COUNT(state->sets); i++)
         if (state->sets[i].key.len > 0) db_put(txn, state->sets[i]);
     /* Bump the profile version, so that the user's devices reload the profile. */
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
-    int err = db_commit(txn);
-    if (err == 0 && state->fences)
-        err = roster_fence_account(task, slice_from(txn->txn.stream, strlen(USER_STREAM)));
-    if (err != 0) return err;
-    /* Update the user's status in the user directory. Errors are ignored, because the next login or
-     * change updates it again. */
-    directory_update(task->client, txn->txn.stream, task_wake, task);
-    (void)task_wait(task);
-    return 0;
+    const struct intent intent = {.kind = state->fences ? &ACTIVATION_INTENT : &DIRECTORY_INTENT};
+    return intent_commit(txn, intent);
 }

@@ -5,7 +5,9 @@
 #ifndef CHATD_ADMIN_USER_STATE_H_
 #define CHATD_ADMIN_USER_STATE_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
+
+extern const struct intent_kind ACTIVATION_INTENT;
 
 #define RANK_MEMBER "member" /* Never stored: a member has no role attribute. */
 
@@ -21,8 +23,7 @@ struct user_state {
 struct user_state user_state_role(struct task *task, const char *role);
 struct user_state user_state_active(struct task *task, bool active);
 
-/* Add `state` to `txn` and commit it. Returns the errors of db_commit. After an error, the change
- * can safely be repeated. */
+/* Add `state` to `txn` and commit it. Returns like intent_commit. */
 MUST_CHECK int user_state_commit(struct db_txn *txn, const struct user_state *state);
 
 #endif /* CHATD_ADMIN_USER_STATE_H_ */

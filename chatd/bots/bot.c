@@ -9,8 +9,10 @@
 
 #include "chatd/bots/membership.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/rank.h"
 #include "chatd/db/user_codec.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 /* Store the hash of a new secret, and set bot->token. */
 static void put_token(struct db_txn *txn, struct bot *bot, bool webhook)
@@ -40,12 +42,11 @@ static void put_owner(struct db_txn *txn, struct slice owner)
     db_set(txn, slice_str(USER_BOT), buf_bytes(value));
 }
 
-/* Update the bot's entry in the user directory. Errors are ignored, because the entry is also
- * updated when the bot logs in. */
-static void update_directory(const struct db_txn *txn)
+/* The value is the user in whose name the bot would leave its groups. */
+static struct intent setup_intent(struct task *task, const struct bot *bot)
 {
-    directory_update(txn->task->client, txn->txn.stream, task_wake, txn->task);
-    (void)task_wait(txn->task);
+    return (struct intent){&BOT_SETUP_INTENT, db_name(task, USER_STREAM, bot->id),
+                           .value = bot->owner.len > 0 ? bot->owner : slice_str("operator")};
 }
 
 int bot_create(struct task *task, struct bot *bot)
@@ -64,9 +65,8 @@ int bot_create(struct task *task, struct bot *bot)
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     put_token(txn, bot, bot->chat.len > 0);
     if (bot->mentions) db_set(txn, slice_str(USER_HOOK_MENTIONS), slice_str(VALUE_SET));
-    int err = db_commit(txn);
-    if (err == 0) update_directory(txn);
-    return err;
+    if (bot->provisional) intent_record(txn, setup_intent(task, bot));
+    return intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT});
 }
 
 /* Start a transaction that applies only to a bot that has not been removed. */
@@ -100,23 +100,64 @@ int bot_adopt(struct task *task, struct bot *bot)
     return commit_and_revoke_tokens(txn);
 }
 
-int bot_deactivate(struct task *task, struct slice id)
+/* The value is the user who removed the bot. The bot stays in its direct chats. */
+static int finish_removal(struct task *task, const struct intent *intent)
 {
-    struct db_txn *txn = active_bot_txn(task, id);
-    db_set(txn, slice_str(USER_OFF), db_time(task, env_wall_ms(task->env)));
+    struct slice id = slice_from(intent->stream, strlen(USER_STREAM));
+    bool removed = true;
+    int err = intent->late ? rank_is_deactivated(task, id, &removed) : 0;
+    if (err == 0 && removed) err = bot_leave_groups(task, id, intent->value);
+    if (err == 0) err = roster_fence_account(task, id);
+    return err != 0 ? err : DIRECTORY_INTENT.run(task, intent);
+}
+
+const struct intent_kind BOT_REMOVAL_INTENT = {"bot-removal", .run = finish_removal};
+
+/* `txn` comes from active_bot_txn. */
+static int commit_removal(struct db_txn *txn, struct slice by)
+{
+    const struct intent removal = {&BOT_REMOVAL_INTENT, .value = by};
+    db_set(txn, slice_str(USER_OFF), db_time(txn->task, env_wall_ms(txn->task->env)));
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    intent_record(txn, removal);
     int err = commit_and_revoke_tokens(txn);
-    if (err == 0) update_directory(txn);
-    return err;
+    return err != 0 ? err : intent_finish(txn, removal);
 }
 
 int bot_remove(struct task *task, struct slice id, struct slice by)
 {
-    int err = bot_deactivate(task, id);
-    /* Leave the groups even if the bot was already deactivated, because it may still be in some.
-     * The bot stays in its direct chats. */
-    if (err == 0 || err == ERR_NOT_FOUND) err = bot_leave_groups(task, id, by);
+    int err = commit_removal(active_bot_txn(task, id), by);
+    if (err != ERR_NOT_FOUND) return err;
+    /* A bot that is already deactivated may still be in some groups. */
+    err = bot_leave_groups(task, id, by);
     return err != 0 ? err : roster_fence_account(task, id);
+}
+
+/* An interrupted setup is undone instead of finished, because nobody has received its secrets. */
+static int abandon_setup(struct task *task, const struct intent *intent)
+{
+    struct db_txn *txn = active_bot_txn(task, slice_from(intent->stream, strlen(USER_STREAM)));
+    db_if_present(txn, intent_key(task, intent));
+    int err = commit_removal(txn, intent->value);
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
+const struct intent_kind BOT_SETUP_INTENT = {"bot-setup", abandon_setup, .grace_ms = 60000};
+
+int bot_settle(struct task *task, const struct bot *bot, int err)
+{
+    struct intent setup = setup_intent(task, bot);
+    if (err == 0 && client_level(task->client) >= LEVEL_OUTBOX) {
+        struct db_txn *txn = active_bot_txn(task, bot->id);
+        txn->txn.producer = bot->id;
+        txn->txn.n = 2;
+        db_drop(txn, intent_key(task, &setup));
+        err = db_commit(txn);
+        if (err == ERR_REJECTED) err = ERR_BUSY;
+    }
+    if (err != 0 && bot_remove(task, bot->id, setup.value) == 0 && intent_load(task, &setup) == 0)
+        (void)intent_complete(task, &setup);
+    return err;
 }
 
 int hooks_count(struct task *task, struct slice prefix, unsigned max, unsigned *count)

@@ -16,8 +16,10 @@
 #ifndef CHATD_BOTS_BOT_H_
 #define CHATD_BOTS_BOT_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
 #include "chatd/proto/secret.h"
+
+extern const struct intent_kind BOT_SETUP_INTENT, BOT_REMOVAL_INTENT;
 
 enum { BOT_ID_BYTES = 4 + 15 };
 
@@ -28,10 +30,11 @@ struct bot {
     struct slice chat;  /* The group of an incoming webhook. Empty for other bots. */
     struct slice token; /* The login token, or for a webhook, the last segment of its URL. */
     bool mentions;      /* Whether mentions in an incoming webhook's messages notify users. */
+    bool provisional;   /* The bot is removed again unless bot_settle keeps it. */
 };
 
-/* Create a bot from the `name`, `owner`, `chat` and `mentions` fields, and fill in `id` and
- * `token`. */
+/* Create a bot from the `name`, `owner`, `chat`, `mentions` and `provisional` fields, and fill in
+ * `id` and `token`. */
 MUST_CHECK int bot_create(struct task *task, struct bot *bot);
 /* Issue a new token for bot->id. This revokes the old token and closes the connections that use
  * it. */
@@ -39,8 +42,9 @@ MUST_CHECK int bot_renew(struct task *task, struct bot *bot);
 /* Make bot->owner the new owner of bot->id. Like bot_renew, this replaces the token, because the
  * previous owner knows it. For a webhook, bot->chat must be set, or the result is ERR_NOT_FOUND. */
 MUST_CHECK int bot_adopt(struct task *task, struct bot *bot);
-/* Permanently revoke the bot's token and URL. The bot remains a member of its groups. */
-MUST_CHECK int bot_deactivate(struct task *task, struct slice id);
+/* End the setup of a provisional bot. Keep it if `err` is 0, and otherwise remove it and return
+ * `err`. Returns ERR_BUSY if the setup took so long that the outbox has removed the bot. */
+MUST_CHECK int bot_settle(struct task *task, const struct bot *bot, int err);
 /* Deactivate the bot if it is still active, and remove it from all groups on behalf of the user
  * `by`. Returns ERR_NO_STREAM if there is no user with this id. */
 MUST_CHECK int bot_remove(struct task *task, struct slice id, struct slice by);

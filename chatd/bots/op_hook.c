@@ -2,8 +2,8 @@
  * outgoing webhook or a slash command in a group.
  *
  * The integration's bot is created first, and then added with chat.add in the user's name. That
- * applies the same rules as to any new member. If chat.add is refused, the bot is deactivated
- * again. */
+ * applies the same rules as to any new member. The bot is provisional until the last step has
+ * succeeded. */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
@@ -60,13 +60,12 @@ static int check_group(struct rpc *rpc, const struct bot *bot)
 static int install_bot(struct rpc *rpc, struct bot *bot, seq_t *joined)
 {
     int err = rpc_audit(rpc, arg_text(rpc->args, "c"), bot->name);
+    bot->provisional = true;
     if (err == 0) err = bot_create(rpc->task, bot);
     if (err != 0) return err;
     err = add_to_group(rpc, bot, joined);
-    /* If deactivation fails too, that is harmless: nobody has the bot's secret. */
-    if (err != 0) (void)!bot_deactivate(rpc->task, bot->id);
     out_key_string(rpc->reply, "u", bot->id);
-    return err;
+    return err == 0 ? 0 : bot_settle(rpc->task, bot, err);
 }
 
 static int op_hook_new(struct rpc *rpc)
@@ -79,7 +78,7 @@ static int op_hook_new(struct rpc *rpc)
     if (err == 0) err = install_bot(rpc, &bot, &(seq_t){0});
     if (err != 0) return err;
     out_key_string(rpc->reply, "path", db_name(rpc->task, HOOK_PATH, bot.token));
-    return 0;
+    return bot_settle(rpc->task, &bot, 0);
 }
 
 /* ---- outgoing webhooks and slash commands ---- */
@@ -123,13 +122,13 @@ static int store_entry(struct rpc *rpc, const struct entry *entry, const struct 
     db_set(txn, entry->key, buf_bytes(entry->value));
     int err = db_commit(txn);
     if (err == 0) err = hooks_count(rpc->task, entry->prefix, entry->max + 1, &count);
-    if (err == 0 && count <= entry->max) return 0;
+    if (err == 0 && count <= entry->max) return bot_settle(rpc->task, bot, 0);
     struct db_txn *undo = db_txn(rpc->task, slice_str(HOOKS_STREAM));
     db_if_equals(undo, entry->key, buf_bytes(entry->value));
     db_drop(undo, entry->key);
     (void)!db_commit(undo);
-    (void)!bot_remove(rpc->task, bot->id, rpc->user);
-    return err == 0 ? refuse_limit(rpc, entry) : err == ERR_REJECTED ? ERR_BUSY : err;
+    if (err == 0) err = refuse_limit(rpc, entry);
+    return bot_settle(rpc->task, bot, err == ERR_REJECTED ? ERR_BUSY : err);
 }
 
 static struct slice new_secret(struct rpc *rpc)

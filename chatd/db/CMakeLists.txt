@@ -19,6 +19,8 @@ target_sources(parley_chat PRIVATE
   lock.c
   message_ref.c
   org_profile.c
+  outbox/intent.c
+  outbox/queue.c
   photo.c
   picks.c
   preview.c

@@ -102,6 +102,7 @@ static int try_add(struct task *task, struct slice name, struct slice image, boo
     db_set(txn, key, hash);
     set_parts(txn, name, image);
     if (imported) db_set(txn, db_name(task, CUSTOM_EMOJI_IMPORTED, name), hash);
+    intent_record(txn, (struct intent){.kind = &EMOJI_INTENT});
     return db_commit(txn);
 }
 
@@ -119,6 +120,7 @@ int custom_emoji_remove(struct task *task, struct slice name)
     db_if_present(txn, key);
     db_drop(txn, key);
     set_parts(txn, name, slice_str(""));
+    intent_record(txn, (struct intent){.kind = &EMOJI_INTENT});
     int err = db_commit(txn);
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 }
@@ -141,7 +143,16 @@ static int try_publish(struct task *task)
     return db_commit(txn);
 }
 
+static int finish_emoji(struct task *task, const struct intent *intent)
+{
+    (void)intent;
+    return RETRY_CONFLICTS(task, try_publish(task));
+}
+
+const struct intent_kind EMOJI_INTENT = {"emoji", .run = finish_emoji};
+
 int custom_emoji_publish(struct task *task)
 {
-    return RETRY_CONFLICTS(task, try_publish(task));
+    return intent_resume(task,
+                         (struct intent){&EMOJI_INTENT, .stream = slice_str(CUSTOM_EMOJI_STREAM)});
 }

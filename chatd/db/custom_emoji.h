@@ -8,8 +8,11 @@
 #ifndef CHATD_DB_CUSTOM_EMOJI_H_
 #define CHATD_DB_CUSTOM_EMOJI_H_
 
+#include "chatd/db/outbox/intent.h"
 #include "chatd/db/photo.h"
 #include "log/base/level.h"
+
+extern const struct intent_kind EMOJI_INTENT;
 
 #define CUSTOM_EMOJI_FORMATS "a PNG, JPEG, GIF or WebP image of at most 45,000 bytes"
 

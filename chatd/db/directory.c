@@ -72,9 +72,11 @@ struct update {
     uint64_t version; /* The version of the title and settings. */
     char *title;      /* NULL if there is no title. */
     bool open, preview;
-    bool off;      /* The subject is a deactivated user. */
-    unsigned role; /* DIRECTORY_ADMINS, DIRECTORY_GUESTS or 0. */
-    bool first;    /* The directory is empty, so this update writes its first entry. */
+    bool off;        /* The subject is a deactivated user. */
+    unsigned role;   /* DIRECTORY_ADMINS, DIRECTORY_GUESTS or 0. */
+    bool first;      /* The directory is empty, so this update writes its first entry. */
+    uint64_t *stale; /* These two fields are the arguments of directory_verify. */
+    bool repair;
 };
 
 /* The index keys of one group or user. */
@@ -446,6 +448,21 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
 
 /* ---- reading ---- */
 
+/* Compare the contents, because most changes of a profile raise its version without affecting the
+ * entry. Only the version shows whether a bot's removal has reached the entry. */
+static void update_verify(struct update *update, const struct item_view *item)
+{
+    struct entry old = entry_decode(item->value);
+    bool stale = !slice_is(old.title, update->open ? update->title : "") ||
+                 old.lists != update_lists(update) || old.version > update->version ||
+                 (update->off && update_lists(update) == 0 && old.version < update->version);
+    *update->stale = stale ? item->version + 1 : 0;
+    if (stale && update->repair)
+        update_write(update, old, item->version);
+    else
+        update_end(update, 0);
+}
+
 static void update_compare(struct update *update, const struct item_view *item)
 {
     struct entry old = entry_decode(item->value);
@@ -471,6 +488,8 @@ static void update_handle_item(struct update *update, const struct item_view *it
             update->version = item->version;
             if (item->version != 0) {
                 update_read(update, STEP_SETTINGS);
+            } else if (update->source == &GROUPS && update->stale != NULL) {
+                update_read(update, STEP_ENTRY);
             } else if (update->source == &GROUPS) {
                 update_end(update, 0); /* The subject is not a group. */
             } else {
@@ -486,7 +505,7 @@ static void update_handle_item(struct update *update, const struct item_view *it
             update->open = update->source == &PEOPLE || chat_rules_of(settings).open;
             update->preview = update->source == &GROUPS && chat_rules_of(settings).preview;
             free(settings);
-            if (!update->open && update->version == 1)
+            if (!update->open && update->version == 1 && update->stale == NULL)
                 /* A newly created private group has no entry to add or remove. */
                 update_end(update, 0);
             else
@@ -502,7 +521,7 @@ static void update_handle_item(struct update *update, const struct item_view *it
             update_read(update, STEP_ENTRY);
             return;
         default:
-            update_compare(update, item);
+            (update->stale != NULL ? update_verify : update_compare)(update, item);
     }
 }
 
@@ -559,8 +578,8 @@ static void update_read(struct update *update, enum step step)
     client_query(update->client, &update->query);
 }
 
-void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),
-                      void *arg)
+static struct update *update_create(struct client *client, struct slice subject,
+                                    void (*done)(void *arg, int err), void *arg)
 {
     struct update *update = mem_zero(sizeof(*update));
     update->client = client;
@@ -569,5 +588,29 @@ void directory_update(struct client *client, struct slice subject, void (*done)(
     update->source = is_user(subject) ? &PEOPLE : &GROUPS;
     memcpy(update->subject, subject.data, subject.len);
     update->subject_len = (uint8_t)subject.len;
-    update_read(update, STEP_VERSION);
+    return update;
 }
+
+void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),
+                      void *arg)
+{
+    update_read(update_create(client, subject, done, arg), STEP_VERSION);
+}
+
+int directory_verify(struct task *task, struct slice subject, bool repair, uint64_t *stale)
+{
+    struct update *update = update_create(task->client, subject, task_wake, task);
+    update->stale = stale;
+    update->repair = repair;
+    update_read(update, STEP_VERSION);
+    return task_wait(task);
+}
+
+static int finish_entry(struct task *task, const struct intent *intent)
+{
+    if (task->scheduler->stopped) return ERR_CANCELED;
+    directory_update(task->client, intent->stream, task_wake, task);
+    return task_wait(task);
+}
+
+const struct intent_kind DIRECTORY_INTENT = {"directory", finish_entry, .may_lag = true};

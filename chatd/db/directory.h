@@ -1,11 +1,9 @@
 /* chatd/db/directory.h -- word indexes of open groups by title, and of users by name.
  *
  * Each index is a separate stream, derived from the group's chat or the user's profile. Code that
- * changes the source updates the directory immediately. If the process crashes in between, the
- * entry is repaired later. chatd/groups/repair.c repairs a group's entry. chatd/live/access.c
- * repairs a user's entry when the user connects from a new device or on another day. An entry
- * records the version of its source and never replaces a newer one, so updates may be late,
- * repeated or reordered, and come from any process.
+ * changes the source updates the directory through DIRECTORY_INTENT. An entry records the version
+ * of its source and never replaces a newer one, so updates may be late, repeated or reordered, and
+ * come from any process.
  *
  * Format: a subject is the stream name of a group (c/<hash>) or a user (u/<user>). A user's title
  * is their name. A subject can have these attributes:
@@ -39,14 +37,19 @@
 #define CHATD_DB_DIRECTORY_H_
 
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/outbox/intent.h"
 #include "chatd/proto/words.h"
 
-struct client;
+extern const struct intent_kind DIRECTORY_INTENT;
 
 /* Update the entry of a group or user from its stream, whose name is `subject` (copied). `done`
  * runs once, in a later loop iteration, with 0 or a transient error. */
 void directory_update(struct client *client, struct slice subject, void (*done)(void *arg, int err),
                       void *arg);
+/* Set *stale to a nonzero number if the subject's entry differs from its source, and otherwise to
+ * 0. The number changes with the entry. With `repair`, also rewrite the entry. */
+MUST_CHECK int directory_verify(struct task *task, struct slice subject, bool repair,
+                                uint64_t *stale);
 
 enum {
     DIRECTORY_SORT_BYTES = 120, /* The most bytes of a title that a key includes, for sorting. */

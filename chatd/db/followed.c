@@ -1,12 +1,13 @@
 /* chatd/db/followed.c -- see followed.h.
  *
- * Most writes store their row without reading the list. When the stream's version reaches a
+ * Most writes read only their own row. When the stream's version reaches a
  * multiple of DROP_EVERY, that write also reads the list and prunes the oldest rows. */
 #include "chatd/db/followed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/db/conflicts.h"
 #include "chatd/db/rows.h"
 
 enum { DROP_EVERY = 64 };
@@ -70,6 +71,16 @@ struct store_query followed_query(struct followed_names *names, struct slice use
                             FOLLOWED_ROWS_MAX);
 }
 
+struct store_query followed_row_query(struct followed_names *names, struct slice user,
+                                      const struct followed *thread)
+{
+    struct store_query query =
+        query_attributes(followed_stream(names->stream, user),
+                         followed_key(names->prefix, thread->chat, thread->thread), 1);
+    query.limit_bytes = 2 * KEY_BYTES_MAX; /* The limit counts against the sender's budget. */
+    return query;
+}
+
 void followed_read(struct client *client, struct client_query *query, struct slice user,
                    struct slice chat, void (*done)(struct client_query *query, int err))
 {
@@ -84,8 +95,12 @@ struct write_request {
     struct client *client;
     struct client_txn txn;
     struct client_query query;
-    void (*done)(void *arg, int err);
-    void *arg;
+    struct task *task;
+    struct followed_names names;
+    struct store_query row; /* Reads the row to change. */
+    struct buf value;       /* Empty to drop the row. */
+    seq_t seq;
+    unsigned attempts_count;
     uint8_t user_len;
     char user[ID_BYTES_MAX];
 };
@@ -97,7 +112,8 @@ static struct slice writing_user(const struct write_request *writing)
 
 static void writing_end(struct write_request *writing, int err)
 {
-    if (writing->done != NULL) writing->done(writing->arg, err);
+    task_wake(writing->task, err);
+    buf_free(&writing->value);
     buf_free(&writing->query.query.rows);
     free(writing);
 }
@@ -144,43 +160,74 @@ static void prune_oldest(struct client_query *query, int err)
     client_txn(writing->client, &writing->txn);
 }
 
+static void read_row(struct write_request *writing);
+
 static void written(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
     struct write_request *writing = CONTAINER_OF(txn, struct write_request, txn);
     (void)after_ms;
-    if (err != 0 || outcome->status != 0 || outcome->version % DROP_EVERY != 0)
+    if (err == 0 && outcome->status == ERR_REJECTED)
+        read_row(writing);
+    else if (err != 0 || outcome->status != 0 || outcome->version % DROP_EVERY != 0)
         writing_end(writing, err);
     else
         followed_read(writing->client, &writing->query, writing_user(writing),
                       (struct slice){NULL, 0}, prune_oldest);
 }
 
-void followed_write(struct client *client, struct slice user, const struct followed *thread,
-                    enum followed_change change, void (*done)(void *arg, int err), void *arg)
+static void write_if_newer(struct client_query *query, int err)
 {
-    bool drop = change == FOLLOWED_DROP;
-    struct write_request *writing = mem_zero(sizeof(*writing));
-    struct buf value = {0};
-    char stream[FOLLOWED_STREAM_BYTES], key[FOLLOWED_KEY_BYTES];
-    writing->client = client;
-    writing->done = done;
-    writing->arg = arg;
-    writing->user_len = (uint8_t)user.len;
-    memcpy(writing->user, user.data, user.len);
-    buf_varint(&value, (uint64_t)thread->time_ms);
-    buf_varint(&value, thread->seq);
-    buf_slice(&value, thread->by);
-    struct txn_set set = {.key = followed_key(key, thread->chat, thread->thread),
-                          .value = drop ? (struct slice){NULL, 0} : buf_bytes(&value),
-                          .flags = drop ? TXN_SET_DROP : 0};
-    struct txn_check absent = {.kind = TXN_IF_ABSENT, .key = set.key};
-    struct txn txn = {.stream = followed_stream(stream, user),
-                      .checks = &absent,
-                      .checks_count = change == FOLLOWED_ADD,
+    struct write_request *writing = CONTAINER_OF(query, struct write_request, query);
+    struct slice key = writing->row.prefix;
+    struct item_view item = find_item(buf_bytes(&query->query.rows), key);
+    struct followed stored = {0};
+    bool present = followed_decode(&item, &stored) == 0, drop = writing->value.len == 0;
+    bool needed = drop ? present && stored.seq <= writing->seq : stored.seq < writing->seq;
+    buf_free(&query->query.rows);
+    if (err == ERR_NO_STREAM) err = 0;
+    if (err != 0 || !needed) {
+        writing_end(writing, err);
+        return;
+    }
+    const struct txn_check unchanged = {TXN_IF_VERSION, key, .number = item.version};
+    const struct txn_set set = {key, buf_bytes(&writing->value), drop ? TXN_SET_DROP : 0};
+    struct txn txn = {.stream = writing->row.stream,
+                      .checks = &unchanged,
+                      .checks_count = 1,
                       .sets = &set,
                       .sets_count = 1};
-    writing->txn = (struct client_txn){.txn = &txn, .done = written};
-    client_txn(client, &writing->txn);
-    buf_free(&value);
+    writing->txn = (struct client_txn){
+        .txn = &txn, .deadline_ms = writing->task->deadline_ms, .done = written};
+    client_txn(writing->client, &writing->txn);
+}
+
+static void read_row(struct write_request *writing)
+{
+    bool stopped = writing->task->scheduler->stopped;
+    if (stopped || ++writing->attempts_count > CONFLICT_ATTEMPTS_MAX) {
+        writing_end(writing, stopped ? ERR_CANCELED : ERR_BUSY);
+        return;
+    }
+    writing->query = (struct client_query){
+        .query = writing->row, .deadline_ms = writing->task->deadline_ms, .done = write_if_newer};
+    client_query(writing->client, &writing->query);
+}
+
+void followed_write(struct task *task, struct slice user, const struct followed *thread,
+                    enum followed_change change)
+{
+    struct write_request *writing = mem_zero(sizeof(*writing));
+    writing->client = task->client;
+    writing->task = task;
+    writing->user_len = (uint8_t)user.len;
+    memcpy(writing->user, user.data, user.len);
+    writing->row = followed_row_query(&writing->names, user, thread);
+    writing->seq = thread->seq;
+    if (change == FOLLOWED_PUT) {
+        buf_varint(&writing->value, (uint64_t)thread->time_ms);
+        buf_varint(&writing->value, thread->seq);
+        buf_slice(&writing->value, thread->by);
+    }
+    read_row(writing);
 }

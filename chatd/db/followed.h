@@ -11,7 +11,7 @@
 #define CHATD_DB_FOLLOWED_H_
 
 #include "chatd/db/chat_codec.h"
-#include "raft/client/client.h"
+#include "chatd/db/db.h"
 
 enum {
     FOLLOWED_MAX = 200,
@@ -45,19 +45,18 @@ struct followed_names {
 };
 struct store_query followed_query(struct followed_names *names, struct slice user,
                                   struct slice chat);
+/* Build a query for one thread's row. Its prefix is the row's key. */
+struct store_query followed_row_query(struct followed_names *names, struct slice user,
+                                      const struct followed *thread);
 /* Send the query that followed_query builds. The `done` callback must free query.rows. */
 void followed_read(struct client *client, struct client_query *query, struct slice user,
                    struct slice chat, void (*done)(struct client_query *query, int err));
 
-enum followed_change {
-    FOLLOWED_PUT,
-    /* Add the row only if it is absent, because an existing row may record an unread reply. */
-    FOLLOWED_ADD,
-    FOLLOWED_DROP,
-};
-/* Change the thread's row in the user's list. The arguments are copied. `done` may be NULL;
- * otherwise it runs once, in a later loop iteration. */
-void followed_write(struct client *client, struct slice user, const struct followed *thread,
-                    enum followed_change change, void (*done)(void *arg, int err), void *arg);
+/* Change the thread's row in the user's list, unless it already has a later reply than thread->seq.
+ * Writes may therefore be late, repeated or reordered. The arguments are copied. This function does
+ * not wait, but wakes the task once. */
+enum followed_change { FOLLOWED_PUT, FOLLOWED_DROP };
+void followed_write(struct task *task, struct slice user, const struct followed *thread,
+                    enum followed_change change);
 
 #endif /* CHATD_DB_FOLLOWED_H_ */

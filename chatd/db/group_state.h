@@ -6,7 +6,7 @@
  *
  * The first step of a deletion archives the group and sets CHAT_DELETED. From then on, nobody can
  * write in the group or join it. That step also appends an event. If the caller dies, the repair
- * job sees the event and finishes the deletion (chatd/groups/repair.h). The garbage collector
+ * job sees the event and finishes the deletion (chatd/outbox/job.h). The garbage collector
  * removes the files, as it does when messages expire. All of this needs LEVEL_WORKPLACE.
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: channels_test. */
 #ifndef CHATD_DB_GROUP_STATE_H_

@@ -3,7 +3,7 @@
  * A chat and its members' lists are different streams, so this follows the chat's own transaction.
  * What is written says as of which event of the chat it is true (struct listing), and never takes
  * the place of a later one: it may be done twice, late, in any order, by whomever. Who changed the
- * chat does it at once; chatd/groups/repair.c does it for who died in between.
+ * chat does it at once; chatd/outbox/job.c does it for who died in between.
  * Thread: the worker's. Errors: the first one met; other partitions are tried all the same. */
 #ifndef CHATD_DB_LISTS_H_
 #define CHATD_DB_LISTS_H_

@@ -38,8 +38,9 @@ struct slice photo_stream(struct task *task, struct slice owner)
     return db_name(task, PHOTO_STREAM, slice_str(hash));
 }
 
-static int write_image(struct task *task, struct slice stream, struct slice image)
+static int write_image(struct task *task, struct intent *intent, struct slice image)
 {
+    struct slice stream = intent->stream;
     struct db_txn *txn = db_txn(task, stream);
     const char *hash = (const char *)stream.data + strlen(PHOTO_STREAM);
     char secret[SECRET_BYTES + 1];
@@ -51,7 +52,9 @@ static int write_image(struct task *task, struct slice stream, struct slice imag
         db_set_or_drop(txn, task_format(task, PHOTO_PART "%u", i), (struct slice){image.data, len});
         if (len > 0) image = slice_from(image, len);
     }
+    intent_record(txn, *intent);
     int err = db_commit(txn);
+    intent->version = intent_version(txn);
     /* ERR_NO_STREAM means that there was no photo to remove. */
     return err == ERR_NO_STREAM ? 0 : err;
 }
@@ -76,12 +79,25 @@ static int update_profile(struct task *task, struct slice owner, struct slice *p
     return err;
 }
 
+static int finish_photo(struct task *task, const struct intent *intent)
+{
+    struct slice path;
+    uint64_t version;
+    return RETRY_CONFLICTS(task, update_profile(task, intent->subject, &path, &version));
+}
+
+const struct intent_kind PHOTO_INTENT = {"photo", .run = finish_photo};
+
 int photo_store(struct task *task, struct slice owner, struct slice image, struct slice *path,
                 uint64_t *version)
 {
     CHECK(image.len <= PHOTO_BYTES_MAX);
-    int err = write_image(task, photo_stream(task, owner), image);
-    return err != 0 ? err : RETRY_CONFLICTS(task, update_profile(task, owner, path, version));
+    struct intent intent = {&PHOTO_INTENT, photo_stream(task, owner), .subject = owner};
+    int err = write_image(task, &intent, image);
+    if (err != 0) return err;
+    if (RETRY_CONFLICTS(task, update_profile(task, owner, path, version)) != 0) return ERR_UNKNOWN;
+    (void)intent_complete(task, &intent);
+    return 0;
 }
 
 int photo_read(struct task *task, struct slice path, struct slice *image)

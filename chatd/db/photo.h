@@ -8,7 +8,10 @@
 #ifndef CHATD_DB_PHOTO_H_
 #define CHATD_DB_PHOTO_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
+
+/* Its subject is the owner's stream. */
+extern const struct intent_kind PHOTO_INTENT;
 
 #define PHOTO_ROUTE "/v1/photo/"
 #define PHOTO_FORMATS "a PNG, JPEG or WebP image of at most 45,000 bytes"

@@ -59,6 +59,15 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 /* A placeholder value. Use it when only an attribute's presence or version matters. */
 #define VALUE_SET "1"
 
+/* ---- The outbox (chatd/db/outbox/, LEVEL_OUTBOX) ---- */
+
+/* todo/<kind>/<subject> is a pending intent, in the stream in which the change was decided. */
+#define INTENT_KEY "todo/"
+/* The kind of the record that announces an intent to the outbox job. Its payload is the key. */
+enum { INTENT_RECORDED = 100 };
+/* The retry queue. A key is <stream> <intent's key>, and its value is a struct outbox_entry. */
+#define OUTBOX_STREAM "sys/outbox"
+
 /* ---- Chats ----
  * A chat's id is the name of its stream (chatd/proto/ids.h), and each event is one record. See
  * chatd/db/chat_codec.h for the encodings. */
@@ -316,7 +325,7 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 
 /* The record kinds of a user's stream. The payload is the id of the blocked or unblocked user. Any
  * front-end can use the record to finish updating the two users' direct chat
- * (chatd/groups/repair.c). */
+ * (chatd/outbox/job.c). */
 enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
 /* ---- The threads that a user follows (chatd/db/followed.h) ----
@@ -703,6 +712,8 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* Each partition has one stream keep/<suffix>, which holds the default retention policy of chats
  * (KEEP_RULE). */
 #define RULE_STREAMS "keep/"
+/* Rewritten whenever the policy is copied from partition 0, so that a stale copy conflicts. */
+#define RULE_FENCE "fence"
 
 /* ---- Feeds: durable readers of a partition's commits (raft/client/client_feed.c) ---- */
 
@@ -712,7 +723,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
 #define FEED_STREAM "sys/feed/" /* sys/feed/<feed>/<partition>, written by the log client. */
 #define FEED_CURSOR "cursor"    /* How far the feed has been processed. */
-#define LISTS_FEED "lists"      /* Repairs chat lists, directories and blocks. */
+#define LISTS_FEED "lists"      /* Drives the outbox (chatd/outbox/job.h). */
 #define PUSH_FEED "push"        /* Sends notifications. */
 
 /* Lists the repairs that LISTS_FEED has postponed because they need cold history. Each entry covers

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
@@ -167,7 +168,18 @@ int timers_wake(struct task *task, struct slice user)
     return db_commit(txn);
 }
 
-static int try_hold(struct task *task, struct slice user)
+/* The stream is the user's own, or that of their timers. */
+static int finish_timers(struct task *task, const struct intent *intent)
+{
+    struct slice user = intent->stream;
+    (void)slice_split(&user, '/');
+    if (slice_starts(intent->stream, TIMERS_STREAM)) timers_announce(task, user);
+    return timers_wake(task, user);
+}
+
+const struct intent_kind TIMERS_INTENT = {"timers", .run = finish_timers};
+
+static int try_hold(struct task *task, struct slice user, uint64_t version_max)
 {
     struct timers *timers;
     bool held = false;
@@ -176,6 +188,7 @@ static int try_hold(struct task *task, struct slice user)
         struct timer *timer = &timers->slots[slot];
         if (timer->chat.len == 0) continue;
         held = true;
+        if (timer->version > version_max) continue;
         bool pending = timer->state == TIMER_WAITING || timer->state == TIMER_FIRING;
         if (pending) {
             timer->error = slice_str(timer->state == TIMER_WAITING ? "LOGOUT" : "UNKNOWN");
@@ -189,14 +202,7 @@ static int try_hold(struct task *task, struct slice user)
     return err == 0 && held ? timers_wake(task, user) : err;
 }
 
-int timers_hold(struct task *task, struct slice user)
+int timers_hold(struct task *task, struct slice user, uint64_t version_max)
 {
-    int err = ERR_REJECTED;
-    const struct task_block *mark = task_mark(task);
-    /* Allow one attempt per timer, because each timer may fire and cause a conflict. */
-    for (unsigned i = 0; i < TIMERS_MAX && err == ERR_REJECTED; i++) {
-        err = try_hold(task, user);
-        task_free_since(task, mark);
-    }
-    return err;
+    return RETRY_CONFLICTS(task, try_hold(task, user, version_max));
 }

@@ -10,13 +10,15 @@
  * The index has one entry for each user with timers: the time at which chatd/timers/job.c must next
  * check that user's timers. When the user changes a timer, the front-end appends a record to the
  * user's timer stream, and then makes the index entry due immediately. If the front-end dies in
- * between, chatd/groups/repair.c sees the record and updates the entry.
+ * between, chatd/outbox/job.c sees the record and updates the entry.
  * Thread: the task's. Errors: those of db.h. Format: log/FORMAT.md. */
 #ifndef CHATD_DB_TIMERS_H_
 #define CHATD_DB_TIMERS_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
 #include "log/base/level.h"
+
+extern const struct intent_kind TIMERS_INTENT;
 
 enum {
     LEVEL_TIMERS = LEVEL_FANOUTS,
@@ -81,8 +83,8 @@ struct slice timer_shard_stream(unsigned shard, char out[SCHEMA_NAME_BYTES]);
 MUST_CHECK int timers_wake(struct task *task, struct slice user);
 /* Mark all of the user's scheduled messages as refused, so the user decides whether to send them.
  * Also remove each message's custom failure notice (`text`), because an intruder may have written
- * it. */
-MUST_CHECK int timers_hold(struct task *task, struct slice user);
+ * it. Messages that were changed after `version_max` are skipped. */
+MUST_CHECK int timers_hold(struct task *task, struct slice user, uint64_t version_max);
 
 /* Whether REMINDER_BOT posted this event for the user. Such an event counts as the user's own
  * data. */

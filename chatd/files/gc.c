@@ -2,8 +2,10 @@
 #include "chatd/files/gc.h"
 
 #include "chatd/db/hold.h"
+#include "chatd/files/quota.h"
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
+#include "log/base/bytes.h"
 
 /* How often to recheck an attached file: daily in chats that have been trimmed, and weekly in other
  * chats. Polling is needed because no event reports that retention has removed a message. */
@@ -85,3 +87,17 @@ int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot
     }
     return err;
 }
+
+static int count_or_remove(struct task *task, const struct intent *intent)
+{
+    struct reader quota = reader_of(intent->value);
+    struct file file;
+    int err = file_read(task, slice_from(intent->stream, strlen(FILE_STREAM)), &file);
+    if (err == 0) err = quota_take(task, &file, read_varint(&quota));
+    /* A retry of the request may have found the file, and sent it already. */
+    if (err == ERR_TOO_BIG && file.use_version != 0) return quota_take(task, &file, UINT64_MAX);
+    if (err == ERR_TOO_BIG) err = file_remove_as_read(task, &file);
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
+const struct intent_kind QUOTA_INTENT = {"quota", .run = count_or_remove};

@@ -9,6 +9,7 @@
 #ifndef CHATD_FILES_GC_H_
 #define CHATD_FILES_GC_H_
 
+#include "chatd/db/outbox/intent.h"
 #include "chatd/files/file.h"
 
 /* How long a message that attaches a file may take to commit. Up to 32 sends can queue behind each
@@ -21,5 +22,9 @@ MUST_CHECK int gc_check_file(struct task *task, int64_t now_ms, struct slice id,
 /* Garbage-collect the files of a deleted message. The caller should retry after an error. If
  * `hot_only` is set and the message is in cold history, this returns ERR_COLD without waiting. */
 MUST_CHECK int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot_only);
+
+/* Counts a new file toward its uploader's quota, or removes it if it does not fit. The value is the
+ * quota in bytes, as a varint. */
+extern const struct intent_kind QUOTA_INTENT;
 
 #endif /* CHATD_FILES_GC_H_ */

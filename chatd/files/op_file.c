@@ -11,6 +11,7 @@
 
 #include "chatd/db/preview.h"
 #include "chatd/db/roster.h"
+#include "chatd/files/gc.h"
 #include "chatd/files/quota.h"
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
@@ -131,13 +132,19 @@ static int create_file(struct rpc *rpc, const struct file *file)
     txn = file_create_txn(task, file);
     /* An empty file needs no upload, so mark it complete now. */
     if (file->size == 0) db_set(txn, slice_str(FILE_DONE), (struct slice){file->sha, SHA_BYTES});
+    struct buf *quota = task_buf(task);
+    buf_varint(quota, rpc->worker->front->config->files.quota);
+    struct intent intent = {&QUOTA_INTENT, txn->txn.stream, .value = buf_bytes(quota)};
+    intent_record(txn, intent);
     err = db_commit(txn);
     if (err != 0) return err == ERR_REJECTED ? err : refuse_until(rpc, err, txn->after_ms);
 
     err = quota_take(task, file, rpc->worker->front->config->files.quota);
+    intent.version = intent_version(txn);
+    if (err == 0) (void)intent_complete(task, &intent);
     if (err == 0 || err == ERR_CANCELED) return err;
     /* Remove a file that was not charged to the quota. Otherwise a retry would find it by its hash
-     * and bypass the quota. If the removal fails, the file expires. */
+     * and bypass the quota. If the removal fails, the outbox counts or removes it. */
     struct file created = {.id = file->id, .about_version = txn->outcome.version};
     (void)!file_remove_as_read(task, &created);
     if (err != ERR_TOO_BIG) return err;

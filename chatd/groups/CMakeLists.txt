@@ -10,5 +10,4 @@ target_sources(parley_chat PRIVATE
   op_join.c
   op_members.c
   op_owner.c
-  repair.c
   unique_title.c)

@@ -414,6 +414,10 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
     [CONDITION_BOT_SUSPENDED] = {"bot_suspended", "ParleyNeedsAttention",
                                  "A bot or webhook is suspended", CONDITION_PROMPT,
                                  .of_cluster = check_bot_suspended},
+    [CONDITION_OUTBOX_STUCK] = {"outbox_stuck", "ParleyNeedsAttention",
+                                "A change cannot be finished", .of_cluster = check_outbox,
+                                .advice = "Front-ends keep trying, and log the reason under "
+                                          "`outbox`. Run `parley check` to see what is affected"},
     [CONDITION_FILES_BUCKET] = {"files_bucket_failing", "ParleyBucketFails",
                                 "The bucket for files is failing", .of_cluster = check_files_bucket,
                                 .advice = "Run `parley doctor s3` on its machine"},

@@ -54,7 +54,8 @@ bool health_is_complete(const struct health_facts *facts)
 {
     return facts->reports != NULL && facts->front_ends != NULL && facts->search != NULL &&
            facts->index_keys != NULL && facts->namespaces != NULL && facts->jobs != NULL &&
-           facts->known_front_ends != NULL && facts->buckets != NULL && facts->indexes != NULL;
+           facts->known_front_ends != NULL && facts->buckets != NULL && facts->indexes != NULL &&
+           facts->outbox != NULL;
 }
 
 int64_t health_clock_ms(const struct health_facts *facts)

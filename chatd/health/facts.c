@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/outbox/queue.h"
 #include "chatd/health/namespaces.h"
 #include "chatd/health/records.h"
-#include "chatd/proto/json.h"
 #include "log/base/pack.h"
 #include "raft/client/choice.h"
 #include "raft/client/restored.h"
@@ -78,6 +78,25 @@ static json_t *read_own(struct task *task, const char *kind)
     return all;
 }
 
+static json_t *read_outbox(struct task *task)
+{
+    enum { ENTRIES_MAX = 4 * OUTBOX_PAGE };
+    json_t *oldest = db_json(task, json_object());
+    struct db_scan *scan = outbox_scan(task);
+    struct outbox_entry entry;
+    struct item_view item;
+    int64_t since_ms = INT64_MAX;
+    for (unsigned i = 0; i < ENTRIES_MAX && db_next_item(scan, &item); i++) {
+        /* An entry without a failed attempt is old only because of a downtime or a restore. */
+        if (!outbox_decode(&item, &entry) || entry.attempts < 2 || entry.since_ms >= since_ms)
+            continue;
+        since_ms = entry.since_ms;
+        json_object_set_new(oldest, "change", json_stringn(entry.key.data, entry.key.len));
+        json_object_set_new(oldest, "since_ms", json_integer(since_ms));
+    }
+    return scan->err == 0 ? oldest : NULL;
+}
+
 void health_read_stored(struct task *task, struct health_facts *facts)
 {
     struct slice rows, kind;
@@ -101,6 +120,7 @@ void health_read_stored(struct task *task, struct health_facts *facts)
     facts->indexes = records_read(task, SEARCH_STREAM, SEARCH_INDEXES);
     facts->index_keys = db_sessions(task, slice_str(INDEX_STREAM));
     facts->search = db_sessions(task, slice_str(SEARCH_STREAM));
+    facts->outbox = read_outbox(task);
     facts->namespaces = health_namespaces(task);
 }
 

@@ -45,6 +45,9 @@ struct health_facts {
     /* An array with the search status that front-ends publish in SEARCH_STREAM, or NULL on
      * error. */
     const json_t *search;
+    /* The oldest failing entry of the retry queue, as {change, since_ms}. The object is empty if
+     * there is none, and NULL on error. */
+    json_t *outbox;
     json_t *namespaces;  /* See namespaces.h. NULL on error. */
     json_t *reports;     /* An object keyed by report kind, or NULL on error. */
     int64_t verified_ms; /* The time of the newest verified backup, or 0 if none. */

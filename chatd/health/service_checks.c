@@ -215,6 +215,16 @@ void check_search_failing(const struct health_facts *facts, struct buf *lines)
     }
 }
 
+void check_outbox(const struct health_facts *facts, struct buf *lines)
+{
+    enum { STUCK_MS = 10 * 60 * 1000 };
+    int64_t since_ms = health_number(facts->outbox, "since_ms");
+    if (since_ms != 0 && facts->now_ms - since_ms >= STUCK_MS)
+        buf_printf(lines, "a change has been unfinished for %s (%s)\n",
+                   DURATION_TEXT(facts->now_ms - since_ms),
+                   json_member_text(facts->outbox, "change"));
+}
+
 static bool index_is_used(const struct health_facts *facts, const char *index)
 {
     for (size_t i = 0; i < json_array_size(facts->search); i++)

@@ -56,7 +56,8 @@ static int try_reset(struct task *task, void *user)
 {
     struct backup backup;
     int err = backup_open(task, *(const struct slice *)user, &backup);
-    return err != 0 || !backup.stale ? err : backup_commit(&backup);
+    if (err != 0 || !backup.stale || backup.keys->identity.id.len == 0) return err;
+    return backup_commit(&backup);
 }
 
 int key_backup_reset(struct task *task, struct slice user)

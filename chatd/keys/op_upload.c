@@ -123,8 +123,9 @@ static int end_login(struct device_use *use)
         return 0;
 
     if (device->login.kind == CREDENTIAL_BROWSER) {
-        err = browser_log_out(db_txn(rpc->task, rpc->user_stream),
-                              (struct browser_filter){.only = device->login.mark});
+        err = browser_log_out(
+            db_txn(rpc->task, rpc->user_stream),
+            (struct browser_filter){.only = device->login.mark, .devices = &DEVICE_REMOVAL_INTENT});
         return err == ERR_NOT_FOUND ? 0 : err;
     }
     struct buf *fields = task_buf(rpc->task);

@@ -77,6 +77,20 @@ struct sides {
     } of[SIDES];
 };
 
+int block_read_mirror(struct task *task, struct slice by, struct slice user, bool *blocked,
+                      seq_t *seq)
+{
+    char name[CHAT_BYTES_MAX];
+    struct item_view item;
+    int err = db_get(task, chat_direct(by, user, name), slice_str(CHAT_BLOCKS), &item);
+    struct reader value = reader_of(item.value);
+    for (int side = slice_compare(by, user) < 0; side >= 0; side--) {
+        *seq = read_u64(&value);
+        *blocked = read_u8(&value) != 0;
+    }
+    return err;
+}
+
 /* Write CHAT_BLOCKS if it is still at `version`. If the chat does not exist, create it. The new
  * chat stays out of both users' chat lists until they may write in it (chatd/live/direct.c). */
 static int sides_commit(struct task *task, struct slice chat, bool exists, uint64_t version,

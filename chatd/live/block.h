@@ -8,7 +8,7 @@
  *
  * An update of CHAT_BLOCKS is ignored if the stored seq is higher. Updates may therefore be late,
  * repeated or reordered. A request that changes a block list also updates the chat. If the
- * front-end crashes in between, chatd/groups/repair.c updates the chat later.
+ * front-end crashes in between, chatd/outbox/job.c updates the chat later.
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_BLOCK_H_
 #define CHATD_LIVE_BLOCK_H_
@@ -43,6 +43,9 @@ void blocks_drop_stale(struct person *person);
  * the block list record with that change. Returns ERR_BUSY if too many attempts fail. */
 MUST_CHECK int block_apply(struct task *task, struct slice by, struct slice user, bool blocked,
                            seq_t seq);
+/* Read what block_apply has last recorded. */
+MUST_CHECK int block_read_mirror(struct task *task, struct slice by, struct slice user,
+                                 bool *blocked, seq_t *seq);
 /* Check whether `by` may add each user to groups. Users who have blocked `by`, and erased users,
  * cannot be added. */
 enum addable { ADD_ALLOWED, ADD_BLOCKED, ADD_ERASED };

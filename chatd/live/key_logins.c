@@ -68,14 +68,26 @@ static int run_sweep(struct task *task, struct sweep sweep)
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
+static int finish_sweep(struct task *task, const struct intent *intent)
+{
+    return run_sweep(task, (struct sweep){.worker = intent->worker,
+                                          .user = slice_from(intent->stream, strlen(USER_STREAM)),
+                                          .expired = intent->kind == &DEVICE_EXPIRY_INTENT});
+}
+
+const struct intent_kind DEVICE_REMOVAL_INTENT = {"device-removal", .run = finish_sweep};
+const struct intent_kind DEVICE_EXPIRY_INTENT = {"device-expiry", .run = finish_sweep};
+
 int key_logins_sweep(struct task *task, struct worker *worker, struct slice user)
 {
-    return run_sweep(task, (struct sweep){.worker = worker, .user = user});
+    return intent_resume(
+        task, (struct intent){&DEVICE_REMOVAL_INTENT, KEY(USER_STREAM, user), .worker = worker});
 }
 
 int key_logins_expire(struct task *task, struct worker *worker, struct slice user)
 {
-    int err = run_sweep(task, (struct sweep){.worker = worker, .user = user, .expired = true});
+    int err = intent_resume(
+        task, (struct intent){&DEVICE_EXPIRY_INTENT, KEY(USER_STREAM, user), .worker = worker});
     return err == 0 ? 0 : ERR_UNKNOWN;
 }
 
@@ -97,9 +109,10 @@ int key_logins_before(struct task *task, const struct session *caller, const str
                                           .uncommitted = buf_bytes(uncommitted)});
 }
 
-static void sweep_in_background(struct task *task, void *sweep)
+static void sweep_in_background(struct task *task, void *arg)
 {
-    (void)run_sweep(task, *(struct sweep *)sweep);
+    const struct sweep *sweep = arg;
+    (void)!key_logins_sweep(task, sweep->worker, sweep->user);
 }
 
 int key_logins_after(struct task *task, struct worker *worker, struct slice user, bool own)

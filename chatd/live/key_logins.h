@@ -1,20 +1,21 @@
 /* chatd/live/key_logins.h -- removes an encryption device when the login that uses it ends.
  *
  * Logins and devices are in different streams, so one transaction cannot change both. Code that
- * ends a login must therefore call key_logins_sweep before it responds. The keys.mine operation
- * also sweeps, to catch the remaining cases: a login expired, `parley` ended it, or a front-end
- * crashed before its sweep. Thread: the worker's. */
+ * ends a login must therefore record one of the intents below, and finish it before it responds.
+ * The keys.mine operation also sweeps, to catch logins that have expired. Thread: the worker's. */
 #ifndef CHATD_LIVE_KEY_LOGINS_H_
 #define CHATD_LIVE_KEY_LOGINS_H_
 
-#include "chatd/task/task.h"
+#include "chatd/db/outbox/intent.h"
+
+/* The intents that key_logins_sweep and key_logins_expire finish. */
+extern const struct intent_kind DEVICE_REMOVAL_INTENT, DEVICE_EXPIRY_INTENT;
 
 struct session;
 struct txn;
 struct worker;
 
-/* Remove the user's encryption devices whose login has ended, and run roster_fence. For a user
- * without keys this is one read. */
+/* Remove the user's encryption devices whose login has ended, and run roster_fence. */
 MUST_CHECK int key_logins_sweep(struct task *task, struct worker *worker, struct slice user);
 /* Like key_logins_sweep, for logins that ended as a side effect of another action, such as a
  * password change. The devices are marked as expired, which tells their clients to keep their

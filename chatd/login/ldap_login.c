@@ -43,7 +43,7 @@ static int provision_account(struct rpc *rpc, const struct managed_entry *entry,
         if (account->off) return ERR_NOT_FOUND;
         err = managed_update(rpc->task, account, entry, MANAGED_BY_LDAP);
     }
-    if (err == 0 && created) (void)welcome_join_channels(rpc, slice_str(account->user));
+    if (err == 0 && created) (void)welcome_user(rpc, slice_str(account->user), slice_str(""));
     return err == ERR_REJECTED ? ERR_BUSY : err;
 }
 

@@ -153,8 +153,9 @@ static int route_logout(struct rpc *rpc)
     if (!access_cookie(rpc->http->cookie, &claims)) return 0;
     struct slice user = arg_text(rpc->args, "user");
     if (user.len > 0 && !slice_is(user, claims.user)) return 0;
-    int err = browser_log_out(account_txn(rpc->task, slice_str(claims.user)),
-                              (struct browser_filter){.only = slice_str(claims.mark)});
+    int err = browser_log_out(
+        account_txn(rpc->task, slice_str(claims.user)),
+        (struct browser_filter){.only = slice_str(claims.mark), .devices = &DEVICE_REMOVAL_INTENT});
     if (err != 0 && err != ERR_NOT_FOUND) return err;
     return key_logins_sweep(rpc->task, rpc->worker, slice_str(claims.user));
 }

@@ -27,4 +27,5 @@ target_sources(parley_chat PRIVATE
   send_limits.c
   send_prepare.c
   send_reply.c
+  thread_lists.c
   thread_summary.c)

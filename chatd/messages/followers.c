@@ -40,14 +40,12 @@ int follower_get(struct task *task, struct thread_id thread, struct slice user, 
     return err;
 }
 
-int follower_set(struct task *task, struct thread_id thread, struct slice user, bool follows,
-                 int64_t *time_ms)
+struct db_txn *follower_txn(struct task *task, struct thread_id thread, struct slice user,
+                            bool follows)
 {
     struct db_txn *txn = db_txn(task, stream_of(task, thread));
     db_set(txn, key_of(task, thread, user), slice_str(follows ? "1" : "0"));
-    int err = db_commit(txn);
-    *time_ms = txn->outcome.time_ms;
-    return err;
+    return txn;
 }
 
 static struct db_scan *scan_rows(struct task *task, struct thread_id thread)

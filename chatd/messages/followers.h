@@ -24,9 +24,9 @@ struct thread_id {
 
 MUST_CHECK int follower_get(struct task *task, struct thread_id thread, struct slice user,
                             bool *follows);
-/* Make the user follow or unfollow the thread, and set *time_ms to the commit time. */
-MUST_CHECK int follower_set(struct task *task, struct thread_id thread, struct slice user,
-                            bool follows, int64_t *time_ms);
+/* Build the transaction that makes the user follow or unfollow the thread. */
+struct db_txn *follower_txn(struct task *task, struct thread_id thread, struct slice user,
+                            bool follows);
 
 /* Read the rows that record who follows the thread. followers_list decodes them. */
 MUST_CHECK int followers_read(struct task *task, struct thread_id thread, struct slice *rows);

@@ -4,9 +4,8 @@
  * Both read the thread's root first, to verify that the root exists and that the user is a member
  * of the chat. A root from before the user joined is accepted, because the user can still reply to
  * it. */
-#include "chatd/db/followed.h"
-#include "chatd/messages/followers.h"
 #include "chatd/messages/read_privacy.h"
+#include "chatd/messages/thread_lists.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
 
@@ -63,17 +62,10 @@ static int mark_read(struct rpc *rpc, struct thread_id thread, seq_t read)
 
 static int set_following(struct rpc *rpc, struct thread_id thread, bool follow, seq_t head)
 {
-    /* The entry gets the commit time, so a newly followed thread sorts first in the user's list. */
-    struct followed entry = {
-        .chat = thread.chat, .thread = thread.root, .seq = thread.root, .by = rpc->user};
-    int err = follower_set(rpc->task, thread, rpc->user, follow, &entry.time_ms);
+    int err = follow ? 0 : read_privacy_sync(rpc);
     if (err != 0) return err;
-    followed_write(rpc->task->client, rpc->user, &entry, follow ? FOLLOWED_ADD : FOLLOWED_DROP,
-                   task_wake, rpc->task);
-    err = task_wait(rpc->task);
-    if (err != 0 || follow || client_level(rpc->task->client) < LEVEL_THREAD_READS) return err;
-    /* Mark an unfollowed thread as read, because the user can no longer find it in their list. */
-    return mark_read(rpc, thread, head);
+    return thread_follow(rpc->task, rpc->worker,
+                         (struct follow_change){thread, rpc->user, follow, head});
 }
 
 /* Add the user's read position in the thread to the response. The cached chat state is up to date,

@@ -5,24 +5,22 @@
  * appends `told` events for the followers who have no tag in the reply.
  *
  * The thread then moves to the top of each follower's list of threads (chatd/db/followed.h). The
- * response does not wait for these writes: if this front-end dies, the next reply repairs the
- * lists, and a retry repairs those of the first FOLLOWERS_MAX followers. The response does wait
- * until the sender's own read position is stored, because nothing would repair that. */
+ * response waits briefly for the first lists, and until the sender's own read position is stored.
+ * The outbox adds any missing rows and `told` events (thread_lists.h). */
 #include "chatd/messages/send_reply.h"
 
 #include "chatd/db/followed.h"
-#include "chatd/messages/followers.h"
+#include "chatd/db/outbox/queue.h"
 #include "chatd/messages/own_message.h"
-#include "chatd/messages/thread_summary.h"
+#include "chatd/messages/thread_lists.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
 enum {
-    /* The timeout for rereading the followers. It is short, because the sender is waiting and the
-     * reply is already stored. */
+    /* The timeout for each step after the commit. It is short, because the sender is waiting and
+     * the reply is already stored. */
     REREAD_MS = 1000,
     LIST_WRITES_MAX = 64,
-    REPEATS_MAX = 3,
 };
 
 static struct thread_id thread_of(const struct send *send)
@@ -78,6 +76,14 @@ static unsigned add_members(const struct send *send, struct task *task, struct r
     return count;
 }
 
+/* The outbox does not read counted messages, so it would miss a reply that is also sent to the
+ * channel. */
+static int enqueue_broadcast(struct task *task, const struct send *send)
+{
+    struct slice root = task_format(task, "%llu", (unsigned long long)send->thread);
+    return outbox_enqueue(task, &(struct intent){&REPLY_INTENT, send_chat(send), .subject = root});
+}
+
 int reply_prepare(struct task *task, struct send *send, struct room *room)
 {
     struct slice users[RECORD_TAGS_MAX + 2] = {send_user(send)}, rows;
@@ -97,6 +103,7 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
     int err = 0;
     if (room->replies_since == 0 && client_level(task->client) >= LEVEL_THREAD_READS)
         err = stamp_first_reply(task, send_chat(send));
+    if (err == 0 && send->reply.broadcast) err = enqueue_broadcast(task, send);
     if (err == 0) err = followers_join(task, thread_of(send), users, count, &rows);
     if (err != 0) return err;
     send->reply.joined = true;
@@ -107,21 +114,31 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
 
 /* ---- after the commit ---- */
 
-/* Update the thread lists of `users`, the sender and the mentioned members, without waiting. */
+/* Failures are left to the outbox. */
+static void update_lists(struct task *task, const struct followed *thread,
+                         const struct slice users[], unsigned count)
+{
+    for (unsigned i = 0; i < count; i++)
+        followed_write(task, users[i], thread, FOLLOWED_PUT);
+    (void)task_wait_all(task, count);
+}
+
+/* Update the thread lists of `followers`, the sender and the mentioned members. */
 static void update_first_lists(struct task *task, const struct send *send,
-                               const struct followed *thread, const struct slice users[],
+                               const struct followed *thread, const struct slice followers[],
                                unsigned count)
 {
+    struct slice users[LIST_WRITES_MAX + RECORD_TAGS_MAX + 1];
     bool follows;
-    for (unsigned i = 0; i < count; i++)
-        followed_write(task->client, users[i], thread, FOLLOWED_PUT, NULL, NULL);
+    memcpy(users, followers, count * sizeof(*users));
     /* A member who is mentioned must be able to find the thread, even after unfollowing it. */
     for (unsigned i = 0; i < send->mentions.named_count; i++)
         if (send->reply.named_is_member[i] && !slice_in(send->mentions.tags[i], users, count))
-            followed_write(task->client, send->mentions.tags[i], thread, FOLLOWED_PUT, NULL, NULL);
+            users[count++] = send->mentions.tags[i];
     if (!slice_in(send_user(send), users, count) &&
         follower_get(task, thread_of(send), send_user(send), &follows) == 0 && follows)
-        followed_write(task->client, send_user(send), thread, FOLLOWED_PUT, NULL, NULL);
+        users[count++] = send_user(send);
+    update_lists(task, thread, users, count);
 }
 
 /* Return the seq of the thread's last reply, even a deleted one, or 0 if it cannot be read. */
@@ -137,40 +154,19 @@ static seq_t last_reply_seq(struct task *task, const struct followed *thread)
     return next_item(&rows, &last) ? last.seq : 0;
 }
 
-/* If the thread now has a later reply, store that reply in *thread and return true. */
-static bool find_later_reply(struct task *task, struct followed *thread)
-{
-    struct followed latest = *thread;
-    if (last_reply_seq(task, thread) <= thread->seq) return false;
-    if (thread_latest_reply(task, thread->seq, &latest) != 0 || latest.seq <= thread->seq)
-        return false;
-    *thread = latest;
-    return true;
-}
-
 /* Update the remaining followers' thread lists in batches, so that a large thread does not fill the
  * queue to the log store. If a newer reply appears, stop, because that reply's task updates all the
- * lists. Before stopping, rewrite the last batch with the newer reply, in case this task overwrote
- * the newer entries. */
+ * lists. */
 static void update_other_lists(struct task *task, struct followed thread,
                                const struct slice users[], unsigned count)
 {
-    for (unsigned at = 0, repeats = 0;
-         at < count && repeats <= REPEATS_MAX && !task->scheduler->stopped;) {
-        unsigned writes = 0;
-        for (; at + writes < count && writes < LIST_WRITES_MAX; writes++)
-            followed_write(task->client, users[at + writes], &thread, FOLLOWED_PUT, task_wake,
-                           task);
-        (void)!task_wait_all(task, writes);
-        if (find_later_reply(task, &thread))
-            repeats++;
-        else
-            at = repeats > 0 ? count : at + writes;
-    }
+    for (unsigned at = 0; at < count && last_reply_seq(task, &thread) <= thread.seq;
+         at += LIST_WRITES_MAX)
+        update_lists(task, &thread, users + at,
+                     count - at < LIST_WRITES_MAX ? count - at : LIST_WRITES_MAX);
 }
 
-/* Append `told` events for the users who have no tag in the reply. A failure is ignored, since
- * those followers will be notified of the next reply. */
+/* Append `told` events for the users who have no tag in the reply. */
 static void notify_untagged(struct task *task, const struct send *send, const struct slice users[],
                             unsigned users_count)
 {
@@ -184,18 +180,8 @@ static void notify_untagged(struct task *task, const struct send *send, const st
         if (!slice_in(send->mentions.tags[i], users, users_count))
             tags[count++] = send->mentions.tags[i];
     if (count == 0) return;
-    struct buf *payload = task_buf(task);
     struct db_txn *txn = db_txn(task, send_chat(send));
-    notice_encode(payload, send_user(send), slice_str("{}"));
-    for (unsigned at = 0; at < count; at += RECORD_TAGS_MAX) {
-        unsigned left = count - at;
-        db_append(txn, (struct txn_record){
-                           .kind = EVENT_TOLD,
-                           .ref = send->commit.outcome.last,
-                           .payload = buf_bytes(payload),
-                           .tags = tags + at,
-                           .tags_count = left < RECORD_TAGS_MAX ? left : RECORD_TAGS_MAX});
-    }
+    reply_append_told(txn, send->commit.outcome.last, send_user(send), tags, count);
     (void)db_commit_all(&txn, NULL, 1);
 }
 
@@ -263,10 +249,12 @@ void reply_finish_retry(struct task *task, struct send *send)
     if (send->reply.joined && !(stored.flags & RECORD_ERASED) && stored.ref == send->thread &&
         last_reply_seq(task, &thread) == stored.seq) {
         unsigned count = followers_list(buf_bytes(&send->reply.followers), thread.by, users);
+        unsigned tagged = 0;
         /* Users who began to follow after the reply have no tag in it. */
         for (unsigned i = 0; i < count; i++)
             if (slice_equal(users[i], thread.by) || tags_contain(stored.tags, users[i]))
-                followed_write(task->client, users[i], &thread, FOLLOWED_PUT, NULL, NULL);
+                users[tagged++] = users[i];
+        update_lists(task, &thread, users, tagged);
     }
     reply_acknowledge(send, stored.ref);
 }

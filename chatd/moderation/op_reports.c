@@ -4,9 +4,12 @@
  * In both REPORTS_STREAM and AUDIT_STREAM, an entry is updated by appending a new record and
  * erasing the old one. For a report, the new record says who closed it. For an audited action, the
  * new record gives its result. */
+#include "chatd/moderation/op_reports.h"
+
 #include "chatd/db/audit.h"
 #include "chatd/db/deletion.h"
 #include "chatd/db/hold.h"
+#include "chatd/db/outbox/queue.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -128,15 +131,43 @@ static int begin_review(struct rpc *rpc, struct record_view *report)
 }
 
 /* Close the report. Returns ERR_REJECTED if another administrator has already closed it. */
+static int commit_closing(struct task *task, seq_t report, struct slice payload)
+{
+    struct db_txn *txn = db_txn(task, slice_str(REPORTS_STREAM));
+    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = report});
+    db_erase(txn, report);
+    db_append(txn, (struct txn_record){.kind = REPORT_CLOSED, .ref = report, .payload = payload});
+    return db_commit(txn);
+}
+
 static int close_report(struct rpc *rpc, const struct record_view *report)
 {
-    struct db_txn *txn = db_txn(rpc->task, slice_str(REPORTS_STREAM));
-    db_check(txn, (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = report->seq});
-    db_erase(txn, report->seq);
-    db_append(txn, (struct txn_record){.kind = REPORT_CLOSED,
-                                       .ref = report->seq,
-                                       .payload = closing_payload(rpc, report)});
-    return db_commit(txn);
+    return commit_closing(rpc->task, report->seq, closing_payload(rpc, report));
+}
+
+/* The subject is the report's id, and the value is its closing payload. */
+static int close_if_deleted(struct task *task, const struct intent *intent)
+{
+    struct slice seq;
+    if (!scan_member(intent->value, "s", &seq)) return 0;
+    const struct txn_check exists = {TXN_IF_NOT_ERASED, .number = (uint64_t)slice_integer(seq)};
+    struct store_query query = {STORE_HEAD, plain_member(intent->value, "c"), .checks = &exists,
+                                .checks_count = 1};
+    int err = db_query(task, &query);
+    if (err != ERR_REJECTED && err != ERR_NO_STREAM) return err;
+    err = commit_closing(task, (seq_t)slice_integer(intent->subject), intent->value);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+const struct intent_kind REPORT_INTENT = {"report", close_if_deleted, .grace_ms = 30000};
+
+/* The deletion is decided in the chat, and its event does not name the report. */
+static int enqueue_closing(struct rpc *rpc, const struct record_view *report)
+{
+    const struct intent intent = {&REPORT_INTENT, slice_str(REPORTS_STREAM),
+                                  task_format(rpc->task, "%llu", (unsigned long long)report->seq),
+                                  .value = closing_payload(rpc, report)};
+    return outbox_enqueue(rpc->task, &intent);
 }
 
 static int op_report_close(struct rpc *rpc)
@@ -207,6 +238,7 @@ static int op_report_delete(struct rpc *rpc)
     if (client_level(rpc->task->client) < LEVEL_DELETE_ANY)
         return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
     int err = begin_review(rpc, &report);
+    if (err == 0) err = enqueue_closing(rpc, &report);
     if (err == 0) err = delete_reported(rpc, &report);
     if (err != 0) return err;
     err = close_report(rpc, &report);

@@ -6,6 +6,7 @@
 #include "chatd/accounts/login.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/notify/preferences.h"
+#include "chatd/notify/subscribers.h"
 #include "chatd/proto/time_zone.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -37,18 +38,6 @@ static int read_address(struct rpc *rpc, struct slice *address)
         err = db_list(rpc->task, rpc->user_stream, slice_str(LOGIN_STREAMS), LOGIN_ROWS_MAX, &rows);
     *address = email_address(rows);
     return err;
-}
-
-/* Add the user to the list of subscribers. With `count_unread`, also enable counting of their
- * unread chats. A failure is repaired later, because clients repeat push.add whenever they
- * start. */
-static int list_subscriber(struct rpc *rpc, bool count_unread)
-{
-    struct slice now = task_format(rpc->task, "%lld", (long long)env_wall_ms(rpc->task->env));
-    struct db_txn *txn = db_txn(rpc->task, slice_str(PUSH_STREAM));
-    db_set(txn, db_name(rpc->task, PUSH_SUBSCRIBER, rpc->user), now);
-    if (count_unread) db_set(txn, db_name(rpc->task, PUSH_COUNTED, rpc->user), now);
-    return db_commit(txn);
 }
 
 /* ---- push.set ---- */
@@ -109,7 +98,7 @@ static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct 
     if (digests) secret_make(secret);
     if (arg_given(args, "mail") && digests != wants_digests(rows))
         db_set_or_drop(txn, slice_str(USER_DIGEST), slice_str(secret));
-    return db_commit(txn);
+    return digests ? intent_commit(txn, subscriber_intent(true)) : db_commit(txn);
 }
 
 static int op_push_set(struct rpc *rpc)
@@ -122,9 +111,7 @@ static int op_push_set(struct rpc *rpc)
     int err = parse_quiet_hours(rpc, &quiet_hours);
     if (err == 0) err = read_address(rpc, &address);
     if (err != 0) return err;
-    err = RETRY_CONFLICTS(rpc->task, write_prefs(rpc, &quiet_hours, address));
-    if (err != 0) return err;
-    return arg_flag(args, "mail") ? list_subscriber(rpc, true) : 0;
+    return RETRY_CONFLICTS(rpc->task, write_prefs(rpc, &quiet_hours, address));
 }
 
 /* ---- push.add ---- */
@@ -213,9 +200,8 @@ static int op_push_add(struct rpc *rpc)
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     db_set(txn, key, buf_bytes(value));
     drop_oldest(txn, rows, key);
-    err = db_commit(txn);
     /* Count unread chats only for native apps, which show the count as a badge. */
-    return err != 0 ? err : list_subscriber(rpc, app);
+    return intent_commit(txn, subscriber_intent(app));
 }
 
 /* ---- push.get and push.drop ---- */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/schema.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 bool subscribers_have(const struct subscribers *all, struct slice user)
@@ -85,4 +86,21 @@ void subscribers_close(struct subscribers *all)
     users_free(&all->users);
     users_free(&all->counted);
     vapid_close(all->vapid);
+}
+
+static int list_subscriber(struct task *task, const struct intent *intent)
+{
+    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
+    struct slice now = task_format(task, "%lld", (long long)env_wall_ms(task->env));
+    struct db_txn *txn = db_txn(task, slice_str(PUSH_STREAM));
+    db_set(txn, db_name(task, PUSH_SUBSCRIBER, user), now);
+    if (intent->subject.len > 0) db_set(txn, db_name(task, PUSH_COUNTED, user), now);
+    return db_commit(txn);
+}
+
+const struct intent_kind SUBSCRIBER_INTENT = {"subscriber", .run = list_subscriber};
+
+struct intent subscriber_intent(bool count_unread)
+{
+    return (struct intent){&SUBSCRIBER_INTENT, .subject = slice_str(count_unread ? "counted" : "")};
 }

@@ -5,9 +5,12 @@
 #ifndef CHATD_NOTIFY_SUBSCRIBERS_H_
 #define CHATD_NOTIFY_SUBSCRIBERS_H_
 
+#include "chatd/db/outbox/intent.h"
 #include "chatd/db/watch.h"
 #include "chatd/notify/webpush.h"
 #include "raft/program/table.h"
+
+extern const struct intent_kind SUBSCRIBER_INTENT;
 
 struct subscribers {
     struct db_watch watch;
@@ -25,5 +28,9 @@ void subscribers_close(struct subscribers *all);
  * hash collision gives a false positive, which only causes the user to be loaded needlessly. */
 bool subscribers_have(const struct subscribers *all, struct slice user);
 bool subscribers_count_unread(const struct subscribers *all, struct slice user);
+
+/* Return the intent that lists a stream's user as a subscriber. With `count_unread`, it also
+ * enables counting of their unread chats. */
+struct intent subscriber_intent(bool count_unread);
 
 #endif /* CHATD_NOTIFY_SUBSCRIBERS_H_ */

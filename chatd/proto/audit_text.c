@@ -71,6 +71,7 @@ static const struct line {
     {"hold.add", "end-to-end encrypted",
      "placed a legal hold on {on}, which is end-to-end encrypted"},
     {"hold.add", NULL, "placed a legal hold on {on}"},
+    {"check.repair", NULL, "checked and repaired the derived data"},
     {"hold.lift", NULL, "lifted the legal hold on {on}"},
     {"chat.restore", NULL, "restored {on} {how}"},
     {"stream.reset", NULL, "changed the consumer {how} of {on}"},

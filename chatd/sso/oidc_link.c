@@ -100,8 +100,10 @@ static int route_unlink(struct rpc *rpc)
         err = second_factor_check_removal(rpc, txn, slice_str(""),
                                           "add a passkey or set up an authenticator app");
     if (err == 0) err = rpc_audit(rpc, slice_str(""), slice_str(""));
-    const struct browser_filter others = {
-        .except = rpc->browser, .via = slice_str(BROWSER_VIA_ANY), .recheck = true};
+    const struct browser_filter others = {.except = rpc->browser,
+                                          .via = slice_str(BROWSER_VIA_ANY),
+                                          .recheck = true,
+                                          .devices = &DEVICE_EXPIRY_INTENT};
     if (err == 0) err = browser_log_out(txn, others);
     while (err == 0 && next_item(&logins, &item))
         login_release(rpc->task, item.key, rpc->user);

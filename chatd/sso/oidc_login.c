@@ -180,9 +180,12 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
         db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
                        person->email_is_verified ? slice_str(person->login) : none);
     db_if_present(txn, account->login_stream);
-    return browser_log_in(call->rpc, txn,
-                          (struct browser_login){.how = "by the identity provider",
-                                                 .via = slice_str(person->session)});
+    const struct intent directory = {.kind = &DIRECTORY_INTENT};
+    intent_record(txn, directory);
+    err = browser_log_in(call->rpc, txn,
+                         (struct browser_login){.how = "by the identity provider",
+                                                .via = slice_str(person->session)});
+    return err != 0 ? err : intent_finish(txn, directory);
 }
 
 /* Set account->user to the login's owner. If there is none, reserve the login for a new user id.
@@ -232,6 +235,8 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
 {
     struct task *task = call->rpc->task;
     bool claimed;
+    /* If the login fails after the sign-up, a guest must not be welcomed as a member. */
+    if (call->person.guest) account->rank = slice_str(RANK_GUEST);
     int err = find_or_claim(task, account, &claimed);
     if (err != 0) return err;
     err = claimed ? ERR_NOT_FOUND : log_in(call, account, false);
@@ -250,10 +255,7 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
         oidc_session_record(task, slice_str(call->person.session), account->user,
                             call->settings->days);
     if (created) warn_of_second_account(call, account->user);
-    if (created) (void)welcome_join_channels(call->rpc, account->user);
-    /* Update the people directory. A failed update is repaired later (chatd/db/directory.h). */
-    directory_update(task->client, db_name(task, USER_STREAM, account->user), task_wake, task);
-    (void)task_wait(task);
+    if (created) (void)welcome_user(call->rpc, account->user, slice_str(""));
     return 0;
 }
 

@@ -50,7 +50,9 @@ static int log_out_user(struct oidc_call *call, struct slice user)
     struct task *task = call->rpc->task;
     const struct oidc_person *person = &call->person;
     struct slice via = slice_str(person->has_session ? person->session : BROWSER_VIA_ANY);
-    int err = browser_log_out(account_txn(task, user), (struct browser_filter){.via = via});
+    int err =
+        browser_log_out(account_txn(task, user),
+                        (struct browser_filter){.via = via, .devices = &DEVICE_EXPIRY_INTENT});
     /* Expire the encryption devices of the logged-out sessions. Do this even if browser_log_out
      * found no session, because an earlier attempt may have failed right after logging out. */
     return err != 0 && err != ERR_NOT_FOUND ? err

@@ -5,11 +5,14 @@
  * update when a message is edited or deleted, or when the user loses access. The list has its own
  * stream, so that it is not loaded at login. After each change, a write to the user's stream
  * notifies their devices. */
+#include "chatd/sync/op_saved.h"
+
 #include <stdlib.h>
 
 #include "chatd/db/conflicts.h"
 #include "chatd/db/message_ref.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
 #include "log/base/level.h"
 
 enum {
@@ -82,9 +85,10 @@ static int find_message(struct rpc *rpc, struct message_ref *ref)
  * rewrite all entries, so that the store can discard the older tombstones. */
 static void sweep(struct db_txn *txn, struct slice rows, struct slice except, uint64_t version)
 {
-    if (version % SWEEP_CHANGES != SWEEP_CHANGES - 1) return;
+    /* A change and the deletion of its intent each raise the version. */
+    if (version / 2 % SWEEP_CHANGES != SWEEP_CHANGES - 1) return;
     for (struct item_view item; next_item(&rows, &item);)
-        if (!slice_equal(item.key, slice_str(SAVED_FENCE)) && !slice_equal(item.key, except))
+        if (slice_starts(item.key, SAVED_MESSAGE) && !slice_equal(item.key, except))
             db_set(txn, item.key, item.value);
     txn->txn.forget = version;
 }
@@ -100,7 +104,7 @@ static int try_change(struct rpc *rpc, struct slice key, struct slice value)
     uint64_t version = find_item(rows, fence).version;
     struct slice rest = rows;
     for (struct item_view item; next_item(&rest, &item);)
-        count += !slice_equal(item.key, fence);
+        count += slice_starts(item.key, SAVED_MESSAGE);
     if (value.len > 0 && count >= SAVED_MAX)
         return rpc_fail(rpc, FAULT_QUOTA, "you have reached the limit of %d saved messages",
                         SAVED_MAX);
@@ -109,6 +113,7 @@ static int try_change(struct rpc *rpc, struct slice key, struct slice value)
     db_set(txn, fence, slice_str(VALUE_SET));
     db_set_or_drop(txn, key, value);
     sweep(txn, rows, key, version);
+    intent_record(txn, (struct intent){.kind = &SAVED_INTENT});
     return db_commit(txn);
 }
 
@@ -127,6 +132,18 @@ static int add(struct rpc *rpc, struct message_ref *ref, struct slice key)
     return change(rpc, key, buf_bytes(value));
 }
 
+static int notify_devices(struct task *task, const struct intent *intent)
+{
+    struct slice user = slice_from(intent->stream, strlen(SAVED_STREAM));
+    struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, user));
+    db_if_absent(txn, slice_str(USER_ERASED));
+    db_set(txn, slice_str(USER_SAVED), slice_str(VALUE_SET));
+    int err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
+const struct intent_kind SAVED_INTENT = {"saved", .run = notify_devices};
+
 static int op_saved_set(struct rpc *rpc)
 {
     struct message_ref ref = {.chat = arg_text(rpc->args, "c"),
@@ -136,11 +153,7 @@ static int op_saved_set(struct rpc *rpc)
                                    (const char *)ref.chat.data, (unsigned long long)ref.seq);
     int err = arg_flag(rpc->args, "saved") ? add(rpc, &ref, key) : change(rpc, key, slice_str(""));
     if (err != 0) return err;
-    /* Notify the user's devices even if nothing changed, because an earlier attempt may have
-     * changed the list and then failed at this step. */
-    struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
-    db_set(txn, slice_str(USER_SAVED), slice_str(VALUE_SET));
-    return db_commit(txn);
+    return intent_resume(rpc->task, (struct intent){&SAVED_INTENT, .stream = saved_stream(rpc)});
 }
 
 const struct op_row SAVED_OPS[] = {

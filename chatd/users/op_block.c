@@ -6,6 +6,7 @@
 #include "chatd/db/conflicts.h"
 #include "chatd/live/block.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
 
 enum {
     /* When a user's stream exceeds this many records, it is trimmed to RECORDS_KEPT. */
@@ -55,7 +56,9 @@ static int write_list(struct rpc *rpc, struct slice user, bool block, seq_t *seq
     }
     db_append(txn,
               (struct txn_record){.kind = block ? USER_BLOCKED : USER_UNBLOCKED, .payload = user});
-    if (head.last > RECORDS_MAX) txn->txn.trim = head.last - RECORDS_KEPT;
+    /* From LEVEL_OUTBOX on, the outbox job trims the records once it has seen them. */
+    if (head.last > RECORDS_MAX && client_level(rpc->task->client) < LEVEL_OUTBOX)
+        txn->txn.trim = head.last - RECORDS_KEPT;
     err = db_commit(txn);
     *seq = txn->outcome.last;
     return err;

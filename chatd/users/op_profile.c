@@ -120,16 +120,12 @@ static int op_me_set(struct rpc *rpc)
     if (txn->txn.sets_count == 0)
         return rpc_bad_field(rpc, "name", "or another field must be given");
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
-    int err = db_commit(txn);
+    const struct intent directory = {.kind = &DIRECTORY_INTENT}, expiry = {.kind = &TIMERS_INTENT};
+    if (until_ms > 0) intent_record(txn, expiry);
+    int err = arg_given(rpc->args, "name") ? intent_commit(txn, directory) : db_commit(txn);
     if (err != 0) return err;
-
-    if (arg_given(rpc->args, "name")) {
-        directory_update(task->client, rpc->user_stream, task_wake, task);
-        /* Ignore a failure, because the people directory catches up later (directory.h). */
-        (void)task_wait(task);
-    }
     out_key_uint(rpc->reply, "ver", txn->outcome.version);
-    return until_ms > 0 && timers_wake(task, rpc->user) != 0 ? ERR_UNKNOWN : 0;
+    return until_ms > 0 ? intent_finish(txn, expiry) : 0;
 }
 
 static const struct field PROFILE_FIELDS[] = {

@@ -268,6 +268,18 @@ int rig_create_namespace(struct rig *rig, char out[RIG_WHY_BYTES / 2])
     return created ? 0 : ERR_IO;
 }
 
+int rig_check_copies(struct rig *rig, char out[RIG_WHY_BYTES / 2])
+{
+    enum { CHECK_MS = 300000 };
+    char nodes[RIG_LIST_BYTES], log[RIG_PATH_BYTES];
+    rig_node_list(rig, rig_all_nodes(rig), nodes);
+    const char *const args[] = {"check", "--nodes", nodes, NULL};
+    int status = rig_tool(rig, "parley", args, CHECK_MS);
+    snprintf(log, sizeof(log), "%s/tools.log", rig->dir);
+    rig_last_line(log, out);
+    return status == 0 ? 0 : ERR_IO;
+}
+
 /* What keeps this machine and user from having it; NULL: nothing. */
 static const char *tap_lacks(void)
 {

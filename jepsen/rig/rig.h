@@ -95,6 +95,8 @@ struct env_address rig_address(const struct rig *rig, unsigned who);
 void rig_node_list(const struct rig *rig, procs_t set, char out[RIG_LIST_BYTES]);
 /* What tokens are signed with (HS256, no key id); lives as long as the rig. */
 const char *rig_secret(const struct rig *rig);
+/* Run `parley check`, and put its last line into `out`. Returns ERR_IO unless it succeeds. */
+MUST_CHECK int rig_check_copies(struct rig *rig, char out[RIG_WHY_BYTES / 2]);
 /* Run `parley namespace create`. out gets the token or, after ERR_IO, the error message. */
 MUST_CHECK int rig_create_namespace(struct rig *rig, char out[RIG_WHY_BYTES / 2]);
 

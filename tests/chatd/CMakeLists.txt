@@ -266,6 +266,18 @@ virtual_test(repair_test parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
+foreach(name consistency_test interruption_test outbox_test)
+  virtual_test(${name} parley_chat
+    lib/authenticator.c
+    lib/browser.c
+    lib/examples.c
+    lib/people.c
+    lib/receiver.c
+    outbox/${name}.c
+    outbox/writes.c)
+  target_link_libraries(${name} PRIVATE PkgConfig::CRYPTO)
+  target_link_options(${name} PRIVATE LINKER:--wrap=client_txn)
+endforeach()
 parley_test(throughput_test simulation parley_sim_grid
   ${PROJECT_SOURCE_DIR}/admin/backup/transfer.c
   ../raft/grid_rig.c
@@ -344,6 +356,7 @@ virtual_test(counts_test parley_chat
 chat_test(reference_test parley_chat
   lib/authenticator.c
   lib/browser.c
+  lib/examples.c
   lib/people.c
   lib/receiver.c
   lib/store_walk.c

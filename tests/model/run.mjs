@@ -65,6 +65,7 @@ export class Run {
             await this.do('parley import');
             await this.do('final audit');
             if (this.supports('timers fire')) await this.script(() => this.do('timers fire'));
+            await this.#checkCopies();
         } finally {
             for (const user of this.world.users) {
                 for (const client of user.clients) client.connection?.close();
@@ -72,6 +73,12 @@ export class Run {
             await this.deployment.stop();
             await rm(folder, { recursive: true, force: true });
         }
+    }
+
+    async #checkCopies() {
+        await this.deployment.cluster.parley('check').catch(({ stdout, stderr }) => {
+            this.report(new Finding('derived data matches its source', stdout + stderr));
+        });
     }
 
     /* Each step is in the deck as often as its weight says, so even short runs include all. */

@@ -41,12 +41,14 @@
 #define PERSONAL(deletion, export, restore) \
     OWNER_STREAM_USER, deletion, export, DROPPED, NOT_EVIDENCE, restore
 #define IN(member, format) {EXPORT_##format, member}
+#define INTENT_RECORDS {KEYS(STREAM_RECORDS), WORK_QUEUE}
 #define NOTHING_STORED (const struct life_cycle[]){{0}}
 
 const struct life_cycle ANY_STREAM_ROWS[] = {
     {KEYS(KEEP_MS, KEEP_BYTES, KEEP_HOLD, KEEP_RULE),
      ORGANIZATION(DELETED_BY("parley retention, parley hold lift"), DO(RESTORE_POLICY))},
     {KEYS(KEEP_HOT, KEEP_SIZES, TXN_TRIMMED), BOOKKEEPING(PERMANENT)},
+    {KEYS(INTENT_KEY), PERSONAL(DELETED_BY("the outbox"), INTERNAL, ON_RESTORE("it is finished"))},
     {0},
 };
 
@@ -194,6 +196,7 @@ const struct stream_kind STREAM_KINDS[] = {
          NO("members are not told of holds"), NO("a hold overrides an erasure"), DO(HOLD_KEEPS),
          ON_RESTORE("it follows the hold")})},
     {THREADS_STREAM, .rows = ROWS(
+        INTENT_RECORDS,
         {KEYS(ANY_KEY), OWNER_NAMED_USER, NO("it also records that a user has unfollowed"),
          EXPORTED_AS("threads"), ONLY_IDS, NOT_EVIDENCE, AS_BACKED_UP})},
     {DIRECTORY_GROUPS, .purge = PURGE_DROPS, .rows = ROWS(
@@ -222,6 +225,7 @@ const struct stream_kind STREAM_KINDS[] = {
          IN("user_groups", USER_GROUPS), DO(ERASURE_USER_GROUPS), NOT_EVIDENCE, AS_BACKED_UP},
         {KEYS(USERGROUPS_FENCE), BOOKKEEPING(PERMANENT)})},
     {CUSTOM_EMOJI_STREAM, .rows = ROWS(
+        INTENT_RECORDS,
         {KEYS(CUSTOM_EMOJI_NAME, CUSTOM_EMOJI_PART),
          ORGANIZATION(DELETED_BY("emoji.remove"), AS_BACKED_UP)},
         {KEYS(CUSTOM_EMOJI_IMPORTED, CUSTOM_EMOJI_FENCE), BOOKKEEPING(PERMANENT)})},
@@ -238,6 +242,7 @@ const struct stream_kind STREAM_KINDS[] = {
     /* ---- Logging in ---- */
     /* An invitation needs its latest value, which says how many uses are left. */
     {INVITES_STREAM, .purge = PURGE_DROPS, .rows = ROWS(
+        INTENT_RECORDS,
         {KEYS(INVITE_KEY), OWNER_NAMED_USER, DELETED_BY("invite.end, or its last use"),
          IN("invitations", INVITATION), DO(ERASURE_INVITATIONS), NOT_EVIDENCE, DO(ACCESS_SECRET)})},
     {LOGIN_STREAMS, .rows = ROWS(
@@ -267,6 +272,7 @@ const struct stream_kind STREAM_KINDS[] = {
 
     /* ---- Files ---- */
     {FILE_STREAM, .rows = ROWS(
+        INTENT_RECORDS,
         {KEYS(FILE_ABOUT, FILE_DONE, FILE_USE, FILE_GONE, FILE_OWNER, FILE_S3, FILE_CHAT),
          UPLOAD})},
     {FILE_DATA_STREAM, .rows = ROWS({KEYS(STREAM_RECORDS), UPLOAD})},
@@ -301,7 +307,8 @@ const struct stream_kind STREAM_KINDS[] = {
     {DELETIONS_STREAM, .rows = ROWS({KEYS(STREAM_RECORDS), WORK_QUEUE})},
 
     /* ---- The cluster and its jobs ---- */
-    {RULE_STREAMS, .rows = NOTHING_STORED, .restores_policy = true},
+    {RULE_STREAMS, .rows = ROWS(INTENT_RECORDS, {KEYS(RULE_FENCE), BOOKKEEPING(PERMANENT)}),
+     .restores_policy = true},
     {CLUSTER_STREAM, .rows = ROWS({KEYS(CLUSTER_BACKUP, ANY_KEY), BOOKKEEPING(PERMANENT)})},
     {BACKUPS_STREAM, .rows = ROWS(
         {KEYS(BACKUPS_GENERATION, BACKUPS_CONTINUOUS, ANY_KEY), BOOKKEEPING(PERMANENT)})},
@@ -321,6 +328,7 @@ const struct stream_kind STREAM_KINDS[] = {
     {INDEX_STREAM, .rows = ROWS({KEYS(INDEX_KEY), BOOKKEEPING(PERMANENT)})},
     {SEARCH_STREAM, .rows = ROWS({KEYS(SEARCH_REBUILD, SEARCH_INDEXES), BOOKKEEPING(PERMANENT)})},
     {FEED_STREAM, .rows = ROWS({KEYS(FEED_CURSOR, ANY_KEY), BOOKKEEPING(PERMANENT)})},
+    {OUTBOX_STREAM, .rows = ROWS({KEYS(ANY_KEY), WORK_QUEUE})},
     {COLD_REPAIRS_STREAM, .rows = ROWS({KEYS(ANY_KEY), WORK_QUEUE})},
     {TIMER_INDEX_STREAM, .rows = ROWS({KEYS(TIMER_INDEX_USER, TIMER_INDEX_CLOCK), WORK_QUEUE})},
     {LOCKS_STREAM, .rows = ROWS(
@@ -352,9 +360,11 @@ const struct stream_kind STREAM_KINDS[] = {
     {FOLLOWED_STREAM, .rows = ROWS(
         {KEYS(ANY_KEY), PERSONAL(DELETED_BY("chat.thread"), IN("threads", THREAD), AS_BACKED_UP)})},
     {SAVED_STREAM, .rows = ROWS(
+        INTENT_RECORDS,
         {KEYS(SAVED_MESSAGE), PERSONAL(DELETED_BY("saved.set"), IN("saved", SAVED), AS_BACKED_UP)},
         {KEYS(SAVED_FENCE), PERSONAL(PERMANENT, INTERNAL, AS_BACKED_UP)})},
     {PHOTO_STREAM, .purge = PURGE_CHANGES, .rows = ROWS(
+        INTENT_RECORDS,
         {KEYS(PHOTO_PATH, PHOTO_PART),
          PERSONAL(DELETED_BY("me.photo, org.set"), EXPORTED_AS("an image file"), AS_BACKED_UP)})},
     {DIRECTORY_PEOPLE, .rows = ROWS(

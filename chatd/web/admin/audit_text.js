@@ -172,6 +172,7 @@ const WORDS = new Map([
     ['cluster.backup', () => t('Created a backup')],
     ['cluster.restore', ({ how }) => t('Restored the backup from {how}', { how })],
     ['hold.add', ({ on }) => t('Placed a legal hold on {on}', { on })],
+    ['check.repair', () => t('Checked and repaired the derived data')],
     ['hold.lift', ({ on }) => t('Lifted the legal hold on {on}', { on })],
     ['bot.token', ({ on }) => t('Issued a new token for {on}', { on })],
     ['cluster.supersede', () => t('Recorded which clusters this one replaces')],

@@ -122,6 +122,7 @@ export default {
     'In 30 minutes': 'بعد 30 دقيقة',
     'In 4 hours': 'بعد 4 ساعات',
     'Issued a new token for {on}': 'أصدر رمزًا جديدًا لـ {on}',
+    'Checked and repaired the derived data': 'فحص البيانات المشتقة وأصلحها',
     'Lifted the legal hold on {on}': 'رفع الحجز القانوني عن {on}',
     'Log in with your company username and password.':
         'سجّل الدخول باسم المستخدم وكلمة المرور الخاصين بالشركة.',

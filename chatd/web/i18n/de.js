@@ -125,6 +125,7 @@ export default {
     'In 30 minutes': 'In 30 Minuten',
     'In 4 hours': 'In 4 Stunden',
     'Issued a new token for {on}': 'Hat ein neues Token für {on} ausgestellt',
+    'Checked and repaired the derived data': 'Hat die abgeleiteten Daten geprüft und repariert',
     'Lifted the legal hold on {on}': 'Hat den Legal Hold für {on} aufgehoben',
     'Log in with your company username and password.':
         'Melde dich mit deinem Firmen-Benutzernamen und -Passwort an.',

@@ -124,6 +124,7 @@ export default {
     'In 30 minutes': 'En 30 minutos',
     'In 4 hours': 'En 4 horas',
     'Issued a new token for {on}': 'Emitió un nuevo token para {on}',
+    'Checked and repaired the derived data': 'Comprobó y reparó los datos derivados',
     'Lifted the legal hold on {on}': 'Levantó la retención legal de {on}',
     'Log in with your company username and password.':
         'Inicia sesión con tu usuario y contraseña de la empresa.',

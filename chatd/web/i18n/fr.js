@@ -127,6 +127,7 @@ export default {
     'In 30 minutes': 'Dans 30 minutes',
     'In 4 hours': 'Dans 4 heures',
     'Issued a new token for {on}': 'A émis un nouveau jeton pour {on}',
+    'Checked and repaired the derived data': 'A vérifié et réparé les données dérivées',
     'Lifted the legal hold on {on}': 'A levé la conservation légale de {on}',
     'Log in with your company username and password.':
         'Connectez-vous avec votre identifiant et votre mot de passe d’entreprise.',

@@ -123,6 +123,7 @@ export default {
     'In 30 minutes': '30分後',
     'In 4 hours': '4時間後',
     'Issued a new token for {on}': '{on}の新しいトークンを発行しました',
+    'Checked and repaired the derived data': '派生データを検査して修復しました',
     'Lifted the legal hold on {on}': '{on}のリーガルホールドを解除しました',
     'Log in with your company username and password.':
         '会社のユーザー名とパスワードでログインしてください。',

@@ -228,8 +228,8 @@ class WithAChat(unittest.TestCase):
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
                    ["backup", f"{new}-backup"], ["cold", "status"], ["cluster", "regions"],
                    ["chat", "restore", f"{new}-backup", chat, "--dry-run"], ["chat", "delete", doomed, "--dry-run"],
-                   ["user", "erase", "alice", "--dry-run"], ["sso", "issuers"], ["namespace", "list"]]
-        changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url],
+                   ["user", "erase", "alice", "--dry-run"], ["sso", "issuers"], ["namespace", "list"], ["check"]]
+        changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url], ["check", "--repair"],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"], ["user", "set-login", new, f"{new}@example.org"],
                     ["user", "logout", new], ["sso", "move", "https://old.example", "https://id.example"],

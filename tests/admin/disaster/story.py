@@ -75,6 +75,7 @@ class Story:
             self.ledger.check()
         self.do(self.lose_disk)
         until(lambda: self.parley("status").code == 0, "the server is healthy in the end", longest_pause=2)
+        self.parley("check").ok()
 
     # Everyday work.
 

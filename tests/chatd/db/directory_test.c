@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/groups/repair.h"
+#include "chatd/outbox/job.h"
 #include "chatd/search/directory_backfill.h"
 #include "jepsen/sim/grid.h"
 #include "log/base/level.h"
@@ -16,7 +16,7 @@
 enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };
 
 static struct grid grid;
-static struct repair *repair; /* Must outlive the cluster's client. */
+static struct outbox *repair; /* Must outlive the cluster's client. */
 static void set_up_at(unsigned level)
 {
     const char *seed = getenv("GRID_SEED");
@@ -33,7 +33,7 @@ static void set_up_old(void)
 static void tear_down(void)
 {
     grid_tear_down(&grid);
-    repair_destroy(repair);
+    outbox_destroy(repair);
 }
 TestSuite(directory, .init = set_up, .fini = tear_down, .timeout = 120);
 TestSuite(directory_upgrade, .init = set_up_old, .fini = tear_down, .timeout = 120);
@@ -192,7 +192,7 @@ Test(directory, the_repair_job_applies_missed_updates)
 {
     bool right = false;
     struct assignment *assignment = assignment_open(grid.client, slice_str(JOBS_STREAM));
-    repair = repair_create(grid.env, grid.client, assignment);
+    repair = outbox_create(grid.env, grid.client, assignment, NULL);
     for (unsigned i = 0; i < CHANGES; i++) {
         change_one();
         if (i % 40 == 20) grid_crash(&grid, i / 40, SIM_KILL);
@@ -203,7 +203,7 @@ Test(directory, the_repair_job_applies_missed_updates)
         right = directory_matches();
     }
     cr_expect(right);
-    repair_stop(repair);
+    outbox_stop(repair);
     assignment_close(assignment);
 }
 

@@ -10,14 +10,14 @@
 #include <time.h>
 
 #include "chatd/db/lists.h"
-#include "chatd/groups/repair.h"
+#include "chatd/outbox/job.h"
 #include "jepsen/sim/grid.h"
 #include "tests/chatd/lib/people.h"
 
 enum { SECOND_US = 1000000, GROUPS = 8, USERS = 6, CHANGES = 120 };
 
 static struct grid grid;
-static struct repair *repairs[2]; /* Gone when their client is. */
+static struct outbox *repairs[2]; /* Gone when their client is. */
 static void set_up(void)
 {
     const char *seed = getenv("GRID_SEED");
@@ -26,8 +26,8 @@ static void set_up(void)
 static void tear_down(void)
 {
     grid_tear_down(&grid);
-    repair_destroy(repairs[0]);
-    repair_destroy(repairs[1]);
+    outbox_destroy(repairs[0]);
+    outbox_destroy(repairs[1]);
 }
 TestSuite(lists, .init = set_up, .fini = tear_down, .timeout = 120);
 
@@ -164,12 +164,12 @@ static struct assignment *assignments[2];
 static void start_repair(unsigned i)
 {
     assignments[i] = assignment_open(grid.client, slice_str(JOBS_STREAM));
-    repairs[i] = repair_create(grid.env, grid.client, assignments[i]);
+    repairs[i] = outbox_create(grid.env, grid.client, assignments[i], NULL);
 }
 
 static void stop_repair(unsigned i)
 {
-    repair_stop(repairs[i]);
+    outbox_stop(repairs[i]);
     assignment_close(assignments[i]);
 }
 

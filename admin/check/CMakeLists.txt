@@ -1,0 +1,6 @@
+# admin/check/: parley check, which compares derived data with its source.
+target_sources(parley PRIVATE
+  chat_rules.c
+  check.c
+  org_rules.c
+  user_rules.c)
