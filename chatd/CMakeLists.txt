@@ -38,7 +38,7 @@ add_library(parley_chat STATIC
 foreach(folder
     slack task net mail ldap s3 opensearch db config limits chat live rpc
     sync users accounts sso files groups messages calls moderation previews search notify bots
-    admin health keys provision login timers usergroups streams outbox doctor)
+    admin health keys provision login timers usergroups streams erasure outbox doctor)
   add_subdirectory(${folder})
 endforeach()
 target_link_libraries(parley_chat PUBLIC

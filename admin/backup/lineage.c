@@ -2,7 +2,7 @@
 #include "admin/backup/lineage.h"
 
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
+#include "chatd/db/bulk/batch.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 

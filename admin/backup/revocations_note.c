@@ -11,7 +11,7 @@
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
 #include "admin/cold/pieces.h"
-#include "admin/data/batch.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/keys.h"
 #include "chatd/proto/json.h"

@@ -10,9 +10,9 @@
  * may have been deleted in the meantime. */
 #include "admin/chat_restore/chat_restore.h"
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "admin/import/chat.h"
 #include "chatd/admin/retention.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"

@@ -2,5 +2,6 @@
 target_sources(parley PRIVATE
   chat_rules.c
   check.c
+  checker.c
   org_rules.c
   user_rules.c)

@@ -3,6 +3,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/followed.h"
 #include "chatd/db/group_state.h"
+#include "chatd/db/hold.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
@@ -113,6 +114,17 @@ static int thread_is_listed(struct task *task, struct probe *probe)
     return thread_lists_verify(task, thread, probe->repair, &probe->difference);
 }
 
+/* A recovery may have lost the hold itself, so only the operator may delete its evidence. */
+static int copies_have_hold(struct task *task, struct probe *probe)
+{
+    struct store_query copies = query_attributes(probe->stream, slice_str(HELD_EVENT), 1);
+    bool held;
+    int err = db_query(task, &copies);
+    if (err == 0) err = hold_read(task, probe->owner, &held);
+    if (err == 0) (void)probe_differs(probe, copies.rows_count > 0 && !held, copies.head.version);
+    return err;
+}
+
 #define UNLISTED "chat_list", "the chat is missing from this member's list"
 #define UNFENCED "encrypted_chat", "a member's device changes do not reach the chat"
 
@@ -127,6 +139,8 @@ const struct check_rule CHAT_RULES[] = {
      .run = deletion_is_complete},
     {UNFENCED, GROUP_STREAM, CHAT_ROSTER, .run = members_list_encrypted_chat},
     {UNFENCED, DIRECT_STREAM, CHAT_ROSTER, .run = members_list_encrypted_chat},
+    {"hold", "deleted messages are kept without a hold; run `parley hold lift` or `hold add`",
+     HELD_STREAM, .run = copies_have_hold},
     {"thread_list", "the last reply is missing from a follower's threads", THREADS_STREAM, "",
      thread_is_listed, .by_first_part = true},
     {0},

@@ -8,6 +8,7 @@
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
+#include "chatd/erasure/erase.h"
 #include "chatd/files/file.h"
 #include "chatd/live/block.h"
 #include "chatd/notify/subscribers.h"
@@ -188,7 +189,23 @@ static int quota_matches_files(struct task *task, struct probe *probe)
     return db_commit(txn);
 }
 
+/* An erasure empties the user's own stream last. A pending intent means that it is still running.
+ */
+static int erasure_is_complete(struct task *task, struct probe *probe)
+{
+    static const char *const PREFIXES[] = {USER_NAME, USER_ACCOUNT, USER_CHAT};
+    struct intent intent = {&ERASURE_INTENT, .stream = probe->stream};
+    struct slice rows = {0};
+    int err = intent_load(task, &intent);
+    for (size_t i = 0; i < ARRAY_COUNT(PREFIXES) && err == 0 && rows.len == 0; i++)
+        err = db_list(task, probe->stream, slice_str(PREFIXES[i]), 1, &rows);
+    if (err != 0 || !probe_differs(probe, intent.version == 0 && rows.len > 0, 0)) return err;
+    return erase_all(&(struct erasure){task, .user = probe->owner});
+}
+
 const struct check_rule USER_RULES[] = {
+    {"erasure", "the user's erasure was not finished", USER_STREAM, USER_ERASED,
+     .run = erasure_is_complete},
     {"directory", "the people directory has a wrong name, role or status", USER_STREAM,
      .run = user_is_in_directory},
     {"login", "the login does not lead to the account", USER_STREAM, LOGIN_STREAMS,

@@ -1,11 +1,8 @@
 /* admin/cli/sync.c -- see sync.h. */
 #include "admin/cli/sync.h"
 
-#include "chatd/db/roster.h"
 #include "chatd/proto/ids.h"
 #include "log/base/pack.h"
-
-enum { TRIES_MAX = 4 };
 
 /* ---- writing ---- */
 
@@ -15,22 +12,6 @@ void sync_written(struct client_txn *request, int err, const struct outcome *out
     (void)after_ms;
     task_wake(CONTAINER_OF(request, struct sync_write, request)->task,
               err != 0 ? err : outcome->status);
-}
-
-int sync_commit(struct db_txn *txn)
-{
-    int err = ERR_UNKNOWN;
-    for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
-        err = db_commit(txn);
-    return err;
-}
-
-int sync_commit_removal(struct db_txn *txn, struct slice user)
-{
-    int err = ERR_UNKNOWN;
-    for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
-        err = roster_commit_removal(txn, user);
-    return err;
 }
 
 /* ---- iterating over all chats ---- */

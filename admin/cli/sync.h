@@ -8,6 +8,7 @@
 #define ADMIN_CLI_SYNC_H_
 
 #include "admin/cli/cli.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/cluster.h"
 #include "chatd/db/partition_stream.h"
 
@@ -42,12 +43,6 @@ void sync_written(struct client_txn *request, int err, const struct outcome *out
         *request = wait.request;                                                      \
         return err;                                                                   \
     }
-
-/* Commit an idempotent transaction, and retry a few times if its outcome is unknown. */
-MUST_CHECK int sync_commit(struct db_txn *txn);
-/* Like sync_commit, for a transaction that removes `user` from a chat. This also handles end-to-end
- * encrypted chats (chatd/db/roster.h). */
-MUST_CHECK int sync_commit_removal(struct db_txn *txn, struct slice user);
 
 /* Call `each` for every group and direct chat, partition by partition. */
 MUST_CHECK int sync_chats(struct cli_link *link, int (*each)(void *arg, struct slice chat),

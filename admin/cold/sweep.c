@@ -18,7 +18,7 @@
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/objects.h"
 #include "admin/cold/pieces.h"
-#include "admin/data/batch.h"
+#include "chatd/db/bulk/batch.h"
 #include "log/base/bytes.h"
 #include "raft/program/drill.h"
 

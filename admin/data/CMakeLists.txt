@@ -1,6 +1,5 @@
 # admin/data/: the commands that list, export, expire and erase what users wrote.
 target_sources(parley PRIVATE
-  batch.c
   file_transfer.c
   chat_archive.c
   chat_export.c
@@ -9,8 +8,6 @@ target_sources(parley PRIVATE
   chat_post.c
   chat_tail.c
   deletion_preview.c
-  erase.c
-  erase_chat.c
   expiry.c
   export.c
   export_events.c

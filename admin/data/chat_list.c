@@ -5,9 +5,9 @@
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "admin/data/names.h"
 #include "admin/users/people.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/roster.h"
 
 enum { PAGE_FULL = 1 }; /* list_chat returns this to stop the listing. It is not an error. */

@@ -5,8 +5,8 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
-#include "admin/data/batch.h"
 #include "admin/users/people.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/rank.h"

@@ -4,7 +4,7 @@
 
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
-#include "admin/data/batch.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/slack/markdown.h"
 #include "log/base/bytes.h"

@@ -3,9 +3,9 @@
 
 #include "admin/cli/prompt.h"
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
-#include "admin/data/erase.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/cluster.h"
+#include "chatd/erasure/erase.h"
 #include "chatd/files/file.h"
 #include "log/base/level.h"
 

@@ -1,8 +1,8 @@
 /* admin/data/export_events.c -- export one chat, event by event: see export.h. */
-#include "admin/data/batch.h"
 #include "admin/data/export.h"
 #include "admin/data/file_transfer.h"
 #include "admin/data/page.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/hold.h"
 #include "chatd/db/imported.h"
 #include "chatd/db/roster.h"

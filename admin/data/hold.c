@@ -7,6 +7,7 @@
 #include "admin/cli/sync.h"
 #include "chatd/admin/expiry.h"
 #include "chatd/db/cluster.h"
+#include "chatd/db/outbox/queue.h"
 #include "chatd/db/roster.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -46,7 +47,9 @@ static int change(struct cli *cli, const char *chat, bool held, seq_t encrypted,
         value = HOLD_OF_ENCRYPTED;
     if (held && encrypted == 0) roster_if_plain(txn);
     db_set_or_drop(txn, slice_str(KEEP_HOLD), slice_str(value));
-    int err = sync_commit(txn);
+    const struct intent lift = {&HOLD_LIFT_INTENT, .stream = slice_str(chat)};
+    int err = held ? 0 : outbox_enqueue(cli->link->task, &lift);
+    if (err == 0) err = sync_commit(txn);
     if (err == 0 && !held) err = hold_purge(cli->link->task, slice_str(chat));
     record_end(cli->link, audit, err);
     if (err != 0)

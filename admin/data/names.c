@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-#include "admin/data/batch.h"
 #include "admin/users/people.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/hold.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"

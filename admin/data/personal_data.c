@@ -1,9 +1,9 @@
 /* admin/data/personal_data.c -- see personal_data.h. */
 #include "admin/data/personal_data.h"
 
-#include "admin/data/batch.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/accounts/passkey.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/followed.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/life_cycle/life_cycle.h"

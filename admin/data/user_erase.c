@@ -6,8 +6,8 @@
 #include "admin/cluster/backup_report.h"
 #include "admin/cluster/conditions.h"
 #include "admin/data/deletion_preview.h"
-#include "admin/data/erase.h"
 #include "admin/users/people.h"
+#include "chatd/erasure/erase.h"
 #include "log/base/level.h"
 
 /* Nodes remove erased payloads from their disks within this time. */
@@ -46,10 +46,19 @@ static void print_result(const struct erasure *erasure, const struct person_view
             PLURAL(erasure->pins_left), LEVEL_DELETE_ANY, person->id);
 }
 
+static void print_progress(const struct erasure *erasure)
+{
+    output_progress("erasing: %" PRIu64 " chat%s read, %" PRIu64 " message%s and %" PRIu64
+                    " file%s so far",
+                    PLURAL(erasure->chats_count), PLURAL(erasure->messages_count),
+                    PLURAL(erasure->files_count));
+}
+
 static int erase_person(struct cli *cli, const struct person_view *person)
 {
     const struct deletion_options *options = cli->options;
-    struct erasure erasure = {.task = cli->link->task, .user = slice_str(person->id)};
+    struct erasure erasure = {
+        .task = cli->link->task, .user = slice_str(person->id), .progress = print_progress};
     struct audit *audit;
     if (id_is_bot(erasure.user) && !person->off)
         return cli_fail(EXIT_FAILED, "%s is a bot; run `parley bot remove` first", person->id);
@@ -73,7 +82,8 @@ static int erase_person(struct cli *cli, const struct person_view *person)
         return cli_fail(
             EXIT_FAILED,
             "the erasure is incomplete; run `parley user erase %s` again to continue: %s",
-            person->id, err_text(err));
+            person->id,
+            err == ERR_CANCELED ? "a chat has just been put under a legal hold" : err_text(err));
     print_result(&erasure, person);
     conditions_warn_of_leftovers(cli->link->task, true);
     return EXIT_FINE;
@@ -96,7 +106,7 @@ const struct command COMMAND_USER_ERASE = {
     .summary = "Permanently erase a user's messages, files and account",
     .details =
         "The data is removed from the disks of running nodes within 24 hours. Existing backups and "
-        "exports keep it. If the command is interrupted, run it again.",
+        "exports keep it. If the command is interrupted, the front-ends finish the erasure.",
     .example = "parley user erase ana@example.org",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(deletion_options, DELETION_OPTIONS),

@@ -3,8 +3,8 @@
  * The members of a new group join before its first event, so that they can read all events. A later
  * import adds only users who have never been members. */
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "admin/import/chat.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"

@@ -5,8 +5,8 @@
  * Administrators choose the default channels. If any empty channel qualified, a user could take
  * over an imported channel by creating one with the same name first. */
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "admin/import/chat.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/org_profile.h"

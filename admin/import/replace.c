@@ -12,8 +12,8 @@
  * A direct chat cannot get another id. Instead, its records are trimmed, again only if nothing was
  * appended since the check. The archive's messages are then appended like any missing messages. */
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "admin/import/chat.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/hold.h"

@@ -10,9 +10,9 @@
  * - A record that is written out of order has its time in a tag, and tags are not erased.
  *
  * A message in the archive is never imported if it could be one that was deleted. */
-#include "admin/data/batch.h"
 #include "admin/import/original_times.h"
 #include "admin/import/plan.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"

@@ -2,9 +2,9 @@
 #include "admin/restore/encryption.h"
 
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "chatd/admin/identity.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
 #include "log/base/level.h"

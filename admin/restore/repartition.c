@@ -2,8 +2,8 @@
 #include "admin/restore/repartition.h"
 
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "admin/restore/feeds.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/schema.h"
 #include "raft/part/keep.h"
 

@@ -20,6 +20,7 @@
 #include "admin/backup/fork.h"
 #include "admin/backup/lineage.h"
 #include "admin/backup/series.h"
+#include "admin/check/checker.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/loop.h"
@@ -191,6 +192,16 @@ static int save_fork_point(struct restore_job *job)
     return err == 0 ? 0 : cluster_fail(err);
 }
 
+/* Partitions from different sources end at different times, so copies may disagree with their
+ * sources. That is no reason to keep the cluster down. */
+static void repair_copies(struct task *task)
+{
+    struct check check = {task, .options = &(struct check_options){.repair = true}};
+    check_copies(&check);
+    if (check.err != ERR_LEVEL && (check.err != 0 || check.repaired_count < check.problems_count))
+        fprintf(stderr, "parley: warning: some derived data may be wrong; run `parley check`\n");
+}
+
 static int restore_finish(struct restore_job *job)
 {
     char time[DATE_TEXT_BYTES], how[DATE_TEXT_BYTES + 64];
@@ -212,6 +223,7 @@ static int restore_finish(struct restore_job *job)
     if (err == 0) err = timers_restore(link->task);
     if (err == 0) err = streams_mark_restored(job);
     if (err == 0) err = restore_find_returned(job);
+    if (err == 0 && job->mixed) repair_copies(link->task);
     if (err == 0) err = skip_notifications(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);

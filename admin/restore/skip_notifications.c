@@ -2,8 +2,8 @@
 #include "admin/restore/skip_notifications.h"
 
 #include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "chatd/bots/relay.h"
+#include "chatd/db/bulk/batch.h"
 #include "raft/client/restored.h"
 
 static int attributes_forget(struct task *task, struct slice stream)

@@ -1,12 +1,11 @@
 /* chatd/admin/retention.c -- see retention.h. */
 #include "chatd/admin/retention.h"
 
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/partition_stream.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
-
-enum { ATTEMPTS_MAX = 4 }; /* The most attempts for a write whose outcome is unknown. */
 
 static const char *const RULE_KEYS[RETENTION_KINDS] = {KEEP_RULE GROUP_STREAM,
                                                        KEEP_RULE DIRECT_STREAM};
@@ -54,14 +53,6 @@ int retention_default_of(struct task *task, struct slice chat, uint64_t *ms)
                      kind == CHAT_DIRECT ? RETENTION_DIRECT : RETENTION_GROUPS, ms);
 }
 
-static int commit_repeatable(struct db_txn *txn)
-{
-    int err = ERR_UNKNOWN;
-    for (unsigned i = 0; i < ATTEMPTS_MAX && err == ERR_UNKNOWN; i++)
-        err = db_commit(txn);
-    return err;
-}
-
 /* Read the fence before the source, so that the write fails if a newer policy was copied. */
 static int try_copy(struct task *task, unsigned part, int64_t kind)
 {
@@ -76,7 +67,7 @@ static int try_copy(struct task *task, unsigned part, int64_t kind)
         err = db_get(task, rule_stream(task, 0), slice_str(RULE_KEYS[i]), &rule);
         db_set_or_drop(txn, slice_str(RULE_KEYS[i]), rule.value);
     }
-    return err != 0 ? err : commit_repeatable(txn);
+    return err != 0 ? err : sync_commit(txn);
 }
 
 /* Partition 0 decides the policy. The subject is an enum retention_kind, in decimal. */
@@ -101,7 +92,7 @@ int retention_set_default(struct task *task, enum retention_kind kind, uint64_t 
         if (kind == RETENTION_KINDS || kind == i)
             db_set_or_drop(txn, slice_str(RULE_KEYS[i]), keep_value(task, days * DAY_MS));
     intent_record(txn, intent);
-    int err = commit_repeatable(txn);
+    int err = sync_commit(txn);
     return err != 0 ? err : intent_finish(txn, intent);
 }
 

@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   access_rows.c
   audit.c
+  bulk/batch.c
   chat_codec.c
   cluster.c
   conflicts.c

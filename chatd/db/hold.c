@@ -166,13 +166,18 @@ int hold_count(struct task *task, struct slice chat, uint64_t *count)
     }
 }
 
-static int purge_copies(struct task *task, struct slice copies, const char *prefix)
+static int purge_copies(struct task *task, struct slice chat, const char *prefix)
 {
+    struct slice copies = db_name(task, HELD_STREAM, chat);
     const struct task_block *mark = task_mark(task);
     for (;; task_free_since(task, mark)) {
         struct store_query query = query_attributes(copies, slice_str(prefix), PAGE_ROWS);
         int err = db_query(task, &query);
         if (err != 0 || query.rows_count == 0) return err == ERR_NO_STREAM ? 0 : err;
+        /* Check after the read, so that these rows cannot belong to a new hold. */
+        bool held;
+        err = hold_read(task, chat, &held);
+        if (err != 0 || held) return err;
         struct db_txn *txn = db_txn(task, copies);
         struct slice rows = buf_bytes(&query.rows);
         for (struct item_view item; next_item(&rows, &item);)
@@ -185,7 +190,13 @@ static int purge_copies(struct task *task, struct slice copies, const char *pref
 
 int hold_purge(struct task *task, struct slice chat)
 {
-    struct slice copies = db_name(task, HELD_STREAM, chat);
-    int err = purge_copies(task, copies, HELD_EVENT);
-    return err != 0 ? err : purge_copies(task, copies, HELD_NAME);
+    int err = purge_copies(task, chat, HELD_EVENT);
+    return err != 0 ? err : purge_copies(task, chat, HELD_NAME);
 }
+
+static int finish_lift(struct task *task, const struct intent *intent)
+{
+    return hold_purge(task, intent->stream);
+}
+
+const struct intent_kind HOLD_LIFT_INTENT = {"hold-lift", finish_lift, .grace_ms = 60000};

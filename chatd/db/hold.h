@@ -10,7 +10,9 @@
 #ifndef CHATD_DB_HOLD_H_
 #define CHATD_DB_HOLD_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
+
+extern const struct intent_kind HOLD_LIFT_INTENT; /* Queue this before lifting a hold. */
 
 /* Set *held to whether the chat is under a legal hold. */
 MUST_CHECK int hold_read(struct task *task, struct slice chat, bool *held);
@@ -33,7 +35,7 @@ MUST_CHECK int hold_recover_name(struct task *task, struct slice chat, struct sl
 /* Count the events that only the hold keeps. A copy whose deletion then failed does not count. */
 MUST_CHECK int hold_count(struct task *task, struct slice chat, uint64_t *count);
 
-/* Delete the chat's saved copies. Call this after lifting the hold. */
+/* Delete the chat's saved copies. This does nothing while the chat is under a hold. */
 MUST_CHECK int hold_purge(struct task *task, struct slice chat);
 
 #endif /* CHATD_DB_HOLD_H_ */

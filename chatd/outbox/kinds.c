@@ -12,9 +12,11 @@
 #include "chatd/db/custom_emoji.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
+#include "chatd/db/hold.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
+#include "chatd/erasure/erase.h"
 #include "chatd/files/gc.h"
 #include "chatd/keys/op_backup.h"
 #include "chatd/live/block.h"
@@ -110,9 +112,11 @@ static const struct intent_kind *const KINDS[] = {
     &DEVICE_REMOVAL_INTENT, /* The same after an explicit logout. */
     &DIRECTORY_INTENT,      /* From a group or profile to its directory. */
     &EMOJI_INTENT,          /* To the organization's profile. */
+    &ERASURE_INTENT,        /* To all of the user's data. */
     &FENCE_INTENT,          /* From a user's devices to the rosters of encrypted chats. */
     &FILES_INTENT,          /* From a deleted message to its files. */
     &FOLLOW_INTENT,         /* To the user's thread list. */
+    &HOLD_LIFT_INTENT,      /* To the hold's copies. */
     &LISTS_INTENT,          /* From a group's members to their chat lists. */
     &LOGOUT_INTENT,         /* To the user's devices and scheduled messages. */
     &PHOTO_INTENT,          /* To the owner's profile. */

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "admin/data/batch.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/hold.h"
 #include "chatd/files/reference.h"
 #include "log/base/bytes.h"

@@ -108,6 +108,12 @@ Test(consistency, users_are_repaired)
     expect_repair("directory", "u/<ACCOUNT>", "a/off", "12345678");
 }
 
+Test(consistency, an_erasure_is_finished)
+{
+    MUST(&bob, "send", "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{}}");
+    expect_repair("erasure", "u/bob", "erased", "12345678");
+}
+
 Test(consistency, the_organization_is_repaired)
 {
     EXAMPLE(&alice, "emoji.add");

@@ -136,6 +136,43 @@ Test(outbox, a_repeated_sign_up_gets_the_account_of_a_spent_invitation)
     free(code);
 }
 
+Test(outbox, an_interrupted_erasure_is_finished)
+{
+    MUST(&zoe, "send",
+         "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{\"text\":\"hunter2\"}}");
+    writes_block(GROUP_STREAM);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase %s", account), 1);
+    (void)writes_resume();
+    cr_assert(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
+    expect_consistent("while the erasure is pending");
+    outbox_drain();
+    cr_expect_not(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
+    cr_expect_not(reply_has(&alice, "user.get", "{\"user\":\"<ACCOUNT>\"}", "Zoe"));
+    expect_consistent("afterward");
+}
+
+static void interrupt_lift(void)
+{
+    writes_block(HELD_STREAM);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "hold lift All"), 1);
+    (void)writes_resume();
+    cr_assert(output_has("check --wait 1 --repair", "kept without a hold"));
+}
+
+Test(outbox, an_interrupted_lift_is_finished_unless_there_is_a_new_hold)
+{
+    cr_assert_eq(cluster_parley(&cluster, NULL, "hold add All"), 0);
+    MUST(&bob, "send", "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{}}");
+    MUST(&bob, "send", "{\"c\":\"<GROUP>\",\"key\":\"b\",\"k\":\"del\",\"re\":2}");
+    interrupt_lift();
+    cr_assert_eq(cluster_parley(&cluster, NULL, "hold add All"), 0);
+    outbox_drain();
+    cr_expect(output_has("hold list --json", "\"deleted\":1"));
+    interrupt_lift();
+    outbox_drain();
+    expect_consistent("afterward");
+}
+
 Test(outbox, the_records_of_finished_intents_are_trimmed)
 {
     for (int i = 0; i < 1600; i++)

@@ -1,9 +1,9 @@
-/* admin/data/erase.c -- see erase.h. */
-#include "admin/data/erase.h"
+/* chatd/erasure/erase.c -- see erase.h. */
+#include "chatd/erasure/erase.h"
 
-#include "admin/cli/sync.h"
-#include "admin/data/batch.h"
 #include "chatd/accounts/invite.h"
+#include "chatd/db/bulk/batch.h"
+#include "chatd/db/cluster.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/life_cycle/life_cycle.h"
@@ -24,6 +24,7 @@ static int deactivate(struct task *task, struct slice own)
     put_u64(now, (uint64_t)env_wall_ms(task->env));
     db_set(txn, slice_str(USER_OFF), (struct slice){now, sizeof(now)});
     db_set(txn, slice_str(USER_ERASED), (struct slice){now, sizeof(now)});
+    intent_record(txn, (struct intent){.kind = &ERASURE_INTENT});
     return sync_commit(txn);
 }
 
@@ -82,7 +83,7 @@ static int erase_files(struct erasure *erasure)
             erasure->files_count++;
             err = purge_attribute_history(task, db_name(task, FILE_STREAM, id));
         }
-        output_progress("erasing: %" PRIu64 " file%s so far", PLURAL(erasure->files_count));
+        erasure_tick(erasure);
         task_free_since(task, mark);
     }
     return err != 0 ? err : scan->err;
@@ -308,6 +309,7 @@ static int erase_in_stream(void *erasure, struct slice stream, const struct stre
 {
     const struct stream_kind *kind = stream_kind_of(stream);
     (void)head;
+    erasure_tick(erasure);
     return kind == NULL || stream_kind_is_single(kind) ? 0 : erase_stream(erasure, stream, false);
 }
 
@@ -333,16 +335,38 @@ static int publish_profile(struct task *task, struct slice own)
     return err != 0 ? err : purge_attribute_history(task, slice_str(DIRECTORY_PEOPLE));
 }
 
+static int run_steps(struct erasure *erasure, struct intent intent)
+{
+    struct task *task = erasure->task;
+    int err = intent_load(task, &intent);
+    erasure->intent = intent.version != 0 ? &intent : NULL;
+    erasure->renew_ms = 0;
+    /* This queues the intent, whose record may be erased before the outbox has seen it. */
+    erasure_tick(erasure);
+    if (err == 0) err = erase_in_named_streams(erasure, true);
+    if (err == 0) err = erase_in_streams(erasure);
+    if (err == 0) err = erase_in_named_streams(erasure, false);
+    if (err == 0) err = publish_profile(task, intent.stream);
+    erasure->intent = NULL;
+    if (err == 0) err = intent_load(task, &intent); /* The purge has raised its version. */
+    return err != 0 ? err : intent_complete(task, &intent);
+}
+
+static int finish_erasure(struct task *task, const struct intent *intent)
+{
+    struct erasure erasure = {task, .user = slice_from(intent->stream, strlen(USER_STREAM))};
+    return run_steps(&erasure, *intent);
+}
+
+const struct intent_kind ERASURE_INTENT = {"erasure", finish_erasure, .grace_ms = 60000};
+
 int erase_all(struct erasure *erasure)
 {
     struct task *task = erasure->task;
     const struct task_block *mark = task_mark(task);
     struct slice own = db_name(task, USER_STREAM, erasure->user);
     int err = deactivate(task, own);
-    if (err == 0) err = erase_in_named_streams(erasure, true);
-    if (err == 0) err = erase_in_streams(erasure);
-    if (err == 0) err = erase_in_named_streams(erasure, false);
-    if (err == 0) err = publish_profile(task, own);
+    if (err == 0) err = run_steps(erasure, (struct intent){&ERASURE_INTENT, .stream = own});
     task_free_since(task, mark);
     return err;
 }

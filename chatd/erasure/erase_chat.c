@@ -1,14 +1,14 @@
-/* admin/data/erase_chat.c -- erase one user's data from one chat: see erase.h.
+/* chatd/erasure/erase_chat.c -- erase one user's data from one chat: see erase.h.
  *
  * A `del` event is appended for each of the user's events, which makes clients and search indexes
  * drop their copies. All new events name the operator, because the user did not cause them. */
-#include "admin/cli/sync.h"
-#include "admin/data/batch.h"
-#include "admin/data/erase.h"
+#include "chatd/db/bulk/batch.h"
 #include "chatd/db/deletion.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/hold.h"
+#include "chatd/db/outbox/queue.h"
 #include "chatd/db/timers.h"
+#include "chatd/erasure/erase.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
@@ -16,6 +16,15 @@
 
 /* The most deletions per transaction. A replica takes a few milliseconds to apply that many. */
 enum { DELETIONS_MAX = 100 };
+
+void erasure_tick(struct erasure *erasure)
+{
+    struct task *task = erasure->task;
+    if (erasure->progress != NULL) erasure->progress(erasure);
+    if (erasure->intent == NULL || env_now_ms(task->env) < erasure->renew_ms) return;
+    erasure->renew_ms = env_now_ms(task->env) + outbox_grace_ms(erasure->intent->kind) / 4;
+    (void)!outbox_enqueue(task, erasure->intent); /* A second run would only waste work. */
+}
 
 /* Comparing the raw JSON string is enough, because user ids contain no characters that JSON
  * escapes. */
@@ -67,13 +76,9 @@ static bool needs_deletion(const struct erasure *erasure, const struct record_vi
  * not, the commit fails when the chat has a hold. */
 static int flush_deletions(struct batch *batch, bool preserved)
 {
-    struct slice chat = batch->txn->txn.stream;
     if (!preserved) db_if_absent(batch->txn, slice_str(KEEP_HOLD));
     int err = batch_flush(batch);
-    if (preserved || err != ERR_REJECTED) return err;
-    output_note("parley: %.*s has just been put under a legal hold\n", (int)chat.len,
-                (const char *)chat.data);
-    return ERR_CANCELED;
+    return preserved || err != ERR_REJECTED ? err : ERR_CANCELED;
 }
 
 static int delete_events(struct erasure *erasure, struct slice chat, bool held)
@@ -84,8 +89,7 @@ static int delete_events(struct erasure *erasure, struct slice chat, bool held)
     seq_t first = 0, next = 0;
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &erasure->lost_count);) {
-        output_progress("erasing: %" PRIu64 " chat%s read, %" PRIu64 " message%s so far",
-                        PLURAL(erasure->chats_count), PLURAL(erasure->messages_count));
+        erasure_tick(erasure);
         if (record.seq != next) first = record.seq;
         next = record.seq + 1;
         if (!needs_deletion(erasure, &record, first)) continue;
@@ -145,8 +149,6 @@ int erase_events(struct erasure *erasure, struct slice chat)
     if (err == 0 && held) err = preserve_name(erasure, chat);
     if (err == 0) err = delete_events(erasure, chat, held);
     erasure->chats_count++;
-    if (err != 0 || !held) return err;
     /* If the hold was lifted meanwhile, its purge may have missed the latest copies. */
-    err = hold_read(erasure->task, chat, &held);
-    return err != 0 || held ? err : hold_purge(erasure->task, chat);
+    return err != 0 || !held ? err : hold_purge(erasure->task, chat);
 }

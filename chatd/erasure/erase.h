@@ -1,31 +1,39 @@
-/* admin/data/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
+/* chatd/erasure/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
  *
  * The account is deactivated first. The rest follows the table of chatd/db/life_cycle/life_cycle.h:
  * the streams marked `erased_first`, then every chat and key queue, then all others in order.
  *
- * Each step checks what is left to do, so running again resumes an interrupted erasure. The user's
- * name is erased last, so that the operator can still find the user for another run.
+ * Each step checks what is left to do, so the outbox or another run can resume an interrupted
+ * erasure. The user's name is erased last, so that the operator can still find the user.
  *
  * Thread: the task's.
  * Errors: they return 0 or an ERR_*. */
-#ifndef ADMIN_DATA_ERASE_H_
-#define ADMIN_DATA_ERASE_H_
+#ifndef CHATD_ERASURE_ERASE_H_
+#define CHATD_ERASURE_ERASE_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/outbox/intent.h"
+
+extern const struct intent_kind ERASURE_INTENT;
 
 struct erasure {
     struct task *task;
     struct slice user;
-    uint64_t chats_count; /* Chats that were read. */
+    void (*progress)(const struct erasure *erasure); /* Optional, and called often. */
+    uint64_t chats_count;                            /* Chats that were read. */
     uint64_t messages_count, reactions_count, files_count;
     uint64_t held_count;       /* Events that a legal hold preserves. */
     uint64_t held_names_count; /* Legal holds that preserve the user's name. */
     uint64_t pins_left;        /* Pins that cannot be deleted at this cluster level. */
     /* Cold records that could not be checked, because their S3 object is lost. */
     uint64_t lost_count;
+
+    /* Private: the pending intent, if any, and when to postpone it again. */
+    const struct intent *intent;
+    uint64_t renew_ms;
 };
 
-/* Erase all of a user's data. The caller sets erasure->task and erasure->user. */
+/* Erase all of a user's data. The caller sets erasure->task and erasure->user. Returns ERR_CANCELED
+ * if a chat is put under a legal hold while it is being erased. */
 MUST_CHECK int erase_all(struct erasure *erasure);
 
 /* Remove the user from the chat if it is a group. Delete their messages, calls, reactions and pins,
@@ -33,6 +41,9 @@ MUST_CHECK int erase_all(struct erasure *erasure);
 MUST_CHECK int erase_chat(struct erasure *erasure, struct slice chat);
 
 /* ---- erase_chat.c ---- */
+
+/* Report progress, and keep the outbox from starting a second run beside this one. */
+void erasure_tick(struct erasure *erasure);
 
 /* The two main steps of erase_chat. */
 MUST_CHECK int erase_membership(struct erasure *erasure, struct slice chat);
@@ -48,4 +59,4 @@ bool erase_covers(const struct erasure *erasure, const struct record_view *recor
 /* Whether the member `key` of a JSON object is the user's id. */
 bool erase_field_is_user(const struct erasure *erasure, struct slice object, const char *key);
 
-#endif /* ADMIN_DATA_ERASE_H_ */
+#endif /* CHATD_ERASURE_ERASE_H_ */

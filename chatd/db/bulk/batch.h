@@ -1,8 +1,8 @@
-/* admin/data/batch.h -- reading and changing streams of any size in bounded memory.
+/* chatd/db/bulk/batch.h -- reading and changing streams of any size in bounded memory.
  *
- * Thread: runs the task's loop. Errors: those of chatd/db/db.h. */
-#ifndef ADMIN_DATA_BATCH_H_
-#define ADMIN_DATA_BATCH_H_
+ * Thread: the task's. Errors: those of chatd/db/db.h. */
+#ifndef CHATD_DB_BULK_BATCH_H_
+#define CHATD_DB_BULK_BATCH_H_
 
 #include "chatd/db/db.h"
 
@@ -25,6 +25,12 @@ bool scan_next_record(struct db_scan *scan, struct record_view *record);
  * to `*lost`. The caller must report the loss. */
 bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64_t *lost);
 
+/* Commit an idempotent transaction, and retry a few times if its outcome is unknown. */
+MUST_CHECK int sync_commit(struct db_txn *txn);
+/* Like sync_commit, for a transaction that removes `user` from a chat. This also handles end-to-end
+ * encrypted chats (chatd/db/roster.h). */
+MUST_CHECK int sync_commit_removal(struct db_txn *txn, struct slice user);
+
 /* A series of transactions on one stream, each of which may safely be applied twice. */
 struct batch {
     struct db_txn *txn;            /* The transaction that is being built. */
@@ -35,4 +41,4 @@ struct batch batch_begin(struct task *task, struct slice stream);
  * everything that the task has allocated since batch_begin. */
 MUST_CHECK int batch_flush(struct batch *batch);
 
-#endif /* ADMIN_DATA_BATCH_H_ */
+#endif /* CHATD_DB_BULK_BATCH_H_ */

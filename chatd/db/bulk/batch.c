@@ -1,10 +1,10 @@
-/* admin/data/batch.c -- see batch.h. */
-#include "admin/data/batch.h"
+/* chatd/db/bulk/batch.c -- see batch.h. */
+#include "chatd/db/bulk/batch.h"
 
-#include "admin/cli/sync.h"
+#include "chatd/db/roster.h"
 #include "log/stream/piece.h"
 
-enum { COLD_TRIES_MAX = 3, COLD_PAUSE_MS = 500 };
+enum { TRIES_MAX = 4, COLD_TRIES_MAX = 3, COLD_PAUSE_MS = 500 };
 
 bool scan_next_record(struct db_scan *scan, struct record_view *record)
 {
@@ -48,6 +48,22 @@ bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64
     }
     query->limit_count = SCAN_PAGE_ROWS;
     return true;
+}
+
+int sync_commit(struct db_txn *txn)
+{
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
+        err = db_commit(txn);
+    return err;
+}
+
+int sync_commit_removal(struct db_txn *txn, struct slice user)
+{
+    int err = ERR_UNKNOWN;
+    for (unsigned i = 0; i < TRIES_MAX && err == ERR_UNKNOWN; i++)
+        err = roster_commit_removal(txn, user);
+    return err;
 }
 
 struct batch batch_begin(struct task *task, struct slice stream)

@@ -1,0 +1,3 @@
+target_sources(parley_chat PRIVATE
+  erase.c
+  erase_chat.c)
