@@ -22,7 +22,8 @@ static int may_be_unlisted(struct task *task, struct slice chat, struct slice us
 }
 
 /* Compare a user's chat list with the chat. Only a difference in which the user's membership equals
- * `of_member` counts. The list is read first, so it can be ahead only after a restore. */
+ * `of_member` counts. The list is read first, so it can be ahead only after a recovery. It would
+ * then ignore the next changes. */
 static int compare_listing(struct task *task, struct probe *probe, struct slice chat,
                            struct slice user, bool of_member)
 {
@@ -32,12 +33,13 @@ static int compare_listing(struct task *task, struct probe *probe, struct slice 
     struct listing listing = {0};
     struct item_view item;
     int err = db_get(task, own, key, &item);
-    if (err != 0 || (listing_decode(item.value, &listing) == 0 && listing.member) == of_member)
-        return err;
+    if (err != 0) return err;
+    bool listed = listing_decode(item.value, &listing) == 0 && listing.member;
     err = db_query(task, &query);
     if (err != 0 && err != ERR_NO_STREAM) return err;
     struct item_view member = find_item(buf_bytes(&query.rows), query.prefix);
     if ((member.version != 0) != of_member || (direct && query.head.last == 0)) return 0;
+    if (listed == of_member && listing.seq <= query.head.last) return 0;
     err = of_member ? may_be_unlisted(task, chat, user, &allowed) : 0;
     if (err != 0 || !probe_differs(probe, !allowed, item.version + member.version)) return err;
 
@@ -125,14 +127,14 @@ static int copies_have_hold(struct task *task, struct probe *probe)
     return err;
 }
 
-#define UNLISTED "chat_list", "the chat is missing from this member's list"
+#define UNLISTED "chat_list", "this member's chat list is out of date"
 #define UNFENCED "encrypted_chat", "a member's device changes do not reach the chat"
 
 const struct check_rule CHAT_RULES[] = {
     {UNLISTED, GROUP_STREAM, CHAT_MEMBER, .run = member_is_listed},
     {UNLISTED, DIRECT_STREAM, CHAT_MEMBER, .run = member_is_listed},
-    {"chat_list", "the user's list has a channel that they are not in", USER_STREAM, USER_GROUPS,
-     .run = listed_is_member},
+    {"chat_list", "the user's chat list is wrong about a channel that they are not in", USER_STREAM,
+     USER_GROUPS, .run = listed_is_member},
     {"directory", "the channel directory is out of date", GROUP_STREAM,
      .run = group_is_in_directory},
     {"deleted_chat", "the deleted channel still has members", GROUP_STREAM, CHAT_DELETED,

@@ -43,8 +43,9 @@ static int run_probe(struct task *task, const struct comparison *one, bool repai
     probe.repair = repair;
     probe.difference = 0;
     int err = one->rule->run(task, &probe);
-    *difference = probe.difference;
-    return err;
+    /* A value that cannot be decoded is a problem of this item, and not the end of the check. */
+    *difference = err == ERR_CORRUPT ? UINT64_MAX : probe.difference;
+    return err == ERR_CORRUPT ? 0 : err;
 }
 
 static int report(struct task *task, const struct comparison *one)
@@ -54,8 +55,8 @@ static int report(struct task *task, const struct comparison *one)
     uint64_t difference = one->probe.difference;
     int err = 0;
     if (check->options->repair) {
-        err = RETRY_CONFLICTS(task, run_probe(task, one, true, &difference));
-        if (err == 0) err = run_probe(task, one, false, &difference);
+        (void)RETRY_CONFLICTS(task, run_probe(task, one, true, &difference));
+        err = run_probe(task, one, false, &difference); /* This also shows a failed repair. */
     }
     bool repaired = err == 0 && difference == 0;
     check->repaired_count += repaired;

@@ -37,9 +37,30 @@ static int login_is_reserved(struct task *task, struct probe *probe)
     return login_claim(task, slice_str(""), login, probe->owner);
 }
 
-/* Only a difference in which the list's entry equals `blocked` counts. */
+/* Repeat the decision until it has a later seq than `mirror_seq`. `list` has read its entry. */
+static int decide_again(struct task *task, const struct store_query *list, bool blocked,
+                        seq_t mirror_seq)
+{
+    enum { RECORDS_MAX = 250 };
+    struct slice by = slice_from(list->stream, strlen(USER_STREAM));
+    struct slice user = slice_from(list->prefix, strlen(USER_BLOCK));
+    struct db_txn *txn = db_txn(task, list->stream);
+    db_if_version(txn, list->prefix, find_item(buf_bytes(&list->rows), list->prefix).version);
+    if (blocked) db_set(txn, list->prefix, slice_str(VALUE_SET));
+    do
+        db_append(txn,
+                  (struct txn_record){blocked ? USER_BLOCKED : USER_UNBLOCKED, .payload = user});
+    while (list->head.last + txn->txn.records_count <= mirror_seq &&
+           txn->txn.records_count < RECORDS_MAX);
+    int err = db_commit(txn);
+    if (err == 0 && txn->outcome.last <= mirror_seq) return ERR_REJECTED;
+    return err != 0 ? err : block_apply(task, by, user, blocked, txn->outcome.last);
+}
+
+/* Compare a block list with the direct chat, if whether it lists `user` equals `listed`. The chat
+ * is read first, so it can be ahead only after a recovery. A block on either side then wins. */
 static int compare_block(struct task *task, struct probe *probe, struct slice by, struct slice user,
-                         bool blocked)
+                         bool listed)
 {
     struct slice own = db_name(task, USER_STREAM, by);
     struct store_query list = query_attributes(own, db_name(task, USER_BLOCK, user), 1);
@@ -47,20 +68,14 @@ static int compare_block(struct task *task, struct probe *probe, struct slice by
     seq_t seq;
     if (!id_valid(user) || slice_equal(by, user)) return 0;
     int err = block_read_mirror(task, by, user, &mirrored, &seq);
-    if (err != 0 || mirrored == blocked) return err;
-    err = db_query(task, &list);
-    if (err == 0) err = attribute_present(task, own, USER_ERASED, &erased);
-    if (err != 0 || erased) return err == ERR_NO_STREAM ? 0 : err;
+    if (err == 0) err = db_query(task, &list);
+    if (err == 0 || err == ERR_NO_STREAM) err = attribute_present(task, own, USER_ERASED, &erased);
+    if (err != 0 || erased) return err;
     uint64_t version = find_item(buf_bytes(&list.rows), list.prefix).version;
-    if ((version != 0) != blocked || !probe_differs(probe, true, version + seq)) return 0;
-
-    /* Repeat the decision, so that it has a later seq than the one in the chat. */
-    struct db_txn *txn = db_txn(task, own);
-    db_if_version(txn, list.prefix, version);
-    db_append(txn, (struct txn_record){blocked ? USER_BLOCKED : USER_UNBLOCKED, .payload = user});
-    err = db_commit(txn);
-    if (err == 0 && txn->outcome.last <= seq) return ERR_REJECTED;
-    return err != 0 ? err : block_apply(task, by, user, blocked, txn->outcome.last);
+    bool ahead = seq > list.head.last;
+    if ((version != 0) != listed || (mirrored == listed && !ahead)) return 0;
+    if (!probe_differs(probe, true, version + seq)) return 0;
+    return decide_again(task, &list, listed || (ahead && mirrored), seq);
 }
 
 static int block_is_enforced(struct task *task, struct probe *probe)
@@ -210,9 +225,9 @@ const struct check_rule USER_RULES[] = {
      .run = user_is_in_directory},
     {"login", "the login does not lead to the account", USER_STREAM, LOGIN_STREAMS,
      .run = login_is_reserved},
-    {"block", "the blocked user can still send direct messages", USER_STREAM, USER_BLOCK,
+    {"block", "the direct chat disagrees with the block of this user", USER_STREAM, USER_BLOCK,
      .run = block_is_enforced},
-    {"block", "the chat has a block that was lifted", DIRECT_STREAM, CHAT_BLOCKED,
+    {"block", "the chat disagrees with a user's block list", DIRECT_STREAM, CHAT_BLOCKS,
      .run = block_is_wanted},
     {"removed_bot", "the removed bot is still in this channel", USER_STREAM, USER_GROUPS,
      .run = removed_bot_has_left},

@@ -1,7 +1,7 @@
 /* chatd/accounts/sign_up.c -- see sign_up.h. */
 #include "chatd/accounts/sign_up.h"
 
-/* The intent's value has these slices, in this order. Its subject is the user. */
+/* The intent's value is the cluster id, and then these slices. Its subject is the user. */
 #define STORED_FIELDS(account)                                                                     \
     &(account)->created_via, &(account)->by, &(account)->chat, &(account)->name, &(account)->rank, \
         &(account)->login, &(account)->login_stream, &(account)->password, &(account)->org
@@ -16,6 +16,7 @@ int sign_up_begin(struct task *task, struct found_invite *found, const struct ac
     const struct slice *fields[] = {STORED_FIELDS(account)};
     struct intent intent = intent_for(account->user);
     struct buf *value = task_buf(task);
+    buf_u64(value, client_cluster(task->client));
     for (size_t i = 0; i < ARRAY_COUNT(fields); i++)
         buf_slice(value, *fields[i]);
     intent.value = buf_bytes(value);
@@ -36,6 +37,8 @@ static int create_account(struct task *task, const struct intent *intent)
     struct slice *fields[] = {STORED_FIELDS(&account)};
     struct reader r = reader_of(intent->value);
     struct item_view profile; /* Unlike USER_ACCOUNT, this key survives an erasure. */
+    /* After a restore, the account would miss the revocations that have been applied. */
+    if (read_u64(&r) != client_cluster(task->client)) return 0;
     for (size_t i = 0; i < ARRAY_COUNT(fields); i++)
         *fields[i] = read_slice(&r, VALUE_BYTES_MAX);
     if (r.failed || !id_valid(account.user)) return ERR_CORRUPT;

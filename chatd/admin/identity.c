@@ -102,7 +102,7 @@ static int try_log_out(struct task *task, const struct identity_logout *request)
     if (err == 0) err = db_head(task, KEY(TIMERS_STREAM, request->user), &timers);
     if (err != 0) return err;
     struct buf *value = task_buf(task);
-    buf_varint(value, timers.version);
+    buf_varint(value, timers.last);
     sessions_revoke_all(txn, rows);
     return intent_commit(txn, (struct intent){&LOGOUT_INTENT, .value = buf_bytes(value)});
 }
@@ -166,7 +166,7 @@ int identity_logout_details(struct task *task, struct identity_logout request, c
     return err;
 }
 
-/* The value is the version of the user's timers before the logout. A late handler must spare what
+/* The value is the last seq of the user's timers before the logout. A late handler must spare what
  * the user has done since logging in again. */
 static int finish_logout(struct task *task, const struct intent *intent)
 {

@@ -99,7 +99,7 @@ struct write_request {
     struct followed_names names;
     struct store_query row; /* Reads the row to change. */
     struct buf value;       /* Empty to drop the row. */
-    seq_t seq;
+    struct followed wanted; /* Only its numbers are valid. */
     unsigned attempts_count;
     uint8_t user_len;
     char user[ID_BYTES_MAX];
@@ -183,7 +183,8 @@ static void write_if_newer(struct client_query *query, int err)
     struct item_view item = find_item(buf_bytes(&query->query.rows), key);
     struct followed stored = {0};
     bool present = followed_decode(&item, &stored) == 0, drop = writing->value.len == 0;
-    bool needed = drop ? present && stored.seq <= writing->seq : stored.seq < writing->seq;
+    bool needed = drop ? present && stored.seq <= writing->wanted.seq
+                       : followed_is_newer(&writing->wanted, &stored);
     buf_free(&query->query.rows);
     if (err == ERR_NO_STREAM) err = 0;
     if (err != 0 || !needed) {
@@ -223,7 +224,7 @@ void followed_write(struct task *task, struct slice user, const struct followed 
     writing->user_len = (uint8_t)user.len;
     memcpy(writing->user, user.data, user.len);
     writing->row = followed_row_query(&writing->names, user, thread);
-    writing->seq = thread->seq;
+    writing->wanted = *thread;
     if (change == FOLLOWED_PUT) {
         buf_varint(&writing->value, (uint64_t)thread->time_ms);
         buf_varint(&writing->value, thread->seq);

@@ -35,6 +35,12 @@ MUST_CHECK int followed_decode(const struct item_view *item, struct followed *ou
 /* Parse a key <chat>/<seq> into out->chat, which points into `key`, and out->thread. Returns false
  * if the key is malformed. */
 MUST_CHECK bool followed_key_read(struct slice key, struct followed *out);
+/* Whether `row` has a later reply than `stored`. A stored reply that a recovery has lost may have a
+ * higher seq, so the time counts too. */
+static inline bool followed_is_newer(const struct followed *row, const struct followed *stored)
+{
+    return row->seq > stored->seq || (row->seq != row->thread && row->time_ms > stored->time_ms);
+}
 /* Sorts the most recently active thread first. */
 int followed_order(const struct followed *a, const struct followed *b);
 

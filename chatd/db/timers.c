@@ -179,7 +179,7 @@ static int finish_timers(struct task *task, const struct intent *intent)
 
 const struct intent_kind TIMERS_INTENT = {"timers", .run = finish_timers};
 
-static int try_hold(struct task *task, struct slice user, uint64_t version_max)
+static int try_hold(struct task *task, struct slice user, seq_t last)
 {
     struct timers *timers;
     bool held = false;
@@ -188,7 +188,7 @@ static int try_hold(struct task *task, struct slice user, uint64_t version_max)
         struct timer *timer = &timers->slots[slot];
         if (timer->chat.len == 0) continue;
         held = true;
-        if (timer->version > version_max) continue;
+        if (timer->order >= last) continue;
         bool pending = timer->state == TIMER_WAITING || timer->state == TIMER_FIRING;
         if (pending) {
             timer->error = slice_str(timer->state == TIMER_WAITING ? "LOGOUT" : "UNKNOWN");
@@ -202,7 +202,7 @@ static int try_hold(struct task *task, struct slice user, uint64_t version_max)
     return err == 0 && held ? timers_wake(task, user) : err;
 }
 
-int timers_hold(struct task *task, struct slice user, uint64_t version_max)
+int timers_hold(struct task *task, struct slice user, seq_t last)
 {
-    return RETRY_CONFLICTS(task, try_hold(task, user, version_max));
+    return RETRY_CONFLICTS(task, try_hold(task, user, last));
 }

@@ -83,8 +83,8 @@ struct slice timer_shard_stream(unsigned shard, char out[SCHEMA_NAME_BYTES]);
 MUST_CHECK int timers_wake(struct task *task, struct slice user);
 /* Mark all of the user's scheduled messages as refused, so the user decides whether to send them.
  * Also remove each message's custom failure notice (`text`), because an intruder may have written
- * it. Messages that were changed after `version_max` are skipped. */
-MUST_CHECK int timers_hold(struct task *task, struct slice user, uint64_t version_max);
+ * it. Messages that were scheduled after the record `last` are skipped. */
+MUST_CHECK int timers_hold(struct task *task, struct slice user, seq_t last);
 
 /* Whether REMINDER_BOT posted this event for the user. Such an event counts as the user's own
  * data. */

@@ -1,6 +1,7 @@
 /* chatd/erasure/erase.c -- see erase.h. */
 #include "chatd/erasure/erase.h"
 
+#include "chatd/accounts/account.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/cluster.h"
@@ -355,7 +356,17 @@ static int run_steps(struct erasure *erasure, struct intent intent)
 static int finish_erasure(struct task *task, const struct intent *intent)
 {
     struct erasure erasure = {task, .user = slice_from(intent->stream, strlen(USER_STREAM))};
-    return run_steps(&erasure, *intent);
+    int err = run_steps(&erasure, *intent);
+    if (err != 0) return err;
+    /* Tell the operator the outcome, especially if lost objects still have the user's messages. */
+    const struct audit_event event = {.by_operator = true,
+                                      .by = slice_str("outbox"),
+                                      .what = slice_str("user.erase"),
+                                      .on = erasure.user};
+    struct audit *audit;
+    (void)!account_audit(task, 0, event, &audit);
+    audit_end(audit, erasure.lost_count > 0 ? ERR_COLD_LOST : 0, NULL, NULL);
+    return 0;
 }
 
 const struct intent_kind ERASURE_INTENT = {"erasure", finish_erasure, .grace_ms = 60000};

@@ -10,7 +10,6 @@
 #include "chatd/messages/send_reply.h"
 
 #include "chatd/db/followed.h"
-#include "chatd/db/outbox/queue.h"
 #include "chatd/messages/own_message.h"
 #include "chatd/messages/thread_lists.h"
 #include "log/base/bytes.h"
@@ -78,10 +77,12 @@ static unsigned add_members(const struct send *send, struct task *task, struct r
 
 /* The outbox does not read counted messages, so it would miss a reply that is also sent to the
  * channel. */
-static int enqueue_broadcast(struct task *task, const struct send *send)
+static int record_broadcast(struct task *task, const struct send *send)
 {
     struct slice root = task_format(task, "%llu", (unsigned long long)send->thread);
-    return outbox_enqueue(task, &(struct intent){&REPLY_INTENT, send_chat(send), .subject = root});
+    struct db_txn *txn = db_txn(task, db_name(task, THREADS_STREAM, send_chat(send)));
+    intent_record(txn, (struct intent){&REPLY_INTENT, .subject = root});
+    return txn->txn.sets_count > 0 ? db_commit(txn) : 0;
 }
 
 int reply_prepare(struct task *task, struct send *send, struct room *room)
@@ -103,7 +104,7 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
     int err = 0;
     if (room->replies_since == 0 && client_level(task->client) >= LEVEL_THREAD_READS)
         err = stamp_first_reply(task, send_chat(send));
-    if (err == 0 && send->reply.broadcast) err = enqueue_broadcast(task, send);
+    if (err == 0 && send->reply.broadcast) err = record_broadcast(task, send);
     if (err == 0) err = followers_join(task, thread_of(send), users, count, &rows);
     if (err != 0) return err;
     send->reply.joined = true;

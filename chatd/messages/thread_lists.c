@@ -187,7 +187,7 @@ static int row_is_current(struct task *task, const struct store_query *query,
         return absence_is_expected(task, slice_from(query->stream, strlen(FOLLOWED_STREAM)), row,
                                    current);
     bool followed_later = stored.seq == stored.thread && stored.time_ms >= row->time_ms;
-    *current = stored.seq >= row->seq || followed_later;
+    *current = !followed_is_newer(row, &stored) || followed_later;
     return 0;
 }
 
@@ -250,7 +250,8 @@ static int try_tell(struct task *task, const struct last_reply *reply, bool late
  * only looks, since the request may still be writing. It leaves any work to the retry queue. */
 static int finish_reply(struct task *task, const struct intent *intent)
 {
-    const struct thread_id thread = {intent->stream, (seq_t)slice_integer(intent->subject)};
+    struct thread_id thread = {intent->stream, (seq_t)slice_integer(intent->subject)};
+    (void)slice_after(intent->stream, THREADS_STREAM, &thread.chat);
     struct last_reply reply;
     seq_t missing = 0;
     if (client_level(task->client) < LEVEL_OUTBOX) return 0;

@@ -10,7 +10,8 @@
 #include "chatd/messages/followers.h"
 
 extern const struct intent_kind FOLLOW_INTENT;
-extern const struct intent_kind REPLY_INTENT; /* Its subject is the thread's root, in decimal. */
+/* Its stream is the chat or its THREADS_STREAM, and its subject the thread's root in decimal. */
+extern const struct intent_kind REPLY_INTENT;
 
 /* Make the user follow or unfollow the thread, and update their list. An unfollowed thread is
  * marked as read up to `head`, because the user can no longer find it. */

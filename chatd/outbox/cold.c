@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/outbox/queue.h"
 #include "chatd/outbox/kinds.h"
 #include "log/base/level.h"
 
@@ -35,11 +36,16 @@ int outbox_cold_add(struct task *task, struct outbox_cold *cold, struct slice ch
     return err;
 }
 
-static int run_intent(void *task, const struct record_view *record, struct intent intent)
+static int run_intent(void *arg, const struct record_view *record, struct intent intent)
 {
+    struct task *task = arg;
     (void)record;
     intent.late = true;
-    return intent.kind->run(task, &intent);
+    int err = intent.kind->run(task, &intent);
+    /* The bucket has its own health conditions. */
+    bool stays =
+        err == ERR_COLD || err == ERR_COLD_LOST || client_level(task->client) < LEVEL_OUTBOX;
+    return err == 0 || stays ? err : outbox_enqueue(task, &intent);
 }
 
 static int finish_page(struct task *task, struct store_query *page)

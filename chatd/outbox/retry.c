@@ -1,6 +1,7 @@
 /* chatd/outbox/retry.c -- see retry.h. */
 #include "chatd/outbox/retry.h"
 
+#include "chatd/db/life_cycle/purge.h"
 #include "chatd/db/outbox/queue.h"
 #include "chatd/outbox/kinds.h"
 #include "chatd/worker.h"
@@ -35,7 +36,11 @@ static int run_entry(struct task *task, const struct outbox_entry *entry, struct
     int err = entry->stored ? intent_load(task, &intent) : 0;
     if (err != 0 || (entry->stored && intent.version == 0)) return err;
     err = task->scheduler->stopped ? ERR_CANCELED : intent.kind->run(task, &intent);
-    return err != 0 ? err : intent_complete(task, &intent);
+    if (err != 0 || !entry->stored) return err;
+    /* A purge rewrites an intent without a new record, so keep the entry until it is gone. */
+    err = intent_complete(task, &intent);
+    if (err == 0) err = intent_load(task, &intent);
+    return err == 0 && intent.version != 0 ? ERR_REJECTED : err;
 }
 
 static void run_attempt(struct task *task, void *arg)
@@ -49,7 +54,7 @@ static void run_attempt(struct task *task, void *arg)
     int err = outbox_update(task, entry);
     bool claimed = err == 0;
     if (claimed) err = run_entry(task, entry, retry->worker);
-    if (claimed && err != 0 && err != ERR_CANCELED && retry->worker != NULL)
+    if (claimed && err != 0 && err != ERR_CANCELED && err != ERR_REJECTED && retry->worker != NULL)
         diag_warn(&retry->worker->diag, "outbox",
                   "cannot finish a change yet change=\"%s\" attempt=%llu reason=\"%s\"",
                   (const char *)entry->key.data, (unsigned long long)entry->attempts,
@@ -78,13 +83,12 @@ static void start_attempt(struct task *pass, struct outbox_retry *retry, struct 
     task_start(task, run_attempt, attempt);
 }
 
-/* Tombstones slow down the scan. Discard them up to a version at which the queue was empty. */
+/* Tombstones slow down the scan. */
 static void sweep(struct task *task, struct outbox_retry *retry, uint64_t version)
 {
     if (version < retry->swept_version + SWEEP_CHANGES) return;
-    struct db_txn *txn = db_txn(task, slice_str(OUTBOX_STREAM));
-    txn->txn.forget = version;
-    if (db_commit(txn) == 0) retry->swept_version = version;
+    if (purge_attribute_history(task, slice_str(OUTBOX_STREAM)) == 0)
+        retry->swept_version = version;
 }
 
 static void run_pass(struct task *task, void *arg)
@@ -92,8 +96,8 @@ static void run_pass(struct task *task, void *arg)
     struct outbox_retry *retry = arg;
     struct db_scan *scan = outbox_scan(task);
     struct outbox_entry entry;
-    bool empty = true;
-    for (struct item_view item; db_next_item(scan, &item); empty = false) {
+    uint64_t count = 0;
+    for (struct item_view item; db_next_item(scan, &item); count++) {
         if (!outbox_decode(&item, &entry)) continue;
         int64_t wait_ms = entry.due_ms - env_wall_ms(task->env);
         /* A longer wait than any backoff was set by a clock that was ahead. */
@@ -104,7 +108,7 @@ static void run_pass(struct task *task, void *arg)
     }
     if (scan->err != 0)
         outbox_retry_within(retry, BACKOFF_MS_MIN);
-    else if (empty)
+    else if (count <= OUTBOX_PAGE)
         sweep(task, retry, scan->query.head.version);
     retry->in_pass = false;
 }

@@ -108,6 +108,42 @@ Test(consistency, users_are_repaired)
     expect_repair("directory", "u/<ACCOUNT>", "a/off", "12345678");
 }
 
+/* A recovery can lose the latest changes of a source, but not of its copy. Each copy here has the
+ * seq 100, which would make it ignore the next changes. */
+Test(consistency, a_copy_that_is_ahead_of_its_source_accepts_new_changes)
+{
+    static const uint8_t LEFT[LISTING_BYTES] = {0, 100}, BOB_BLOCKED[18] = {[9] = 100, [17] = 1};
+    char key[80];
+    snprintf(key, sizeof(key), USER_CHAT "%s", group);
+    EXAMPLE(&alice, "send");
+    put_attribute(&cluster, "u/carol",
+                  (struct txn_set){slice_str(key), .value = {LEFT, sizeof(LEFT)}});
+    put_attribute(
+        &cluster, "d/alice/bob",
+        (struct txn_set){slice_str(CHAT_BLOCKS), .value = {BOB_BLOCKED, sizeof(BOB_BLOCKED)}});
+    json_decref(check("--wait 1 --repair", 0, 2));
+    json_t *blocks = ask_ok(&alice, "me.blocks", json_object());
+    cr_expect_eq(json_array_size(json_object_get(blocks, "users")), 1, "the newer block is kept");
+    json_decref(blocks);
+    MUST(&alice, "me.unblock", "{\"user\":\"bob\"}");
+    EXAMPLE(&bob, "send");
+
+    MUST(&bob, "send", "{\"c\":\"<GROUP>\",\"key\":\"root\",\"k\":\"msg\",\"b\":{}}");
+    damage("ut/bob", "<GROUP>/2", "\1\144\1x");
+    MUST(&alice, "send", "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{},\"th\":2}");
+    MUST(&alice, "chat.add", "{\"c\":\"<GROUP>\",\"users\":[\"carol\"]}");
+    expect_consistent("after new changes");
+    expect_repair("thread_list", "ut/bob", "<GROUP>/2", "\1\144\1x");
+}
+
+Test(consistency, a_damaged_item_does_not_end_the_check)
+{
+    damage("<GROUP>", "m/carol", "x");
+    damage("u/bob", "c/<GROUP>", NULL);
+    json_decref(check("--wait 1 --repair", 10, 2));
+    json_decref(check("--wait 1", 10, 1));
+}
+
 Test(consistency, an_erasure_is_finished)
 {
     MUST(&bob, "send", "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{}}");

@@ -148,6 +148,7 @@ Test(outbox, an_interrupted_erasure_is_finished)
     outbox_drain();
     cr_expect_not(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
     cr_expect_not(reply_has(&alice, "user.get", "{\"user\":\"<ACCOUNT>\"}", "Zoe"));
+    cr_expect(output_has("audit --action user.erase", "outbox"));
     expect_consistent("afterward");
 }
 
