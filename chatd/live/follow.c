@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/chat/edit_privacy.h"
 #include "chatd/chat/push_message.h"
 #include "chatd/db/rows.h"
 #include "chatd/worker.h"
@@ -85,6 +86,7 @@ static bool ring_advance(struct seat *seat)
     while (following->on && following->position < seat->room->head.last) {
         struct room_event *event = room_event_find(seat->room, following->position + 1);
         if (event == NULL || event->cut) return false;
+        if (event_is_edited_out(seat->room, session_user(seat->session), event)) return false;
         push_event(seat, event);
     }
     /* An event whose head is yet to come was told to live seats alone: the others get it then. */
@@ -110,7 +112,8 @@ static void say_event(struct seat *seat, const struct record_view *told)
     buf_free(&out);
 }
 
-static void catch_up_rows(struct seat *seat, const struct store_query *query)
+static void catch_up_rows(struct seat *seat, const struct store_query *query,
+                          struct edit_filter *edits)
 {
     struct slice rows = buf_bytes(&query->rows);
     struct following *following = &seat->following;
@@ -118,6 +121,7 @@ static void catch_up_rows(struct seat *seat, const struct store_query *query)
         if (record.seq != following->position + 1) break; /* It moved on meanwhile. */
         /* The room has not heard of it yet: the user may have been removed before it. */
         if (record.seq > seat->room->head.last) break;
+        edit_filter_apply(edits, &record);
         if (following->what & FOLLOW_EV) say_event(seat, &record);
         following->position = record.seq;
         if (conn_blocked(seat->session->conn)) follow_end(seat, "lag");
@@ -126,16 +130,21 @@ static void catch_up_rows(struct seat *seat, const struct store_query *query)
 
 static void follow_catch_up(struct seat *seat);
 
-static void catch_up_done(struct client_query *request, int err)
+/* This runs a second time, with `edits`, if the page has messages from before the user joined. */
+static void catch_up_send(void *arg, struct edit_filter *edits, int err)
 {
-    struct catch_up *page = CONTAINER_OF(request, struct catch_up, request);
+    struct catch_up *page = arg;
+    struct client_query *request = &page->request;
     struct session *session = page->call.session;
     struct seat *seat =
         session == NULL ? NULL : seat_find(session, (struct slice){page->chat, page->chat_len});
+    if (seat != NULL && err == 0 && edits == NULL &&
+        edit_filter_load(seat->room, session_user(session), &request->query, catch_up_send, page))
+        return;
     call_end(&page->call);
     if (seat != NULL) {
         seat->following.catching_up = false;
-        if (seat->following.on && err == 0) catch_up_rows(seat, &request->query);
+        if (seat->following.on && err == 0) catch_up_rows(seat, &request->query, edits);
         if (err == ERR_REJECTED) follow_end(seat, "gone");
         if (err == ERR_RESET) follow_end(seat, "trim");
         /* New events must not wait for the bucket, so the client decides whether to catch up. */
@@ -145,6 +154,11 @@ static void catch_up_done(struct client_query *request, int err)
     }
     buf_free(&request->query.rows);
     free(page);
+}
+
+static void catch_up_done(struct client_query *request, int err)
+{
+    catch_up_send(CONTAINER_OF(request, struct catch_up, request), NULL, err);
 }
 
 /* Read what lies between the position and the room's ring; live once there is nothing. */

@@ -1,6 +1,7 @@
 /* chatd/messages/fetch.c -- see fetch.h. */
 #include "chatd/messages/fetch.h"
 
+#include "chatd/chat/edit_privacy.h"
 #include "chatd/db/changes.h"
 
 static bool fail(struct fault *fault, int err)
@@ -25,11 +26,11 @@ static int read_chat(struct task *task, const struct message_fetch *fetch,
     return err == 0 && fetch->call->session == NULL ? ERR_CANCELED : err;
 }
 
-static int read_latest_edit(struct task *task, struct message_fetch *fetch)
+static int read_latest_edit(struct task *task, struct message_fetch *fetch, seq_t message)
 {
     uint8_t pick[sizeof(seq_t)];
     struct slice rows;
-    struct store_query query = query_latest_changes(task, fetch->chat, fetch->seq);
+    struct store_query query = query_latest_changes(task, fetch->chat, message);
     int err = read_chat(task, fetch, &query, &rows);
     seq_t edit = latest_change(&query, EVENT_EDIT);
     if (err != 0 || edit == 0) return err;
@@ -72,10 +73,18 @@ bool message_fetch(struct task *task, struct message_fetch *fetch, struct fault 
     if (message->kind != EVENT_MSG && !other)
         return refuse(fetch, fault, FAULT_FIELD, "must be the seq of a message");
 
-    if (!other && !(message->flags & RECORD_ERASED)) err = read_latest_edit(task, fetch);
+    /* A forward copies only the latest text anyway. */
+    bool came_later = fetch->any_kind && viewer_came_later(viewer_of(room, fetch->user), message);
+    if (came_later || (!other && !(message->flags & RECORD_ERASED)))
+        err = read_latest_edit(task, fetch, other ? message->ref : fetch->seq);
     if (err != 0) return fail(fault, err);
     /* An erased edit means that the message was deleted between the two reads. */
     if ((message->flags | fetch->edit.flags) & RECORD_ERASED)
         return refuse(fetch, fault, FAULT_GONE, "refers to a deleted message");
+    if (came_later && other && fetch->edit.seq != fetch->seq)
+        return refuse(fetch, fault, FAULT_NOCHAT, "refers to an event that you cannot read");
+    if (other) fetch->edit = (struct record_view){0};
+    if (came_later && fetch->edit.seq != 0)
+        message_replace_body(&fetch->message, &fetch->edit, task_buf(task));
     return true;
 }

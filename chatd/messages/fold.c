@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/rows.h"
-#include "chatd/messages/seqs.h"
+#include "chatd/db/seqs.h"
 #include "chatd/proto/out.h"
 
 /* ---- the events of the page ---- */
@@ -191,21 +191,28 @@ static void write_folded_fields(const struct fold *fold, const struct fold_event
 
 /* Write one event as JSON to `out`, which must be empty. */
 static void write_event(const struct fold *fold, const struct fold_event *event, struct slice chat,
-                        struct slice user, bool folded, struct buf *out)
+                        struct viewer viewer, bool folded, struct buf *out)
 {
     struct record_view record = event->record;
-    bool deleted = event_deleted(fold, event);
-    bool own = slice_equal(event_user(&record), user);
+    const struct record_view *edit = record_find(fold, event->edit);
+    struct buf payload = {0};
+    bool came_later = viewer_came_later(viewer, &record);
+    /* If the message expired between the reads, its edits are unknown. */
+    bool deleted = event_deleted(fold, event) || (came_later && record.seq < fold->first);
+    bool own = slice_equal(event_user(&record), viewer.user);
     if (deleted) record.flags |= RECORD_ERASED;
-    if (!event_write(out, chat, &record, own) || !folded) return;
+    if (!deleted && came_later && edit != NULL) message_replace_body(&record, edit, &payload);
+    bool written = event_write(out, chat, &record, own);
+    buf_free(&payload);
+    if (!written || !folded) return;
     if (record.kind != EVENT_MSG && !deleted) return;
     out->len--;
-    write_folded_fields(fold, event, deleted, user, out);
+    write_folded_fields(fold, event, deleted, viewer.user, out);
     out_object_end(out);
     if (event->edit != 0) edited_origin_rename(out, 0);
 }
 
-struct fold_result fold_write(const struct fold *fold, struct slice chat, struct slice user,
+struct fold_result fold_write(const struct fold *fold, struct slice chat, struct viewer viewer,
                               bool folded, struct buf *out)
 {
     struct buf *texts = mem_zero((fold->count + 1) * sizeof(*texts));
@@ -214,7 +221,7 @@ struct fold_result fold_write(const struct fold *fold, struct slice chat, struct
     for (; result.count < fold->count; result.count++) {
         const struct fold_event *event = event_at(fold, result.count);
         if (result.count >= fold->kept_min && !event->known) break;
-        write_event(fold, event, chat, user, folded, &texts[result.count]);
+        write_event(fold, event, chat, viewer, folded, &texts[result.count]);
         bytes += texts[result.count].len;
         if (result.count >= fold->kept_min && bytes > FOLD_TEXT_BYTES) break;
     }

@@ -11,6 +11,7 @@
 #ifndef CHATD_MESSAGES_FOLD_H_
 #define CHATD_MESSAGES_FOLD_H_
 
+#include "chatd/chat/edit_privacy.h"
 #include "chatd/messages/reaction_reads.h"
 
 enum {
@@ -32,6 +33,7 @@ struct fold_event {
 struct fold {
     /* Changes after this seq are not applied to the page. The client receives them as events. */
     seq_t head;
+    seq_t first; /* The first retained seq at the latest read. Earlier events have expired. */
     /* The page is read backward, so truncation drops the oldest events instead of the newest. */
     bool back;
     unsigned kept_min; /* Truncation keeps at least this many events. */
@@ -73,9 +75,9 @@ struct fold_result {
     unsigned count;
     seq_t first, last; /* Both are 0 if no events were written. */
 };
-/* Append the events as JSON for `user`. If `folded` is set, include edits, reactions, pins and
+/* Append the events as JSON for `viewer`. If `folded` is set, include edits, reactions, pins and
  * threads. */
-struct fold_result fold_write(const struct fold *fold, struct slice chat, struct slice user,
+struct fold_result fold_write(const struct fold *fold, struct slice chat, struct viewer viewer,
                               bool folded, struct buf *out);
 
 #endif /* CHATD_MESSAGES_FOLD_H_ */

@@ -33,6 +33,7 @@ struct page {
     struct rpc *rpc;
     struct hist_request *request;
     struct fold fold;
+    struct viewer viewer;
     struct noted_replies replies;
     uint64_t low, high;   /* The next position to read backward, and the next to read forward. */
     uint64_t bottom, top; /* The first and the last position that the user can get. */
@@ -54,6 +55,7 @@ static int read_chat(void *arg, struct store_query *query)
     struct page *page = arg;
     query->stream = page->request->chat;
     int err = rpc_read_chat(page->rpc, query);
+    if (err == 0) page->fold.first = query->head.first;
     return err == 0 && rpc_room(page->rpc) == NULL ? ERR_CANCELED : err;
 }
 
@@ -64,6 +66,7 @@ static int find_first_visible(struct page *page, const struct stream_head *head)
     struct room *room;
     int err = rpc_await_room(page->rpc, head->version, &room);
     if (err != 0) return err;
+    page->viewer = viewer_of(room, page->rpc->user);
     page->first = rpc_first_visible(page->rpc, room);
     if (page->first < head->first) page->first = head->first;
     return 0;
@@ -371,6 +374,7 @@ static int read_changes(struct page *page)
     err = read_picks(page, &query, fold_picks);
     if (err != 0) return err;
     fold_records(&page->fold, buf_bytes(&query.rows), query.rows_count);
+    if (!page->request->fold) return 0;
     const struct reaction_reader reader = {page->rpc->task, rpc_room(page->rpc), read_chat, page};
     return reader.room == NULL ? ERR_CANCELED : fold_reactions(&page->fold, &reader);
 }
@@ -386,7 +390,8 @@ static int read_page(struct page *page)
     err = request->thread != 0 ? read_thread(page) : read_events(page, first);
     if (err != 0) return err;
     struct slice seqs = fold_seqs(&page->fold);
-    return request->fold && seqs.len > 0 ? read_changes(page) : 0;
+    if (seqs.len == 0) return 0;
+    return request->fold || get_u64(seqs.data) < page->viewer.joined ? read_changes(page) : 0;
 }
 
 /* Adjust the page's positions so that the next page gets the events that did not fit. */
@@ -436,7 +441,7 @@ int hist_fold(struct rpc *rpc, struct hist_request request)
 
         struct buf *events = task_buf(rpc->task);
         struct fold_result written =
-            fold_write(&page->fold, request.chat, rpc->user, request.fold, events);
+            fold_write(&page->fold, request.chat, page->viewer, request.fold, events);
         bool missed = written.last < request.around && written.count < page->fold.count;
         if (missed && request.limit > 1) {
             /* The page filled up before it reached `around`, so retry with fewer events. */

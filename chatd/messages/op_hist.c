@@ -6,6 +6,7 @@
  * again later. A request that waits for cold history lets the others go first. */
 #include <stdlib.h>
 
+#include "chatd/chat/edit_privacy.h"
 #include "chatd/messages/hist_fold.h"
 #include "chatd/messages/seek.h"
 #include "chatd/rpc/reading.h"
@@ -74,7 +75,7 @@ static void read_again(struct hist *hist, seq_t from)
 }
 
 static void write_page(const struct hist *hist, struct room *room, struct record_view records[],
-                       size_t count, struct buf *ok)
+                       size_t count, struct edit_filter *edits, struct buf *ok)
 {
     const struct store_query *query = &hist->reading.request.query;
     struct slice user = reading_user(&hist->reading);
@@ -87,6 +88,7 @@ static void write_page(const struct hist *hist, struct room *room, struct record
         struct record_view *record = &records[hist->back ? count - 1 - i : i];
         if (record->seq < first) continue; /* It predates the user's join. */
         if (room_hides(room, user, record->kind, record->ref)) record->flags |= RECORD_ERASED;
+        edit_filter_apply(edits, record);
         bool own = slice_equal(event_user(record), user);
         (void)event_write(ok, reading_chat(&hist->reading), record, own);
         if (low == 0) low = record->seq;
@@ -118,9 +120,11 @@ static seq_t better_start(const struct hist *hist, struct room *room, seq_t last
     return last < hist->around && hist->reading.request.query.more ? hist->around - count / 2 : 0;
 }
 
-static void answer(struct room_waiter *waiter, int err)
+/* This runs a second time, with `edits`, if the page has messages from before the user joined. */
+static void answer(void *arg, struct edit_filter *edits, int err)
 {
-    struct hist *hist = CONTAINER_OF(waiter, struct hist, reading.waiter);
+    struct hist *hist = arg;
+    struct slice user = reading_user(&hist->reading);
     struct store_query *query = &hist->reading.request.query;
     struct session *session = hist->reading.call.session;
     struct room *room = room_or_fail(hist, err);
@@ -128,6 +132,11 @@ static void answer(struct room_waiter *waiter, int err)
     if (conn_blocked(session->conn)) {
         buf_free(&query->rows);
         queue_again(session, &hist->queued);
+        return;
+    }
+    if (edits == NULL && edit_filter_load(room, user, query, answer, hist)) return;
+    if (edits != NULL && !room_knows(room, user)) { /* The chat's state is being reloaded. */
+        read_again(hist, query->from);
         return;
     }
     struct record_view *records = mem_alloc(query->rows_count * sizeof(*records));
@@ -142,13 +151,18 @@ static void answer(struct room_waiter *waiter, int err)
         read_again(hist, from);
     } else {
         struct buf ok = {0};
-        write_page(hist, room, records, count, &ok);
+        write_page(hist, room, records, count, edits, &ok);
         hist->reading.call.compression = COMPRESS_ALL;
         call_ok(&hist->reading.call, &ok);
         reading_close(&hist->reading);
         queue_next(session);
     }
     free(records);
+}
+
+static void room_caught_up(struct room_waiter *waiter, int err)
+{
+    answer(CONTAINER_OF(waiter, struct hist, reading.waiter), NULL, err);
 }
 
 static void query_done(struct client_query *request, int err)
@@ -170,7 +184,7 @@ static void query_done(struct client_query *request, int err)
     struct room *room = room_or_fail(hist, err == ERR_RESET ? 0 : err);
     if (room == NULL) return;
     /* What the user may see is known once the room has caught up with the read. */
-    hist->reading.waiter.ready = answer;
+    hist->reading.waiter.ready = room_caught_up;
     room_when_known(room, reading_user(&hist->reading), request->query.head.version,
                     &hist->reading.waiter);
 }

@@ -6,7 +6,7 @@
  * message can resume where it stopped. */
 #include "chatd/messages/reaction_reads.h"
 
-#include "chatd/messages/seqs.h"
+#include "chatd/db/seqs.h"
 
 enum {
     /* A message with at least this many cached reactions is read separately. A shared query would

@@ -5,7 +5,7 @@
  * reads. */
 #include "chatd/messages/thread_summary.h"
 
-#include "chatd/messages/seqs.h"
+#include "chatd/db/seqs.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 

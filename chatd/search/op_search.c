@@ -3,13 +3,16 @@
  * The operation resolves the names in the query, reads the user's chat list, and gets hits from the
  * index (chatd/search/index.h). The index may lag, so each hit is then checked against the log
  * store. The message must still exist. The user must still be a member, with access to that part of
- * the history. */
+ * the history. A user who came after a message must not find text that was edited out of it. */
 #include <stdlib.h>
 
+#include "chatd/chat/edit_privacy.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/preview.h"
+#include "chatd/search/batch.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/search/index.h"
+#include "chatd/search/match.h"
 #include "chatd/search/previewed.h"
 #include "log/base/bytes.h"
 
@@ -205,6 +208,8 @@ struct hit_chat {
     /* The current records of the hits. Empty if the user has no access to the chat. */
     struct slice records;
     seq_t first_visible;
+    seq_t joined;       /* UINT64_MAX if the user is not a member. */
+    struct slice edits; /* The latest edits of the hits, if one of those is older than `joined`. */
 };
 
 struct hit_chats {
@@ -265,6 +270,7 @@ static int read_hits(struct rpc *rpc, struct hit_chats *chats)
         if (!chats->all[i].previewed && member_decode(item.value, &value) != 0) continue;
         chats->all[i].records = buf_bytes(&queries[i][1].rows);
         chats->all[i].first_visible = value.joined;
+        chats->all[i].joined = value.role == ROLE_NONE ? UINT64_MAX : value.joined;
     }
     return err;
 }
@@ -290,6 +296,49 @@ static int apply_history_settings(struct task *task, struct hit_chats *chats)
     return err;
 }
 
+/* Read the latest edits of the hits in a chat. `query` is the result of query_edit_seqs. */
+static int read_chat_edits(struct task *task, struct hit_chat *chat, struct store_query query)
+{
+    struct buf *edits = task_buf(task);
+    struct slice rest = buf_bytes(chat->seqs);
+    for (size_t bytes = rest.len;;) {
+        if (!query.more) {
+            query = query_edits(&query, task_buf(task), DB_PAGE_BYTES);
+            int err = query.picks.len == 0 ? 0 : db_query(task, &query);
+            if (err != 0) return err;
+        }
+        if (query.more && bytes == sizeof(seq_t)) return ERR_CORRUPT;
+        if (!query.more) {
+            buf_append(edits, buf_bytes(&query.rows));
+            rest = slice_from(rest, bytes);
+        }
+        chat->edits = buf_bytes(edits);
+        if (rest.len == 0) return 0;
+        bytes = sizeof(seq_t); /* The edits do not fit into one read, so take each hit by itself. */
+        query = query_edit_seqs(task->client, &query, slice_range(rest, 0, bytes));
+        int err = db_query(task, &query);
+        if (err != 0) return err;
+    }
+}
+
+static int read_edits(struct task *task, struct hit_chats *chats)
+{
+    struct store_query *queries = task_alloc(task, chats->count * sizeof(*queries));
+    struct hit_chat *asked[SEARCH_HITS_MAX + 1];
+    size_t count = 0;
+    for (struct hit_chat *chat = chats->all; chat < chats->all + chats->count; chat++) {
+        if (chat->first_visible > 0 || get_u64(chat->seqs->data) >= chat->joined) continue;
+        /* An edit in cold history is old enough to be in the index. */
+        const struct store_query like = {.stream = chat->name, .hot_only = true};
+        asked[count] = chat;
+        queries[count++] = query_edit_seqs(task->client, &like, buf_bytes(chat->seqs));
+    }
+    int err = query_chats(task, queries, count);
+    for (size_t i = 0; i < count && err == 0; i++)
+        err = read_chat_edits(task, asked[i], queries[i]);
+    return err;
+}
+
 static int check_hits(struct rpc *rpc, const struct search *search,
                       const struct previewed *previewed, struct hit_chats *chats)
 {
@@ -300,15 +349,36 @@ static int check_hits(struct rpc *rpc, const struct search *search,
         buf_u64(chat->seqs, search->hits[i].position.seq);
     }
     int err = read_hits(rpc, chats);
-    return err != 0 ? err : apply_history_settings(rpc->task, chats);
+    if (err == 0) err = apply_history_settings(rpc->task, chats);
+    return err != 0 ? err : read_edits(rpc->task, chats);
 }
 
-static bool is_readable(const struct hit_chat *chat, seq_t seq)
+static bool is_readable(const struct hit_chat *chat, seq_t seq, struct record_view *message)
 {
-    struct slice rows = chat->records;
-    for (struct record_view record; seq >= chat->first_visible && next_record(&rows, &record);)
-        if (record.seq == seq) return (record.flags & RECORD_ERASED) == 0;
+    for (struct slice rows = chat->records;
+         seq >= chat->first_visible && next_record(&rows, message);)
+        if (message->seq == seq) return (message->flags & RECORD_ERASED) == 0;
     return false;
+}
+
+/* If `edits` has an edit of the message, match the query against it, and replace *excerpt. */
+static bool still_matches(struct task *task, const struct query *query, struct slice edits,
+                          const struct record_view *message, struct slice *excerpt)
+{
+    struct record_view edit = {0};
+    while (edit.ref != message->seq)
+        if (!next_record(&edits, &edit)) return true;
+    if (!record_is_plain_edit(&edit)) return false;
+    struct buf *names = task_buf(task), *text = task_buf(task), *current = task_buf(task);
+    struct query_matches found;
+    (void)message_file_names(message, names);
+    (void)message_search_text(event_body(&edit), buf_bytes(names), text);
+    uint64_t met = query_match_text(query, buf_bytes(text), &found);
+    query_excerpt(buf_bytes(text), &found, current);
+    *excerpt = buf_bytes(current);
+    /* A message in cold history may match by a file name, which has not been read. */
+    return (message->flags & RECORD_COLD) != 0 ||
+           query_allows(query, query->of_kind[QUERY_PHRASE], met);
 }
 
 /* ---- the answer ---- */
@@ -321,14 +391,18 @@ static void write_answer(struct rpc *rpc, const struct search *search, struct hi
     for (const struct search_hit *hit = search->hits; hit < search->hits + search->hits_count;
          hit++) {
         const struct hit_chat *chat = chat_of(chats, hit);
-        if (!is_readable(chat, hit->position.seq)) continue;
+        struct record_view message;
+        struct slice excerpt = buf_bytes(&hit->excerpt);
+        if (!is_readable(chat, hit->position.seq, &message) ||
+            !still_matches(rpc->task, &search->query, chat->edits, &message, &excerpt))
+            continue;
         out_object(out);
         out_key_string(out, "c", chat->name);
         out_key_uint(out, "s", hit->position.seq);
         out_key_uint(out, "ts", (uint64_t)hit->position.time_ms);
         out_key_string(out, "u", (struct slice){hit->user, hit->user_len});
         if (hit->thread != 0) out_key_uint(out, "th", hit->thread);
-        out_key_raw(out, "text", buf_bytes(&hit->excerpt));
+        out_key_raw(out, "text", excerpt);
         out_object_end(out);
     }
     out_array_end(out);

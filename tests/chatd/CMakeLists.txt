@@ -171,6 +171,9 @@ chat_test(encryption_test parley_chat
   groups/encryption_test.c
   lib/browser.c
   lib/people.c)
+chat_test(edit_privacy_test parley_chat
+  messages/edit_privacy_test.c
+  lib/people.c)
 chat_test(fold_test parley_chat
   messages/fold_test.c
   lib/people.c)

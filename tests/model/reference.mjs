@@ -171,6 +171,13 @@ export class Chat {
         return !event.gone && this.canRead(user, (event.target ?? event).s);
     }
 
+    /* Whether an edit has replaced the event's text, and the user came after the message. */
+    hidesOldText(user, event) {
+        const message = event.k === 'edit' ? event.target : event;
+        if (message.latest === event || event.user === user) return false;
+        return message.s < (this.members.get(user)?.joined ?? Infinity);
+    }
+
     advance(s) {
         this.head = Math.max(this.head, s);
     }

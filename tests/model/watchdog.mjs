@@ -110,7 +110,9 @@ export class Watchdog {
         expectEqual([ev.k, ev.u], [event.k, event.user.id], rule, subject);
         expect(!ev.d || !viewer || viewer === event.user, `${channel} leaks a device`, subject);
         for (const marker of markersIn(JSON.stringify(ev.b ?? {}))) {
-            expect(event.markers.includes(marker), rule, `${subject} contains ${marker}`);
+            // A later reader gets the text of an edit. checkPage verifies who gets which version.
+            const isOwn = [event, ...event.edits].some(({ markers }) => markers.includes(marker));
+            expect(isOwn, rule, `${subject} contains ${marker}`);
             const author = this.world.markers.get(marker).author.id;
             const named = (ev.fwd ?? ev.orig ?? ev).u;
             expectEqual(named, author, 'words are attributed to somebody else', subject);

@@ -331,3 +331,28 @@ Test(search, a_front_end_without_an_index_asks_one_that_has_it)
     say(&bob, "{\"i\":4,\"find\":{\"q\":\"ferry\"}}");
     expect_err(&bob, 4, 503, "NOLEADER");
 }
+
+/* Carol searches right after the edit, when the index usually still has the old text. */
+Test(search, a_later_reader_never_finds_text_that_was_edited_out)
+{
+    say(&alice,
+        "{\"i\":1,\"chat.new\":{\"key\":\"k\",\"title\":\"T\",\"settings\":{\"history\":\"all\"}}"
+        "}");
+    json_t *tree = answer(&alice, 1);
+    const char *chat = json_string_value(json_object_get(json_object_get(tree, "ok"), "c"));
+    say(&alice,
+        "{\"i\":1,\"send\":{\"c\":\"%s\",\"n\":1,\"k\":\"msg\",\"b\":{\"text\":\"key hunter\"}}}",
+        chat);
+    json_t *sent = answer(&alice, 1);
+    char hit[16], edit[100];
+    snprintf(hit, sizeof(hit), "%d ", (int)member(sent, "ok", "s"));
+    say(&alice, "{\"i\":1,\"chat.add\":{\"c\":\"%s\",\"users\":[\"carol\"]}}", chat);
+    expect_ok(&alice, 1);
+    await(&carol, "\"q\":\"hunter\"", hit);
+    snprintf(edit, sizeof(edit), "\"k\":\"edit\",\"re\":%s,\"b\":{\"text\":\"key gone\"}", hit);
+    sends(&alice, chat, 2, edit);
+    expect(&carol, "\"q\":\"hunter\"", "");
+    expect(&carol, "\"q\":\"key\"", hit);
+    json_decref(sent);
+    json_decref(tree);
+}

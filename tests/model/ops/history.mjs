@@ -16,9 +16,11 @@ function checkPage(chat, user, page, folded) {
         if (!event || event.k === 'del' || event.implicit) continue;
         const shown = chat.shows(user, event);
         const text = (body) => body?.text;
+        const replaced = chat.hidesOldText(user, event);
+        const version = replaced ? event.edits.at(-1) : event;
         expectEqual(
             text(ev.b),
-            shown ? text(event.b) : undefined,
+            shown ? text(version?.b) : undefined,
             `hist: body of ${ev.k}`,
             subject,
         );
@@ -31,7 +33,8 @@ function checkPage(chat, user, page, folded) {
         const files = event.files.map(({ id }) => id);
         expectEqual(ev.media?.map(({ id }) => id) ?? [], files, 'hist: files', subject);
         if (!folded || event.edits.length === 0) {
-            expectEqual(ev.fwd?.u, event.origin?.id, 'hist: author of a forwarded copy', subject);
+            const origin = replaced ? undefined : event.origin?.id;
+            expectEqual(ev.fwd?.u, origin, 'hist: author of a forwarded copy', subject);
         }
         if (folded) expectEqual(text(ev.e?.b), text(event.edits.at(-1)?.b), 'hist: edit', subject);
     }

@@ -1,6 +1,6 @@
-/* chatd/messages/seqs.h -- arrays of encoded seqs, as in store_query.picks. Thread: any. */
-#ifndef CHATD_MESSAGES_SEQS_H_
-#define CHATD_MESSAGES_SEQS_H_
+/* chatd/db/seqs.h -- arrays of encoded seqs, as in store_query.picks. Thread: any. */
+#ifndef CHATD_DB_SEQS_H_
+#define CHATD_DB_SEQS_H_
 
 #include <stdlib.h>
 
@@ -19,6 +19,20 @@ static inline struct slice seqs_sort(struct buf *seqs)
     return buf_bytes(seqs);
 }
 
+/* Like seqs_sort, but also remove duplicates. */
+static inline struct slice seqs_sort_unique(struct buf *seqs)
+{
+    size_t len = seqs_sort(seqs).len;
+    seqs->len = 0;
+    for (size_t at = 0; at < len; at += sizeof(seq_t)) {
+        seq_t seq = get_u64(seqs->data + at);
+        if (at > 0 && seq == get_u64(seqs->data + seqs->len - sizeof(seq))) continue;
+        put_u64(seqs->data + seqs->len, seq);
+        seqs->len += sizeof(seq);
+    }
+    return buf_bytes(seqs);
+}
+
 static inline bool seqs_contain(struct slice sorted, seq_t seq)
 {
     uint8_t key[sizeof(seq)];
@@ -27,4 +41,4 @@ static inline bool seqs_contain(struct slice sorted, seq_t seq)
            bsearch(key, sorted.data, sorted.len / sizeof(seq), sizeof(seq), seqs_order) != NULL;
 }
 
-#endif /* CHATD_MESSAGES_SEQS_H_ */
+#endif /* CHATD_DB_SEQS_H_ */

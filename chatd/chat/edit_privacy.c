@@ -1,0 +1,226 @@
+/* chatd/chat/edit_privacy.c -- see edit_privacy.h. */
+#include "chatd/chat/edit_privacy.h"
+
+#include <stdlib.h>
+
+#include "chatd/db/rows.h"
+#include "chatd/db/seqs.h"
+#include "chatd/proto/out.h"
+#include "chatd/proto/scan.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+
+enum {
+    REFS_MAX = 4096,
+    REFS_BYTES = 256 * 1024,
+    EDITS_BYTES = 128 * 1024, /* The most by which a page can grow. */
+};
+
+/* ---- the rule ---- */
+
+struct viewer viewer_of(struct room *room, struct slice user)
+{
+    const struct room_member *member = room_member_find(room, user);
+    return (struct viewer){user,
+                           member != NULL && member->member ? member->value.joined : UINT64_MAX};
+}
+
+/* The message whose text an event holds, or UINT64_MAX. */
+static seq_t message_of(uint16_t kind, seq_t seq, seq_t ref)
+{
+    return kind == EVENT_MSG ? seq : kind == EVENT_EDIT ? ref : UINT64_MAX;
+}
+
+bool viewer_came_later(struct viewer viewer, const struct record_view *record)
+{
+    return message_of(record->kind, record->seq, record->ref) < viewer.joined &&
+           (record->flags & RECORD_ERASED) == 0 && !slice_equal(event_user(record), viewer.user);
+}
+
+bool event_is_edited_out(struct room *room, struct slice user, const struct room_event *event)
+{
+    seq_t message = message_of(event->kind, event->seq, event->re);
+    if (message >= viewer_of(room, user).joined) return false;
+    for (seq_t seq = event->seq + 1; seq <= room->events.last; seq++) {
+        const struct room_event *later = events_find(&room->events, seq);
+        if (later->kind == EVENT_EDIT && later->re == message) return true;
+    }
+    return false;
+}
+
+void message_replace_body(struct record_view *message, const struct record_view *edit,
+                          struct buf *payload)
+{
+    static const char ORIGIN_KEY[] = ",\"fwd\":";
+    if (event_encrypted(message)) return;
+    struct slice body = event_encrypted(edit) ? slice_str("{\"text\":\"\"}") : event_body(edit);
+    struct slice old = event_body(message), origin;
+    body.len = scan_value(body);
+    old.len = scan_value(old);
+    const char *start = message->payload.data, *rest = (const char *)old.data + old.len;
+    payload->len = 0;
+    buf_put(payload, start, (size_t)((const char *)old.data - start));
+    buf_append(payload, body);
+    /* The author of a forwarded text did not write the edit. */
+    if (event_beside(message, "fwd", &origin)) {
+        buf_put(payload, rest, (size_t)((const char *)origin.data - rest) - strlen(ORIGIN_KEY));
+        rest = (const char *)origin.data + origin.len;
+    }
+    buf_append(payload, slice_from(message->payload, (size_t)(rest - start)));
+    message->payload = buf_bytes(payload);
+}
+
+/* ---- reading the latest edits ---- */
+
+static struct store_query query_like(const struct store_query *like, enum store_query_kind kind,
+                                     struct slice picks, uint32_t limit_bytes)
+{
+    return (struct store_query){.kind = kind,
+                                .stream = like->stream,
+                                .checks = like->checks,
+                                .checks_count = like->checks_count,
+                                .hot_only = like->hot_only,
+                                .picks = picks,
+                                .limit_count = REFS_MAX,
+                                .limit_bytes = limit_bytes};
+}
+
+struct store_query query_edit_seqs(struct client *client, const struct store_query *like,
+                                   struct slice messages)
+{
+    struct store_query query = query_like(like, STORE_ABOUT, messages, REFS_BYTES);
+    query.latest_only = client_level(client) >= LEVEL_FILTERS;
+    return query;
+}
+
+struct store_query query_edits(const struct store_query *seqs, struct buf *picks,
+                               uint32_t limit_bytes)
+{
+    seq_t message = 0;
+    picks->len = 0;
+    for (struct reader r = reader_of(buf_bytes(&seqs->rows)); reader_left(&r) > 0 && !r.failed;) {
+        struct ref_view ref;
+        ref_decode(&r, &ref);
+        if (r.failed || ref.kind != EVENT_EDIT) continue;
+        if (ref.ref == message) picks->len -= sizeof(seq_t);
+        message = ref.ref;
+        buf_u64(picks, ref.seq);
+    }
+    return query_like(seqs, STORE_PICKED, seqs_sort(picks), limit_bytes);
+}
+
+/* ---- filtering a page of records ---- */
+
+struct edit_filter {
+    struct client *client;
+    struct viewer viewer;
+    char user[ID_BYTES_MAX];
+    struct store_query *page;
+    struct client_query request;
+    struct buf picks, payload;
+    struct record_view *edits;
+    unsigned edits_count;
+    edit_filter_done *done;
+    void *arg;
+};
+
+/* Write the sorted seqs of the messages whose edits are needed, each once. */
+static struct slice list_messages(struct viewer viewer, const struct store_query *page,
+                                  struct buf *picks)
+{
+    struct slice rows = buf_bytes(&page->rows);
+    picks->len = 0;
+    for (struct record_view record; next_record(&rows, &record);)
+        if (viewer_came_later(viewer, &record))
+            buf_u64(picks, message_of(record.kind, record.seq, record.ref));
+    return seqs_sort_unique(picks);
+}
+
+static void halve_page(struct store_query *page)
+{
+    struct slice rest = buf_bytes(&page->rows);
+    struct record_view record;
+    page->rows_count /= 2;
+    for (uint32_t i = 0; i < page->rows_count; i++)
+        (void)next_record(&rest, &record);
+    page->rows.len -= rest.len;
+    page->more = true;
+}
+
+static void finish(struct edit_filter *filter, int err)
+{
+    struct store_query *query = &filter->request.query;
+    if (err == 0 && query->kind == STORE_PICKED) {
+        struct slice rows = buf_bytes(&query->rows);
+        filter->edits = mem_alloc((query->rows_count + 1) * sizeof(filter->edits[0]));
+        while (filter->edits_count < query->rows_count &&
+               next_record(&rows, &filter->edits[filter->edits_count]))
+            filter->edits_count++;
+        if (query_lacks_cold(query, 0)) err = ERR_COLD;
+    }
+    filter->done(filter->arg, filter, err);
+    buf_free(&query->rows);
+    buf_free(&filter->picks);
+    buf_free(&filter->payload);
+    free(filter->edits);
+    free(filter);
+}
+
+static void query_done(struct client_query *request, int err)
+{
+    struct edit_filter *filter = CONTAINER_OF(request, struct edit_filter, request);
+    struct store_query *query = &request->query, *page = filter->page, next = {0};
+    /* The limits on a message's changes guarantee that those of one message fit. */
+    if (err == 0 && query->more && page->rows_count == 1) err = ERR_CORRUPT;
+    if (err == 0 && query->more) {
+        halve_page(page);
+        next = query_edit_seqs(filter->client, page,
+                               list_messages(filter->viewer, page, &filter->picks));
+    } else if (err == 0 && query->kind == STORE_ABOUT) {
+        next = query_edits(query, &filter->picks, EDITS_BYTES);
+    }
+    if (next.picks.len == 0) {
+        finish(filter, err);
+        return;
+    }
+    buf_free(&query->rows);
+    *query = next;
+    client_query(filter->client, request);
+}
+
+bool edit_filter_load(struct room *room, struct slice user, struct store_query *page,
+                      edit_filter_done *done, void *arg)
+{
+    struct viewer viewer = viewer_of(room, user);
+    struct client *client = room->rooms->client;
+    struct buf picks = {0};
+    if (list_messages(viewer, page, &picks).len == 0) return false;
+    struct edit_filter *filter = mem_alloc(sizeof(*filter));
+    *filter = (struct edit_filter){
+        .client = client,
+        .viewer = viewer,
+        .page = page,
+        .request = {.query = query_edit_seqs(client, page, buf_bytes(&picks)), .done = query_done},
+        .picks = picks,
+        .done = done,
+        .arg = arg};
+    filter->viewer.user = KEY_IN(filter->user, "", user);
+    client_query(client, &filter->request);
+    return true;
+}
+
+void edit_filter_apply(struct edit_filter *filter, struct record_view *record)
+{
+    if (filter == NULL || !viewer_came_later(filter->viewer, record)) return;
+    seq_t message = message_of(record->kind, record->seq, record->ref);
+    const struct record_view *edit = NULL;
+    for (unsigned i = 0; i < filter->edits_count && edit == NULL; i++)
+        if (filter->edits[i].ref == message) edit = &filter->edits[i];
+    /* The message may have expired or been deleted since the page was read. */
+    bool gone = message < filter->request.query.head.first ||
+                (edit != NULL && (edit->flags & RECORD_ERASED) != 0);
+    if (gone || (record->kind == EVENT_EDIT && (edit == NULL || edit->seq != record->seq)))
+        record->flags |= RECORD_ERASED;
+    else if (edit != NULL && record->kind == EVENT_MSG)
+        message_replace_body(record, edit, &filter->payload);
+}
