@@ -85,7 +85,7 @@ static bool ring_advance(struct seat *seat)
     struct following *following = &seat->following;
     while (following->on && following->position < seat->room->head.last) {
         struct room_event *event = room_event_find(seat->room, following->position + 1);
-        if (event == NULL || event->cut) return false;
+        if (event == NULL || event->cut || event->seq < seat->room->head.first) return false;
         if (event_is_edited_out(seat->room, session_user(seat->session), event)) return false;
         push_event(seat, event);
     }

@@ -59,7 +59,9 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     out_key_string(out, "c", room_chat(room));
     out_key_uint(out, "head", room->head.last);
     struct room_event *last = room_event_find(room, room->head.last);
-    bool bare = last != NULL && room_hides(room, session_user(seat->session), last->kind, last->re);
+    bool bare =
+        last != NULL && (last->seq < room->head.first ||
+                         room_hides(room, session_user(seat->session), last->kind, last->re));
     if (last != NULL && last->text.len > 0) row_last(last, bare, out);
     uint64_t unread = total > read_ordinal ? total - read_ordinal : 0;
     uint64_t in_threads = unread < seat->mentions.count ? seat->mentions.count - unread : 0;
@@ -83,6 +85,9 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     if (mentioned < thread_counts_mentioned(seat)) mentioned = thread_counts_mentioned(seat);
     chat_prefs_write(&mine, room, me->read, mentioned, env_wall_ms(seat->session->worker->env),
                      out);
+    seq_t first = room_first_visible(room, session_user(seat->session));
+    if (first < room->head.first) first = room->head.first;
+    if (first > 1) out_key_uint(out, "first", first);
     meeting_write(room, out);
     if (room->about.archived) out_key_bool(out, "archived", true);
     if (room->about.roster.since != 0) out_key_uint(out, "encrypted", room->about.roster.since);

@@ -176,6 +176,9 @@ static const struct op_object OBJECTS[] = {
                 "the seq of the chat's last event. If you have two entries for a chat, the one "
                 "with the higher `head` is newer"),
          MAYBE("last", "event", "its last event"),
+         MAYBE("first", "seq",
+               "the first event that the user can read; missing if 1. Delete your copies of "
+               "earlier events"),
          ALWAYS("unread", "int", "the number of retained messages after the user's read position"),
          ALWAYS("ment", "int",
                 "the number of messages after the user's read position that mention the user or "

@@ -32,6 +32,7 @@
  * @property {string} c
  * @property {number} head - the sequence number of the latest event
  * @property {WireEvent} [last] - the latest message
+ * @property {number} [first] - earlier events have expired, or the user may not read them
  * @property {string} [rule] - the notification preference
  */
 

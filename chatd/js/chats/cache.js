@@ -29,6 +29,7 @@ const MESSAGES_MAX = 200; // Of a chat,
 const BYTES_MAX = 250_000; // and of its events in all.
 const MEMBERS_MAX = 256; // The ticks need no more.
 const SAVE_MS = 2000;
+const ENVELOPE = new Set('c s ts at u n d k o th broadcast re'.split(' '));
 const LOGGED_OUT = new Set(['token', 'signin', 'factor', 'banned']);
 
 export class Cache {
@@ -44,6 +45,8 @@ export class Cache {
         /** @type {Set<string>} Chats that are to be kept as they are now. */
         this.changed = new Set();
         this.timer = 0;
+        /** @type {Promise<{soon(): void}> | null} */
+        this.sweep = null;
         this.merge().catch(() => {}); // The next save tries again.
     }
 
@@ -109,7 +112,14 @@ export class Cache {
             }
             if (what === 'chat') this.changed.add(detail);
             if (what === 'chat' || what === 'inbox') this.soon(client);
+            if (what === 'inbox' && client.inboxLoaded) this.sweepSoon(client);
         });
+    }
+
+    /** @param {Client} client */
+    sweepSoon(client) {
+        this.sweep ??= import('./cache_sweep.js').then(({ CacheSweep }) => new CacheSweep(client));
+        this.sweep.then((sweep) => sweep.soon()).catch(() => (this.sweep = null));
     }
 
     /** @param {Client} client */
@@ -153,7 +163,7 @@ export class Cache {
         await this.merge();
     }
 
-    /** Moves the staged records to their chats, unless those have later events. */
+    /** Moves the staged records to their chats, unless those have later events or expiries. */
     async merge() {
         const tx = (await this.db)?.transaction(['list', 'chats'], 'readwrite');
         if (!tx) return;
@@ -164,7 +174,9 @@ export class Cache {
                 chats.get(key[0]),
                 list.delete(key),
             ]);
-            if (!(old?.epoch === end.epoch && old.last > end.last)) await chats.put(end, key[0]);
+            const isStale =
+                old?.epoch === end.epoch && (old.last - end.last || old.first - end.first) > 0;
+            if (!isStale) await chats.put(end, key[0]);
         };
         const moved = list
             .getAllKeys()
@@ -215,6 +227,10 @@ function shortened(ev) {
     return bytesOf(ev?.b ?? null) > 4 * PREVIEW_MAX ? { ...ev, b: undefined } : ev;
 }
 
+/** An event as the server sends it after its deletion. @param {object} ev @returns {any} */
+const withoutContent = (ev) =>
+    Object.fromEntries(Object.entries(ev).filter(([field]) => ENVELOPE.has(field)));
+
 /**
  * The latest of a chat. What was deleted is not kept, and what was encrypted is kept as ciphertext.
  * @param {{client: Client, chat: import('./chat.js').Chat, info?: object | null, members?: Member[] | null}} conversation
@@ -224,9 +240,7 @@ function endOf({ client, chat, info = null, members = null }) {
     /** @param {WireEvent} event */
     const deleted = ({ k, s, re }) =>
         folded.get(s)?.deleted || (k !== 'msg' && re !== undefined && folded.get(re)?.deleted);
-    const events = chat.events
-        .map(wireOf)
-        .map((ev) => (deleted(ev) ? { ...ev, b: undefined } : ev));
+    const events = chat.events.map(wireOf).map((ev) => (deleted(ev) ? withoutContent(ev) : ev));
     let from = events.length;
     for (let messages = 0, bytes = 0; from > 0 && messages < MESSAGES_MAX; from--) {
         bytes += bytesOf(events[from - 1]);

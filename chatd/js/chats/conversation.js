@@ -460,6 +460,14 @@ export class Conversation {
         return setTimeout(() => this.client.session.online && again(), afterMs * (0.5 + Math.random()));
     }
 
+    /* Forgets the events before `first`, which the user can no longer read. */
+    dropBefore(first) {
+        const { chat, past } = this;
+        if (this.fresh) return;
+        chat.forget(Math.min(first, chat.last + 1));
+        if (past.events[0]?.s < first) past.events = past.events.filter(({ s }) => s >= first);
+    }
+
     trim() {
         if (this.chat.events.length <= (this.reading ? READING_MAX : 2 * LOADED_MAX)) return;
         this.chat.trim(LOADED_MAX);

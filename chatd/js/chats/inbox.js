@@ -30,6 +30,8 @@ export class Inbox {
             delete kept.section;
             delete kept.archived;
             delete kept.replied;
+            delete kept.first;
+            if (kept.last?.s < row.first) delete kept.last;
             for (const field of ['title', 'users', 'open', 'direct', 'large', 'pending', 'pending_threads']) delete kept[field];
             this.rows.set(row.c, { ...kept, until: undefined, rule: undefined, ...row, call });
             changed.add(row.c);

@@ -3,13 +3,13 @@
  *
  * One chat after the other, a while after anything changed: who waits for an answer comes first. */
 
+import { fetchUpTo } from '../../js/chats/cache_fetch.js';
 import { Chat } from '../../js/chats/chat.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { InboxRow } from '../../js/base/types.js' */
 
 const CHATS_MAX = 50; // The first of the list.
-const PAGE = 200;
 const WAIT_MS = 10000; // And up to twice as long, so that not all clients ask at once.
 const PAUSE_MS = 250;
 
@@ -50,19 +50,4 @@ async function fetchOne(client, { c, head }, event) {
     if (event?.b && event.u !== client.me && event.s === chat.last + 1) chat.push(event);
     if (head > chat.last) await fetchUpTo(client, chat, head);
     if (!client.conversations.has(c)) await client.cache.keep({ c, client, chat });
-}
-
-/** @param {Client} client @param {Chat} chat @param {number} head */
-async function fetchUpTo(client, chat, head) {
-    const { c } = chat;
-    const near = head - chat.last <= PAGE;
-    const page = near ? { from: chat.last + 1 } : { back: true };
-    const { ev, next, first } = await client.session.request(
-        'hist',
-        { c, limit: PAGE, hot: true, ...page },
-        { raw: true },
-    );
-    if (!near) chat.begin({ head: ev[0].s - 1, first });
-    chat.fill(chat.last + 1, ev, next);
-    chat.forget(first);
 }

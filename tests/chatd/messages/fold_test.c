@@ -323,3 +323,21 @@ Test(fold, pinned_messages_are_listed_the_latest_first)
     snprintf(want, sizeof(want), "%d ", (int)one);
     expect_pins(&bob, want);
 }
+
+/* The front-end still has the event in memory. */
+Test(fold, an_expired_message_is_neither_in_the_inbox_nor_replayed)
+{
+    send_text(&alice, "old");
+    put_txn(&cluster, (struct txn){.stream = slice_str(CHAT), .trim = INT64_MAX});
+    for (bool expired = false; !expired;) {
+        json_t *tree = hear(&bob, "inbox");
+        json_t *row = json_array_get(json_object_get(json_object_get(tree, "inbox"), "chats"), 0);
+        expired = json_integer_value(json_object_get(row, "first")) == 2;
+        cr_expect(!expired || json_object_get(json_object_get(row, "last"), "b") == NULL);
+        json_decref(tree);
+    }
+    say(&bob, "{\"i\":5,\"open\":{\"c\":\"" CHAT "\",\"from\":0}}");
+    json_t *closed = hear(&bob, "closed");
+    cr_expect_eq(member(closed, "closed", "first"), 2);
+    json_decref(closed);
+}

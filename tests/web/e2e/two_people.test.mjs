@@ -472,6 +472,37 @@ test('no node answers: the page says that it waits, and no message is lost', asy
     assert.equal(order.filter((text) => text === 'left by a closed tab').length, 1);
 });
 
+/* The contents of every kind of storage that the page has. */
+async function allStorage() {
+    const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const all = [{ ...localStorage }, { ...sessionStorage }, document.cookie];
+    for (const { name } of await indexedDB.databases()) {
+        const db = await result(indexedDB.open(name));
+        for (const store of db.objectStoreNames) all.push(await result(db.transaction(store).objectStore(store).getAll()));
+        db.close();
+    }
+    for (const name of await caches.keys())
+        for (const response of await (await caches.open(name)).matchAll()) all.push(await response.text());
+    return JSON.stringify(all);
+}
+
+test("an erased user's message leaves the browser's storage, although its chat is not open", async () => {
+    const marker = 'zq7 marker';
+    const isStored = async () => (await bob.evaluate(allStorage)).includes(marker);
+    const headers = { Authorization: `Bearer ${(await cluster.parley('token', 'zoe')).trim()}` };
+    const body = JSON.stringify({ c: 'd/bob/zoe', key: 'k', k: 'msg', b: { text: marker }, media: [{ name: marker }] });
+    assert.ok((await fetch(`${cluster.url(2)}v1/send`, { method: 'POST', headers, body })).ok);
+    await bob.locator('.chat-title', { hasText: 'zoe' }).click();
+    await has(bob, marker);
+    await bob.locator('.chat-title', { hasText: 'alice' }).click();
+    await has(bob, 'left by a closed tab');
+    await bob.reload();
+    await bob.locator('.dot.online').waitFor();
+    await until('it is stored', isStored);
+    await cluster.parley('user', 'erase', 'zoe');
+    await until('it is gone', async () => !(await isStored()));
+});
+
 test('the pages had nothing to complain about', () => {
     assert.deepEqual(pages.complaints, []);
 });

@@ -271,3 +271,87 @@ test('a draft outlives the page, in each of its tabs; the oldest make room', () 
     full.set(CHAT, 0, 'as long as the page lives');
     assert.equal(full.get(CHAT), 'as long as the page lives');
 });
+
+/* Everything in the cache, as text. */
+async function stored() {
+    const db = await client.cache.db;
+    return JSON.stringify([await db.getAll('list'), await db.getAll('chats')]);
+}
+
+/* Caches two messages, and then loads a page that does not open the chat. Returns its `hist` requests. */
+async function loadElsewhere() {
+    say('SECRET', { o: 1, media: [{ id: 'f', name: 'SECRET.pdf' }], fwd: { u: 'SECRET' } });
+    say('harmless', { o: 2 });
+    await load();
+    await settle(3000);
+    assert.match(await stored(), /SECRET/);
+    client.session.stop();
+    client.cache.close();
+    client = new Client(...bob(), new Cache('bob'));
+    client.start();
+    await settle(3000);
+    await client.cache.sweep; // Its module loads in real time.
+    return mock.method(model, 'hist').mock;
+}
+
+function pushRow(more) {
+    const row = { c: CHAT, head: model.events.length, last: model.events.at(-1), ...more };
+    client.push({ inbox: { chats: [row] } });
+}
+
+const deleteFirst = () => say('', { k: 'del', re: 1, o: 2, b: undefined });
+
+async function expectSwept(ms) {
+    await settle(ms);
+    assert.doesNotMatch(await stored(), /SECRET/);
+    assert.match(JSON.stringify(await client.cache.chat(CHAT)), /harmless/);
+}
+
+test('a deletion in a chat that is not open leaves the cache without a request', async () => {
+    const requests = await loadElsewhere();
+    deleteFirst();
+    pushRow();
+    await expectSwept(3000);
+    assert.equal(requests.callCount(), 0);
+});
+
+test('a deletion that a later message hides leaves the cache too', async () => {
+    await loadElsewhere();
+    deleteFirst();
+    say('later', { o: 3 });
+    pushRow();
+    await expectSwept(45000);
+});
+
+test('new messages alone cause no request', async () => {
+    const requests = await loadElsewhere();
+    for (const o of [3, 4]) say('later', { o });
+    pushRow();
+    await settle(45000);
+    assert.equal(requests.callCount(), 0);
+});
+
+test('a cached chat is dropped if its deletions cannot be read', async () => {
+    await loadElsewhere();
+    model.hist = () => {
+        throw { code: 503, t: 'COLD' };
+    };
+    say('later', { o: 3 });
+    deleteFirst();
+    pushRow();
+    await settle(3000);
+    assert.equal(await client.cache.chat(CHAT), null);
+});
+
+for (const open of [false, true]) {
+    test(`expired messages leave the cache of a chat that is ${open ? '' : 'not '}open`, async () => {
+        await loadElsewhere();
+        if (open) client.open(CHAT);
+        await settle(500);
+        pushRow({ first: 2 });
+        await expectSwept(3000);
+        pushRow({ first: 3, last: undefined });
+        await settle(3000);
+        assert.doesNotMatch(await stored(), /harmless/);
+    });
+}
