@@ -31,7 +31,8 @@ static void add_rows(struct task *task, struct output_table *table, const struct
                              task_format(task, "make %s", managed_role_name(step->role)).data,
                              "update profile",
                              "log out",
-                             "finish"};
+                             "finish",
+                             "update logins"};
     struct item_view item = {0};
     /* If the name cannot be read, the row shows only the user's id. */
     (void)!db_get(task, KEY(USER_STREAM, slice_str(user)), slice_str(USER_NAME), &item);

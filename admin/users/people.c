@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/accounts/login.h"
 #include "log/base/bytes.h"
 #include "log/base/escape.h"
 
@@ -34,14 +35,15 @@ int person_result(const struct person_view *person, const char *result)
 /* Add the user whose login is `typed` to the page, unless already listed. */
 static int add_login(struct cli_link *link, const char *typed, struct people_named *page)
 {
-    char id[ID_BYTES_MAX + 1];
-    int err = people_by_login(link->task, slice_str(typed), id);
-    bool there = id[0] == '\0';
-    for (unsigned i = 0; i < page->count; i++)
-        there |= strcmp(page->people[i].id, id) == 0;
-    if (!there && page->count < PAGE_PEOPLE) {
+    struct login_holders holders;
+    int err = login_find_holders(link->task, slice_str(typed), &holders);
+    for (unsigned at = 0; err == 0 && at < holders.count && page->count < PAGE_PEOPLE; at++) {
+        bool there = false;
+        for (unsigned i = 0; i < page->count; i++)
+            there |= slice_is(holders.users[at], page->people[i].id);
+        if (there) continue;
         struct person_view *person = &page->people[page->count++];
-        memcpy(person->id, id, sizeof(id));
+        person->id[key_join(person->id, ID_BYTES_MAX, "", holders.users[at]).len] = '\0';
         err = people_read(link->task, person, 1);
     }
     return err;

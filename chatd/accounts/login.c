@@ -3,17 +3,13 @@
 
 #include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/text.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
 #include "chatd/mail/mail.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-enum {
-    /* How many times to try reserving a login. An attempt fails only if the login is already
-     * reserved, or changes concurrently. */
-    ATTEMPTS_MAX = 4,
-    NAME_MATCHES_MAX = 8,
-};
+enum { NAME_MATCHES_MAX = 8 };
 
 struct slice login_stream(const char *prefix, struct slice value, char out[LOGIN_STREAM_BYTES])
 {
@@ -111,6 +107,88 @@ bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_vi
     return confirm->key.len > 0;
 }
 
+/* ---- aliases ---- */
+
+/* Both spellings of an address have the same stream. */
+static struct slice alias_stream(struct slice typed, char out[LOGIN_STREAM_BYTES])
+{
+    struct spellings other;
+    struct slice stream;
+    bool respell = spellings_of(text_trim(typed), &other) && survives_folding(&other);
+    (void)!login_typed(respell ? slice_str(other.unicode) : typed, out, &stream);
+    return stream;
+}
+
+static bool aliases_contain(struct slice list, struct slice stream)
+{
+    struct slice hash = slice_from(stream, strlen(LOGIN_NAMES));
+    for (; list.len >= hash.len; list = slice_from(list, hash.len))
+        if (memcmp(list.data, hash.data, hash.len) == 0) return true;
+    return false;
+}
+
+void login_alias_add(struct buf *list, struct slice typed)
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct slice stream = alias_stream(typed, name);
+    if (!aliases_contain(buf_bytes(list), stream))
+        buf_append(list, slice_from(stream, strlen(LOGIN_NAMES)));
+}
+
+struct slice login_aliases_of(struct slice profile)
+{
+    return profile.len > sizeof(uint64_t) ? slice_from(profile, sizeof(uint64_t)) : slice_str("");
+}
+
+bool login_alias_next(struct task *task, struct slice *list, struct slice except,
+                      struct slice *stream)
+{
+    while (list->len >= SECRET_HASH_BYTES) {
+        *stream = db_name(task, LOGIN_NAMES, slice_range(*list, 0, SECRET_HASH_BYTES));
+        *list = slice_from(*list, SECRET_HASH_BYTES);
+        if (!aliases_contain(except, *stream)) return true;
+    }
+    return false;
+}
+
+/* Deactivated users count only if no active user has the alias, because the directory may have
+ * given it to a successor. */
+static int find_alias_holders(struct task *task, struct slice typed, struct login_holders *out)
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct slice stream = alias_stream(typed, name), rows, user;
+    struct login_holders active = {0}, deactivated = {0};
+    int err = db_list(task, stream, slice_str(LOGIN_ALIAS), LOGIN_HOLDERS_MAX, &rows);
+    for (struct item_view item, profile, off; err == 0 && next_item(&rows, &item);) {
+        if (!key_strip(item.key, LOGIN_ALIAS, &user) || !id_valid(user)) continue;
+        err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_MANAGED_PROFILE), &profile);
+        if (err == 0) err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_OFF), &off);
+        if (err != 0 || !aliases_contain(login_aliases_of(profile.value), stream)) continue;
+        struct login_holders *list = off.version == 0 ? &active : &deactivated;
+        list->users[list->count++] = user;
+    }
+    *out = active.count > 0 ? active : deactivated;
+    return err;
+}
+
+static bool holders_contain(const struct login_holders *holders, struct slice user)
+{
+    for (unsigned i = 0; i < holders->count; i++)
+        if (slice_equal(holders->users[i], user)) return true;
+    return false;
+}
+
+int login_find_holders(struct task *task, struct slice typed, struct login_holders *out)
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct slice stream, user;
+    int err = find_alias_holders(task, typed, out);
+    if (err == 0) err = login_resolve(task, typed, name, &stream);
+    if (err == 0) err = login_find(task, stream, &user);
+    if (err == 0 && !holders_contain(out, user)) out->users[out->count++] = user;
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
 /* ---- reserving and releasing logins ---- */
 
 int login_check_display_names(struct task *task, struct slice typed, struct slice user)
@@ -143,32 +221,35 @@ static int check_expired(struct task *task, struct slice stream, struct slice ho
     return err == 0 && item.version != 0 ? ERR_EXISTS : err;
 }
 
+static int try_claim(struct task *task, struct slice stream, struct slice user)
+{
+    struct slice rows;
+    int err = db_list(task, stream, slice_str(""), LOGIN_ROWS_MAX, &rows);
+    struct item_view holder = find_item(rows, slice_str(LOGIN_USER));
+    if (err != 0 || slice_equal(holder.value, user)) return err;
+    if (holder.version != 0)
+        err = check_expired(task, stream, holder.value,
+                            find_item(rows, slice_str(LOGIN_CLAIMED_AT)).value);
+    if (err != 0) return err;
+
+    uint64_t producer = env_random(task->env);
+    struct db_txn *txn = db_txn(task, stream);
+    /* Number the transaction, so that the log client can safely resend it. */
+    txn->txn.producer = (struct slice){&producer, sizeof(producer)};
+    txn->txn.n = 1;
+    db_if_version(txn, slice_str(LOGIN_USER), holder.version);
+    db_set(txn, slice_str(LOGIN_USER), user);
+    db_set(txn, slice_str(LOGIN_CLAIMED_AT), db_time(task, env_wall_ms(task->env)));
+    return db_commit(txn);
+}
+
 int login_claim(struct task *task, struct slice typed, struct slice stream, struct slice user)
 {
-    uint64_t producer = env_random(task->env);
-    struct item_view holder = {0}; /* The first attempt assumes that the login is free. */
+    struct login_holders aliased = {0};
     int err = login_check_display_names(task, typed, user);
-    for (unsigned attempt = 1; err == 0; attempt++) {
-        struct db_txn *txn = db_txn(task, stream);
-        txn->txn.producer = (struct slice){&producer, sizeof(producer)};
-        /* Number the transaction, so that the log client can safely resend it. */
-        txn->txn.n = attempt;
-        db_if_version(txn, slice_str(LOGIN_USER), holder.version);
-        db_set(txn, slice_str(LOGIN_USER), user);
-        db_set(txn, slice_str(LOGIN_CLAIMED_AT), db_time(task, env_wall_ms(task->env)));
-        err = db_commit(txn);
-        if (txn->outcome.status == 0) return err;
-        if (attempt == ATTEMPTS_MAX) return ERR_EXISTS;
-
-        struct slice rows;
-        err = db_list(task, stream, slice_str(""), LOGIN_ROWS_MAX, &rows);
-        holder = find_item(rows, slice_str(LOGIN_USER));
-        if (err != 0 || slice_equal(holder.value, user)) return err;
-        if (holder.version != 0)
-            err = check_expired(task, stream, holder.value,
-                                find_item(rows, slice_str(LOGIN_CLAIMED_AT)).value);
-    }
-    return err;
+    if (err == 0 && typed.len > 0) err = find_alias_holders(task, typed, &aliased);
+    if (err == 0 && aliased.count > 0 && !holders_contain(&aliased, user)) err = ERR_EXISTS;
+    return err != 0 ? err : RETRY_CONFLICTS(task, try_claim(task, stream, user));
 }
 
 static struct db_txn *release_txn(struct task *task, struct slice stream, struct slice user)

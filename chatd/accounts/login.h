@@ -24,6 +24,7 @@ enum {
     LOGIN_CLAIM_MS = 10 * 60 * 1000,
     /* The read limit for a user's keys under LOGIN_STREAMS. A user has at most four. */
     LOGIN_ROWS_MAX = 8,
+    LOGIN_HOLDERS_MAX = 8,
 };
 
 /* Write the name of a login's stream to `out` and return it: `prefix`, then a hash of `value`. */
@@ -53,7 +54,7 @@ bool login_unconfirmed(struct slice rows, struct item_view *name, struct item_vi
 /* Return ERR_EXISTS if `typed` is the display name of anyone but `user`. `user` may be empty. */
 MUST_CHECK int login_check_display_names(struct task *task, struct slice typed, struct slice user);
 /* Reserve a login for `user`. `stream` is the login's stream. Returns ERR_EXISTS if the login is
- * another user's login or display name. Pass an empty `typed` to skip the display name check. */
+ * another user's login, alias or display name. Pass an empty `typed` to skip the last two. */
 MUST_CHECK int login_claim(struct task *task, struct slice typed, struct slice stream,
                            struct slice user);
 /* Release the login if `user` still holds it. This is best effort, and does not wait. */
@@ -62,6 +63,26 @@ void login_release(struct task *task, struct slice stream, struct slice user);
 MUST_CHECK int login_release_now(struct task *task, struct slice stream, struct slice user);
 /* Find the user who holds the login. Returns ERR_NOT_FOUND if the login is unclaimed. */
 MUST_CHECK int login_find(struct task *task, struct slice stream, struct slice *user);
+
+/* An alias is a name or address with which a user logs in through the company directory. The
+ * directory assigns it whether or not it is in use here, so it can have several holders. An alias
+ * list is a sequence of hashes, SECRET_HASH_BYTES each. */
+
+/* Append an alias to a list, unless the list already has it. */
+void login_alias_add(struct buf *list, struct slice typed);
+/* Return the list in a USER_MANAGED_PROFILE value. */
+struct slice login_aliases_of(struct slice profile);
+/* Remove the first alias that is not in `except` from *list, and set *stream to its stream. Returns
+ * false if there is none. */
+bool login_alias_next(struct task *task, struct slice *list, struct slice except,
+                      struct slice *stream);
+
+struct login_holders {
+    struct slice users[1 + LOGIN_HOLDERS_MAX]; /* In the task's memory. */
+    unsigned count;
+};
+/* Find the users who have this login or alias. */
+MUST_CHECK int login_find_holders(struct task *task, struct slice typed, struct login_holders *out);
 
 /* A change of the name or email address that a user logs in with. The steps are:
  * 1. Call login_change_read.

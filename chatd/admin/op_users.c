@@ -3,6 +3,7 @@
  * An administrator cannot change another administrator. Otherwise they could demote a colleague,
  * reset the colleague's password, and take over the account. A check in each transaction enforces
  * this rule. */
+#include "chatd/accounts/login.h"
 #include "chatd/admin/people.h"
 #include "chatd/admin/user_state.h"
 #include "chatd/db/lock.h"
@@ -20,7 +21,7 @@ static const char *const ROLES_BY_NAME[] = {RANK_ADMIN, RANK_MEMBER, RANK_GUEST}
 
 struct user_list {
     struct rpc *rpc;
-    struct person_view *by_login; /* The user whose login is the query. They are listed first. */
+    struct login_holders by_login; /* The users whose login is the query. They are listed first. */
 };
 
 static void write_user(struct rpc *rpc, const struct person_view *user)
@@ -44,20 +45,22 @@ static void write_user(struct rpc *rpc, const struct person_view *user)
 static void write_listed(void *arg, const struct person_view *user)
 {
     struct user_list *list = arg;
-    if (strcmp(user->id, list->by_login->id) != 0) write_user(list->rpc, user);
+    for (unsigned i = 0; i < list->by_login.count; i++)
+        if (slice_is(list->by_login.users[i], user->id)) return;
+    write_user(list->rpc, user);
 }
 
-static int write_by_login(struct user_list *list, const struct people_query *wanted)
+static int write_by_login(struct user_list *list, const struct people_query *wanted,
+                          struct slice id)
 {
     struct task *task = list->rpc->task;
-    struct person_view *user = list->by_login;
-    int err = people_by_login(task, slice_str(wanted->words), user->id);
-    if (err != 0 || user->id[0] == '\0' || wanted->after[0] != '\0') return err;
+    struct person_view *user = person_new(task);
+    (void)key_join(user->id, ID_BYTES_MAX, "", id);
     struct store_query query = {.kind = STORE_HEAD,
                                 .stream = db_name(task, USER_STREAM, slice_str(user->id)),
                                 .checks = wanted->checks,
                                 .checks_count = wanted->checks_count};
-    err = db_query(task, &query);
+    int err = db_query(task, &query);
     if (err == 0) err = people_read(task, user, 1);
     if (err == 0) write_user(list->rpc, user);
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
@@ -84,11 +87,15 @@ static int op_admin_users(struct rpc *rpc)
         .list = LISTS[arg_choice(rpc->args, "filter")],
         .checks = checks,
         .checks_count = ARRAY_COUNT(checks)};
-    struct user_list list = {.rpc = rpc, .by_login = person_new(rpc->task)};
+    struct user_list list = {.rpc = rpc};
     char next[DIRECTORY_KEY_BYTES + 1];
     out_key(rpc->reply, "users");
     out_array(rpc->reply);
-    int err = wanted.words[0] == '\0' ? 0 : write_by_login(&list, &wanted);
+    int err = wanted.words[0] == '\0'
+                  ? 0
+                  : login_find_holders(rpc->task, slice_str(wanted.words), &list.by_login);
+    for (unsigned i = 0; err == 0 && wanted.after[0] == '\0' && i < list.by_login.count; i++)
+        err = write_by_login(&list, &wanted, list.by_login.users[i]);
     if (err == 0) err = people_list(rpc->task, &wanted, write_listed, &list, next);
     if (err != 0) return err;
     out_array_end(rpc->reply);

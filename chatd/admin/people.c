@@ -92,18 +92,6 @@ void people_free(struct person_view *people, unsigned count)
     }
 }
 
-int people_by_login(struct task *task, struct slice login, char id[ID_BYTES_MAX + 1])
-{
-    char name[LOGIN_STREAM_BYTES];
-    struct item_view item = {0};
-    struct slice stream;
-    id[0] = '\0';
-    int err = login_resolve(task, login, name, &stream);
-    if (err == 0) err = db_get(task, stream, slice_str(LOGIN_USER), &item);
-    if (err == 0 && id_valid(item.value)) id[key_join(id, ID_BYTES_MAX, "", item.value).len] = '\0';
-    return err == ERR_NOT_FOUND ? 0 : err;
-}
-
 /* ---- the directory ---- */
 
 /* One page of the directory. The slices are in the task's memory. */

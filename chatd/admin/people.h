@@ -29,9 +29,6 @@ void people_free(struct person_view *people, unsigned count); /* Frees the views
 /* Allocate an empty view, which is freed when the task ends. */
 struct person_view *person_new(struct task *task);
 
-/* Copy the id of the user who has this login to `id`. If there is no such user, `id` is empty. */
-MUST_CHECK int people_by_login(struct task *task, struct slice login, char id[ID_BYTES_MAX + 1]);
-
 /* people_by_name reads up to PAGE_PEOPLE users whose name matches `name` after normalization.
  * Unless `exact` is set, it matches names that start with `name`. The caller must call people_free
  * on the result, even after an error. */

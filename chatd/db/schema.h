@@ -291,7 +291,8 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 /* An account that a company directory manages (chatd/provision/managed.h, LEVEL_MANAGED). */
 /* The permanent id of the user's directory entry. Rewritten with every change. */
 #define USER_MANAGED "managed"
-/* A u64 hash of the profile last copied from the directory. */
+/* A u64 hash of the profile last copied from the directory. From LEVEL_LIFE_CYCLE, the hashes of
+ * the user's LOGIN_ALIAS streams follow. */
 #define USER_MANAGED_PROFILE "managed/profile"
 /* Set when the account changes, and dropped once the follow-up steps have finished. */
 #define USER_MANAGED_PENDING "managed/pending"
@@ -427,6 +428,9 @@ enum { KEY_QUEUE_MESSAGES = 1 };
 #define LOGIN_EMAIL "login/email"
 #define LOGIN_USER "user"     /* The id of the user who has the login. */
 #define LOGIN_CLAIMED_AT "at" /* The u64 time at which the user took this login. */
+/* via/<user> is present if the user logs in with this name through the company directory
+ * (LEVEL_LIFE_CYCLE). It counts only while USER_MANAGED_PROFILE lists the stream. */
+#define LOGIN_ALIAS "via/"
 
 /* ---- Invitations, passkey challenges and single sign-on sessions ---- */
 

@@ -3,6 +3,7 @@
 
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/invite.h"
+#include "chatd/accounts/login.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/cluster.h"
 #include "chatd/db/directory.h"
@@ -104,6 +105,20 @@ static int release_login(struct task *task, struct slice login, struct slice use
                : err;
 }
 
+static int release_aliases(struct task *task, struct slice own, struct slice user)
+{
+    struct item_view profile = {0};
+    int err = db_get(task, own, slice_str(USER_MANAGED_PROFILE), &profile);
+    struct slice list = login_aliases_of(profile.value), login;
+    while (err == 0 && login_alias_next(task, &list, slice_str(""), &login)) {
+        struct db_txn *txn = db_txn(task, login);
+        db_drop(txn, db_name(task, LOGIN_ALIAS, user));
+        err = sync_commit(txn);
+        if (err == 0) err = purge_attribute_history(task, login);
+    }
+    return err;
+}
+
 /* Release all of the user's login names. Read the stream's changes rather than its current
  * attributes, so that former login names are found too. */
 static int release_logins(struct task *task, struct slice own, struct slice user)
@@ -121,7 +136,7 @@ static int release_logins(struct task *task, struct slice own, struct slice user
         int err = db_query(task, &query);
         struct slice rows = buf_bytes(&query.rows), name;
         if (err != 0 || !next_item(&rows, &item) || !key_strip(item.key, LOGIN_STREAMS, &name))
-            return err;
+            return err != 0 ? err : release_aliases(task, own, user);
         err = release_login(task, item.key, user);
         if (err != 0) return err;
         after->len = 1;

@@ -19,8 +19,9 @@ struct ldap_person {
     /* The entryUUID or objectGUID. It must be the first field, for compare_ids. */
     struct slice id;
     struct slice login, name, email; /* UTF-8 without control characters. Each may be empty. */
-    char *dn;                        /* This allocation also backs the slices above. */
-    bool admin, guest;               /* Membership in ldap-admins and ldap-guests, respectively. */
+    struct slice aliases; /* The names and addresses that log in, each ending in a newline. */
+    char *dn;             /* This allocation also backs the slices above. */
+    bool admin, guest;    /* Membership in ldap-admins and ldap-guests, respectively. */
 };
 
 /* A group to read in addition to ldap-admins and ldap-guests. A failure to read it does not fail

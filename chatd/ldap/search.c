@@ -196,9 +196,29 @@ static bool is_disabled(const struct search_state *state, const struct slice val
            (expiry > 0 && AD_EPOCH_MS + expiry / AD_TICKS_PER_MS <= state->now_ms);
 }
 
+static void list_aliases(const struct search_state *state, LDAPMessage *entry, struct buf *out)
+{
+    enum { VALUES_MAX = 16 }; /* For each attribute. */
+    const char *const *names = state->dialect->attributes;
+    buf_reserve(out, 1);
+    for (enum attribute i = LOGIN; i <= PRINCIPAL && strcmp(names[i], names[i - 1]) != 0; i++) {
+        struct berval **values = ldap_get_values_len(state->link->ldap, entry, names[i]);
+        for (unsigned at = 0; values != NULL && at < VALUES_MAX && values[at] != NULL; at++) {
+            struct slice value = slice_of(values[at]);
+            if (value.len == 0 || value.len > LDAP_TEXT_BYTES_MAX ||
+                utf8_valid_bytes(value) < value.len || memchr(value.data, '\n', value.len) != NULL)
+                continue;
+            buf_append(out, value);
+            buf_u8(out, '\n');
+        }
+        ldap_value_free_len(values);
+    }
+}
+
 static void append_person(struct buf *people, struct ldap_person person, const char *dn)
 {
-    struct slice *parts[] = {&person.id, &person.login, &person.name, &person.email};
+    struct slice *parts[] = {&person.id, &person.login, &person.name, &person.email,
+                             &person.aliases};
     size_t at = strlen(dn) + 1, bytes = at;
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         bytes += parts[i]->len;
@@ -223,13 +243,17 @@ static bool add_person(struct search_state *state, LDAPMessage *entry)
     if (ad && is_disabled(state, values)) return true;
     if (state->people->len == LDAP_PEOPLE_MAX * sizeof(struct ldap_person))
         return ldap_link_fail(state->link, PROBLEM_SEARCH, "too many people match ldap-users", 0);
+    struct buf aliases = {0};
+    list_aliases(state, entry, &aliases);
     const struct ldap_person person = {
         .id = values[ID],
         .login = values[values[LOGIN].len > 0 ? LOGIN : EMAIL],
         .name = values[values[DISPLAY_NAME].len > 0 ? DISPLAY_NAME : COMMON_NAME],
-        .email = values[EMAIL]};
+        .email = values[EMAIL],
+        .aliases = buf_bytes(&aliases)};
     char *dn = ldap_get_dn(state->link->ldap, entry);
     append_person(state->people, person, dn != NULL ? dn : "");
+    buf_free(&aliases);
     ldap_memfree(dn);
     return true;
 }

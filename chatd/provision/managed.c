@@ -31,6 +31,11 @@ static const char *const KEYS[] = {USER_MANAGED, USER_MANAGED_PROFILE, USER_MANA
                                    USER_ACCOUNT, USER_ERASED,          USER_OFF,
                                    USER_RANK,    USER_GUEST,           LOGIN_EMAIL};
 
+static uint64_t aliases_hash(struct slice list)
+{
+    return list.len == 0 ? 1 : hash64(list) | 1;
+}
+
 static void parse_item(struct managed_account *account, const struct item_view *item)
 {
     struct reader value = reader_of(item->value);
@@ -80,6 +85,10 @@ int managed_read(struct task *task, struct managed_account accounts[], size_t co
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) return errs[i];
         for (struct item_view item; next_item(&rows, &item);)
             parse_item(&accounts[i], &item);
+        struct item_view profile =
+            find_item(buf_bytes(&queries[i].rows), slice_str(USER_MANAGED_PROFILE));
+        if (client_level(task->client) >= LEVEL_LIFE_CYCLE)
+            accounts[i].aliases = aliases_hash(login_aliases_of(profile.value));
     }
     return 0;
 }
@@ -135,6 +144,22 @@ static uint64_t profile_hash(const struct managed_entry *entry)
     return hash64((struct slice){parts, sizeof(parts)}) | 1;
 }
 
+static struct slice list_aliases(const struct managed_entry *entry, struct buf *list)
+{
+    for (struct slice rest = entry->aliases; rest.len > 0;)
+        login_alias_add(list, slice_split(&rest, '\n'));
+    return buf_bytes(list);
+}
+
+static bool aliases_differ(const struct managed_account *account, const struct managed_entry *entry)
+{
+    struct buf list = {0};
+    bool differ =
+        account->aliases != 0 && account->aliases != aliases_hash(list_aliases(entry, &list));
+    buf_free(&list);
+    return differ;
+}
+
 enum managed_role managed_role_of(const struct managed_account *account,
                                   const struct managed_entry *entry)
 {
@@ -156,6 +181,8 @@ unsigned managed_changes(const struct managed_account *account, const struct man
     if (profile_hash(entry) != account->profile ||
         account->has_email != mail_address_valid(entry->email))
         changes |= CHANGE_PROFILE;
+    else if (aliases_differ(account, entry))
+        changes |= CHANGE_ALIASES;
     return changes;
 }
 
@@ -227,11 +254,41 @@ static int put_login(struct db_txn *txn, struct slice user, struct slice login,
     return 0;
 }
 
+/* Add the user to the streams of the aliases in `list` but not in `except`, or remove them. */
+static int mark_aliases(struct task *task, struct slice user, struct slice list,
+                        struct slice except, bool on)
+{
+    int err = 0;
+    for (struct slice stream; err == 0 && login_alias_next(task, &list, except, &stream);) {
+        struct db_txn *txn = db_txn(task, stream);
+        db_set_or_drop(txn, db_name(task, LOGIN_ALIAS, user), slice_str(on ? VALUE_SET : ""));
+        err = db_commit(txn);
+    }
+    return err;
+}
+
+/* Reserve the aliases in `list`, and set *former to the account's current list. Reservations count
+ * only while the account lists them, so one that a crash leaves behind has no effect. */
+static int reserve_aliases(struct task *task, struct slice user, struct slice list,
+                           struct slice *former)
+{
+    struct item_view profile;
+    int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_MANAGED_PROFILE), &profile);
+    if (err != 0) return err;
+    *former = login_aliases_of(profile.value);
+    return mark_aliases(task, user, list, *former, true);
+}
+
+static void put_profile_hashes(struct db_txn *txn, uint64_t profile, struct slice aliases)
+{
+    struct buf *value = task_buf(txn->task);
+    buf_u64(value, profile);
+    buf_append(value, aliases);
+    db_set(txn, slice_str(USER_MANAGED_PROFILE), buf_bytes(value));
+}
+
 static void put_profile(struct db_txn *txn, const struct managed_entry *entry)
 {
-    struct buf *hash = task_buf(txn->task);
-    buf_u64(hash, profile_hash(entry));
-    db_set(txn, slice_str(USER_MANAGED_PROFILE), buf_bytes(hash));
     db_set(txn, entry_stream(txn->task, entry->id), entry->login);
     if (entry->name.len > 0) db_set(txn, slice_str(USER_NAME), entry->name);
     db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
@@ -311,6 +368,7 @@ int managed_update(struct task *task, const struct managed_account *account,
     unsigned changes = managed_changes(account, entry);
     if (changes == 0) return 0;
     struct slice user = slice_str(account->user), former = {0};
+    struct slice aliases = slice_str(""), former_aliases = aliases;
     enum managed_role role = managed_role_of(account, entry);
     bool leaves = (changes & CHANGES_OF_LEAVER) != 0;
     struct db_txn *txn = txn_if_unchanged(task, account);
@@ -318,6 +376,11 @@ int managed_update(struct task *task, const struct managed_account *account,
     if (err == 0 && (changes & CHANGE_PROFILE)) {
         put_profile(txn, entry);
         err = put_login(txn, user, entry->login, &former);
+    }
+    if (err == 0 && (changes & (CHANGE_PROFILE | CHANGE_ALIASES))) {
+        if (account->aliases != 0) aliases = list_aliases(entry, task_buf(task));
+        put_profile_hashes(txn, profile_hash(entry), aliases);
+        err = reserve_aliases(task, user, aliases, &former_aliases);
     }
     put_state(txn, account, changes, role);
     db_set(txn, slice_str(USER_MANAGED), account->id);
@@ -327,6 +390,7 @@ int managed_update(struct task *task, const struct managed_account *account,
     if (account->profile == 0) changes &= ~(unsigned)CHANGE_PROFILE;
     if (err == 0) err = commit_audited(txn, changes, role, source);
     if (err == 0 && former.len > 0) login_release(task, former, user);
+    if (err == 0) err = mark_aliases(task, user, former_aliases, aliases, false);
     if (err == 0 && leaves) err = end_logins(task, user);
     if (err == 0 && (changes & (CHANGE_DEACTIVATE | CHANGE_ACTIVATE | CHANGE_FINISH)))
         err = roster_fence_account(task, user);
@@ -360,6 +424,17 @@ int managed_create(struct task *task, const struct managed_entry *entry, const c
     return read_user(task, created.user, account);
 }
 
+/* Forget what was copied from the directory, commit, and release the user's aliases. */
+static int commit_without_profile(struct db_txn *txn, struct slice user)
+{
+    struct slice none = slice_str(""), former;
+    db_drop(txn, slice_str(USER_MANAGED_PROFILE));
+    int err = reserve_aliases(txn->task, user, none, &former);
+    if (err == 0) err = db_commit(txn);
+    if (err == 0) (void)mark_aliases(txn->task, user, former, none, false);
+    return err;
+}
+
 int managed_link(struct task *task, const struct managed_account *account,
                  const struct managed_entry *entry, const char *source)
 {
@@ -373,11 +448,10 @@ int managed_link(struct task *task, const struct managed_account *account,
     if (moves) db_drop(txn, former);
     db_set(txn, stream, entry->login);
     db_set(txn, slice_str(USER_MANAGED), entry->id);
-    db_drop(txn, slice_str(USER_MANAGED_PROFILE));
     db_set(txn, slice_str(USER_MANAGED_PENDING), slice_str(PENDING_LOG_OUT));
     db_set(txn, slice_str(USER_PASSWORD), slice_str(PASSWORD_MANAGED));
     db_put(txn, reset_links_invalidate(task));
-    err = db_commit(txn);
+    err = commit_without_profile(txn, user);
     if (err == 0 && moves) login_release(task, former, user);
     if (err == 0) err = read_user(task, user, &linked);
     if (err != 0 || !slice_equal(linked.id, entry->id)) return err != 0 ? err : ERR_REJECTED;
@@ -387,15 +461,15 @@ int managed_link(struct task *task, const struct managed_account *account,
 
 int managed_unlink(struct task *task, const struct managed_account *account)
 {
-    static const char *const DROPPED[] = {USER_MANAGED, USER_MANAGED_PROFILE, USER_MANAGED_PENDING,
-                                          USER_PASSWORD, LOGIN_EMAIL};
+    static const char *const DROPPED[] = {USER_MANAGED, USER_MANAGED_PENDING, USER_PASSWORD,
+                                          LOGIN_EMAIL};
     struct slice user = slice_str(account->user), stream = entry_stream(task, account->id);
     struct db_txn *txn = txn_if_unchanged(task, account);
     for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
         db_drop(txn, slice_str(DROPPED[i]));
     db_drop(txn, stream);
     int err = end_logins_if_unchanged(txn, user);
-    if (err == 0) err = db_commit(txn);
+    if (err == 0) err = commit_without_profile(txn, user);
     if (err != 0) return err;
     login_release(task, stream, user);
     /* Log the user out again, in case they logged in just before the commit. */

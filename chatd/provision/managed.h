@@ -24,6 +24,7 @@ const char *managed_role_name(enum managed_role role); /* "member", "admin" or "
  * disabled. */
 struct managed_entry {
     struct slice id, login, name, email;
+    struct slice aliases; /* The names and addresses that log in, each ending in a newline. */
     bool admin, guest;
     /* Whether the directory controls each of these roles. If not, administrators assign it
      * manually. */
@@ -43,6 +44,7 @@ struct managed_account {
     bool left; /* The account was deactivated because the person left the directory. */
     bool pending, log_out_pending, logged_out; /* The fields from here on are private. */
     uint64_t version, off_version, off_ms, profile;
+    uint64_t aliases; /* A hash of the alias list, or 0 if the cluster level allows none. */
 };
 /* Load the accounts whose `user` fields the caller has set. Each `id` is allocated in the task's
  * memory. */
@@ -62,7 +64,8 @@ enum managed_change {
     CHANGE_PROFILE = 8,
     /* Log out a person who has left the directory. Their account is already deactivated. */
     CHANGE_LOG_OUT = 16,
-    CHANGE_FINISH = 32, /* An earlier change was interrupted. */
+    CHANGE_FINISH = 32,  /* An earlier change was interrupted. */
+    CHANGE_ALIASES = 64, /* CHANGE_PROFILE includes this change, so they are never both set. */
     CHANGES_OF_LEAVER = CHANGE_DEACTIVATE | CHANGE_LOG_OUT,
 };
 unsigned managed_changes(const struct managed_account *account, const struct managed_entry *entry);

@@ -428,6 +428,32 @@ class OpenLdap(LdapCase):
         directory.delete("anna")
         self.assertEqual((self.sync(), attempt("anna", LOCAL)), ([], "ok"))
 
+    def test_every_address_that_logs_in_is_reserved_and_finds_its_account(self):
+        directory = self.begin("carl")
+        addresses = ["carl@example.test", "Sales@example.test"]
+        directory.set("carl", mail=addresses)
+        carl, guest = log_in("carl"), local_account("Guest", "guest@example.test")
+        cli("user", "role", guest.id, "admin").ok()
+
+        def rename(login):
+            return guest.ask("me.password", old=LOCAL, new=LOCAL, login=login)
+
+        def in_console(login):
+            return {row["u"] for row in guest.do("admin.users", q=login)["users"]}
+
+        for address in map(str.lower, addresses):
+            self.assertEqual((self.show(address)["user"], in_console(address)), (carl.id, {carl.id}))
+            self.assertNotEqual(rename(address), "ok")
+
+        directory.set("carl", mail=["carl@example.test", "guest@example.test"])
+        self.assertEqual([self.sync(), self.sync()], [[("update logins", "Carl")], []])
+        cli("user", "deactivate", "guest@example.test").want("two accounts", 1, "several users", carl.id, guest.id)
+        self.assertEqual(in_console("guest@example.test"), {carl.id, guest.id})
+        self.assertEqual(rename("sales@example.test"), "ok")
+        cli("user", "deactivate", "guest@example.test").want("only Carl", 0, carl.id)
+        cli("user", "erase", "carl@example.test").ok()
+        self.assertEqual(rename("carl@example.test"), "ok")
+
     def test_a_server_that_hangs_is_skipped(self):
         with socket.create_server(("127.0.0.1", PORT + 9)):
             directory = self.begin("anna", ldap_url=f"ldaps://{at(9)} {Slapd.tls_url}")
