@@ -2,8 +2,7 @@
 #include "admin/cli/audit.h"
 #include "admin/config/files.h"
 #include "chatd/db/cluster.h"
-
-enum { UPDATE_TRIES = 10 };
+#include "chatd/db/conflicts.h"
 
 /* If the cluster has lost the document, the first change must not drop the settings in use. */
 static int recover_from_files(struct stored *stored, const char *daemon)
@@ -54,7 +53,7 @@ static int commit(struct stored *stored, const char *action, const struct stored
 int stored_update(struct stored *stored, const char *action,
                   int (*edit)(struct stored *stored, void *arg), void *arg)
 {
-    for (unsigned i = 0; i < UPDATE_TRIES; i++) {
+    for (struct conflicts conflicts = conflicts_begin(stored->task);;) {
         struct stored before = *stored;
         before.document.content = db_json(stored->task, json_deep_copy(stored->document.content));
         bool is_new = stored->document.serial == 0;
@@ -63,6 +62,8 @@ int stored_update(struct stored *stored, const char *action,
         if (rv == 0) rv = edit(stored, arg);
         if (rv == 0) rv = commit(stored, action, &before);
         if (rv != EXIT_CONFLICT) return rv == 0 ? stored_read(stored) : rv;
+        conflicts_keep_memory(&conflicts); /* `stored` points into it. */
+        if (conflicts_pause(&conflicts) != 0) break;
         if ((rv = stored_read(stored)) != 0) return rv;
     }
     return cli_fail(EXIT_FAILED, "other commands keep changing the settings; try again");

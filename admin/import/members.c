@@ -5,6 +5,7 @@
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
 #include "chatd/db/bulk/batch.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
@@ -13,7 +14,6 @@
 enum {
     BATCH_MAX = 400, /* Members per transaction. Each needs up to five operations. */
     TITLE_BYTES_MAX = 256,
-    ATTEMPTS_MAX = 20,
 };
 
 /* The values of the `state` column in the `roster` table. */
@@ -290,11 +290,13 @@ int members_add(struct imported_chat *chat, struct plan *plan)
     const struct task_block *mark = task_mark(chat->task);
     int64_t after = 0;
     int err = 0;
-    for (unsigned attempts = 0; err == 0; task_free_since(chat->task, mark)) {
+    for (struct conflicts conflicts = conflicts_begin(chat->task); err == 0;
+         task_free_since(chat->task, mark)) {
         bool related;
         err = add_batch(chat, plan->live, &after);
-        if (err != ERR_REJECTED || ++attempts == ATTEMPTS_MAX) continue;
-        err = stored_sync(plan);
+        if (err != ERR_REJECTED) continue;
+        err = conflicts_pause(&conflicts);
+        if (err == 0) err = stored_sync(plan);
         if (err == 0) err = members_compare(chat, plan, &related);
     }
     return err == ERR_NOT_FOUND ? 0 : err;

@@ -24,6 +24,11 @@ static inline struct conflicts conflicts_begin(struct task *task)
 {
     return (struct conflicts){task, task_mark(task), 0};
 }
+/* Keep the task memory that has been allocated so far, because the next attempt needs it. */
+static inline void conflicts_keep_memory(struct conflicts *conflicts)
+{
+    conflicts->mark = task_mark(conflicts->task);
+}
 /* Call this after each conflict. It frees the task's memory from since conflicts_begin, and pauses
  * for a random time. Returns 0 to try again, ERR_BUSY after too many attempts, or ERR_CANCELED. */
 MUST_CHECK int conflicts_pause(struct conflicts *conflicts);

@@ -2,6 +2,7 @@
 #include "chatd/groups/change.h"
 
 #include "chatd/chat/old_dm.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
@@ -11,13 +12,11 @@
 #include "chatd/live/visibility.h"
 
 enum {
-    /* An attempt fails only if it conflicts with another membership change. Near a group's size
-     * limit, all CHANGES_MAX changes of a connection can conflict with each other, so allow more
-     * attempts than that. */
-    ATTEMPTS_MAX = CHANGES_MAX + 5,
     /* An upper bound on the users that are being added to one group concurrently. */
     JOINING_MAX = 2 * CHANGES_MAX * CHANGE_USERS_MAX,
 };
+_Static_assert((int)CHANGES_MAX < CONFLICT_ATTEMPTS_MAX,
+               "all changes of a connection may conflict");
 
 /* ---- helpers for `check` callbacks ---- */
 
@@ -280,7 +279,7 @@ static int apply(struct rpc *rpc, struct change *change)
 {
     const struct change_kind *kind = change->kind;
     struct outcome outcome = {0};
-    for (unsigned i = 0; i < ATTEMPTS_MAX && rpc_room(rpc) != NULL; i++) {
+    for (struct conflicts conflicts = conflicts_begin(rpc->task); rpc_room(rpc) != NULL;) {
         struct room *room;
         int err = load_and_check(rpc, change, outcome.version, &room);
         /* This loop terminates, because a `check` callback does not repeat a completed lookup. */
@@ -303,6 +302,8 @@ static int apply(struct rpc *rpc, struct change *change)
         err = err == ERR_REJECTED && kind->rejected != NULL ? kind->rejected(rpc, change, &outcome)
                                                             : 0;
         if (err != 0) return err;
+        conflicts_keep_memory(&conflicts); /* The callbacks keep their lookups in it. */
+        if (conflicts_pause(&conflicts) != 0) break;
     }
     return rpc_refuse(rpc, (struct fault){.kind = FAULT_NOLEADER});
 }

@@ -2,6 +2,7 @@
  *
  * Both require that the user is a member at the read point, or may preview the group. */
 #include "chatd/chat/old_dm.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/groups/change.h"
 #include "chatd/rpc/rpc.h"
@@ -9,7 +10,6 @@
 enum {
     MEMBERS_PAGE_MAX = 1000,
     MEMBERS_PAGE_DEFAULT = 200,
-    READ_ATTEMPTS_MAX = 16, /* Each but the last has met a change of the roster. */
 };
 
 /* A client of version 0.3 applies the policy `default` to a new group direct message only if it is
@@ -84,21 +84,27 @@ static int read_at_roster(struct rpc *rpc, uint64_t version, struct store_query 
     return err == ERR_REJECTED && query->failed == 0 ? ERR_NO_STREAM : err;
 }
 
+static int read_with_proofs(struct rpc *rpc, struct store_query *page, struct slice *proofs,
+                            struct roster *roster)
+{
+    struct store_query all =
+        query_attributes(page->stream, slice_str(CHAT_PROOF), ENCRYPTED_MEMBERS_MAX);
+    page->rows = (struct buf){0};
+    int err = roster_read(rpc->task, page->stream, roster);
+    if (err == 0) err = read_at_roster(rpc, roster->version, page);
+    if (err == 0) err = read_at_roster(rpc, roster->version, &all);
+    *proofs = buf_bytes(&all.rows);
+    return err;
+}
+
 /* Read the members, their proofs and the roster as of one moment. In a chat that is not encrypted,
  * that is one read. */
 static int read_members(struct rpc *rpc, struct store_query *page, struct slice *proofs,
                         struct roster *roster)
 {
     int err = read_at_roster(rpc, 0, page);
-    for (unsigned i = 0; i < READ_ATTEMPTS_MAX && err == ERR_REJECTED; i++) {
-        struct store_query all =
-            query_attributes(page->stream, slice_str(CHAT_PROOF), ENCRYPTED_MEMBERS_MAX);
-        err = roster_read(rpc->task, page->stream, roster);
-        if (err == 0) err = read_at_roster(rpc, roster->version, page);
-        if (err == 0) err = read_at_roster(rpc, roster->version, &all);
-        *proofs = buf_bytes(&all.rows);
-    }
-    return err == ERR_REJECTED ? ERR_BUSY : err;
+    if (err != ERR_REJECTED) return err;
+    return RETRY_CONFLICTS(rpc->task, read_with_proofs(rpc, page, proofs, roster));
 }
 
 static void write_chain(struct reader *r, struct buf *out)

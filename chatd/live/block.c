@@ -3,9 +3,8 @@
 
 #include <stdlib.h>
 
+#include "chatd/db/conflicts.h"
 #include "chatd/live/person.h"
-
-enum { ATTEMPTS_MAX = 10 }; /* A write is retried after a conflict or an unknown outcome. */
 
 /* ---- the cached block list ---- */
 
@@ -122,30 +121,32 @@ static int sides_commit(struct task *task, struct slice chat, bool exists, uint6
     return db_commit(txn);
 }
 
-int block_apply(struct task *task, struct slice by, struct slice user, bool blocked, seq_t seq)
+static int try_apply(struct task *task, struct slice by, struct slice user, bool blocked, seq_t seq)
 {
     CHECK(!slice_equal(by, user) && seq > 0);
     char name[CHAT_BYTES_MAX];
     struct slice chat = chat_direct(by, user, name);
     unsigned side = slice_compare(by, user) < 0; /* The blocked user's index in struct sides. */
-    for (unsigned attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        struct store_query query = query_attributes(chat, slice_str(CHAT_BLOCKS), 1);
-        int err = db_query(task, &query);
-        if (err != 0 && err != ERR_NO_STREAM) return err;
-        struct item_view item = find_item(buf_bytes(&query.rows), slice_str(CHAT_BLOCKS));
-        struct reader value = reader_of(item.value);
-        struct sides sides = {0};
-        for (unsigned i = 0; i < SIDES && reader_left(&value) > 0; i++) {
-            sides.of[i].seq = read_u64(&value);
-            sides.of[i].blocked = read_u8(&value) != 0;
-        }
-        if (sides.of[side].seq >= seq) return 0;
-        sides.of[side].seq = seq;
-        sides.of[side].blocked = blocked;
-        err = sides_commit(task, chat, err == 0, item.version, &sides);
-        if (err != ERR_UNKNOWN && err != ERR_REJECTED) return err;
+    struct store_query query = query_attributes(chat, slice_str(CHAT_BLOCKS), 1);
+    int err = db_query(task, &query);
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+    struct item_view item = find_item(buf_bytes(&query.rows), slice_str(CHAT_BLOCKS));
+    struct reader value = reader_of(item.value);
+    struct sides sides = {0};
+    for (unsigned i = 0; i < SIDES && reader_left(&value) > 0; i++) {
+        sides.of[i].seq = read_u64(&value);
+        sides.of[i].blocked = read_u8(&value) != 0;
     }
-    return ERR_BUSY;
+    if (sides.of[side].seq >= seq) return 0;
+    sides.of[side].seq = seq;
+    sides.of[side].blocked = blocked;
+    err = sides_commit(task, chat, err == 0, item.version, &sides);
+    return err == ERR_UNKNOWN ? ERR_REJECTED : err; /* The next read shows whether it committed. */
+}
+
+int block_apply(struct task *task, struct slice by, struct slice user, bool blocked, seq_t seq)
+{
+    return RETRY_CONFLICTS(task, try_apply(task, by, user, blocked, seq));
 }
 
 /* ---- adding users to groups ---- */

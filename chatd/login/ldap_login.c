@@ -5,11 +5,10 @@
 #include "chatd/accounts/ldap_check.h"
 #include "chatd/accounts/text.h"
 #include "chatd/accounts/welcome.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/provision/ldap_sync.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-
-enum { ATTEMPTS_MAX = 10 }; /* An attempt fails only if the account changes concurrently. */
 
 /* Create an account for an LDAP user, but refuse if a local account has the same login or email
  * address. That account may belong to the same person, and a second account would not have their
@@ -27,24 +26,27 @@ static int create(struct rpc *rpc, const struct managed_entry *entry,
 
 /* Find or create the account, and update it from `entry`. A deactivated account is not reactivated
  * here, because the periodic LDAP sync may have deactivated it based on newer data than `entry`. */
+static int try_provision(struct rpc *rpc, const struct managed_entry *entry,
+                         struct managed_account *account, bool *created)
+{
+    int err = managed_find(rpc->task, entry->id, account);
+    /* After a restore, the LDAP id may be linked to an account that does not exist. */
+    if (err == ERR_NOT_FOUND || (err == 0 && !account->has_account)) {
+        err = create(rpc, entry, account);
+        *created = err == 0;
+    }
+    if (err != 0) return err;
+    return account->off ? ERR_NOT_FOUND
+                        : managed_update(rpc->task, account, entry, MANAGED_BY_LDAP);
+}
+
 static int provision_account(struct rpc *rpc, const struct managed_entry *entry,
                              struct managed_account *account)
 {
     bool created = false;
-    int err = ERR_REJECTED;
-    for (unsigned attempt = 0; err == ERR_REJECTED && attempt < ATTEMPTS_MAX; attempt++) {
-        err = managed_find(rpc->task, entry->id, account);
-        /* After a restore, the LDAP id may be linked to an account that does not exist. */
-        if (err == ERR_NOT_FOUND || (err == 0 && !account->has_account)) {
-            err = create(rpc, entry, account);
-            created = err == 0;
-        }
-        if (err != 0) continue;
-        if (account->off) return ERR_NOT_FOUND;
-        err = managed_update(rpc->task, account, entry, MANAGED_BY_LDAP);
-    }
+    int err = RETRY_CONFLICTS(rpc->task, try_provision(rpc, entry, account, &created));
     if (err == 0 && created) (void)welcome_user(rpc, slice_str(account->user), slice_str(""));
-    return err == ERR_REJECTED ? ERR_BUSY : err;
+    return err;
 }
 
 int ldap_log_in(struct rpc *rpc)

@@ -13,7 +13,6 @@
 #include "raft/http/url.h"
 
 enum {
-    ATTEMPTS_MAX = 5, /* An attempt fails only if another device writes concurrently. */
     QUIET_BYTES = 11, /* The length of "22:00-07:00". */
     ROWS_MAX = 2 * SUBSCRIPTIONS_MAX,
 };
@@ -210,27 +209,24 @@ static int op_push_add(struct rpc *rpc)
 static int read_public_key(struct task *task, struct buf *out)
 {
     struct slice stream = slice_str(PUSH_STREAM), key = slice_str(PUSH_VAPID);
-    for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
-        struct item_view item;
-        int err = db_get(task, stream, key, &item);
-        if (err != 0 || vapid_public_of(item.value, out)) return err;
-        struct buf *pair = task_secret_buf(task);
-        vapid_make(pair);
-        struct db_txn *txn = db_txn(task, stream);
-        db_if_absent(txn, key);
-        db_set(txn, key, buf_bytes(pair));
-        err = db_commit(txn);
-        /* ERR_REJECTED means that another request has just created the key, so read it again. */
-        if (err != 0 && err != ERR_REJECTED) return err;
-    }
-    return ERR_CORRUPT;
+    struct item_view item;
+    int err = db_get(task, stream, key, &item);
+    if (err != 0 || vapid_public_of(item.value, out)) return err;
+    if (item.version != 0) return ERR_CORRUPT;
+    struct buf *pair = task_secret_buf(task);
+    vapid_make(pair);
+    struct db_txn *txn = db_txn(task, stream);
+    db_if_absent(txn, key);
+    db_set(txn, key, buf_bytes(pair));
+    err = db_commit(txn);
+    return err != 0 || vapid_public_of(buf_bytes(pair), out) ? err : ERR_CORRUPT;
 }
 
 static int op_push_get(struct rpc *rpc)
 {
     struct buf *key = task_buf(rpc->task), *reply = rpc->reply;
     struct slice address, rows;
-    int err = read_public_key(rpc->task, key);
+    int err = RETRY_CONFLICTS(rpc->task, read_public_key(rpc->task, key));
     if (err == 0) err = read_address(rpc, &address);
     if (err == 0) err = read_rows(rpc, &rows);
     if (err != 0) return err;

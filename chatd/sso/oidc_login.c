@@ -24,7 +24,6 @@
 
 enum {
     LOG_PAUSE_MS = 1000,
-    ATTEMPTS_MAX = 10, /* An attempt fails only if another tab reserves the login concurrently. */
     PAGE_BYTES_MAX = TRIP_BYTES_MAX - SECRET_BYTES - ID_BYTES_MAX,
 };
 
@@ -193,16 +192,16 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
 static int find_or_claim(struct task *task, struct account *account, bool *claimed)
 {
     char id[ACCOUNT_ID_BYTES + 1];
-    int err = ERR_EXISTS;
-    for (unsigned attempt = 0; err == ERR_EXISTS && attempt < ATTEMPTS_MAX; attempt++) {
-        err = subject_find(task, account->login_stream, &account->user);
-        *claimed = err == ERR_NOT_FOUND;
-        if (!*claimed) break;
-        account_id(slice_str(""), id);
-        account->user = task_copy(task, slice_str(id));
-        err = login_claim(task, slice_str(""), account->login_stream, account->user);
-    }
-    return err;
+    int err = subject_find(task, account->login_stream, &account->user);
+    *claimed = err == ERR_NOT_FOUND;
+    if (!*claimed) return err;
+    account_id(slice_str(""), id);
+    account->user = task_copy(task, slice_str(id));
+    err = login_claim(task, slice_str(""), account->login_stream, account->user);
+    if (err != ERR_EXISTS) return err;
+    *claimed = false; /* Another tab may just have reserved the login. */
+    err = subject_find(task, account->login_stream, &account->user);
+    return err == ERR_NOT_FOUND ? ERR_EXISTS : err;
 }
 
 /* Log a warning if a new account's subject also exists under another issuer. The accounts are not

@@ -1,6 +1,7 @@
 /* chatd/streams/catalog.c -- see catalog.h. */
 #include "chatd/streams/catalog.h"
 
+#include "chatd/db/conflicts.h"
 #include "log/base/bytes.h"
 
 void pick_attribute(struct buf *picks, struct slice key)
@@ -105,9 +106,7 @@ int catalog_read(struct task *task, struct catalog_batch *batch)
 
 int catalog_add(struct task *task, struct catalog_batch *batch)
 {
-    /* Each rejection means that another writer has added one of these streams, so count + 1
-     * attempts are enough. */
-    for (size_t tries = 0; tries <= batch->count; tries++) {
+    for (struct conflicts conflicts = conflicts_begin(task);;) {
         struct db_txn *txn = app_txn(task, db_name(task, APP_STREAM, batch->namespace));
         for (size_t i = 0; i < batch->count; i++) {
             if (batch->entries[i].version != 0) continue;
@@ -117,33 +116,32 @@ int catalog_add(struct task *task, struct catalog_batch *batch)
         }
         int err = txn->txn.sets_count == 0 ? 0 : app_txn_commit(txn);
         if (err != ERR_REJECTED) return err;
-        err = catalog_read(task, batch);
+        err = conflicts_pause(&conflicts);
+        if (err == 0) err = catalog_read(task, batch);
         if (err != 0) return err;
+        conflicts_keep_memory(&conflicts); /* The batch's entries point into it. */
     }
-    return ERR_BUSY;
 }
 
 /* ---- removing tombstones ---- */
 
-/* Read `page`, and set those of its attributes again that date from `version` or earlier. */
-static int rewrite_page(struct task *task, struct store_query *page, uint64_t version)
+/* Read the page after `cursor`, and set those of its attributes again that date from `version` or
+ * earlier. */
+static int rewrite_page(struct task *task, struct slice catalog, struct slice cursor,
+                        uint64_t version, struct store_query *page)
 {
-    const struct store_query request = *page;
-    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        *page = request;
-        int err = db_query(task, page);
-        if (err != 0) return err;
-        struct db_txn *txn = app_txn(task, page->stream);
-        struct slice rows = buf_bytes(&page->rows);
-        for (struct item_view item; next_item(&rows, &item); page->after = item.key) {
-            if (item.version > version) continue;
-            db_if_version(txn, item.key, item.version);
-            db_set(txn, item.key, item.value);
-        }
-        err = app_txn_commit(txn);
-        if (err != ERR_REJECTED) return err;
+    *page = query_attributes(catalog, slice_str(""), CATALOG_BATCH_MAX);
+    page->after = task_copy(task, cursor);
+    int err = db_query(task, page);
+    if (err != 0) return err;
+    struct db_txn *txn = app_txn(task, page->stream);
+    struct slice rows = buf_bytes(&page->rows);
+    for (struct item_view item; next_item(&rows, &item); page->after = item.key) {
+        if (item.version > version) continue;
+        db_if_version(txn, item.key, item.version);
+        db_set(txn, item.key, item.value);
     }
-    return ERR_BUSY;
+    return app_txn_commit(txn);
 }
 
 /* Afterwards, only tombstones date from `version` or earlier. Adds the attributes to *count. */
@@ -152,9 +150,9 @@ static int rewrite_all(struct task *task, struct slice catalog, uint64_t version
     struct buf *cursor = task_buf(task);
     const struct task_block *mark = task_mark(task);
     for (bool more = true; more; task_free_since(task, mark)) {
-        struct store_query page = query_attributes(catalog, slice_str(""), CATALOG_BATCH_MAX);
-        page.after = task_copy(task, buf_bytes(cursor));
-        int err = rewrite_page(task, &page, version);
+        struct store_query page;
+        int err =
+            RETRY_CONFLICTS(task, rewrite_page(task, catalog, buf_bytes(cursor), version, &page));
         if (err != 0) return err;
         buf_keep(cursor, page.after);
         *count += page.rows_count;

@@ -191,16 +191,18 @@ int usage_measure_stream(struct task *task, struct app_stream stream)
     return usage_measure_added(task, stream, (struct usage_added){0});
 }
 
-int usage_measure_added(struct task *task, struct app_stream stream, struct usage_added added)
+static int try_measure(struct task *task, struct app_stream stream, struct usage_added *added)
 {
     struct catalog_batch *batch = catalog_batch(task, stream.namespace);
     batch->names[batch->count++] = stream.name;
-    for (unsigned tries = 0; tries < CATALOG_TRIES; tries++) {
-        int skipped[1] = {0}, err = usage_measure(task, batch, &added, skipped);
-        if (err == 0) err = skipped[0];
-        if (err != ERR_REJECTED && err != ERR_RESET) return err;
-    }
-    return ERR_BUSY;
+    int skipped[1] = {0}, err = usage_measure(task, batch, added, skipped);
+    if (err == 0) err = skipped[0];
+    return err == ERR_RESET ? ERR_REJECTED : err;
+}
+
+int usage_measure_added(struct task *task, struct app_stream stream, struct usage_added added)
+{
+    return RETRY_CONFLICTS(task, try_measure(task, stream, &added));
 }
 
 int usage_page(struct task *task, struct catalog_batch *batch, const char *prefix,

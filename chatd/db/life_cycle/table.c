@@ -251,7 +251,8 @@ const struct stream_kind STREAM_KINDS[] = {
         {KEYS(LOGIN_USER, LOGIN_CLAIMED_AT), OWNER_NAMED_USER, DELETED_BY("the login's next user"),
          DERIVED, ERASED_WITH("the user's logins"), NOT_EVIDENCE,
          ON_RESTORE("it follows the user's logins")},
-        {KEYS(LOGIN_ALIAS), OWNER_NAMED_USER, DELETED_BY("the LDAP sync"), DERIVED, ERASED_WITH("the user's logins"), NOT_EVIDENCE, AS_BACKED_UP},
+        {KEYS(LOGIN_ALIAS), OWNER_NAMED_USER, DELETED_BY("the LDAP sync"), DERIVED,
+         ERASED_WITH("the user's logins"), NOT_EVIDENCE, AS_BACKED_UP},
         {KEYS(USER_TRIES), BOOKKEEPING(PERMANENT)})},
     {CHALLENGES_STREAM, .rows = ROWS({KEYS(CHALLENGES_SECRET), BOOKKEEPING(PERMANENT)})},
     {OIDC_SESSIONS_STREAM, .rows = ROWS(
