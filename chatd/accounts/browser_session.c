@@ -131,6 +131,7 @@ static void evict_oldest(struct db_txn *txn, struct slice rows)
     unsigned count = access_prune(rows, USER_BROWSER, 1, ACCESS_BROWSERS_MAX, drops);
     for (unsigned i = 0; i < count; i++)
         revoke_session(txn, drops[i].key);
+    if (count > 0) intent_record(txn, (struct intent){.kind = &DEVICE_REMOVAL_INTENT});
     prune_revoked(txn, rows, count);
 }
 

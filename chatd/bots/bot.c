@@ -11,6 +11,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/rank.h"
 #include "chatd/db/user_codec.h"
+#include "chatd/live/key_logins.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -80,7 +81,7 @@ static struct db_txn *active_bot_txn(struct task *task, struct slice id)
 
 static int commit_and_revoke_tokens(struct db_txn *txn)
 {
-    return browser_log_out(txn, (struct browser_filter){0});
+    return browser_log_out(txn, (struct browser_filter){.devices = &DEVICE_REMOVAL_INTENT});
 }
 
 int bot_renew(struct task *task, struct bot *bot)

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/db/conflicts.h"
 #include "chatd/db/rows.h"
 
 enum { DROP_EVERY = 64 };
@@ -100,7 +99,6 @@ struct write_request {
     struct store_query row; /* Reads the row to change. */
     struct buf value;       /* Empty to drop the row. */
     struct followed wanted; /* Only its numbers are valid. */
-    unsigned attempts_count;
     uint8_t user_len;
     char user[ID_BYTES_MAX];
 };
@@ -160,16 +158,13 @@ static void prune_oldest(struct client_query *query, int err)
     client_txn(writing->client, &writing->txn);
 }
 
-static void read_row(struct write_request *writing);
-
 static void written(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
     struct write_request *writing = CONTAINER_OF(txn, struct write_request, txn);
     (void)after_ms;
-    if (err == 0 && outcome->status == ERR_REJECTED)
-        read_row(writing);
-    else if (err != 0 || outcome->status != 0 || outcome->version % DROP_EVERY != 0)
+    if (err == 0) err = outcome->status;
+    if (err != 0 || outcome->version % DROP_EVERY != 0)
         writing_end(writing, err);
     else
         followed_read(writing->client, &writing->query, writing_user(writing),
@@ -203,21 +198,13 @@ static void write_if_newer(struct client_query *query, int err)
     client_txn(writing->client, &writing->txn);
 }
 
-static void read_row(struct write_request *writing)
-{
-    bool stopped = writing->task->scheduler->stopped;
-    if (stopped || ++writing->attempts_count > CONFLICT_ATTEMPTS_MAX) {
-        writing_end(writing, stopped ? ERR_CANCELED : ERR_BUSY);
-        return;
-    }
-    writing->query = (struct client_query){
-        .query = writing->row, .deadline_ms = writing->task->deadline_ms, .done = write_if_newer};
-    client_query(writing->client, &writing->query);
-}
-
 void followed_write(struct task *task, struct slice user, const struct followed *thread,
                     enum followed_change change)
 {
+    if (task->scheduler->stopped) {
+        task_wake(task, ERR_CANCELED);
+        return;
+    }
     struct write_request *writing = mem_zero(sizeof(*writing));
     writing->client = task->client;
     writing->task = task;
@@ -230,5 +217,7 @@ void followed_write(struct task *task, struct slice user, const struct followed 
         buf_varint(&writing->value, thread->seq);
         buf_slice(&writing->value, thread->by);
     }
-    read_row(writing);
+    writing->query = (struct client_query){
+        .query = writing->row, .deadline_ms = task->deadline_ms, .done = write_if_newer};
+    client_query(task->client, &writing->query);
 }

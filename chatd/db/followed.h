@@ -60,7 +60,7 @@ void followed_read(struct client *client, struct client_query *query, struct sli
 
 /* Change the thread's row in the user's list, unless it already has a later reply than thread->seq.
  * Writes may therefore be late, repeated or reordered. The arguments are copied. This function does
- * not wait, but wakes the task once. */
+ * not wait, but wakes the task once, with ERR_REJECTED after a conflict. */
 enum followed_change { FOLLOWED_PUT, FOLLOWED_DROP };
 void followed_write(struct task *task, struct slice user, const struct followed *thread,
                     enum followed_change change);

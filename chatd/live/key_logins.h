@@ -1,8 +1,9 @@
 /* chatd/live/key_logins.h -- removes an encryption device when the login that uses it ends.
  *
  * Logins and devices are in different streams, so one transaction cannot change both. Code that
- * ends a login must therefore record one of the intents below, and finish it before it responds.
- * The keys.mine operation also sweeps, to catch logins that have expired. Thread: the worker's. */
+ * ends a login must therefore record one of the intents below. A logout also finishes it before it
+ * responds. The keys.mine operation also sweeps, to catch logins that have expired. Thread: the
+ * worker's. */
 #ifndef CHATD_LIVE_KEY_LOGINS_H_
 #define CHATD_LIVE_KEY_LOGINS_H_
 

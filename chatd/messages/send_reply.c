@@ -9,6 +9,7 @@
  * The outbox adds any missing rows and `told` events (thread_lists.h). */
 #include "chatd/messages/send_reply.h"
 
+#include "chatd/db/conflicts.h"
 #include "chatd/db/followed.h"
 #include "chatd/messages/own_message.h"
 #include "chatd/messages/thread_lists.h"
@@ -115,13 +116,34 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
 
 /* ---- after the commit ---- */
 
+/* Return the seq of the thread's last reply, even a deleted one, or 0 if it cannot be read. */
+static seq_t last_reply_seq(struct task *task, const struct followed *thread)
+{
+    struct store_query list = query_page(STORE_LISTED, thread->chat, 1);
+    list.to = thread->thread;
+    list.backwards = true;
+    list.limit_bytes = KEY_BYTES_MAX;
+    if (db_query(task, &list) != 0) return 0;
+    struct slice rows = buf_bytes(&list.rows);
+    struct item_view last;
+    return next_item(&rows, &last) ? last.seq : 0;
+}
+
+/* Of several concurrent replies, only the last retries. Otherwise the work would be quadratic. */
+static int try_update_lists(struct task *task, const struct followed *thread,
+                            const struct slice users[], unsigned count)
+{
+    for (unsigned i = 0; i < count; i++)
+        followed_write(task, users[i], thread, FOLLOWED_PUT);
+    int err = task_wait_all(task, count);
+    return err == ERR_REJECTED && last_reply_seq(task, thread) > thread->seq ? 0 : err;
+}
+
 /* Failures are left to the outbox. */
 static void update_lists(struct task *task, const struct followed *thread,
                          const struct slice users[], unsigned count)
 {
-    for (unsigned i = 0; i < count; i++)
-        followed_write(task, users[i], thread, FOLLOWED_PUT);
-    (void)task_wait_all(task, count);
+    (void)RETRY_CONFLICTS(task, try_update_lists(task, thread, users, count));
 }
 
 /* Update the thread lists of `followers`, the sender and the mentioned members. */
@@ -140,19 +162,6 @@ static void update_first_lists(struct task *task, const struct send *send,
         follower_get(task, thread_of(send), send_user(send), &follows) == 0 && follows)
         users[count++] = send_user(send);
     update_lists(task, thread, users, count);
-}
-
-/* Return the seq of the thread's last reply, even a deleted one, or 0 if it cannot be read. */
-static seq_t last_reply_seq(struct task *task, const struct followed *thread)
-{
-    struct store_query list = query_page(STORE_LISTED, thread->chat, 1);
-    list.to = thread->thread;
-    list.backwards = true;
-    list.limit_bytes = KEY_BYTES_MAX;
-    if (db_query(task, &list) != 0) return 0;
-    struct slice rows = buf_bytes(&list.rows);
-    struct item_view last;
-    return next_item(&rows, &last) ? last.seq : 0;
 }
 
 /* Update the remaining followers' thread lists in batches, so that a large thread does not fill the

@@ -55,7 +55,7 @@ enum {
     LEVEL_VAULT = 13,        /* Sealed documents, such as settings (admin/config/vault.h). */
     LEVEL_JOB_REPORTS = 13,  /* Front-ends and periodic jobs report that they are running. */
     LEVEL_CUT = 13,          /* Backups take a consistent cut (raft/wire/cut.h). */
-    LEVEL_OUTBOX = 14,       /* Intents, and their retry queue (chatd/db/intent.h). */
+    LEVEL_OUTBOX = 14,       /* Intents, and their retry queue (chatd/db/outbox/). */
     LEVEL_LIFE_CYCLE = 14,   /* What holds and erasure record about each other. */
     LEVEL_MAX = 14,          /* Of this build. */
 };
