@@ -4,6 +4,7 @@
 #include "chatd/db/conflicts.h"
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 enum { ATTEMPTS_MAX = 8 }; /* For a write whose outcome is unknown. */
 
@@ -27,7 +28,19 @@ static int decode(struct task *task, const struct item_view *item, struct user_g
     group->users_count = (unsigned)read_bounded(&r, USER_GROUP_MEMBERS_MAX);
     for (unsigned i = 0; i < group->users_count; i++)
         group->users[i] = read_slice(&r, ID_BYTES_MAX);
+    group->edited = reader_left(&r) > 0 ? read_varint(&r) : item->version;
     return r.failed ? ERR_CORRUPT : 0;
+}
+
+struct slice user_group_purged(struct task *task, const struct item_view *item)
+{
+    struct buf *value = task_buf(task);
+    struct user_group group;
+    buf_append(value, item->value);
+    if (client_level(task->client) >= LEVEL_LIFE_CYCLE && decode(task, item, &group) == 0 &&
+        group.edited == group.version)
+        buf_varint(value, group.edited);
+    return buf_bytes(value);
 }
 
 int user_group_read(struct task *task, struct slice handle, struct user_group *group)

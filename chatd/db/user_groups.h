@@ -30,6 +30,7 @@ enum user_group_sync { GROUP_SYNC_PENDING, GROUP_SYNC_OK, GROUP_SYNC_FAILED };
 
 struct user_group {
     uint64_t version; /* 0 if the group does not exist. */
+    uint64_t edited;  /* The version of its last change. Unlike `version`, a purge keeps it. */
     struct slice key, handle, about;
     struct slice dn; /* The LDAP group that the members are synced from, or empty. */
     enum user_group_sync sync;
@@ -60,5 +61,8 @@ MUST_CHECK int user_groups_remove(struct task *task, struct slice user);
  * failed. `count` must not exceed USER_GROUP_MEMBERS_MAX. Returns the first error. */
 int users_have(struct task *task, const struct slice users[], unsigned count, const char *key,
                bool has[]);
+
+/* Return the value with which a purge must rewrite a group, in the task's memory. */
+struct slice user_group_purged(struct task *task, const struct item_view *item);
 
 #endif /* CHATD_DB_USER_GROUPS_H_ */

@@ -72,7 +72,7 @@ static int try_set(struct rpc *rpc, bool first, bool erased[])
     uint64_t fence = 0;
     int err = user_group_read(rpc->task, handle, &group);
     if (err != 0) return err;
-    if (arg_given(rpc->args, "ver") && (uint64_t)arg_number(rpc->args, "ver") != group.version)
+    if (arg_given(rpc->args, "ver") && (uint64_t)arg_number(rpc->args, "ver") != group.edited)
         return rpc_fail(rpc, FAULT_VER, "ver is not the user group's version: read it again");
     if (group.version == 0) {
         group.handle = handle;
@@ -129,7 +129,7 @@ static int op_get(struct rpc *rpc)
     for (unsigned i = 0; i < group.users_count; i++)
         out_string(rpc->reply, group.users[i]);
     out_array_end(rpc->reply);
-    out_key_uint(rpc->reply, "ver", group.version);
+    out_key_uint(rpc->reply, "ver", group.edited);
     return 0;
 }
 

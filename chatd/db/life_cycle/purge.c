@@ -14,6 +14,7 @@
 #include "chatd/db/cluster.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/life_cycle/life_cycle.h"
+#include "chatd/db/user_groups.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -25,16 +26,23 @@ enum {
     ROUND_MS = 3600 * 1000,
 };
 
+struct purge {
+    uint64_t version; /* The stream's version when the purge began. */
+    uint64_t commits_count;
+    bool disturbed; /* Another writer has changed the stream since. */
+};
+
 /* Every transaction of a purge is safe to repeat, so an unknown outcome counts as a conflict. */
-static int commit(struct db_txn *txn)
+static int commit(struct db_txn *txn, struct purge *purge)
 {
     int err = db_commit(txn);
+    if (err == 0) purge->disturbed = txn->outcome.version > purge->version + ++purge->commits_count;
     return err == ERR_UNKNOWN ? ERR_REJECTED : err;
 }
 
-/* Rewrite the attributes whose version is at most `version`. Returns ERR_REJECTED if some were not
- * rewritten because of a concurrent write. */
-static int rewrite_attributes(struct task *task, struct slice stream, uint64_t version)
+/* Rewrite the attributes whose version is at most purge->version. Returns ERR_REJECTED if some were
+ * not rewritten because of a concurrent write. */
+static int rewrite_attributes(struct task *task, struct slice stream, struct purge *purge)
 {
     struct db_scan *scan = db_scan(task, query_attributes(stream, slice_str(""), PAGE_ROWS));
     const struct task_block *mark = task_mark(task);
@@ -45,43 +53,55 @@ static int rewrite_attributes(struct task *task, struct slice stream, uint64_t v
         for (size_t bytes = 0; txn->txn.sets_count < BATCH_MAX && bytes < BATCH_BYTES;) {
             more = db_next_item(scan, &item);
             if (!more) break;
-            if (item.version > version) continue;
+            if (item.version > purge->version) continue;
             struct txn_set set = {task_copy(task, item.key), task_copy(task, item.value), 0};
             if (slice_is(set.key, CHAT_ROSTER) && set.value.len >= TXN_STAMP_BYTES)
                 set =
                     (struct txn_set){set.key, slice_from(set.value, TXN_STAMP_BYTES), TXN_SET_KEEP};
+            if (slice_is(stream, USERGROUPS_STREAM) && slice_starts(set.key, USERGROUP_KEY))
+                set.value = user_group_purged(task, &item);
             db_if_version(txn, set.key, item.version);
             db_put(txn, set);
             bytes += set.key.len + set.value.len;
         }
-        int err = scan->err != 0 || txn->txn.sets_count == 0 ? scan->err : commit(txn);
+        int err = scan->err != 0 || txn->txn.sets_count == 0 ? scan->err : commit(txn, purge);
         if (err != 0 && err != ERR_REJECTED) return err;
         left |= err == ERR_REJECTED;
     }
     return left ? ERR_REJECTED : 0;
 }
 
-static int try_purge(struct task *task, struct slice stream, uint64_t version)
+static int try_purge(struct task *task, struct slice stream, struct purge *purge)
 {
-    int err = rewrite_attributes(task, stream, version);
+    int err = rewrite_attributes(task, stream, purge);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(task, stream);
-    txn->txn.forget = version;
-    return commit(txn);
+    txn->txn.forget = purge->version;
+    return commit(txn, purge);
 }
 
-int purge_attribute_history(struct task *task, struct slice stream)
+/* With `undisturbed`, return ERR_REJECTED if another writer may have replaced a rewritten value,
+ * which is then still on disk. */
+static int purge_stream(struct task *task, struct slice stream, bool undisturbed)
 {
     struct stream_head head;
     int err = db_head(task, stream, &head);
     if (err != 0 || head.version == 0) return err;
-    return RETRY_CONFLICTS(task, try_purge(task, stream, head.version));
+    struct purge purge = {.version = head.version};
+    err = RETRY_CONFLICTS(task, try_purge(task, stream, &purge));
+    return err == 0 && undisturbed && purge.disturbed ? ERR_REJECTED : err;
+}
+
+int purge_attribute_history(struct task *task, struct slice stream)
+{
+    return purge_stream(task, stream, false);
 }
 
 /* ---- the hourly round ---- */
 
 /* Find out whether the stream has a dropped key or, with PURGE_CHANGES, a value that was written
- * since the last purge. A purge ends with a version in which no attribute changes. */
+ * since the last purge. A purge ends with a version in which no attribute changes. A stream with an
+ * unknown key belongs to a C program, and is left alone. */
 static int has_history(struct task *task, struct slice stream, enum purge_rule rule, bool *found)
 {
     struct buf *after = task_buf(task);
@@ -93,8 +113,11 @@ static int has_history(struct task *task, struct slice stream, enum purge_rule r
         struct slice rows = buf_bytes(&query.rows);
         for (struct item_view item; err == 0 && next_item(&rows, &item);) {
             if (item.cursor) return 0; /* Cursors come after all attributes. */
-            *found = item.dropped || (rule == PURGE_CHANGES && item.version == query.head.version);
-            if (*found) return 0;
+            if (life_cycle_of(stream_kind_of(stream), item.key) == NULL) {
+                *found = false;
+                return 0;
+            }
+            *found |= item.dropped || (rule == PURGE_CHANGES && item.version == query.head.version);
             after->len = 0;
             buf_u8(after, 0);
             buf_append(after, item.key);
@@ -130,14 +153,16 @@ struct round {
     int err;
 };
 
-/* A stream that keeps conflicting does not hold up the others. The next round repeats this one. */
+/* A stream that fails does not hold up the others. The next round repeats this one. */
 static int visit_stream(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct round *round = arg;
     bool needed;
     int err = needs_purge(round->task, stream, head, &needed);
-    if (err == 0 && needed) err = purge_attribute_history(round->task, stream);
-    if (err != ERR_BUSY) return err;
+    bool undisturbed = needed && stream_kind_of(stream)->purge == PURGE_CHANGES;
+    if (err == 0 && needed)
+        err = RETRY_CONFLICTS(round->task, purge_stream(round->task, stream, undisturbed));
+    if (err == 0 || err == ERR_CANCELED || err == ERR_NO_LEADER) return err;
     round->err = err;
     return 0;
 }

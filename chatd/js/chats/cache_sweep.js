@@ -13,6 +13,8 @@ import { Chat } from './chat.js';
 const SOON_MS = 1000;
 /* Unless a row shows a deletion, wait until the page's prefetching has had its turn. */
 const SUSPECT_MS = 30000;
+/* All members of a large channel get the same row, so they must not all fetch at once. */
+const SPREAD_MS = 20000;
 
 /** The number of events up to this one that are not messages. @param {any} ev */
 const othersUpTo = (ev) => ev?.s - ev?.o;
@@ -35,7 +37,7 @@ export class CacheSweep {
         this.client = client;
         /** @type {Map<string, Extent>} As last read, so that most rows need no read. */
         this.extents = new Map();
-        /** @type {Map<string, {head: number, due: number}>} Chats that must reach `head` by then. */
+        /** @type {Map<string, {head: number, start: number}>} Chats that must reach `head`. */
         this.suspects = new Map();
         this.timer = 0;
         this.again = false;
@@ -79,11 +81,13 @@ export class CacheSweep {
     }
 
     /** @param {Extent} extent @param {InboxRow} row */
-    isDue(extent, { c, head, last }) {
+    isDue(extent, { c, head, last, large }) {
         let suspect = this.suspects.get(c);
-        if (!suspect || suspect.head <= extent.last)
-            this.suspects.set(c, (suspect = { head, due: performance.now() + SUSPECT_MS }));
-        const due = last?.k === 'del' || suspect.due <= performance.now();
+        if (!suspect || suspect.head <= extent.last) {
+            const start = performance.now() + (large ? Math.random() * SPREAD_MS : 0);
+            this.suspects.set(c, (suspect = { head, start }));
+        }
+        const due = suspect.start + (last?.k === 'del' ? 0 : SUSPECT_MS) <= performance.now();
         this.again ||= !due;
         return due;
     }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/db.h"
+#include "chatd/db/life_cycle/purge.h"
 #include "tests/chatd/outbox/writes.h"
 
 enum { MINUTE_MS = 60000 };
@@ -172,6 +173,34 @@ Test(outbox, an_interrupted_lift_is_finished_unless_there_is_a_new_hold)
     interrupt_lift();
     outbox_drain();
     expect_consistent("afterward");
+}
+
+static void purge(struct task *task)
+{
+    unsigned count;
+    cr_assert_eq(purge_due_streams(task, &count), 0);
+    cr_assert_gt(count, 0);
+}
+
+static uint64_t version_of_first_key(const char *stream)
+{
+    struct buf page = read_rows(&cluster, query_attributes(slice_str(stream), slice_str(""), 1));
+    struct slice rows = buf_bytes(&page);
+    struct item_view item;
+    cr_assert(next_item(&rows, &item));
+    buf_free(&page);
+    return item.version;
+}
+
+Test(outbox, a_purge_changes_no_version_that_a_program_relies_on)
+{
+    MUST(&alice, "usergroup.set", "{\"handle\":\"ops\",\"users\":[\"bob\"]}");
+    put_attribute(&cluster, "timers/jobs", (struct txn_set){.key = slice_str("lease")});
+    cluster_set_clock_forward(61 * (uint64_t)MINUTE_MS);
+    with_task(&cluster, purge);
+    cr_assert_gt(version_of_first_key(USERGROUPS_STREAM), 1);
+    cr_expect_eq(version_of_first_key("timers/jobs"), 1);
+    MUST(&alice, "usergroup.set", "{\"handle\":\"ops\",\"users\":[],\"ver\":1}");
 }
 
 Test(outbox, the_records_of_finished_intents_are_trimmed)
