@@ -122,8 +122,9 @@ static void settle_suspects(struct check *check)
     wait_until_running(check, 0);
     uint64_t until_ms = env_now_ms(env) + check->options->wait_s * 1000;
     for (uint64_t pause_ms = POLL_MS; check->suspects != NULL;) {
-        output_progress("checking: waiting to see whether %" PRIu64 " difference%s will last",
-                        PLURAL(check->suspects_count));
+        output_progress("checking: waiting up to %" PRIu64 " s in all (--wait) for %" PRIu64
+                        " difference%s to go away",
+                        check->options->wait_s, PLURAL(check->suspects_count));
         if (check->err == 0) check->err = task_sleep(check->task, pause_ms);
         if (pause_ms < POLL_MS_MAX) pause_ms *= 2;
         struct comparison *one = check->suspects, *next;

@@ -211,7 +211,12 @@ static int erasure_is_complete(struct task *task, struct probe *probe)
     static const char *const PREFIXES[] = {USER_NAME, USER_ACCOUNT, USER_CHAT};
     struct intent intent = {&ERASURE_INTENT, .stream = probe->stream};
     struct slice rows = {0};
-    int err = intent_load(task, &intent);
+    struct item_view erased, off;
+    int err = db_get(task, probe->stream, slice_str(USER_ERASED), &erased);
+    if (err == 0) err = db_get(task, probe->stream, slice_str(USER_OFF), &off);
+    /* If the times differ, an operator has activated the account since, and its data may be new. */
+    if (err != 0 || !slice_equal(erased.value, off.value)) return err;
+    err = intent_load(task, &intent);
     for (size_t i = 0; i < ARRAY_COUNT(PREFIXES) && err == 0 && rows.len == 0; i++)
         err = db_list(task, probe->stream, slice_str(PREFIXES[i]), 1, &rows);
     if (err != 0 || !probe_differs(probe, intent.version == 0 && rows.len > 0, 0)) return err;

@@ -80,7 +80,7 @@ static int complete_person(struct cli_link *link, size_t index)
     db_set(txn, slice_str(USER_JOB_TITLE), slice_str(DEMO_PEOPLE[index].job_title));
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     if (index == 0) db_set(txn, slice_str(USER_RANK), slice_str(RANK_ADMIN));
-    return failed(db_commit(txn));
+    return failed(intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT}));
 }
 
 static int add_default_channels(struct task *task, struct org_change *change)

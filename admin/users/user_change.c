@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "admin/cli/audit.h"
+#include "chatd/erasure/erase.h"
 
 static int apply(struct cli *cli, const struct user_change *change, struct person_view *user)
 {
@@ -18,8 +19,11 @@ static int apply(struct cli *cli, const struct user_change *change, struct perso
     if (rv != 0) return rv;
 
     struct db_txn *txn = db_txn(link->task, KEY(USER_STREAM, slice_str(user->id)));
+    db_if_absent(txn, intent_key(link->task, &(struct intent){.kind = &ERASURE_INTENT}));
     int err = user_state_commit(txn, &change->state);
     record_end(link, audit, err);
+    if (err == ERR_REJECTED)
+        return cli_fail(EXIT_FAILED, "%s is being erased, which cannot be undone", cli->words[0]);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
 }
 

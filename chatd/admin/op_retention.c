@@ -120,7 +120,7 @@ const struct op_row RETENTION_OPS[] = {
                 MAYBE("days", "int", "the policy of the group `c`, unless it follows the default"),
                 ALWAYS("partial", "bool",
                        "`true` if a default applies to only some chats, because its change was "
-                       "interrupted. Set it again")),
+                       "interrupted. If that lasts, set it again")),
      .example = "{}",
      .answer = "{\"groups\":0,\"direct\":365,\"partial\":false}"},
 

@@ -33,6 +33,7 @@
  * @property {number} head - the sequence number of the latest event
  * @property {WireEvent} [last] - the latest message
  * @property {number} [first] - earlier events have expired, or the user may not read them
+ * @property {boolean} [large] - the group has more than 256 members
  * @property {string} [rule] - the notification preference
  */
 

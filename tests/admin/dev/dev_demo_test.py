@@ -27,6 +27,8 @@ class Demo(unittest.TestCase):
         for text in '"title": "Head of Product"', '"rank": "admin"':
             self.assertIn(text, json.dumps(priya.ask("me.get")), "the first link logs in an administrator")
 
+        self.assertEqual(priya.ask("admin.users.count")["admins"], 1, "the console lists her")
+
         joined = post("join", {"code": re.search(r"#join=(\S+)", links)[1], "name": "Visitor"})
         self.assertIn("channel", joined, "a visitor lands in a channel")
         visitor = User(joined["user"])

@@ -147,7 +147,9 @@ Test(consistency, a_damaged_item_does_not_end_the_check)
 Test(consistency, an_erasure_is_finished)
 {
     MUST(&bob, "send", "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{}}");
-    expect_repair("erasure", "u/bob", "erased", "12345678");
+    damage("u/bob", "erased", "12345678");
+    expect_consistent("an account that was activated again");
+    expect_repair("erasure", "u/bob", "a/off", "12345678");
 }
 
 Test(consistency, the_organization_is_repaired)

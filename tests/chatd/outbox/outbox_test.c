@@ -145,6 +145,7 @@ Test(outbox, an_interrupted_erasure_is_finished)
     cr_assert_eq(cluster_parley(&cluster, NULL, "user erase %s", account), 1);
     (void)writes_resume();
     cr_assert(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
+    cr_expect(output_has("user activate Zoe", "is being erased"));
     expect_consistent("while the erasure is pending");
     outbox_drain();
     cr_expect_not(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
