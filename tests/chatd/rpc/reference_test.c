@@ -130,16 +130,18 @@ static json_t *variant(const struct op_row *row, int number)
     return args;
 }
 
-/* Send the variants in one frame, and return how many succeed. Others may be invalid, but none may
- * be told to try again, unless the operation has a low rate limit. */
-static int send_burst(const struct op_row *row)
+/* Send the variants, or else copies of `args`, in one frame, and return how many succeed. Others
+ * may be invalid, but none may be told to try again, unless the operation has a low rate limit. */
+static int send_burst(struct talker *who, const struct op_row *row, json_t *args)
 {
-    struct talker *who = strncmp(row->name, "me.pass", 7) == 0 ? &zoe : caller_of(row);
     struct buf frame = {0};
     int first = asked + 1, ok_count = 0;
     bool has_low_limit = strcmp(row->name, "report") == 0 || strcmp(row->name, "call.join") == 0;
+    /* Each password check is throttled, and a new password invalidates the concurrent checks. */
+    has_low_limit |= args != NULL && starts_with(row->name, "me.pass");
     for (int i = 0; i < BURST_COUNT; i++) {
-        json_t *request = json_pack("{s:i, s:o}", "i", ++asked, row->name, variant(row, i));
+        json_t *request = json_pack("{s:i, s:o}", "i", ++asked, row->name,
+                                    args != NULL ? json_incref(args) : variant(row, i));
         char *text = json_dumps(request, JSON_COMPACT);
         buf_printf(&frame, "%s%s", i > 0 ? "\n" : "", text);
         free(text);
@@ -160,15 +162,31 @@ static int send_burst(const struct op_row *row)
     return ok_count;
 }
 
+/* These examples work only once, in the state that run_examples prepares for them. */
+static bool works_once(const char *op)
+{
+    char name[64];
+    snprintf(name, sizeof(name), " %s ", op);
+    return strstr(
+               " keys.upload chat.encrypt command bot.adopt report.delete me.password "
+               "me.passkey.new stream.renew ",
+               name) != NULL;
+}
+
+static json_t *burst_if_works_once(struct talker *who, const char *name, json_t *args)
+{
+    bool is_audit = strcmp(name, "audit") == 0; /* After the bursts, it differs from its example. */
+    if (!works_once(name) && !is_audit) return ask_ok(who, name, args);
+    cr_expect_gt(send_burst(who, op_row_find(name), args), 0, "no %s succeeded", name);
+    json_decref(args);
+    return NULL;
+}
+
 Test(examples, every_writing_operation_survives_thirty_requests_at_once)
 {
-    /* These examples work only once, and need a new state for each request. */
-    static const char USED_UP[] =
-        " hello keys.upload chat.encrypt command bot.adopt report.delete "
-        "me.password me.passkey.new stream.renew ";
     size_t count;
     const struct op_row *rows = op_rows(&count);
-    run_examples(ask_ok);
+    run_examples(burst_if_works_once);
     json_t *made =
         ask_ok(&alice, "chat.new", json_pack("{s:s, s:[s]}", "key", "b", "users", "bob"));
     snprintf(group, sizeof(group), "%s", json_string_value(json_object_get(made, "c")));
@@ -178,10 +196,10 @@ Test(examples, every_writing_operation_survives_thirty_requests_at_once)
                            json_pack("{s:s, s:o, s:s, s:{}}", "c", i % 2 ? group : "d/alice/bob",
                                      "key", json_sprintf("b%d", i), "k", "msg", "b")));
     for (size_t i = 0; i < count; i++) {
-        char name[64];
-        snprintf(name, sizeof(name), " %s ", rows[i].name);
-        if (!(rows[i].guards & GUARD_READ_ONLY) && strstr(USED_UP, name) == NULL)
-            cr_expect_gt(send_burst(&rows[i]), 0, "no %s succeeded", rows[i].name);
+        const char *name = rows[i].name;
+        struct talker *who = starts_with(name, "me.pass") ? &zoe : caller_of(&rows[i]);
+        if (!(rows[i].guards & GUARD_READ_ONLY) && !works_once(name) && strcmp(name, "hello") != 0)
+            cr_expect_gt(send_burst(who, &rows[i], NULL), 0, "no %s succeeded", name);
     }
 }
 
