@@ -31,7 +31,7 @@ struct merge {
 
 /* Write one attribute. If it blocks or unblocks a user, also append a USER_BLOCKED or
  * USER_UNBLOCKED record, and update the two users' direct chat. Do not leave that update to the
- * repair job, because front-ends accept messages before the job has caught up. */
+ * outbox job, because front-ends accept messages before the job has caught up. */
 static int attribute_write(struct task *task, struct slice stream, const struct txn_set *set)
 {
     struct txn_record record = {.kind = set->flags & TXN_SET_DROP ? USER_UNBLOCKED : USER_BLOCKED};

@@ -234,7 +234,7 @@ static int join_early(struct imported_chat *chat, const struct member_batch *bat
     return sync_commit(txn);
 }
 
-/* Add members to a chat that is in use. This writes a normal join event, so the repair job updates
+/* Add members to a chat that is in use. This writes a normal join event, so the outbox job updates
  * their chat lists if the import crashes. */
 static int join_late(struct imported_chat *chat, struct member_batch *batch)
 {

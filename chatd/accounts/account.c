@@ -159,7 +159,10 @@ int account_sign_up(struct task *task, const struct account *account, const char
     account_id(slice_str(""), producer);
     struct db_txn *txn = creation_txn(task, account, task_copy(task, slice_str(producer)));
     db_if_absent(txn, slice_str(USER_ERASED));
-    intent_record(txn, (struct intent){&WELCOME_INTENT, .value = account->org});
+    struct buf *welcome = task_buf(task);
+    buf_u64(welcome, client_cluster(task->client));
+    buf_slice(welcome, account->org);
+    intent_record(txn, (struct intent){&WELCOME_INTENT, .value = buf_bytes(welcome)});
     int err = commit_creation(txn);
     if (err != 0) return err;
 

@@ -107,11 +107,12 @@ static int enter_invited_group(struct task *task, const struct intent *intent, s
     return err == ERR_PERM ? 0 : err;
 }
 
-static int run_steps(struct task *task, const struct intent *intent, struct welcome *out)
+static int run_steps(struct task *task, const struct intent *intent, struct slice name,
+                     struct welcome *out)
 {
     struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
     struct org_profile org = {0};
-    int err = set_up(task, intent->worker, user, intent->value);
+    int err = set_up(task, intent->worker, user, name);
     out->setup_failed = err != 0;
     if (err == 0 || err == ERR_PERM) err = org_profile_read(task, &org);
     for (unsigned i = 0; i < org.channels_count; i++) {
@@ -127,6 +128,9 @@ static int finish_welcome(struct task *task, const struct intent *intent)
 {
     struct slice rows;
     struct item_view off;
+    struct reader r = reader_of(intent->value);
+    /* After a restore, nothing shows that the user has joined and been removed since the backup. */
+    if (read_u64(&r) != client_cluster(task->client)) return 0;
     int err = db_get(task, intent->stream, slice_str(USER_OFF), &off);
     if (err != 0 || off.version != 0) return err;
     err = db_list(task, intent->stream, slice_str(USER_MANAGED), 3, &rows);
@@ -134,7 +138,7 @@ static int finish_welcome(struct task *task, const struct intent *intent)
     /* An LDAP account may turn out to be a guest's, so wait until it has been synced. */
     if (rows.len > 0 && find_item(rows, slice_str(USER_MANAGED_PROFILE)).version == 0)
         return ERR_BUSY;
-    return run_steps(task, intent, &(struct welcome){0});
+    return run_steps(task, intent, read_slice(&r, VALUE_BYTES_MAX), &(struct welcome){0});
 }
 
 const struct intent_kind WELCOME_INTENT = {"welcome", .run = finish_welcome};
@@ -144,7 +148,7 @@ struct welcome welcome_user(struct rpc *rpc, struct slice user, struct slice org
     struct intent intent = {&WELCOME_INTENT, KEY(USER_STREAM, user), .worker = rpc->worker};
     struct welcome welcome = {0};
     (void)!intent_load(rpc->task, &intent); /* After a failure, the job deletes the intent. */
-    if (org.len > 0) intent.value = org;
-    if (run_steps(rpc->task, &intent, &welcome) == 0) (void)intent_complete(rpc->task, &intent);
+    if (run_steps(rpc->task, &intent, org, &welcome) == 0)
+        (void)intent_complete(rpc->task, &intent);
     return welcome;
 }

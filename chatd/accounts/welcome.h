@@ -11,7 +11,7 @@
 #include "chatd/db/org_profile.h"
 #include "chatd/db/outbox/intent.h"
 
-/* Its value is the `org` of welcome_user. */
+/* Its value is the cluster id, and the `org` of welcome_user. */
 extern const struct intent_kind WELCOME_INTENT;
 
 struct rpc;

@@ -14,7 +14,7 @@
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
-/* The most members to remove in one kick event. The repair job cannot handle more. */
+/* The most members to remove in one kick event. Older front-ends cannot repair more. */
 enum { KICKS_MAX = 500 };
 
 const char *group_kind(struct chat_rules rules, bool archived)
@@ -182,7 +182,7 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
 }
 
 /* The loop terminates because nobody can join a deleted group. Only the first batch of members gets
- * its chat lists updated here, so that deleting a large group returns quickly. The repair job
+ * its chat lists updated here, so that deleting a large group returns quickly. The outbox job
  * updates the other lists when it sees the kick events. */
 int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
 {

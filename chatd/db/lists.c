@@ -49,7 +49,7 @@ static void write_end(struct list_write *write, int err)
     struct lists *lists = write->lists;
     buf_free(&write->query.query.rows);
     if (lists->err == 0) lists->err = err;
-    /* Other entries of this partition would wait just as long. The repair job writes them. */
+    /* Other entries of this partition would wait just as long. The outbox job writes them. */
     if (err != 0) lists->failed[part_of(write)] = true;
     while (lists->begun_count < lists->count &&
            lists->failed[part_of(&lists->writes[lists->begun_count])])

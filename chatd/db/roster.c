@@ -255,7 +255,7 @@ static int fence_batch(struct db_scan *scan, struct slice user, struct slice fen
         struct db_txn *txn = txns[count++] = db_txn(task, task_copy(task, chat));
         db_if_present(txn, member);
         /* Skip a roster that was already rewritten for this device change. That can happen because
-         * both the request and the repair job call roster_fence. */
+         * both the request and the outbox job call roster_fence. */
         db_check(txn, (struct txn_check){TXN_IF_DIFFERS, slice_str(CHAT_ROSTER), fence_id, 0});
         roster_set(txn, fence_id);
     }

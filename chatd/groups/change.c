@@ -210,7 +210,7 @@ static int follow_up(struct task *task, const struct change *change)
         err = task_wait(task);
     }
     /* Report an unknown outcome instead of a failure, because the change itself has committed. The
-     * repair job will finish updating the chat lists and the directory. */
+     * outbox job will finish updating the chat lists and the directory. */
     return err == ERR_NO_LEADER || err == ERR_BUSY ? ERR_UNKNOWN : err;
 }
 

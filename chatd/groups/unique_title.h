@@ -3,7 +3,7 @@
  * The directory of open groups shows which titles are in use, but it is updated only after a group
  * has changed. A request therefore locks the title before looking it up, and holds the lock until
  * the directory is updated. If the front-end dies in between, the lock expires after DB_LOCK_MS,
- * and by then the repair job has normally updated the directory. Titles are compared after
+ * and by then the outbox job has normally updated the directory. Titles are compared after
  * normalization (chatd/proto/normalize.h).
  * Thread: the worker's. Tests: channels_test. */
 #ifndef CHATD_GROUPS_UNIQUE_TITLE_H_

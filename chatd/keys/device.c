@@ -12,7 +12,7 @@ enum {
      * evicting each other. */
     EVICT_MS = 24 * 3600 * 1000,
     /* Key changes are rate limited by a token bucket whose unit is milliseconds (keys_spend). A
-     * change costs more if the user has many encrypted chats. The repair job has to rewrite each
+     * change costs more if the user has many encrypted chats. The outbox job has to rewrite each
      * chat's roster, and no user's budget pays for that work. */
     CHANGE_MS_MIN = 10000,
     CHANGE_MS_PER_CHAT = 10,

@@ -49,7 +49,7 @@ static int commit(struct rpc *rpc, const struct timers *timers, const struct tim
     if (err != 0) return err;
     timers_announce(rpc->task, rpc->user);
     err = timers_wake(rpc->task, rpc->user);
-    return err == ERR_CANCELED ? err : 0; /* If timers_wake failed, the repair job retries it. */
+    return err == ERR_CANCELED ? err : 0; /* If timers_wake failed, the outbox job retries it. */
 }
 
 /* ---- reading and validating the request's fields ---- */

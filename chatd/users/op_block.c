@@ -75,7 +75,7 @@ static int set_blocked(struct rpc *rpc, bool block)
 
     err = block_apply(rpc->task, rpc->user, user, block, seq);
     /* The list has already changed, so do not return an error that means "nothing happened". The
-     * repair job will update the direct chat. */
+     * outbox job will update the direct chat. */
     return err == ERR_NO_LEADER || err == ERR_BUSY ? ERR_UNKNOWN : err;
 }
 
