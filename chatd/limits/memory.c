@@ -39,6 +39,8 @@ enum {
     FULL_CHECK_MS = 1000,
     /* A user who holds under 1/HEAVY_DIVISOR of the connection memory is never disconnected. */
     HEAVY_DIVISOR = 16,
+    /* Check early once the queues have grown by 1/GROWTH_DIVISOR of the connection memory. */
+    GROWTH_DIVISOR = 8,
     WARN_MS = 60 * 1000,
 };
 
@@ -190,7 +192,17 @@ static void check(struct env_timer *timer)
     struct worker *worker = CONTAINER_OF(timer, struct worker, memory.check);
     struct memory *memory = &worker->memory;
     memory->full = upper_bound(worker) > memory->plan.connections_bytes && reclaim(worker);
+    memory->buffered_bytes = transport_buffered(worker->transport);
     env_timer_start_aligned(worker->env, timer, memory->full ? FULL_CHECK_MS : CHECK_MS, CHECK_MS);
+}
+
+void memory_note_response(struct worker *worker)
+{
+    struct memory *memory = &worker->memory;
+    size_t step_bytes = memory->plan.connections_bytes / GROWTH_DIVISOR;
+    if (env_timer_started(&memory->check) &&
+        transport_buffered(worker->transport) > memory->buffered_bytes + step_bytes)
+        env_timer_start(worker->env, &memory->check, 0);
 }
 
 void memory_open(struct worker *worker)

@@ -33,11 +33,14 @@ struct memory {
     size_t requests_bytes;
     unsigned cold_calls; /* Requests that may wait for cold history. live/call.c writes it. */
     struct env_timer check;
+    size_t buffered_bytes; /* What the transport held after the last check. */
     bool full; /* New connections are refused: memory is full, and no single user is responsible. */
     uint64_t quiet_ms; /* Warnings are suppressed until this time. */
 };
 
 void memory_open(struct worker *worker);  /* Compute the limits, and start enforcing them. */
 void memory_close(struct worker *worker); /* Stop the periodic memory check. */
+/* Call this after queuing a response. If the queues grow fast, it brings the next check forward. */
+void memory_note_response(struct worker *worker);
 
 #endif /* CHATD_LIMITS_MEMORY_H_ */

@@ -21,6 +21,7 @@ void session_send(struct session *session, struct message *message)
 {
     int err = conn_send(session->conn, message);
     message_unref(message);
+    memory_note_response(session->worker);
     if (err == ERR_BUSY)
         conn_close(session->conn, CLOSE_FULL, "the client is reading responses too slowly");
 }
