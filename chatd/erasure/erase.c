@@ -144,16 +144,20 @@ static int release_logins(struct task *task, struct slice own, struct slice user
     }
 }
 
-/* Empty one of the user's own streams, except for the keys that the table keeps. */
+/* Empty one of the user's own streams, except for the keys that the table keeps, and for the
+ * erasure's own intent, which must outlive every step. */
 static int drop_attributes(struct task *task, struct slice stream)
 {
     const struct stream_kind *kind = stream_kind_of(stream);
+    struct slice own_intent = intent_key(task, &(struct intent){.kind = &ERASURE_INTENT});
     struct db_scan *scan = scan_attributes(task, stream, "");
     struct batch batch = batch_begin(task, stream);
     int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
         const struct life_cycle *row = life_cycle_of(kind, item.key);
-        if (row != NULL && row->erasure.action < ERASURE_DROP) continue;
+        if ((row != NULL && row->erasure.action < ERASURE_DROP) ||
+            slice_equal(item.key, own_intent))
+            continue;
         db_drop(batch.txn, task_copy(task, item.key));
         if (batch.txn->txn.sets_count == DROPS_MAX) err = batch_flush(&batch);
     }

@@ -135,8 +135,6 @@ static const struct life_cycle USER_ROWS[] = {
     {KEYS(USER_OFF, USER_ERASED), OWNER_STREAM_USER, DELETED_BY("user.activate"),
      EXPORTED_AS("active"), NO("it locks the user out"), NOT_EVIDENCE, DO(ACCESS_RESTRICTION)},
 
-    {KEYS(INTENT_KEY "erasure/"), WORK_QUEUE},
-
     /* Lists and preferences. */
     {KEYS(USER_CHAT), PERSONAL(NO("devices must learn that the user has left"), IN("chats", CHAT),
                                ON_RESTORE("it follows the chat's members"))},
