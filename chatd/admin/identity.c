@@ -11,6 +11,7 @@
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
+#include "chatd/live/key_logins.h"
 #include "chatd/live/permit.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -180,7 +181,7 @@ static int finish_logout(struct task *task, const struct intent *intent)
     return err != 0 ? err : timers_hold(task, user, intent->late ? read_varint(&r) : UINT64_MAX);
 }
 
-const struct intent_kind LOGOUT_INTENT = {"logout", .run = finish_logout};
+const struct intent_kind LOGOUT_INTENT = {LOGOUT_KIND, .run = finish_logout};
 
 int identity_log_out(struct task *task, struct identity_logout request)
 {

@@ -11,6 +11,8 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
+#define DEVICE_EXPIRY_KIND "device-expiry"
+
 struct sweep {
     struct worker *worker;
     struct slice user;
@@ -27,6 +29,21 @@ static enum refusal validate_login(struct worker *worker, const struct key_login
     snprintf(credential.device, sizeof(credential.device), "%.*s", (int)login->dev.len,
              (const char *)login->dev.data);
     return permit_validate(worker, &credential, rows);
+}
+
+/* Set *pending if an unfinished request is about to expire the user's devices. Removing them
+ * instead would make them erase their keys. */
+static int expiry_is_pending(struct task *task, struct slice user, bool *pending)
+{
+    static const char *const KEYS[] = {INTENT_KEY DEVICE_EXPIRY_KIND "/",
+                                       INTENT_KEY LOGOUT_KIND "/"};
+    int err = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(KEYS) && err == 0 && !*pending; i++) {
+        struct item_view item = {0};
+        err = db_get(task, KEY(USER_STREAM, user), slice_str(KEYS[i]), &item);
+        *pending = item.version != 0;
+    }
+    return err;
 }
 
 /* Make one attempt to remove the encryption devices whose login has ended. Read the devices before
@@ -49,13 +66,15 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
     for (struct item_view item; next_item(&stored, &item);)
         if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
     buf_put(rows, sweep->uncommitted.data, sweep->uncommitted.len);
+    bool expired = sweep->expired;
     for (struct key_device *device = NULL; keys_next(keys, &device);) {
         if (device->dehydrated) continue;
         enum refusal refusal = validate_login(sweep->worker, &device->login, buf_bytes(rows));
         if (!refusal_final(refusal)) continue;
-        err = keys->txn == NULL ? keys_edit(task, keys) : 0;
+        err = keys->txn == NULL ? expiry_is_pending(task, sweep->user, &expired) : 0;
+        if (err == 0 && keys->txn == NULL) err = keys_edit(task, keys);
         if (err != 0) return err;
-        keys_drop_device(keys, device, sweep->expired || refusal == REFUSAL_EXPIRED);
+        keys_drop_device(keys, device, expired || refusal == REFUSAL_EXPIRED);
     }
     return keys->txn == NULL ? 0 : keys_commit(keys);
 }
@@ -76,7 +95,7 @@ static int finish_sweep(struct task *task, const struct intent *intent)
 }
 
 const struct intent_kind DEVICE_REMOVAL_INTENT = {"device-removal", .run = finish_sweep};
-const struct intent_kind DEVICE_EXPIRY_INTENT = {"device-expiry", .run = finish_sweep};
+const struct intent_kind DEVICE_EXPIRY_INTENT = {DEVICE_EXPIRY_KIND, .run = finish_sweep};
 
 int key_logins_sweep(struct task *task, struct worker *worker, struct slice user)
 {

@@ -11,6 +11,8 @@
 
 /* The intents that key_logins_sweep and key_logins_expire finish. */
 extern const struct intent_kind DEVICE_REMOVAL_INTENT, DEVICE_EXPIRY_INTENT;
+/* The name of another intent that expires devices (chatd/admin/identity.h). */
+#define LOGOUT_KIND "logout"
 
 struct session;
 struct txn;

@@ -100,6 +100,17 @@ Test(outbox, a_late_logout_spares_the_next_login_and_its_scheduled_message)
     MUST(&bob, "keys.identity", op_row_find("keys.identity")->example); /* It needs the device. */
 }
 
+Test(outbox, a_device_keeps_its_keys_if_it_returns_before_a_logout_is_finished)
+{
+    MUST(&bob, "keys.upload", op_row_find("keys.upload")->example);
+    cut_off(KEYS_STREAM, &alice, "user.logout", "{\"user\":\"bob\"}");
+    ws_close(&bob.ws);
+    cluster_advance(2000);
+    connect_as(&bob, &cluster, "bob", "d2", 1);
+    MUST(&bob, "keys.mine", "{}");
+    cr_expect(reply_has(&bob, "keys.mine", "{\"device\":\"LAPTOP\"}", "\"expired\":true"));
+}
+
 Test(outbox, a_late_retention_policy_does_not_replace_a_newer_one)
 {
     writes_cut_after(5);
@@ -150,6 +161,16 @@ Test(outbox, an_interrupted_erasure_is_finished)
     outbox_drain();
     cr_expect_not(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
     cr_expect_not(reply_has(&alice, "user.get", "{\"user\":\"<ACCOUNT>\"}", "Zoe"));
+    cr_expect(output_has("audit --action user.erase", "outbox"));
+    expect_consistent("afterward");
+}
+
+Test(outbox, an_erasure_that_is_interrupted_in_its_last_step_is_finished)
+{
+    writes_block(DIRECTORY_PEOPLE);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase %s", account), 1);
+    (void)writes_resume();
+    outbox_drain();
     cr_expect(output_has("audit --action user.erase", "outbox"));
     expect_consistent("afterward");
 }
