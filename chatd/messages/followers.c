@@ -10,7 +10,7 @@ enum {
     ROWS_BYTES = 64 * 1024,
     /* The retry limit of followers_join. Each rejected attempt removes one user from its list, so
      * the limit must exceed the length of that list. */
-    ATTEMPTS_MAX = RECORD_TAGS_MAX + 12,
+    ATTEMPTS_MAX = FOLLOWERS_JOINING_MAX + 10,
 };
 
 static struct slice stream_of(struct task *task, struct thread_id thread)

@@ -1,9 +1,9 @@
 /* chatd/messages/followers.h -- thread followers: the users for whom a thread's replies count as
  * unread.
  *
- * A user follows a thread by writing its root, replying in it or being mentioned there, until they
- * unfollow it. In a direct message, everybody follows. Followers are stored in a separate stream
- * (THREADS_STREAM), so that reading a chat does not read them. Thread: the worker's. */
+ * A user follows a thread by writing its root, replying in it or being mentioned in either, until
+ * they unfollow it. In a direct message, everybody follows. Followers are stored in a separate
+ * stream (THREADS_STREAM), so that reading a chat does not read them. Thread: the worker's. */
 #ifndef CHATD_MESSAGES_FOLLOWERS_H_
 #define CHATD_MESSAGES_FOLLOWERS_H_
 
@@ -15,6 +15,8 @@ enum {
     FOLLOWERS_MAX = 50,
     /* The maximum number of followers who are notified of a reply. Each costs a write. */
     FOLLOWERS_NOTIFIED_MAX = 1000,
+    /* A reply can add its author and the root's, and the users whom either message mentions. */
+    FOLLOWERS_JOINING_MAX = 2 + 2 * RECORD_TAGS_MAX,
 };
 
 struct thread_id {

@@ -19,6 +19,7 @@ static void deliver_response(struct sending *sending)
     buf_free(&send->tags.files);
     buf_free(&send->tags.online_users);
     buf_free(&send->tags.group_users);
+    buf_free(&send->reply.root_mentions);
     buf_free(&send->reply.followers);
     free(send);
 }

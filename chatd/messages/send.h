@@ -73,7 +73,8 @@ struct send_reply {
     bool old_dm;    /* The chat has just been converted to a group direct message. */
     bool joined;    /* reply_prepare has succeeded. */
     bool named_is_member[RECORD_TAGS_MAX];
-    struct buf followers; /* Backing storage for the followers' ids in `mentions`. */
+    struct buf root_mentions; /* One slice for each user whom the root mentions. */
+    struct buf followers;     /* Backing storage for the followers' ids in `mentions`. */
 };
 
 struct send_commit {

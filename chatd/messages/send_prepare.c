@@ -159,8 +159,9 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
     if (send->kind == EVENT_DEL && (record.flags & RECORD_LISTED) &&
         client_level(task->client) >= LEVEL_REPLY_DELS)
         deletion_body_write(&send->payload, &record);
-    if (!(record.flags & RECORD_ERASED))
-        note_target(send, record.kind, (record.flags & RECORD_LISTED) != 0, event_user(&record));
+    if (record.flags & RECORD_ERASED) return 0;
+    note_target(send, record.kind, (record.flags & RECORD_LISTED) != 0, event_user(&record));
+    if (send->thread != 0) reply_note_root(send, &record);
     return 0;
 }
 
@@ -307,9 +308,11 @@ static bool find_target(struct send *send, struct room *room)
         return send->target.own && send->target.kind == EVENT_MSG && !event->threaded;
     if (send->kind == EVENT_EDIT) return send->target.own;
     if (send->thread == 0) return !send_may_need_reserve(send, room);
+    struct reader tags = reader_of(event->tags);
+    bool may_mention = read_varint(&tags) > 0;
     for (seq_t seq = send->thread + 1; (event = room_event_find(room, seq)) != NULL; seq++)
         if (event->threaded && event->re == send->thread) note_replies(send);
-    return reply_names_members(send, room);
+    return (send->reply.continues || !may_mention) && reply_names_members(send, room);
 }
 
 static void find_online(struct task *task, struct send *send)

@@ -13,6 +13,7 @@
 #include "chatd/db/followed.h"
 #include "chatd/messages/own_message.h"
 #include "chatd/messages/thread_lists.h"
+#include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -48,6 +49,36 @@ bool reply_names_members(const struct send *send, struct room *room)
     for (unsigned i = 0; i < send->mentions.named_count; i++)
         if (room_role(room, send->mentions.tags[i]) == ROLE_NONE) return false;
     return room_role(room, author_of(send)) != ROLE_NONE;
+}
+
+/* The root's tags would not do, because they include everybody whom @online reached. */
+void reply_note_root(struct send *send, const struct record_view *root)
+{
+    static const char *const FIELDS[] = {"ment", "ment_users"};
+    struct slice text;
+    for (size_t field = 0; field < ARRAY_COUNT(FIELDS); field++) {
+        if (!event_beside(root, FIELDS[field], &text)) continue;
+        json_t *list = json_loadb(text.data, text.len, JSON_ALLOW_NUL, NULL);
+        for (size_t i = 0; i < json_array_size(list); i++) {
+            struct slice user = json_slice(json_array_get(list, i));
+            if (id_valid(user)) buf_slice(&send->reply.root_mentions, user);
+        }
+        json_decref(list);
+    }
+}
+
+/* Append the members whom the root mentions to `users`, at most RECORD_TAGS_MAX of them. */
+static unsigned add_root_mentions(const struct send *send, struct room *room, struct slice users[],
+                                  unsigned count)
+{
+    struct reader r = reader_of(buf_bytes(&send->reply.root_mentions));
+    for (unsigned end = count + RECORD_TAGS_MAX; count < end && reader_left(&r) > 0;) {
+        struct slice user = read_slice(&r, ID_BYTES_MAX);
+        if (room_role(room, user) != ROLE_NONE && room_first_visible(room, user) <= send->thread &&
+            !slice_in(user, users, count))
+            users[count++] = user;
+    }
+    return count;
 }
 
 /* Store the chat's current seq in CHAT_REPLIES, unless it is already set. Replies after that seq
@@ -88,7 +119,7 @@ static int record_broadcast(struct task *task, const struct send *send)
 
 int reply_prepare(struct task *task, struct send *send, struct room *room)
 {
-    struct slice users[RECORD_TAGS_MAX + 2] = {send_user(send)}, rows;
+    struct slice users[FOLLOWERS_JOINING_MAX] = {send_user(send)}, rows;
     unsigned count = 1;
     /* Add the root's author even if they have left the chat. They may return, and a later reply
      * does not know the author if the root is deleted, expired or in cold history by then. */
@@ -98,6 +129,7 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
         send->reply.named_is_member[i] = room_role(room, user) != ROLE_NONE;
         if (send->reply.named_is_member[i] && !slice_in(user, users, count)) users[count++] = user;
     }
+    if (!send->reply.continues) count = add_root_mentions(send, room, users, count);
     _Static_assert(FOLLOWERS_MAX < ARRAY_COUNT(users), "add_members has room");
     if (room->about.rules.group_dm || send->reply.old_dm || send_is_direct(send))
         count = add_members(send, task, room, users, count);

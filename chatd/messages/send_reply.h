@@ -9,7 +9,10 @@
 /* Whether the root's author and all mentioned users are members, according to the cached chat
  * state. */
 bool reply_names_members(const struct send *send, struct room *room);
-/* Make the sender, the root's author and the mentioned members follow the thread. In a direct
+/* Remember whom the root mentions by name or through a user group. */
+void reply_note_root(struct send *send, const struct record_view *root);
+/* Make the sender, the root's author and the mentioned members follow the thread. The first reply
+ * also adds the members whom the root mentions. In a direct
  * message, all members follow it. Then add the thread's other followers to send->mentions. The
  * followers are stored before the reply commits. Once the reply is acknowledged, its sender is
  * therefore notified of all later replies. `room` is used only before the task first waits. */

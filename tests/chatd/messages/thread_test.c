@@ -306,6 +306,25 @@ Test(thread, replies_are_unread_only_for_followers)
     ws_close(&carol.ws);
 }
 
+Test(thread, a_user_who_is_mentioned_in_the_root_follows_the_thread)
+{
+    static const char *const MENTIONS[] = {"\"bob\"", "\"@all\",\"bob\"", "\"@online\",\"bob\""};
+    struct talker carol;
+    char fields[60];
+    int n = 0;
+    connect_as(&carol, &cluster, "carol", "d", 1);
+    make_group("\"bob\",\"carol\"");
+    for (size_t i = 0; i < ARRAY_COUNT(MENTIONS); i++) {
+        snprintf(fields, sizeof(fields), ",\"ment\":[%s]", MENTIONS[i]);
+        json_int_t root = send_group(&alice, ++n, fields);
+        snprintf(fields, sizeof(fields), ",\"th\":%d", (int)root);
+        (void)send_group(&alice, ++n, fields);
+        cr_expect_eq(count(&bob, "threads"), (json_int_t)i + 1, "%s", MENTIONS[i]);
+        cr_expect_eq(count(&carol, "threads"), 0, "%s", MENTIONS[i]);
+    }
+    ws_close(&carol.ws);
+}
+
 /* A non-member tries to mention Alice in Bob's thread, and is refused. */
 Test(thread, refused_replies_and_self_mentions_notify_nobody)
 {

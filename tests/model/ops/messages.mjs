@@ -93,10 +93,13 @@ function chooseMentions(t, chat, user, root) {
 }
 
 /* The authors of the root and of the reply, and whoever it mentions, start to follow the thread.
- * In a direct message, so does everybody who can read the root. */
-function startFollowing(root, author, mentioned) {
+ * The first reply adds the users whom the root names, and a direct message adds every member,
+ * provided that they can read the root. */
+function startFollowing(root, author, mentioned, reply) {
     const { chat } = root;
-    const members = chat.pair || chat.isGroupDm ? [...chat.members.keys()] : [];
+    const isFirst = root.replies.every((other) => other === reply);
+    const named = isFirst && !root.mentionsAll ? [...root.mentioned] : [];
+    const members = chat.pair || chat.isGroupDm ? [...chat.members.keys()] : named;
     const readers = members.filter((user) => chat.canRead(user, root.s));
     const present = [author, ...mentioned, ...readers].filter((user) => chat.members.has(user));
     // Like any follower, the root's author still follows after leaving the chat and returning.
@@ -107,7 +110,7 @@ function startFollowing(root, author, mentioned) {
 
 function updateThread(t, reply) {
     const { root, chat, user, mentioned } = reply;
-    startFollowing(root, user, mentioned);
+    startFollowing(root, user, mentioned, reply);
     const followers = [...root.followers].filter(([, follows]) => follows).map(([other]) => other);
     reply.notified = new Set([...followers, ...mentioned].filter((other) => other !== user));
     root.positions.set(user, reply.s);
@@ -145,6 +148,7 @@ async function sendMessage(t, { chat, user, root = null, file = null, plain = fa
     const details = {
         markers,
         mentioned,
+        mentionsAll: ment?.includes('@all'),
         notified: mentioned,
         root,
         broadcast,
