@@ -9,6 +9,7 @@ target_sources(parley PRIVATE
   emoji.c
   erased.c
   events.c
+  followers.c
   from_mattermost.c
   from_slack.c
   import.c

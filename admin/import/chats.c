@@ -2,7 +2,7 @@
  *
  * A new chat is written in this order:
  *   1. Create its stream, with CHAT_IMPORT.
- *   2. Write the members, then the events, then the read receipts.
+ *   2. Write the members, then the events, then the threads' followers and the read receipts.
  *   3. Set CHAT_IMPORT_WHOLE, which makes the chat complete.
  *   4. Add the chat to its members' chat lists and the directory, and set CHAT_IMPORT_LISTED.
  *
@@ -188,6 +188,7 @@ static int write_chat(struct imported_chat *chat, struct plan *plan)
                      chat->title.data);
     if (err == 0) err = members_add(chat, plan);
     if (err == 0) err = write_events(plan);
+    if (err == 0 && !import->dry_run) err = followers_write(plan);
     if (err == 0 && !import->dry_run) err = finish_chat(chat, plan);
     if (err != 0) return err;
     bool changed = members_tally(chat, false);

@@ -191,9 +191,12 @@ struct plan_step plan_decide(struct plan *plan, sqlite3_stmt *event, seq_t seq)
     struct plan_step step = decide(plan, event);
     bool loose = sqlite3_column_int(event, PLAN_KIND) == EVENT_MSG &&
                  sqlite3_column_int(event, HAS_TARGET) && step.ref == 0;
-    stage_do(plan->stage, "UPDATE plan SET state = ?, seq = nullif(?, 0), loose = ? WHERE n = ?",
-             "iiii", (int64_t)step.state, (int64_t)(step.state == PLAN_SENT ? seq : 0),
-             (int64_t)loose, (int64_t)sqlite3_column_int64(event, PLAN_ROW));
+    stage_do(
+        plan->stage,
+        "UPDATE plan SET state = ?, seq = nullif(?, 0), root = nullif(?, 0), loose = ? WHERE n = ?",
+        "iiiii", (int64_t)step.state, (int64_t)(step.state == PLAN_SENT ? seq : 0),
+        (int64_t)(step.threaded ? step.ref : 0), (int64_t)loose,
+        (int64_t)sqlite3_column_int64(event, PLAN_ROW));
     return step;
 }
 

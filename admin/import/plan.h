@@ -115,4 +115,9 @@ struct slice stored_times_extend(struct plan *plan);
 /* Append the pending events. Call stored_sync first. */
 MUST_CHECK int events_write(struct plan *plan);
 
+/* ---- followers.c ---- */
+
+/* Add the missing followers of the archive's threads. Call this when no event is pending. */
+MUST_CHECK int followers_write(struct plan *plan);
+
 #endif /* ADMIN_IMPORT_PLAN_H_ */

@@ -61,10 +61,11 @@ static const char TABLES[] =
     "CREATE UNIQUE INDEX events_key ON events(chat, key);"
     "CREATE TABLE emoji(name TEXT UNIQUE, path TEXT, file INT, line INT);"
     /* The next tables describe the chat that is being written (see plan.h). In `plan`, `seq` is the
-     * seq of the event's record. `loose` marks a reply that is written outside its thread. For a
-     * PLAN_LATE_FILE, `parent` is the message's row and `file` is the attachment's index. */
+     * seq of the event's record, and `root` that of its thread. `loose` marks a reply that is
+     * written outside its thread. For a PLAN_LATE_FILE, `parent` is the message's row and `file` is
+     * the attachment's index. */
     "CREATE TABLE plan(n INTEGER PRIMARY KEY, event INT, at INT, kind INT, key TEXT, threaded INT,"
-    "    user TEXT, state INT DEFAULT 0, seq INT, loose INT, parent INT, file INT);"
+    "    user TEXT, state INT DEFAULT 0, seq INT, root INT, loose INT, parent INT, file INT);"
     "CREATE INDEX plan_key ON plan(key) WHERE key IS NOT NULL;"
     "CREATE INDEX plan_at ON plan(at);"
     /* The records that are already in the chat (see stored.c). `message` marks an imported message,
@@ -87,6 +88,7 @@ static const char TABLES[] =
     "CREATE TABLE stored_files(at INT, file TEXT, PRIMARY KEY(at, file)) WITHOUT ROWID;"
     "CREATE TABLE roster(n INTEGER PRIMARY KEY, id TEXT UNIQUE, name TEXT, leads INT, state INT,"
     "    copies INT, file INT, line INT);"
+    "CREATE TABLE followers(key TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TABLE cursors(id TEXT PRIMARY KEY, seq INT) WITHOUT ROWID;"
     /* `numbers` holds each author's last transaction number. `created` holds the chats that a dry
      * run would have created. */

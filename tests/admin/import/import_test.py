@@ -137,6 +137,25 @@ class Slack(unittest.TestCase):
         self.assertEqual(self.alice.events(self.cafe), before)
 
 
+class Threads(unittest.TestCase):
+    def test_participants_follow_an_imported_thread_until_they_unfollow_it(self):
+        root = f"{THEN}.250100"
+        archive = zipped("threads.zip", {
+            **slack("th", channels=[{"id": "Cth", "name": "threaded", "members": ["Utha", "Uthb", "Uthc"]}]),
+            "threaded/2017-07-14.json": [said("Utha", 0, "a question", thread_ts=root),
+                                      said("Uthb", 1, "an answer", thread_ts=root)]})
+        parley("import", archive)
+        alice, bob = User.named("alice th"), User.named("bob th")
+        chat = alice.chats()["threaded"]["c"]
+        alice.send(chat, th=1, text="thanks")
+        self.assertEqual(bob.chats()["threaded"].get("threads"), 1)
+
+        bob.ask("chat.thread", c=chat, th=1, follow=False)
+        parley("import", archive)
+        alice.send(chat, th=1, text="one more thing")
+        self.assertFalse(bob.chats()["threaded"].get("threads"))
+
+
 class Mattermost(unittest.TestCase):
     def test_posts_come_with_answers_and_files_beside_them(self):
         def line(kind, **fields):
