@@ -2,7 +2,10 @@
 #include "chatd/health/conditions.h"
 #include "chatd/rpc/rpc.h"
 
-enum { FINDINGS_MAX = 100 };
+enum {
+    FINDINGS_MAX = 100,
+    NODE_STATUS_NS = 3000000, /* The CPU time to build and parse one node's status. */
+};
 
 struct finding_list {
     struct rpc *rpc;
@@ -27,6 +30,8 @@ static int op_admin_health(struct rpc *rpc)
 {
     rpc->task->deadline_ms = HEALTH_READ_MS;
     struct health_facts *facts = health_read(rpc->task);
+    budget_charge(budgets_payer(&rpc->worker->budgets),
+                  (uint64_t)facts->nodes_count * NODE_STATUS_NS);
     facts->front_end = "(this one)";
     if (facts->verified_ms > 0) out_key_uint(rpc->reply, "backup", (uint64_t)facts->verified_ms);
     out_key(rpc->reply, "conditions");

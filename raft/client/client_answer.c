@@ -179,6 +179,7 @@ void answer_changed(struct call *call, const struct wire_changed_done *m)
     changed->streams_count = m->streams_count;
     changed->streams.len = 0;
     buf_put(&changed->streams, m->streams.data, m->streams.len);
+    charge_rows(call, m->streams_count, m->streams);
     call_finish(call, m->end.err, NULL, 0, no_text);
 }
 

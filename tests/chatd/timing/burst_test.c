@@ -8,9 +8,9 @@
 enum {
     BOTS = 20,
     REQUESTS = 100,
-    /* The user may spend 10 ms of CPU time per second. The burst allowance covers two seconds, and
-     * the test waits for one more second. */
-    BUDGET_US = 3 * 10000,
+    /* The user may spend 10 ms of CPU time per second. The burst allowance covers half a second,
+     * and the test waits for one more second. */
+    BUDGET_US = 15000,
     /* The minimum CPU cost of a request. Each request makes at least one read per bot. */
     REQUEST_US_MIN = BOTS * 25,
 };
@@ -136,7 +136,7 @@ Test(burst, each_kind_of_delivery_is_charged_per_reader_and_byte)
 /* The sender's front-end has no readers, and has not loaded the chat when the burst arrives. */
 Test(burst, readers_on_another_front_end_slow_the_sender)
 {
-    enum { SENDS = 30, SMALL_BUDGET_US = 3 * 2000 };
+    enum { SENDS = 30, SMALL_BUDGET_US = 3000 };
     connect_readers("--limit-cpu 2 --workers 1");
     connect_as(&sender, &cluster, "ann1", "phone", 1);
     cr_assert_eq(listen_for(&sender, 5000), 0);
