@@ -185,6 +185,8 @@ export class Composer {
 
     /* th: the message whose thread it is. */
     show(one, th = 0) {
+        if (this.recorder.active) toast(t('Your voice recording was discarded.'));
+        if (this.eager) toast(t('Your message was not sent, because its files were not ready. It is still a draft.'));
         this.draft.close();
         this.draft = new OpenDraft(this.app.client, one?.c, th);
         if (one !== this.one || th !== this.th) this.area.reset();

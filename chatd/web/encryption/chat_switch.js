@@ -7,10 +7,10 @@ import { isBot, peerOf } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { busy, chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
-import { glyph } from '../ui/kit.js';
+import { glyph, showDialog } from '../ui/kit.js';
 import { labeledName, listNames } from '../users/names.js';
 import { isOffered, MEMBERS_MAX, tooLargeText, whyNotOffered } from './chat_offer.js';
-import { ensureRecovery } from './keys.js';
+import { ensureRecovery, whyNotRecoverable } from './keys.js';
 
 /** @import { App } from '../app/app.js' */
 /** @import { Client } from '../../js/client.js' */
@@ -48,7 +48,16 @@ export async function checkMembers(client, members) {
     );
 }
 
-/** @param {App} app @param {Conversation} one */
+/** The dialog keeps the user from writing while the chat is still unencrypted. @param {Client} client @param {string} c */
+async function enable(client, c) {
+    const { close } = showDialog(t('Turning on encryption\u2026'), () => nothing);
+    await client.encryption.enable(c).finally(close);
+}
+
+/**
+ * Once the user has confirmed, this ends only with an encrypted chat, or with their decision against it.
+ * @param {App} app @param {Conversation} one
+ */
 async function turnOn(app, { c, direct, members }) {
     const { client } = app;
     await checkMembers(
@@ -59,7 +68,19 @@ async function turnOn(app, { c, direct, members }) {
         'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.',
     );
     if (!(await chooseDialog(question, t('Turn on'), t('Cancel')))) return;
-    if (await ensureRecovery(app)) await client.encryption.enable(c);
+    const setup = {};
+    for (;;) {
+        let why;
+        try {
+            if (await ensureRecovery(app, setup)) return await enable(client, c);
+            why = whyNotRecoverable(client);
+        } catch (error) {
+            why = whyNot(error);
+        }
+        if (client.encryption.isEncrypted(c)) return;
+        const warning = t('This chat is not encrypted. {why}', { why });
+        if (!(await chooseDialog(warning, t('Try again'), t('Leave unencrypted')))) return;
+    }
 }
 
 /** @param {App} app */

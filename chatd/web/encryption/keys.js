@@ -57,11 +57,21 @@ export async function unlockDevice({ client }) {
 export const isRecoverable = ({ encryption: { status } }) =>
     status.state === 'ready' && hasRecovery(status);
 
-/** Resolves to whether this device is unlocked and the user can recover their keys. @param {{client: Client}} app */
-export async function ensureRecovery({ client }) {
+/** Says what is still missing after ensureRecovery() has resolved to false. @param {Client} client */
+export const whyNotRecoverable = ({ encryption }) =>
+    encryption.status.state === 'ready'
+        ? t('To use encryption, finish setting up your recovery key.')
+        : t('To use encryption, unlock this device.');
+
+/**
+ * Resolves to whether this device is unlocked and the user can recover their keys.
+ * @param {{client: Client}} app
+ * @param {import('./recovery.js').Setup} [setup]
+ */
+export async function ensureRecovery({ client }, setup) {
     if (!(await unlockDevice({ client }))) return false;
     if (hasRecovery(client.encryption.status)) return true;
-    return withScreens((screens) => screens.setUpRecovery(client));
+    return withScreens((screens) => screens.setUpRecovery(client, setup));
 }
 
 /** Resolves to whether the user was verified. @param {{client: Client}} app @param {string} user */

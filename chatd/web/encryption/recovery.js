@@ -6,6 +6,7 @@ import { createPasskey } from './passkey_prf.js';
 import { action, button, explain, lead, Wizard } from './wizard.js';
 
 /** @import { Client } from '../../js/client.js' */
+/** @typedef {{key?: string}} Setup - pass the same object to each attempt, and it shows the key that the user may have saved already */
 
 /** It accepts what unlocking accepts, such as the letter O for a zero. @param {string} input @param {string} key */
 function isKey(input, key) {
@@ -44,11 +45,12 @@ export async function addPasskey({ encryption, people, me }) {
  * The key takes effect only once the user has entered it again, so closing the dialog changes nothing.
  * @param {Client} client
  * @param {Wizard} wizard
+ * @param {Setup} setup
  */
-async function offerKey(client, wizard) {
+async function offerKey(client, wizard, setup) {
     const { encryption } = client;
     const replaces = encryption.status.recovery;
-    const key = await encryption.call('generateRecoveryKey');
+    const key = (setup.key ??= await encryption.call('generateRecoveryKey'));
     const usePasskey = async () => {
         await addPasskey(client);
         wizard.finish();
@@ -95,9 +97,12 @@ async function offerKey(client, wizard) {
     keyStep();
 }
 
-/** Resolves to whether a key or a passkey was saved. @param {Client} client */
-export function setUpRecovery(client) {
+/** Resolves to whether a key or a passkey was saved. @param {Client} client @param {Setup} [setup] */
+export async function setUpRecovery(client, setup = {}) {
     const wizard = new Wizard(t('Save your recovery key'));
-    offerKey(client, wizard).catch((error) => wizard.fail(explain(error)));
-    return wizard.closed;
+    offerKey(client, wizard, setup).catch((error) => wizard.fail(explain(error)));
+    const saved = await wizard.closed;
+    if (!saved && setup.key)
+        toast(t('The recovery key that was shown will not work, because you did not confirm it.'));
+    return saved;
 }

@@ -17,6 +17,7 @@ export default {
         'يتيح لك مفتاح المرور تسجيل الدخول ببصمتك أو وجهك أو رمز قفل جهازك.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'أنشأ {who} رابطًا لإعادة تعيين كلمة مرور حسابك في {time}. إذا لم تطلب ذلك، فتواصل مع المسؤولين.',
+    'A public channel cannot be encrypted.': 'لا يمكن تشفير قناة عامة.',
     'A scheduled message could not be sent.': 'تعذّر إرسال رسالة مجدولة.',
     'A scheduled reply can only go to its thread.':
         'لا يمكن إرسال الرد المجدول إلا إلى سلسلة ردوده.',
@@ -123,6 +124,7 @@ export default {
     'In 4 hours': 'بعد 4 ساعات',
     'Issued a new token for {on}': 'أصدر رمزًا جديدًا لـ {on}',
     'Checked and repaired the derived data': 'فحص البيانات المشتقة وأصلحها',
+    'Leave unencrypted': 'ترك دون تشفير',
     'Lifted the legal hold on {on}': 'رفع الحجز القانوني عن {on}',
     'Log in with your company username and password.':
         'سجّل الدخول باسم المستخدم وكلمة المرور الخاصين بالشركة.',
@@ -167,6 +169,13 @@ export default {
     'Status ends': 'انتهاء الحالة',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'أصبحت المحادثة مشفّرة. انسخ النص وأرسله بنفسك.',
+    'The recovery key that was shown will not work, because you did not confirm it.':
+        'لن يعمل مفتاح الاسترداد المعروض لأنك لم تؤكده.',
+    'This chat is not encrypted. {why}': 'هذه المحادثة غير مشفّرة. {why}',
+    'To use encryption, finish setting up your recovery key.':
+        'لاستخدام التشفير، أكمل إعداد مفتاح الاسترداد.',
+    'To use encryption, unlock this device.': 'لاستخدام التشفير، افتح قفل هذا الجهاز.',
+    'Turning on encryption\u2026': 'جارٍ تفعيل التشفير…',
     'Your account was logged out everywhere. Check that you wrote this.':
         'تم تسجيل الخروج من حسابك على جميع الأجهزة. تأكد من أنك من كتب هذه الرسالة.',
     'The server was restored from a backup.': 'تمت استعادة الخادم من نسخة احتياطية.',
@@ -251,6 +260,9 @@ export default {
         'لا يزال المالك نشطًا. اطلب منه نقل الملكية.',
     'These channels will need a new owner: {names}. Choose one afterward under Channels, or in the member list of a private channel.':
         'ستحتاج هذه القنوات إلى مالك جديد: {names}. اختره لاحقًا من «القنوات» أو من قائمة أعضاء القناة الخاصة.',
+    'Your message was not sent, because its files were not ready. It is still a draft.':
+        'لم تُرسل رسالتك لأن ملفاتها لم تكن جاهزة. ما زالت مسودة.',
+    'Your voice recording was discarded.': 'تم تجاهل تسجيلك الصوتي.',
     '{call}, {how}': '{call}، {how}',
     'Camera': 'الكاميرا',
     'Can read encrypted chats': 'يمكنه قراءة المحادثات المشفّرة',

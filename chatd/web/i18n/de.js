@@ -18,6 +18,8 @@ export default {
         'Mit einem Passkey meldest du dich per Fingerabdruck, Gesichtserkennung oder Geräte-PIN an.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Am {time} hat {who} einen Link zum Zurücksetzen deines Passworts erstellt. Wenn du nicht darum gebeten hast, wende dich an deine Administratoren.',
+    'A public channel cannot be encrypted.':
+        'Ein öffentlicher Channel kann nicht verschlüsselt werden.',
     'A scheduled message could not be sent.':
         'Eine geplante Nachricht konnte nicht gesendet werden.',
     'A scheduled reply can only go to its thread.':
@@ -126,6 +128,7 @@ export default {
     'In 4 hours': 'In 4 Stunden',
     'Issued a new token for {on}': 'Hat ein neues Token für {on} ausgestellt',
     'Checked and repaired the derived data': 'Hat die abgeleiteten Daten geprüft und repariert',
+    'Leave unencrypted': 'Unverschlüsselt lassen',
     'Lifted the legal hold on {on}': 'Hat den Legal Hold für {on} aufgehoben',
     'Log in with your company username and password.':
         'Melde dich mit deinem Firmen-Benutzernamen und -Passwort an.',
@@ -173,6 +176,14 @@ export default {
     'Status ends': 'Status endet',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'Der Chat ist jetzt verschlüsselt. Kopiere den Text und sende ihn selbst.',
+    'The recovery key that was shown will not work, because you did not confirm it.':
+        'Der angezeigte Wiederherstellungsschlüssel funktioniert nicht, weil du ihn nicht bestätigt hast.',
+    'This chat is not encrypted. {why}': 'Dieser Chat ist nicht verschlüsselt. {why}',
+    'To use encryption, finish setting up your recovery key.':
+        'Schließe die Einrichtung deines Wiederherstellungsschlüssels ab, um Verschlüsselung zu nutzen.',
+    'To use encryption, unlock this device.':
+        'Entsperre dieses Gerät, um Verschlüsselung zu nutzen.',
+    'Turning on encryption\u2026': 'Verschlüsselung wird aktiviert…',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Dein Konto wurde überall abgemeldet. Prüfe, ob du das geschrieben hast.',
     'The server was restored from a backup.':
@@ -265,6 +276,9 @@ export default {
         'Der Inhaber ist noch aktiv. Bitte ihn, den Channel zu übertragen.',
     'These channels will need a new owner: {names}. Choose one afterward under Channels, or in the member list of a private channel.':
         'Diese Channels brauchen dann einen neuen Inhaber: {names}. Wähle ihn danach unter „Channels“ oder in der Mitgliederliste eines privaten Channels.',
+    'Your message was not sent, because its files were not ready. It is still a draft.':
+        'Deine Nachricht wurde nicht gesendet, weil ihre Dateien noch nicht bereit waren. Sie bleibt ein Entwurf.',
+    'Your voice recording was discarded.': 'Deine Sprachaufnahme wurde verworfen.',
     '{call}, {how}': '{call}, {how}',
     'Camera': 'Kamera',
     'Can read encrypted chats': 'Kann verschlüsselte Chats lesen',

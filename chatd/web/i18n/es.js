@@ -18,6 +18,7 @@ export default {
         'Una llave de acceso te permite iniciar sesión con tu huella, tu cara o el PIN de tu dispositivo.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'El {time}, {who} creó un enlace para restablecer la contraseña de tu cuenta. Si no lo pediste, contacta con tus administradores.',
+    'A public channel cannot be encrypted.': 'Un canal público no se puede cifrar.',
     'A scheduled message could not be sent.': 'No se pudo enviar un mensaje programado.',
     'A scheduled reply can only go to its thread.':
         'Una respuesta programada solo puede enviarse a su hilo.',
@@ -125,6 +126,7 @@ export default {
     'In 4 hours': 'En 4 horas',
     'Issued a new token for {on}': 'Emitió un nuevo token para {on}',
     'Checked and repaired the derived data': 'Comprobó y reparó los datos derivados',
+    'Leave unencrypted': 'Dejar sin cifrar',
     'Lifted the legal hold on {on}': 'Levantó la retención legal de {on}',
     'Log in with your company username and password.':
         'Inicia sesión con tu usuario y contraseña de la empresa.',
@@ -169,6 +171,13 @@ export default {
     'Status ends': 'Fin del estado',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'El chat ahora está cifrado. Copia el texto y envíalo tú.',
+    'The recovery key that was shown will not work, because you did not confirm it.':
+        'La clave de recuperación mostrada no funcionará porque no la confirmaste.',
+    'This chat is not encrypted. {why}': 'Este chat no está cifrado. {why}',
+    'To use encryption, finish setting up your recovery key.':
+        'Para usar el cifrado, termina de configurar tu clave de recuperación.',
+    'To use encryption, unlock this device.': 'Para usar el cifrado, desbloquea este dispositivo.',
+    'Turning on encryption\u2026': 'Activando el cifrado…',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Se cerraron todas las sesiones de tu cuenta. Comprueba que lo escribiste tú.',
     'The server was restored from a backup.':
@@ -260,6 +269,9 @@ export default {
         'El propietario sigue activo. Pídele que transfiera la propiedad.',
     'These channels will need a new owner: {names}. Choose one afterward under Channels, or in the member list of a private channel.':
         'Estos canales necesitarán un nuevo propietario: {names}. Elígelo después en «Canales» o en la lista de miembros de un canal privado.',
+    'Your message was not sent, because its files were not ready. It is still a draft.':
+        'Tu mensaje no se envió porque sus archivos no estaban listos. Sigue siendo un borrador.',
+    'Your voice recording was discarded.': 'Se descartó tu grabación de voz.',
     '{call}, {how}': '{call}, {how}',
     'Camera': 'Cámara',
     'Can read encrypted chats': 'Puede leer los chats cifrados',

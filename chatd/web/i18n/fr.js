@@ -19,6 +19,7 @@ export default {
         'Une clé d’accès vous permet de vous connecter avec votre empreinte digitale, votre visage ou le code de votre appareil.',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Un lien de réinitialisation de votre mot de passe a été créé par {who} le {time}. Si vous ne l’avez pas demandé, contactez vos administrateurs.',
+    'A public channel cannot be encrypted.': 'Un canal public ne peut pas être chiffré.',
     'A scheduled message could not be sent.': 'Un message programmé n’a pas pu être envoyé.',
     'A scheduled reply can only go to its thread.':
         'Une réponse programmée ne peut être envoyée que dans son fil de discussion.',
@@ -128,6 +129,7 @@ export default {
     'In 4 hours': 'Dans 4 heures',
     'Issued a new token for {on}': 'A émis un nouveau jeton pour {on}',
     'Checked and repaired the derived data': 'A vérifié et réparé les données dérivées',
+    'Leave unencrypted': 'Laisser non chiffrée',
     'Lifted the legal hold on {on}': 'A levé la conservation légale de {on}',
     'Log in with your company username and password.':
         'Connectez-vous avec votre identifiant et votre mot de passe d’entreprise.',
@@ -173,6 +175,14 @@ export default {
     'Status ends': 'Fin du statut',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'La conversation est désormais chiffrée. Copiez le texte et envoyez-le vous-même.',
+    'The recovery key that was shown will not work, because you did not confirm it.':
+        'La clé de récupération affichée ne fonctionnera pas, car vous ne l’avez pas confirmée.',
+    'This chat is not encrypted. {why}': 'Cette conversation n’est pas chiffrée. {why}',
+    'To use encryption, finish setting up your recovery key.':
+        'Pour utiliser le chiffrement, terminez la configuration de votre clé de récupération.',
+    'To use encryption, unlock this device.':
+        'Pour utiliser le chiffrement, déverrouillez cet appareil.',
+    'Turning on encryption\u2026': 'Activation du chiffrement…',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Votre compte a été déconnecté partout. Vérifiez que ce message est bien de vous.',
     'The server was restored from a backup.':
@@ -266,6 +276,9 @@ export default {
         'Le propriétaire est toujours actif. Demandez-lui de transférer la propriété.',
     'These channels will need a new owner: {names}. Choose one afterward under Channels, or in the member list of a private channel.':
         'Ces canaux auront besoin d’un nouveau propriétaire\u00a0: {names}. Choisissez-le ensuite dans Canaux, ou dans la liste des membres d’un canal privé.',
+    'Your message was not sent, because its files were not ready. It is still a draft.':
+        'Votre message n’a pas été envoyé, car ses fichiers n’étaient pas prêts. Il reste en brouillon.',
+    'Your voice recording was discarded.': 'Votre enregistrement vocal a été supprimé.',
     '{call}, {how}': '{call}, {how}',
     'Camera': 'Caméra',
     'Can read encrypted chats': 'Peut lire les conversations chiffrées',

@@ -19,6 +19,7 @@ export default {
         'パスキーを使うと、指紋、顔認証、またはデバイスのPINでログインできます。',
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         '{time}に{who}があなたのアカウントのパスワードリセット用リンクを作成しました。依頼していない場合は管理者に連絡してください。',
+    'A public channel cannot be encrypted.': '公開チャンネルは暗号化できません。',
     'A scheduled message could not be sent.': '予約したメッセージを送信できませんでした。',
     'A scheduled reply can only go to its thread.': '予約した返信はスレッドにのみ送信できます。',
     'A slash command calls your server when someone types it.':
@@ -124,6 +125,7 @@ export default {
     'In 4 hours': '4時間後',
     'Issued a new token for {on}': '{on}の新しいトークンを発行しました',
     'Checked and repaired the derived data': '派生データを検査して修復しました',
+    'Leave unencrypted': '暗号化しない',
     'Lifted the legal hold on {on}': '{on}のリーガルホールドを解除しました',
     'Log in with your company username and password.':
         '会社のユーザー名とパスワードでログインしてください。',
@@ -169,6 +171,14 @@ export default {
     'Status ends': 'ステータスの終了',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'チャットが暗号化されました。テキストをコピーして送信してください。',
+    'The recovery key that was shown will not work, because you did not confirm it.':
+        '確認が完了していないため、表示された復元キーは使用できません。',
+    'This chat is not encrypted. {why}': 'このチャットは暗号化されていません。{why}',
+    'To use encryption, finish setting up your recovery key.':
+        '暗号化を使うには、復元キーの設定を完了してください。',
+    'To use encryption, unlock this device.':
+        '暗号化を使うには、このデバイスのロックを解除してください。',
+    'Turning on encryption\u2026': '暗号化をオンにしています…',
     'Your account was logged out everywhere. Check that you wrote this.':
         'アカウントがすべての端末でログアウトされました。自分が書いた内容か確認してください。',
     'The server was restored from a backup.': 'サーバーがバックアップから復元されました。',
@@ -258,6 +268,9 @@ export default {
         'オーナーのアカウントは有効です。本人に譲渡を依頼してください。',
     'These channels will need a new owner: {names}. Choose one afterward under Channels, or in the member list of a private channel.':
         '次のチャンネルには新しいオーナーが必要です：{names}。後で「チャンネル」またはプライベートチャンネルのメンバー一覧から選択してください。',
+    'Your message was not sent, because its files were not ready. It is still a draft.':
+        'ファイルの準備ができていなかったため、メッセージは送信されませんでした。下書きとして残っています。',
+    'Your voice recording was discarded.': '録音は破棄されました。',
     '{call}, {how}': '{call}、{how}',
     'Camera': 'カメラ',
     'Can read encrypted chats': '暗号化チャットを読めます',

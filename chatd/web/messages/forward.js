@@ -83,6 +83,7 @@ export function forwardDialog(app, c, s) {
             toast(t('Forwarded to {chat}.', { chat }));
         } catch (refusal) {
             why = whyNot(refusal);
+            if (!dialog.element.open) toast(why);
             dialog.draw();
         } finally {
             busy = false;

@@ -4,10 +4,11 @@ import { html, nothing } from 'lit-html';
 
 import { mayEncrypt } from '../encryption/chat_offer.js';
 import { checkMembers } from '../encryption/chat_switch.js';
-import { ensureRecovery, isRecoverable } from '../encryption/keys.js';
+import { ensureRecovery, isRecoverable, whyNotRecoverable } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { busy, inPlaceOf } from '../ui/dialogs.js';
-import { labeled } from '../ui/forms.js';
+import { whyNot } from '../ui/errors.js';
+import { hint, labeled } from '../ui/forms.js';
 import { glyph, showDialog } from '../ui/kit.js';
 import { checkBytes, TITLE_BYTES_MAX, TOPIC_BYTES_MAX } from '../ui/length_limit.js';
 import { NamesField } from '../users/user_picker.js';
@@ -26,12 +27,18 @@ function existingGroup({ inbox, titles }, users) {
     );
 }
 
+/** @param {unknown} error @returns {never} */
+function notEncrypted(error) {
+    throw new Error(t('This chat is not encrypted. {why}', { why: whyNot(error) }));
+}
+
 class NewChat {
     isChannel = false;
     isPublic = true;
     why = '';
     title = '';
     topic = '';
+    recoverySetup = {};
 
     /** @param {Client} client @param {(c: string) => void} go */
     constructor(client, go) {
@@ -90,13 +97,15 @@ class NewChat {
         busy(this.dialog.element.querySelector('.primary'), start, (why) => this.set({ why }));
     }
 
-    /** Resolves to false if the user gives up. @param {string[]} users */
+    /** Resolves to false if the user has closed the dialog. @param {string[]} users */
     async prepare(users) {
         const { client, dialog } = this;
         if (!this.encrypts) return true;
         await checkMembers(client, users);
-        if (!dialog.element.open) return false; // The user has closed it meanwhile.
-        return isRecoverable(client) || inPlaceOf(dialog.element, () => ensureRecovery({ client }));
+        if (!dialog.element.open) return false;
+        const setUp = () => ensureRecovery({ client }, this.recoverySetup);
+        if (isRecoverable(client) || (await inPlaceOf(dialog.element, setUp))) return true;
+        throw new Error(whyNotRecoverable(client));
     }
 
     /** @param {string[]} users @returns {Promise<string | null>} */
@@ -116,7 +125,7 @@ class NewChat {
         if (!c) return this.make('', others, { settings: { add: 'members' }, direct: true });
         if (this.encrypts && !client.encryption.isEncrypted(c)) {
             if (!(await this.prepare(users))) return null;
-            await client.encryption.enable(c);
+            await client.encryption.enable(c).catch(notEncrypted);
         }
         return c;
     }
@@ -137,7 +146,9 @@ class NewChat {
         if (!(await this.prepare(users))) return null;
         const encrypt = this.offersEncryption ? this.encrypt : undefined;
         const others = users.filter((user) => user !== me);
-        return groups.make(this.key, title, others, { ...options, encrypt });
+        const making = groups.make(this.key, title, others, { ...options, encrypt });
+        // The chat is created first, so it may be in the sidebar although encrypting it has failed.
+        return encrypt ? making.catch(notEncrypted) : making;
     }
 
     form() {
@@ -224,7 +235,8 @@ class NewChat {
             return html`<p class="quiet-text">
                 ${t('New direct messages are end-to-end encrypted if both people are logged in to Parley or have a recovery key.')}
             </p>`;
-        if (!this.offersEncryption) return nothing;
+        if (!this.offersEncryption)
+            return this.encrypt ? hint(t('A public channel cannot be encrypted.')) : nothing;
         const note = t(
             'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.',
         );

@@ -44,13 +44,14 @@ export const loaded = (loading) => loading.catch(() => void toast(t('The connect
  */
 export async function busy(control, work, tell = toast) {
     const focused = document.activeElement === control;
+    const dialog = control.closest('dialog');
     const row = control.closest('li');
     const near = row?.nextElementSibling ?? row?.previousElementSibling;
     control.disabled = true;
     try {
         await work();
     } catch (refusal) {
-        tell(whyNot(refusal));
+        (dialog?.open === false ? toast : tell)(whyNot(refusal)); // A closed dialog cannot show it.
     }
     control.disabled = false;
     if (!focused || document.activeElement !== document.body) return;

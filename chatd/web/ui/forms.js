@@ -4,7 +4,7 @@ import { html, nothing } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 
 import { t } from '../i18n/i18n.js';
-import { busy } from './dialogs.js';
+import { busy, toast } from './dialogs.js';
 
 /** @typedef {(fields: Record<string, string>) => unknown} Work - throws a refusal or {msg} */
 
@@ -31,7 +31,8 @@ export function form(fields, yes, work) {
     /** @param {any} event */
     const submit = (event) => {
         const why = event.currentTarget.querySelector('.why');
-        working(work, (text) => why.replaceChildren(text))(event);
+        // The user may have left the form while it was waiting for the server.
+        working(work, (text) => (why.isConnected ? why.replaceChildren(text) : toast(text)))(event);
     };
     return html`<form class="fields" @submit=${submit}>
         ${fields}

@@ -233,6 +233,11 @@ test('the switch names who has no keys yet, and then turns encryption on', async
     await encryptionSwitch(alice).press('Space');
     await scene(alice, 'switch-confirm', 'It cannot be turned off');
     await press(dialog(alice), 'Turn on');
+    const shownKey = await alice.locator('.recovery-key').textContent();
+    await alice.keyboard.press('Escape');
+    await scene(alice, 'switch-abandoned', 'This chat is not encrypted');
+    await press(dialog(alice), 'Try again');
+    assert.equal(await alice.locator('.recovery-key').textContent(), shownKey);
     await saveRecoveryKey(alice, 'alice');
     await openChat(bob, DIRECT);
     for (const page of [alice, bob]) {
@@ -422,6 +427,9 @@ test('a new group is encrypted, and hides what it cannot do', async () => {
     await alice.getByRole('radio', { name: 'Private' }).check();
     await alice.locator('input[name=title]').fill('Secret plans');
     await encryptionSwitch(dialog(alice)).check();
+    await alice.getByRole('radio', { name: 'Public' }).check();
+    await shows(alice, 'A public channel cannot be encrypted');
+    await alice.getByRole('radio', { name: 'Private' }).check();
     await alice.locator('input[name=people]').fill('bob dora');
     await submitNewChat(alice, 'Create channel');
     await scene(alice, 'new-group', 'Encryption is not set up for dora');

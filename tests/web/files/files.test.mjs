@@ -175,6 +175,11 @@ test('a large file pauses, and goes on after a reload from where it was', async 
 
 test('a voice message is spoken, and heard', async () => {
     await ada.getByRole('button', { name: 'Voice message' }).click();
+    await ada.locator('.thread .recorder [role=timer]').waitFor();
+    await ada.getByRole('link', { name: 'People' }).click();
+    await ada.locator('.toast', { hasText: 'recording was discarded' }).waitFor();
+    await ada.goBack();
+    await ada.getByRole('button', { name: 'Voice message' }).click();
     const time = ada.locator('.thread .recorder [role=timer]');
     await time.filter({ hasNotText: /^0:0[01]$/ }).waitFor();
     await ada

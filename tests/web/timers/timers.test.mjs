@@ -168,3 +168,15 @@ test('a status, Do Not Disturb and a reminder are listed and canceled', async ()
     const { status, dnd } = await bob.ask('me.get');
     assert.deepEqual([status, dnd, await timers()], [undefined, undefined, []]);
 });
+
+test('a failure is reported even if its dialog has been closed', async () => {
+    await bob.ask('timer.remind', { id: 'late', at: Date.UTC(2090, 0), text: 'Too late' });
+    await entry('Too late').locator('.entry').press('Enter');
+    await dialog().getByLabel('Note').waitFor();
+    await bob.ask('timer.cancel', { id: 'late' });
+    await dialog().evaluate((element) => {
+        element.querySelector('form').requestSubmit();
+        element.close();
+    });
+    await page.locator('.toast', { hasText: 'already been sent or deleted' }).waitFor();
+});
