@@ -9,10 +9,10 @@ import { t, tn } from '../i18n/i18n.js';
 import { attempt } from '../ui/dialogs.js';
 import { emptyState, tabs } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
-import { itemText, rootText } from './item_text.js';
+import { inReplyTo, itemText, rootText } from './item_text.js';
 import { recall, remember } from './remembered.js';
 
-/** @typedef {import('../../js/chats/message_lists.js').Item & {about?: string}} Item */
+/** @typedef {import('../../js/chats/message_lists.js').Item & {about?: unknown}} Item */
 /** @import { Client } from '../../js/client.js' */
 
 const RELOAD_MS = 300; // Marking everything as read changes many counts in a row.
@@ -101,13 +101,20 @@ export class ActivityView {
                 });
                 return {
                     ...item,
-                    about: message?.b && rootText({ root: { ...message, ...message.e } }),
+                    about: message?.b && rootText(client, { c: item.c, root: message }),
                 };
             }
             const root = await threads
                 .message(item.c, item.th)
                 .catch((/** @type {any} */ { code }) => (code === 410 ? null : undefined));
-            return { ...item, about: rootText({ root: root ?? null, cold: root === undefined }) };
+            return {
+                ...item,
+                about: rootText(client, {
+                    c: item.c,
+                    root: root ?? null,
+                    cold: root === undefined,
+                }),
+            };
         });
         return { ...page, items };
     }
@@ -158,9 +165,9 @@ export class ActivityView {
         const { app } = this;
         const { c, s, u = '', th, kind, unread, about, count } = item;
         const mentions = th && item.message && app.client.mentioned(item.message);
-        return messageEntry(app, { ...item, u }, itemText(item), {
+        return messageEntry(app, { ...item, u }, itemText(app.client, item), {
             unread,
-            note: about && t('In reply to: {text}', { text: about }),
+            note: about && inReplyTo(about),
             tag: count ? tn('{n} unread', '{n} unread', count) : mentions ? t('Mentions you') : '',
             action: replyAction(app, item),
             // Without a seq, the thread opens at its first unread reply.

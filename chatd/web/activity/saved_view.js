@@ -81,9 +81,11 @@ export class SavedView {
         );
         if (!message)
             return html`<li class="message-entry">
-                <span class="entry quiet-text">${itemText(item)}</span>${action}
+                <span class="entry quiet-text">${itemText(this.app.client, item)}</span>${action}
             </li>`;
         const { u, ts, at = ts } = message;
-        return messageEntry(this.app, { ...item, u, ts: at }, itemText(item), { action });
+        return messageEntry(this.app, { ...item, u, ts: at }, itemText(this.app.client, item), {
+            action,
+        });
     }
 }

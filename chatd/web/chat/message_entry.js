@@ -14,7 +14,7 @@ import { userTag } from '../users/user_tag.js';
  * @typedef {object} Options
  * @property {boolean} [unread]
  * @property {boolean} [here] - the list is about one chat, so the row does not name it
- * @property {string} [note] - a line below the text
+ * @property {unknown} [note] - a line below the text
  * @property {string} [tag] - a label below the text
  * @property {unknown} [action] - a button at the end of the row
  * @property {() => void} [open] - by default, a click jumps to the message

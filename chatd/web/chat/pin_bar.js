@@ -3,13 +3,12 @@
 import { html, nothing } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { excerptOf, textOf } from '../messages/rows.js';
+import { contentOf, excerpt } from '../messages/excerpt.js';
 import { glyph, iconAction } from '../ui/kit.js';
 import { pinsVersion, PinsView } from './pins.js';
 
 /** @import { Conversation } from '../../js/chats/conversation.js' */
 
-const TEXT_MAX = 200;
 const COLD_PAUSE_MS = 30000; // Or every new message would ask the bucket again.
 
 export class PinBar {
@@ -19,7 +18,7 @@ export class PinBar {
         /** @type {import('../../js/chats/conversation.js').Conversation | null} */
         this.one = null;
         this.asOf = -1; // The event that may have changed the pins last; -1: they were not asked for.
-        /** @type {{c: string, s: number, th?: number, text: string, more: boolean} | null} */
+        /** @type {{c: string, s: number, th?: number, message: any, more: boolean} | null} */
         this.latest = null;
     }
 
@@ -27,13 +26,14 @@ export class PinBar {
         const { app, latest } = this;
         if (latest === null) return nothing;
         const all = () => app.openPanel(new PinsView(app));
+        const text = excerpt(contentOf(app.client, latest.c, latest.message));
         return html`<div class="pin-bar">
             <button
                 type="button"
                 title=${t('Go to pinned message')}
                 @click=${() => (latest.th ? app.goTo(latest) : app.thread.goTo(latest.s))}
             >
-                ${glyph('pin')}<span class="pin-text" dir="auto">${latest.text}</span>
+                ${glyph('pin')}<span class="pin-text" dir="auto">${text}</span>
             </button>
             ${latest.more ? iconAction('more', t('Pinned messages'), all) : nothing}
         </div>`;
@@ -64,9 +64,8 @@ export class PinBar {
             const [pin] = pins;
             const message = pin ? await client.threads.message(one.c, pin.s) : null;
             if (this.one !== one || this.asOf !== asOf) return;
-            const text = message && excerptOf(textOf(message.b, message.media), TEXT_MAX);
             this.latest = message
-                ? { c: one.c, s: pin.s, th: message.th, text, more: pins.length > 1 }
+                ? { c: one.c, s: pin.s, th: message.th, message, more: pins.length > 1 }
                 : null;
             this.app.schedule();
         } catch (/** @type {any} */ refusal) {

@@ -3,16 +3,15 @@
 import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { excerptOf, textOf } from '../messages/rows.js';
+import { contentOf, excerpt } from '../messages/excerpt.js';
 import { emptyState } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
 import { listTime } from '../ui/time.js';
 import { withLabel } from '../users/names.js';
 import { messageEntry } from './message_entry.js';
 
-/** @typedef {{pin: {s: number, ts: number, u: string}, message: any, text: string}} Item */
+/** @typedef {{pin: {s: number, ts: number, u: string}, message: any}} Item */
 
-const TEXT_MAX = 300;
 const PAGE = 20;
 
 /** Returns the last event that may have changed the pins. @param {import('../../js/chats/conversation.js').Conversation} one */
@@ -45,10 +44,9 @@ export class PinsView {
         const { c } = this.one;
         /** @type {Item['pin'][]} */
         const pins = rest ?? (await session.request('pins', this.one.readFields)).pins;
-        const items = pins.slice(0, PAGE).map(async (pin) => {
-            const message = await threads.message(c, pin.s);
-            return { pin, message, text: excerptOf(textOf(message?.b, message?.media), TEXT_MAX) };
-        });
+        const items = pins
+            .slice(0, PAGE)
+            .map(async (pin) => ({ pin, message: await threads.message(c, pin.s) }));
         return {
             items: await Promise.all(items),
             next: pins.length > PAGE ? pins.slice(PAGE) : undefined,
@@ -66,7 +64,7 @@ export class PinsView {
     }
 
     /** @param {Item} item */
-    line({ pin, message, text }) {
+    line({ pin, message }) {
         const { app } = this;
         const { client } = app;
         const said = {
@@ -78,6 +76,7 @@ export class PinsView {
                 ? t('pinned by you, {time}', said)
                 : t('pinned by {who}, {time}', said);
         const { u = pin.u, ts = pin.ts, th } = message ?? {};
+        const text = excerpt(contentOf(client, this.one.c, message ?? {}));
         return messageEntry(app, { c: this.one.c, s: pin.s, th, ts, u }, text, {
             here: true,
             note,

@@ -240,6 +240,7 @@ function countTildes(pieces) {
 function wordsOf(piece, bullets) {
     if (typeof piece === 'string') return piece;
     const words = piece.pieces.map((inner) => wordsOf(inner, bullets)).join('');
+    if (piece.tag === 's') return `~~${words}~~`; // Without its marks, it would read as valid.
     if (piece.tag === 'li' && piece.value !== undefined) return ` ${piece.value}. ${words} `;
     if (piece.tag === 'li' && bullets) return ` ${piece.done ? '\u2611' : '\u2022'} ${words} `;
     return BLOCKS.includes(piece.tag) ? ` ${words} ` : words;

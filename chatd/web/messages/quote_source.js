@@ -53,6 +53,7 @@ export class QuoteSource {
         } = foldOf([ev, ...changes], this.client.me).get(s) ?? {};
         return {
             ...ev,
+            e: undefined, // `b` is the latest edit.
             b: deleted || !ev.b ? undefined : b,
             warning: ev.encryption?.warning ?? warning,
         };

@@ -12,17 +12,16 @@ import { dateAndTime } from '../ui/time.js';
 import { chatLabel } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
 import { contained } from './error_boundary.js';
+import { contentOf, excerpt } from './excerpt.js';
 import { linksOf } from './link_previews.js';
 import { QuoteSource } from './quote_source.js';
-import { excerptOf, textOf } from './rows.js';
 
 const LINKS_MAX = 3; // Cards below one message.
-const EXCERPT_MAX = 300;
 
 /**
  * @typedef {{c: string, s: number, th?: number, ts?: number}} Target - with `ts`, the message must have that time
- * @typedef {Target & {text: string, who?: string, about?: unknown[], hidden?: boolean, isRoot?: boolean}} Card - `who` is
- *     set if `text` is from the message
+ * @typedef {Target & {text?: string, content?: import('./excerpt.js').Content, who?: string, about?: unknown[],
+ *     hidden?: boolean, isRoot?: boolean}} Card - it has `content` and `who`, or else a `text` that says why not
  */
 
 /** @param {any} row */
@@ -42,8 +41,6 @@ function linkedIn(b) {
 export class Quotes {
     /** @type {WeakMap<object, Target[]>} By body. */
     links = new WeakMap();
-    /** @type {WeakMap<object, string>} By body. */
-    excerpts = new WeakMap();
     /** The messages that the user has asked to see in an encrypted chat, as "CHAT SEQ". */
     revealed = new Set();
 
@@ -90,8 +87,7 @@ export class Quotes {
         const { b, u, th, encryption, warning } = ev;
         if (encryption?.pending || encryption?.reason)
             return { c, s, text: unreadableText(encryption) };
-        const text = this.excerpts.get(b) ?? excerptOf(textOf(b, ev.media), EXCERPT_MAX, true);
-        this.excerpts.set(b, text);
+        const content = contentOf(client, c, ev, encrypted || client.encryption.isEncrypted(c));
         const about = [
             c !== here && client.inbox.rows.has(c) && chatLabel(client, c),
             (ev.fwd || b.forwarded) && t('Forwarded'),
@@ -100,15 +96,16 @@ export class Quotes {
         ];
         // Looking up the author would be a request too.
         const who = silent ? client.people.known.get(u)?.name || u : labeledName(client, u);
-        return { c, s, th, ts: time, text, who, about };
+        return { c, s, th, ts: time, content, who, about };
     }
 
     /** It stays one element while it loads, so that it keeps the focus. @param {Card} card */
-    render({ c, s, th, ts = 0, text, who, about = [], hidden, isRoot }) {
+    render({ c, s, th, ts = 0, text, content, who, about = [], hidden, isRoot }) {
+        const said = content ? excerpt(content) : text;
         if (isRoot)
             return who
                 ? html`: ${about.map((label) => (label ? `${label} \u00b7 ` : ''))}<bdi
-                          >${text}</bdi
+                          >${said}</bdi
                       >`
                 : nothing;
         const onclick = () => {
@@ -125,7 +122,7 @@ export class Quotes {
             @click=${onclick}
         >
             ${who ? html`<span class="quote-head"><bdi>${who}</bdi> ${details}</span>` : nothing}
-            <span class="quote-text" dir="auto">${text}</span>
+            <span class="quote-text" dir="auto">${said}</span>
         </button>`;
     }
 }

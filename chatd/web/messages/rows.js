@@ -156,20 +156,25 @@ class Threads {
     }
 }
 
-/* Notes the people and channels that a message refers to. A sender can list any ids, and each name
- * costs a request, so only a few of those who are not known to be members are looked up. */
-function addReferences(row, { ment = [], ment_groups, ment_users }, { me, members, faceOf }) {
-    const { mentions: listed = [], named = [], channels = [] } = row.b ?? {};
+function addReferences(row, ev, context) {
+    const references = !row.erased && referencesOf(row.b, ev, context);
+    if (references) row.references = references;
+}
+
+/* Returns the people and channels that a body refers to, if any. A sender can list any ids, and each
+ * name costs a request, so only a few of those who are not known to be members are looked up. */
+export function referencesOf(b, { ment = [], ment_groups, ment_users }, { me, members, faceOf }) {
+    const { mentions: listed = [], named = [], channels = [] } = b ?? {};
     const all = [...listed, ...ment, ...named];
-    if (row.erased || all.length + channels.length === 0) return;
+    if (all.length + channels.length === 0) return undefined;
     let strangers = 0;
     const users = [...new Set(all)].filter(
         (user) => members.has(user) || (isUser(user) && strangers++ < STRANGERS_MAX),
     );
-    row.references = {
+    return {
         me,
         people: Object.fromEntries(users.map((user) => [user, faceOf(user)])),
-        everyone: mentions({ b: row.b, ment }, '@all'),
+        everyone: mentions({ b, ment }, '@all'),
         groups: ment_groups,
         inGroup: ment_users?.includes(me),
         channels: channels.filter(({ c = '', name }) => name && isChat(c)),
@@ -418,12 +423,13 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
     }
 }
 
-/* One line for a list of chats. In a long list the server leaves out the bodies of many. */
-export function previewOf(ev, me, isDirect, nameOf = (user) => user) {
-    return ev ? contained(() => lineOf(ev, me, isDirect, nameOf), unshowableText) : '';
+/* One line for a list of chats. In a long list the server leaves out the bodies of many.
+ * A `slot` takes the place of the message's text. */
+export function previewOf(ev, me, isDirect, nameOf = (user) => user, slot = '') {
+    return ev ? contained(() => lineOf(ev, me, isDirect, nameOf, slot), unshowableText) : '';
 }
 
-function lineOf(ev, me, isDirect, nameOf) {
+function lineOf(ev, me, isDirect, nameOf, slot) {
     const { u, k = 'msg', b, re } = ev;
     const mine = u === me;
     const who = nameOf(u);
@@ -445,7 +451,7 @@ function lineOf(ev, me, isDirect, nameOf) {
     if (k === 'call' && !re) return by(t('You called'), t('{who} called'));
     if (k === 'call') return callText(ev, b, { me, live: true }).text;
     if (k !== 'msg' && k !== 'edit') return systemText(ev, me, nameOf) ?? '';
-    const text = unreadable ? t('Encrypted message') : excerptOf(textOf(b, ev.media), 200);
+    const text = unreadable ? t('Encrypted message') : slot || excerptOf(textOf(b, ev.media), 200);
     if (mine) return t('You: {text}', { text });
     return isDirect ? text : t('{who}: {text}', { who, text });
 }

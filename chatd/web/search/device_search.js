@@ -54,12 +54,13 @@ export async function searchOnDevice(client, { chats, query, signal }, onHit) {
     signal.addEventListener('abort', () => stop.abort());
     let count = 0;
     for (const c of chats) {
-        /** @param {any} ev */
-        const found = ({ s, ts, at = ts, u, th, b, e, media = [] }) => {
+        /** @param {any} message */
+        const found = (message) => {
+            const { s, ts, at = ts, u, th, b, e, media = [] } = message;
             if (stop.signal.aborted) return;
             const names = media.map((/** @type {{name?: string}} */ { name }) => name);
             const text = [(e?.b ?? b)?.text, ...names].filter(Boolean).join(' ');
-            onHit({ c, s, ts: at, u, th, text: highlighted(text, query) });
+            onHit({ c, s, ts: at, u, th, text: highlighted(text, query), message });
             if (++count === DEVICE_HITS_MAX) stop.abort();
         };
         if (!stop.signal.aborted) await client.encryption.search(c, query, found, stop.signal);

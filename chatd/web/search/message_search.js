@@ -13,6 +13,7 @@ import { encryptedChats, searchOnDevice } from './device_search.js';
  * @property {string} u
  * @property {number} [th] - the thread that it is in
  * @property {string[]} text - every second piece is a match
+ * @property {any} [message] - the whole message, if it was found on this device
  */
 
 /**

@@ -7,6 +7,7 @@ import { repeat } from 'lit-html/directives/repeat.js';
 import { isChat, isUser } from '../../js/base/ids.js';
 import { messageEntry } from '../chat/message_entry.js';
 import { list, t } from '../i18n/i18n.js';
+import { contentOf, excerpt } from '../messages/excerpt.js';
 import { emptyState, glyph, iconAction, searchBox } from '../ui/kit.js';
 import { chatLabel } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
@@ -23,6 +24,7 @@ import { chatOptions, findPeople, personOption } from './switcher.js';
 const PAUSE_MS = 250; // After the last key.
 const PEOPLE_MAX = 8;
 const SUGGESTIONS_MAX = 5;
+const PLAIN = /^[\p{L}\p{M}\p{N}\s,.!?'\u2019\u3001\u3002]*$/u; // No formatting, and no ellipsis.
 
 /** The options of the filters that are menus. @returns {Record<string, [string, [string, string][]]>} */
 const menus = () => ({
@@ -300,9 +302,22 @@ export class SearchView {
 
     /** @param {import('./message_search.js').Hit} hit */
     line(hit) {
+        return messageEntry(this.app, hit, this.textOf(hit), { tag: hit.th ? t('Thread') : '' });
+    }
+
+    /**
+     * The server's excerpt may begin inside struck text or code, so it is shown only until the message has loaded.
+     * @param {import('./message_search.js').Hit} hit
+     */
+    textOf(hit) {
+        const { client, quotes } = this.app;
+        const { c, s, text } = hit;
         /** @param {string} piece @param {number} at */
         const marked = (piece, at) => (at % 2 === 1 ? html`<mark>${piece}</mark>` : piece);
-        const text = guard([hit], () => snippetOf(hit.text).map(marked));
-        return messageEntry(this.app, hit, text, { tag: hit.th ? t('Thread') : '' });
+        const snippet = () => snippetOf(text).map(marked);
+        const message = hit.message ?? (!PLAIN.test(text.join('')) && quotes.source.fetched(c, s));
+        if (!message?.s) return guard([hit], snippet);
+        const matches = message.b ? text.filter((_, at) => at % 2 === 1) : [];
+        return excerpt(contentOf(client, c, message), { matches, otherwise: snippet });
     }
 }

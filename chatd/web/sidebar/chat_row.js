@@ -6,8 +6,9 @@ import { guard } from 'lit-html/directives/guard.js';
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
+import { contentOf, excerpt, inSentence, SLOT } from '../messages/excerpt.js';
 import { previewOf } from '../messages/rows.js';
-import { badge, glyph } from '../ui/kit.js';
+import { badge, glyph, isNarrow } from '../ui/kit.js';
 import { chatIcon, isChannel, kindOf } from '../users/chat_label.js';
 import { withLabel } from '../users/names.js';
 import { presenceOf } from '../users/presence.js';
@@ -17,14 +18,28 @@ import { badgeOf, countsOf, isUnread } from './sections.js';
 /** @import { Client } from '../../js/client.js' */
 /** @import { Row } from './sections.js' */
 
-/** The second line of a direct message, which only phones show. @param {Client} client @param {Row} row @param {string} draft */
-function previewText(client, { c, last }, draft) {
+/**
+ * The second line of a direct message. Only phones show it, so only they pay for formatting it.
+ * @param {Client} client @param {Row} row @param {string} draft
+ * @returns {{line: string, content?: import('../messages/excerpt.js').Content}}
+ */
+function previewIn(client, { c, last }, draft) {
     const one = client.conversations.get(c);
-    if (one?.chat.typists(performance.now()).length > 0) return t('typing\u2026');
-    if (draft) return t('Draft: {text}', { text: draft });
+    if (one?.chat.typists(performance.now()).length > 0) return { line: t('typing\u2026') };
     const pending = one?.outbox.items.findLast((/** @type {{k: string}} */ { k }) => k === 'msg');
     const shown = pending ? { ...pending, u: client.me } : last;
-    return previewOf(shown, client.me, isDirect(c), (user) => withLabel(client.people.face(user)));
+    const slot = isNarrow() ? SLOT : '';
+    const line = draft
+        ? t('Draft: {text}', { text: slot || draft })
+        : previewOf(
+              shown,
+              client.me,
+              isDirect(c),
+              (user) => withLabel(client.people.face(user)),
+              slot,
+          );
+    if (!slot || !line.includes(slot)) return { line };
+    return { line, content: contentOf(client, c, draft ? { b: { text: draft } } : shown, true) };
 }
 
 /** All that the row shows. @param {Client} client @param {Row} row @param {boolean} hasDraft */
@@ -39,7 +54,7 @@ function stateOf(client, row, hasDraft) {
         face: peer && client.people.face(peer),
         deactivated: peer !== '' && client.people.of(peer).deactivated,
         presence: peer ? presenceOf(client, peer) : null,
-        preview: isChannel(client, c) ? '' : previewText(client, row, draft),
+        preview: isChannel(client, c) ? null : previewIn(client, row, draft),
         bold: isUnread(client, row),
         count: badgeOf(client, row),
         unread,
@@ -70,6 +85,12 @@ function spoken({ presence, unread, unseen, mentioned, pinned, muted, draft, fai
     return words.filter(Boolean).join(', ');
 }
 
+/** @param {ReturnType<typeof previewIn>} preview */
+const previewLine = ({ line, content }) =>
+    html`<span class="chat-preview" dir="auto"
+        >${inSentence(line, content && excerpt(content))}</span
+    >`;
+
 /** @param {string} name @param {string} title */
 const mark = (name, title) =>
     html`<span class="chat-mark" aria-hidden="true" title=${title}>${glyph(name)}</span>`;
@@ -99,7 +120,7 @@ export function chatRow(client, row, { current, tabStop, hasDraft }) {
                 <span class="chat-text">
                     <span class="chat-title" dir="auto">${title}</span>
                     <span class="unseen">${spoken(state)}</span>
-                    ${preview ? html`<span class="chat-preview" dir="auto">${preview}</span>` : nothing}
+                    ${preview?.line ? previewLine(preview) : nothing}
                 </span>
                 ${state.deactivated ? html`<span class="chat-note">${t('Deactivated')}</span>` : nothing}
                 ${peerTag(client, row.c)}

@@ -2,17 +2,16 @@
 
 import { html } from 'lit-html';
 
-import { rootText } from '../activity/item_text.js';
+import { inReplyTo, rootText } from '../activity/item_text.js';
 import { messageEntry, replyAction } from '../chat/message_entry.js';
 import { t } from '../i18n/i18n.js';
-import { excerptOf, textOf } from '../messages/rows.js';
+import { contentOf, excerpt } from '../messages/excerpt.js';
 import { emptyState } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
 
 /** @typedef {import('../../js/chats/threads.js').Followed & {s: number}} Followed */
-/** @typedef {Followed & {about: string, reply: string}} Item */
+/** @typedef {Followed & {about: unknown, reply: unknown}} Item */
 
-const TEXT_MAX = 300;
 const REFRESH_MS = 500; // The server updates its list shortly after the inbox.
 
 export class ThreadsView {
@@ -46,15 +45,12 @@ export class ThreadsView {
     /** Adds the text of the first message and of the latest reply. @param {Followed} thread */
     async describe(thread) {
         const { c, th, root } = thread;
-        const about = rootText(thread);
+        const about = rootText(this.app.client, thread);
         const fields = { c, th, back: true, fold: true, limit: 1 };
         const page = await this.app.client.session.request('hist', fields).catch(() => null);
         const last = page?.ev.findLast((/** @type {{s: number}} */ { s }) => s > th);
         if (!last) return { ...thread, u: root?.u ?? thread.u, about, reply: '' };
-        const reply = excerptOf(
-            textOf(last.x ? undefined : (last.e?.b ?? last.b), last.media),
-            TEXT_MAX,
-        );
+        const reply = excerpt(contentOf(this.app.client, c, last.x ? {} : last));
         return { ...thread, u: last.u, about, reply };
     }
 
@@ -75,9 +71,7 @@ export class ThreadsView {
         const draft = this.app.client.drafts.get(c, th);
         return messageEntry(this.app, item, reply || about, {
             unread: isNew,
-            note: draft
-                ? t('Draft: {text}', { text: draft })
-                : reply && t('In reply to: {text}', { text: about }),
+            note: draft ? t('Draft: {text}', { text: draft }) : reply && inReplyTo(about),
             tag: mentions > 0 ? t('Mentions you') : '',
             action: replyAction(this.app, item),
             open: () => this.app.goTo({ c, th, s: 0 }),

@@ -9,7 +9,15 @@ import { program } from '../../lib/environment.mjs';
 import { notYet, until } from '../../lib/until.mjs';
 import { Reader } from '../../robustness/reader.mjs';
 import { violationsIn } from '../lib/axe.mjs';
-import { has, messageBox, say, showsLine, startBrowser, writeMany } from '../lib/pages.mjs';
+import {
+    has,
+    messageBox,
+    say,
+    searchFor,
+    showsLine,
+    startBrowser,
+    writeMany,
+} from '../lib/pages.mjs';
 
 const UNAVAILABLE = 'you do not have access';
 
@@ -17,7 +25,7 @@ let cluster, browser, context, page, errors, ann, ben;
 
 before(async () => {
     [cluster, browser] = await Promise.all([Cluster.start(), startBrowser()]);
-    await cluster.startFront(1, ['--web', program('web')]);
+    await cluster.startFront(1, ['--web', program('web'), '--index', cluster.path('index')]);
     [ann, ben] = ['ann', 'ben'].map((user) => cluster.user(user));
     ({ context, page, errors } = await Reader.open(browser, cluster, 'ann', {
         timezoneId: 'Asia/Tokyo',
@@ -202,6 +210,45 @@ test('a link shows its message only while the reader may read it, and follows ed
     await row(c).click();
     await ben.ask('chat.kick', { c: shared, key: 'kick', users: ['ann'] });
     await card(UNAVAILABLE).nth(1).waitFor();
+});
+
+test('struck words, code and emoji look the same in quotes, pins, search, lists and previews', async () => {
+    const c = 'd/ann/dora';
+    const dora = cluster.user('dora');
+    const text = `~~delete ${'the old '.repeat(15)}staging~~ :tada: \`db2\` [plan](https://a.example/)\n- @ann`;
+    const { s, ts } = await dora.ask('send', {
+        c,
+        key: 'k',
+        k: 'msg',
+        b: { text, mentions: ['ann'] },
+    });
+    const isFormatted = async (selector) => {
+        const scope = page.locator(selector);
+        await scope.locator('s', { hasText: 'staging' }).waitFor();
+        await scope.locator('code', { hasText: 'db2' }).waitFor();
+        await scope.locator('.reference.me').waitFor();
+        await scope.getByText('\u{1f389}').waitFor();
+        assert.doesNotMatch(await scope.textContent(), /~~|`|https/);
+        await check(selector.replace(/\W/g, ''));
+    };
+    const size = page.viewportSize();
+    await page.setViewportSize({ width: 390, height: 700 });
+    await press(page, 'Back to chats');
+    await isFormatted(`[data-chat="${c}"] .chat-preview`);
+    await page.setViewportSize(size);
+    await row(c).click();
+    await ann.ask('send', { c, key: 'quote', k: 'msg', b: { text: 'Really?', quote: { s, ts } } });
+    await isFormatted('.quote-card');
+    await ann.ask('send', { c, key: 'pin', k: 'pin', re: s, b: { on: true } });
+    await isFormatted('.pin-bar');
+    await ann.ask('saved.set', { c, s, saved: true });
+    await page.getByRole('link', { name: 'Saved' }).press('Enter');
+    await isFormatted('.page .entries');
+    // The server's excerpt begins after the opening tildes.
+    await expect(async () => (await ann.ask('find', { q: 'staging' })).hits.length, 1);
+    await searchFor(page, 'staging');
+    await isFormatted('.found');
+    assert.equal(await page.locator('.found s mark').textContent(), 'staging');
 });
 
 test('a forward carries a comment, which can mention people', async () => {
