@@ -4,7 +4,6 @@ import { consolePage, hasConsole } from '../admin/console.js';
 import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
 import { BrowseView, mayBrowse } from '../search/browse_view.js';
-import { scheduledPage } from '../timers/open.js';
 import { lazyView } from './lazy_view.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -21,6 +20,16 @@ import { lazyView } from './lazy_view.js';
  *     entry in the sidebar, in the order of this table
  */
 
+/** Bookmarks, and the notices of failed messages, have these addresses. @param {string} tab @returns {Page} */
+const movedToLater = (tab) => ({
+    create(app) {
+        app.pageRoute = { page: 'later', params: {} };
+        app.setPageParams({ tab });
+        return PAGES.later.create(app, { tab });
+    },
+    offline: true,
+});
+
 /** @type {Record<string, Page>} */
 export const PAGES = {
     activity: {
@@ -34,17 +43,14 @@ export const PAGES = {
         available: ({ feat }) => feat.has('threads'),
         link: { icon: 'thread', label: () => t('Threads'), count: ({ threads }) => threads.unread },
     },
-    saved: {
-        create: (app) => lazyView(app.page, ({ SavedView }) => new SavedView(app)),
-        available: (client) => client.saved.available,
-        link: { icon: 'bookmark', label: () => t('Saved') },
-    },
-    drafts: {
-        create: (app) => lazyView(app.page, ({ DraftsView }) => new DraftsView(app)),
+    later: {
+        create: (app, params) => lazyView(app.page, ({ LaterView }) => new LaterView(app, params)),
         offline: true,
-        link: { icon: 'pen', label: () => t('Drafts') },
+        link: { icon: 'bookmark', label: () => t('Later') },
     },
-    scheduled: { create: scheduledPage, available: ({ feat }) => feat.has('timers') },
+    saved: movedToLater('saved'),
+    drafts: movedToLater('drafts'),
+    scheduled: movedToLater('scheduled'),
     channels: {
         create: (app, params) => new BrowseView(app, params),
         available: mayBrowse,

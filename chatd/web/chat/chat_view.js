@@ -8,7 +8,7 @@ import { h, setText } from '../ui/dom.js';
 import { chatHeader } from './chat_header.js';
 import { MessagePane } from './message_pane.js';
 import { PinBar } from './pin_bar.js';
-import { channelIntro, welcome } from './placeholders.js';
+import { channelIntro, scheduledNote, welcome } from './placeholders.js';
 
 export class ThreadView extends MessagePane {
     awaitsInbox = false; // The chat was opened while its inbox row was missing or out of date.
@@ -18,6 +18,8 @@ export class ThreadView extends MessagePane {
         this.pins = new PinBar(app);
         this.intro = h('div.channel-intro', { hidden: true });
         this.note.after(this.intro);
+        this.scheduled = h('div');
+        this.composer.root.before(this.scheduled);
         this.empty = h('div.nothing');
         this.root = h('main.thread', {}, this.pane, this.empty);
     }
@@ -66,6 +68,7 @@ export class ThreadView extends MessagePane {
         }
         const header = html`<header class="bar">${chatHeader(this.app, this.one)}</header>`;
         render([header, this.app.meet.banner(), this.pins.render()], this.head);
+        render(scheduledNote(this.app, this.one.c), this.scheduled);
         this.drawBody(this.one);
     }
 

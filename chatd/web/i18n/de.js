@@ -123,18 +123,20 @@ export default {
     'Deleted unused objects from the bucket': 'Hat ungenutzte Objekte aus dem Bucket gelöscht',
     'Do not disturb ends': '„Nicht stören“ endet',
     'Don’t clear': 'Nicht löschen',
+    'Due': 'Fällig',
     'In 1 hour': 'In 1 Stunde',
     'In 30 minutes': 'In 30 Minuten',
     'In 4 hours': 'In 4 Stunden',
     'Issued a new token for {on}': 'Hat ein neues Token für {on} ausgestellt',
     'Checked and repaired the derived data': 'Hat die abgeleiteten Daten geprüft und repariert',
+    'Later': 'Später',
     'Leave unencrypted': 'Unverschlüsselt lassen',
     'Lifted the legal hold on {on}': 'Hat den Legal Hold für {on} aufgehoben',
     'Log in with your company username and password.':
         'Melde dich mit deinem Firmen-Benutzernamen und -Passwort an.',
     'Message to {chat}': 'Nachricht an {chat}',
-    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them. Set a reminder instead.':
-        'Nachrichten in einem verschlüsselten Chat lassen sich nicht planen, weil nur deine Geräte sie verschlüsseln können. Erstelle stattdessen eine Erinnerung.',
+    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
+        'Nachrichten in einem verschlüsselten Chat lassen sich nicht planen, weil nur deine Geräte sie verschlüsseln können.',
     'Messages with files cannot be scheduled.': 'Nachrichten mit Dateien lassen sich nicht planen.',
     'Monday at {time}': 'Montag um {time}',
     'Moved all partitions off {on}': 'Hat alle Partitionen von {on} verschoben',
@@ -142,36 +144,45 @@ export default {
         'Hat den ausgelagerten Verlauf auf die Server zurückgeholt',
     'Moved partitions back onto {on}': 'Hat Partitionen zurück auf {on} verschoben',
     'New reminder': 'Neue Erinnerung',
+    'Next scheduled message: {time}': 'Nächste geplante Nachricht: {time}',
+    'No reminders': 'Keine Erinnerungen',
     'Not sent, and kept for 30 days. {why}': 'Nicht gesendet, wird 30 Tage aufbewahrt. {why}',
     'Note': 'Notiz',
+    'Nothing for later': 'Nichts für später',
     'Nothing is scheduled': 'Nichts geplant',
+    'Open the chat': 'Chat öffnen',
     'Placed a legal hold on {on}': 'Hat {on} unter Legal Hold gestellt',
     'Recorded which clusters this one replaces': 'Hat festgehalten, welche Cluster dieser ersetzt',
+    'Remind me instead': 'Stattdessen erinnern',
     'Remind me…': 'Erinnern…',
     'Reminder: {chat}': 'Erinnerung: {chat}',
     'Reminder': 'Erinnerung',
+    'Reminders': 'Erinnerungen',
     'Restored lost objects from a backup':
         'Hat verlorene Objekte aus einem Backup wiederhergestellt',
     'Revoked a token of the namespace {on}': 'Hat ein Token des Namespace {on} widerrufen',
     'Removed the namespace {on}': 'Hat den Namespace {on} entfernt',
     'Reply in {chat}': 'Antwort in {chat}',
     'Schedule': 'Planen',
+    'Schedule a message with the clock next to the Send button.':
+        'Plane eine Nachricht mit der Uhr neben der Senden-Schaltfläche.',
     'Schedule for later': 'Für später planen',
     'Scheduled': 'Geplant',
-    'Scheduled for {time}. You can change it under Saved.':
+    'Scheduled for {time}. You can change it under Later.':
         'Geplant für {time}. Du kannst das unter „Später“ ändern.',
     'Selection deleted': 'Auswahl gelöscht',
     'Send a first message in this chat before you schedule one.':
         'Sende zuerst eine Nachricht in diesem Chat, bevor du eine planst.',
     'Send as a message': 'Als Nachricht senden',
     'Send now': 'Jetzt senden',
-    'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
-        'Erstelle eine Erinnerung im Menü einer Nachricht, oder plane eine Nachricht mit der Uhr neben „Senden“.',
+    'Set a reminder from a message\u2019s menu.':
+        'Erstelle eine Erinnerung über das Menü einer Nachricht.',
     'Set the number of replicas: {on}': 'Hat die Anzahl der Replikate festgelegt: {on}',
     'Set the preferred zones': 'Hat die bevorzugten Zonen festgelegt',
     'Set the rule for cold history: {how}':
         'Hat die Regel für ausgelagerten Verlauf festgelegt: {how}',
     'Slash commands cannot be scheduled.': 'Slash-Befehle lassen sich nicht planen.',
+    'Snooze': 'Später erinnern',
     'Started rebuilding the search index': 'Hat den Neuaufbau des Suchindex gestartet',
     'Status ends': 'Status endet',
     'The chat is encrypted now. Copy the text and send it yourself.':
@@ -184,6 +195,9 @@ export default {
     'To use encryption, unlock this device.':
         'Entsperre dieses Gerät, um Verschlüsselung zu nutzen.',
     'Turning on encryption\u2026': 'Verschlüsselung wird aktiviert…',
+    'Undo': 'Rückgängig',
+    'You are not connected. Only your drafts are up to date.':
+        'Du bist nicht verbunden. Nur deine Entwürfe sind aktuell.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Dein Konto wurde überall abgemeldet. Prüfe, ob du das geschrieben hast.',
     'The server was restored from a backup.':
@@ -278,6 +292,8 @@ export default {
         'Diese Channels brauchen dann einen neuen Inhaber: {names}. Wähle ihn danach unter „Channels“ oder in der Mitgliederliste eines privaten Channels.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Deine Nachricht wurde nicht gesendet, weil ihre Dateien noch nicht bereit waren. Sie bleibt ein Entwurf.',
+    'Your reminders, drafts, scheduled messages and saved messages appear here.':
+        'Hier erscheinen deine Erinnerungen, Entwürfe sowie geplante und gespeicherte Nachrichten.',
     'Your voice recording was discarded.': 'Deine Sprachaufnahme wurde verworfen.',
     '{call}, {how}': '{call}, {how}',
     'Camera': 'Kamera',

@@ -121,52 +121,63 @@ export default {
     'Deleted unused objects from the bucket': 'Eliminó del bucket los objetos sin usar',
     'Do not disturb ends': 'Fin de «No molestar»',
     'Don’t clear': 'No borrar',
+    'Due': 'Pendiente',
     'In 1 hour': 'En 1 hora',
     'In 30 minutes': 'En 30 minutos',
     'In 4 hours': 'En 4 horas',
     'Issued a new token for {on}': 'Emitió un nuevo token para {on}',
     'Checked and repaired the derived data': 'Comprobó y reparó los datos derivados',
+    'Later': 'Más tarde',
     'Leave unencrypted': 'Dejar sin cifrar',
     'Lifted the legal hold on {on}': 'Levantó la retención legal de {on}',
     'Log in with your company username and password.':
         'Inicia sesión con tu usuario y contraseña de la empresa.',
     'Message to {chat}': 'Mensaje para {chat}',
-    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them. Set a reminder instead.':
-        'No se pueden programar mensajes en un chat cifrado, porque solo tus dispositivos pueden cifrarlos. Crea un recordatorio.',
+    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
+        'Los mensajes de un chat cifrado no se pueden programar, porque solo tus dispositivos pueden cifrarlos.',
     'Messages with files cannot be scheduled.': 'No se pueden programar mensajes con archivos.',
     'Monday at {time}': 'El lunes a las {time}',
     'Moved all partitions off {on}': 'Retiró todas las particiones de {on}',
     'Moved cold history back to the servers': 'Devolvió el historial en frío a los servidores',
     'Moved partitions back onto {on}': 'Devolvió particiones a {on}',
     'New reminder': 'Nuevo recordatorio',
+    'Next scheduled message: {time}': 'Próximo mensaje programado: {time}',
+    'No reminders': 'No hay recordatorios',
     'Not sent, and kept for 30 days. {why}': 'No se envió y se conserva 30 días. {why}',
     'Note': 'Nota',
+    'Nothing for later': 'Nada para más tarde',
     'Nothing is scheduled': 'No hay nada programado',
+    'Open the chat': 'Abrir el chat',
     'Placed a legal hold on {on}': 'Aplicó una retención legal a {on}',
     'Recorded which clusters this one replaces': 'Registró a qué clústeres reemplaza este',
+    'Remind me instead': 'Crear un recordatorio',
     'Remind me…': 'Recordármelo…',
     'Reminder: {chat}': 'Recordatorio: {chat}',
     'Reminder': 'Recordatorio',
+    'Reminders': 'Recordatorios',
     'Restored lost objects from a backup': 'Restauró objetos perdidos desde una copia de seguridad',
     'Revoked a token of the namespace {on}': 'Revocó un token del espacio de nombres {on}',
     'Removed the namespace {on}': 'Eliminó el espacio de nombres {on}',
     'Reply in {chat}': 'Respuesta en {chat}',
     'Schedule': 'Programar',
+    'Schedule a message with the clock next to the Send button.':
+        'Programa un mensaje con el reloj junto al botón Enviar.',
     'Schedule for later': 'Programar para más tarde',
     'Scheduled': 'Programados',
-    'Scheduled for {time}. You can change it under Saved.':
-        'Programado: {time}. Puedes cambiarlo en «Guardados».',
+    'Scheduled for {time}. You can change it under Later.':
+        'Programado para {time}. Puedes cambiarlo en «Más tarde».',
     'Selection deleted': 'Selección eliminada',
     'Send a first message in this chat before you schedule one.':
         'Envía un primer mensaje en este chat antes de programar uno.',
     'Send as a message': 'Enviar como mensaje',
     'Send now': 'Enviar ahora',
-    'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
-        'Crea un recordatorio desde el menú de un mensaje o programa un mensaje con el reloj junto al botón Enviar.',
+    'Set a reminder from a message\u2019s menu.':
+        'Crea un recordatorio desde el menú de un mensaje.',
     'Set the number of replicas: {on}': 'Estableció el número de réplicas: {on}',
     'Set the preferred zones': 'Estableció las zonas preferidas',
     'Set the rule for cold history: {how}': 'Estableció la regla del historial en frío: {how}',
     'Slash commands cannot be scheduled.': 'No se pueden programar comandos de barra.',
+    'Snooze': 'Posponer',
     'Started rebuilding the search index': 'Inició la reconstrucción del índice de búsqueda',
     'Status ends': 'Fin del estado',
     'The chat is encrypted now. Copy the text and send it yourself.':
@@ -178,6 +189,9 @@ export default {
         'Para usar el cifrado, termina de configurar tu clave de recuperación.',
     'To use encryption, unlock this device.': 'Para usar el cifrado, desbloquea este dispositivo.',
     'Turning on encryption\u2026': 'Activando el cifrado…',
+    'Undo': 'Deshacer',
+    'You are not connected. Only your drafts are up to date.':
+        'No tienes conexión. Solo tus borradores están actualizados.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Se cerraron todas las sesiones de tu cuenta. Comprueba que lo escribiste tú.',
     'The server was restored from a backup.':
@@ -271,6 +285,8 @@ export default {
         'Estos canales necesitarán un nuevo propietario: {names}. Elígelo después en «Canales» o en la lista de miembros de un canal privado.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Tu mensaje no se envió porque sus archivos no estaban listos. Sigue siendo un borrador.',
+    'Your reminders, drafts, scheduled messages and saved messages appear here.':
+        'Aquí aparecen tus recordatorios, borradores, mensajes programados y mensajes guardados.',
     'Your voice recording was discarded.': 'Se descartó tu grabación de voz.',
     '{call}, {how}': '{call}, {how}',
     'Camera': 'Cámara',

@@ -124,18 +124,20 @@ export default {
     'Deleted unused objects from the bucket': 'A supprimé du bucket les objets inutilisés',
     'Do not disturb ends': 'Fin du mode Ne pas déranger',
     'Don’t clear': 'Ne pas effacer',
+    'Due': 'À traiter',
     'In 1 hour': 'Dans 1 heure',
     'In 30 minutes': 'Dans 30 minutes',
     'In 4 hours': 'Dans 4 heures',
     'Issued a new token for {on}': 'A émis un nouveau jeton pour {on}',
     'Checked and repaired the derived data': 'A vérifié et réparé les données dérivées',
+    'Later': 'Plus tard',
     'Leave unencrypted': 'Laisser non chiffrée',
     'Lifted the legal hold on {on}': 'A levé la conservation légale de {on}',
     'Log in with your company username and password.':
         'Connectez-vous avec votre identifiant et votre mot de passe d’entreprise.',
     'Message to {chat}': 'Message pour {chat}',
-    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them. Set a reminder instead.':
-        'Les messages d’une conversation chiffrée ne peuvent pas être programmés, car seuls vos appareils peuvent les chiffrer. Créez plutôt un rappel.',
+    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
+        'Les messages d’une conversation chiffrée ne peuvent pas être programmés, car seuls vos appareils peuvent les chiffrer.',
     'Messages with files cannot be scheduled.':
         'Les messages contenant des fichiers ne peuvent pas être programmés.',
     'Monday at {time}': 'Lundi à {time}',
@@ -143,34 +145,42 @@ export default {
     'Moved cold history back to the servers': 'A rapatrié l’historique froid sur les serveurs',
     'Moved partitions back onto {on}': 'A replacé des partitions sur {on}',
     'New reminder': 'Nouveau rappel',
+    'Next scheduled message: {time}': 'Prochain message programmé\u00a0: {time}',
+    'No reminders': 'Aucun rappel',
     'Not sent, and kept for 30 days. {why}': 'Non envoyé, conservé pendant 30 jours. {why}',
     'Note': 'Note',
+    'Nothing for later': 'Rien pour plus tard',
     'Nothing is scheduled': 'Rien n’est programmé',
+    'Open the chat': 'Ouvrir la conversation',
     'Placed a legal hold on {on}': 'A placé {on} sous conservation légale',
     'Recorded which clusters this one replaces': 'A enregistré les clusters que celui-ci remplace',
+    'Remind me instead': 'Créer plutôt un rappel',
     'Remind me…': 'Me le rappeler…',
     'Reminder: {chat}': 'Rappel : {chat}',
     'Reminder': 'Rappel',
+    'Reminders': 'Rappels',
     'Restored lost objects from a backup': 'A restauré des objets perdus depuis une sauvegarde',
     'Revoked a token of the namespace {on}': 'A révoqué un jeton de l’espace de noms {on}',
     'Removed the namespace {on}': 'A supprimé l’espace de noms {on}',
     'Reply in {chat}': 'Réponse dans {chat}',
     'Schedule': 'Programmer',
+    'Schedule a message with the clock next to the Send button.':
+        'Programmez un message avec l’horloge à côté du bouton Envoyer.',
     'Schedule for later': 'Programmer pour plus tard',
     'Scheduled': 'Programmés',
-    'Scheduled for {time}. You can change it under Saved.':
-        'Programmé\u00a0: {time}. Vous pouvez le modifier dans «\u00a0Enregistrés\u00a0».',
+    'Scheduled for {time}. You can change it under Later.':
+        'Programmé pour {time}. Vous pouvez le modifier dans «\u00a0Plus tard\u00a0».',
     'Selection deleted': 'Sélection supprimée',
     'Send a first message in this chat before you schedule one.':
         'Envoyez un premier message dans cette conversation avant d’en programmer un.',
     'Send as a message': 'Envoyer comme message',
     'Send now': 'Envoyer maintenant',
-    'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
-        'Créez un rappel depuis le menu d’un message, ou programmez un message avec l’horloge à côté du bouton Envoyer.',
+    'Set a reminder from a message\u2019s menu.': 'Créez un rappel depuis le menu d’un message.',
     'Set the number of replicas: {on}': 'A défini le nombre de réplicas\u00a0: {on}',
     'Set the preferred zones': 'A défini les zones préférées',
     'Set the rule for cold history: {how}': 'A défini la règle de l’historique froid\u00a0: {how}',
     'Slash commands cannot be scheduled.': 'Les commandes slash ne peuvent pas être programmées.',
+    'Snooze': 'Reporter',
     'Started rebuilding the search index': 'A lancé la reconstruction de l’index de recherche',
     'Status ends': 'Fin du statut',
     'The chat is encrypted now. Copy the text and send it yourself.':
@@ -183,6 +193,9 @@ export default {
     'To use encryption, unlock this device.':
         'Pour utiliser le chiffrement, déverrouillez cet appareil.',
     'Turning on encryption\u2026': 'Activation du chiffrement…',
+    'Undo': 'Annuler',
+    'You are not connected. Only your drafts are up to date.':
+        'Vous n’êtes pas connecté. Seuls vos brouillons sont à jour.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Votre compte a été déconnecté partout. Vérifiez que ce message est bien de vous.',
     'The server was restored from a backup.':
@@ -278,6 +291,8 @@ export default {
         'Ces canaux auront besoin d’un nouveau propriétaire\u00a0: {names}. Choisissez-le ensuite dans Canaux, ou dans la liste des membres d’un canal privé.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Votre message n’a pas été envoyé, car ses fichiers n’étaient pas prêts. Il reste en brouillon.',
+    'Your reminders, drafts, scheduled messages and saved messages appear here.':
+        'Vos rappels, brouillons, messages programmés et messages enregistrés apparaissent ici.',
     'Your voice recording was discarded.': 'Votre enregistrement vocal a été supprimé.',
     '{call}, {how}': '{call}, {how}',
     'Camera': 'Caméra',

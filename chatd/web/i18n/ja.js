@@ -120,53 +120,64 @@ export default {
     'Deleted unused objects from the bucket': 'バケットから未使用のオブジェクトを削除しました',
     'Do not disturb ends': 'おやすみモードの終了',
     'Don’t clear': '削除しない',
+    'Due': '期限です',
     'In 1 hour': '1時間後',
     'In 30 minutes': '30分後',
     'In 4 hours': '4時間後',
     'Issued a new token for {on}': '{on}の新しいトークンを発行しました',
     'Checked and repaired the derived data': '派生データを検査して修復しました',
+    'Later': '後で',
     'Leave unencrypted': '暗号化しない',
     'Lifted the legal hold on {on}': '{on}のリーガルホールドを解除しました',
     'Log in with your company username and password.':
         '会社のユーザー名とパスワードでログインしてください。',
     'Message to {chat}': '{chat}へのメッセージ',
-    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them. Set a reminder instead.':
-        '暗号化はお使いのデバイスでのみ行えるため、暗号化されたチャットでは送信を予約できません。代わりにリマインダーを設定してください。',
+    'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
+        '暗号化されたチャットのメッセージは、お使いのデバイスでしか暗号化できないため予約できません。',
     'Messages with files cannot be scheduled.': 'ファイル付きのメッセージは予約できません。',
     'Monday at {time}': '月曜日の{time}',
     'Moved all partitions off {on}': '{on}からすべてのパーティションを移動しました',
     'Moved cold history back to the servers': 'コールド履歴をサーバーに戻しました',
     'Moved partitions back onto {on}': '{on}にパーティションを戻しました',
     'New reminder': '新しいリマインダー',
+    'Next scheduled message: {time}': '次の予約メッセージ：{time}',
+    'No reminders': 'リマインダーはありません',
     'Not sent, and kept for 30 days. {why}': '未送信です（30日間保持されます）。{why}',
     'Note': 'メモ',
+    'Nothing for later': '後で見る項目はありません',
     'Nothing is scheduled': '予約はありません',
+    'Open the chat': 'チャットを開く',
     'Placed a legal hold on {on}': '{on}にリーガルホールドを設定しました',
     'Recorded which clusters this one replaces':
         'このクラスターが置き換えるクラスターを記録しました',
+    'Remind me instead': '代わりにリマインド',
     'Remind me…': 'リマインド…',
     'Reminder: {chat}': 'リマインダー：{chat}',
     'Reminder': 'リマインダー',
+    'Reminders': 'リマインダー',
     'Restored lost objects from a backup': '失われたオブジェクトをバックアップから復元しました',
     'Revoked a token of the namespace {on}': '名前空間{on}のトークンを失効させました',
     'Removed the namespace {on}': '名前空間{on}を削除しました',
     'Reply in {chat}': '{chat}での返信',
     'Schedule': '予約',
+    'Schedule a message with the clock next to the Send button.':
+        '送信ボタンの横の時計からメッセージを予約できます。',
     'Schedule for later': '送信を予約',
     'Scheduled': '予約済み',
-    'Scheduled for {time}. You can change it under Saved.':
-        '{time}に予約しました。「保存済み」から変更できます。',
+    'Scheduled for {time}. You can change it under Later.':
+        '{time}に予約しました。「後で」から変更できます。',
     'Selection deleted': '選択範囲を削除しました',
     'Send a first message in this chat before you schedule one.':
         '予約する前に、このチャットで最初のメッセージを送信してください。',
     'Send as a message': 'メッセージとして送信',
     'Send now': '今すぐ送信',
-    'Set a reminder from a message’s menu, or schedule a message with the clock next to the Send button.':
-        'メッセージのメニューからリマインダーを設定するか、送信ボタン横の時計から送信を予約できます。',
+    'Set a reminder from a message\u2019s menu.':
+        'メッセージのメニューからリマインダーを設定できます。',
     'Set the number of replicas: {on}': 'レプリカ数を設定しました：{on}',
     'Set the preferred zones': '優先ゾーンを設定しました',
     'Set the rule for cold history: {how}': 'コールド履歴のルールを設定しました：{how}',
     'Slash commands cannot be scheduled.': 'スラッシュコマンドは予約できません。',
+    'Snooze': 'スヌーズ',
     'Started rebuilding the search index': '検索インデックスの再構築を開始しました',
     'Status ends': 'ステータスの終了',
     'The chat is encrypted now. Copy the text and send it yourself.':
@@ -179,6 +190,9 @@ export default {
     'To use encryption, unlock this device.':
         '暗号化を使うには、このデバイスのロックを解除してください。',
     'Turning on encryption\u2026': '暗号化をオンにしています…',
+    'Undo': '元に戻す',
+    'You are not connected. Only your drafts are up to date.':
+        '接続されていません。最新の状態なのは下書きのみです。',
     'Your account was logged out everywhere. Check that you wrote this.':
         'アカウントがすべての端末でログアウトされました。自分が書いた内容か確認してください。',
     'The server was restored from a backup.': 'サーバーがバックアップから復元されました。',
@@ -270,6 +284,8 @@ export default {
         '次のチャンネルには新しいオーナーが必要です：{names}。後で「チャンネル」またはプライベートチャンネルのメンバー一覧から選択してください。',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'ファイルの準備ができていなかったため、メッセージは送信されませんでした。下書きとして残っています。',
+    'Your reminders, drafts, scheduled messages and saved messages appear here.':
+        'リマインダー、下書き、予約したメッセージ、保存したメッセージがここに表示されます。',
     'Your voice recording was discarded.': '録音は破棄されました。',
     '{call}, {how}': '{call}、{how}',
     'Camera': 'カメラ',

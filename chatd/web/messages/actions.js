@@ -4,6 +4,8 @@ import { randomId } from '../../js/base/ids.js';
 import { notTaken } from '../composer/composer.js';
 import { pickEmoji } from '../emoji/picker.js';
 import { t } from '../i18n/i18n.js';
+import { snoozeMenu } from '../timers/open.js';
+import { REMINDER_BOT } from '../timers/timers.js';
 import { attempt, confirmDialog, toast } from '../ui/dialogs.js';
 import { copySaid, messageMenu } from './message_menu.js';
 
@@ -19,6 +21,7 @@ import { copySaid, messageMenu } from './message_menu.js';
  * @property {(() => void) | null} edit
  * @property {(() => void) | null} plain - take its preview away
  * @property {(() => void) | null} remove
+ * @property {{done: () => void, snooze: (event: Event) => void} | null} reminder
  * @property {((event: Event) => void) | null} more - a menu
  */
 
@@ -73,6 +76,11 @@ export function actionsOf(app, one, row, composer) {
         await saved.set(one.c, row.s, on);
         toast(on ? t('Saved for later') : t('Removed from saved'));
     };
+    const isReminder = one.direct && row.user === REMINDER_BOT;
+    const reminder = {
+        done: () => send('del'),
+        snooze: (/** @type {Event} */ event) => snoozeMenu(app.client, row, event),
+    };
     const threads = feat.has('th') && row.th === undefined;
     const reads = one.info?.role === 'reader' || row.unreadable; // A reaction needs the message's key.
     /** @type {Omit<Actions, 'more'>} */
@@ -86,8 +94,8 @@ export function actionsOf(app, one, row, composer) {
         copy: row.written ? () => copySaid(row.text) : null,
         edit: one.writes && row.mine && row.written ? edit : null,
         plain: one.writes && row.mine ? () => send('edit', { ...row.b, link: false }) : null,
-        remove:
-            row.mine || one.manages || (one.direct && row.user === 'bot:reminders') ? remove : null,
+        remove: row.mine || one.manages || isReminder ? remove : null,
+        reminder: isReminder && row.written ? reminder : null,
     };
     return { ...actions, more: (event) => messageMenu(app, one, row, actions, event) };
 }

@@ -99,6 +99,7 @@ export function message(row, context) {
         row.warning && !row.erased ? warning(row.warning) : nothing,
         cards.slice(row.quote ? 1 : 0, row.broadcast === 'chat' ? -1 : undefined),
         preview ? previewCard(preview, actions?.plain) : nothing,
+        actions?.reminder ? reminderButtons(actions.reminder) : nothing,
         row.reactions?.length > 0 ? reactions(row, context) : nothing,
         thread ? threadSummary(row, context) : nothing,
         row.state === 'failed' ? failure(row, context) : nothing,
@@ -123,6 +124,12 @@ const time = (ts, name) =>
     >`;
 
 const savedMark = () => html`<div class="saved-mark">${glyph('bookmark')}${t('Saved for later')}</div>`;
+
+const reminderButtons = ({ done, snooze }) =>
+    html`<div class="reactions">
+        <button type="button" class="secondary" @click=${done}>${glyph('one')}${t('Done')}</button>
+        <button type="button" class="secondary" aria-haspopup="menu" @click=${snooze}>${glyph('clock')}${t('Snooze')}</button>
+    </div>`;
 
 /** @param {string} reason */
 const warning = (reason) =>

@@ -21,6 +21,22 @@ function morningAfter(now, days) {
 const inputValue = (ts) =>
     new Date(ts - new Date(ts).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
 
+/** The usual choices. A value is a time, or `+` and a delay. @param {number} now @returns {[string | number, string][]} */
+export function presets(now) {
+    const tomorrow = morningAfter(now, 1);
+    const monday = morningAfter(now, (8 - new Date(now).getDay()) % 7 || 7);
+    const time = clockTime(tomorrow);
+    /** @type {[string | number, string][]} */
+    const choices = [
+        [`+${HOUR / 2}`, t('In 30 minutes')],
+        [`+${HOUR}`, t('In 1 hour')],
+        [`+${4 * HOUR}`, t('In 4 hours')],
+        [tomorrow, t('Tomorrow at {time}', { time })],
+    ];
+    if (monday > tomorrow) choices.push([monday, t('Monday at {time}', { time })]);
+    return choices;
+}
+
 /**
  * The first choice is selected. chosenTime() reads the result.
  * @param {string} label
@@ -29,17 +45,10 @@ const inputValue = (ts) =>
  * @param {[number, string][]} [more] - choices to list before the usual ones
  */
 export function timeField(label, now, current = 0, more = []) {
-    const tomorrow = morningAfter(now, 1);
-    const monday = morningAfter(now, (8 - new Date(now).getDay()) % 7 || 7);
-    const time = clockTime(tomorrow);
     const choices = [
         ...(current > now ? [[current, dateAndTime(current)]] : []),
         ...more,
-        [`+${HOUR / 2}`, t('In 30 minutes')],
-        [`+${HOUR}`, t('In 1 hour')],
-        [`+${4 * HOUR}`, t('In 4 hours')],
-        [tomorrow, t('Tomorrow at {time}', { time })],
-        ...(monday > tomorrow ? [[monday, t('Monday at {time}', { time })]] : []),
+        ...presets(now),
         ['', t('Custom time')],
     ];
     /** @param {any} event */
@@ -63,7 +72,7 @@ export function timeField(label, now, current = 0, more = []) {
                 disabled
                 max="9999-12-31T23:59"
                 min=${inputValue(now)}
-                value=${inputValue(current > now ? current : tomorrow)}
+                value=${inputValue(current > now ? current : morningAfter(now, 1))}
             />
         </label>`;
 }

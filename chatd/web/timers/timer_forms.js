@@ -4,16 +4,20 @@ import { html, nothing } from 'lit-html';
 
 import { bytesOf, cleanText, isVisible, linkTo, randomId } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
-import { toast } from '../ui/dialogs.js';
+import { attempt, toast } from '../ui/dialogs.js';
 import { form, hint, labeled } from '../ui/forms.js';
+import { showDialog } from '../ui/kit.js';
+import { showMenu } from '../ui/menu.js';
 import { untilTime } from '../ui/time.js';
 import { chatLabel } from '../users/chat_label.js';
-import { chosenTime, timeField } from './time_field.js';
+import { chosenTime, presets, timeField } from './time_field.js';
+import { REMINDER_BOT } from './timers.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { App } from '../app/app.js' */
 /** @import { Dialog } from '../ui/kit.js' */
-/** @typedef {{id: string, at: number, text?: string, c?: string, th?: number, b?: any, error?: string}} Timer */
+/** @import { Timer } from './timers.js' */
+/** @typedef {{s: number, ts: number, b: {text: string}}} Due - a message from the reminder bot */
 
 const BODY_BYTES_MAX = 16384; // The server's limit.
 const NOTE_LETTERS_MAX = 1000;
@@ -36,12 +40,12 @@ export async function request(client, op, fields) {
     }
 }
 
-/** @param {Client} client @param {Dialog} dialog @param {number} at */
+/** @param {Client} client @param {Dialog | null} dialog @param {number} at */
 function confirm(client, dialog, at) {
-    dialog.close();
+    dialog?.close();
     if (at === 0) return;
     const time = untilTime(at, client.now());
-    toast(t('Scheduled for {time}. You can change it under Saved.', { time }));
+    toast(t('Scheduled for {time}. You can change it under Later.', { time }));
 }
 
 /** Others choose the chat's name, so it is code, which has no markup. @param {Client} client @param {string} [c] */
@@ -59,7 +63,7 @@ function defaultNote(client, c) {
 export function reminderForm(client, dialog, { about, timer }) {
     const { id = randomId(8), text: old = '' } = timer ?? {};
     const link = about
-        ? `[${t('View the message')}](${linkTo(location.href, { th: 0, ...about })})`
+        ? `[${about.s ? t('View the message') : t('Open the chat')}](${linkTo(location.href, { th: 0, ...about })})`
         : (LINK_LINE.exec(old)?.[0].trim() ?? '');
     const input = html`<input
         name="note"
@@ -89,14 +93,65 @@ export function reminderForm(client, dialog, { about, timer }) {
     });
 }
 
+/** Deletes a reminder that is due. @param {Client} client @param {Due} reminder */
+export async function complete(client, { s }) {
+    const fields = { c: client.direct(REMINDER_BOT), key: randomId(8), k: 'del', re: s };
+    await client.session.request('send', fields).catch((/** @type {any} */ refusal) => {
+        if (refusal.t !== 'GONE') throw refusal; // Another device has deleted it.
+    });
+}
+
+/**
+ * Offers times at which a reminder comes back.
+ * @param {Client} client @param {Due} reminder @param {any} event
+ */
+export function snoozeMenu(client, reminder, event) {
+    /** The new timer comes first, so that a failure cannot lose the reminder. @param {Record<string, string>} when @param {Dialog | null} dialog */
+    const snooze = async (when, dialog) => {
+        const at = chosenTime(when, client.now());
+        const id = `snooze-${reminder.s}-${reminder.ts}`; // A retry changes the same timer.
+        await request(client, 'timer.remind', { id, at, text: reminder.b.text });
+        await complete(client, reminder);
+        confirm(client, dialog, at);
+    };
+    const custom = () =>
+        showDialog(t('Snooze'), (dialog) =>
+            form(timeField(t('When'), client.now()), t('Snooze'), (when) => snooze(when, dialog)),
+        )
+            .element.querySelector('select')
+            ?.focus();
+    showMenu(t('Snooze'), event, [
+        ...presets(client.now()).map(([when, label]) => ({
+            label,
+            act: () => attempt(snooze({ when: String(when) }, null)),
+        })),
+        { label: t('Custom time'), act: custom },
+    ]);
+}
+
 /** Schedules the text in the composer. @param {import('../composer/composer.js').Composer} composer @param {Dialog} dialog */
 export function scheduleForm(composer, dialog) {
     const { app, one, th, text } = composer;
     const { client } = app;
     const encrypted = t(
-        'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them. Set a reminder instead.',
+        'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.',
     );
-    if (composer.encrypted) return hint(encrypted);
+    if (composer.encrypted) {
+        const remind = () => {
+            dialog.close();
+            const about = { c: one.c, s: 0, th };
+            const { element } = showDialog(t('New reminder'), (next) =>
+                reminderForm(client, next, { about }),
+            );
+            element.querySelector('select')?.focus();
+        };
+        return html`${hint(encrypted)}
+            <div class="buttons">
+                <button type="button" class="primary" @click=${remind}>
+                    ${t('Remind me instead')}
+                </button>
+            </div>`;
+    }
     if (one.phase === 'absent' || composer.confidential)
         return hint(t('Send a first message in this chat before you schedule one.'));
     if (composer.tray.files.length > 0 || composer.tray.reading > 0)

@@ -1,4 +1,4 @@
-/* tests/web/activity/activity.test.mjs -- the Activity and Saved pages, and the settings for keywords
+/* tests/web/activity/activity.test.mjs -- the Activity page, saved messages, and the settings for keywords
  * and read receipts, in a browser. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -106,7 +106,8 @@ test('a mention that is marked as unread has its badges again, until the channel
 });
 
 test('Saved follows other devices, and a deleted message can be removed from it', async () => {
-    await openPage('Saved');
+    await openPage('Later');
+    await page.getByRole('button', { name: 'Saved', exact: true }).press('Enter');
     await page.getByText('No saved messages').waitFor();
     const [gone, kept] = [await say('alice', 'The old plan'), await say('alice', 'The new plan')];
     await ask('bob', 'saved.set', { c, s: gone.s, saved: true });

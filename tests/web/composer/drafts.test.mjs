@@ -119,7 +119,7 @@ test('text, a file, a quote, a reply and an edit survive switching, reloading an
     await box().fill('no typo');
     await choose(message('the question'), 'Reply in thread');
     await box('.replies').fill('half a reply');
-    await page.getByRole('link', { name: 'Drafts' }).press('Enter');
+    await page.getByRole('link', { name: 'Later' }).press('Enter');
     await page.reload();
     await page.locator('.dot.online').waitFor();
     await page.locator('.entry', { hasText: /see attached\s*report.txt/ }).waitFor();
@@ -156,11 +156,16 @@ test('text, a file, a quote, a reply and an edit survive switching, reloading an
     await change(c, 'del', question.s);
     await card(UNAVAILABLE).waitFor();
 
-    await page.getByRole('link', { name: 'Drafts' }).press('Enter');
+    await setOffline(true);
+    await page.getByRole('link', { name: 'Later' }).press('Enter');
     await row(c).getByTitle('Draft').waitFor();
+    await page.locator('.entry', { hasText: /Reply in #Budget.*half a reply/s }).waitFor();
+    await page.getByText('Only your drafts are up to date').waitFor();
+    await press(page.locator('.page'), 'Drafts');
     await press(page.locator('.page'), 'Delete');
     await press(page.getByRole('dialog'), 'Delete');
     await page.getByText('No drafts').waitFor();
+    await setOffline(false);
 });
 
 test('waiting messages are edited and canceled, also if one is sent during its edit', async () => {
@@ -242,7 +247,7 @@ test('struck words, code and emoji look the same in quotes, pins, search, lists 
     await ann.ask('send', { c, key: 'pin', k: 'pin', re: s, b: { on: true } });
     await isFormatted('.pin-bar');
     await ann.ask('saved.set', { c, s, saved: true });
-    await page.getByRole('link', { name: 'Saved' }).press('Enter');
+    await page.getByRole('link', { name: 'Later' }).press('Enter');
     await isFormatted('.page .entries');
     // The server's excerpt begins after the opening tildes.
     await expect(async () => (await ann.ask('find', { q: 'staging' })).hits.length, 1);

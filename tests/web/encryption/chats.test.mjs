@@ -448,7 +448,11 @@ test('a new group is encrypted, and hides what it cannot do', async () => {
     await draft.fill(MARKER);
     await press(alice, 'Schedule for later');
     await scene(alice, 'no-scheduling', 'cannot be scheduled');
-    await press(dialog(alice), 'Close');
+    await press(dialog(alice), 'Remind me instead');
+    await press(dialog(alice), 'Save');
+    await shows(alice, 'Scheduled for');
+    const [{ text: reminder }] = (await post('alice', 'timers', {})).timers;
+    assert.ok(reminder.includes(`#chat=${group}`), reminder);
     await draft.fill('');
 
     await press(alice, 'Members');
@@ -772,8 +776,8 @@ test('on a locked device, a chat keeps its badge after it was opened', async () 
     await badge(page).waitFor();
     await openChat(page, c);
     await shows(page, 'Unlock encrypted chats to read these messages');
-    await page.getByRole('link', { name: 'Saved' }).click();
-    await page.getByRole('heading', { name: 'Saved', exact: true }).waitFor();
+    await page.getByRole('link', { name: 'Later' }).click();
+    await page.getByRole('heading', { name: 'Later', exact: true }).waitFor();
     assert.equal(await badge(page).count(), 1);
     await page.context().close();
     assert.equal(await badge(bob).count(), 1);

@@ -380,7 +380,20 @@ export const SCENES = [
     { name: 'chat-pins', alike: true, go: inChat('harbour', ofChat('Pinned messages')) },
     { name: 'threads', alike: true, go: onPage('Threads', '.message-entry') },
     { name: 'activity', go: onPage('Activity', '.message-entry') },
-    { name: 'saved', alike: true, go: onPage('Saved', '.message-entry') },
+    {
+        name: 'later',
+        go: inChat('ben', async (page, stage) => {
+            await messageBox(page).fill('About the ~~Monday~~ **Tuesday** ferry');
+            if (page.viewportSize().width < PHONE_PX) await page.goBack();
+            const me = stage.pages.cluster.user(stage.me);
+            const at = Date.UTC(2090, 0, 2, 9);
+            await me.ask('timer.remind', { id: 'due', at: 0, text: 'Renew the mooring permit' });
+            await me.ask('timer.remind', { id: 'next', at, text: 'Order new charts' });
+            await openPage(page, 'Later');
+            await page.getByRole('button', { name: 'Snooze' }).waitFor();
+            await page.getByRole('button', { name: 'Remove from saved' }).first().waitFor();
+        }),
+    },
     { name: 'main-menu', alike: true, go: (page) => page.locator('button.org').click() },
     {
         name: 'new-section',

@@ -31,9 +31,9 @@ async function openChat(id, text) {
     await has(page, text);
 }
 
-async function openScheduled() {
-    await page.getByRole('link', { name: 'Saved' }).press('Enter');
-    await press('Scheduled');
+async function openLater() {
+    await page.getByRole('link', { name: 'Later' }).press('Enter');
+    await page.getByRole('heading', { name: 'Later' }).waitFor();
 }
 
 before(async () => {
@@ -63,7 +63,7 @@ test('a reminder arrives unread, leads to its message, and can be deleted', asyn
     await submit('Save');
     const [{ id, at }] = await timers();
     assert.equal(at, Date.UTC(2090, 0, 2, 0, 30));
-    await openScheduled();
+    await openLater();
     await entry('Ask around').getByText('Who has the keys?').waitFor();
     await check('reminder-row');
     await bob.ask('timer.set', { id, at: 0 });
@@ -100,6 +100,58 @@ test('a reminder without a note names its chat, and the bot cannot be called', a
     await openChat(c, 'Who has the keys?');
 });
 
+test('a due reminder stays in Later until it is done or snoozed, by keyboard', async () => {
+    const focused = (text) => entry(text).locator('.entry:focus').waitFor();
+    const keys = async (...names) => {
+        for (const name of names) await page.keyboard.press(name);
+    };
+    await openLater();
+    await entry('Reminder: #launch').getByText('Who has the keys?').waitFor();
+    await bob.ask('timer.remind', { id: 'plants', at: 0, text: 'Water the plants' });
+    await entry('Water the plants').getByText('Due').waitFor();
+    const badge = page.locator('.chat', { hasText: 'Reminders' }).locator('.badge');
+    await badge.waitFor();
+    await check('due');
+    await entry('Water the plants').locator('.entry').focus();
+    await keys('Tab', 'Enter');
+    await entry('Water the plants').getByRole('button', { name: 'Undo' }).waitFor();
+    await badge.waitFor({ state: 'detached' });
+    await keys('Enter');
+    await entry('Water the plants').getByText('Due').waitFor();
+
+    await entry('Water the plants').locator('.entry').focus();
+    await keys('ArrowDown');
+    await focused('Reminder: #launch');
+    await keys('Tab', 'Tab', 'Enter');
+    await page.getByRole('menuitem', { name: 'In 1 hour' }).press('Enter');
+    await entry('Reminder: #launch').getByText('Due').waitFor({ state: 'detached' });
+    await page.locator('.page .entry:focus').waitFor();
+    const [{ id, at, text }] = await timers();
+    assert.ok(Math.abs(at - Date.now() - 3600000) < 600000);
+    assert.match(text, /#launch`\n\[View the message\]/);
+    await bob.ask('timer.cancel', { id });
+
+    await page.reload();
+    await entry('Water the plants').getByText('Due').waitFor();
+    assert.equal(await entry('').count(), 1);
+    await openChat('d/bob/bot:reminders', 'Water the plants');
+    await press('Snooze');
+    await page.getByRole('menuitem', { name: 'Custom time' }).waitFor();
+    await keys('Escape');
+    await press('Done');
+    await openLater();
+    await page.getByText('Nothing for later').waitFor();
+});
+
+test('the addresses of Saved, Drafts and Scheduled lead to Later', async () => {
+    for (const name of ['Saved', 'Drafts', 'Scheduled']) {
+        await page.evaluate((hash) => (location.hash = hash), `page=${name.toLowerCase()}`);
+        await page.getByRole('button', { name, pressed: true }).waitFor();
+        await page.locator('[href="#page=later"][aria-current=page]').waitFor();
+    }
+    await openChat(c, 'Who has the keys?');
+});
+
 test('a scheduled message that fails is reported, edited and sent', async () => {
     const area = messageBox(page);
     await page.getByTitle('2 members').waitFor(); // Only members can be mentioned.
@@ -109,6 +161,11 @@ test('a scheduled message that fails is reported, edited and sent', async () => 
     await check('schedule');
     await submit('Schedule');
     assert.equal(await area.inputValue(), '');
+    const note = page.getByRole('button', { name: 'Next scheduled message' });
+    await note.waitFor();
+    await page.reload();
+    await note.waitFor();
+    await check('scheduled-note');
 
     await alice.ask('chat.archive', { c });
     await bob.ask('timer.set', { id: (await timers()).find(({ b }) => b).id, at: 0 });
@@ -149,7 +206,7 @@ test('a status, Do Not Disturb and a reminder are listed and canceled', async ()
     await dialog().getByLabel('Status').fill('At lunch');
     await dialog().getByLabel('Clear after').selectOption('In 4 hours');
     await submit('Save');
-    await openScheduled();
+    await openLater();
     await entry('At lunch').waitFor();
     await press('Notifications');
     await page.getByRole('menuitem', { name: '8 hours' }).press('Enter');
@@ -163,7 +220,7 @@ test('a status, Do Not Disturb and a reminder are listed and canceled', async ()
     for (const text of ['At lunch', 'Buy tea', 'Do not disturb']) {
         await press('Delete', entry(text));
         await entry(text).waitFor({ state: 'detached' });
-        await page.locator('h1:focus').waitFor();
+        await page.locator('.page .entry:focus').waitFor();
     }
     const { status, dnd } = await bob.ask('me.get');
     assert.deepEqual([status, dnd, await timers()], [undefined, undefined, []]);

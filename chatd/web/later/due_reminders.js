@@ -1,0 +1,133 @@
+/* due_reminders.js -- the reminders that have arrived and are not done: the reminder bot's messages
+ * that the user has not deleted. */
+
+import { html } from 'lit-html';
+
+import { randomId } from '../../js/base/ids.js';
+import { t } from '../i18n/i18n.js';
+import { complete, request, snoozeMenu } from '../timers/timer_forms.js';
+import { REMINDER_BOT } from '../timers/timers.js';
+import { attempt } from '../ui/dialogs.js';
+import { glyph } from '../ui/kit.js';
+import { Pager } from '../ui/pager.js';
+import { listTime } from '../ui/time.js';
+import { laterRow } from './later_row.js';
+import { reminderParts } from './timer_rows.js';
+
+/** @import { Due } from '../timers/timer_forms.js' */
+
+const OLDEST = 'oldest reminder'; // [epoch, seq]: all reminders before it are done, and need not be read again.
+const PAGE = 500;
+
+export class DueReminders {
+    /** @type {Map<number, Due>} They keep their rows until the page is closed, so that Done can be undone. */
+    done = new Map();
+    /** @type {Set<number>} Those with a request in progress. */
+    locked = new Set();
+    /** @type {number | undefined} The last event of the bot's chat when the list was requested. */
+    head;
+
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
+        this.app = app;
+        this.c = app.client.direct(REMINDER_BOT);
+        /** @type {Pager<Due>} */
+        this.pager = new Pager(
+            () => this.load(),
+            () => app.schedule(),
+        );
+    }
+
+    async load() {
+        const { session, store, epoch } = this.app.client;
+        const [storedEpoch, oldest] = store.get(OLDEST, []);
+        /** @type {Due[]} */
+        const items = [];
+        let from = storedEpoch === epoch ? oldest : undefined;
+        for (let more = this.head !== undefined; more;) {
+            const page = await session.request('hist', {
+                c: this.c,
+                from: from ?? 1,
+                limit: PAGE,
+                fold: true,
+            });
+            items.push(
+                ...page.ev.filter(
+                    (/** @type {any} */ { u, x, b }) => u === REMINDER_BOT && !x && b?.text,
+                ),
+            );
+            ({ more, next: from } = page);
+        }
+        store.set(OLDEST, [epoch, items[0]?.s ?? from ?? 1]);
+        return { items };
+    }
+
+    /** The latest first. */
+    rows() {
+        const head = this.app.client.inbox.rows.get(this.c)?.head;
+        if (head !== this.head && this.app.client.session.online) {
+            this.head = head;
+            this.pager.reload();
+        }
+        const open = this.pager.items.filter(({ s }) => !this.done.has(s));
+        return [...open, ...this.done.values()]
+            .sort((a, b) => b.s - a.s)
+            .map((reminder) => this.row(reminder));
+    }
+
+    /** Marks a reminder as done, or brings it back as a new one. @param {Due} reminder */
+    async toggle(reminder) {
+        const { client } = this.app;
+        const { s, b } = reminder;
+        if (this.locked.has(s)) return;
+        const undoes = this.done.has(s);
+        this.locked.add(s);
+        this.done.set(s, reminder); // A reload must not take the row away meanwhile.
+        try {
+            if (undoes)
+                await request(client, 'timer.remind', { id: randomId(8), at: 0, text: b.text });
+            else await complete(client, reminder);
+            if (undoes) this.done.delete(s);
+        } catch (refusal) {
+            if (!undoes) this.done.delete(s);
+            throw refusal;
+        } finally {
+            this.locked.delete(s);
+            this.app.schedule();
+        }
+    }
+
+    /** @param {Due} reminder @returns {import('./later_view.js').Keyed} */
+    row(reminder) {
+        const { app, c } = this;
+        const { s, ts, b } = reminder;
+        const isDone = this.done.has(s);
+        const { place = { c, s }, text, note } = reminderParts(app, b.text);
+        const snooze = (/** @type {Event} */ event) => snoozeMenu(app.client, reminder, event);
+        const row = laterRow({
+            icon: isDone ? 'one' : 'bell',
+            title: isDone ? t('Done') : t('Due'),
+            time: listTime(ts, app.client.now()),
+            text: isDone ? html`<s>${text}</s>` : text,
+            note,
+            open: () => app.goTo(place),
+            actions: html`<button
+                    type="button"
+                    class="secondary"
+                    @click=${() => attempt(this.toggle(reminder))}
+                >
+                    ${isDone ? t('Undo') : [glyph('one'), t('Done')]}
+                </button>
+                <button
+                    type="button"
+                    class="secondary"
+                    aria-haspopup="menu"
+                    ?hidden=${isDone}
+                    @click=${snooze}
+                >
+                    ${glyph('clock')}${t('Snooze')}
+                </button>`,
+        });
+        return [`due ${s}`, row];
+    }
+}
