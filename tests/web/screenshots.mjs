@@ -1,5 +1,5 @@
 /* tests/web/screenshots.mjs FOLDER [PATTERN] -- a picture of every scene whose name matches, on a
- * computer and on a phone, light and dark: look at them after each change of what people see.
+ * computer, a tablet and a phone, light and dark: look at them after each change of what people see.
  *
  * A scene that fails does not end the others. */
 import { mkdir } from 'node:fs/promises';
@@ -8,7 +8,7 @@ import path from 'node:path';
 import { SCENES, Stage } from './lib/scenes.mjs';
 
 const [folder = '/tmp/parley-screenshots', pattern = ''] = process.argv.slice(2);
-const WIDTHS = [1440, 390];
+const WIDTHS = [1440, 820, 390];
 const SCHEMES = /** @type {const} */ (['light', 'dark']);
 
 async function shoot(stage, scene, width) {

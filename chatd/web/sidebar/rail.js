@@ -67,6 +67,8 @@ export function rail(app) {
         act() {
             list.directOnly = directOnly;
             if (page) app.close();
+            else if (app.hasPanel)
+                app.openPanel(null); // On a tablet, it hides the chat list.
             else list.draw();
         },
     });

@@ -91,6 +91,17 @@ test('on a phone the chosen message stands above its tools, and its text can be 
     await tools.waitFor({ state: 'hidden' });
 });
 
+test('on a tablet a thread is beside its channel, and the chat list returns when it closes', async () => {
+    const page = await stage.play(820, sceneOf('thread'));
+    const boxOf = (selector) => page.locator(selector).boundingBox();
+    const [chat, thread] = [await boxOf('main.thread'), await boxOf('.replies')];
+    assert.ok(chat.width > 360 && chat.x + chat.width <= thread.x, JSON.stringify([chat, thread]));
+    assert.deepEqual(await faults(page, RULES), []);
+    await page.locator('.replies').getByRole('button', { name: 'Close' }).click();
+    await page.locator('.chat[aria-current=true]').waitFor();
+    await page.context().close();
+});
+
 test('a double click on Mute asks for how long, and chooses nothing', async () => {
     const page = await show(COMPUTER_PX, sceneOf('chat-menu'));
     await page.getByRole('menuitem', { name: 'Mute' }).dblclick();
