@@ -147,6 +147,7 @@ export default {
     'Nothing is scheduled': 'لا يوجد شيء مجدول',
     'Open the chat': 'فتح المحادثة',
     'Placed a legal hold on {on}': 'فرض حجزًا قانونيًا على {on}',
+    'Preview': 'معاينة',
     'Recorded which clusters this one replaces': 'سجّل العناقيد التي يحل هذا العنقود محلها',
     'Remind me instead': 'تذكيري بدلًا من ذلك',
     'Remind me…': 'تذكيري…',

@@ -152,6 +152,7 @@ export default {
     'Nothing is scheduled': 'Nichts geplant',
     'Open the chat': 'Chat öffnen',
     'Placed a legal hold on {on}': 'Hat {on} unter Legal Hold gestellt',
+    'Preview': 'Vorschau',
     'Recorded which clusters this one replaces': 'Hat festgehalten, welche Cluster dieser ersetzt',
     'Remind me instead': 'Stattdessen erinnern',
     'Remind me…': 'Erinnern…',

@@ -149,6 +149,7 @@ export default {
     'Nothing is scheduled': 'No hay nada programado',
     'Open the chat': 'Abrir el chat',
     'Placed a legal hold on {on}': 'Aplicó una retención legal a {on}',
+    'Preview': 'Vista previa',
     'Recorded which clusters this one replaces': 'Registró a qué clústeres reemplaza este',
     'Remind me instead': 'Crear un recordatorio',
     'Remind me…': 'Recordármelo…',

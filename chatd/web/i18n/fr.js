@@ -153,6 +153,7 @@ export default {
     'Nothing is scheduled': 'Rien n’est programmé',
     'Open the chat': 'Ouvrir la conversation',
     'Placed a legal hold on {on}': 'A placé {on} sous conservation légale',
+    'Preview': 'Aperçu',
     'Recorded which clusters this one replaces': 'A enregistré les clusters que celui-ci remplace',
     'Remind me instead': 'Créer plutôt un rappel',
     'Remind me…': 'Me le rappeler…',

@@ -148,6 +148,7 @@ export default {
     'Nothing is scheduled': '予約はありません',
     'Open the chat': 'チャットを開く',
     'Placed a legal hold on {on}': '{on}にリーガルホールドを設定しました',
+    'Preview': 'プレビュー',
     'Recorded which clusters this one replaces':
         'このクラスターが置き換えるクラスターを記録しました',
     'Remind me instead': '代わりにリマインド',

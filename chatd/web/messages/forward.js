@@ -1,20 +1,24 @@
-/* forward.js -- sending a message on to another chat: a dialog that asks which.
+/* forward.js -- sending a message on to another chat: a dialog with a preview, the chats and Send.
  *
  * A comment follows as a message of its own, so nobody can take it for the first author's words. */
 
 import { html, nothing } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
 
 import { cleanText, isDirect, isVisible, peerOf, randomId } from '../../js/base/ids.js';
 import { namedLike, plain } from '../../js/base/words.js';
 import { notTaken } from '../composer/composer.js';
 import { lockMark } from '../encryption/lock_mark.js';
+import { mediaText } from '../files/media.js';
 import { t } from '../i18n/i18n.js';
 import { chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { labeled } from '../ui/forms.js';
-import { searchBox, showDialog } from '../ui/kit.js';
+import { glyph, searchBox, showDialog } from '../ui/kit.js';
 import { chatIcon, chatLabel } from '../users/chat_label.js';
+import { labeledName } from '../users/names.js';
 import { peerTag } from '../users/user_tag.js';
+import { contentOf, excerpt } from './excerpt.js';
 
 /** @import { InboxRow } from '../../js/base/types.js' */
 
@@ -38,14 +42,16 @@ async function commentFor({ client, thread: { composer } }, c, text) {
 /**
  * @param {import('../app/app.js').App} app
  * @param {string} c
- * @param {number} s - the message
+ * @param {any} row - the message, as rows.js makes it
  */
-export function forwardDialog(app, c, s) {
+export function forwardDialog(app, c, row) {
     const { client } = app;
+    const { s } = row;
     const key = randomId(); // Trying again sends it once.
     const inThread = app.replies.replies?.events.get(s);
     let why = '';
     let query = '';
+    let chosen = '';
     let busy = false;
     /** @type {string[]} Direct chats with the people who match the query. They may not exist yet. */
     let people = [];
@@ -90,12 +96,24 @@ export function forwardDialog(app, c, s) {
         }
     };
     /** @param {string} to */
+    const choose = (to) => {
+        [chosen, why] = [to, ''];
+        dialog.draw();
+        if (matchMedia('(hover: hover)').matches) dialog.element.querySelector('textarea')?.focus();
+    };
+    /** @param {string} to */
     const line = (to) =>
         html`<li>
-            <button type="button" class="chat" @click=${() => send(to)}>
+            <button
+                type="button"
+                class="chat"
+                aria-pressed=${to === chosen}
+                @click=${() => choose(to)}
+            >
                 <span class="face">${chatIcon(client, to)}</span>
                 <span class="chat-title" dir="auto">${client.title(to) ?? '\u2026'}</span>
                 ${peerTag(client, to)} ${client.encryption.isEncrypted(to) ? lockMark() : nothing}
+                ${to === chosen ? glyph('one') : nothing}
             </button>
         </li>`;
     /** @param {string} to */
@@ -123,17 +141,38 @@ export function forwardDialog(app, c, s) {
         const wanted = plain(query.trim());
         const found = client.inbox
             .list(wanted !== '')
-            .map((/** @type {InboxRow} */ row) => row.c)
+            .map((/** @type {InboxRow} */ one) => one.c)
             .filter(
                 (/** @type {string} */ to) =>
                     words(to).includes(wanted) || namedLike(words(to), wanted),
             );
+        const listed = new Set([...found.slice(0, SHOWN_MAX), ...people]);
+        // The destination stays visible while the user searches for another.
+        const chats = chosen && !listed.has(chosen) ? [chosen, ...listed] : [...listed];
         const comment = html`<textarea rows="2" dir="auto" maxlength=${COMMENT_MAX}></textarea>`;
-        return html`${labeled(t('Comment (optional)'), comment)}${searchBox(t('Search chats'), query, search)}
+        return html`${searchBox(t('Search chats'), query, search)}
+            <ul class="chats scroll forward-to" aria-label=${t('Chats')}>
+                ${repeat(chats, (to) => to, line)}
+            </ul>
+            ${labeled(t('Comment (optional)'), comment)}
+            <div class="quote-card" role="group" aria-label=${t('Preview')}>
+                <span class="quote-head"
+                    ><bdi>${row.from ?? labeledName(client, row.user)}</bdi></span
+                >
+                <span class="quote-text" dir="auto">${excerpt(contentOf(client, c, row))}</span>
+                ${row.written && row.media?.length ? html`<span>${mediaText(row.media)}</span>` : nothing}
+            </div>
             <p class="why" role="alert">${why || nothing}</p>
-            <ul class="chats scroll" aria-label=${t('Chats')}>
-                ${[...new Set([...found.slice(0, SHOWN_MAX), ...people])].map(line)}
-            </ul>`;
+            <div class="buttons">
+                <button
+                    type="button"
+                    class="primary"
+                    ?disabled=${!chosen}
+                    @click=${() => send(chosen)}
+                >
+                    ${t('Send')}
+                </button>
+            </div>`;
     });
     dialog.element.querySelector('input')?.focus();
 }

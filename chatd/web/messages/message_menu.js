@@ -63,8 +63,7 @@ export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remo
     if (client.feat.has('fwd') && !row.unreadable)
         items.push({
             label: t('Forward\u2026'),
-            act: async () =>
-                (await loaded(import('./forward.js')))?.forwardDialog(app, one.c, row.s),
+            act: async () => (await loaded(import('./forward.js')))?.forwardDialog(app, one.c, row),
         });
     if (!row.mine && client.feat.has('report'))
         items.push({ label: t('Report\u2026'), act: () => reportDialog(client, one.c, row) });

@@ -399,6 +399,7 @@ test('forwarding to a channel does not read a mention there', async () => {
     await page.locator('.thread .msg', { hasText: 'Overnight' }).click({ button: 'right' });
     await page.getByRole('menuitem', { name: 'Forward' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'target' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Send', exact: true }).click();
     await until('the copy is sent', async () => (await bob.ask('chat.get', { c })).read > s);
     assert.equal(await shown(c, s), false);
     assert.deepEqual(pages.complaints, []);

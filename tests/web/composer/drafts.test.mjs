@@ -263,10 +263,16 @@ test('a forward carries a comment, which can mention people', async () => {
     await row(c).click();
     await choose(message('the news'), 'Forward');
     await page.getByLabel('Comment').fill('@ben look');
+    const dialog = page.getByRole('dialog');
+    await dialog.getByRole('group', { name: 'Preview' }).getByText('the news').waitFor();
+    assert.ok(await dialog.getByRole('button', { name: 'Send' }).isDisabled());
+    for (const name of ['Source', 'Target'])
+        await dialog.getByRole('button', { name }).press('Enter');
     await check('forward');
-    await page.getByRole('dialog').getByRole('button', { name: 'Target' }).press('Enter');
+    await press(dialog, 'Send');
     await expect(() => storedTexts(to), ['the news', '@ben look']);
     assert.deepEqual((await stored(to))[1].b.mentions, ['ben']);
+    assert.deepEqual(await storedTexts(c), ['the news']);
 });
 
 test('a message is forwarded to a person with whom there is no chat yet', async () => {
@@ -275,6 +281,7 @@ test('a message is forwarded to a person with whom there is no chat yet', async 
     await choose(message('the news'), 'Forward');
     await page.getByRole('dialog').getByLabel('Search chats').fill('marsh');
     await page.getByRole('dialog').getByRole('button', { name: 'Cleo Marsh' }).press('Enter');
+    await press(page.getByRole('dialog'), 'Send');
     await page.locator('.toast', { hasText: 'Forwarded to Cleo Marsh' }).waitFor();
     const { ev } = await cluster.user('cleo').ask('hist', { c: 'd/ann/cleo' });
     assert.deepEqual(

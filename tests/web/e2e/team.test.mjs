@@ -438,6 +438,7 @@ test('a message is forwarded to another chat, with the name of its author', asyn
     const dialog = bob.getByRole('dialog', { name: 'Forward to' });
     await dialog.getByLabel('Search chats').fill('tÉa');
     await dialog.getByRole('button', { name: 'Tea' }).click();
+    await dialog.getByRole('button', { name: 'Send', exact: true }).click();
     await bob.locator('.toast', { hasText: 'Forwarded to Tea' }).waitFor();
     await chat(alice, 'Tea').click();
     const copy = alice.locator('.thread .msg.theirs', { hasText: 'the kettle is new' });

@@ -530,6 +530,7 @@ test('a message is forwarded with its photo, and out of encryption only after a 
     await openChat(alice, DIRECT);
     await useTool(alice, 'A photo of', 'More', 'Forward');
     await dialog(alice).getByRole('button', { name: 'Secret plans' }).click();
+    await press(dialog(alice), 'Send');
     await message(carol, 'A photo of').getByText('Forwarded').waitFor();
     const image = carol.locator('.media-cell img[src^="blob:"]');
     await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
@@ -543,6 +544,7 @@ test('a message is forwarded with its photo, and out of encryption only after a 
     await message(alice, 'nothing secret').locator('.tick:not(.sending)').waitFor();
     await useTool(alice, 'nothing secret', 'More', 'Forward');
     await dialog(alice).getByRole('button', { name: 'Public' }).click();
+    await press(dialog(alice), 'Send');
     await scene(alice, 'forward-warning', 'Public is not encrypted');
     await press(dialog(alice), 'Forward');
     await has(bob, 'nothing secret');
@@ -709,6 +711,7 @@ test('with the policy `default`, new chats are encrypted without being asked', a
     await useTool(carol, 'in the clear', 'More', 'Forward');
     await dialog(carol).getByLabel('Search chats').fill('erin');
     await dialog(carol).getByRole('button', { name: 'erin' }).click();
+    await press(dialog(carol), 'Send');
     const copy = await until('the copy is stored', () =>
         post('erin', 'hist', { c: 'd/carol/erin' }).then(
             ({ ev }) => ev.find(({ k }) => k === 'msg'),
