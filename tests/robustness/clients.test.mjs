@@ -108,7 +108,11 @@ async function expectPanel(item, { name }) {
 
 /* Opens what else shows the lane's events. */
 const LOOKS = {
-    files: (lane) => expectPanel('Photos and files', lane),
+    async files({ name }) {
+        await reader.click('.thread .bar-title');
+        await reader.click('.panel .command-row', 'Photos and files');
+        await reader.expectList(name, '.panel');
+    },
     pins: (lane) => expectPanel('Pinned messages', lane),
     details: () => reader.click('.thread .bar [aria-label="Members"]'),
     person: () => reader.click('.thread .bar [aria-label="User profile"]'),

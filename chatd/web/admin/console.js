@@ -12,9 +12,9 @@ import { loaded } from '../ui/dialogs.js';
 /** @param {Client} client */
 export const hasConsole = ({ rank, feat }) => rank === 'admin' && feat.has('admin.users');
 
-/** @param {Client} client @param {import('../ui/kit.js').Show} [show] @returns {Promise<unknown>} */
-export const organizationDialog = async (client, show) =>
-    (await loaded(import('./console_screens.js')))?.organizationDialog(client, show);
+/** @param {Client} client @returns {Promise<unknown>} */
+export const organizationDialog = async (client) =>
+    (await loaded(import('./console_screens.js')))?.organizationDialog(client);
 
 /** @param {App} app @param {Record<string, string>} params @returns {View} */
 export function consolePage(app, params) {

@@ -28,7 +28,7 @@ export function healthScreen(app) {
         return { items: health.conditions };
     });
     const render = () => [
-        list.render(t('Health'), row, emptyState('shield', t('No problems found.'))),
+        list.render(t('Health'), row, emptyState('one', t('No problems found.'))),
         backup > 0
             ? html`<p class="quiet-text">
                   ${t('Newest verified backup: {time}', { time: dateAndTime(backup) })}

@@ -11,15 +11,12 @@ const CHANNELS_MAX = 20; // The server's limit.
 const PAGE = 10;
 const SEARCH_DELAY_MS = 200;
 
-/**
- * @param {Client} client
- * @param {import('../ui/kit.js').Show} show
- */
-export async function organizationDialog(client, show = showDialog) {
+/** @param {Client} client */
+export async function organizationDialog(client) {
     await client.org.load(); // Another administrator may have changed it.
     const defaults = await Promise.all(client.org.channels.map((c) => describe(client, c)));
     const form = new OrganizationForm(client, defaults, () => dialog.close());
-    const dialog = show(t('Organization'), () => form.root);
+    const dialog = showDialog(t('Organization'), () => form.root);
 }
 
 /** @param {Client} client @param {string} c @returns {Promise<Channel>} */

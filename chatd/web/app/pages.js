@@ -54,7 +54,7 @@ export const PAGES = {
     channels: {
         create: (app, params) => new BrowseView(app, params),
         available: mayBrowse,
-        link: { icon: 'compass', label: () => t('Channels') },
+        link: { icon: 'compass', label: () => t('Browse') },
     },
     people: {
         create(app, { q = '' }) {
@@ -67,7 +67,7 @@ export const PAGES = {
     admin: {
         create: consolePage,
         available: hasConsole,
-        link: { icon: 'shield', label: () => t('Admin') },
+        link: { icon: 'sliders', label: () => t('Admin') },
     },
     search: {
         create: (app, params) =>

@@ -38,11 +38,7 @@ export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invit
  */
 
 /** @param {import('../../js/client.js').Client} client @param {string | null} c - a group that they enter */
-export async function inviteDialog(
-    client,
-    c = null,
-    show = /** @type {import('../ui/kit.js').Show} */ (showDialog),
-) {
+export async function inviteDialog(client, c = null) {
     /** @type {Invite[]} */
     let invites = [];
     let note = t('Loading\u2026');
@@ -81,7 +77,7 @@ export async function inviteDialog(
     const group = c === null ? null : client.title(c);
     const title = group === null ? t('Invite people') : t('Invite people to {group}', { group });
     const active = t('Active invitations');
-    const dialog = show(title, () => [
+    const dialog = showDialog(title, () => [
         localLinkWarning(),
         form(inviteFields(client), t('Create link'), create),
         link ? copyField(t('Link'), link) : nothing,

@@ -5,7 +5,7 @@ import { mayTurnOn } from '../encryption/chat_offer.js';
 import { t } from '../i18n/i18n.js';
 import { attempt, confirmDialog, loaded, textDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
-import { showMenu } from '../ui/menu.js';
+import { item, showMenu } from '../ui/menu.js';
 import { pauses } from '../ui/time.js';
 import { chatLabel, isChannel } from '../users/chat_label.js';
 import { PinsView } from './pins.js';
@@ -37,14 +37,9 @@ export function chatMenu(app, c, event) {
         client.readAll(c);
         client.threads.readAll(c).catch((/** @type {unknown} */ refusal) => toast(whyNot(refusal)));
     };
-    /** @param {typeof PinsView | typeof import('../files/files_view.js').FilesView} View */
-    const panel = (View) => () => {
+    const pins = () => {
         if (app.active?.c !== c) app.go(c);
-        app.openPanel(new View(app));
-    };
-    const files = async () => {
-        const screen = await loaded(import('../files/files_view.js'));
-        if (screen) panel(screen.FilesView)();
+        app.openPanel(new PinsView(app));
     };
     const save = async () =>
         (await loaded(import('../encryption/chat_export.js')))?.exportChat(app, c);
@@ -52,49 +47,41 @@ export function chatMenu(app, c, event) {
         if (app.active?.c !== c) app.go(c);
         app.showDetails();
     };
-    showMenu(client.title(c) ?? t('Chat'), event, [
-        { label: row.pin ? t('Unpin') : t('Pin to top'), act: set({ pin: !row.pin }) },
-        client.prefs.available && {
-            label: t('Move to section\u2026'),
-            act: (chosen) => moveMenu(client, row, chosen),
-        },
-        muted
-            ? { label: t('Unmute'), act: set({ mute: false }) }
-            : { label: t('Mute\u2026'), act: (chosen) => muteMenu(client, c, chosen) },
-        ...(client.feat.has('push')
-            ? [
-                  {
-                      label: t('Notify me about\u2026'),
-                      act: (/** @type {Event} */ chosen) => ruleMenu(client, row, chosen),
-                  },
-              ]
-            : []),
-        unread
-            ? { label: t('Mark as read'), act: readAll }
-            : { label: t('Mark as unread'), act: away({ unseen: true }) },
-        !isDirect(c) && { label: t('Members and settings'), act: details },
-        ...(client.feat.has('find') || encrypted
-            ? [{ label: t('Search in this chat'), act: () => app.openPage('search', { c }) }]
-            : []),
-        { label: t('Jump to date\u2026'), act: () => app.jumpToDate(c) },
-        ...(client.feat.has('pins') ? [{ label: t('Pinned messages'), act: panel(PinsView) }] : []),
-        ...(client.uploads.able ? [{ label: t('Photos and files'), act: files }] : []),
-        ...(encrypted ? [{ label: t('Export chat\u2026'), act: save }] : []),
-        ...(mayTurnOn(app, c)
-            ? [{ label: t('Turn on encryption\u2026'), act: () => app.turnOnEncryption() }]
-            : []),
-        { label: t('Hide until the next message'), act: away({ hide: true }) },
-        mayArchive(client, c) && {
-            label: t('Archive channel'),
-            act: () => attempt(archive(client, c)),
-            danger: true,
-        },
-        !isDirect(c) && {
-            label: leaveLabel(client, c),
-            act: () => attempt(leave(app, c)),
-            danger: true,
-        },
-    ]);
+    showMenu(
+        client.title(c) ?? t('Chat'),
+        event,
+        [
+            item(client.feat.has('find') || encrypted, 'search', t('Search in this chat'), () =>
+                app.openPage('search', { c }),
+            ),
+            item(true, 'calendar', t('Jump to date\u2026'), () => app.jumpToDate(c)),
+            item(client.feat.has('pins'), 'pin', t('Pinned messages'), pins),
+            item(!isDirect(c), 'people', t('Members and settings'), details),
+        ],
+        [
+            item(unread, 'one', t('Mark as read'), readAll),
+            item(!unread, 'unread', t('Mark as unread'), away({ unseen: true })),
+            item(muted, 'mute', t('Unmute'), set({ mute: false })),
+            item(!muted, 'mute', t('Mute\u2026'), (chosen) => muteMenu(client, c, chosen)),
+            item(client.feat.has('push'), 'bell', t('Notify me about\u2026'), (chosen) =>
+                ruleMenu(client, row, chosen),
+            ),
+        ],
+        [
+            item(true, 'top', row.pin ? t('Unpin') : t('Pin to top'), set({ pin: !row.pin })),
+            item(client.prefs.available, 'folder', t('Move to section\u2026'), (chosen) =>
+                moveMenu(client, row, chosen),
+            ),
+            item(true, 'hide', t('Hide until the next message'), away({ hide: true })),
+        ],
+        [
+            item(encrypted, 'save', t('Export chat\u2026'), save),
+            item(mayTurnOn(app, c), 'shield', t('Turn on encryption\u2026'), () =>
+                app.turnOnEncryption(),
+            ),
+            item(!isDirect(c), 'leave', leaveLabel(client, c), () => attempt(leave(app, c)), true),
+        ],
+    );
 }
 
 /** @param {Client} client @param {string} c */
@@ -116,23 +103,6 @@ export async function leave(app, c) {
     if (!(await confirmDialog(question, t('Leave')))) return;
     await client.groups.leave(c);
     if (app.active?.c === c) app.close();
-}
-
-/** The user's role in a channel is known only once it has been opened. @param {Client} client @param {string} c */
-export function mayArchive(client, c) {
-    const one = client.conversations.get(c);
-    const { archived } = one?.info ?? client.inbox.rows.get(c) ?? {};
-    if (archived || !client.feat.has('chat.archive') || !isChannel(client, c)) return false;
-    return client.rank === 'admin' || Boolean(one?.manages && one.phase !== 'gone');
-}
-
-/** Archives a channel after a confirmation. @param {Client} client @param {string} c */
-export async function archive(client, c) {
-    const question = t(
-        'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.',
-        { channel: chatLabel(client, c) },
-    );
-    if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
 }
 
 /** Asks for a name. Resolves to the new section's id, or to null. @param {Client} client */

@@ -24,10 +24,10 @@ export function formatBar(area) {
         ['bold', t('Bold'), () => mark(area, '**')],
         ['italic', t('Italic'), () => mark(area, '_')],
         ['strike', t('Strikethrough'), () => mark(area, '~~')],
-        ['link', t('Insert URL'), () => link(area)],
+        ['link', t('Add link'), () => link(area)],
         ['bullets', t('Bulleted list'), () => markLines(area, 'bullets')],
         ['numbers', t('Numbered list'), () => markLines(area, 'numbers')],
-        ['quote', t('Quote'), () => markLines(area, 'quote')],
+        ['quote', t('Blockquote'), () => markLines(area, 'quote')],
         ['code', t('Code'), () => mark(area, '`')],
         ['codeblock', t('Code block'), () => codeBlock(area)],
     ];

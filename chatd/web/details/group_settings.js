@@ -5,7 +5,6 @@ import { live } from 'lit-html/directives/live.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
 import { inviteDialog, mayInvite } from '../auth/invite.js';
-import { archive, mayArchive } from '../chat/chat_menu.js';
 import { t } from '../i18n/i18n.js';
 import { attempt, busy, confirmDialog, loaded } from '../ui/dialogs.js';
 import { hint, linkAction, memberRow } from '../ui/forms.js';
@@ -87,13 +86,18 @@ export function groupSettings(app, one) {
     return html`<section class="details-section">
             <h3>${t('Settings')}</h3>
             ${switchesOf(app, one).map(toggle)}
-            ${client.feat.has('settings.pace') ? paceSelect(settings, save) : nothing}
         </section>
         <div class="commands">
             ${command(mayInvite(client) && !encrypted, 'link', t('Invite with a link'), () => inviteDialog(client, c))}
             ${command(hooks, 'plus', t('Add a webhook'), async () => (await loaded(import('../admin/webhook.js')))?.hookDialog(client, c))}
-            ${command(client.feat.has('chat.bans'), 'ban', t('Banned users'), () => bansDialog(client, c))}
-        </div>`;
+        </div>
+        <details class="details-section moderation">
+            <summary>${t('Moderation')}</summary>
+            ${client.feat.has('settings.pace') ? paceSelect(settings, save) : nothing}
+            <div class="commands">
+                ${command(client.feat.has('chat.bans'), 'ban', t('Banned users'), () => bansDialog(client, c))}
+            </div>
+        </details>`;
 }
 
 /** Archive, unarchive and delete. @param {App} app @param {Conversation} one */
@@ -104,6 +108,13 @@ export function lifecycleCommands(app, one) {
     const admin = client.rank === 'admin';
     const manages = admin || (one.manages && one.phase !== 'gone');
     const channel = chatLabel(client, c);
+    const archive = async () => {
+        const question = t(
+            'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.',
+            { channel },
+        );
+        if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
+    };
     const remove = async () => {
         const question = t(
             'Delete {channel} and all its messages for everyone? This cannot be undone.',
@@ -115,10 +126,10 @@ export function lifecycleCommands(app, one) {
     };
     return [
         command(
-            mayArchive(client, c),
+            manages && !info.archived,
             'archive',
             t('Archive channel'),
-            () => attempt(archive(client, c)),
+            () => attempt(archive()),
             'bad',
         ),
         command(manages && info.archived, 'archive', t('Unarchive channel'), () =>

@@ -34,7 +34,7 @@ export class ChatNotice {
         const calm = notice.kind === 'locked' || notice.kind === 'progress';
         this.text = this.textOf(shown);
         return html`<div class="encryption-notice ${calm ? '' : 'warns'}">
-            ${glyph(calm ? 'lock' : 'warning')}
+            ${glyph(calm ? 'key' : 'warning')}
             <p dir="auto">${this.text}</p>
             <div class="buttons">${this.controls(shown)}</div>
         </div>`;

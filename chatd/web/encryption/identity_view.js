@@ -59,7 +59,7 @@ export class IdentityView {
         const verify = () => verifyUser(this.app, user);
         const state = changed
             ? html`<p class="identity-state bad">${glyph('warning')}${t('Identity changed')}</p>`
-            : html`<p class="identity-state">${glyph('lock')}${t('Not verified')}</p>`;
+            : html`<p class="identity-state">${glyph('info')}${t('Not verified')}</p>`;
         const text = changed
             ? t(
                   '{name} has reset their encryption, or someone else has taken over their account. Check with them outside Parley.',

@@ -4,14 +4,10 @@ import { linkTo } from '../../js/base/ids.js';
 import { copyText } from '../composer/text_editing.js';
 import { t } from '../i18n/i18n.js';
 import { timerDialog } from '../timers/open.js';
-import { loaded, toast } from '../ui/dialogs.js';
-import { whyNot } from '../ui/errors.js';
-import { showMenu } from '../ui/menu.js';
+import { attempt, loaded, toast } from '../ui/dialogs.js';
+import { item, showMenu } from '../ui/menu.js';
 import { mayModerate } from './moderate.js';
 import { reportDialog } from './report.js';
-
-/** @param {unknown} refusal */
-const refused = (refusal) => toast(whyNot(refusal));
 
 /** Copy a text, or show it where the browser does not let us. @param {string} text */
 export function copySaid(text) {
@@ -27,54 +23,57 @@ export function copySaid(text) {
  */
 export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remove }, event) {
     const { client } = app;
-    /** @type {import('../ui/menu.js').Item[]} */
-    const items = [];
-    if (reply) items.push({ label: t('Reply in thread'), act: reply });
-    if (quote) items.push({ label: t('Quote message'), act: quote });
-    if (edit) items.push({ label: t('Edit'), act: edit });
-    if (pin) items.push({ label: row.pinned ? t('Unpin') : t('Pin'), act: () => pin(!row.pinned) });
-    if (save) {
-        const saved = client.saved.has(one.c, row.s);
-        const label = saved ? t('Remove from saved') : t('Save for later');
-        items.push({ label, act: () => save(!saved) });
-    }
-    if (client.feat.has('timer.remind')) {
-        const about = { c: one.c, s: row.s, th: row.th };
-        const act = () =>
-            timerDialog(t('New reminder'), (screens, dialog) =>
-                screens.reminderForm(client, dialog, { about }),
-            );
-        items.push({ label: t('Remind me\u2026'), act });
-    }
-    if (row.th === undefined && client.feat.has('chat.mine') && client.inbox.rows.has(one.c)) {
-        const done = () => app.thread.showUnreadFrom(one, row.s);
-        const act = () => client.markUnread(one.c, row.s).then(done, refused);
-        items.push({ label: t('Mark unread'), act });
-    }
-    if (row.th && client.feat.has('mention.mark') && client.inbox.rows.has(one.c)) {
-        const act = () => app.replies.markUnread(one, row).catch(refused);
-        items.push({ label: t('Mark unread'), act });
-    }
-    if (row.written) items.push({ label: t('Copy text'), act: () => copySaid(row.text) });
-    const link = () => linkTo(location.href, { c: one.c, s: row.s, th: row.th });
-    items.push({ label: t('Copy link'), act: () => copySaid(link()) });
-    if (!one.direct && client.feat.has('seen'))
-        items.push({ label: t('Read receipts'), act: () => showReceipts(client, one.c, row) });
-    if (client.feat.has('fwd') && !row.unreadable)
-        items.push({
-            label: t('Forward\u2026'),
-            act: async () => (await loaded(import('./forward.js')))?.forwardDialog(app, one.c, row),
-        });
-    if (!row.mine && client.feat.has('report'))
-        items.push({ label: t('Report\u2026'), act: () => reportDialog(client, one.c, row) });
-    if (one.manages && mayModerate(one) && (row.pinned || row.reactions?.length > 0))
-        items.push({
-            label: t('Reactions and pins'),
-            act: async () =>
-                (await loaded(import('./reactions_dialog.js')))?.reactionsDialog(one, row.s),
-        });
-    if (remove) items.push({ label: t('Delete'), act: remove, danger: true });
-    showMenu(t('Message'), event, items);
+    const { feat } = client;
+    const place = { c: one.c, s: row.s, th: row.th };
+    const saved = client.saved.has(one.c, row.s);
+    const forward = async () =>
+        (await loaded(import('./forward.js')))?.forwardDialog(app, one.c, row);
+    const remind = () =>
+        timerDialog(t('New reminder'), (forms, dialog) =>
+            forms.reminderForm(client, dialog, { about: place }),
+        );
+    const marks = client.inbox.rows.has(one.c) && feat.has(row.th ? 'mention.mark' : 'chat.mine');
+    const markUnread = () =>
+        attempt(
+            row.th
+                ? app.replies.markUnread(one, row)
+                : client.markUnread(one.c, row.s).then(() => app.thread.showUnreadFrom(one, row.s)),
+        );
+    const moderates = one.manages && mayModerate(one) && (row.pinned || row.reactions?.length > 0);
+    const moderate = async () =>
+        (await loaded(import('./reactions_dialog.js')))?.reactionsDialog(one, row.s);
+    showMenu(
+        t('Message'),
+        event,
+        [
+            item(reply, 'thread', t('Reply in thread'), reply),
+            item(quote, 'quote', t('Quote message'), quote),
+            item(feat.has('fwd') && !row.unreadable, 'forward', t('Forward\u2026'), forward),
+        ],
+        [
+            item(save, 'bookmark', saved ? t('Remove from saved') : t('Save for later'), () =>
+                save?.(!saved),
+            ),
+            item(feat.has('timer.remind'), 'clock', t('Remind me\u2026'), remind),
+            item(marks, 'unread', t('Mark unread'), markUnread),
+        ],
+        [
+            item(row.written, 'copy', t('Copy text'), () => copySaid(row.text)),
+            item(true, 'link', t('Copy link'), () => copySaid(linkTo(location.href, place))),
+            item(pin, 'pin', row.pinned ? t('Unpin') : t('Pin'), () => pin?.(!row.pinned)),
+            item(!one.direct && feat.has('seen'), 'two', t('Read receipts'), () =>
+                showReceipts(client, one.c, row),
+            ),
+        ],
+        [
+            item(edit, 'pen', t('Edit'), edit),
+            item(moderates, 'smile', t('Reactions and pins'), moderate),
+            item(!row.mine && feat.has('report'), 'flag', t('Report\u2026'), () =>
+                reportDialog(client, one.c, row),
+            ),
+            item(remove, 'bin', t('Delete'), remove, true),
+        ],
+    );
 }
 
 /** @type {typeof import('./read_receipts.js').seenDialog} */

@@ -41,7 +41,7 @@ const KINDS = {
     ],
     encryption: ({ text, count }, { skipUnreadable }) => [
         'row system encryption-row',
-        html`${glyph('lock')}<span dir="auto">${text}</span>${
+        html`${glyph('shield')}<span dir="auto">${text}</span>${
                 count >= LONG_RANGE && skipUnreadable
                     ? link(t('Show older'), skipUnreadable)
                     : nothing

@@ -70,7 +70,7 @@ export function toolbar(actions, { active, saved }) {
     const tools = () => [
         react ? QUICK_REACTIONS.map(quickReaction) : nothing,
         tool('smile', t('React with another emoji'), reactOther, t('Emoji')),
-        tool('bubble', t('Reply in thread'), reply, t('Reply')),
+        tool('thread', t('Reply in thread'), reply, t('Reply')),
         tool('bookmark', saveLabel, save && (() => save(!saved)), saved ? t('Saved') : t('Save')),
         tool('copy', t('Copy text'), copy, t('Copy')),
         tool('pen', t('Edit'), edit),

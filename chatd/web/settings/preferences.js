@@ -5,9 +5,7 @@ import { html, nothing, render } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
-import { organizationDialog } from '../admin/console.js';
 import { mayUseSecondFactor, secondFactorSettings } from '../auth/factor_screens.js';
-import { inviteDialog, mayInvite } from '../auth/invite.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
 import { passwordDialog } from '../auth/password.js';
 import { companyDialog, mayLink } from '../auth/sso.js';
@@ -48,7 +46,7 @@ function partsOf(app) {
         part('shield', t('Encryption'), usesEncryption(client), (show) =>
             encryptionSettings(client, show),
         ),
-        part('lock', t('Login and password'), account.chooses, (show) =>
+        part('password', t('Login and password'), account.chooses, (show) =>
             passwordDialog(client, show),
         ),
         part(
@@ -60,15 +58,6 @@ function partsOf(app) {
         part('key', t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
         part('link', t('Single sign-on'), login !== null && mayLink(client), (show) =>
             companyDialog(client, show),
-        ),
-        part('home', t('Organization'), client.org.editable, (show) =>
-            organizationDialog(client, show),
-        ),
-        part('invite', t('Invite people'), mayInvite(client), (show) =>
-            inviteDialog(client, null, show),
-        ),
-        part('info', t('Help'), true, async (show) =>
-            (await loaded(import('./help.js')))?.help(show),
         ),
     ].filter(({ may }) => may);
 }

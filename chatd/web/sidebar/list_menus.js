@@ -7,14 +7,14 @@ import { t } from '../i18n/i18n.js';
 import { mayBrowse } from '../search/browse_view.js';
 import { preferencesDialog } from '../settings/preferences.js';
 import { attempt, textDialog } from '../ui/dialogs.js';
-import { showMenu } from '../ui/menu.js';
+import { item, showMenu } from '../ui/menu.js';
 
 /** @import { App } from '../app/app.js' */
 
 /** @param {App} app */
 const channelItems = (app) => [
-    !app.client.isGuest && { label: t('Create a channel'), act: () => app.newChat('channel') },
-    mayBrowse(app.client) && { label: t('Browse channels'), act: () => app.openPage('channels') },
+    item(!app.client.isGuest, 'plus', t('Create a channel'), () => app.newChat('channel')),
+    item(mayBrowse(app.client), 'compass', t('Browse channels'), () => app.openPage('channels')),
 ];
 
 /** @param {App} app @param {Event} event */
@@ -23,18 +23,28 @@ export const channelsMenu = (app, event) => showMenu(t('Channels'), event, chann
 /** @param {App} app @param {Event} event */
 export function mainMenu(app, event) {
     const { client } = app;
-    showMenu(t('Menu'), event, [
-        mayInvite(client) && { label: t('Invite people'), act: () => inviteDialog(client) },
-        client.org.editable && { label: t('Organization'), act: () => organizationDialog(client) },
-        ...channelItems(app),
-        client.prefs.available && {
-            label: t('Create a section\u2026'),
-            act: () => attempt(addSection(client)),
-        },
-        { label: t('Mark all as read'), act: () => app.list.markAllRead() },
-        { label: t('Settings'), act: () => preferencesDialog(app) },
-        app.signOut && { label: t('Log out'), act: () => app.signOut() },
-    ]);
+    showMenu(
+        t('Menu'),
+        event,
+        [
+            item(mayInvite(client), 'invite', t('Invite people'), () => inviteDialog(client)),
+            item(client.org.editable, 'sliders', t('Organization'), () =>
+                organizationDialog(client),
+            ),
+        ],
+        [
+            ...channelItems(app),
+            item(client.prefs.available, 'folder', t('Create a section\u2026'), () =>
+                attempt(addSection(client)),
+            ),
+            item(true, 'one', t('Mark all as read'), () => app.list.markAllRead()),
+        ],
+        [
+            item(true, 'settings', t('Settings'), () => preferencesDialog(app)),
+            item(true, 'info', t('Help'), () => window.open('/member-guide.html')), // build_guide.mjs writes it.
+            item(app.signOut, 'leave', t('Log out'), () => app.signOut()),
+        ],
+    );
 }
 
 /** The menu of one of the user's own sections. @param {App} app @param {number} id @param {Event} event */

@@ -13,19 +13,32 @@ const PRESS_MS = 500; // As long as phones take for it.
  * @property {string} label
  * @property {(event?: any) => void} act - its event opens a next menu under the chosen item, where a
  *     double click does not meet it
+ * @property {string} [icon] - give all items of a menu one, or none
  * @property {boolean} [danger]
  * @property {boolean} [checked] - set for the items of a choice
  */
+
+/** @typedef {Item | false | null | undefined} Entry - only the items are shown */
+
+/**
+ * An entry with an icon.
+ * @param {unknown} shown @param {string} icon @param {string} label @param {Item['act'] | null} act
+ * @returns {Entry}
+ */
+export const item = (shown, icon, label, act, danger = false) =>
+    shown && act ? { icon, label, act, danger } : null;
 
 /**
  * Shows items beside the button that was clicked, or at the pointer for a context menu.
  * @param {string} label
  * @param {Event} event
- * @param {(Item | false | null | undefined)[]} entries - only the items are shown
+ * @param {...Entry[]} groups - a line separates them
  */
-export function showMenu(label, event, entries) {
-    const items = /** @type {Item[]} */ (entries.filter(Boolean));
-    if (items.length === 0 || document.querySelector('dialog[open]')) return;
+export function showMenu(label, event, ...groups) {
+    const shown = groups
+        .map((group) => /** @type {Item[]} */ (group.filter(Boolean)))
+        .filter((group) => group.length > 0);
+    if (shown.length === 0 || document.querySelector('dialog[open]')) return;
     /** @param {Item['act']} act */
     const choose =
         (act) =>
@@ -35,7 +48,7 @@ export function showMenu(label, event, entries) {
             act({ under });
         };
     /** @param {Item} item */
-    const button = ({ label: text, act, danger, checked }) =>
+    const button = ({ label: text, icon, act, danger, checked }) =>
         html`<button
             type="button"
             class=${danger ? 'bad' : nothing}
@@ -43,7 +56,7 @@ export function showMenu(label, event, entries) {
             aria-checked=${checked ?? nothing}
             @click=${choose(act)}
         >
-            ${text}${checked ? glyph('one') : nothing}
+            ${icon ? glyph(icon) : nothing}${text}${checked ? glyph('one') : nothing}
         </button>`;
     /** @param {KeyboardEvent} key */
     const walk = (key) => {
@@ -59,7 +72,7 @@ export function showMenu(label, event, entries) {
     dialog.setAttribute('aria-label', label);
     render(
         html`<div class="menu-body" role="menu" aria-label=${label} @keydown=${walk}>
-            ${items.map(button)}
+            ${shown.map((group, at) => [at > 0 ? html`<hr />` : nothing, group.map(button)])}
         </div>`,
         dialog,
     );

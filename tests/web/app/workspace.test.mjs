@@ -224,7 +224,7 @@ test('a new channel is public: it is searched, previewed and joined, and its nam
     await has(ann, 'the radishes are up');
     await ann.getByText('You are previewing #garden.').waitFor();
     assert.deepEqual(await violationsIn(ann, RULES), []);
-    await ann.getByRole('link', { name: 'Channels' }).click();
+    await ann.getByRole('link', { name: 'Browse' }).click();
     await ann.locator('.channel-entry', { hasText: 'Seeds and weeds' }).waitFor();
     assert.deepEqual(await violationsIn(ann, RULES), []);
     await ann.getByText('Seeds and weeds').last().click();
@@ -239,8 +239,7 @@ test('a channel gets a topic, and is archived, unarchived and deleted', async ()
     await ben.getByRole('textbox', { name: 'Topic' }).fill('Harvest');
     await ben.keyboard.press('Enter');
     await ann.locator('.thread .bar-sub', { hasText: 'Harvest' }).waitFor();
-    await press(ben.locator('.thread .bar'), 'More');
-    await ben.getByRole('menuitem', { name: 'Archive channel' }).click();
+    await press(ben, 'Archive channel');
     await ben.getByRole('dialog', { name: 'not even webhooks' }).waitFor();
     await press(ben, 'Archive');
     await ann.getByText('#garden is archived').waitFor();
@@ -272,11 +271,10 @@ test('Settings gets all its sections even if it opens before the page has connec
     await context.close();
 });
 
-test('Settings links to the member guide, which the server has with its pictures', async () => {
+test('the main menu opens the member guide, which the server has with its pictures', async () => {
     const page = await pages.visit(1, 'cleo');
-    await press(page, 'Settings');
-    await press(page, 'Help');
-    const link = page.getByRole('link', { name: 'Open the member guide' });
+    await page.locator('button.org').click();
+    const link = page.getByRole('menuitem', { name: 'Help' });
     const [guide] = await Promise.all([page.context().waitForEvent('page'), link.click()]);
     await guide.getByRole('heading', { name: 'Member guide' }).waitFor();
     await guide.getByAltText('The sidebar').evaluate((image) => image.decode());

@@ -27,6 +27,11 @@ after(async () => {
     await mailbox?.close();
 });
 
+async function openInvitations(page) {
+    await page.locator('button.org').click();
+    await page.getByRole('menuitem', { name: 'Invite people' }).click();
+}
+
 /* A part of the settings. */
 async function ofProfile(page, name) {
     await page.getByRole('button', { name: 'Your profile' }).click();
@@ -126,12 +131,14 @@ test('an administrator makes a link that lets people in, until it is ended', asy
     const link = await invite(zoe, '3');
     bob = await pages.newcomer(link, 1280);
     await comeIn(bob, 'Bob');
+    await bob.locator('button.org').click();
+    await bob.getByRole('menuitem', { name: 'Browse channels' }).waitFor();
+    assert.equal(await bob.getByRole('menuitem', { name: 'Invite people' }).count(), 0);
+    await bob.keyboard.press('Escape');
     await bob.getByRole('button', { name: 'Your profile' }).click();
-    await bob.getByRole('button', { name: 'Devices' }).waitFor();
-    assert.equal(await bob.getByRole('button', { name: 'Invite people' }).count(), 0);
     await zoe.keyboard.press('Escape');
 
-    await ofProfile(zoe, 'Invite people');
+    await openInvitations(zoe);
     const open = dialog.getByRole('listitem').filter({ hasText: 'For 2 people' });
     await open.getByRole('button', { name: 'Revoke' }).click();
     await open.waitFor({ state: 'detached' });
@@ -144,7 +151,7 @@ test('an administrator makes a link that lets people in, until it is ended', asy
 /* Method: Chromium's own authenticator, which is asked as a phone is. It makes passkeys because the
  * links of `parley dev` name localhost, and no number. */
 test('who adds a passkey signs out without a password, and comes back by it', async () => {
-    await ofProfile(zoe, 'Invite people');
+    await openInvitations(zoe);
     const link = await invite(zoe, '1');
     await zoe.keyboard.press('Escape');
     const dora = await pages.newcomer(link, 390);
@@ -232,7 +239,7 @@ test('who forgot the password sets a new one by the link of an administrator', a
     const link = await dialog.getByLabel('Link', { exact: true }).inputValue();
     const phone = await pages.newcomer(pages.cluster.url(2), 390);
     await phone.getByRole('button', { name: 'I have a link' }).click();
-    await phone.getByLabel('Link').fill(`Here it is: ${link}.`);
+    await phone.getByLabel('Link', { exact: true }).fill(`Here it is: ${link}.`);
     await phone.getByRole('button', { name: 'Continue' }).click();
     await phone.locator('.cover input[name=login]').fill('bob');
     await phone.locator('.cover input[name=password]').fill('horse');

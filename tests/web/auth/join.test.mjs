@@ -121,8 +121,8 @@ test('others see an uploaded photo, a job title, and that an account is deactiva
 });
 
 test('an administrator renames the organization and changes its default channels', async () => {
-    await press(zoe, 'Settings');
-    await press(zoe, 'Organization');
+    await zoe.locator('button.org').click();
+    await zoe.getByRole('menuitem', { name: 'Organization' }).click();
     await zoe.getByRole('checkbox', { name: 'general' }).uncheck();
     await zoe.getByLabel('Organization name').fill('Acme Labs');
     await press(zoe, 'Save');

@@ -81,6 +81,7 @@ test('in slow mode the page says when one can post again; admins need not wait',
     await chat(alice, 'Tea');
     await chat(bob, 'Tea');
     await alice.getByRole('button', { name: 'Members' }).click();
+    await alice.getByText('Moderation').click();
     await alice.getByLabel('Slow mode').selectOption('Once every 10 seconds');
     await bob.locator('.system', { hasText: 'changed the channel settings' }).waitFor();
     await say(bob, 'one');

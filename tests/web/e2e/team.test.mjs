@@ -150,7 +150,7 @@ test('the menu of a chat opens by keyboard, and by a finger that stays', async (
     await bob.keyboard.press('Home');
     await bob.keyboard.press('Shift+F10');
     await bob.keyboard.press('ArrowDown');
-    assert.match(await bob.locator(':focus').textContent(), /Move to section/);
+    assert.match(await bob.locator(':focus').textContent(), /Jump to date/);
     await bob.keyboard.press('Escape');
     assert.match(await bob.locator(':focus').textContent(), /Tea/);
 
@@ -182,7 +182,7 @@ test('an open group is found and joined; only admins write, until one becomes an
     await alice.locator('.details', { hasText: 'Public channel' }).waitFor();
     await alice.getByLabel('Only admins can post').check();
 
-    await bob.getByRole('link', { name: 'Channels' }).click();
+    await bob.getByRole('link', { name: 'Browse' }).click();
     await bob.getByLabel('Search channels').fill('chess');
     await bob.getByRole('button', { name: 'Join Chess club' }).click();
     await bob.getByText('Only admins can post here.').waitFor();
@@ -208,6 +208,7 @@ test('a group is handed over; who is banned stays out until that is lifted', asy
     await alice.getByRole('button', { name: 'Join Chess club' }).click();
     await alice.locator('.toast', { hasText: 'Could not join' }).waitFor();
 
+    await bob.getByText('Moderation').click();
     await bob.getByRole('button', { name: 'Banned users' }).click();
     await bob.locator('dialog li', { hasText: 'alice' }).getByText('Unban').click();
     await bob.locator('dialog li').waitFor({ state: 'detached' });
@@ -494,7 +495,7 @@ test('a device is signed out from another one, and comes back with a new link', 
     await phone.getByText('Your session has expired').waitFor();
     await alice.keyboard.press('Escape');
 
-    await phone.getByLabel('Link').fill(await pages.cluster.link(2, 'alice'));
+    await phone.getByLabel('Link', { exact: true }).fill(await pages.cluster.link(2, 'alice'));
     await phone.getByRole('button', { name: 'Continue' }).click();
     await phone.locator('.cover').waitFor({ state: 'detached' });
     await phone.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();

@@ -122,6 +122,7 @@ const opens = (button, selector) => async (page) => {
 const inDetails = (label) =>
     inChat('harbour', async (page) => {
         await press(page, 'Members');
+        await page.getByText('Moderation').click();
         await press(page, label);
         await page.locator('dialog[open]').waitFor();
     });
@@ -143,6 +144,13 @@ const ofMessage =
 const inSettings = (part) => async (page) => {
     await press(page, 'Settings');
     if (part) await press(page.locator('dialog'), part);
+    await page.getByText('Loading').waitFor({ state: 'hidden' });
+};
+
+const inMainMenu = (name) => async (page) => {
+    await page.locator('button.org').click();
+    await page.getByRole('menuitem', { name }).click();
+    await page.getByRole('dialog', { name }).waitFor();
     await page.getByText('Loading').waitFor({ state: 'hidden' });
 };
 
@@ -249,7 +257,7 @@ export const SCENES = [
     {
         name: 'channels',
         alike: true,
-        go: onPage('Channels', '.channel-entry'),
+        go: onPage('Browse', '.channel-entry'),
     },
     {
         name: 'chat',
@@ -281,7 +289,8 @@ export const SCENES = [
         name: 'files-all',
         alike: true,
         go: inChat('ben', async (page) => {
-            await ofChat('Photos and files')(page);
+            await press(page, 'User profile');
+            await press(page, 'Photos and files');
             await page.getByText('3 files').waitFor();
         }),
     },
@@ -446,8 +455,8 @@ export const SCENES = [
     },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
     { name: 'people', go: onPage('People', '.directory li') },
-    { name: 'settings-organization', alike: true, go: inSettings('Organization') },
-    { name: 'settings-invite', go: inSettings('Invite people') },
+    { name: 'settings-organization', alike: true, go: inMainMenu('Organization') },
+    { name: 'settings-invite', go: inMainMenu('Invite people') },
     { name: 'admin-people', go: inConsole('People') },
     ...['Invitations', 'Channels', 'Integrations', 'Reports', 'Settings', 'Audit log'].map(
         (tab) => ({
