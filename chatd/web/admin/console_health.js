@@ -7,6 +7,10 @@ import { List, named } from './console_parts.js';
 
 /** @typedef {{name: string, severity: string, title: string, text: string}} Condition */
 
+/** @param {string} text - commands are in backticks */
+const withCode = (text) =>
+    text.split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part));
+
 /** The server's texts are in English, like those of the commands that they name. @param {Condition} condition */
 const row = ({ severity, title, text }) =>
     html`<li class="entry console-entry">
@@ -14,7 +18,7 @@ const row = ({ severity, title, text }) =>
             <div class="console-title">
                 ${named(title, severity === 'error' ? t('Error') : t('Warning'))}
             </div>
-            <span class="quiet-text" lang="en" dir="ltr">${text}</span>
+            <span class="quiet-text" lang="en" dir="ltr">${withCode(text)}</span>
         </div>
     </li>`;
 

@@ -1,7 +1,7 @@
 /* console_integrations.js -- bots, webhooks and slash commands: listing, creating and removing. */
 
 import { adoptBot, confirmDialog, emptyState, glyph, html, t } from './console_kit.js';
-import { chatLabel, hint, isChannel, labeled, labeledName, nothing, tabs } from './console_kit.js';
+import { hint, labeled, labeledName, nothing, ownChannels, tabs } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, placeName } from './console_parts.js';
 import { rowMenu, select } from './console_parts.js';
 
@@ -9,41 +9,46 @@ import { rowMenu, select } from './console_parts.js';
 /** @import { Integration } from '../../js/users/admin.js' */
 /** @import { App } from '../app/app.js' */
 
-/** By kind: the name of its list, the title of its form, what it is for, and the operation that creates one. */
+/** By kind: the name of its list, the title of its form, what it is for, how to start, and the operation that creates one. */
 const kinds = () => ({
     bot: {
         list: t('Bots'),
         title: t('Create bot'),
         about: t('A bot reads and sends messages through the API.'),
+        recipe: t(
+            'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.',
+        ),
         op: 'bot.add',
     },
     incoming: {
         list: t('Incoming webhooks'),
         title: t('Add a webhook'),
         about: t('An incoming webhook lets another tool post to a channel.'),
+        recipe: t(
+            'Add one, and paste its URL wherever a tool asks for a Slack webhook, as Grafana, GitLab and Jenkins do.',
+        ),
         op: 'hook.new',
     },
     outgoing: {
         list: t('Outgoing webhooks'),
         title: t('Add a webhook'),
         about: t('An outgoing webhook sends a channel\u2019s messages to your server.'),
+        recipe: t(
+            'Add one with the URL of your server, and check each request with the signing secret.',
+        ),
         op: 'webhook.add',
     },
     command: {
         list: t('Slash commands'),
         title: t('Add a slash command'),
         about: t('A slash command calls your server when someone types it.'),
+        recipe: t(
+            'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.',
+        ),
         op: 'command.add',
     },
 });
 /** @typedef {keyof ReturnType<typeof kinds>} Kind */
-
-/** The user's channels that can take an integration. @param {Client} client @returns {[string, string][]} */
-const ownChannels = (client) =>
-    [...client.inbox.rows.values()]
-        .filter(({ c, archived, encrypted }) => isChannel(client, c) && !archived && !encrypted)
-        .map(({ c }) => /** @type {[string, string]} */ ([c, chatLabel(client, c)]))
-        .sort(([, a], [, b]) => a.localeCompare(b));
 
 /** @param {Client} client @param {Kind} kind */
 function fieldsOf(client, kind) {
@@ -139,7 +144,9 @@ export function integrationsScreen(app) {
                 c && placeName(client, c, title),
                 host,
                 help,
-                owner ? t('by {who}', { who: labeledName(client, owner) }) : t('by an operator'),
+                owner
+                    ? t('by {who}', { who: labeledName(client, owner) })
+                    : t('from the command line'),
             ],
             rowMenu(name, () => actions(integration)),
         );
@@ -157,7 +164,7 @@ export function integrationsScreen(app) {
         );
         const empty = list.query.trim()
             ? emptyState('link', t('No results'))
-            : emptyState('link', t('None yet'), all[kind].about);
+            : emptyState('link', all[kind].about, all[kind].recipe);
         return html`<div class="console-tabs">
                 ${tabs(t('Integrations'), choices, kind, choose)}
             </div>

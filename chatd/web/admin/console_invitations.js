@@ -49,7 +49,7 @@ export function invitationsScreen(app) {
                 rank === 'guest' && t('Guest'),
             ),
             [
-                by ? t('by {who}', { who: labeledName(client, by) }) : t('by an operator'),
+                by ? t('by {who}', { who: labeledName(client, by) }) : t('from the command line'),
                 c && placeName(client, c),
                 note,
             ],

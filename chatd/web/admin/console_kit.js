@@ -18,7 +18,7 @@ export { checkBytes, NAME_BYTES_MAX } from '../ui/length_limit.js';
 export { showMenu } from '../ui/menu.js';
 export { Pager } from '../ui/pager.js';
 export { dateAndTime } from '../ui/time.js';
-export { chatLabel, isChannel } from '../users/chat_label.js';
+export { chatLabel, ownChannels } from '../users/chat_label.js';
 export { distinctName, labeledName } from '../users/names.js';
 export { NamesField } from '../users/user_picker.js';
 export { photoPicker } from '../users/photo_picker.js';

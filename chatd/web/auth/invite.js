@@ -17,6 +17,7 @@ import {
 } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
 import { untilTime } from '../ui/time.js';
+import { ownChannels } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
 
 const PEOPLE_MAX = 1000; // As the server takes them.
@@ -57,8 +58,8 @@ export async function inviteDialog(client, c = null) {
         dialog.draw();
     };
     /** @param {Record<string, string>} values */
-    const create = async ({ uses, days, rank }) => {
-        const fields = { uses: Number(uses), days: Number(days), ...(c === null ? {} : { c }) };
+    const create = async ({ uses, days, rank, channel }) => {
+        const fields = { uses: Number(uses), days: Number(days), c: c ?? (channel || undefined) };
         const { code } = await client.session.request('invite.new', { ...fields, rank });
         link = `${location.origin}/#join=${code}`;
         offerCopy(dialog);
@@ -79,7 +80,7 @@ export async function inviteDialog(client, c = null) {
     const active = t('Active invitations');
     const dialog = showDialog(title, () => [
         localLinkWarning(),
-        form(inviteFields(client), t('Create link'), create),
+        form(inviteFields(client, c === null), t('Create link'), create),
         link ? copyField(t('Link'), link) : nothing,
         status(note),
         invites.length > 0 ? html`<h3 class="list-title">${active}</h3>` : nothing,
@@ -102,8 +103,8 @@ export function localLinkWarning() {
     </p>`;
 }
 
-/** @param {import('../../js/client.js').Client} client */
-function inviteFields({ feat }) {
+/** @param {import('../../js/client.js').Client} client @param {boolean} offersChannel */
+function inviteFields(client, offersChannel) {
     /** @param {string} label @param {string} name @param {number} value @param {number} max */
     const amount = (label, name, value, max) =>
         labeled(
@@ -117,11 +118,16 @@ function inviteFields({ feat }) {
         </label>
         ${hint(t('Guests see only the channels they are added to and the people in them.'))}
     </div>`;
+    const channel = html`<select name="channel">
+        <option value="">${t('No other channel')}</option>
+        ${ownChannels(client).map(([c, name]) => html`<option value=${c}>${name}</option>`)}
+    </select>`;
     return html`<div class="amounts">
             ${amount(t('Number of people'), 'uses', 10, PEOPLE_MAX)}
             ${amount(t('Days until it expires'), 'days', 7, DAYS_MAX)}
         </div>
-        ${feat.has('guests') ? guests : nothing}`;
+        ${offersChannel ? labeled(t('Add them to'), channel) : nothing}
+        ${client.feat.has('guests') ? guests : nothing}`;
 }
 
 /** Returns the two lines of its row. @param {import('../../js/client.js').Client} client @param {Invite} invite @param {string | null} here */
@@ -130,7 +136,7 @@ function describe(client, { by, c, rank, note, left, until }, here) {
     const text = tn('For {n} person, expires {time}', 'For {n} people, expires {time}', left, {
         time,
     });
-    const maker = by ? t('by {who}', { who: labeledName(client, by) }) : t('by an operator');
+    const maker = by ? t('by {who}', { who: labeledName(client, by) }) : t('from the command line');
     const about = [
         by === client.me ? '' : maker,
         c && c !== here ? t('to {group}', { group: client.title(c) ?? t('Channel') }) : '',

@@ -2,6 +2,8 @@
 
 import { html, nothing } from 'lit-html';
 
+import { hasConsole } from '../admin/console.js';
+import { firstSteps } from '../admin/first_steps.js';
 import { t } from '../i18n/i18n.js';
 import { timersOf } from '../timers/timers.js';
 import { busy, toast } from '../ui/dialogs.js';
@@ -56,13 +58,15 @@ export function channelIntro(app, { c, chat, past, info, members, manages }) {
     const { client } = app;
     if (!info || chat.first > 1 || !past.whole || !isChannel(client, c)) return null;
     const alone = manages && members?.length === 1 && !info.archived;
+    const isEmpty = !chat.events.some((/** @type {{k: string}} */ { k }) => k === 'msg');
+    const isNew = hasConsole(client) && c === client.org.channels[0] && (alone || isEmpty);
     const add = html`<button type="button" class="secondary" @click=${() => app.showDetails()}>
         ${glyph('people')} ${t('Add people')}
     </button>`;
     return html`<p>
             ${t('This is the beginning of {channel}.', { channel: chatLabel(client, c) })}
         </p>
-        ${alone ? add : nothing}`;
+        ${isNew ? firstSteps(app) : alone ? add : nothing}`;
 }
 
 /** The line above the composer that leads to the chat's scheduled messages. @param {App} app @param {string} c */

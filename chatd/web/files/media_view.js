@@ -5,7 +5,7 @@ import { thumbHashToDataURL } from 'thumbhash';
 
 import { t } from '../i18n/i18n.js';
 import { loaded, toast } from '../ui/dialogs.js';
-import { h, iconButton } from '../ui/dom.js';
+import { h, icon, iconButton } from '../ui/dom.js';
 import { endingOf, kindOf, mayOpen, shapeOf, sizeText } from './media.js';
 import { player } from './player.js';
 
@@ -101,6 +101,17 @@ export async function save(media, { c, addresses }) {
     if (!(await addresses.save(c, media))) toast(t('File unavailable'));
 }
 
+/** The kinds of files that people know by their color. */
+const COLORS = {
+    pdf: /\.pdf$/i,
+    table: /\.(xls.?|ods|csv|tsv)$/i,
+    document: /\.(doc.?|odt|rtf)$/i,
+    slides: /\.(ppt.?|odp)$/i,
+};
+
+/** @param {string} name */
+const colorOf = (name) => Object.entries(COLORS).find(([, pattern]) => pattern.test(name))?.[0];
+
 /** @param {Media} media @param {Files} files */
 export function fileCard(media, files) {
     const { name, size } = media;
@@ -113,11 +124,18 @@ export function fileCard(media, files) {
     const card = h(
         'button.file-card',
         { type: 'button', title, onclick: opens ? open : download },
-        h('span.file-sign', { 'aria-hidden': 'true' }, endingOf(name).slice(0, 4)),
+        h(
+            'span.file-sign',
+            { 'aria-hidden': 'true', 'data-kind': colorOf(name) },
+            endingOf(name).slice(0, 4),
+        ),
         h('span.unseen', {}, title),
         h('span.file-text', {}, h('span.file-name', { dir: 'auto' }, name), h('span', {}, told)),
     );
-    if (!opens) return card;
+    if (!opens) {
+        card.append(icon('save'));
+        return card;
+    }
     return h(
         'div.file-row',
         {},

@@ -5,6 +5,7 @@ import { live } from 'lit-html/directives/live.js';
 
 import { t } from '../i18n/i18n.js';
 import { h } from '../ui/dom.js';
+import { searchBox } from '../ui/kit.js';
 
 /** @import { Host, Reader } from './document_viewer.js' */
 /** @import { Line, Response } from './text_worker.js' */
@@ -19,16 +20,21 @@ function pieces(text) {
     return all.length > 1 ? all.map((piece) => h('span.document-piece', {}, piece)) : all;
 }
 
-/** @param {Line[]} lines @param {number} first */
-function linesNode(lines, first) {
+/** @param {Line[]} lines @param {number} first @param {number[]} [numbers] - of search results */
+function linesNode(lines, first, numbers) {
+    if (numbers?.length === 0) return h('p.empty-state', { role: 'status' }, t('No results'));
     const nodes = lines.map((line, index) => {
         const parts = line.flatMap(([text, classes]) =>
             classes ? h('span', { class: classes }, text) : pieces(text),
         );
-        return h('div', { 'data-line': first + index }, ...(parts.length > 0 ? parts : [h('br')]));
+        return h(
+            'div',
+            { 'data-line': numbers?.[index] ?? first + index },
+            ...(parts.length > 0 ? parts : [h('br')]),
+        );
     });
     const box = h('div.document-lines', {}, ...nodes);
-    box.style.setProperty('--digits', String(first + lines.length).length);
+    box.style.setProperty('--digits', String(numbers?.at(-1) ?? first + lines.length).length);
     return box;
 }
 
@@ -59,10 +65,11 @@ export function openText(bytes, { name, mime }, host) {
     const format = isTable ? {} : { separator: '' };
     /** @type {Response} */
     let shown = null;
+    let isUtf8 = false; // Certainly, so there is no encoding to correct.
     const worker = host.worker(VIEWER_FILES.text);
     worker.postMessage(bytes, [bytes]);
 
-    /** @param {string} label @param {keyof typeof format} key @param {string[][]} choices - values and labels */
+    /** @param {string} label @param {'encoding' | 'separator'} key @param {string[][]} choices - values and labels */
     const select = (label, key, choices) => {
         /** @param {any} event */
         const change = ({ target }) => {
@@ -76,6 +83,11 @@ export function openText(bytes, { name, mime }, host) {
         return html`<select aria-label=${label} title=${label} @change=${change}>
             ${choices.map(option)}
         </select>`;
+    };
+    /** @param {string} text */
+    const search = (text) => {
+        format.search = text;
+        host.refresh();
     };
     const separators = [
         [',', t('Comma')],
@@ -91,18 +103,26 @@ export function openText(bytes, { name, mime }, host) {
                 (resolve) => (worker.onmessage = ({ data }) => resolve(data)),
             );
             if (!shown) throw new Error('the file is not text');
-            const { rows, lines, first, count } = shown;
-            return { count, node: rows ? tableNode(rows, first) : linesNode(lines, first) };
+            const { rows, lines, first, numbers, count, encoding } = shown;
+            const node = rows ? tableNode(rows, first) : linesNode(lines, first, numbers);
+            isUtf8 =
+                !format.encoding && encoding === 'utf-8' && !node.textContent.includes('\ufffd');
+            return { count, node };
         },
         tools: () => [
+            shown && !shown.rows && (shown.count > 1 || format.search !== undefined)
+                ? searchBox(t('Search this file'), format.search ?? '', search)
+                : nothing,
             isTable || language === 'txt'
                 ? select(t('Column separator'), 'separator', separators)
                 : nothing,
-            select(
-                t('Text encoding'),
-                'encoding',
-                shown?.encodings.map((one) => [one, one.toUpperCase()]) ?? [],
-            ),
+            isUtf8
+                ? nothing
+                : select(
+                      t('Text encoding'),
+                      'encoding',
+                      shown?.encodings.map((one) => [one, one.toUpperCase()]) ?? [],
+                  ),
         ],
     };
 }

@@ -20,11 +20,13 @@ const TERMINAL_CODES = /\x1b\[[\d;?]{0,40}[A-Za-z]/g;
  * @typedef {object} Page
  * @property {number} first - the number of its first line or row
  * @property {string} [text]
+ * @property {number[]} [numbers] - of the lines, if they are search results
  * @property {string[][]} [rows]
  *
  * @typedef {object} Format - what is missing is detected
  * @property {string} [encoding]
  * @property {string} [separator] - empty for plain text
+ * @property {string} [search] - plain text shows only the lines that contain this, in any case
  */
 
 /** @param {string} text */
@@ -44,6 +46,19 @@ function textPages(text) {
         first += lines;
     }
     return pages;
+}
+
+/** @param {string} text @param {string} search @returns {Page[]} */
+function matchingPages(text, search) {
+    const wanted = search.toLowerCase();
+    const lines = text.split('\n');
+    const numbers = lines.flatMap((line, at) =>
+        line.toLowerCase().includes(wanted) ? at + 1 : [],
+    );
+    return textPages(numbers.map((number) => lines[number - 1]).join('\n')).map((page) => ({
+        ...page,
+        numbers: numbers.slice(page.first - 1, page.first + PAGE_LINES),
+    }));
 }
 
 /**
@@ -105,7 +120,7 @@ function tablePages(text, separator) {
  * Returns the pages and the format that was used, or null if the file is not text.
  * @param {Uint8Array} bytes
  * @param {Format} format
- * @returns {Required<Format> & {pages: Page[]} | null}
+ * @returns {{encoding: string, separator: string, pages: Page[]} | null}
  */
 export function readText(bytes, format) {
     const encoding = format.encoding ?? encodingOf(bytes);
@@ -114,5 +129,6 @@ export function readText(bytes, format) {
     const text = decoded.replace(/\r\r\n|\r\n?/g, '\n').replace(TERMINAL_CODES, '');
     const separator = format.separator ?? SEPARATOR_LINE.exec(text)?.[1] ?? separatorOf(text);
     const table = separator ? tablePages(text, separator) : null;
-    return { encoding, separator: table ? separator : '', pages: table ?? textPages(text) };
+    const pages = table ?? (format.search ? matchingPages(text, format.search) : textPages(text));
+    return { encoding, separator: table ? separator : '', pages };
 }

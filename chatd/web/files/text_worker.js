@@ -48,12 +48,13 @@ function respond({ format, page, language }) {
     knownFormat = JSON.stringify(format);
     if (!file) return null;
     const { pages, ...used } = file;
-    const { first, rows, text = '' } = pages[Math.min(page, pages.length) - 1];
+    const { first, numbers, rows, text = '' } = pages[Math.min(page, pages.length) - 1];
     return {
         ...used,
         encodings: ENCODINGS,
         count: pages.length,
         first,
+        numbers,
         rows,
         lines: linesOf(text, language),
     };

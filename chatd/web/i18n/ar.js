@@ -37,9 +37,16 @@ export default {
     'Add a webhook': 'إضافة خطاف ويب',
     'Add channels': 'إضافة قنوات',
     'Add link': 'إضافة رابط',
+    'Add one with the URL of your server, and check each request with the signing secret.':
+        'أضف واحدًا بعنوان خادمك، وتحقق من كل طلب باستخدام سر التوقيع.',
+    'Add one, and paste its URL wherever a tool asks for a Slack webhook, as Grafana, GitLab and Jenkins do.':
+        'أضف واحدًا والصق عنوانه حيث تطلب أداةٌ Webhook لـ Slack، مثل Grafana وGitLab وJenkins.',
+    'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
+        'أضف أمرًا مثل /deploy بعنوان خادمك. يظهر ردّه في المحادثة.',
     'Add people': 'إضافة أشخاص',
     'Add people (optional)': 'إضافة أشخاص (اختياري)',
     'Add people by name': 'إضافة أشخاص بالاسم',
+    'Add them to': 'إضافتهم إلى',
     'Add to channel': 'إضافة إلى القناة',
     'added by the server': 'أضافه الخادم',
     'Added a passkey': 'أضاف مفتاح مرور',
@@ -114,6 +121,9 @@ export default {
     'Changed a consumer of {on}': 'غيّر مستهلكًا في {on}',
     'Changed the limits of the namespace {on}': 'غيّر حدود مساحة الأسماء {on}',
     'Clear after': 'المسح تلقائيًا',
+    'Connect other tools': 'ربط أدوات أخرى',
+    'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
+        'أنشئ واحدًا وأعطِ رمزه لبرنامجك. لإرسال تنبيهات من أداة أخرى، استخدم Webhook واردًا.',
     'Created the namespace {on}': 'أنشأ مساحة الأسماء {on}',
     'Custom time': 'وقت مخصص',
     'Date and time': 'التاريخ والوقت',
@@ -123,6 +133,12 @@ export default {
     'Do not disturb ends': 'انتهاء عدم الإزعاج',
     'Don’t clear': 'عدم المسح',
     'Due': 'حان موعده',
+    'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
+        'صدّر مساحة عملك، وانسخ الأرشيف إلى الخادم، ثم شغّل هذا الأمر هناك. أضف --dry-run لترى أولًا ما سيُستورد.',
+    'First steps': 'الخطوات الأولى',
+    'from the command line': 'من سطر الأوامر',
+    'Import command': 'أمر الاستيراد',
+    'Import from Slack or Mattermost': 'استيراد من Slack أو Mattermost',
     'In 1 hour': 'بعد ساعة',
     'In 30 minutes': 'بعد 30 دقيقة',
     'In 4 hours': 'بعد 4 ساعات',
@@ -144,6 +160,7 @@ export default {
     'Moved partitions back onto {on}': 'أعاد الأقسام إلى {on}',
     'New reminder': 'تذكير جديد',
     'Next scheduled message: {time}': 'الرسالة المجدولة التالية: {time}',
+    'No other channel': 'لا قناة أخرى',
     'No reminders': 'لا توجد تذكيرات',
     'Not sent, and kept for 30 days. {why}': 'لم تُرسل، وتُحفظ لمدة 30 يومًا. {why}',
     'Note': 'ملاحظة',
@@ -169,6 +186,7 @@ export default {
     'Scheduled': 'المجدولة',
     'Scheduled for {time}. You can change it under Later.':
         'تمت الجدولة في {time}. يمكنك التغيير من «لاحقًا».',
+    'Search this file': 'البحث في هذا الملف',
     'Selection deleted': 'تم حذف التحديد',
     'Send a first message in this chat before you schedule one.':
         'أرسل رسالة أولى في هذه المحادثة قبل جدولة رسالة.',
@@ -255,7 +273,6 @@ export default {
         'لا تسمح المتصفحات بالوصول إلى الميكروفون والكاميرا إلا في الصفحات الآمنة. افتح هذه الصفحة عبر HTTPS، أو عبر localhost على الخادم نفسه.',
     'Bulleted list': 'قائمة نقطية',
     'busy': 'مشغول',
-    'by an operator': 'بواسطة مشغّل',
     'by {who}': 'بواسطة {who}',
     'Call': 'مكالمة',
     'Call declined.': 'رُفضت المكالمة.',
@@ -960,7 +977,6 @@ export default {
     'No topic yet': 'لا يوجد موضوع بعد',
     'No unread messages.': 'لا توجد رسائل غير مقروءة.',
     'No, create a new account': 'لا، إنشاء حساب جديد',
-    'None yet': 'لا يوجد شيء بعد',
     'Not changed: {who}': 'لم يتغيّر: {who}',
     'Not completed': 'غير مكتملة',
     'Not delivered yet': 'لم تُسلَّم بعد',

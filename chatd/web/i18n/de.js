@@ -40,9 +40,16 @@ export default {
     'Add a webhook': 'Webhook hinzufügen',
     'Add channels': 'Channels hinzufügen',
     'Add link': 'Link hinzufügen',
+    'Add one with the URL of your server, and check each request with the signing secret.':
+        'Füge einen mit der URL deines Servers hinzu und prüfe jede Anfrage mit dem Signaturgeheimnis.',
+    'Add one, and paste its URL wherever a tool asks for a Slack webhook, as Grafana, GitLab and Jenkins do.':
+        'Füge einen hinzu und trage seine URL dort ein, wo ein Tool nach einem Slack-Webhook fragt, etwa in Grafana, GitLab oder Jenkins.',
+    'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
+        'Füge einen wie /deploy mit der URL deines Servers hinzu. Dessen Antwort erscheint im Chat.',
     'Add people': 'Personen hinzufügen',
     'Add people (optional)': 'Personen hinzufügen (optional)',
     'Add people by name': 'Personen nach Namen hinzufügen',
+    'Add them to': 'Hinzufügen zu',
     'Add to channel': 'Zum Channel hinzufügen',
     'added by the server': 'vom Server hinzugefügt',
     'Added a passkey': 'Hat einen Passkey hinzugefügt',
@@ -118,6 +125,9 @@ export default {
     'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
     'Clear after': 'Automatisch löschen',
+    'Connect other tools': 'Andere Tools verbinden',
+    'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
+        'Erstelle einen und gib sein Token deinem Programm. Für Warnmeldungen aus einem anderen Tool nutze stattdessen einen eingehenden Webhook.',
     'Created the namespace {on}': 'Hat den Namespace {on} erstellt',
     'Custom time': 'Andere Zeit',
     'Date and time': 'Datum und Uhrzeit',
@@ -127,6 +137,12 @@ export default {
     'Do not disturb ends': '„Nicht stören“ endet',
     'Don’t clear': 'Nicht löschen',
     'Due': 'Fällig',
+    'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
+        'Exportiere deinen Workspace, kopiere das Archiv auf den Server und führe dort diesen Befehl aus. Mit --dry-run siehst du vorab, was importiert würde.',
+    'First steps': 'Erste Schritte',
+    'from the command line': 'über die Kommandozeile',
+    'Import command': 'Importbefehl',
+    'Import from Slack or Mattermost': 'Aus Slack oder Mattermost importieren',
     'In 1 hour': 'In 1 Stunde',
     'In 30 minutes': 'In 30 Minuten',
     'In 4 hours': 'In 4 Stunden',
@@ -149,6 +165,7 @@ export default {
     'Moved partitions back onto {on}': 'Hat Partitionen zurück auf {on} verschoben',
     'New reminder': 'Neue Erinnerung',
     'Next scheduled message: {time}': 'Nächste geplante Nachricht: {time}',
+    'No other channel': 'Kein weiterer Channel',
     'No reminders': 'Keine Erinnerungen',
     'Not sent, and kept for 30 days. {why}': 'Nicht gesendet, wird 30 Tage aufbewahrt. {why}',
     'Note': 'Notiz',
@@ -175,6 +192,7 @@ export default {
     'Scheduled': 'Geplant',
     'Scheduled for {time}. You can change it under Later.':
         'Geplant für {time}. Du kannst das unter „Später“ ändern.',
+    'Search this file': 'Diese Datei durchsuchen',
     'Selection deleted': 'Auswahl gelöscht',
     'Send a first message in this chat before you schedule one.':
         'Sende zuerst eine Nachricht in diesem Chat, bevor du eine planst.',
@@ -272,7 +290,6 @@ export default {
         'Browser erlauben den Zugriff auf Mikrofon und Kamera nur auf sicheren Seiten. Öffne diese Seite über HTTPS oder auf dem Server selbst über localhost.',
     'Bulleted list': 'Aufzählung',
     'busy': 'besetzt',
-    'by an operator': 'von einem Betreiber',
     'by {who}': 'von {who}',
     'Call': 'Anruf',
     'Call declined.': 'Anruf abgelehnt.',
@@ -889,7 +906,6 @@ export default {
     'No topic yet': 'Noch kein Thema',
     'No unread messages.': 'Keine ungelesenen Nachrichten.',
     'No, create a new account': 'Nein, neues Konto erstellen',
-    'None yet': 'Noch keine vorhanden',
     'Not changed: {who}': 'Nicht geändert: {who}',
     'Not completed': 'Nicht erledigt',
     'Not delivered yet': 'Noch nicht zugestellt',

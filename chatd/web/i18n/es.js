@@ -38,9 +38,16 @@ export default {
     'Add a webhook': 'Añadir un webhook',
     'Add channels': 'Añadir canales',
     'Add link': 'Añadir enlace',
+    'Add one with the URL of your server, and check each request with the signing secret.':
+        'Añade uno con la URL de tu servidor y comprueba cada solicitud con el secreto de firma.',
+    'Add one, and paste its URL wherever a tool asks for a Slack webhook, as Grafana, GitLab and Jenkins do.':
+        'Añade uno y pega su URL donde una herramienta pida un webhook de Slack, como Grafana, GitLab o Jenkins.',
+    'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
+        'Añade uno, como /deploy, con la URL de tu servidor. Su respuesta aparece en el chat.',
     'Add people': 'Añadir personas',
     'Add people (optional)': 'Añadir personas (opcional)',
     'Add people by name': 'Añadir personas por nombre',
+    'Add them to': 'Añadir a',
     'Add to channel': 'Añadir al canal',
     'added by the server': 'añadido por el servidor',
     'Added a passkey': 'Añadió una llave de acceso',
@@ -116,6 +123,9 @@ export default {
     'Changed a consumer of {on}': 'Cambió un consumidor de {on}',
     'Changed the limits of the namespace {on}': 'Cambió los límites del espacio de nombres {on}',
     'Clear after': 'Borrar automáticamente',
+    'Connect other tools': 'Conectar otras herramientas',
+    'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
+        'Crea uno y dale su token a tu programa. Para enviar alertas desde otra herramienta, usa un webhook entrante.',
     'Created the namespace {on}': 'Creó el espacio de nombres {on}',
     'Custom time': 'Hora personalizada',
     'Date and time': 'Fecha y hora',
@@ -125,6 +135,12 @@ export default {
     'Do not disturb ends': 'Fin de «No molestar»',
     'Don’t clear': 'No borrar',
     'Due': 'Pendiente',
+    'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
+        'Exporta tu espacio de trabajo, copia el archivo al servidor y ejecuta allí este comando. Añade --dry-run para ver antes qué se importaría.',
+    'First steps': 'Primeros pasos',
+    'from the command line': 'desde la línea de comandos',
+    'Import command': 'Comando de importación',
+    'Import from Slack or Mattermost': 'Importar desde Slack o Mattermost',
     'In 1 hour': 'En 1 hora',
     'In 30 minutes': 'En 30 minutos',
     'In 4 hours': 'En 4 horas',
@@ -146,6 +162,7 @@ export default {
     'Moved partitions back onto {on}': 'Devolvió particiones a {on}',
     'New reminder': 'Nuevo recordatorio',
     'Next scheduled message: {time}': 'Próximo mensaje programado: {time}',
+    'No other channel': 'Ningún otro canal',
     'No reminders': 'No hay recordatorios',
     'Not sent, and kept for 30 days. {why}': 'No se envió y se conserva 30 días. {why}',
     'Note': 'Nota',
@@ -171,6 +188,7 @@ export default {
     'Scheduled': 'Programados',
     'Scheduled for {time}. You can change it under Later.':
         'Programado para {time}. Puedes cambiarlo en «Más tarde».',
+    'Search this file': 'Buscar en este archivo',
     'Selection deleted': 'Selección eliminada',
     'Send a first message in this chat before you schedule one.':
         'Envía un primer mensaje en este chat antes de programar uno.',
@@ -265,7 +283,6 @@ export default {
         'Los navegadores solo permiten el acceso al micrófono y a la cámara en páginas seguras. Abre esta página con HTTPS, o en localhost desde el propio servidor.',
     'Bulleted list': 'Lista con viñetas',
     'busy': 'ocupado',
-    'by an operator': 'de un operador',
     'by {who}': 'de {who}',
     'Call': 'Llamada',
     'Call declined.': 'Llamada rechazada.',
@@ -881,7 +898,6 @@ export default {
     'No topic yet': 'Aún no hay tema',
     'No unread messages.': 'No hay mensajes sin leer.',
     'No, create a new account': 'No, crear una cuenta nueva',
-    'None yet': 'Aún no hay nada',
     'Not changed: {who}': 'Sin cambios: {who}',
     'Not completed': 'Sin completar',
     'Not delivered yet': 'Aún sin entregar',

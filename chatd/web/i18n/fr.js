@@ -39,9 +39,16 @@ export default {
     'Add a webhook': 'Ajouter un webhook',
     'Add channels': 'Ajouter des canaux',
     'Add link': 'Ajouter un lien',
+    'Add one with the URL of your server, and check each request with the signing secret.':
+        'Ajoutez-en un avec l’URL de votre serveur, et vérifiez chaque requête avec le secret de signature.',
+    'Add one, and paste its URL wherever a tool asks for a Slack webhook, as Grafana, GitLab and Jenkins do.':
+        'Ajoutez-en un et collez son URL là où un outil demande un webhook Slack, comme Grafana, GitLab ou Jenkins.',
+    'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
+        'Ajoutez-en une, comme /deploy, avec l’URL de votre serveur. Sa réponse apparaît dans la conversation.',
     'Add people': 'Ajouter des personnes',
     'Add people (optional)': 'Ajouter des personnes (facultatif)',
     'Add people by name': 'Ajouter des personnes par nom',
+    'Add them to': 'Les ajouter à',
     'Add to channel': 'Ajouter au canal',
     'added by the server': 'ajouté par le serveur',
     'Added a passkey': 'A ajouté une clé d’accès',
@@ -119,6 +126,9 @@ export default {
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
     'Clear after': 'Effacer automatiquement',
+    'Connect other tools': 'Connecter d’autres outils',
+    'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
+        'Créez-en un et donnez son jeton à votre programme. Pour envoyer des alertes depuis un autre outil, utilisez plutôt un webhook entrant.',
     'Created the namespace {on}': 'A créé l’espace de noms {on}',
     'Custom time': 'Heure personnalisée',
     'Date and time': 'Date et heure',
@@ -128,6 +138,12 @@ export default {
     'Do not disturb ends': 'Fin du mode Ne pas déranger',
     'Don’t clear': 'Ne pas effacer',
     'Due': 'À traiter',
+    'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
+        'Exportez votre espace de travail, copiez l’archive sur le serveur et exécutez-y cette commande. Ajoutez --dry-run pour voir d’abord ce qui serait importé.',
+    'First steps': 'Premiers pas',
+    'from the command line': 'depuis la ligne de commande',
+    'Import command': 'Commande d’importation',
+    'Import from Slack or Mattermost': 'Importer depuis Slack ou Mattermost',
     'In 1 hour': 'Dans 1 heure',
     'In 30 minutes': 'Dans 30 minutes',
     'In 4 hours': 'Dans 4 heures',
@@ -150,6 +166,7 @@ export default {
     'Moved partitions back onto {on}': 'A replacé des partitions sur {on}',
     'New reminder': 'Nouveau rappel',
     'Next scheduled message: {time}': 'Prochain message programmé\u00a0: {time}',
+    'No other channel': 'Aucun autre canal',
     'No reminders': 'Aucun rappel',
     'Not sent, and kept for 30 days. {why}': 'Non envoyé, conservé pendant 30 jours. {why}',
     'Note': 'Note',
@@ -175,6 +192,7 @@ export default {
     'Scheduled': 'Programmés',
     'Scheduled for {time}. You can change it under Later.':
         'Programmé pour {time}. Vous pouvez le modifier dans «\u00a0Plus tard\u00a0».',
+    'Search this file': 'Rechercher dans ce fichier',
     'Selection deleted': 'Sélection supprimée',
     'Send a first message in this chat before you schedule one.':
         'Envoyez un premier message dans cette conversation avant d’en programmer un.',
@@ -270,7 +288,6 @@ export default {
         'Les navigateurs n’autorisent l’accès au micro et à la caméra que sur les pages sécurisées. Ouvrez cette page en HTTPS, ou via localhost sur le serveur lui-même.',
     'Bulleted list': 'Liste à puces',
     'busy': 'occupé',
-    'by an operator': 'par un opérateur',
     'by {who}': 'par {who}',
     'Call': 'Appel',
     'Call declined.': 'Appel refusé.',
@@ -895,7 +912,6 @@ export default {
     'No topic yet': 'Aucun sujet pour le moment',
     'No unread messages.': 'Aucun message non lu.',
     'No, create a new account': 'Non, créer un nouveau compte',
-    'None yet': 'Rien pour le moment',
     'Not changed: {who}': 'Sans modification\u00a0: {who}',
     'Not completed': 'Non terminée',
     'Not delivered yet': 'Pas encore distribué',

@@ -38,9 +38,16 @@ export default {
     'Add a webhook': 'Webhookを追加',
     'Add channels': 'チャンネルを追加',
     'Add link': 'リンクを追加',
+    'Add one with the URL of your server, and check each request with the signing secret.':
+        'サーバーのURLを指定して追加し、各リクエストを署名シークレットで検証してください。',
+    'Add one, and paste its URL wherever a tool asks for a Slack webhook, as Grafana, GitLab and Jenkins do.':
+        '追加して、Grafana、GitLab、JenkinsなどのSlack Webhookの欄にURLを貼り付けてください。',
+    'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
+        '/deployなどのコマンドを、サーバーのURLを指定して追加してください。応答がチャットに表示されます。',
     'Add people': 'メンバーを追加',
     'Add people (optional)': 'メンバーを追加（任意）',
     'Add people by name': '名前でメンバーを追加',
+    'Add them to': '追加先',
     'Add to channel': 'チャンネルに追加',
     'added by the server': 'サーバーが追加',
     'Added a passkey': 'パスキーを追加しました',
@@ -115,6 +122,9 @@ export default {
     'Changed a consumer of {on}': '{on}のコンシューマーを変更しました',
     'Changed the limits of the namespace {on}': '名前空間{on}の制限を変更しました',
     'Clear after': '削除するタイミング',
+    'Connect other tools': '他のツールと連携',
+    'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
+        '作成して、トークンをプログラムに設定してください。他のツールからアラートを送るには、受信Webhookを使います。',
     'Created the namespace {on}': '名前空間{on}を作成しました',
     'Custom time': '日時を指定',
     'Date and time': '日時',
@@ -124,6 +134,12 @@ export default {
     'Do not disturb ends': 'おやすみモードの終了',
     'Don’t clear': '削除しない',
     'Due': '期限です',
+    'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
+        'ワークスペースをエクスポートし、アーカイブをサーバーにコピーして、このコマンドを実行してください。--dry-runを付けると、インポートされる内容を事前に確認できます。',
+    'First steps': 'はじめに',
+    'from the command line': 'コマンドラインで作成',
+    'Import command': 'インポートコマンド',
+    'Import from Slack or Mattermost': 'SlackまたはMattermostからインポート',
     'In 1 hour': '1時間後',
     'In 30 minutes': '30分後',
     'In 4 hours': '4時間後',
@@ -145,6 +161,7 @@ export default {
     'Moved partitions back onto {on}': '{on}にパーティションを戻しました',
     'New reminder': '新しいリマインダー',
     'Next scheduled message: {time}': '次の予約メッセージ：{time}',
+    'No other channel': '追加のチャンネルなし',
     'No reminders': 'リマインダーはありません',
     'Not sent, and kept for 30 days. {why}': '未送信です（30日間保持されます）。{why}',
     'Note': 'メモ',
@@ -171,6 +188,7 @@ export default {
     'Scheduled': '予約済み',
     'Scheduled for {time}. You can change it under Later.':
         '{time}に予約しました。「後で」から変更できます。',
+    'Search this file': 'このファイルを検索',
     'Selection deleted': '選択範囲を削除しました',
     'Send a first message in this chat before you schedule one.':
         '予約する前に、このチャットで最初のメッセージを送信してください。',
@@ -265,7 +283,6 @@ export default {
         'ブラウザは安全なページでのみマイクとカメラへのアクセスを許可します。このページをHTTPSで開くか、サーバー上でlocalhostから開いてください。',
     'Bulleted list': '箇条書き',
     'busy': '通話中',
-    'by an operator': '作成：運用者',
     'by {who}': '作成：{who}',
     'Call': '通話',
     'Call declined.': '通話は拒否されました。',
@@ -864,7 +881,6 @@ export default {
     'No topic yet': 'トピックは未設定です',
     'No unread messages.': '未読メッセージはありません。',
     'No, create a new account': 'いいえ、新しいアカウントを作成する',
-    'None yet': 'まだありません',
     'Not changed: {who}': '未変更：{who}',
     'Not completed': '未完了',
     'Not delivered yet': '未配信',

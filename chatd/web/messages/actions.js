@@ -67,7 +67,8 @@ export function actionsOf(app, one, row, composer) {
         );
     /** @param {string} e @param {boolean} on */
     const react = (e, on) => reacted(e) !== on && send('react', { e, on });
-    const edit = () => composer.edit(row);
+    const edit = () => composer.edit(row.written ? row : { ...row, text: '' });
+    const editable = row.written || (row.media?.length > 0 && row.b && !row.unreadable); // Files can get a caption.
     const remove = async () => {
         if (await confirmDialog(t('Delete this message for everyone?'), t('Delete'))) send('del');
     };
@@ -92,7 +93,7 @@ export function actionsOf(app, one, row, composer) {
         reply: one.writes && threads ? () => app.openThread(row.s) : null,
         quote: one.writes && !row.unreadable ? () => composer.quote(row) : null,
         copy: row.written ? () => copySaid(row.text) : null,
-        edit: one.writes && row.mine && row.written ? edit : null,
+        edit: one.writes && row.mine && editable ? edit : null,
         plain: one.writes && row.mine ? () => send('edit', { ...row.b, link: false }) : null,
         remove: row.mine || one.manages || isReminder ? remove : null,
         reminder: isReminder && row.written ? reminder : null,

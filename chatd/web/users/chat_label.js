@@ -34,3 +34,10 @@ export function chatIcon(client, c) {
     if (kind === 'direct') return html`${portrait(client.people.face(peerOf(c, client.me)))}`;
     return glyph({ group: 'people', public: 'hash', private: 'lock' }[kind]);
 }
+
+/** The user's channels that can take an integration or an invitation link. @param {Client} client @returns {[string, string][]} */
+export const ownChannels = (client) =>
+    [...client.inbox.rows.values()]
+        .filter(({ c, archived, encrypted }) => isChannel(client, c) && !archived && !encrypted)
+        .map(({ c }) => /** @type {[string, string]} */ ([c, chatLabel(client, c)]))
+        .sort(([, a], [, b]) => a.localeCompare(b));

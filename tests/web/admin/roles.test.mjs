@@ -22,7 +22,12 @@ after(async () => {
 });
 
 test('an administrator invites a guest, who is not offered groups', async () => {
+    const { c } = await cluster
+        .user('admin')
+        .ask('chat.new', { key: 'partners', title: 'partners' });
+    await admin.locator(`[data-chat="${c}"]`).getByText('partners').waitFor();
     await admin.getByRole('button', { name: 'Invite others' }).click();
+    await admin.getByLabel('Add them to').selectOption('#partners');
     await admin.getByRole('switch', { name: 'Invite as guests' }).check();
     await admin.getByRole('button', { name: 'Create link' }).click();
     await admin.locator('dialog .member', { hasText: 'as guests' }).waitFor();
@@ -35,7 +40,7 @@ test('an administrator invites a guest, who is not offered groups', async () => 
     await guest.getByLabel('Username or email').fill('gwen');
     await guest.getByLabel('Password').fill('correct horse');
     await guest.getByRole('button', { name: 'Join' }).click();
-    await guest.locator('.dot.online').waitFor();
+    await guest.locator(`[data-chat="${c}"]`).waitFor();
     for (const [page, offered] of [
         [guest, 0],
         [admin, 1],

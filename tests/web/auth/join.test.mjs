@@ -55,6 +55,17 @@ test('the founder names the organization, gets a link and is in #general', async
     await checkAccessibility(zoe);
     await press(zoe, 'Go to #general');
     await inGeneral(zoe);
+    const steps = zoe.getByRole('list', { name: 'First steps' });
+    await steps.waitFor();
+    await checkAccessibility(zoe);
+    await press(steps, 'Import from Slack or Mattermost');
+    assert.match(await zoe.getByLabel('Import command').inputValue(), /^parley import /);
+    await checkAccessibility(zoe);
+    await zoe.keyboard.press('Escape');
+    await press(steps, 'Connect other tools');
+    await zoe.getByRole('button', { name: 'Integrations', pressed: true }).waitFor();
+    await zoe.goBack();
+    await inGeneral(zoe);
     await say(zoe, 'Welcome, all');
     await zoe.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
     await zoe.goto(pages.cluster.page(1));
@@ -71,6 +82,7 @@ test('a colleague reads the history, and is recognized on a second device', asyn
     await press(yara, 'Join');
     await inGeneral(yara);
     await has(yara, 'Welcome, all');
+    assert.equal(await yara.getByRole('list', { name: 'First steps' }).count(), 0);
 
     const phone = await pages.newcomer(teamLink, 390);
     await fill(phone, account);

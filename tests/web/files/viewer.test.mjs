@@ -158,6 +158,14 @@ test('source code has colors and pages, although the browser calls it a video', 
     await button(viewer, 'Next page').click();
     await viewer.locator('[data-line="2001"] .hljs-string', { hasText: '<img src=x>' }).waitFor();
     await check('code');
+    assert.equal(await viewer.getByRole('combobox', { name: 'Text encoding' }).count(), 0);
+    await button(viewer, 'Previous page').click();
+    await viewer.getByRole('searchbox').pressSequentially('TAG');
+    await viewer.locator('[data-line="2001"]:only-child').waitFor();
+    await viewer.getByRole('searchbox').press('s');
+    await viewer.getByText('No results').waitFor();
+    await page.keyboard.press('Escape');
+    await button(viewer, 'Next page').waitFor();
 });
 
 test('a damaged or binary file gets a download button', async () => {
