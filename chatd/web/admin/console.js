@@ -12,6 +12,9 @@ import { loaded } from '../ui/dialogs.js';
 /** @param {Client} client */
 export const hasConsole = ({ rank, feat }) => rank === 'admin' && feat.has('admin.users');
 
+/** @param {Client} client */
+export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invite.new');
+
 /** @param {Client} client @returns {Promise<unknown>} */
 export const organizationDialog = async (client) =>
     (await loaded(import('./console_screens.js')))?.organizationDialog(client);

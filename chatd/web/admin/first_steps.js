@@ -2,20 +2,8 @@
 
 import { html } from 'lit-html';
 
-import { inviteDialog } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
-import { copyField, hint } from '../ui/forms.js';
-import { glyph, showDialog } from '../ui/kit.js';
-
-const importDialog = () =>
-    showDialog(t('Import from Slack or Mattermost'), () => [
-        hint(
-            t(
-                'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.',
-            ),
-        ),
-        copyField(t('Import command'), 'parley import export.zip'),
-    ]);
+import { glyph } from '../ui/kit.js';
 
 /** @param {import('../app/app.js').App} app */
 export function firstSteps(app) {
@@ -25,9 +13,9 @@ export function firstSteps(app) {
             <button type="button" class="entry" @click=${act}>${glyph(icon)}${label}</button>
         </li>`;
     return html`<ul class="entries first-steps" aria-label=${t('First steps')}>
-        ${step('invite', t('Invite people'), () => inviteDialog(app.client))}
+        ${step('invite', t('Invite people'), () => app.withScreens(({ inviteDialog }) => inviteDialog(app.client)))}
         ${step('plus', t('Create a channel'), () => app.newChat('channel'))}
-        ${step('save', t('Import from Slack or Mattermost'), importDialog)}
+        ${step('save', t('Import from Slack or Mattermost'), () => app.withScreens(({ importDialog }) => importDialog()))}
         ${step('link', t('Connect other tools'), () => app.openPage('admin', { tab: 'integrations' }))}
     </ul>`;
 }

@@ -508,7 +508,7 @@ export class App {
         this.pageRoute = { page, params };
         this.pageWaits = true;
         const waiting = () => html`<p class="list-note">${t('Connecting\u2026')}</p>`;
-        this.page.show({ title: 'Parley', render: waiting });
+        this.page.show({ title: PAGES[page]?.link?.label() ?? 'Parley', render: waiting });
         this.draw();
     }
 
@@ -533,6 +533,11 @@ export class App {
         if (!this.pageRoute) return;
         this.pageRoute = { ...this.pageRoute, params };
         this.navigation?.replace(this.pageRoute);
+    }
+
+    /** Opens a dialog, menu or panel of screens.js. @param {(screens: typeof import('./screens.js')) => void} open */
+    withScreens(open) {
+        withScreens(open);
     }
 
     /** @param {'direct' | 'channel'} kind */

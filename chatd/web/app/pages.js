@@ -1,9 +1,8 @@
 /* pages.js -- the pages that take the place of a chat. The address of one is `#page=NAME&PARAM=...`. */
 
-import { consolePage, hasConsole } from '../admin/console.js';
-import { inviteDialog, mayInvite } from '../auth/invite.js';
+import { consolePage, hasConsole, mayInvite } from '../admin/console.js';
 import { t } from '../i18n/i18n.js';
-import { BrowseView, mayBrowse } from '../search/browse_view.js';
+import { mayBrowse } from '../search/browse.js';
 import { lazyView } from './lazy_view.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -52,14 +51,17 @@ export const PAGES = {
     drafts: movedToLater('drafts'),
     scheduled: movedToLater('scheduled'),
     channels: {
-        create: (app, params) => new BrowseView(app, params),
+        create: (app, params) =>
+            lazyView(app.page, ({ BrowseView }) => new BrowseView(app, params)),
         available: mayBrowse,
         link: { icon: 'compass', label: () => t('Browse') },
     },
     people: {
         create(app, { q = '' }) {
-            const invite = mayInvite(app.client) ? () => inviteDialog(app.client) : null;
-            return lazyView(app.page, ({ Directory }) => new Directory(app, q, invite));
+            return lazyView(app.page, ({ Directory, inviteDialog }) => {
+                const invite = mayInvite(app.client) ? () => inviteDialog(app.client) : null;
+                return new Directory(app, q, invite);
+            });
         },
         available: ({ feat }) => feat.has('user.find'),
         link: { icon: 'people', label: () => t('People') },

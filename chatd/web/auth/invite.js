@@ -23,9 +23,6 @@ import { labeledName } from '../users/names.js';
 const PEOPLE_MAX = 1000; // As the server takes them.
 const DAYS_MAX = 365;
 
-/** @param {import('../../js/client.js').Client} client */
-export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invite.new');
-
 /**
  * @typedef {object} Invite - as `invites` tells it
  * @property {string} id

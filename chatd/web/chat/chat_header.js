@@ -11,7 +11,6 @@ import { chatIcon, kindOf } from '../users/chat_label.js';
 import { countPeople, peopleIn } from '../users/names.js';
 import { presenceOf } from '../users/presence.js';
 import { peerTag } from '../users/user_tag.js';
-import { chatMenu } from './chat_menu.js';
 import { troubleText } from './connection_status.js';
 
 /** @import { Conversation } from '../../js/chats/conversation.js' */
@@ -121,5 +120,5 @@ export function chatHeader(app, one) {
             <bdi class="bar-sub" title=${sub}>${sub}</bdi>
         </div>
         ${detailsButton(app, one)} ${callButton(app, one)}
-        ${hasMenu ? iconAction('more', t('More'), (event) => chatMenu(app, c, event)) : nothing}`;
+        ${hasMenu ? iconAction('more', t('More'), (event) => app.withScreens(({ chatMenu }) => chatMenu(app, c, event))) : nothing}`;
 }

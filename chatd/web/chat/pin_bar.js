@@ -5,11 +5,15 @@ import { html, nothing } from 'lit-html';
 import { t } from '../i18n/i18n.js';
 import { contentOf, excerpt } from '../messages/excerpt.js';
 import { glyph, iconAction } from '../ui/kit.js';
-import { pinsVersion, PinsView } from './pins.js';
 
 /** @import { Conversation } from '../../js/chats/conversation.js' */
 
 const COLD_PAUSE_MS = 30000; // Or every new message would ask the bucket again.
+
+/** Returns the last event that may have changed the pins. @param {Conversation} one */
+export const pinsVersion = ({ chat }) =>
+    chat.events.findLast((/** @type {{k: string}} */ { k }) => ['pin', 'del', 'edit'].includes(k))
+        ?.s ?? 0;
 
 export class PinBar {
     /** @param {import('../app/app.js').App} app */
@@ -25,7 +29,7 @@ export class PinBar {
     render() {
         const { app, latest } = this;
         if (latest === null) return nothing;
-        const all = () => app.openPanel(new PinsView(app));
+        const all = () => app.withScreens(({ PinsView }) => app.openPanel(new PinsView(app)));
         const text = excerpt(contentOf(app.client, latest.c, latest.message));
         return html`<div class="pin-bar">
             <button

@@ -9,15 +9,11 @@ import { Pager } from '../ui/pager.js';
 import { listTime } from '../ui/time.js';
 import { withLabel } from '../users/names.js';
 import { messageEntry } from './message_entry.js';
+import { pinsVersion } from './pin_bar.js';
 
 /** @typedef {{pin: {s: number, ts: number, u: string}, message: any}} Item */
 
 const PAGE = 20;
-
-/** Returns the last event that may have changed the pins. @param {import('../../js/chats/conversation.js').Conversation} one */
-export const pinsVersion = ({ chat }) =>
-    chat.events.findLast((/** @type {{k: string}} */ { k }) => ['pin', 'del', 'edit'].includes(k))
-        ?.s ?? 0;
 
 export class PinsView {
     title = t('Pinned messages');

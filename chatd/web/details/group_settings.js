@@ -4,7 +4,8 @@ import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
-import { inviteDialog, mayInvite } from '../auth/invite.js';
+import { mayInvite } from '../admin/console.js';
+import { inviteDialog } from '../auth/invite.js';
 import { t } from '../i18n/i18n.js';
 import { attempt, busy, confirmDialog, loaded } from '../ui/dialogs.js';
 import { hint, linkAction, memberRow } from '../ui/forms.js';

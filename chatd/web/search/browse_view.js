@@ -8,22 +8,12 @@ import { t, tn } from '../i18n/i18n.js';
 import { emptyState, glyph, searchBox } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
 
-/** @import { Client } from '../../js/client.js' */
 /** @import { OpenGroup } from '../../js/chats/groups.js' */
 /** @import { App } from '../app/app.js' */
 
 const PAGE = 50;
 const PAUSE_MS = 200; // After the last key.
 const COUNT_MAX = 100; // The server stops counting members there.
-
-/** @param {Client} client */
-export const mayBrowse = ({ feat, isGuest }) => feat.has('chat.find') && !isGuest;
-
-/** Opens a channel, or its preview. One that has no preview is shown in the browser. @param {App} app @param {OpenGroup} group */
-export function openChannel(app, { c, title, member, preview }) {
-    if (member || preview) app.go(c);
-    else app.openPage('channels', { q: title });
-}
 
 /** @param {number} count */
 const countText = (count) =>

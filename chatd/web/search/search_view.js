@@ -11,7 +11,7 @@ import { contentOf, excerpt } from '../messages/excerpt.js';
 import { emptyState, glyph, iconAction, searchBox } from '../ui/kit.js';
 import { chatLabel } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
-import { mayBrowse } from './browse_view.js';
+import { mayBrowse } from './browse.js';
 import { MessageSearch } from './message_search.js';
 import { Picker } from './picker.js';
 import { searchTipsDialog } from './search_tips.js';

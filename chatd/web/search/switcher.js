@@ -6,7 +6,7 @@ import { t, tn } from '../i18n/i18n.js';
 import { glyph, portrait } from '../ui/kit.js';
 import { chatIcon } from '../users/chat_label.js';
 import { withLabel } from '../users/names.js';
-import { mayBrowse, openChannel } from './browse_view.js';
+import { mayBrowse, openChannel } from './browse.js';
 import { Picker } from './picker.js';
 
 /** @import { Client } from '../../js/client.js' */

@@ -4,22 +4,19 @@ import { html, nothing, render } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 
 import { resetNotice } from '../admin/reset_notice.js';
-import { inviteDialog, mayInvite } from '../auth/invite.js';
+import { mayInvite } from '../admin/console.js';
 import { passwordReminder } from '../auth/password.js';
-import { chatMenu } from '../chat/chat_menu.js';
 import { troubleLine } from '../chat/connection_status.js';
 import { KeyNotices } from '../encryption/key_notices.js';
 import { t, tn } from '../i18n/i18n.js';
 import { Bell, pushOffer } from '../notifications/bell.js';
 import { openSwitcher } from '../search/switcher.js';
-import { preferencesDialog } from '../settings/preferences.js';
 import { attempt } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { MAC } from '../ui/keyboard.js';
 import { glyph, iconAction, isNarrow, portrait } from '../ui/kit.js';
 import { onMenuAsked } from '../ui/menu.js';
 import { chatRow } from './chat_row.js';
-import { channelsMenu, mainMenu, sectionMenu } from './list_menus.js';
 import { rail } from './rail.js';
 import { directSection, isUnread, sectionsOf } from './sections.js';
 
@@ -49,7 +46,8 @@ export class ListView {
         this.rows = []; // As they are listed.
         this.scrolledTo = undefined; // The open chat, once its row was brought into view.
         this.root = h('section.list', { 'aria-label': t('Chats') });
-        onMenuAsked(this.root, (event) => chatMenu(app, chatOf(event.target), event), '.chat');
+        const menu = (event) => app.withScreens(({ chatMenu }) => chatMenu(app, chatOf(event.target), event));
+        onMenuAsked(this.root, menu, '.chat');
     }
 
     openSwitcher() {
@@ -149,7 +147,7 @@ export class ListView {
             <h1 class="unseen">${t('Chats')}</h1>
             ${org.logo ? html`<img class="org-logo" alt="" src=${org.logo} />` : nothing}
             <div class="bar-text">
-                <button type="button" class="org" aria-haspopup="menu" @click=${(event) => mainMenu(app, event)}>
+                <button type="button" class="org" aria-haspopup="menu" @click=${(event) => app.withScreens(({ mainMenu }) => mainMenu(app, event))}>
                     <span class="bar-title" dir="auto">${org.name || 'Parley'}</span>${glyph('down')}
                 </button>
                 <div class="bar-sub">
@@ -173,7 +171,7 @@ export class ListView {
 
     own() {
         const { people, me } = this.app.client;
-        const open = () => preferencesDialog(this.app);
+        const open = () => this.app.withScreens(({ preferencesDialog }) => preferencesDialog(this.app));
         const label = t('Your profile');
         return html`<div class="own">
             ${this.bell.button()} ${iconAction('settings', t('Settings'), open)}
@@ -239,10 +237,10 @@ export class ListView {
         const { app } = this;
         if (id === 'direct') return iconAction('plus', t('New direct message'), () => app.newChat());
         if (id === 'channels' && !app.client.isGuest)
-            return iconAction('plus', t('Add channels'), (event) => channelsMenu(app, event));
+            return iconAction('plus', t('Add channels'), (event) => app.withScreens(({ channelsMenu }) => channelsMenu(app, event)));
         if (typeof id !== 'number') return nothing;
         const label = t('More actions for {who}', { who: name });
-        return iconAction('more', label, (event) => sectionMenu(app, id, event));
+        return iconAction('more', label, (event) => app.withScreens(({ sectionMenu }) => sectionMenu(app, id, event)));
     }
 
     shortcuts({ id, more }) {
@@ -257,7 +255,9 @@ export class ListView {
         return [
             more ? shortcut('more', t('Show more'), showMore) : nothing,
             this.rows.some(({ c }) => c === notes) ? nothing : shortcut('note', t('Notes to self'), () => app.go(notes)),
-            mayInvite(client) ? shortcut('invite', t('Invite others'), () => inviteDialog(client)) : nothing,
+            mayInvite(client)
+                ? shortcut('invite', t('Invite others'), () => this.app.withScreens(({ inviteDialog }) => inviteDialog(client)))
+                : nothing,
         ];
     }
 

@@ -1,10 +1,10 @@
 /* list_menus.js -- the menus of the sidebar's title and of its sections. */
 
-import { organizationDialog } from '../admin/console.js';
-import { inviteDialog, mayInvite } from '../auth/invite.js';
+import { mayInvite, organizationDialog } from '../admin/console.js';
+import { inviteDialog } from '../auth/invite.js';
 import { addSection } from '../chat/chat_menu.js';
 import { t } from '../i18n/i18n.js';
-import { mayBrowse } from '../search/browse_view.js';
+import { mayBrowse } from '../search/browse.js';
 import { preferencesDialog } from '../settings/preferences.js';
 import { attempt, textDialog } from '../ui/dialogs.js';
 import { item, showMenu } from '../ui/menu.js';
