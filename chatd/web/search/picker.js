@@ -13,6 +13,7 @@ import { glyph, iconAction } from '../ui/kit.js';
  * @property {unknown} icon
  * @property {string} label
  * @property {string} [note]
+ * @property {boolean} [weak] - a local option that comes after those from the server
  * @property {() => unknown} choose
  */
 
@@ -85,7 +86,8 @@ export class Picker {
             return;
         }
         // A fast typist presses Enter before the server has found the person.
-        if (!this.chosen && this.source.local(this.text).length === 0) await this.pending;
+        if (!this.chosen && this.source.local(this.text).every(({ weak }) => weak))
+            await this.pending;
         if (this.dialog.open && this.options.length > 0) this.choose(this.options[this.at]);
     }
 
@@ -98,7 +100,8 @@ export class Picker {
     draw() {
         const { text, label, source } = this;
         const last = text && source.last ? [source.last(text)] : [];
-        const all = [...source.local(text), ...this.found, ...last];
+        const local = source.local(text);
+        const all = [...local.filter(({ weak }) => !weak), ...this.found, ...local, ...last];
         this.options = all.filter(({ key }, at) => all.findIndex((one) => one.key === key) === at);
         const { at, options } = this;
         const none = options.length === 0 && text !== '' && this.pending === null;

@@ -4,7 +4,7 @@ import { isDirect, peerOf } from '../../js/base/ids.js';
 import { namedLike, plain } from '../../js/base/words.js';
 import { t, tn } from '../i18n/i18n.js';
 import { glyph, portrait } from '../ui/kit.js';
-import { chatIcon } from '../users/chat_label.js';
+import { chatIcon, kindOf } from '../users/chat_label.js';
 import { withLabel } from '../users/names.js';
 import { mayBrowse, openChannel } from './browse.js';
 import { Picker } from './picker.js';
@@ -43,13 +43,17 @@ export function chatOptions(client, text, choose) {
         const peer = isDirect(c) ? peerOf(c, client.me) : '';
         if (text.startsWith(peer ? '#' : '@')) continue;
         const rank = rankOf(`${label}${peer && plain(label) !== wanted ? ` ${peer}` : ''}`, wanted);
-        if (rank >= 0) found.push({ c, label, rank, unread });
+        if (rank < 0) continue;
+        // A name more likely means that person than a group that includes them.
+        const weak = wanted !== '' && kindOf(client, c) === 'group';
+        found.push({ c, label, rank, unread, weak });
     }
     return found
-        .sort((a, b) => a.rank - b.rank)
+        .sort((a, b) => Number(a.weak) - Number(b.weak) || a.rank - b.rank)
         .slice(0, CHATS_MAX)
-        .map(({ c, label, unread }) => ({
+        .map(({ c, label, unread, weak }) => ({
             key: c,
+            weak: weak && client.session.online,
             icon: chatIcon(client, c),
             label: isDirect(c)
                 ? withLabel({ ...client.people.face(peerOf(c, client.me)), name: label })

@@ -103,6 +103,20 @@ test('the switcher finds a person with whom there is no chat yet, even if Enter 
     await isOpen(ann, 'Cleo Marsh');
 });
 
+test('a name finds the person before a group direct message that includes them', async () => {
+    await ask('kenji', 'me.set', { name: 'Kenji Mori' });
+    const three = { key: 'three', direct: true, users: ['kenji', 'cleo'] };
+    await send('ann', (await ask('ann', 'chat.new', three)).c, 'Lunch?');
+    await row(ann, 'Kenji Mori').waitFor();
+    await jumpTo(ann, 'kenji');
+    await ann.keyboard.press('Enter');
+    await ann.locator('.picker').waitFor({ state: 'hidden' });
+    await until(
+        'a chat is open',
+        () => ann.url().endsWith('#chat=d/ann/kenji') || notYet(ann.url()),
+    );
+});
+
 test('the filters of the search page narrow the results, and survive Back', async () => {
     const finds = (...texts) =>
         until('the results', async () => {
