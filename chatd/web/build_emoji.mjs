@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { withTone } from './emoji/emoji.js';
 
 const DATA = 'node_modules/emoji-picker-element-data';
-const GROUPS = [0, 1, 3, 4, 5, 6, 7, 8, 9]; // 2 are parts of others. emoji/picker.js names the rest.
+const GROUPS = [0, 1, 3, 4, 5, 6, 7, 8, 9]; // 2 are parts of others. emoji/choices.js names the rest.
 const VERSION_MAX = 15.1; // Of 2023: many devices have no pictures of later ones.
 
 /**

@@ -38,6 +38,7 @@ const FORMS = {
         vary: { b: { text: TEXT, mentions: ['reader'], link: LINK }, ment: ['reader'], re: 1 },
     },
     channels: { vary: { b: { channels: [{ c: 'c/general', name: 'general' }], named: ['zed'] } } },
+    literal: { vary: { b: { literal: [[0, 3]], boundaries: [4] } } },
     quote: { vary: { b: { quote: { s: 1, ts: 1 } } } },
     'no text': { vary: { b: { type: 'poll' }, media: [FOREIGN] }, look: 'files' },
     direct: { vary: { media: [{ id: 'not ours' }] }, fixed: () => ({ b: {} }), direct: true },

@@ -18,6 +18,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     calls/meeting_bar.test.mjs
     calls/signaling.test.mjs
     composer/commands.test.mjs
+    composer/typing.test.mjs
     editor/formatting.test.mjs
     encryption/rows.test.mjs
     encryption/saved.test.mjs

@@ -28,6 +28,7 @@ const ALL_MAX = 500_000; // Of all: what waits to be sent needs the room more.
  * @property {DraftFile[]} files
  * @property {boolean} [broadcast] - the reply also goes to the channel
  * @property {Quote} [quote]
+ * @property {string} [quotedUser] - the author of the quoted message
  * @property {Edit} [edit] - the rest of the draft waits until this ends
  */
 

@@ -16,8 +16,10 @@ import { Signaling } from '../calls/signaling.js';
 import { ThreadView } from '../chat/chat_view.js';
 import { loadEditor, PLAIN_BOX } from '../composer/message_box.js';
 import { loadConverter } from '../composer/paste.js';
+import { loadChoices } from '../emoji/picker.js';
 import { ChatTrust } from '../encryption/chat_trust.js';
 import { t } from '../i18n/i18n.js';
+import { sourceOf } from '../markdown/body.js';
 import { addPreview } from '../messages/link_previews.js';
 import { Quotes } from '../messages/quotes.js';
 import { previewOf, textOf } from '../messages/rows.js';
@@ -141,6 +143,7 @@ export class App {
         this.followEmoji();
         loadScreens();
         loadConverter();
+        loadChoices().catch(() => {}); // Its first use tries again.
         if (!this.client.store.get(PLAIN_BOX)) loadEditor();
     }
 
@@ -162,7 +165,7 @@ export class App {
         if (what === 'show') this.go(detail);
         if (what === 'place') this.followLink(detail);
         if (what === 'note' && detail.k === 'command')
-            this.thread.composer.commands.add(detail.c, detail.b.text);
+            this.thread.composer.commands.add(detail.c, sourceOf(detail.b));
         else if (what === 'note') this.signaled(detail);
         if (what === 'encryption') this.trust.told(detail);
         if (what === 'encryption' && detail.what === 'chat')

@@ -21,6 +21,7 @@ const BEFORE_MAX = 80; // Letters before the cursor that may belong to the word.
  * @typedef {object} Source
  * @property {RegExp} pattern - of the word up to the cursor; its first group is what one looks for
  * @property {(wanted: string, show: Show) => void} find
+ * @property {boolean} [optional] - the word may be meant as it is, so nothing is selected at first
  *
  * @typedef {(found: Proposal[], certain?: boolean) => void} Show - as often as there is more; certain:
  *     the first one is what was typed, and takes its place
@@ -39,7 +40,8 @@ export class Completion {
         this.word = null;
         /** @type {Proposal[]} */
         this.found = [];
-        this.at = 0; // Of them.
+        this.at = 0; // The selected one, or -1.
+        this.optional = false;
         const id = `completion-${randomId(4)}`;
         this.root = h('ul.names.completion', {
             id,
@@ -64,9 +66,9 @@ export class Completion {
     update() {
         const { value, selectionStart: to, selectionEnd } = this.area;
         const before = value.slice(Math.max(0, to - BEFORE_MAX), to);
-        const matches = this.sources.flatMap(({ pattern, find }) => {
+        const matches = this.sources.flatMap(({ pattern, find, optional = false }) => {
             const match = pattern.exec(before);
-            return match ? [{ find, match }] : [];
+            return match ? [{ find, match, optional }] : [];
         });
         const code = value.slice(0, to).split('`').length % 2 === 0; // An @ is something else there.
         // Of '@Bob is here :smi' the emoji: it is nearer.
@@ -78,6 +80,7 @@ export class Completion {
         const word = { from: to - near.match[0].length, to };
         if (this.word?.from !== word.from) this.close();
         this.word = word;
+        this.optional = near.optional;
         near.find(near.match[1], (found, certain) => {
             if (this.word === word) this.show(found, certain);
         });
@@ -99,12 +102,13 @@ export class Completion {
         /** @param {Proposal} one @param {number} at */
         const line = (one, at) =>
             html`<li role="option" id="${this.root.id}-${at}" @click=${() => this.choose(one)}>
-                ${one.label}
+                ${one.label}${this.optional && at === 0 ? html`<kbd>Tab</kbd>` : ''}
             </li>`;
         render(found.map(line), this.root);
         this.root.hidden = found.length === 0;
-        const same = this.at > 0 ? found.findIndex(({ text }) => text === before) : 0;
-        this.mark(Math.max(0, same));
+        const first = this.optional ? -1 : 0;
+        const same = this.at > first ? found.findIndex(({ text }) => text === before) : first;
+        this.mark(Math.max(first, same));
     }
 
     /** @param {number} at */
@@ -123,8 +127,8 @@ export class Completion {
         if (found.length === 0 || composes(event) || shiftKey || altKey || ctrlKey || metaKey)
             return false;
         if (key === 'ArrowDown') this.mark((at + 1) % found.length);
-        else if (key === 'ArrowUp') this.mark((at + found.length - 1) % found.length);
-        else if (key === 'Enter' || key === 'Tab') this.choose(found[at]);
+        else if (key === 'ArrowUp') this.mark((at > 0 ? at : found.length) - 1);
+        else if (key === 'Tab' || (key === 'Enter' && at >= 0)) this.choose(found[Math.max(0, at)]);
         else if (key === 'Escape') this.close();
         else return false;
         event.preventDefault();

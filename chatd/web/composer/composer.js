@@ -12,7 +12,9 @@ import { emojiSource, pickEmoji } from '../emoji/picker.js';
 import { ChatNotice } from '../encryption/chat_notice.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t } from '../i18n/i18n.js';
-import { insideFence, withClosedFence, withDoubleTildes } from '../markdown/markdown.js';
+import { textFields } from '../markdown/body.js';
+import { insideFence, withClosedFence } from '../markdown/markdown.js';
+import { asSent } from '../markdown/typed.js';
 import { timerDialog } from '../timers/open.js';
 import { confirmDialog, toast } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
@@ -30,7 +32,7 @@ import { Paste } from './paste.js';
 import { OpenDraft } from './open_draft.js';
 import { canRecord, Recorder } from './recorder.js';
 import { freeAt } from './slow_mode.js';
-import { continueList, dropAddedNumber, insertEmoji, marked } from './text_editing.js';
+import { continueList, dropAddedMarker, indentItem, insertEmoji, marked } from './text_editing.js';
 
 const SEND_KEYS = MAC ? '\u2318 Enter' : 'Ctrl+Enter';
 
@@ -171,7 +173,7 @@ export class Composer {
 
     /* Quotes a message in the next one. Without a row, it removes the quote. */
     quote(row) {
-        this.draft.update({ quote: row && { s: row.s, ts: row.ts } });
+        this.draft.update({ quote: row && { s: row.s, ts: row.ts }, quotedUser: row?.user });
         this.draw();
         this.area.focus();
     }
@@ -259,6 +261,7 @@ export class Composer {
             wait && !edited && !closed ? html`<div class="editing" role="timer">${wait}</div>` : nothing,
             this.draft.isSaved ? nothing : html`<div class="editing" role="alert">${unsaved}</div>`,
             quote && !edited ? this.quoteBar(quote) : nothing,
+            one && !edited && !closed ? this.mentions.offer(one) : nothing,
             tray.root,
             this.completion.root,
         ];
@@ -320,7 +323,7 @@ export class Composer {
     }
 
     changed() {
-        dropAddedNumber(this.area);
+        dropAddedMarker(this.area);
         this.save();
         if (this.one && /[@\uff20]/.test(this.area.value)) this.mentions.prepare(this.one);
         this.completion.update();
@@ -332,7 +335,7 @@ export class Composer {
     }
 
     key(event) {
-        if (this.completion.key(event) || marked(this.area, event)) return;
+        if (this.completion.key(event) || marked(this.area, event) || indentItem(this.area, event)) return;
         if (event.key === 'Escape' && this.edited) {
             event.preventDefault(); // The chat stays open.
             this.editEnd();
@@ -359,9 +362,11 @@ export class Composer {
 
     /* Returns the body of a message for a conversation, and whom it mentions. */
     bodyOf(one, text) {
-        const { mentions, ment, missed } = this.mentions.read(one, text);
-        const channels = this.channels.read(text);
-        const b = { text: withDoubleTildes(text) };
+        const source = asSent(text);
+        const { mentions, ment, missed } = this.mentions.read(one, source);
+        const channels = this.channels.read(source);
+        /** @type {import('../markdown/body.js').TextFields & Record<string, any>} */
+        const b = textFields(source);
         if (mentions.length > 0) b.mentions = mentions;
         // Readers look these users up, which would tell the server whom an encrypted message names.
         if (missed.outsiders.length > 0 && !this.confidential) b.named = missed.outsiders;

@@ -37,8 +37,9 @@ const OUTSIDERS_MAX = 3; // Suggestions of people who are not members.
  * @property {string} [note] - a sentence about those groups
  */
 
-/** @param {{members?: Member[] | null}} conversation */
-const userIdsOf = ({ members }) => (members ?? []).map(({ u }) => u);
+/** @param {{c: string, direct: boolean, members?: Member[] | null}} conversation */
+const userIdsOf = ({ c, direct, members }) =>
+    direct ? [...new Set(c.split('/').slice(1))] : (members ?? []).map(({ u }) => u);
 
 export class Mentions {
     /** @param {import('./composer.js').Composer} composer */
@@ -51,6 +52,10 @@ export class Mentions {
         this.timer = 0;
         /** @type {import('./user_groups.js').UserGroups | undefined} */
         this.groups = undefined;
+        /** @type {Promise<void> | undefined} */
+        this.loadingOffer = undefined;
+        /** @type {typeof import('./notify_offer.js').notifyOffer | undefined} */
+        this.renderOffer = undefined;
         this.nobody = ''; // Is called so, or longer.
         /** @type {import('./autocomplete.js').Source} */
         this.source = {
@@ -85,7 +90,7 @@ export class Mentions {
     /** Returns the members, and a lookup of what a name means. @param {Conversation} one */
     namesIn(one) {
         const chosen = this.chosenIn(one);
-        const members = new Set(one.direct ? one.c.split('/').slice(1) : userIdsOf(one));
+        const members = new Set(userIdsOf(one));
         for (const user of chosen.keys())
             if (!this.outsiders.has(`${one.c} ${user}`)) members.add(user);
         // "@Ana Silva" must not notify the only Ana here, if Ana Silva is somebody else.
@@ -182,6 +187,22 @@ export class Mentions {
         </div>`;
     }
 
+    /** Offers to notify the people in pasted mentions, and the author of a quote. @param {Conversation} one */
+    offer(one) {
+        const { area, draft } = this.composer;
+        // In a direct message, the other person is notified anyway.
+        if (one.direct || !(draft.saved.quote || /\u2060[@\uff20]/.test(area.value)))
+            return undefined;
+        this.loadingOffer ??= import('./notify_offer.js').then(
+            ({ notifyOffer }) => {
+                this.renderOffer = notifyOffer;
+                this.composer.draw();
+            },
+            () => void (this.loadingOffer = undefined), // The next draw tries again.
+        );
+        return this.renderOffer?.(this.composer);
+    }
+
     async loadGroups() {
         const { UserGroups } = await import('./user_groups.js');
         this.groups ??= new UserGroups(this.composer);
@@ -208,7 +229,7 @@ export class Mentions {
     find(wanted, show) {
         const { one } = this.composer;
         clearTimeout(this.timer);
-        if (!one || one.direct || (this.nobody !== '' && wanted.startsWith(this.nobody))) {
+        if (!one || (this.nobody !== '' && wanted.startsWith(this.nobody))) {
             show([]);
             return;
         }
@@ -235,13 +256,13 @@ export class Mentions {
     tell(one, wanted, users, show) {
         /** @type {Proposal[]} */
         const proposals = users.map((user) => this.proposal(one, user, users));
-        this.groups?.suggest(wanted, proposals);
+        if (!one.direct) this.groups?.suggest(wanted, proposals);
         const groups = {
             channel: t('Notify everyone in this channel'),
             here: t('Notify members who are online'),
         };
         for (const [word, text] of Object.entries(groups)) {
-            if (!this.mayAll(one) || !word.startsWith(plain(wanted))) continue;
+            if (one.direct || !this.mayAll(one) || !word.startsWith(plain(wanted))) continue;
             const label = html`<span class="emoji-sign">${glyph('people')}</span
                 ><span>@${word}</span>${about(text)}`;
             proposals.push({ text: `@${word}`, label });
@@ -265,7 +286,8 @@ export class Mentions {
         this.client.people.look(user); // They may have been deactivated since.
         const name = this.nameOf(one, user);
         const outside = this.outsiders.has(`${one.c} ${user}`);
-        const detail = outside ? t('Not in this channel') : this.client.people.of(user).title;
+        const absent = one.direct ? t('Not in this chat') : t('Not in this channel');
+        const detail = outside ? absent : this.client.people.of(user).title;
         const hasNamesake = listed.some(
             (other) => other !== user && this.nameOf(one, other) === name,
         );
@@ -311,17 +333,19 @@ export class Mentions {
     async ask(one, wanted) {
         const { me, feat, people } = this.client;
         const members = userIdsOf(one);
-        if (members.length <= LOADED_MAX || this.composer.encrypted) {
+        if (members.length <= LOADED_MAX || this.composer.confidential) {
             await people.load(members);
             const known = this.known(one, wanted);
             // The server must not learn what is typed into an encrypted chat.
-            if (known.length > 0 || this.composer.encrypted) return known;
+            if (known.length > 0 || this.composer.confidential) return known;
         }
         if (wanted === '' || !feat.has('user.find')) return [];
         const found = (await people.find(wanted, FOUND_MAX))
             .map(({ user }) => user)
             .filter((user) => user !== me);
-        const member = await Promise.all(found.map((user) => one.hasMember(user)));
+        const member = await Promise.all(
+            found.map((user) => (one.direct ? members.includes(user) : one.hasMember(user))),
+        );
         const inside = found.filter((_, at) => member[at]);
         const users = inside.length > 0 ? inside : found.slice(0, OUTSIDERS_MAX);
         for (const user of users)

@@ -7,6 +7,7 @@ import { html, nothing } from 'lit-html';
 
 import { bytesOf } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
+import { textFields } from '../markdown/body.js';
 import { unescaped } from '../markdown/markdown.js';
 import { copied } from './text_editing.js';
 
@@ -56,7 +57,8 @@ export class Paste {
         if (!text) return;
         const clipboard = { text, html: event.clipboardData?.getData('text/html') };
         const { selectionStart: from, selectionEnd: to } = area;
-        if (text === copied.text) {
+        const selected = area.value.slice(from, to);
+        if (text === copied.text && !(selected && /^https?:\S+$/.test(text))) {
             if (text === copied.markdown) return;
             event.preventDefault();
             area.replace(from, to, copied.markdown);
@@ -67,8 +69,8 @@ export class Paste {
             event.preventDefault();
             this.attach(text);
         } else if (!converter) {
-            this.convertLater(clipboard, from);
-        } else if (this.convert(clipboard, from, to)) {
+            this.convertLater(clipboard, from, selected);
+        } else if (this.convert(clipboard, from, to, selected)) {
             event.preventDefault();
         }
     }
@@ -81,14 +83,15 @@ export class Paste {
 
     /** @param {string} text */
     fits(text) {
-        return bytesOf({ text }) <= this.composer.app.client.limits.body;
+        return bytesOf(textFields(text)) <= this.composer.app.client.limits.body;
     }
 
     /**
      * Replaces a range with the converted text. Returns false, and does nothing, if the text needs no change.
      * @param {{text: string, html?: string}} clipboard @param {number} from @param {number} to
+     * @param {string} selected - the text that the paste replaces
      */
-    convert(clipboard, from, to) {
+    convert(clipboard, from, to, selected) {
         const { area } = this;
         const { text } = clipboard;
         if (!converter || !this.fits(text)) return false;
@@ -96,9 +99,10 @@ export class Paste {
             clipboard,
             area.value.slice(0, from),
             area.value.slice(to),
+            selected,
         );
         const markdown = this.fits(result.markdown) ? result.markdown : result.plain;
-        if (markdown === text) return false;
+        if (markdown === text && !result.lossy) return false;
         if (!this.fits(markdown) && this.composer.takesFiles) {
             area.replace(from, to, '');
             this.attach(text);
@@ -107,26 +111,23 @@ export class Paste {
         area.replace(from, to, markdown);
         const [label, other] =
             markdown === result.plain
-                ? [t('Format pasted text as Markdown'), text]
+                ? [t('Apply formatting'), result.lossy ?? text]
                 : [t('Paste as plain text'), result.plain];
-        this.offer = {
-            value: area.value,
-            label,
-            apply: () => area.replace(from, from + markdown.length, other),
-        };
+        const apply = () => area.replace(from, from + markdown.length, other);
+        this.offer = result.isAddress ? null : { value: area.value, label, apply };
         this.composer.draw();
         return true;
     }
 
-    /** @param {{text: string, html?: string}} clipboard @param {number} from */
-    convertLater(clipboard, from) {
+    /** @param {{text: string, html?: string}} clipboard @param {number} from @param {string} selected */
+    convertLater(clipboard, from, selected) {
         const { area } = this;
         // The last paste is converted first, which leaves the offsets of the earlier ones valid.
         this.waiting.unshift(() => {
             const { value, selectionStart, selectionEnd } = area;
             if (!value.startsWith(clipboard.text, from)) return;
             const focused = /** @type {HTMLElement | null} */ (document.activeElement);
-            this.convert(clipboard, from, from + clipboard.text.length);
+            this.convert(clipboard, from, from + clipboard.text.length, selected);
             /** @param {number} at */
             const moved = (at) => (at > from ? at + area.value.length - value.length : at);
             area.setSelectionRange(moved(selectionStart), moved(selectionEnd));

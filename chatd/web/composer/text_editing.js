@@ -1,7 +1,9 @@
 /* text_editing.js -- changes to what one writes that Ctrl+Z takes back, as if they had been typed. */
 
+import { BOUNDARY } from '../../js/base/escapes.js';
 import { FENCE } from '../markdown/fences.js';
-import { HAIR_SPACE, insideFence, read, unescaped } from '../markdown/markdown.js';
+import { insideFence, read, unescaped } from '../markdown/markdown.js';
+import { asSent, isAmount } from '../markdown/typed.js';
 import { h } from '../ui/dom.js';
 import { command } from '../ui/keyboard.js';
 
@@ -10,10 +12,13 @@ import { command } from '../ui/keyboard.js';
 /** What stands around marked text, by key; capitals: with Shift. As markdown/markdown.js reads it.
  * @type {Record<string, string>} */
 const MARKS = { b: '**', i: '_', X: '~~', e: '`', C: '`' };
-const ANY_MARKER = /^ *(?:[-*](?: \[[ xX]\])?|\d{1,9}[.)]|>) /;
+const ANY_MARKER = /^ *(?:[-*\u2022](?: \[[ xX]\])?|\d{1,9}[.)]|>) /;
+const ITEM_MARKER = /^( *)((?:[-*\u2022]|\d{1,9}[.)]) )/;
+// What shows that the user writes the start of the line themselves.
+const OWN_START = /^(?:(?:[-+*\u2022>]|\d{1,9}[.)])? |[-+\u2212]\p{Sc}?\d)$/u;
 const LINE_MARKERS = {
     quote: { pattern: /^> /, marker: () => '> ' },
-    bullets: { pattern: /^[-*] /, marker: () => '- ' },
+    bullets: { pattern: /^[-*\u2022] /, marker: () => '- ' },
     numbers: { pattern: /^\d+[.)] /, marker: (/** @type {number} */ at) => `${at + 1}. ` },
 };
 
@@ -38,14 +43,14 @@ export function insertEmoji(area, emoji) {
  */
 function leaveSpan(area, mark) {
     const { value, selectionStart: at, selectionEnd } = area;
-    const [, marks = '', next = ''] = /^([*_~`\u200a]*)(\S?)/.exec(value.slice(at)) ?? [];
+    const [, marks = '', next = ''] = /^([*_~`\u2063]*)(\S?)/.exec(value.slice(at)) ?? [];
     const before = value.slice(0, at).trimEnd();
     const spaces = value.slice(before.length, at);
     if (at !== selectionEnd || !marks.includes(mark) || !before.includes(mark)) return false;
     if (spaces && next) return false; // This mark opens a span.
     if (marks.includes(FENCE)) return false;
     let size = marks.indexOf(mark) + mark.length;
-    if (marks[size] === HAIR_SPACE) size++;
+    if (marks[size] === BOUNDARY) size++;
     area.replace(before.length, at + size, marks.slice(0, size) + spaces);
     return true;
 }
@@ -65,8 +70,7 @@ export function mark(area, mark) {
     const end = from + text.length;
     if (value.slice(from - size, from) === mark && value.slice(end, end + size) === mark) {
         const outer =
-            size +
-            Number(value[from - size - 1] === HAIR_SPACE && value[end + size] === HAIR_SPACE);
+            size + Number(value[from - size - 1] === BOUNDARY && value[end + size] === BOUNDARY);
         area.replace(from - outer, end + outer, text);
         area.setSelectionRange(from - outer, end - outer);
     } else if (mark === '`' && text.includes('\n')) {
@@ -74,7 +78,9 @@ export function mark(area, mark) {
     } else if (!leaveSpan(area, mark)) {
         // Most marks are text inside a word, and so anywhere in a Japanese sentence.
         const sample = `${value.substring(from - 2, from)}${mark}${text || 'xx'}${mark}${value.slice(end, end + 2)}`;
-        const gap = read(sample).every((piece) => typeof piece === 'string') ? HAIR_SPACE : '';
+        const gap = read(asSent(sample)).every((piece) => typeof piece === 'string')
+            ? BOUNDARY
+            : '';
         area.replace(from, end, gap + mark + text + mark + gap);
         area.setSelectionRange(from + size + gap.length, end + size + gap.length);
     }
@@ -112,12 +118,18 @@ export function markLines(area, kind) {
     const to = `${value}\n`.indexOf('\n', Math.max(selectionStart, selectionEnd - 1));
     const lines = value.slice(from, to).split('\n');
     const { pattern, marker } = LINE_MARKERS[kind];
+    // Before an amount, a dash would be a minus sign.
+    const signed = kind === 'bullets' && lines.some(isAmount);
     const changed = lines.every((line) => pattern.test(line))
         ? lines.map((line) => line.replace(pattern, ''))
-        : lines.map((line, at) => marker(at) + line.replace(ANY_MARKER, ''));
+        : lines.map((line, at) => (signed ? '\u2022 ' : marker(at)) + line.replace(ANY_MARKER, ''));
     area.replace(from, to, changed.join('\n'));
     if (selectionStart < selectionEnd) area.setSelectionRange(from, area.selectionEnd);
 }
+
+/** @param {string} marker */
+const nextMarker = (marker) =>
+    marker.replace(/\d+/, (n) => String(Number(n) + 1)).replace(/\[x\]/i, '[ ]');
 
 /**
  * Starts the next item of a list or the next line of a quote. An empty item ends the list.
@@ -129,24 +141,57 @@ export function continueList(area) {
     const from = value.slice(0, to).lastIndexOf('\n') + 1;
     const [marker] = ANY_MARKER.exec(value.slice(from, to)) ?? [];
     if (!marker || to !== selectionEnd || insideFence(value.slice(0, to))) return false;
-    const next = marker.replace(/\d+/, (n) => String(Number(n) + 1)).replace(/\[x\]/i, '[ ]');
+    // A line may also start with a minus sign or a date.
+    if (/- $/.test(marker) && isAmount(value.slice(from + marker.length, to))) return false;
+    if (/\d/.test(marker) && !/^ *1[.)] /m.test(value.slice(0, to))) return false;
+    const next = nextMarker(marker);
     if (to === from + marker.length) area.replace(from, to, '');
     else insert(area, `\n${next}`);
     continued.set(area, area.value.slice(0, area.selectionStart));
     return true;
 }
 
-/** Drops the number that continueList() added, if the user types it too, or indents. @param {MessageBox} area */
-export function dropAddedNumber(area) {
+/** Drops the marker that continueList() added, once the user types one too, or indents. @param {MessageBox} area */
+export function dropAddedMarker(area) {
     const { value, selectionStart: to } = area;
-    const from = value.lastIndexOf('\n', to - 1) + 1;
-    const [, indent, added, typed] =
-        /^( *)(\d+[.)] )(\2|1[.)] | )$/.exec(value.slice(from, to)) ?? [];
-    // In a later item, "1. " is more likely the start of a date.
-    if (parseInt(typed) === 1 && parseInt(added) > 2) return;
-    if (!added || continued.get(area) !== value.slice(0, to - typed.length)) return;
-    continued.delete(area); // Undo may bring the number back.
-    area.replace(from, to, indent + (typed === ' ' ? typed.repeat(added.length) : typed));
+    const before = continued.get(area);
+    if (!before || !value.startsWith(before)) return;
+    const from = before.lastIndexOf('\n') + 1;
+    const typed = value.slice(before.length, to);
+    if (from === before.length || !OWN_START.test(typed)) return;
+    if (before.endsWith('> ') && typed !== '> ') return; // A quote may contain a list.
+    continued.delete(area); // Undo may bring the marker back.
+    area.replace(from, to, typed);
+}
+
+/**
+ * Tab nests a list item under the one above it, and Shift+Tab takes that back. Where neither is
+ * possible, the key moves the focus as usual.
+ * @param {MessageBox} area @param {KeyboardEvent} event
+ * @returns {boolean} whether the item was moved
+ */
+export function indentItem(area, event) {
+    if (event.key !== 'Tab' || event.ctrlKey || event.altKey || event.metaKey) return false;
+    const { value, selectionStart: at, selectionEnd } = area;
+    const from = value.slice(0, at).lastIndexOf('\n') + 1;
+    const [marker, indent, sign] = ITEM_MARKER.exec(value.slice(from)) ?? [];
+    if (!marker || at !== selectionEnd || insideFence(value.slice(0, at))) return false;
+    const above = value.slice(0, from).split('\n').slice(0, -1);
+    const [, outer, parentSign] =
+        above
+            .slice(above.findLastIndex((line) => !/^ /.test(line) && !ITEM_MARKER.test(line)) + 1)
+            .map((line) => ITEM_MARKER.exec(line))
+            .findLast((item) => item && item[1].length <= indent.length - Number(event.shiftKey)) ??
+        [];
+    if (!parentSign || (!event.shiftKey && outer !== indent)) return false;
+    event.preventDefault();
+    const moved = event.shiftKey
+        ? outer + (/\d/.test(sign) ? nextMarker(parentSign) : sign)
+        : outer + ' '.repeat(parentSign.length) + sign.replace(/\d+/, '1');
+    area.replace(from, from + marker.length, moved);
+    const cursor = Math.max(from, at + moved.length - marker.length);
+    area.setSelectionRange(cursor, cursor);
+    return true;
 }
 
 /**

@@ -3,6 +3,7 @@
  * The reader's parser decides what is formatted. Its tokens have line numbers but no offsets, so
  * this follows them through the text. */
 
+import { BOUNDARY } from '../../js/base/escapes.js';
 import {
     blockTokens,
     inline,
@@ -15,8 +16,8 @@ import {
     TASK,
     unescaped,
     withClosedFence,
-    withDoubleTildes,
 } from '../markdown/markdown.js';
+import { asSent } from '../markdown/typed.js';
 
 /**
  * @typedef {{from: number, to: number}} Range
@@ -73,6 +74,7 @@ function inlineSpans(text) {
     let at = 0;
     for (const token of parser.parseInline(text, {})[0].children ?? []) {
         const { type, tag, markup, content, nesting } = token;
+        while (text[at] === BOUNDARY) at++;
         const from = at;
         if (nesting > 0) {
             const size = tag === 'a' ? Number(text[at] === '[') : markup.length;
@@ -94,7 +96,10 @@ function inlineSpans(text) {
             spans.push(span);
             addMarks(span, size, size);
         } else {
-            for (let left = content.length; left > 0; left--) at += isEscape(text, at) ? 2 : 1;
+            for (let left = content.length; left > 0; left--) {
+                while (text[at] === BOUNDARY) at++;
+                at += isEscape(text, at) ? 2 : 1;
+            }
             if (MAY_REFER.test(content) && !open.some(({ kind }) => kind === 'a'))
                 spans.push({ kind: 'prose', from, to: at });
         }
@@ -330,13 +335,11 @@ function cachingReader() {
 export function spansOf(draft, visible = { from: 0, to: draft.length }) {
     const trimmed = draft.trimEnd();
     const typed = withClosedFence(trimmed);
-    const sent = withDoubleTildes(typed, cachingReader());
-    /** @type {number[]} The end of each tilde that sending adds. */
+    const sent = asSent(typed, cachingReader());
+    /** @type {number[]} The end of each character that sending adds. */
     const added = [];
-    for (let at = 0; added.length < sent.length - typed.length; at++) {
-        at = sent.indexOf('~', at);
-        if (typed[at - added.length] !== '~') added.push(at + 1);
-    }
+    for (let at = 0; added.length < sent.length - typed.length; at++)
+        if (typed[at - added.length] !== sent[at]) added.push(at + 1);
     /** @param {Range} range */
     const move = ({ from, to }) => ({
         from: from - countUpTo(added, from),
@@ -351,7 +354,13 @@ export function spansOf(draft, visible = { from: 0, to: draft.length }) {
         .locate()
         .filter((span) => overlaps(span, wanted))
         .map((span) => moved(span, move));
-    for (let at = visible.from; at < visible.to; at++)
-        if (isEscape(draft, at)) spans.push({ kind: 'escape', from: at, to: at + 1 });
+    for (let at = visible.from; at < visible.to; at++) {
+        // A boundary goes with the mark or URL after it, or else with the sign before it.
+        const leads =
+            draft[at] === BOUNDARY && /^(?:[*_~`[]|http)/.test(draft.slice(at + 1, at + 5));
+        const trails = draft[at + 1] === BOUNDARY && /[!-/:-@[-`{-~]/.test(draft[at]);
+        if (isEscape(draft, at) || leads || trails)
+            spans.push({ kind: 'escape', from: at, to: at + 1 });
+    }
     return spans.filter(({ from, to }) => from < to);
 }

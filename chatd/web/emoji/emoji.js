@@ -1,4 +1,4 @@
-/* emoji.js -- which emoji there are, how one finds them, and which ones somebody uses.
+/* emoji.js -- the list of emoji, their skin tones and their short names.
  *
  * They come in the page's language when they are first wanted; a language without names of its own
  * has the English ones. The short names, `:smile:`, are the same in all. */
@@ -7,7 +7,6 @@ import { plain } from '../../js/base/words.js';
 import { language } from '../i18n/i18n.js';
 import { EMOJI_FILES } from './emoji_files.js';
 
-const RECENT_MAX = 24; // Three lines of the picker.
 const TONES = ['', '\u{1f3fb}', '\u{1f3fc}', '\u{1f3fd}', '\u{1f3fe}', '\u{1f3ff}'];
 export const TONES_COUNT = TONES.length;
 
@@ -55,32 +54,10 @@ export function readEmoji(groups) {
 }
 
 /** @param {string} text */
-const partsOf = (text) =>
+export const partsOf = (text) =>
     plain(text)
         .split(/[\s_,:()\u2019'-]+/)
         .filter(Boolean);
-
-/**
- * Those with words that begin like each of the text's; who typed a short name finds it first.
- * @param {Emoji[][]} groups
- * @param {string} text
- * @param {number} most
- */
-export function findEmoji(groups, text, most) {
-    const code = text.trim().toLowerCase();
-    const parts = partsOf(text);
-    const ranks = /** @type {Emoji[][]} */ ([[], [], []]);
-    if (parts.length === 0 && code === '') return [];
-    for (const one of groups.flat()) {
-        const begins = one.codes.some((known) => known.startsWith(code));
-        /** @param {string} part */
-        const named = (part) => one.words.some((word) => word.startsWith(part));
-        if (one.codes.includes(code)) ranks[0].push(one);
-        else if (begins) ranks[1].push(one);
-        else if (parts.length > 0 && parts.every(named)) ranks[2].push(one);
-    }
-    return ranks.flat().slice(0, most);
-}
 
 /**
  * An emoji as somebody likes it.
@@ -110,36 +87,4 @@ export function expandShortcodes(groups, text) {
         const one = known.get(code);
         return one ? withTone(one, tone - 1) : typed;
     });
-}
-
-/** Which emoji a person uses in this browser. */
-export class EmojiUse {
-    /** @param {import('../../js/storage/store.js').Store} store - the user's */
-    constructor(store) {
-        this.store = store;
-    }
-
-    /** The latest first. @returns {string[]} */
-    get recent() {
-        const recent = this.store.get('emoji');
-        /** @param {unknown} one */
-        const isText = (one) => typeof one === 'string';
-        return Array.isArray(recent) ? recent.filter(isText).slice(0, RECENT_MAX) : [];
-    }
-
-    /** @param {string} emoji */
-    add(emoji) {
-        const others = this.recent.filter((one) => one !== emoji);
-        this.store.set('emoji', [emoji, ...others].slice(0, RECENT_MAX));
-    }
-
-    /** 0: none; 1 to 5, from light to dark. */
-    get tone() {
-        const tone = this.store.get('tone');
-        return TONES[tone] === undefined ? 0 : Number(tone);
-    }
-
-    set tone(tone) {
-        this.store.set('tone', tone);
-    }
 }

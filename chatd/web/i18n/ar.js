@@ -104,6 +104,7 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'يمكن لأي شخص يفتح هذا الرابط تسجيل الدخول باسم {who}. لا تشاركه مع أي شخص آخر.',
     'Appearance': 'المظهر',
+    'Apply formatting': 'تطبيق التنسيق',
     'Apply this to {who}?': 'هل تريد تطبيق ذلك على {who}؟',
     'Approve a new device': 'الموافقة على جهاز جديد',
     'Archive': 'أرشفة',
@@ -532,7 +533,6 @@ export default {
     },
     'Forever': 'دائمًا',
     'Forgot your password?': 'هل نسيت كلمة المرور؟',
-    'Format pasted text as Markdown': 'تنسيق النص الملصق بصيغة Markdown',
     'Formatting': 'التنسيق',
     'Forward': 'إعادة توجيه',
     'Forward to': 'إعادة التوجيه إلى',
@@ -983,6 +983,7 @@ export default {
     'Not encrypted': 'غير مشفّرة',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'لم يُعدّ الجميع التشفير. اطلب منهم فتح Parley مرة واحدة، ثم حاول مرة أخرى.',
+    'Not in this chat': 'ليس في هذه المحادثة',
     'Not in this channel': 'ليس في هذه القناة',
     'Not joined': 'غير منضم',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
@@ -1024,6 +1025,7 @@ export default {
     'Notify me about…': 'إشعاري بشأن…',
     'Notify members who are online': 'إشعار الأعضاء المتصلين',
     'now': 'الآن',
+    'Notify {name}': 'إشعار {name}',
     'Notify now': 'إرسال إشعار الآن',
     'Number of people': 'عدد الأشخاص',
     'Numbered list': 'قائمة مرقّمة',

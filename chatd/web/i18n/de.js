@@ -108,6 +108,7 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Alle, die diesen Link öffnen, können sich als {who} anmelden. Gib ihn an niemand anderen weiter.',
     'Appearance': 'Darstellung',
+    'Apply formatting': 'Formatierung anwenden',
     'Apply this to {who}?': 'Auf {who} anwenden?',
     'Approve a new device': 'Neues Gerät freigeben',
     'Archive': 'Archivieren',
@@ -553,7 +554,6 @@ export default {
     },
     'Forever': 'Unbegrenzt',
     'Forgot your password?': 'Passwort vergessen?',
-    'Format pasted text as Markdown': 'Eingefügten Text als Markdown formatieren',
     'Formatting': 'Formatierung',
     'Forward': 'Weiterleiten',
     'Forward to': 'Weiterleiten an',
@@ -912,6 +912,7 @@ export default {
     'Not encrypted': 'Nicht verschlüsselt',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Nicht alle haben die Verschlüsselung eingerichtet. Bitte sie, Parley einmal zu öffnen, und versuche es dann erneut.',
+    'Not in this chat': 'Nicht in diesem Chat',
     'Not in this channel': 'Nicht in diesem Channel',
     'Not joined': 'Nicht beigetreten',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
@@ -961,6 +962,7 @@ export default {
     'Notify me about…': 'Benachrichtigen über…',
     'Notify members who are online': 'Mitglieder benachrichtigen, die online sind',
     'now': 'jetzt',
+    'Notify {name}': '{name} benachrichtigen',
     'Notify now': 'Jetzt benachrichtigen',
     'Number of people': 'Anzahl der Personen',
     'Numbered list': 'Nummerierte Liste',

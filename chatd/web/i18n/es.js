@@ -106,6 +106,7 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Cualquiera que abra este enlace puede iniciar sesión como {who}. No lo compartas con nadie más.',
     'Appearance': 'Apariencia',
+    'Apply formatting': 'Aplicar formato',
     'Apply this to {who}?': '¿Aplicar esto a {who}?',
     'Approve a new device': 'Aprobar un dispositivo nuevo',
     'Archive': 'Archivar',
@@ -545,7 +546,6 @@ export default {
     },
     'Forever': 'Para siempre',
     'Forgot your password?': '¿Olvidaste tu contraseña?',
-    'Format pasted text as Markdown': 'Aplicar formato Markdown al texto pegado',
     'Formatting': 'Formato',
     'Forward': 'Reenviar',
     'Forward to': 'Reenviar a',
@@ -904,6 +904,7 @@ export default {
     'Not encrypted': 'Sin cifrar',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'No todos han configurado el cifrado. Pide que abran Parley una vez e inténtalo de nuevo.',
+    'Not in this chat': 'No está en este chat',
     'Not in this channel': 'No está en este canal',
     'Not joined': 'No eres miembro',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
@@ -948,6 +949,7 @@ export default {
     'Notify me about…': 'Notificarme sobre…',
     'Notify members who are online': 'Notificar a los miembros en línea',
     'now': 'ahora',
+    'Notify {name}': 'Notificar a {name}',
     'Notify now': 'Notificar ahora',
     'Number of people': 'Número de personas',
     'Numbered list': 'Lista numerada',

@@ -108,6 +108,7 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Toute personne qui ouvre ce lien peut se connecter en tant que {who}. Ne le communiquez à personne d’autre.',
     'Appearance': 'Apparence',
+    'Apply formatting': 'Appliquer la mise en forme',
     'Apply this to {who}?': 'Appliquer à {who}\u00a0?',
     'Approve a new device': 'Approuver un nouvel appareil',
     'Archive': 'Archiver',
@@ -555,7 +556,6 @@ export default {
     },
     'Forever': 'Indéfiniment',
     'Forgot your password?': 'Mot de passe oublié\u00a0?',
-    'Format pasted text as Markdown': 'Mettre en forme le texte collé en Markdown',
     'Formatting': 'Mise en forme',
     'Forward': 'Transférer',
     'Forward to': 'Transférer à',
@@ -918,6 +918,7 @@ export default {
     'Not encrypted': 'Non chiffré',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         'Certaines personnes n’ont pas configuré le chiffrement. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
+    'Not in this chat': 'Pas dans cette conversation',
     'Not in this channel': 'Pas dans ce canal',
     'Not joined': 'Non membre',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
@@ -968,6 +969,7 @@ export default {
     'Notify me about…': 'M’avertir pour…',
     'Notify members who are online': 'Notifier les membres en ligne',
     'now': 'maintenant',
+    'Notify {name}': 'Notifier {name}',
     'Notify now': 'Notifier maintenant',
     'Number of people': 'Nombre de personnes',
     'Numbered list': 'Liste numérotée',

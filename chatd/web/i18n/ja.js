@@ -105,6 +105,7 @@ export default {
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'このリンクを開いた人は誰でも{who}さんとしてログインできます。ほかの人には共有しないでください。',
     'Appearance': '外観',
+    'Apply formatting': '書式を適用',
     'Apply this to {who}?': '{who}に適用しますか？',
     'Approve a new device': '新しいデバイスを承認',
     'Archive': 'アーカイブ',
@@ -540,7 +541,6 @@ export default {
     'For {n} people, expires {time}': { other: '{n}人用、有効期限：{time}' },
     'Forever': '無期限',
     'Forgot your password?': 'パスワードをお忘れですか？',
-    'Format pasted text as Markdown': '貼り付けたテキストにMarkdownを適用',
     'Formatting': '書式設定',
     'Forward': '転送',
     'Forward to': '転送先',
@@ -887,6 +887,7 @@ export default {
     'Not encrypted': '暗号化されていません',
     'Not everyone has set up encryption. Ask them to open Parley once, then try again.':
         '暗号化が未設定の人がいます。一度Parleyを開いてもらってから、もう一度お試しください。',
+    'Not in this chat': 'このチャットに未参加',
     'Not in this channel': 'このチャンネルに未参加',
     'Not joined': '未参加',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
@@ -932,6 +933,7 @@ export default {
     'Notify me about…': '通知する内容…',
     'Notify members who are online': 'オンラインのメンバーに通知',
     'now': 'たった今',
+    'Notify {name}': '{name}に通知',
     'Notify now': '今すぐ通知',
     'Number of people': '人数',
     'Numbered list': '番号付きリスト',

@@ -3,6 +3,7 @@
 import { OpenDraft } from '../composer/open_draft.js';
 import { copyText } from '../composer/text_editing.js';
 import { t } from '../i18n/i18n.js';
+import { asSent } from '../markdown/typed.js';
 import { contentOf, excerpt } from '../messages/excerpt.js';
 import { confirmDialog, toast } from '../ui/dialogs.js';
 import { iconAction } from '../ui/kit.js';
@@ -30,7 +31,7 @@ function draftRow(app, { c, th, at, text, files, edit }) {
         icon: 'pen',
         title: th ? t('Reply in {chat}', { chat }) : t('Message to {chat}', { chat }),
         time: listTime(at, client.now()),
-        text: excerpt(contentOf(client, c, { b: { text } })),
+        text: excerpt(contentOf(client, c, { b: { text: asSent(text) } })),
         note: edit ? t('Editing message') : files.map(({ media }) => media.name).join(', '),
         open: () => app.goTo({ c, th, s: 0 }),
         actions: [

@@ -1,23 +1,28 @@
-/* escape.js -- makes text render as itself, by putting a word joiner before its marks. Pure. */
+/* escape.js -- makes pasted text render as itself, by putting an escape before its marks. Pure. */
 
+import { ESCAPE } from '../../js/base/escapes.js';
 import { addressAt } from './inline_rules.js';
-import { proseOf, read, withClosedFence, withDoubleTildes } from './markdown.js';
+import { proseOf, read } from './markdown.js';
+import { asSent } from './typed.js';
 
-const ESCAPE = '\u2060';
 // What may start a mention or an emoji.
 const SIGNS = /(?<![\w.+-])[@\uff20](?=\S)|(?<![\p{L}\p{N}]):(?=[\w+-]{1,60}:)/gu;
-const MARKUP = /[*~]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])|\](?=\()|(https?:\/\/|www\.)/u;
+const MARKUP = /[*~[]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])|\](?=\()|(https?:\/\/|www\.)/u;
 const MARKS = new RegExp(`${MARKUP.source}|${SIGNS.source}`, 'giu');
 const BLOCK_START = /^[ \t]*(?=(?:[-+\u2022]|>+|#+|\d+[.)])(?:\s|$)|\[[ xX]\] |[-:|][-:| \t]+$)/gm;
 
 /** Escapes the marks within lines, except in URLs. @param {string} plain */
 export function escapeInline(plain) {
     const text = plain.replaceAll(ESCAPE, '').replaceAll('`', `${ESCAPE}\``);
+    const firstItalic = text.search(/(?<!\S)_/);
     let urlEnd = 0;
     return text.replace(MARKS, (mark, scheme, at) => {
         if (at < urlEnd) return mark;
         if (!scheme) return ESCAPE + mark;
         urlEnd = at + addressAt(text, at).length;
+        // An underscore at its end is a part of it, unless it may close an earlier one.
+        if (urlEnd > at && (firstItalic < 0 || firstItalic > at))
+            while (text[urlEnd] === '_') urlEnd++;
         return mark;
     });
 }
@@ -32,14 +37,11 @@ export const escapeBlocks = (text) => text.replace(BLOCK_START, `$&${ESCAPE}`);
 const textOf = (piece) => (typeof piece === 'string' ? piece : piece.pieces.map(textOf).join(''));
 
 /** The characters that a reader sees if this is sent from the composer. @param {string} markdown */
-export const shownText = (markdown) =>
-    read(withDoubleTildes(withClosedFence(markdown)))
-        .map(textOf)
-        .join('');
+export const shownText = (markdown) => read(asSent(markdown)).map(textOf).join('');
 
 /** @param {string} markdown */
 const countSigns = (markdown) =>
-    proseOf(read(withClosedFence(markdown)))
+    proseOf(read(asSent(markdown)))
         .join('\n')
         .match(SIGNS)?.length;
 

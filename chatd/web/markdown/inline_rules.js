@@ -1,23 +1,26 @@
 /* inline_rules.js -- how chat differs from CommonMark within lines: bare URLs are links, most marks
  * inside words are text, and the escape character is a word joiner. A markdown-it plugin. Pure. */
 
-import { ESCAPES } from '../../js/base/escapes.js';
+import { BOUNDARY, ESCAPES } from '../../js/base/escapes.js';
 
 export { unescaped } from '../../js/base/escapes.js';
 
 /** @typedef {InstanceType<typeof import('markdown-it').default>} Parser */
 
-const SPECIAL = /[*_~`[\]\u2060]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
+const SPECIAL = /[*_~`[\]\u2060\u2063]|https?:\/\/|www\./gi; // What may begin a mark, or end one.
 // Scripts without spaces between words, and Korean, which joins particles to them.
 const UNSPACED = /[\u0e00-\u109f\u1780-\u17ff\u3001-\u9fff\uac00-\ud7a3\uff01-\uff9f]/;
 const UNSPACED_AFTER_ASCII = new RegExp(`(?<=[a-zA-Z\\d])${UNSPACED.source}`);
 const ADDRESS =
-    /(?:https?:\/\/|www\.)(?!\/)(?:(?!\]\()[^\s<>"\u00ab\u00bb\u201c-\u201f\u2060\u3001-\u3003\u3008-\u301f\uff01-\uff0c\uff0e\uff1a-\uff20\uff3b-\uff3d\uff5b-\uff65])+/iy;
+    /(?:https?:\/\/|www\.)(?!\/)(?:(?!\]\()[^\s<>"\u00ab\u00bb\u201c-\u201f\u2060\u2063\u3001-\u3003\u3008-\u301f\uff01-\uff0c\uff0e\uff1a-\uff20\uff3b-\uff3d\uff5b-\uff65])+/iy;
 // In a sentence without spaces, only the change of script shows where a URL ends.
 const EMBEDDED_ADDRESS = new RegExp(
     ADDRESS.source.replace('(?:(?!', `$&${UNSPACED_AFTER_ASCII.source}|`),
     'iy',
 );
+const ENCLOSED_ADDRESS = /(?<=\u2063)(?:https?:\/\/|www\.)[^\s\u2060\u2063]+(?=\u2063)/iy;
+// Not the user and host in git@a.test:repo or postgres://me:secret@a.test/db.
+const EMAIL = /(?<![\w.+%:/@\\-])(\w[\w.+%-]*@(?:[a-z\d-]+\.)+[a-z]{2,})(?![\w@/-]|[.:][\w/~])/i;
 const ENDS = ".,;:!?'*_~\u2019\u2026\u060c\u061b\u061f\u06d4\u0964";
 const CLOSERS = ['()', '[]', '{}'];
 const LETTERS_THEN_BOLD = /[\p{L}\p{M}]+\*\*/uy;
@@ -57,6 +60,10 @@ export function addressAt(text, at) {
     return /^(https?:\/\/|www\.)[^/]/i.test(found.slice(0, end)) ? found.slice(0, end) : '';
 }
 
+/** Returns the URL at an index if it has a boundary on each side, or ''. @param {string} text @param {number} lastIndex */
+export const enclosedAddressAt = (text, lastIndex) =>
+    Object.assign(ENCLOSED_ADDRESS, { lastIndex }).exec(text)?.[0] ?? '';
+
 /**
  * Plain text up to the next mark, and web addresses.
  * @param {InstanceType<Parser['inline']['State']>} state
@@ -65,6 +72,11 @@ export function addressAt(text, at) {
 function textRule(state, silent) {
     const { src, pos, posMax } = state;
     if ('*_~`[]'.includes(src[pos])) return false;
+    if (src[pos] === BOUNDARY) {
+        state.pos++;
+        if (!silent) state.push('text', '', 0); // The marks on its two sides are not one double mark.
+        return true;
+    }
     if (src.slice(pos, pos + 2).search(ESCAPES) === 0) {
         const escaped = src[pos + 1];
         state.pos += 2;
@@ -74,7 +86,7 @@ function textRule(state, silent) {
         else state.pending += escaped;
         return true;
     }
-    const address = addressAt(src, pos);
+    const address = enclosedAddressAt(src, pos) || addressAt(src, pos);
     SPECIAL.lastIndex = pos + 1;
     const end = address ? pos + address.length : (SPECIAL.exec(src)?.index ?? posMax);
     if (end > posMax) return false;
@@ -91,11 +103,29 @@ function textRule(state, silent) {
     return true;
 }
 
+/** Makes links of the email addresses outside other links. @param {InstanceType<Parser['inline']['State']>} state */
+function emailRule(state) {
+    if (!state.src.includes('@')) return;
+    let depth = 0;
+    for (const token of state.tokens.splice(0)) {
+        if (token.tag === 'a') depth += token.nesting;
+        const parts = token.type === 'text' && depth === 0 ? token.content.split(EMAIL) : [];
+        if (parts.length < 2) state.tokens.push(token);
+        else
+            parts.forEach((part, at) => {
+                if (at % 2) state.push('link_open', 'a', 1).attrs = [['href', `mailto:${part}`]];
+                state.push('text', '', 0).content = part;
+                if (at % 2) state.push('link_close', 'a', -1);
+            });
+    }
+}
+
 /** @param {Parser} parser */
 export function inlineRules(parser) {
     parser.enable(['backticks', 'emphasis', 'strikethrough', 'link']);
     parser.validateLink = (url) => /^(https?|mailto):/i.test(url);
     parser.inline.ruler.at('text', textRule);
+    parser.inline.ruler2.push('email', emailRule);
     parser.inline.State = class extends parser.inline.State {
         /** @param {number} start */
         scanDelims(start) {
@@ -105,6 +135,12 @@ export function inlineRules(parser) {
             const end = start + length;
             const [before, after] = [src[start - 1] ?? ' ', src[end] ?? ' '];
             const around = before + src.slice(start, end) + after;
+            if (before === BOUNDARY || after === BOUNDARY)
+                return {
+                    length,
+                    can_open: found.can_open || (before === BOUNDARY && /\S/.test(after)),
+                    can_close: found.can_close || (after === BOUNDARY && /\S/.test(before)),
+                };
             // As in \*, __init__, COUNT(*) and '*'.
             if (/^\\|^.__|^(\(\*\)|'\*'|"\*")/s.test(around))
                 return { length, can_open: false, can_close: false };

@@ -3,8 +3,8 @@
  * admin/docs/formatting.md lists the differences from CommonMark. Stored messages rely on them, and
  * so do escape.js and the server's converter for Slack messages (chatd/slack/escape.c).
  *
- * A word joiner (U+2060) is the escape character: the punctuation or digit after it is plain text.
- * It is invisible where the text is shown as it is. */
+ * It reads a source, which may have invisible escapes and boundaries. body.js makes the source of a
+ * message, and typed.js that of a draft. */
 
 import MarkdownIt from 'markdown-it';
 
@@ -40,14 +40,11 @@ export const TAGS = { strong: 'b', em: 'i', s: 's', a: 'a' };
 /** @type {Record<string, Mark['align']>} */
 const ALIGNS = { 'text-align:center': 'center', 'text-align:right': 'end' };
 
-/** Lets a mark work inside a word, and is hardly visible. */
-export const HAIR_SPACE = '\u200a';
-
 export const parser = new MarkdownIt('zero').use(inlineRules).use(blockRules);
 
 /** @param {string} text @returns {Piece[]} */
 export function inline(text) {
-    if (!/[*_~`[\u2060]|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
+    if (!/[*_~`[\u2060\u2063]|\w@|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
     /** @type {Piece[][]} */
     const lists = [[]]; // Of pieces: the marks that are open, each within the one before.
     for (const token of parser.parseInline(text, {})[0].children ?? []) {

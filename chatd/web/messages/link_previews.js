@@ -4,6 +4,7 @@
 
 import { bytesOf, randomId } from '../../js/base/ids.js';
 import { truncate } from '../../js/base/truncate.js';
+import { sourceOf } from '../markdown/body.js';
 import { read } from '../markdown/markdown.js';
 
 /** @import { WireEvent } from '../../js/base/types.js' */
@@ -23,7 +24,9 @@ const linksIn = (pieces) =>
 
 /** The web addresses in a message, not those in code. @param {any} b */
 export const linksOf = (b) =>
-    typeof b?.text === 'string' ? linksIn(read(b.text)).filter((url) => /^https?:/i.test(url)) : [];
+    typeof b?.text === 'string'
+        ? linksIn(read(sourceOf(b))).filter((url) => /^https?:/i.test(url))
+        : [];
 
 /**
  * The preview of a message, as far as it can be shown: anybody may have made it up.

@@ -2,6 +2,7 @@
 
 import { html, nothing } from 'lit-html';
 
+import { unescaped } from '../../js/base/escapes.js';
 import { cleanText } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
@@ -19,7 +20,7 @@ export function reportDialog(client, c, row) {
     const { s } = row;
     // The server cannot read an encrypted message, so the report carries its text.
     const encrypted = client.encryption.isEncrypted(c) && !row.unreadable;
-    const quoted = encrypted ? { text: row.text } : {};
+    const quoted = encrypted ? { text: unescaped(row.text) } : {};
     /** @param {Record<string, string>} fields */
     const report = async (fields) => {
         const why = cleanText(fields.why.trim());

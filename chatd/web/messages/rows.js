@@ -14,6 +14,7 @@ import { isLoading } from '../../js/chats/outbox.js';
 import { unreadableText } from '../encryption/chat_text.js';
 import { mediaOf, mediaText } from '../files/media.js';
 import { fill, t } from '../i18n/i18n.js';
+import { sourceOf } from '../markdown/body.js';
 import { unmarked } from '../markdown/markdown.js';
 import { sameDay } from '../ui/time.js';
 import { audienceText } from '../users/audience.js';
@@ -330,7 +331,7 @@ function isWritten(b) {
 export function textOf(b, media) {
     if (b === undefined) return t('This message was deleted');
     const says = (text) => typeof text === 'string' && isVisible(text);
-    if (says(b?.text)) return b.text;
+    if (says(b?.text)) return sourceOf(b);
     const files = mediaOf(media);
     if (files.length > 0) return mediaText(files);
     return says(b?.type) ? `[${b.type}]` : t('[no text]');

@@ -42,6 +42,8 @@ const link = object({ url: string, title: string, text: string, site: string, im
 
 const body = object({
     text: string,
+    literal: listOf(listOf(count)),
+    boundaries: listOf(count),
     type: string,
     as: string,
     mentions: listOf(string),

@@ -1,12 +1,17 @@
 /* convert.js -- turns the contents of the clipboard into Markdown, for any kind of editor. Pure. */
 
-import { escapeBlocks, escapeInline, literal } from '../markdown/escape.js';
-import { HAIR_SPACE, insideFence, proseOf, read } from '../markdown/markdown.js';
+import { BOUNDARY, unescaped } from '../../js/base/escapes.js';
+import { escapeBlocks, escapeInline, escapeLabel, literal, shownText } from '../markdown/escape.js';
+import { addressAt } from '../markdown/inline_rules.js';
+import { insideFence, proseOf, read } from '../markdown/markdown.js';
 import { readHtml } from './read_html.js';
-import { codeBlock, table, writeBlocks } from './write_markdown.js';
+import { codeBlock, linkTarget, table, writeBlocks } from './write_markdown.js';
 
 const PLAIN_NODES = ['root', 'paragraph', 'text', 'break'];
 const BULLET = /^( *)[\u2022\u00b7\u25cf\uf0b7]\t+(.*)/; // As Word writes a list in plain text.
+const ADDRESS = /^https?:\/\/[^\s/]\S*$/i;
+const LIST_MARKER = /^\s*(?:[-+*o\u00a7\u00b7\u2022\u25aa-\u25e6\uf0a7\uf0b7]|\w{1,9}[.)])\s/;
+const CONTEXT_MAX = 100; // Characters on each side.
 const CURSOR = '\ufdd1'; // A noncharacter.
 
 /** @param {import('mdast').Nodes} node @returns {boolean} */
@@ -60,6 +65,46 @@ function formatted(text, html, inLine) {
         : fromTabs(text);
 }
 
+/** Reduces lines to their words, the gaps between these, and a tab for any indentation. @param {string} text @param {(line: string) => boolean} isIndented */
+const outlineOf = (text, isIndented) =>
+    text
+        .toLowerCase()
+        .split('\n')
+        .flatMap((line) => {
+            const words = line
+                .replace(LIST_MARKER, '')
+                .replace(/[^\s\p{L}\p{N}\p{Sc}%]/gu, '')
+                .match(/\S+/g);
+            return words ? (isIndented(line) ? '\t' : '') + words.join(' ') : [];
+        })
+        .join(' ');
+
+/**
+ * Whether the Markdown has all the words, gaps and indentation of the clipboard's text. Styles can
+ * show a page in any number of ways that its HTML does not tell.
+ * @param {string} markdown @param {string} text
+ */
+function keepsText(markdown, text) {
+    const isIndented = (/** @type {string} */ line) => /^\s/.test(line);
+    const wanted = outlineOf(text.replace(/^ (?! )/, ''), isIndented);
+    const found = outlineOf(
+        unescaped(markdown),
+        (line) => /^[\s>|]/.test(line) || LIST_MARKER.test(line),
+    );
+    let at = 0;
+    for (let next = 0; next < found.length; next++) if (found[next] === wanted[at]) at++;
+    return at === wanted.length;
+}
+
+/** Makes a link of the whole URL, with the selected words as its label. @param {string} url @param {string} selected */
+function linked(url, selected) {
+    const plain = addressAt(url, 0) === url ? url : BOUNDARY + url + BOUNDARY;
+    const [, start, label, end] = /^(\s*)(\S(?:.*\S)?)( *)$/.exec(selected) ?? [];
+    if (!label || /:\/\/|www\./i.test(label)) return { markdown: plain, plain, isAddress: true };
+    const words = /[[\]]/.test(label) ? escapeLabel(unescaped(label)) : label;
+    return { markdown: `${start}[${words}](${linkTarget(url)})${end}`, plain };
+}
+
 /** Gives the blocks at either end lines of their own. @param {string} markdown @param {string} before @param {string} after */
 function placed(markdown, before, after) {
     /** @param {import('../markdown/markdown.js').Piece | undefined} piece */
@@ -75,11 +120,12 @@ function placed(markdown, before, after) {
  * @param {{text: string, html?: string}} clipboard - its text/plain and text/html
  * @param {string} before - the Markdown before the selection
  * @param {string} after - the Markdown after it
- * @returns {{markdown: string, plain: string}} `plain` shows the text without any formatting
+ * @param {string} selected - the Markdown that the paste replaces
+ * @returns {{markdown: string, plain: string, lossy?: string, isAddress?: boolean}} `plain` shows the text
+ *     without any formatting. `lossy` is a formatted form that was not chosen, because it loses something.
  */
-export function convert({ text: copied, html = '' }, before = '', after = '') {
+export function convert({ text: copied, html = '' }, before = '', after = '', selected = '') {
     const text = copied.replace(/\r\n?/g, '\n');
-    if (/^https?:\/\/\w[\w.~/:?#@&=+%,;-]+$/.test(text)) return { markdown: text, plain: text };
     // The user may have opened inline code, and not closed it yet.
     const closer =
         before.split('`').length % 2 === 0 &&
@@ -88,18 +134,22 @@ export function convert({ text: copied, html = '' }, before = '', after = '') {
         /(^|[\s(])`/.test(before)
             ? '`'
             : '';
+    const onlyText = takesOnlyText(before, closer + after);
+    if (ADDRESS.test(text))
+        return onlyText || before.endsWith('](')
+            ? { markdown: text, plain: text }
+            : linked(text, selected);
     const plain = literal(text, before, closer + after);
-    const rich = takesOnlyText(before, closer + after)
-        ? ''
-        : formatted(text, html, /[^\n]$/.test(before));
+    const rich = onlyText ? '' : formatted(text, html, /[^\n]$/.test(before));
     if (!rich) return { markdown: plain, plain };
     const markdown = placed(rich, before, after);
+    if (!keepsText(rich, text)) return { markdown: plain, plain, lossy: markdown };
     if (markdown.includes('\n')) return { markdown, plain };
     // HTML drops the spaces around a selection, and styles do not work inside a word.
-    const padded = (text.startsWith(' ') ? ' ' : '') + markdown + (text.endsWith(' ') ? ' ' : '');
-    const glued = /[\p{L}\p{N}][*_~]|[*_~][\p{L}\p{N}]/u;
-    const [start, end] = [before.slice(-1) + padded[0], padded.slice(-1) + after.slice(0, 1)].map(
-        (seam) => (glued.test(seam) ? HAIR_SPACE : ''),
-    );
-    return { markdown: start + padded + end, plain };
+    const start = /^ (?! )/.test(text) && !markdown.startsWith(' ') ? ' ' : '';
+    const padded = start + markdown + (text.endsWith(' ') ? ' ' : '');
+    const bounded = padded.replace(/^(?=[*~])|(?<=[^\u2060][*~])$/g, BOUNDARY);
+    const [head, tail] = [before.slice(-CONTEXT_MAX), after.slice(0, CONTEXT_MAX)];
+    const needed = shownText(head + padded + tail) !== shownText(head + bounded + tail);
+    return { markdown: needed ? bounded : padded, plain };
 }

@@ -24,3 +24,12 @@ export function textOf(node) {
     if (node.type === 'element') return node.children.map(textOf).join('');
     return node.type === 'text' ? node.value : '';
 }
+
+/** Replaces the white space that a page shows with noncharacters, which no library collapses. @param {string} text */
+export const withKeptSpaces = (text) =>
+    text.replace(/^[ \t]+|[ \t]{2,}|\t/g, (run) =>
+        run.replaceAll(' ', '\ufdd2').replaceAll('\t', '\ufdd3'),
+    );
+
+/** The reverse. @param {string} text */
+export const withSpaces = (text) => text.replaceAll('\ufdd2', ' ').replaceAll('\ufdd3', '\t');

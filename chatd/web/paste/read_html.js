@@ -8,7 +8,8 @@ import { fromParse5 } from 'hast-util-from-parse5';
 import { toMdast } from 'hast-util-to-mdast';
 import { defaultTreeAdapter, parse } from 'parse5';
 
-import { element, styleOf, textOf } from './elements.js';
+import { t } from '../i18n/i18n.js';
+import { element, styleOf, textOf, withKeptSpaces } from './elements.js';
 import { withWordLists } from './word_lists.js';
 
 /** @import { Element, ElementContent, Root } from 'hast' */
@@ -20,10 +21,13 @@ const ADDED_MAX = 20_000; // Lines of text, and the cells of tables once their g
 const MONOSPACE = /font-family:[^;]*(mono(?!type)|courier|consolas|menlo)/;
 const HIDDEN = /(^|;)(display:none|visibility:hidden)/;
 const DROPPED = /^(head|script|style|noscript|template|iframe|audio|video|base|annotation|rt|rp)$/;
+const BLOCK = /^(p|div|h\d|[oud]l|li|d[dt]|blockquote|table|t[rdh]|thead|tbody|tfoot|section)$/;
+const STRUCK = /text-decoration[^;]*line-through/;
+const LIST_TYPE = /list-style[^;]*(lower|upper)-(alpha|latin|roman)/;
+const ROMAN = Object.entries({ c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 });
 const STYLES = Object.entries({
     b: /(^|;)font-weight:(bold|[6-9]00)/,
     i: /(^|;)font-style:italic/,
-    s: /text-decoration[^;]*line-through/,
     code: MONOSPACE,
 });
 
@@ -82,6 +86,62 @@ function normalizeTable(table, used) {
     return [...blocks, table];
 }
 
+/** @param {number} number @returns {string} */
+function roman(number) {
+    const [letters, value] = ROMAN.find(([, least]) => number >= least) ?? [];
+    return value ? letters + roman(number - value) : '';
+}
+
+/** Writes the labels of a list that counts in letters as text, because readers may refer to them. @param {Element} list */
+function letteredItems(list) {
+    const [, size, kind] = LIST_TYPE.exec(styleOf(list)) ?? [];
+    const type = String(list.properties.type ?? '');
+    if (!kind && !/^[ai]$/i.test(type)) return undefined;
+    let next = Number(list.properties.start ?? 1);
+    return list.children.map((item) => {
+        if (item.type !== 'element' || item.tagName !== 'li') return item;
+        const number = Number(item.properties.value ?? next);
+        next = number + 1;
+        const isRoman = kind ? kind === 'roman' : /i/i.test(type);
+        const fits = number >= 1 && number <= (isRoman ? 399 : 26);
+        const letters = isRoman && fits ? roman(number) : String.fromCharCode(96 + number);
+        const label = `${fits ? letters : number}. `;
+        const upper = kind ? size === 'upper' : /[AI]/.test(type);
+        const first = item.children.find((child) => textOf(child).trim());
+        const line = first?.type === 'element' && first.tagName === 'p' ? first : item;
+        line.children.unshift({ type: 'text', value: upper ? label.toUpperCase() : label });
+        return element('div', item.children);
+    });
+}
+
+/** Strikes the text within the blocks, because a mark cannot span them. @param {Element} node */
+function strike(node) {
+    /** @type {ElementContent[]} */
+    const children = [];
+    /** @type {Element | undefined} */
+    let run;
+    for (const child of node.children) {
+        if (child.type === 'element' && BLOCK.test(child.tagName)) {
+            strike(child);
+            children.push(child);
+            run = undefined;
+        } else if (run || textOf(child).trim()) {
+            if (!run) children.push((run = element('s', [])));
+            run.children.push(child);
+        } else {
+            children.push(child);
+        }
+    }
+    node.children = children;
+}
+
+/** Returns the description of an image, or else a word that links to it. @param {Element} image @returns {ElementContent} */
+function imageText({ properties: { alt, src, width } }) {
+    if (alt !== undefined || Number(width) <= 1) return { type: 'text', value: String(alt ?? '') };
+    const label = { type: /** @type {const} */ ('text'), value: `[${t('Image')}]` };
+    return /^https?:/i.test(String(src)) ? element('a', [label], { href: src }) : label;
+}
+
 /** Splits a list where an item's own number breaks the sequence. @param {Element} list */
 function numberedRuns({ children, properties }) {
     let next = Number(properties.start ?? 1);
@@ -121,19 +181,29 @@ function normalize(node, keepsLines, used) {
     if (node.type === 'text') {
         const lines = keepsLines ? node.value.split('\n') : [node.value];
         limit((used.nodes += lines.length) <= ADDED_MAX);
-        return lines.flatMap((value) => [element('br', []), { ...node, value }]).slice(1);
+        return lines
+            .flatMap((value) => [
+                element('br', []),
+                { ...node, value: keepsLines ? withKeptSpaces(value) : value },
+            ])
+            .slice(1);
     }
     const { tagName: tag, properties } = node;
     const style = styleOf(node);
     if (DROPPED.test(tag) || HIDDEN.test(style) || properties.hidden) return [];
-    if (tag === 'img') return [{ type: 'text', value: String(properties.alt ?? '') }];
+    if (tag === 'img') return [imageText(node)];
     if (style.includes('white-space')) keepsLines = /white-space[\w-]*:(pre|break)/.test(style);
     node.children = withWordLists(node.children).flatMap((child) =>
         normalize(child, keepsLines, used),
     );
+    // The cells of a flex box or a grid need no white space in the HTML to be apart.
+    if (/(^|;)display:(inline-)?(flex|grid)/.test(style))
+        node.children = node.children.flatMap((child) => [child, { type: 'text', value: ' ' }]);
+    if (STRUCK.test(style) || /^(s|del|strike)$/.test(tag)) strike(node);
+    if (/^(s|del|strike)$/.test(tag)) return node.children;
     if (tag === 'table') return normalizeTable(node, used);
     if (tag === 'ul' || tag === 'ol') nestLists(node);
-    if (tag === 'ol') return numberedRuns(node);
+    if (tag === 'ol') return letteredItems(node) ?? numberedRuns(node);
     // Without the caret, 10 to the power of 2 would read as 102.
     if (
         (tag === 'sup' || style.includes('vertical-align:super')) &&

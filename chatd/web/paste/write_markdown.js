@@ -2,10 +2,13 @@
  *
  * The usual serializers escape with backslashes and entities, which messages show as they are. */
 
+import { BOUNDARY } from '../../js/base/escapes.js';
 import { MAYBE_SIGNED } from '../markdown/block_rules.js';
 import { escapeBlocks, escapeInline, escapeLabel, shownText } from '../markdown/escape.js';
 import { isLanguage } from '../markdown/fences.js';
-import { HAIR_SPACE, parser } from '../markdown/markdown.js';
+import { parser } from '../markdown/markdown.js';
+import { isAmount } from '../markdown/typed.js';
+import { withSpaces } from './elements.js';
 
 /** @import { List, Nodes } from 'mdast' */
 
@@ -13,7 +16,7 @@ import { HAIR_SPACE, parser } from '../markdown/markdown.js';
 const DELIMITERS = { strong: '**', emphasis: '*', delete: '~~' };
 /** @type {Record<string, string>} */
 const RULERS = { center: ':-:', right: '--:' };
-const SPARE_GAPS = /(?<=\s)\u200a|\u200a(?=[ \n])/g;
+const OTHER_ADDRESS = /^(?!javascript|vbscript|data|blob|about)[a-z][a-z\d+.-]*:/i;
 const SEPARATE = ['paragraph', 'heading', 'code']; // In a table cell, a space follows these.
 
 /** More backticks than the code has in a row. @param {string} code @param {number} least */
@@ -25,7 +28,7 @@ const ticksFor = (code, least) =>
 /** @param {string} code */
 export function codeBlock(code, language = '') {
     const fence = ticksFor(code, 3);
-    return `${fence}${isLanguage(language) ? language : ''}\n${code.replaceAll('\u00a0', ' ')}\n${fence}`;
+    return `${fence}${isLanguage(language) ? language : ''}\n${withSpaces(code).replaceAll('\u00a0', ' ')}\n${fence}`;
 }
 
 /** @param {string[][]} rows - the Markdown of each cell @param {(string | null)[]} align */
@@ -39,8 +42,11 @@ export function table([head, ...body], align = []) {
 /** @param {Nodes} node @returns {string} */
 function textOf(node) {
     if ('children' in node) return node.children.map(textOf).join('');
-    return 'value' in node ? node.value : '';
+    return 'value' in node ? withSpaces(node.value) : '';
 }
+
+/** A URL as it is written in the parentheses of a link. @param {string} url */
+export const linkTarget = (url) => parser.normalizeLink(url).replace(/[()]|&(?=#?\w+;)/g, '\\$&');
 
 /** Puts marks around each line, inside of its outer spaces. @param {string} text @param {string} open @param {string} close */
 const wrapped = (text, open, close) => text.replace(/\S(.*\S)?/g, (core) => open + core + close);
@@ -55,27 +61,25 @@ function inline(node, without, gap) {
     const { type } = node;
     const end = SEPARATE.includes(type) ? ' ' : '';
     if (type === 'break') return '\n';
-    if (type === 'text') return (without.includes('link') ? escapeLabel : escapeInline)(node.value);
+    if (type === 'text')
+        return (without.includes('link') ? escapeLabel : escapeInline)(withSpaces(node.value));
     if (type === 'inlineCode' || type === 'code') {
         const ticks = ticksFor(node.value, 1);
         const space = ticks.length > 1 ? ' ' : '';
-        return (
-            wrapped(
-                node.value.replaceAll('\u00a0', ' '),
-                gap + ticks + space,
-                space + ticks + gap,
-            ) + end
-        );
+        const code = withSpaces(node.value).replaceAll('\u00a0', ' ');
+        return wrapped(code, gap + ticks + space, space + ticks) + end;
     }
     if (!('children' in node)) return '';
     const marked = !without.includes(type) && (type !== 'link' || parser.validateLink(node.url));
     const inner = node.children
         .map((child) => inline(child, marked ? [...without, type] : without, gap))
         .join('');
-    if (marked && type === 'link') {
-        const url = parser.normalizeLink(node.url).replace(/[()]|&(?=#?\w+;)/g, '\\$&');
-        return wrapped(inner, `${gap}[`, `](${url})`);
-    }
+    if (marked && type === 'link') return wrapped(inner, `${gap}[`, `](${linkTarget(node.url)})`);
+    // A message cannot link to a file, but its reader needs the address.
+    if (type === 'link' && OTHER_ADDRESS.test(node.url) && !parser.validateLink(node.url))
+        return node.url.endsWith(textOf(node)) && textOf(node).length > node.url.length / 2
+            ? inner
+            : `${inner} (${escapeInline(node.url)})`;
     const mark = marked && DELIMITERS[type];
     return mark ? wrapped(inner, gap + mark, mark + gap) : inner + end;
 }
@@ -86,12 +90,18 @@ function paragraph(node) {
     const visible = (text) => text.replace(/[\s\u2060]/g, '');
     /** @param {string[]} without @param {string} gap */
     const write = (without, gap) =>
-        escapeBlocks(inline(node, without, gap).replace(SPARE_GAPS, '').trim());
-    for (const gap of ['', HAIR_SPACE]) {
+        escapeBlocks(
+            inline(node, without, gap)
+                .replace(/^\s*\n/, '')
+                .trimEnd(),
+        );
+    const unstyled = write(Object.keys(DELIMITERS), BOUNDARY);
+    const expected = visible(shownText(unstyled));
+    for (const gap of ['', BOUNDARY]) {
         const markdown = write([], gap);
-        if (visible(shownText(markdown)) === visible(textOf(node))) return markdown;
+        if (visible(shownText(markdown)) === expected) return markdown;
     }
-    return write(Object.keys(DELIMITERS), HAIR_SPACE);
+    return unstyled;
 }
 
 /** @param {List} node */
@@ -99,7 +109,8 @@ function list({ children, ordered, start }) {
     // Before a number, a dash could be read as a minus sign.
     const signed = children.length === 1 && MAYBE_SIGNED.test(`- ${textOf(children[0])}`);
     const bullet =
-        signed || children.some((item) => /^\s*([\d\p{Sc}]|$)/u.test(textOf(item)))
+        signed ||
+        children.map(textOf).some((text) => /^\s*([\d\p{Sc}]|$)/u.test(text) || isAmount(text))
             ? '\u2022 '
             : '- ';
     const items = children.map((item, at) => {
@@ -118,6 +129,7 @@ function block(node) {
     switch (node.type) {
         case 'heading': {
             const title = paragraph(node)
+                .trim()
                 .replaceAll('\n', ' ')
                 .replace(/(?<!\S)#/g, '\u2060#');
             return title && `${'#'.repeat(node.depth)} ${title}`;

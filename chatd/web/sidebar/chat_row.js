@@ -6,6 +6,7 @@ import { guard } from 'lit-html/directives/guard.js';
 import { isDirect, peerOf } from '../../js/base/ids.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { t, tn } from '../i18n/i18n.js';
+import { asSent } from '../markdown/typed.js';
 import { contentOf, excerpt, inSentence, SLOT } from '../messages/excerpt.js';
 import { previewOf } from '../messages/rows.js';
 import { badge, glyph, isNarrow } from '../ui/kit.js';
@@ -39,7 +40,10 @@ function previewIn(client, { c, last }, draft) {
               slot,
           );
     if (!slot || !line.includes(slot)) return { line };
-    return { line, content: contentOf(client, c, draft ? { b: { text: draft } } : shown, true) };
+    return {
+        line,
+        content: contentOf(client, c, draft ? { b: { text: asSent(draft) } } : shown, true),
+    };
 }
 
 /** All that the row shows. @param {Client} client @param {Row} row @param {boolean} hasDraft */

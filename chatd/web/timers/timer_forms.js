@@ -4,6 +4,7 @@ import { html, nothing } from 'lit-html';
 
 import { bytesOf, cleanText, isVisible, linkTo, randomId } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
+import { sourceOf } from '../markdown/body.js';
 import { attempt, toast } from '../ui/dialogs.js';
 import { form, hint, labeled } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
@@ -187,7 +188,7 @@ export function scheduleForm(composer, dialog) {
 }
 
 /** A body may hold any JSON. @param {Timer} timer @returns {string} */
-export const textOfTimer = ({ text, b }) => text ?? (typeof b.text === 'string' ? b.text : '');
+export const textOfTimer = ({ text, b }) => text ?? (typeof b.text === 'string' ? sourceOf(b) : '');
 
 /** Changes a scheduled message. @param {App} app @param {Dialog} dialog @param {Timer} timer */
 export function messageForm({ client, thread: { composer } }, dialog, timer) {

@@ -12,7 +12,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 
-import { findEmoji, readEmoji, withTone } from '../../../chatd/web/emoji/emoji.js';
+import { readEmoji, withTone } from '../../../chatd/web/emoji/emoji.js';
+import { findEmoji } from '../../../chatd/web/emoji/search.js';
 
 const BUILD = fileURLToPath(new URL('../../../chatd/web/build.mjs', import.meta.url));
 const RELEASE = fileURLToPath(new URL('../../../build/web', import.meta.url));

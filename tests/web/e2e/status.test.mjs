@@ -155,7 +155,7 @@ test('emoji come by their names while one writes, and from a picker that keys le
     const proposed = alice.getByRole('listbox', { name: 'Suggestions' });
     await area.fill('');
     await area.pressSequentially('done :tad');
-    await proposed.getByRole('option', { name: ':tada:', selected: true }).waitFor();
+    await proposed.getByRole('option', { name: ':tada:', selected: false }).waitFor();
     await area.press('Tab');
     assert.equal(await area.inputValue(), 'done \u{1f389} ');
     await area.pressSequentially(':heart:');
@@ -200,6 +200,8 @@ test('members are proposed behind an @, and who is chosen is told that they are 
     await proposed.getByRole('option', { name: 'Bob Brown', selected: true }).waitFor();
     await area.press('Enter');
     await area.pressSequentially('only :cak');
+    await proposed.getByRole('option', { name: ':cake:' }).first().waitFor();
+    await area.press('ArrowDown');
     await proposed.getByRole('option', { name: ':cake:', selected: true }).waitFor();
     await area.press('Enter');
     assert.equal(await area.inputValue(), 'for @Bob Brown only \u{1f370} ');

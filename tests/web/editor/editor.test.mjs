@@ -199,7 +199,7 @@ test('a second Ctrl+B or Ctrl+I ends the formatting', async () => {
             await press(at < 2 ? key : 'Enter');
         }
         const text = page.locator('.thread .msg .text', { hasText: parts[2] });
-        assert.equal((await text.textContent()).replaceAll('\u200a', ''), parts.join(''));
+        assert.equal(await text.textContent(), parts.join(''));
         assert.equal(await text.locator(tag).textContent(), parts[1].trim());
     }
 });
@@ -215,8 +215,17 @@ test('a list whose numbers are typed gets each only once', async () => {
     for (const list of ['1. a\n1. b\n1. c', '1. a\n   more\n2. b\n3. c', 'On\n3. 3. 2027']) {
         await box.fill('');
         await press(...[...list].map((key) => (key === '\n' ? 'Shift+Enter' : key)));
-        await holds(list.replace('more', '  more'));
+        await holds(list);
     }
+});
+
+test('Tab nests an item, and a direct message suggests the other person', async () => {
+    await box.fill('- a');
+    await press('Shift+Enter', 'Tab');
+    await page.keyboard.type('@be');
+    await page.getByRole('option', { name: 'ben', selected: true }).waitFor();
+    await press('Tab');
+    await holds('- a\n  - @ben ');
 });
 
 test('Enter sends text that was just made a code block', async () => {

@@ -6,19 +6,15 @@ import { test } from 'node:test';
 
 import { decorate } from '../../../chatd/web/editor/formatting.js';
 import { overlaps, spansOf } from '../../../chatd/web/editor/spans.js';
-import {
-    parser,
-    read,
-    withClosedFence,
-    withDoubleTildes,
-} from '../../../chatd/web/markdown/markdown.js';
+import { parser, read } from '../../../chatd/web/markdown/markdown.js';
+import { asSent } from '../../../chatd/web/markdown/typed.js';
 import { Text } from '../../../chatd/web/node_modules/@codemirror/state/dist/index.js';
 import { randomDrafts } from './random_drafts.mjs';
 
 const drafts = randomDrafts(Number(process.env.SEED ?? 1), Number(process.env.DRAFTS ?? 2000));
 
 const describe = (text, styles) =>
-    (text.match(/[^\s\u2060]/g) ?? []).map((one) => `${one} ${[...new Set(styles)].sort()}`);
+    (text.match(/[^\s\u2060\u2063]/g) ?? []).map((one) => `${one} ${[...new Set(styles)].sort()}`);
 
 function seenByReader(pieces, styles = []) {
     return pieces.flatMap((piece) => {
@@ -59,7 +55,7 @@ function seenByWriter(draft) {
 test('the writer and the reader see the same characters in the same styles', () => {
     for (const draft of drafts) {
         if (/```[^\p{L}\n]*>/u.test(draft)) continue; // A quote's bar cannot start in the middle of a line.
-        const sent = withDoubleTildes(withClosedFence(draft.trimEnd()));
+        const sent = asSent(draft.trimEnd());
         assert.deepEqual(
             { draft, seen: seenByWriter(draft) },
             { draft, seen: seenByReader(read(sent)) },

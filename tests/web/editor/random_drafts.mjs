@@ -33,6 +33,9 @@ const WORDS = [
     'a_b',
     'https://a.test/x_y',
     'www.b.test',
+    'https://a.test/z_',
+    'ann@c.test',
+    'a/*.o',
     '\u2060*',
     '\u2060`',
     '\\|',
@@ -42,6 +45,7 @@ const WORDS = [
 const PAIRS = [
     ...['**', '*', '_', '~', '~~', '`', '``'].map((mark) => [mark, mark]),
     ['`` ', ' ``'],
+    ['\u2063_', '_\u2063'],
     ['[', '](https://c.test/(1))'],
     ['[', ']( <mailto:a@c.test> "a)" )'],
 ];

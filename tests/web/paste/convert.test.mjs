@@ -4,11 +4,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { read, withClosedFence, withDoubleTildes } from '../../../chatd/web/markdown/markdown.js';
+import { sourceOf, textFields } from '../../../chatd/web/markdown/body.js';
+import { read } from '../../../chatd/web/markdown/markdown.js';
+import { asSent } from '../../../chatd/web/markdown/typed.js';
 import { convert } from '../../../chatd/web/paste/convert.js';
+import { pick, ROUNDS, some } from '../lib/seeded.mjs';
 import { show } from '../markdown/show.mjs';
 
-const sent = (markdown) => read(withDoubleTildes(withClosedFence(markdown)));
+const sent = (markdown) => read(sourceOf(textFields(asSent(markdown))));
 const seen = (clipboard, before = '', after = '') =>
     show(sent(before + convert(clipboard, before, after).markdown + after));
 
@@ -29,7 +32,7 @@ const HTML = {
         '<b>a </b><u>*b*</u> <del>c</del> <code>d`</code> 10<sup>2</sup>',
         '<b>a</b> *b* <s>c</s> <code>d`</code> 10^2',
     ],
-    'a style inside a word': ['これは<i>重要</i>です', 'これは\u200a<i>重要</i>\u200aです'],
+    'a style inside a word': ['これは<i>重要</i>です', 'これは<i>重要</i>です'],
     'blocks in a list': [
         '<ol start=9><li>a<pre><code class=language-js>b\n\n  ```</code></pre><li><h2># c</h2><blockquote>- d</blockquote></ol>',
         '<ol><li 9>a<pre js>b\n\n  ```</pre></li><li 10><heading 2># c</heading><blockquote>- d</blockquote></li></ol>',
@@ -65,13 +68,78 @@ const HTML = {
     'bullets before amounts': ['<ul><li>5 %<li>12 %</ul>', '<ul><li>5 %</li><li>12 %</li></ul>'],
     'one bullet before an amount': ['<ul><li>EUR 50</ul>', '\u2022 EUR 50'],
     'one cell': ['<table><tr><td>text</table>', 'text'],
+    'indentation that a style shows': [
+        '<div style="white-space: pre-wrap">  <b>Run</b>  this:\n    if a:\n\tb()</div>',
+        '  <b>Run</b>  this:\n    if a:\n\tb()',
+    ],
+    'the cells of a flex box': [
+        '<div style="display: flex"><span>2</span><b>150 EUR</b></div>',
+        '2 <b>150 EUR</b>',
+    ],
+    'items that a style strikes': [
+        '<ul><li style="text-decoration: line-through">a <b>b</b><li>c</ul><del><p>d<p>e</del>',
+        '<ul><li><s>a <b>b</b></s></li><li>c</li></ul>\n<s>d</s>\n\n<s>e</s>',
+    ],
+    'items with letters': [
+        '<ol type=a><li><b>x</b><li>y</ol><ol start=4 style="list-style-type: upper-roman"><li>z</ol>',
+        'a. <b>x</b>\n\nb. y\n\nIV. z',
+    ],
+    'a picture and a link to a file': [
+        '<img src="https://a.b/c.png"> <a href="file:///d/_e_.xls">plan</a>',
+        '<a https://a.b/c.png>[Image]</a> plan (file:///d/_e_.xls)',
+    ],
     'scripts, images and hidden text': [
         '<b>a</b><script>b</script><p hidden>c</p> <a href="javascript:d">e</a> <img src=/f alt=g>',
         '<b>a</b> e g',
     ],
 };
 for (const [name, [html, expected]] of Object.entries(HTML))
-    test(name, () => assert.equal(seen({ text: 'text', html }), expected));
+    test(name, () => assert.equal(seen({ text: '', html }), expected));
+
+test('formatting that would lose a word, a gap or indentation is only offered', () => {
+    for (const [text, html] of [
+        ['2 150 EUR', '<span class=cell>2</span><b>150 EUR</b>'],
+        ['Run:\n  make', '<div class=lines><b>Run:</b>\n  make</div>'],
+        ['Due: 5 May', '<b>Due:</b> <iframe>5 May</iframe>'],
+    ]) {
+        assert.equal(seen({ text, html }), text);
+        assert.match(convert({ text, html }).lossy, /\*\*/);
+    }
+});
+
+test("the markers and marks in the clipboard's text are no loss", () => {
+    const html = '<ol><li><b>a</b><ul><li><a href="https://c.d/">b</a></ul></ol>';
+    for (const text of [
+        'a\nb',
+        '1.\ta\no\tb',
+        '    a\n        b',
+        '1. **a**\n   - [b](https://c.d/)',
+    ])
+        assert.match(seen({ text, html }), /^<ol><li 1><b>a<\/b><ul>/, text);
+    assert.equal(seen({ text: 'Region\tQ1\tQ2\nEU\t\t900\n', html: CELLS }), CELLS);
+});
+
+test('a pasted URL is a link up to its last character, and selected words become its label', () => {
+    for (const end of ['_', '!', '.', '*', ')', '~', '\u3002a']) {
+        const text = `https://a.b/c${end}`;
+        assert.equal(seen({ text }, 'see ', ', ok'), `see <a ${text}>${text}</a>, ok`);
+        assert.equal(textFields(asSent(convert({ text }).markdown)).text, text);
+    }
+    const over = (selected, before = '', after = '') =>
+        show(
+            sent(
+                before +
+                    convert({ text: 'https://a.b/(_' }, before, after, selected).markdown +
+                    after,
+            ),
+        );
+    assert.equal(over('the *plan* '), '<a https://a.b/(_>the <i>plan</i></a> ');
+    assert.equal(over('https://c.d'), '<a https://a.b/(_>https://a.b/(_</a>');
+    assert.equal(over('plan', '`', '`'), '<code>https://a.b/(_</code>');
+});
+
+test('a style that is pasted into a word adds nothing to the text', () =>
+    assert.equal(seen({ text: 'b', html: '<i>b</i>' }, 'a', 'c'), 'a<i>b</i>c'));
 
 test('tabs make a table or a list, but not of indented code', () => {
     assert.equal(seen({ text: 'Region\tQ1\tQ2\r\nEU\t\t900\r\n' }, 'a', 'b'), `a${CELLS}b`);
@@ -86,8 +154,9 @@ test('lines from a code editor become a code block', () => {
 });
 
 test('text that needs no escapes gets none, and nothing is converted in code', () => {
-    for (const text of ['a_b * c', 'https://a.b/_c_', '+ 5\n- 12'])
+    for (const text of ['a_b * c', 'https://a.b/_c', 'rm a/*.o b/*.o', '+ 5\n- 12'])
         assert.equal(convert({ text }).markdown, text);
+    assert.equal(textFields(convert({ text: 'https://a.b/_c_' }).markdown).text, 'https://a.b/_c_');
     for (const around of [['```\n'], ['a `', '`'], ['a `rm '], ['Try: ```\n']])
         assert.equal(convert({ text: '*a*', html: '<b>*a*</b>' }, ...around).markdown, '*a*');
     assert.equal(seen({ text: 'b*' }, '*a '), '*a b*');
@@ -110,14 +179,6 @@ test('HTML that is too complex is pasted as its text', () => {
         assert.equal(seen({ text: '*a*', html }), '*a*');
 });
 
-const ROUNDS = Number(process.env.ROUNDS ?? 2000);
-let state = Number(process.env.PARLEY_SEED ?? 1) >>> 0;
-function below(n) {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    return Math.floor((state / 2 ** 32) * n);
-}
-const pick = (list) => list[below(list.length)];
-const some = (max, make) => Array.from({ length: 1 + below(max) }, make);
 const PARTS = [
     ...'* ** _ __ ~ ~~ ` ``` \\ [ ] ( ) ]( > # - + | : . 1. 2) \u2022 & &amp; < " a bc js 日本 。 \u{1f44d}'.split(
         ' ',

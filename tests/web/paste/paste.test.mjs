@@ -63,7 +63,7 @@ test('keystrokes keep their order while the converter loads, and Enter waits for
 
 test('one undo takes back a paste, and its HTML neither runs nor loads', async () => {
     const traps =
-        '<img src=/trap onerror="window.ran=1"><link rel=stylesheet href=/trap><script>window.ran=1</script>';
+        '<img alt="" src=/trap onerror="window.ran=1"><link rel=stylesheet href=/trap><script>window.ran=1</script>';
     await area.pressSequentially('See ');
     await paste({ ...LINK, 'text/html': LINK['text/html'] + traps });
     await holds(`See ${MARKDOWN}`);
@@ -119,12 +119,53 @@ test('pasted mentions and emoji stay text, and the box shows which ones work', a
         (await ben.ask('hist', { c })).ev.find(({ u, k }) => u === 'ann' && k === 'msg'),
     );
     assert.deepEqual([b.mentions, ment], [undefined, undefined]);
+    assert.equal(b.text, `:tada: #ops \`@ben :tada:\` ${text}`);
 
     await paste({ 'text/plain': `> @here\n${text} @nobody!` });
-    await press('Format pasted text as Markdown');
+    await press('Apply formatting');
     await area.getByText('😄').waitFor();
     await highlights('@channel,@ben');
     await area.fill('');
+});
+
+test('a button notifies the person in a pasted mention, or the author of a quote', async () => {
+    await paste({ 'text/plain': '@ben please restart db2' });
+    await press('Notify ben');
+    await highlights('@ben');
+    await area.fill('');
+    const welcome = page.locator('.thread .msg', { hasText: 'Welcome' });
+    await welcome.hover();
+    await welcome.getByRole('button', { name: 'More' }).click();
+    await page.getByRole('menuitem', { name: /^Quote/ }).click();
+    await area.pressSequentially('Thank');
+    await press('Notify ben');
+    await page.keyboard.type('s');
+    await holds('@ben Thanks');
+    assert.equal(await page.getByRole('button', { name: 'Notify ben' }).count(), 0);
+    await area.press('Escape');
+    await area.fill('');
+});
+
+test('a URL that is pasted over words links them', async () => {
+    await area.fill('the plan');
+    await area.setSelectionRange(4, 8);
+    await paste({ 'text/plain': 'https://a.test/' });
+    await holds(MARKDOWN);
+    await area.fill('');
+});
+
+test('typed wildcards stay, also after an edit, and Enter sends despite a list of emoji', async () => {
+    const text = 'rm build/*.o dist/*.map at :30';
+    await area.pressSequentially(text);
+    await page.getByRole('listbox', { name: 'Suggestions' }).waitFor();
+    assert.equal(await area.textContent(), text);
+    await area.press('Enter');
+    await has(page, text);
+    await area.press('ArrowUp');
+    await page.getByText('Editing message').waitFor();
+    await area.pressSequentially(' sharp');
+    await area.press('Enter');
+    await has(page, `${text} sharp`);
 });
 
 test("a table's row of dashes shows only at the cursor", async () => {
@@ -167,8 +208,8 @@ test('a very long paste becomes a file', async () => {
     await holds('');
 });
 
-test('so does a paste that is too long only with its escapes', async () => {
-    await paste({ 'text/plain': '*a* '.repeat(6000) });
+test('so does a paste that is too long only with the positions of its literal signs', async () => {
+    await paste({ 'text/plain': '*1* '.repeat(6000) });
     await page.locator('.tray-file', { hasText: 'Pasted text.txt' }).nth(1).waitFor();
     await holds('');
     assert.deepEqual(pages.complaints, []);
