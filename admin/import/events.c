@@ -14,6 +14,7 @@
 #include "admin/import/report.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
+#include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -188,7 +189,7 @@ static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
             err = add_file(plan, event, json_array_get(files, i), draft);
     json_decref(files);
     out_object(out);
-    out_key_string(out, "text", buf_bytes(draft->text));
+    body_write_text(out, buf_bytes(draft->text));
     if (id_is_bot(sql_text(event, PLAN_USER)) && sql_text(event, PLAN_NAME).len > 0)
         out_key_string(out, "as", sql_text(event, PLAN_NAME));
     out_object_end(out);

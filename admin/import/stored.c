@@ -15,6 +15,7 @@
 #include "chatd/db/bulk/batch.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/json.h"
+#include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 #include "log/stream/times.h"
 
@@ -143,10 +144,15 @@ static int64_t body_hash(const struct record_view *record)
     struct slice body = event_body(record);
     json_t *tree =
         body.len == 0 ? NULL : json_loadb(body.data, body.len, JSON_DISABLE_EOF_CHECK, NULL);
-    const char *text = json_member_text(tree, record->kind == EVENT_REACT ? "e" : "text");
+    struct buf markdown = {0};
+    body_markdown(tree, json_member_slice(tree, record->kind == EVENT_REACT ? "e" : "text"),
+                  &markdown);
+    buf_u8(&markdown, '\0');
+    const char *text = (const char *)markdown.data;
     const char *missing = record->kind == EVENT_REACT ? NULL : strstr(text, MISSING_FILE_START);
     int64_t hash =
         stage_hash((struct slice){text, missing == NULL ? strlen(text) : (size_t)(missing - text)});
+    buf_free(&markdown);
     json_decref(tree);
     return hash;
 }

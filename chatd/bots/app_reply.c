@@ -4,6 +4,7 @@
 #include "chatd/db/user_groups.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/secret.h"
+#include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 
 enum { ATTEMPTS_MAX = 3 }; /* Each attempt may take 10 s, and clients wait 30 s at most. */
@@ -39,7 +40,7 @@ struct slice app_reply_body(struct task *task, const struct app_reply *reply)
 {
     struct buf *body = task_buf(task);
     out_object(body);
-    out_key_string(body, "text", buf_bytes(&reply->message->text));
+    body_write_text(body, buf_bytes(&reply->message->text));
     if (reply->message->name.len > 0) out_key_string(body, "as", buf_bytes(&reply->message->name));
     out_object_end(body);
     return buf_bytes(body);

@@ -17,6 +17,7 @@
 #include "chatd/net/http_head.h"
 #include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
+#include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -33,7 +34,7 @@ static void put_send_fields(struct buf *out, struct slice chat, const char *key,
     out_key_string(out, "k", slice_str("msg"));
     out_key(out, "b");
     out_object(out);
-    out_key_string(out, "text", text);
+    body_write_text(out, text);
     if (name.len > 0) out_key_string(out, "as", name);
     out_object_end(out);
 }

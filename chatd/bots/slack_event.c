@@ -5,6 +5,7 @@
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "chatd/slack/body.h"
 #include "chatd/slack/document.h"
 #include "log/base/bytes.h"
 
@@ -169,7 +170,10 @@ static int write_message(struct task *task, const struct slack_event *event,
     int err = read_aliases(task, message, aliases);
     if (err == 0 && is_reply) err = read_record(task, event, message->ref, &root);
     if (err != 0) return err;
-    write_text(json_member_slice(parse(task, event_body(version)), "text"), aliases, text);
+    const json_t *body = parse(task, event_body(version));
+    struct buf *markdown = task_buf(task);
+    body_markdown(body, json_member_slice(body, "text"), markdown);
+    write_text(buf_bytes(markdown), aliases, text);
 
     struct slice user = event_user(message);
     out_key_string(out, "type", slice_str(event->mention ? "app_mention" : "message"));

@@ -13,7 +13,7 @@ static void put(struct buf *out, const char *before, struct slice text)
 static void put_quoted(struct buf *out, const struct news *news)
 {
     struct buf text = {0};
-    plain_text(buf_bytes(&news->text), &text);
+    plain_text(buf_bytes(&news->markdown), &text);
     if (news->cut && text.len > 0) buf_str(&text, "\u2026");
     for (size_t i = 0; i < text.len; i++) {
         if (i == 0 || text.data[i] == '\n') buf_str(out, "\n> ");

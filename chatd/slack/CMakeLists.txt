@@ -17,6 +17,7 @@ target_link_libraries(parley_emoji PRIVATE
 target_sources(parley_chat PRIVATE
   attachments.c
   blocks.c
+  body.c
   chars.c
   convert.c
   document.c

@@ -22,6 +22,13 @@ static inline bool is_continuation(char c)
     return (c & 0xc0) == 0x80;
 }
 
+/* Whether the first character of `text` is one that can be escaped. */
+static inline bool starts_with_sign(struct slice text)
+{
+    return is_one_of(byte_at(text, 0), "*_~`[]>+#|:@-0123456789") || slice_starts(text, "\u2022") ||
+           slice_starts(text, "\uff20");
+}
+
 /* CommonMark's character classes. Symbols and emoji count as punctuation, and the start and end of
  * the text count as spaces. */
 enum char_class { CHAR_SPACE, CHAR_PUNCTUATION, CHAR_WORD };

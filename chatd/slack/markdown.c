@@ -349,10 +349,7 @@ void md_link(struct buf *out, struct slice url, struct slice label)
 void markdown_unescape(struct slice text, struct buf *out)
 {
     for (struct slice rest; text.len > 0; text = slice_from(text, 1)) {
-        if (slice_after(text, MARKDOWN_ESCAPE, &rest) &&
-            (is_one_of(byte_at(rest, 0), "*_~`[]>+#|:@-0123456789") ||
-             slice_starts(rest, "\u2022") || slice_starts(rest, "\uff20")))
-            text = rest;
+        if (slice_after(text, MARKDOWN_ESCAPE, &rest) && starts_with_sign(rest)) text = rest;
         buf_put(out, text.data, 1);
     }
 }

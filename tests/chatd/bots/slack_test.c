@@ -5,7 +5,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/bots/incoming.h"
 #include "chatd/bots/slack.h"
+#include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 
 TestSuite(slack);
@@ -234,6 +236,41 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
     cr_expect_eq(calls, 2);
     free(mentions);
     slack_free(&message);
+}
+
+/* Return the body that a webhook sends for `markdown`, after checking that it can be read back. */
+static json_t *sent_body(struct slice markdown)
+{
+    struct buf fields = {0}, read = {0};
+    hook_send_fields(&fields, slice_str("g/a"), "key", markdown, slice_str(""));
+    cr_expect_lt(fields.len, 32 << 10);
+    json_t *tree = json_loadb((const char *)fields.data, fields.len, 0, NULL);
+    json_t *body = json_incref(json_object_get(tree, "b"));
+    body_markdown(body, slice_str(json_string_value(json_object_get(body, "text"))), &read);
+    cr_expect(slice_equal(buf_bytes(&read), markdown));
+    json_decref(tree);
+    buf_free(&fields);
+    buf_free(&read);
+    return body;
+}
+
+Test(slack, a_message_has_no_escapes_in_its_text)
+{
+    json_t *body = sent_body(slice_str("\u00e9 \u2060*a\u2060* **b** \u2060\u2022"));
+    json_t *expected = json_pack("{s:s, s:[[i,i],[i,i]]}", "text", "\u00e9 *a* **b** \u2022",
+                                 "literal", 2, 5, 12, 13);
+    cr_expect(json_equal(body, expected));
+    json_decref(body);
+    json_decref(expected);
+}
+
+Test(slack, the_longest_text_fits_into_a_body_whatever_it_escapes)
+{
+    struct buf markdown = {0};
+    while (markdown.len < SLACK_TEXT_BYTES_MAX)
+        buf_str(&markdown, "\u2060*1");
+    json_decref(sent_body(buf_bytes(&markdown)));
+    buf_free(&markdown);
 }
 
 /* Senders turn off automatic mentions for untrusted text, such as the title of an issue. */

@@ -54,6 +54,27 @@ Test(news, imported_messages_do_not_notify)
     news_release(news);
 }
 
+Test(news, literal_signs_stay_in_an_email)
+{
+    static const char *const CASES[][2] = {
+        {"[[2,5]]", "> \u00e9 *a* b\n"},
+        {"[null,[\"a\"],[-1,1e300],[9,1],[6,99999999999]]", "> \u00e9 a *b*\n"},
+        {"7", "> \u00e9 a b\n"}};
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        char body[128];
+        snprintf(body, sizeof(body), "{\"text\":\"\u00e9 *a* *b*\",\"literal\":%s}", CASES[i][0]);
+        struct news *news = news_of(body);
+        struct buf email = {0};
+        news_write(news, NOTICES_WHOLE, slice_str("Alice"), slice_str(""));
+        digest_write_chat(&email, "https://chat.test", news, 1);
+        buf_u8(&email, 0);
+        cr_expect_not_null(strstr((char *)email.data, CASES[i][1]), "%s", (char *)email.data);
+        cr_expect(slice_is(buf_bytes(&news->text), "\u00e9 *a* *b*"));
+        buf_free(&email);
+        news_release(news);
+    }
+}
+
 Test(news, an_encrypted_message_has_no_text)
 {
     for (enum org_notices shown = NOTICES_WHOLE; shown <= NOTICES_NAMED; shown++) {
