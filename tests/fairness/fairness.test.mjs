@@ -23,7 +23,7 @@ const MEMORY_MARGIN = 1.2;
 
 /* The budget and the costs, as limits.md and configuration.md in the manual state them. */
 const WORK_MS_PER_SECOND = 250;
-const BURST_SECONDS = 2;
+const BURST_SECONDS = 0.5;
 const READ_MS = 0.025;
 const WRITE_MS = 0.07;
 /* The repair job checks each list update again, and requests that have started are finished. */
