@@ -116,6 +116,7 @@ export class App {
         });
         window.addEventListener('focus', () => this.draw());
         window.addEventListener('resize', () => this.schedule());
+        document.addEventListener('close', () => this.schedule(), true); // A dialog has closed.
         document.addEventListener('keydown', (event) => this.key(event));
         document.addEventListener('click', (event) => this.clicked(event));
         for (const what of ['dragover', 'drop']) window.addEventListener(what, stay);
@@ -214,7 +215,8 @@ export class App {
     /* Whether the chat or thread of a message is on the screen. */
     shows({ c, th = 0, broadcast = false }) {
         if (c !== this.shown?.c) return false;
-        return th === this.replies.replies?.root || ((!th || broadcast) && this.inView);
+        const inThread = th === this.replies.replies?.root && this.replies.uncovered;
+        return inThread || ((!th || broadcast) && this.inView);
     }
 
     /* The title and the text of a message's notification. */
@@ -268,16 +270,17 @@ export class App {
         this.root.classList.toggle('has-page', this.page.view !== null);
         this.root.classList.toggle('has-details', this.hasPanel);
         this.thread.root.hidden = this.page.view !== null;
-        this.clearUnreadMark();
         this.trust.update(this.shown);
         this.call.draw();
         this.meet.incoming.draw();
+        // Panels come first, because what they cover must not be marked as read.
+        this.panel.draw();
+        this.replies.draw();
         this.thread.draw();
+        this.clearUnreadMark();
         this.readWhatIsSeen();
         this.list.draw();
-        this.replies.draw();
         this.page.draw();
-        this.panel.draw();
         if (this.client.inboxLoaded && !this.preloaded) this.preload();
         this.banner.draw();
         this.drawTitle();
@@ -319,9 +322,9 @@ export class App {
             this.client.read(c, Math.max(seen, range.hasGap ? 0 : range.to));
     }
 
-    /* Whether the open chat's messages are on the screen. On a phone, a panel covers them. */
+    /* Whether the open chat's messages are on the screen, and nothing covers them. */
     get inView() {
-        return this.active !== null && !(this.hasPanel && isNarrow());
+        return this.active !== null && this.thread.uncovered;
     }
 
     /* The open conversation, or that of the thread beside a page. */

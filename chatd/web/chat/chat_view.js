@@ -77,10 +77,6 @@ export class ThreadView extends MessagePane {
         return this.atEnd && !this.changed ? this.one.chat.last : super.seen;
     }
 
-    get watched() {
-        return super.watched && this.app.inView;
-    }
-
     get firstSkipped() {
         const { hasGap, next } = this.one.seen;
         return Math.min(super.firstSkipped, hasGap ? next : Infinity);

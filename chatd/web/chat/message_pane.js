@@ -20,6 +20,7 @@ import { footerNotice } from './placeholders.js';
 const DAY_PX = 40; // The floating day is that of the row this far below the top.
 const DAY_MS = 1500; // It stays for this long after scrolling.
 const MOVED_MS = 200;
+const PROBES = [0.1, 0.9]; // Shares of the width. A panel may cover either side.
 
 export class MessagePane {
     /** @type {Conversation | null} */
@@ -154,8 +155,16 @@ export class MessagePane {
         this.composer.draw();
     }
 
+    /** Whether the messages are on the screen, with no panel, dialog or call lying over them. */
+    get uncovered() {
+        const { left, top, width, height } = this.messages.root.getBoundingClientRect();
+        return PROBES.every((share) =>
+            this.pane.contains(document.elementFromPoint(left + share * width, top + height / 2)),
+        );
+    }
+
     get watched() {
-        return isLookedAt() && !this.app.attention.away && !this.app.jumping;
+        return isLookedAt() && !this.app.attention.away && !this.app.jumping && this.uncovered;
     }
 
     /** Puts "New messages" above what arrives while the user is not watching. @param {Conversation} one */

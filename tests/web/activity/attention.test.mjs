@@ -392,6 +392,36 @@ test('a channel leads to what arrived while its tab was idle or closed', async (
     await showsLine(page, 'Overnight');
 });
 
+test('a message that a dialog or a panel covers is not read', async () => {
+    const c = await channel(alice, 'covered', ['bob']);
+    const { s: root } = await alice.say(c, 'Deploying now');
+    await alice.say(c, 'Go ahead', { th: root });
+    await page.locator(`[data-chat="${c}"]`).click();
+    await until('it is read', () => shown(c, root));
+    const size = page.viewportSize();
+    const covers = {
+        dialog: () => page.keyboard.press('Control+k'),
+        '.replies': async () => {
+            await page.getByRole('button', { name: '1 reply' }).click();
+            await page.setViewportSize({ ...size, width: 390 });
+        },
+    };
+    for (const [selector, cover] of Object.entries(covers)) {
+        await cover();
+        await page.locator(selector).waitFor();
+        const { s } = await alice.say(c, `Stop, ${selector}`, { ment: ['bob'] });
+        await has(page, `Stop, ${selector}`);
+        await until('the title counts it', async () => /^\(1\)/.test(await page.title()));
+        // The page reports what it has read together with the delivery.
+        await until('it is delivered', async () => (await bob.ask('chat.get', { c })).recv >= s);
+        assert.equal(await shown(c, s), false);
+        await page.keyboard.press('Escape');
+        await until('it is read', () => shown(c, s));
+    }
+    await page.setViewportSize(size);
+    await page.locator('[data-chat]', { hasText: 'news' }).click();
+});
+
 test('forwarding to a channel does not read a mention there', async () => {
     const c = await channel(alice, 'target', ['bob']);
     const { s } = await alice.say(c, 'Please check', { ment: ['bob'] });
