@@ -87,10 +87,12 @@ static struct reply send_as_owner(const struct firing *firing, const struct time
     return rpc_call(firing->task, firing->worker, firing->timers->user, "send", buf_bytes(fields));
 }
 
-/* Mark the sent message as read by its author, if they had read all earlier messages. */
+/* Mark the sent message as read by its author, if they had read all earlier messages. A note to
+ * self stays unread, because its author is also its reader. */
 static int mark_sent_as_read(const struct firing *firing, struct slice chat, struct slice sent)
 {
-    struct slice seq, ordinal;
+    struct slice seq, ordinal, a, b;
+    if (chat_parse(chat, &a, &b) == CHAT_DIRECT && slice_equal(a, b)) return 0;
     if (!scan_member(sent, "s", &seq) || !scan_member(sent, "o", &ordinal)) return 0;
     return own_message_read(firing->task, chat, firing->timers->user, (seq_t)slice_integer(seq),
                             (uint64_t)slice_integer(ordinal));

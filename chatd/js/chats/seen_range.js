@@ -82,3 +82,8 @@ export const isInMainChat = ({ k, th, broadcast, at }) => k === 'msg' && !at && 
 
 /** The seqs that these events delete. @param {any[]} events */
 export const deletedIn = (events) => new Set(events.map(({ k, re }) => k === 'del' && re));
+
+/** Whether the user is meant to read a message. Of their own, that is only a scheduled note to self.
+ * @param {import('../client.js').Client} client @param {string} c @param {any} ev */
+export const isForReader = (client, c, { u, scheduled }) =>
+    u !== client.me || (Boolean(scheduled) && c === client.direct(u));

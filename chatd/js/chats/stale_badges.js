@@ -2,7 +2,7 @@
  * Both cases are rare, so mentions.js loads this on demand. */
 
 import { pendingOf } from './inbox.js';
-import { deletedIn, isInMainChat } from './seen_range.js';
+import { deletedIn, isForReader, isInMainChat } from './seen_range.js';
 
 /** @import { Client } from '../client.js' */
 
@@ -18,7 +18,7 @@ export async function findUncounted(client, c) {
     const { ev } = await client.session.request('hist', { c, from, limit: EVENTS_MAX, hot: true });
     const deleted = deletedIn(ev.filter(({ s }) => s <= head));
     const messages = ev.filter(
-        (event) => isInMainChat(event) && (deleted.has(event.s) || event.u === client.me),
+        (event) => isInMainChat(event) && (deleted.has(event.s) || !isForReader(client, c, event)),
     );
     const row = client.inbox.rows.get(c);
     if (!row) return;

@@ -431,6 +431,17 @@ describe('G14', { concurrency: 20 }, () => {
         });
     }
 
+    test('a scheduled note to self arrives unread', async () => {
+        const reader = await device('diarist');
+        const c = reader.direct(reader.me);
+        await say(reader, c, 'a note');
+        await ask(reader, 'timer.send', { id: 'a', at: reader.now(), c, b: { text: 'call Ann' } });
+        await expect(async () => (await ask(reader, 'timers', {})).timers, []);
+        const phone = await device(reader.me);
+        await expect(() => rowOf(phone, c).uncounted, []);
+        assert.equal(badgeOf(phone, rowOf(phone, c)), 1);
+    });
+
     test('skipped encrypted messages do not reveal which has a keyword', async () => {
         const scene = await Scene.create('direct chat', true);
         const { c, reader } = scene;
