@@ -290,6 +290,7 @@ static bool txn_attributes_print(struct dump *dump, const struct txn *txn)
         line_begin(dump, "txn.advance", txn->stream);
         bytes_put(dump, "key", txn->advances[i].key);
         flag_put(dump, "to_last", written);
+        if (txn->advances[i].flags & TXN_ADVANCE_IF_CURRENT) flag_put(dump, "if_current", true);
         if (!written) number_put(dump, "seq", txn->advances[i].seq);
         ok = line_end(dump);
     }

@@ -45,6 +45,11 @@ static void write_join(const struct change *change, struct room *room, struct db
 {
     group_if_same_role(txn, room, change->user);
     write_call(change, room, txn);
+}
+
+static void write_join_and_read(const struct change *change, struct room *room, struct db_txn *txn)
+{
+    write_join(change, room, txn);
     /* Mark the call's start event as read for the user who starts the call. */
     if (txn->txn.records_count > 0) group_mark_read(txn, change->user);
 }
@@ -53,9 +58,12 @@ static int op_call_join(struct rpc *rpc)
 {
     static const struct change_kind JOIN = {
         .answers_version = true, .check = check_join, .write = write_join};
+    static const struct change_kind JOIN_AND_READ = {
+        .answers_version = true, .check = check_join, .write = write_join_and_read};
+    const struct change_kind *kind = arg_flag(rpc->args, "keep_unread") ? &JOIN : &JOIN_AND_READ;
     struct fault fault = {0};
     if (!rate_call(rpc_session(rpc), &fault)) return rpc_refuse(rpc, fault);
-    int err = change_run(rpc, &JOIN, NULL, 0, &(struct attendance){0});
+    int err = change_run(rpc, kind, NULL, 0, &(struct attendance){0});
     struct session *session = rpc_session(rpc);
     if (err == 0 && session != NULL) participant_begin(session, arg_text(rpc->args, "c"));
     return err;
@@ -90,7 +98,9 @@ const struct op_row CALL_OPS[] = {
              "starts the call. The server reports the participants in `call` pushes. The request "
              "is safe to repeat, and a client should repeat it after each `hello`. If the user is "
              "already in the call on another device, this device replaces the other one.",
-     .fields = FIELDS(GROUP_FIELD),
+     .fields = FIELDS(
+         GROUP_FIELD,
+         OPTIONAL("keep_unread", BOOL, "`true`: starting the call does not mark the chat as read")),
      .answers = FIELDS(
          ALWAYS(
              "ver", "int",

@@ -13,5 +13,6 @@ target_sources(parley_chat PRIVATE
   receipts.c
   replies.c
   room.c
+  seen_ranges.c
   summary.c
   thread_reads.c)

@@ -1,29 +1,36 @@
 /* chatd/chat/kept.c -- see kept.h. */
 #include "chatd/chat/kept.h"
 
+#include "log/base/bytes.h"
+
 void kept_decode(struct slice value, seq_t joined, struct kept *out)
 {
     struct reader r = reader_of(value);
     out->joined = read_varint(&r);
     out->from = read_varint(&r);
     out->count = 0;
+    out->ranges = slice_str("");
     if (r.failed || out->joined < joined) {
         out->joined = out->from = joined;
         return;
     }
-    for (seq_t seq = 0; reader_left(&r) > 0 && !r.failed && out->count < KEPT_MAX;) {
-        seq += read_varint(&r);
-        out->seqs[out->count++] = seq;
+    /* The seqs differ from each other, so a step of 0 can end them. */
+    for (seq_t seq = 0, step; reader_left(&r) > 0 && (step = read_varint(&r)) != 0;) {
+        seq += step;
+        if (out->count < KEPT_MAX) out->seqs[out->count++] = seq;
     }
+    if (!r.failed) out->ranges = slice_from(value, value.len - reader_left(&r));
 }
 
 static void kept_encode(const struct kept *kept, struct buf *out)
 {
-    if (kept->count == 0 && kept->from == kept->joined) return;
+    if (kept->count == 0 && kept->from == kept->joined && kept->ranges.len == 0) return;
     buf_varint(out, kept->joined);
     buf_varint(out, kept->from);
     for (unsigned i = 0; i < kept->count; i++)
         buf_varint(out, kept->seqs[i] - (i > 0 ? kept->seqs[i - 1] : 0));
+    if (kept->ranges.len > 0) buf_varint(out, 0);
+    buf_append(out, kept->ranges);
 }
 
 bool kept_has(const struct kept *kept, seq_t seq)
@@ -61,6 +68,7 @@ bool kept_apply(struct buf *value, const struct kept_change *change)
         kept_drop(&kept, read_u64(&r));
     for (struct reader r = reader_of(change->add); reader_left(&r) > 0;)
         kept_add(&kept, read_u64(&r));
+    if (change->ranges != NULL) kept.ranges = *change->ranges;
     kept_encode(&kept, &changed);
     bool differs = !slice_equal(buf_bytes(value), buf_bytes(&changed));
     buf_free(value);

@@ -1,10 +1,10 @@
 /* chatd/chat/kept.h -- tracks skipped messages, which are unseen messages before a member's read
  * position.
  *
- * Unread counts start at the read position. Joining, sending and jumping ahead all move that
- * position past messages that were never on screen. struct kept records which skipped mentions stay
- * unread, and how far back the member has read. It is stored after the member's thread read
- * positions (thread_reads.h).
+ * Unread counts start at the read position. struct kept records which messages before it stay
+ * unread, such as a mention that an edit added, and how far back the member has read since joining.
+ * It is stored after the member's thread read positions (thread_reads.h), and is followed by what
+ * they have seen beyond their positions (seen_ranges.h).
  * Thread: any; no state. Format: log/FORMAT.md, "Thread read positions".
  * Bounds: KEPT_MAX messages. Beyond that, the oldest is dropped. */
 #ifndef CHATD_CHAT_KEPT_H_
@@ -20,12 +20,14 @@ struct kept {
     seq_t from;   /* The member has seen nothing before this event. Initially their join event. */
     unsigned count;
     seq_t seqs[KEPT_MAX]; /* Mentions that stay unread, in ascending order. */
+    struct slice ranges;  /* For seen_ranges_decode. It points into the decoded value. */
 };
 
 struct kept_change {
     seq_t joined;
-    seq_t from;             /* The new value of kept.from; 0 means no change. */
-    struct slice add, drop; /* The seqs to add and to remove, as arrays of u64. */
+    seq_t from;                 /* The new value of kept.from; 0 means no change. */
+    struct slice add, drop;     /* The seqs to add and to remove, as arrays of u64. */
+    const struct slice *ranges; /* The new value of kept.ranges; NULL means no change. */
 };
 
 /* Decode a stored value, which may be empty. `joined` is the member's latest join event; a value

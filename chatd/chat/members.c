@@ -236,6 +236,14 @@ seq_t room_read_shown(const struct room_member *member, struct slice viewer)
     return hides_reads(member, viewer) ? member->read_shown : member->read;
 }
 
+uint64_t room_read_ordinal(const struct room *room, const struct room_member *member)
+{
+    uint64_t ordinal = member->read_ordinal;
+    if (ordinal < member->value.joined_ordinal && !room->about.rules.history_all)
+        ordinal = member->value.joined_ordinal;
+    return ordinal < room->trimmed_ordinal ? room->trimmed_ordinal : ordinal;
+}
+
 /* Return the member's read position in a thread, as shown to `viewer`. Do not report replies that
  * the member may never have seen. Such replies count as read internally in two cases: they precede
  * the member's join, or the thread's position was dropped at THREAD_READS_MAX. */
@@ -263,12 +271,23 @@ static void kept_shown(const struct room *room, const struct room_member *member
         out->from = 0;
 }
 
+static void ranges_shown(const struct room *room, const struct room_member *member,
+                         struct slice viewer, struct seen_ranges *out)
+{
+    struct thread_reads reads = room_thread_reads(room, member);
+    if (hides_reads(member, viewer)) reads.stored.len = 0;
+    thread_reads_ranges(&reads, out);
+}
+
 bool room_has_seen(const struct room *room, const struct room_member *member, struct slice viewer,
                    seq_t seq, seq_t thread)
 {
     struct kept kept;
+    struct seen_ranges ranges;
     kept_shown(room, member, viewer, &kept);
+    ranges_shown(room, member, viewer, &ranges);
     if (kept_has(&kept, seq)) return false;
+    if (seen_ranges_find(&ranges, thread, seq) != NULL) return true;
     if (thread != 0) return seq <= thread_read_shown(room, member, viewer, thread);
     return kept.from <= seq && seq <= room_read_shown(member, viewer);
 }
@@ -277,7 +296,10 @@ void room_kept_write(const struct room *room, const struct room_member *member, 
                      struct buf *out)
 {
     struct kept kept;
+    struct seen_ranges ranges;
     kept_shown(room, member, viewer, &kept);
+    ranges_shown(room, member, viewer, &ranges);
+    seen_ranges_write(&ranges, out);
     if (kept.from > member_first_visible(room, member)) out_key_uint(out, "from", kept.from);
     if (kept.count == 0) return;
     out_key(out, "skipped");

@@ -2,7 +2,7 @@
  *
  * A message counts as unread until it is known to be deleted or ignored. So a message stays in the
  * list if reading it fails, or if it is in cold history. Only the latest unread reply of each
- * thread is known up front. If that reply is ignored, a query looks for earlier unread replies.
+ * thread is known up front. If that reply is ignored or seen, a query looks for earlier unread replies.
  * They are tagged with the member's id. */
 #include "chatd/chat/pending.h"
 
@@ -18,6 +18,9 @@ enum reason {
     KEPT = 1 << 2,
     LATEST_REPLY = 1 << 3,
     EARLIER_REPLY = 1 << 4,
+    SEEN_REPLY = 1 << 5, /* The latest reply, which is not unread itself. */
+    /* With SEEN_REPLY: the search cannot rule out an earlier reply that is unread. */
+    UNCERTAIN = 1 << 6,
 };
 
 struct pending_item {
@@ -113,7 +116,9 @@ static void collect(struct pending_list *list, struct room *room, const struct r
 {
     const struct thread_reads reads = room_thread_reads(room, member);
     struct kept kept;
+    struct seen_ranges ranges;
     kept_decode(thread_reads_kept(reads.stored), reads.joined, &kept);
+    seen_ranges_decode(kept.ranges, &ranges);
     for (unsigned i = 0; i < list->count; i++) {
         struct pending_item *item = &list->items[i];
         bool earlier = (item->reasons & EARLIER_REPLY) &&
@@ -121,11 +126,16 @@ static void collect(struct pending_list *list, struct room *room, const struct r
                         (item->thread != 0 && item->seq > thread_reads_of(&reads, item->thread)));
         item->reasons &=
             (item->seq > member->read ? IN_CHANNEL : 0U) | (earlier ? EARLIER_REPLY : 0U);
+        if (seen_ranges_find(&ranges, item->thread, item->seq) != NULL)
+            item->reasons &= item->examined ? 0U : EARLIER_REPLY;
     }
     for (unsigned i = 0; i < replies->count; i++) {
         const struct unread_reply *reply = &replies->all[i];
-        item_add(list, reply->seq, reply->mention ? IN_THREAD : LATEST_REPLY)->thread =
-            reply->thread;
+        enum reason reason = reply->mention ? IN_THREAD : reply->seen ? SEEN_REPLY : LATEST_REPLY;
+        struct pending_item *item = item_add(list, reply->seq, reason);
+        item->thread = reply->thread;
+        if (reply->seen && list->searched_from > thread_reads_of(&reads, reply->thread) + 1)
+            item->reasons |= UNCERTAIN;
     }
     for (unsigned i = 0; i < kept.count; i++)
         (void)item_add(list, kept.seqs[i], KEPT);
@@ -209,7 +219,11 @@ static void tag_read(struct client_query *request, int err)
 {
     struct pending_load *load = CONTAINER_OF(request, struct pending_load, tag);
     struct slice rows = buf_bytes(&request->query.rows);
-    for (struct item_view item; load->list != NULL && next_item(&rows, &item);)
+    struct slice first = rows;
+    struct item_view item;
+    if (load->list != NULL && request->query.rows_count == TAG_SEQS_MAX && next_item(&first, &item))
+        load->list->searched_from = item.seq;
+    while (load->list != NULL && next_item(&rows, &item))
         (void)item_add(load->list, item.seq, EARLIER_REPLY);
     buf_free(&request->query.rows);
     load_end(&load->picks, err);
@@ -221,10 +235,12 @@ static void find_earlier_replies(struct pending_list *list, struct room *room,
 {
     const struct thread_reads reads = room_thread_reads(room, member);
     seq_t latest = 0;
-    for (unsigned i = 0; i < list->count; i++)
-        if ((list->items[i].reasons & LATEST_REPLY) && list->items[i].ignored)
-            latest = list->items[i].seq;
-    if (latest == 0) list->searched = 0;
+    for (unsigned i = 0; i < list->count; i++) {
+        const struct pending_item *item = &list->items[i];
+        if (item->reasons & (item->ignored ? LATEST_REPLY | SEEN_REPLY : SEEN_REPLY))
+            latest = item->seq;
+    }
+    if (latest == 0) list->searched = list->searched_from = 0;
     if (latest <= list->searched) return;
     list->searched = latest;
     struct pending_load *load = load_begin(list, room, calls);
@@ -260,12 +276,18 @@ static bool is_mention(const struct pending_item *item)
     return !item->ignored && (item->reasons & (IN_CHANNEL | IN_THREAD | KEPT));
 }
 
+static bool makes_thread_unread(const struct pending_item *item)
+{
+    if (item->reasons & UNCERTAIN) return true;
+    return item->thread != 0 && !item->ignored && item->reasons != SEEN_REPLY;
+}
+
 /* Return whether `item` is the first unread item of its thread. */
 static bool is_first_in_thread(const struct pending_list *list, const struct pending_item *item)
 {
-    if (item->ignored || item->thread == 0) return false;
+    if (!makes_thread_unread(item)) return false;
     for (const struct pending_item *other = list->items; other < item; other++)
-        if (!other->ignored && other->thread == item->thread) return false;
+        if (makes_thread_unread(other) && other->thread == item->thread) return false;
     return true;
 }
 
@@ -291,7 +313,7 @@ void pending_write(const struct pending_list *list, unsigned mentions, unsigned 
 {
     for (unsigned i = 0; i < list->count; i++) {
         mentions += is_mention(&list->items[i]);
-        threads += !list->items[i].ignored && list->items[i].thread != 0;
+        threads += makes_thread_unread(&list->items[i]);
     }
     if (mentions > 0) write_mentions(list, out);
     if (threads == 0) return;

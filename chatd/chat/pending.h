@@ -1,8 +1,8 @@
 /* chatd/chat/pending.h -- the exact list of one member's unread mentions and threads in a chat.
  *
  * The inbox's counts are based only on record tags and read positions. This list also includes
- * skipped mentions that stay unread (kept.h), and leaves out messages that are deleted or whose
- * author is blocked. Each message is checked once, using the cache of recent events if possible,
+ * skipped mentions that stay unread (kept.h), and leaves out messages that are seen, deleted or
+ * by a blocked author. Each message is checked once, using the cache of recent events if possible,
  * and the log store otherwise.
  * Thread: the worker's.
  * Bounds: about 600 messages, the sum of the limits on mentions and threads. */
@@ -17,6 +17,7 @@ struct pending_list {
     struct pending_item *items; /* Ascending by seq. */
     unsigned count, capacity;
     seq_t searched;            /* Replies before this seq have already been added to `items`. */
+    seq_t searched_from;       /* That search did not reach the replies before this seq. */
     struct pending_load *load; /* The read that is under way, or NULL. */
 };
 

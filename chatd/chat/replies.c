@@ -49,33 +49,51 @@ void replies_read(struct replies *replies, seq_t thread, seq_t seq)
 
 void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first)
 {
+    struct seen_ranges ranges;
+    if (replies->count > 0) thread_reads_ranges(reads, &ranges);
     for (unsigned i = replies->count; i-- > 0;) {
-        const struct unread_reply *reply = &replies->all[i];
-        if (reply->seq < first || reply->seq <= thread_reads_of(reads, reply->thread))
+        struct unread_reply *reply = &replies->all[i];
+        reply->seen |= seen_ranges_find(&ranges, reply->thread, reply->seq) != NULL;
+        /* Before threads had read positions, the member's own reply marked its thread as read. */
+        bool is_old = reads->since == 0 || reply->seq <= reads->since;
+        if (reply->seq < first || reply->seq <= thread_reads_of(reads, reply->thread) ||
+            (reply->seen && (reply->mention || is_old)))
             replies->all[i] = replies->all[--replies->count];
     }
+}
+
+static bool thread_has(const struct replies *replies, seq_t thread, bool mention)
+{
+    for (unsigned i = 0; i < replies->count; i++)
+        if (replies->all[i].mention == mention && replies->all[i].thread == thread) return true;
+    return false;
+}
+
+bool replies_have_thread(const struct replies *replies, seq_t thread)
+{
+    return thread_has(replies, thread, false);
+}
+
+static bool is_unread(const struct replies *replies, const struct unread_reply *reply)
+{
+    return !reply->seen || thread_has(replies, reply->thread, true);
 }
 
 unsigned replies_count(const struct replies *replies, bool mentions)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < replies->count; i++)
-        count += replies->all[i].mention == mentions;
+        count += replies->all[i].mention == mentions && is_unread(replies, &replies->all[i]);
     return count;
-}
-
-static bool thread_has_mention(const struct replies *replies, seq_t thread)
-{
-    for (unsigned i = 0; i < replies->count; i++)
-        if (replies->all[i].mention && replies->all[i].thread == thread) return true;
-    return false;
 }
 
 unsigned replies_count_unmentioned(const struct replies *replies)
 {
     unsigned count = 0;
-    for (unsigned i = 0; i < replies->count; i++)
-        count += !replies->all[i].mention && !thread_has_mention(replies, replies->all[i].thread);
+    for (unsigned i = 0; i < replies->count; i++) {
+        const struct unread_reply *reply = &replies->all[i];
+        count += !reply->mention && !reply->seen && !thread_has(replies, reply->thread, true);
+    }
     return count;
 }
 
@@ -93,8 +111,13 @@ static void step_send(struct replies_query *query);
 
 static void query_done(struct replies_query *query, int err)
 {
-    if (err == 0 && !query->positions_known)
-        replies_prune(&query->replies, &query->reads, query->head.first);
+    struct replies *replies = &query->replies;
+    if (err == 0 && !query->positions_known) {
+        replies_prune(replies, &query->reads, query->head.first);
+        for (unsigned i = replies->count; i-- > 0;)
+            if (!is_unread(replies, &replies->all[i]))
+                replies->all[i] = replies->all[--replies->count];
+    }
     query->done(query, err);
 }
 
@@ -150,9 +173,9 @@ static void list_parse(struct replies_query *query, struct slice rows)
     for (struct item_view item; next_item(&rows, &item);) {
         struct followed row;
         if (followed_decode(&item, &row) != 0 || row.seq == row.thread) continue;
-        if (row.seq > query->floor && !slice_equal(row.by, query->user))
-            replies_add(&query->replies,
-                        (struct unread_reply){.seq = row.seq, .thread = row.thread});
+        const struct unread_reply reply = {
+            .seq = row.seq, .thread = row.thread, .seen = slice_equal(row.by, query->user)};
+        if (row.seq > query->floor) replies_add(&query->replies, reply);
     }
 }
 
@@ -204,7 +227,8 @@ static void step_done(struct client_query *request, int err)
     if (err == ERR_NO_STREAM && query->step == STEP_LIST) err = 0;
     if (err == 0) step_parse(query, &request->query);
     buf_free(&request->query.rows);
-    bool enough = query->brief && query->step == STEP_SINCE && query->reads.since == 0;
+    unsigned brief_end = query->wants_ranges ? STEP_POSITIONS : STEP_SINCE;
+    bool enough = query->brief && query->step == brief_end && query->reads.since == 0;
     if (err == 0 && !enough && ++query->step < STEPS) {
         step_send(query);
     } else if (query->picks.seqs.len > 0) {

@@ -16,6 +16,9 @@ struct unread_reply {
     /* If true, this entry is a mention of the member. Otherwise it is a thread's latest unread
      * reply. */
     bool mention;
+    /* The member wrote or saw this latest reply, but their read position is still before it. The
+     * thread does not count as unread here; pending.h looks for earlier replies that are. */
+    bool seen;
     bool deleted; /* `deleted` and `time_ms` are set only for mentions loaded by
                      replies_query_start. */
     int64_t time_ms;
@@ -31,12 +34,15 @@ struct replies {
 void replies_add(struct replies *replies, struct unread_reply reply);
 /* Remove the replies in `thread` up to and including `seq`. */
 void replies_read(struct replies *replies, seq_t thread, seq_t seq);
-/* Remove the replies that have been read, and those before `first`, which have expired. */
+/* Remove the replies that have been read, and those before `first`, which have expired. Set `seen`
+ * for a latest reply in a seen range. */
 void replies_prune(struct replies *replies, const struct thread_reads *reads, seq_t first);
 /* Return the number of mentions if `mentions` is set, or else the number of unread threads. */
 unsigned replies_count(const struct replies *replies, bool mentions);
 /* Return the number of unread threads that have no unread mention of the member. */
 unsigned replies_count_unmentioned(const struct replies *replies);
+/* Whether the set has an entry for this thread. */
+bool replies_have_thread(const struct replies *replies, seq_t thread);
 void replies_free(struct replies *replies);
 
 /* A request to load a member's unread replies. The caller owns it, zeroes it, and sets the inputs.
@@ -52,7 +58,8 @@ struct replies_query {
     /* Stop early if the chat has had no thread reply since the cluster was upgraded to
      * LEVEL_THREAD_READS. */
     bool brief;
-    seq_t probe; /* If nonzero, also find out which thread this event is in. */
+    bool wants_ranges; /* Even with `brief`, load all of `reads`, which has the seen ranges. */
+    seq_t probe;       /* If nonzero, also find out which thread this event is in. */
     /* Runs once, asynchronously. `err` is ERR_REJECTED or ERR_NO_STREAM if the user is not a
      * member. */
     void (*done)(struct replies_query *query, int err);

@@ -241,7 +241,9 @@ seq_t room_read_shown(const struct room_member *member, struct slice viewer);
 /* Whether viewer may know that the member has seen the event at seq. thread: its root, or 0. */
 bool room_has_seen(const struct room *room, const struct room_member *member, struct slice viewer,
                    seq_t seq, seq_t thread);
-/* Append `from` and `skipped` of a member's mark. */
+/* The ordinal of the last message that does not count as unread, apart from seen ranges. */
+uint64_t room_read_ordinal(const struct room *room, const struct room_member *member);
+/* Append `from`, `skipped` and `ranges` of a member's mark. */
 void room_kept_write(const struct room *room, const struct room_member *member, struct slice viewer,
                      struct buf *out);
 /* Appends `users`: some members, after whom clients name a group that has no title. */

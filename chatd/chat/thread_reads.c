@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "chatd/chat/receipts.h"
 #include "chatd/db/rows.h"
 #include "chatd/db/table.h"
 #include "log/base/bytes.h"
@@ -26,6 +27,7 @@ struct positions {
     unsigned count;
     struct thread_position all[THREAD_READS_MAX + 1];
     struct buf kept;
+    struct receipt channel; /* How far seen ranges advance the cursors of the main chat. */
 };
 
 static bool position_next(struct reader *r, struct thread_position *out)
@@ -71,12 +73,35 @@ struct slice thread_reads_kept(struct slice stored)
     return r.failed ? slice_str("") : slice_from(stored, stored.len - reader_left(&r));
 }
 
+static seq_t position_of(const struct thread_reads *reads, seq_t thread)
+{
+    return thread == 0 ? reads->channel : thread_reads_of(reads, thread);
+}
+
+void thread_reads_ranges(const struct thread_reads *reads, struct seen_ranges *out)
+{
+    struct kept kept;
+    kept_decode(thread_reads_kept(reads->stored), reads->joined, &kept);
+    seen_ranges_decode(kept.ranges, out);
+    for (unsigned i = out->count; i-- > 0;)
+        if (out->all[i].to <= position_of(reads, out->all[i].thread)) seen_ranges_remove(out, i);
+}
+
+bool thread_reads_cover(const struct thread_reads *reads, seq_t thread, seq_t seq)
+{
+    struct seen_ranges ranges;
+    if (seq <= position_of(reads, thread)) return true;
+    thread_reads_ranges(reads, &ranges);
+    return seen_ranges_find(&ranges, thread, seq) != NULL;
+}
+
 static void positions_decode(struct slice value, struct positions *out)
 {
     struct reader r = reader_of(value);
     out->floor = read_varint(&r);
     out->count = 0;
     out->kept = (struct buf){0};
+    out->channel = (struct receipt){0};
     buf_append(&out->kept, thread_reads_kept(value));
     while (out->count < THREAD_READS_MAX && position_next(&r, &out->all[out->count]))
         out->count++;
@@ -112,6 +137,42 @@ static bool positions_raise(struct positions *positions, struct thread_position 
     return true;
 }
 
+/* Record a seen range, or advance its position if no message lies between the two. Returns whether
+ * anything changed. */
+static bool positions_see(struct positions *positions, const struct seen_change *change)
+{
+    struct receipt *channel = &positions->channel;
+    struct thread_reads reads = change->reads;
+    struct buf stored = {0}, encoded = {0};
+    struct seen_ranges ranges;
+    bool changed = false;
+    positions_encode(positions, &stored);
+    reads.stored = buf_bytes(&stored);
+    reads.channel = later(reads.channel, channel->read);
+    thread_reads_ranges(&reads, &ranges);
+
+    const struct seen_range range = seen_ranges_absorb(&ranges, change->range);
+    seq_t position = later(position_of(&reads, range.thread), range.thread);
+    if (range.thread != 0 && range.from <= position + 1) {
+        changed = positions_raise(positions, (struct thread_position){range.thread, range.to});
+    } else if (range.thread != 0 ||
+               range.before > later(change->read_ordinal, channel->read_ordinal)) {
+        seen_ranges_append(&ranges, range);
+    } else if (range.to > reads.channel) {
+        *channel = (struct receipt){.recv = change->delivers ? range.to : 0,
+                                    .read = range.to,
+                                    .read_ordinal = range.through};
+        changed = true;
+    }
+    seen_ranges_encode(&ranges, &encoded);
+    const struct slice value = buf_bytes(&encoded);
+    const struct kept_change replace = {.joined = reads.joined, .ranges = &value};
+    changed |= kept_apply(&positions->kept, &replace);
+    buf_free(&encoded);
+    buf_free(&stored);
+    return changed;
+}
+
 /* ---- writing ---- */
 
 struct pending {
@@ -120,6 +181,7 @@ struct pending {
     void (*done)(void *arg, int err);
     void *arg;
     const struct kept_change *change;
+    const struct seen_change *seen;
 };
 
 struct thread_writer {
@@ -181,7 +243,13 @@ static void writer_store(struct thread_writer *writer, const struct positions *p
     const struct txn_check checks[] = {
         {.kind = TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, writer->user)},
         {.kind = TXN_IF_VERSION, .key = set.key, .number = version}};
+    struct receipt channel = positions->channel;
+    struct receipt_keys keys;
+    struct txn_advance advances[RECEIPT_ADVANCES_MAX];
+    channel.user = writer->user;
     const struct txn txn = {.stream = writer->chat,
+                            .advances = advances,
+                            .advances_count = receipt_advances(&channel, &keys, advances),
                             .checks = checks,
                             .checks_count = ARRAY_COUNT(checks),
                             .sets = &set,
@@ -189,6 +257,13 @@ static void writer_store(struct thread_writer *writer, const struct positions *p
     writer->txn = (struct client_txn){.txn = &txn, .done = stored};
     client_txn(writer->client, &writer->txn);
     buf_free(&value);
+}
+
+static bool pending_apply(const struct pending *pending, struct positions *positions)
+{
+    if (pending->change != NULL) return kept_apply(&positions->kept, pending->change);
+    if (pending->seen != NULL) return positions_see(positions, pending->seen);
+    return positions_raise(positions, pending->to);
 }
 
 static void value_read(struct client_query *query, int err)
@@ -201,8 +276,7 @@ static void value_read(struct client_query *query, int err)
     positions_decode(item.value, &positions);
     buf_free(&query->query.rows);
     for (const struct pending *pending = writer->writing; pending != NULL; pending = pending->next)
-        changed |= pending->change != NULL ? kept_apply(&positions.kept, pending->change)
-                                           : positions_raise(&positions, pending->to);
+        changed |= pending_apply(pending, &positions);
     if (err == 0 && changed)
         writer_store(writer, &positions, item.version);
     else
@@ -249,6 +323,7 @@ void thread_reads_raise(struct thread_writers *writers, struct client *client,
     *pending =
         (struct pending){.to = {mark->thread, mark->read}, .done = mark->done, .arg = mark->arg};
     pending->change = mark->change;
+    pending->seen = mark->seen;
     LL_APPEND(writer->waiting, pending);
     if (writer->writing == NULL) writer_read(writer);
 }

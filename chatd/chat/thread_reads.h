@@ -12,6 +12,7 @@
 #define CHATD_CHAT_THREAD_READS_H_
 
 #include "chatd/chat/kept.h"
+#include "chatd/chat/seen_ranges.h"
 #include "chatd/db/chat_codec.h"
 #include "raft/client/client.h"
 
@@ -32,6 +33,19 @@ seq_t thread_reads_floor(const struct thread_reads *reads);
 seq_t thread_reads_of(const struct thread_reads *reads, seq_t thread);
 /* Return the part of a p/<user> value that holds the skipped messages, for kept_decode. */
 struct slice thread_reads_kept(struct slice stored);
+/* Decode the member's seen ranges, without those that a read position has passed. */
+void thread_reads_ranges(const struct thread_reads *reads, struct seen_ranges *out);
+/* Whether the position of this thread (0: the main chat), or a seen range, covers `seq`. */
+bool thread_reads_cover(const struct thread_reads *reads, seq_t thread, seq_t seq);
+
+/* A range that the member has seen. */
+struct seen_change {
+    struct seen_range range;
+    /* The member's state. It may be out of date, because it only advances. `stored` is not used. */
+    struct thread_reads reads;
+    uint64_t read_ordinal; /* The ordinal of reads.channel. */
+    bool delivers;         /* If the main chat's read position advances, `recv` does too. */
+};
 
 /* The read positions that a worker is currently writing. There is at most one write per member and
  * chat. Initialize the struct to zero. */
@@ -46,8 +60,9 @@ struct thread_mark {
      * not a member. */
     void (*done)(void *arg, int err);
     void *arg;
-    /* If set, applied instead of `thread` and `read`. Borrowed until `done` runs. */
+    /* If one is set, it is applied instead of `thread` and `read`. Borrowed until `done` runs. */
     const struct kept_change *change;
+    const struct seen_change *seen;
 };
 /* Advance a read position; it never moves back. Updates that arrive during a write are batched into
  * the next write. */

@@ -297,8 +297,9 @@ export class Client {
     /* On a lean connection, mentions are left to the server, which knows whom `@online` meant. */
     inboxEvent(ev) {
         const mentioned = !this.isLean && this.mentioned(ev);
+        const mine = ev.u === this.me && !ev.scheduled;
         if (this.isLean && this.inboxRequests > 0) this.inboxEvents.push(ev);
-        else if (this.inbox.event(ev, { mine: ev.u === this.me && !ev.scheduled, mentioned })) {
+        else if (this.inbox.event(ev, { mine, mentioned, reads: !this.mentions.sendFields.keep_unread })) {
             this.mentions.correctCount(ev.c, ev);
             this.emit('inbox');
         }
@@ -379,7 +380,6 @@ export class Client {
                 if (one && one.phase !== 'absent') one.phase = 'gone';
                 continue;
             }
-            if (one) one.listedHead = row.head;
             if (row.first) one?.dropBefore(row.first);
             if (one) one.chat.mark(this.me, { recv: row.recv, read: row.read });
             const replies = row.threads && one ? one.newReplies.splice(0) : [];
@@ -522,10 +522,9 @@ export class Client {
         }
     }
 
-    /* Marks everything in chat c as read. */
+    /* Marks everything in chat c as read. With keepMentions, the kept mentions stay unread. */
     readAll(c, { keepMentions = false } = {}) {
-        if (keepMentions) this.mentions.keep(c);
-        else this.mentions.dismiss(c, 0);
+        if (!keepMentions) this.mentions.dismiss(c, 0);
         const row = this.inbox.rows.get(c);
         if (row.unseen) this.setMine(c, { unseen: false }).catch(() => {}); // It stays marked.
         this.mark(c, { read: row.head });
@@ -541,7 +540,7 @@ export class Client {
         for (const { c } of rows) await this.threads.readAll(c);
     }
 
-    /* Marks chat c as unread from message s on. read() then does nothing there until readAll(). */
+    /* Marks chat c as unread from message s on. Nothing is read there until `unseen` is cleared. */
     async markUnread(c, s) {
         await this.setMine(c, this.prefs.available ? { unseen: true, unread_from: s } : { unseen: true });
     }

@@ -49,10 +49,11 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     const struct room_member *me = seat_member(seat);
     if (!inbox_row_ready(seat) || me == NULL) return false;
     if (out->len > INBOX_BYTES_MAX) return false;
-    uint64_t read_ordinal = me->read_ordinal;
-    if (read_ordinal < me->value.joined_ordinal && !room->about.rules.history_all)
-        read_ordinal = me->value.joined_ordinal;
-    if (read_ordinal < room->trimmed_ordinal) read_ordinal = room->trimmed_ordinal;
+    const struct thread_reads reads = room_thread_reads(room, me);
+    struct seen_ranges ranges;
+    thread_reads_ranges(&reads, &ranges);
+    uint64_t read_count = room_read_ordinal(room, me);
+    read_count += seen_ranges_messages(&ranges, read_count);
 
     uint64_t total = room->head.ordinal;
     out_object(out);
@@ -63,7 +64,7 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
         last != NULL && (last->seq < room->head.first ||
                          room_hides(room, session_user(seat->session), last->kind, last->re));
     if (last != NULL && last->text.len > 0) row_last(last, bare, out);
-    uint64_t unread = total > read_ordinal ? total - read_ordinal : 0;
+    uint64_t unread = total > read_count ? total - read_count : 0;
     uint64_t in_threads = unread < seat->mentions.count ? seat->mentions.count - unread : 0;
     out_key_uint(out, "unread", unread + in_threads);
     if (in_threads > 0) out_key_uint(out, "thread_unread", in_threads);
@@ -73,13 +74,15 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     if (mentions > seat->mentions.channel)
         out_key_uint(out, "thread_mentions", mentions - seat->mentions.channel);
     out_key_uint(out, "mentions", mentions);
-    out_key_uint(out, "threads", replies_count(&seat->threads.replies, false));
+    unsigned threads = replies_count(&seat->threads.replies, false);
+    out_key_uint(out, "threads", threads);
     unsigned replied = replies_count_unmentioned(&seat->threads.replies);
     if (replied > 0) out_key_uint(out, "replied", replied);
     if (client_level(seat->session->worker->client) >= LEVEL_KEPT)
-        pending_write(&seat->pending, mentions, seat->threads.replies.count, out);
+        pending_write(&seat->pending, mentions, threads, out);
     out_key_uint(out, "recv", me->recv);
     out_key_uint(out, "read", me->read);
+    seen_ranges_write(&ranges, out);
     struct chat_prefs mine = chat_prefs_find(&seat->session->person->prefs_cache, room_chat(room));
     seq_t mentioned = seat->mentions.count > 0 ? seat->mentions.last : 0;
     if (mentioned < thread_counts_mentioned(seat)) mentioned = thread_counts_mentioned(seat);

@@ -15,6 +15,19 @@ struct loading {
     char chat[CHAT_BYTES_MAX], user[ID_BYTES_MAX];
 };
 
+/* The user's own reply need not move their read position, so the replies before it stay in the set
+ * until replies_prune finds that it has. */
+static void own_reply_apply(struct seat *seat, const struct room_event *event)
+{
+    struct replies *replies = &seat->threads.replies;
+    seq_t since = seat->room->replies_since;
+    if (since == 0 || event->seq <= since)
+        replies_read(replies, event->re, event->seq);
+    else if (replies_have_thread(replies, event->re))
+        replies_add(replies,
+                    (struct unread_reply){.seq = event->seq, .thread = event->re, .seen = true});
+}
+
 /* Update the unread replies from an event. Returns false if the event refers to a reply that is no
  * longer cached. */
 static bool event_apply(struct seat *seat, const struct room_event *event)
@@ -22,8 +35,7 @@ static bool event_apply(struct seat *seat, const struct room_event *event)
     if (!event->threaded && event->kind != EVENT_TOLD) return true;
     struct slice user = session_user(seat->session);
     char tag[CHAT_KEY_BYTES];
-    if (event->threaded && slice_equal(event->user, user))
-        replies_read(&seat->threads.replies, event->re, event->seq);
+    if (event->threaded && slice_equal(event->user, user)) own_reply_apply(seat, event);
     struct slice mention = reply_mention_tag(tag, user);
     if (!tags_contain(event->tags, user) && !tags_contain(event->tags, mention)) return true;
     const struct room_event *reply =

@@ -1,12 +1,14 @@
-/* chatd/messages/op_seen.c -- the `seen` operation, which lists the members who have received or
- * read a message.
+/* chatd/messages/op_seen.c -- `seen` lists the members who have received or read a message, and
+ * `mark.range` records what the caller has seen (chatd/chat/seen_ranges.h).
  *
- * The operation reads a page of members from the log store. It waits for the cached chat state to
+ * `seen` reads a page of members from the log store. It waits for the cached chat state to
  * catch up with that read, and then takes the members' receipts from the cache. The cost of a page
  * therefore does not depend on the size of the group. */
-#include "chatd/rpc/rpc.h"
+#include "chatd/messages/op_seen.h"
 
-enum { SEEN_PAGE_MAX = 500, SEEN_PAGE_DEFAULT = 100 };
+#include "chatd/messages/read_privacy.h"
+
+enum { SEEN_PAGE_MAX = 500, SEEN_PAGE_DEFAULT = 100, LATEST_REPLIES_MAX = 100 };
 
 /* Write the receipts of each member in `page` who is allowed to read the event. */
 static void write_page(const struct store_query *page, struct room *room,
@@ -78,6 +80,95 @@ static int op_seen(struct rpc *rpc)
     return 0;
 }
 
+/* ---- mark.range ---- */
+
+/* Extend a thread's range back to the previous reply, if that is one of the latest. Other events
+ * lie between two replies, and would keep the range from touching its neighbor. Sets range->to to 0
+ * if there is no such thread. */
+static int extend_in_thread(struct task *task, struct slice chat, struct seen_range *range)
+{
+    struct store_query list = query_page(STORE_LISTED, chat, LATEST_REPLIES_MAX);
+    list.to = range->thread;
+    list.backwards = true;
+    int err = db_query(task, &list);
+    if (err != 0) return err;
+    if (list.number == 0 && range->thread >= list.head.first) range->to = 0;
+    struct slice rows = buf_bytes(&list.rows);
+    for (struct item_view reply; next_item(&rows, &reply);) {
+        if (reply.seq >= range->from) continue;
+        range->from = reply.seq + 1;
+        return 0;
+    }
+    if (list.rows_count > 0 && list.rows_count == list.number) range->from = range->thread;
+    return 0;
+}
+
+int seen_record(struct task *task, const struct seen_report *report)
+{
+    struct seen_change change = {.range = report->range, .delivers = report->delivers};
+    struct room *room;
+    int err = change.range.thread != 0 ? extend_in_thread(task, report->chat, &change.range) : 0;
+    if (err == 0) err = call_await_room(task, report->call, report->version, &room);
+    if (err != 0) return err;
+    const struct room_member *me = room_member_find(room, report->user);
+    if (me == NULL || !me->member) return ERR_NO_STREAM;
+    if (change.range.to <= (change.range.thread != 0 ? change.range.thread : me->read)) return 0;
+    change.reads = room_thread_reads(room, me);
+    change.read_ordinal = room_read_ordinal(room, me);
+    const struct thread_mark mark = {.chat = report->chat,
+                                     .user = report->user,
+                                     .seen = &change,
+                                     .done = task_wake,
+                                     .arg = task};
+    thread_reads_raise(&room->rooms->thread_writers, task->client, &mark);
+    err = task_wait(task);
+    return err == ERR_REJECTED ? ERR_NO_STREAM : err;
+}
+
+/* Find the chat's ordinal at `seq`. An expired event gets 0, which is before any read position. */
+static int read_ordinal(struct rpc *rpc, struct slice chat, seq_t seq, uint64_t *ordinal)
+{
+    struct room *room = rpc_room(rpc);
+    if (room == NULL) return ERR_CANCELED;
+    const struct room_event *event = room_event_find(room, seq);
+    *ordinal = event != NULL ? event->ordinal : 0;
+    if (event != NULL || seq == 0) return 0;
+    struct store_query query = query_records(chat, seq, 1);
+    struct record_view record;
+    int err = rpc_read_chat(rpc, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    if (err == 0 && next_record(&rows, &record)) *ordinal = record.ordinal;
+    return err == ERR_RESET ? 0 : err;
+}
+
+static int op_mark_range(struct rpc *rpc)
+{
+    struct store_query query = {.kind = STORE_HEAD, .stream = arg_text(rpc->args, "c")};
+    struct seen_range range = {.thread = (seq_t)arg_number(rpc->args, "th"),
+                               .from = (seq_t)arg_number(rpc->args, "from"),
+                               .to = (seq_t)arg_number(rpc->args, "to")};
+    bool receipts_off = false;
+    if (client_level(rpc->task->client) < LEVEL_SEEN_RANGES) return ERR_LEVEL;
+    int err = rpc_enter_chat(rpc, query.stream);
+    if (err == 0) err = rpc_read_chat(rpc, &query);
+    if (err != 0) return err;
+    if (range.to < range.from || range.to > query.head.last)
+        return rpc_bad_field(rpc, "to", "must be between from and the chat's head");
+    if (range.thread == 0) {
+        err = read_ordinal(rpc, query.stream, range.to, &range.through);
+        if (err == 0) err = read_ordinal(rpc, query.stream, range.from - 1, &range.before);
+        if (range.before > range.through) range.before = range.through;
+    }
+    if (err == 0) err = read_privacy_update(rpc, &receipts_off);
+    if (err != 0) return err;
+    return seen_record(rpc->task, &(struct seen_report){.call = rpc->call,
+                                                        .chat = query.stream,
+                                                        .user = rpc->user,
+                                                        .version = query.head.version,
+                                                        .range = range,
+                                                        .delivers = !receipts_off});
+}
+
 const struct op_row SEEN_OPS[] = {
     {.name = "seen",
      .guards = GUARD_READ_ONLY,
@@ -105,5 +196,22 @@ const struct op_row SEEN_OPS[] = {
      .answer = "{\"users\":[{\"u\":\"alice\",\"recv\":true,\"read\":true,\"shown\":true},"
                "{\"u\":\"bob\",\"recv\":true,\"read\":false,\"shown\":false}],\n"
                "           \"recv\":2,\"read\":1,\"more\":false}"},
+
+    {.name = "mark.range",
+     .guards = GUARD_ALLOW_MUTED,
+     .run = op_mark_range,
+     .allow = ALLOW_MEMBERS,
+     .does = "Marks [only these messages](PROTOCOL.md#reading-part-of-a-chat) as read. The read "
+             "position advances if no unread message precedes them. Otherwise the server stores "
+             "the range; it keeps a user's latest 32 in each chat. Requires cluster level 14.",
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the chat"),
+         OPTIONAL("th", SEQ, "the root of the thread that was shown; default: the main chat",
+                  .min = 1),
+         REQUIRED("from", SEQ, "the first event that the user has seen or dismissed", .min = 1),
+         REQUIRED("to", SEQ, "the last one; it must not be after the chat's last event", .min = 1)),
+     .answers = NO_FIELDS,
+     .example = "{\"c\":\"<CHAT>\",\"from\":1,\"to\":1}",
+     .answer = "{}"},
     {0},
 };

@@ -106,7 +106,9 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     struct send *send = send_create(session, op->id, &payload, &mentions);
     send->chat_len = (uint8_t)KEY_IN(send->chat, "", chat).len;
     send->kind = kind;
-    send->commit.scheduled = scheduled;
+    send->commit.keep_unread = !scheduled && arg_flag(args, "keep_unread") &&
+                               client_level(session->worker->client) >= LEVEL_SEEN_RANGES;
+    send->commit.scheduled = scheduled || send->commit.keep_unread;
     send->reply.broadcast = broadcast;
     send->n = n;
     send->if_head = if_head;
@@ -227,6 +229,10 @@ const struct op_row SEND_OPS[] = {
          OPTIONAL("scheduled", BOOL,
                   "`true` for a scheduled `msg`: sending it does not mark the chat "
                   "or thread as read"),
+         OPTIONAL(
+             "keep_unread", BOOL,
+             "`true`: [mark only this message as read](PROTOCOL.md#reading-part-of-a-chat), and "
+             "not the unread ones before it. Ignored below cluster level 14"),
          OPTIONAL("if_head", SEQ, "send only if the chat's last event still has this seq",
                   .absent = -1),
          OPTIONAL("roster", INT,

@@ -4,6 +4,13 @@
 
 int read_privacy_sync(struct rpc *rpc)
 {
+    bool receipts_off;
+    return read_privacy_update(rpc, &receipts_off);
+}
+
+int read_privacy_update(struct rpc *rpc, bool *receipts_off)
+{
+    *receipts_off = false;
     const struct session *session = rpc_session(rpc);
     if (client_level(rpc->task->client) < LEVEL_WORKPLACE) return 0;
     if (session == NULL) return ERR_CANCELED;
@@ -19,6 +26,7 @@ int read_privacy_sync(struct rpc *rpc)
     if (err != 0) return err;
     const struct room_member *me = room_member_find(room, rpc->user);
     if (me == NULL) return ERR_NO_STREAM;
+    *receipts_off = off;
     if (me->reads_privately == off) return 0;
 
     struct db_txn *txn = db_txn(rpc->task, task_copy(rpc->task, room_chat(room)));

@@ -11,5 +11,7 @@
  * see either change as a read receipt. rpc_enter_chat must have been called. Returns ERR_NO_STREAM
  * if the user is not a member. */
 MUST_CHECK int read_privacy_sync(struct rpc *rpc);
+/* The same, but also sets *receipts_off to the preference. */
+MUST_CHECK int read_privacy_update(struct rpc *rpc, bool *receipts_off);
 
 #endif /* CHATD_MESSAGES_READ_PRIVACY_H_ */

@@ -91,8 +91,10 @@ struct send_commit {
     uint64_t proposed_us;
     /* The transaction has no record, because plain text was sent to an encrypted chat. */
     bool withheld;
-    bool scheduled; /* A scheduled send does not advance the sender's read position. */
-    bool held;      /* The event to erase is under a legal hold, so a copy is saved first. */
+    /* The send does not advance the sender's read positions. It is also set with `keep_unread`. */
+    bool scheduled;
+    bool keep_unread; /* The send marks only its own event as read. */
+    bool held;        /* The event to erase is under a legal hold, so a copy is saved first. */
     bool has_outcome;
     bool trimmed; /* The send is a retry, and the record from the first attempt has expired. */
     struct outcome outcome;

@@ -12,6 +12,7 @@
 #include "chatd/db/roster.h"
 #include "chatd/messages/forward.h"
 #include "chatd/messages/group_mentions.h"
+#include "chatd/messages/op_seen.h"
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_limits.h"
 #include "chatd/messages/send_reply.h"
@@ -108,6 +109,9 @@ static void propose(struct sending *sending)
         {.key = KEY_IN(delivered, CHAT_DELIVERED, user), .flags = TXN_ADVANCE_WRITTEN},
         {.key = KEY_IN(read, CHAT_READ, user), .flags = TXN_ADVANCE_WRITTEN},
     };
+    if (send->commit.keep_unread) receipts[1].flags |= TXN_ADVANCE_IF_CURRENT;
+    bool advances =
+        record.flags == RECORD_COUNTED && (send->commit.keep_unread || !send->commit.scheduled);
     struct txn_set touch = {.key = slice_str(deletion ? CHAT_REACTIONS_ERASED : CHAT_MENTIONS_ALL)};
     struct txn txn = {.stream = send_chat(send),
                       .producer = send_producer(send),
@@ -117,9 +121,7 @@ static void propose(struct sending *sending)
                       .sets = &touch,
                       .sets_count = send->mentions.all || send->target.reaction,
                       .advances = receipts,
-                      .advances_count = record.flags == RECORD_COUNTED && !send->commit.scheduled
-                                            ? ARRAY_COUNT(receipts)
-                                            : 0,
+                      .advances_count = advances ? ARRAY_COUNT(receipts) : 0,
                       .erases = deletion ? &send->re : &send->commit.withdrawn,
                       .erases_count = deletion || send->commit.withdrawn != 0,
                       .dependents_max = send_dependents_max(send),
@@ -268,6 +270,39 @@ static void encryption_checked(struct client_query *request, int err)
         send_fail(send, ERR_UNKNOWN);
 }
 
+/* Whether a `keep_unread` send may have left its own event unread. The transaction marks it only in
+ * the main chat, and only if no earlier message was unread. */
+static bool leaves_own_event_unread(const struct send *send)
+{
+    if (!send->commit.keep_unread || send->commit.outcome.last == 0) return false;
+    if (send->reply.joined) return true;
+    struct seat *seat = send_seat(send);
+    const struct room_member *me = seat != NULL && seat_is_known(seat) ? seat_member(seat) : NULL;
+    return record_flags(send) == RECORD_COUNTED &&
+           (me == NULL || me->read_ordinal + 1 < send->commit.outcome.ordinal);
+}
+
+/* The event is stored, so it is acknowledged even if this fails. It then stays unread until a
+ * client of its author shows it. */
+static void mark_own_event(struct task *task, struct send *send)
+{
+    const struct outcome *outcome = &send->commit.outcome;
+    struct seen_report report = {.call = &send->call,
+                                 .chat = send_chat(send),
+                                 .user = send_user(send),
+                                 .version = outcome->version,
+                                 .range = {send->thread, outcome->last, outcome->last, 0, 0}};
+    int err = send->thread != 0 ? seen_record(task, &report) : 0;
+    report.range = (struct seen_range){0, outcome->last, outcome->last, outcome->ordinal - 1,
+                                       outcome->ordinal};
+    report.delivers = true;
+    if (err == 0 && (record_flags(send) & RECORD_COUNTED)) (void)!seen_record(task, &report);
+    if (send->reply.joined)
+        reply_finish(task, send);
+    else
+        send_ok(send);
+}
+
 static void answer(struct send *send)
 {
     const struct outcome *outcome = &send->commit.outcome;
@@ -287,6 +322,8 @@ static void answer(struct send *send)
         refuse_reused(send);
     } else if (outcome->status != 0) { /* ERR_NO_STREAM, from a `void` sent to a missing chat. */
         send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
+    } else if (!outcome->duplicate && leaves_own_event_unread(send)) {
+        send_run(send, mark_own_event);
     } else if (!outcome->duplicate && send->reply.joined) {
         send_run(send, reply_finish);
     } else if (outcome->duplicate && outcome->last != 0) {

@@ -91,10 +91,13 @@ static int check_late_mention(struct task *task, struct excerpt *excerpt)
 static bool is_unread(const struct replies_query *unread, const struct record_view *record)
 {
     bool is_reply = (record->flags & RECORD_LISTED) != 0;
-    if (is_reply && record->seq <= thread_reads_of(&unread->reads, record->ref)) return false;
+    if (is_reply && thread_reads_cover(&unread->reads, record->ref, record->seq)) return false;
     for (unsigned i = 0; is_reply && i < unread->replies.count; i++)
         if (unread->replies.all[i].thread == record->ref) return true;
-    return record->seq > unread->reads.channel;
+    /* A range of the main chat does not cover the replies and late mentions between its messages.
+     */
+    if (!(record->flags & RECORD_COUNTED)) return record->seq > unread->reads.channel;
+    return !thread_reads_cover(&unread->reads, 0, record->seq);
 }
 
 /* Look in one page for an unread message whose author the user has not blocked. */
@@ -135,6 +138,7 @@ static int find_message(struct task *task, struct excerpt *excerpt)
                                      .chat = excerpt->chat,
                                      .user = excerpt->user,
                                      .brief = true,
+                                     .wants_ranges = true,
                                      .done = positions_loaded},
                                     task};
     replies_query_start(unread);
@@ -146,7 +150,10 @@ static int find_message(struct task *task, struct excerpt *excerpt)
     seq_t reply = excerpt->from <= read ? unread_latest_reply(unread) : 0;
     const seq_t starts[] = {mention < from ? mention : 0,
                             reply >= excerpt->from ? excerpt->from : 0, from, reply};
-    excerpt->unread_count = unread->head.ordinal - unread->read_ordinal;
+    struct seen_ranges ranges;
+    thread_reads_ranges(&unread->reads, &ranges);
+    excerpt->unread_count = unread->head.ordinal - unread->read_ordinal -
+                            seen_ranges_messages(&ranges, unread->read_ordinal);
     for (size_t i = 0; i < ARRAY_COUNT(starts) && err == 0 && excerpt->news == NULL; i++)
         if (starts[i] != 0) err = search_page(task, excerpt, unread, starts[i]);
     if (excerpt->news != NULL) task_defer(task, release, excerpt->news);

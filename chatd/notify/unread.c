@@ -275,10 +275,19 @@ static bool is_uncounted(const struct unread_chat *chat, const struct replies_qu
            loaded->read_ordinal >= loaded->head.ordinal;
 }
 
+/* Whether one seen range has all of the notified messages that the read position has not passed. */
+static bool is_in_seen_range(const struct unread_chat *chat, const struct replies_query *loaded)
+{
+    struct seen_ranges ranges;
+    thread_reads_ranges(&loaded->reads, &ranges);
+    const struct seen_range *range = seen_ranges_find(&ranges, 0, chat->last);
+    return range != NULL && range->from <= chat->first.seq;
+}
+
 /* Whether the chat counts as read. A recent unread mention or reply in a thread keeps the chat
  * unread. Otherwise, the answer depends on the event of the last notification. The chat is read if
- * the main read position has reached that event. If nothing else is unread, the chat is also read
- * in these cases:
+ * the main read position or a seen range has reached that event. If nothing else is unread, the
+ * chat is also read in these cases:
  * - The event is a reply, and the user has read its thread that far.
  * - The event came from mention.send, and no skipped mentions remain (chatd/chat/kept.h). */
 static bool chat_is_read(const struct unread_chat *chat, const struct replies_query *loaded)
@@ -286,16 +295,19 @@ static bool chat_is_read(const struct unread_chat *chat, const struct replies_qu
     if (unread_thread_mention(loaded) != 0) return false;
     bool recent = chat->oldest.time_ms > loaded->head.time_ms - UNREAD_THREAD_MS;
     if (recent && unread_latest_reply(loaded) >= chat->oldest.seq) return false;
-    if (loaded->reads.channel >= chat->last) return true;
+    if (loaded->reads.channel >= chat->last || is_in_seen_range(chat, loaded)) return true;
     if (!is_uncounted(chat, loaded) || loaded->replies.count > 0) return false;
     if (loaded->probe_thread != 0)
-        return thread_reads_of(&loaded->reads, loaded->probe_thread) >= chat->last;
+        return thread_reads_cover(&loaded->reads, loaded->probe_thread, chat->last);
     struct kept kept;
     kept_decode(thread_reads_kept(loaded->reads.stored), loaded->reads.joined, &kept);
     return kept.count == 0;
 }
 
-static void chat_check(struct unread *unread, struct unread_chat *chat, bool brief);
+/* How much of the user's state a check loads; see `brief` in struct replies_query. */
+enum depth { DEPTH_BRIEF, DEPTH_RANGES, DEPTH_FULL };
+
+static void chat_check(struct unread *unread, struct unread_chat *chat, enum depth depth);
 
 static void checked(struct replies_query *query, int err)
 {
@@ -309,7 +321,7 @@ static void checked(struct replies_query *query, int err)
      * decision depends on that list, repeat the query in full. */
     bool partial = err == 0 && query->brief && query->reads.since == 0;
     if (chat != NULL && partial && is_uncounted(chat, query))
-        chat_check(unread, chat, false);
+        chat_check(unread, chat, DEPTH_FULL);
     else if (chat != NULL && (left || (err == 0 && chat_is_read(chat, query))))
         chat_withdraw(unread, chat, read > chat->last ? read : chat->last);
     else if (chat != NULL && err != 0)
@@ -321,14 +333,15 @@ static void checked(struct replies_query *query, int err)
     request_free(request);
 }
 
-static void chat_check(struct unread *unread, struct unread_chat *chat, bool brief)
+static void chat_check(struct unread *unread, struct unread_chat *chat, enum depth depth)
 {
     struct chat_request *request = request_create(unread, (struct slice){chat->name, chat->len});
     chat->checked = true;
     request->query = (struct replies_query){.client = unread->client,
                                             .chat = request_chat(request),
                                             .user = user_of(unread),
-                                            .brief = brief,
+                                            .brief = depth != DEPTH_FULL,
+                                            .wants_ranges = depth == DEPTH_RANGES,
                                             .probe = chat->last,
                                             .done = checked};
     replies_query_start(&request->query);
@@ -337,13 +350,14 @@ static void chat_check(struct unread *unread, struct unread_chat *chat, bool bri
 void unread_read(struct unread *unread, struct slice name, seq_t seq)
 {
     struct unread_chat *chat = chat_find(unread, name);
-    if (chat != NULL && seq >= chat->first.seq) chat_check(unread, chat, true);
+    if (chat != NULL && seq >= chat->first.seq)
+        chat_check(unread, chat, seq == UNREAD_THREAD_READ ? DEPTH_RANGES : DEPTH_BRIEF);
 }
 
 void unread_check(struct unread *unread)
 {
     for (struct unread_chat *chat = unread->chats; chat != NULL; chat = chat->next)
-        if (!chat->checked) chat_check(unread, chat, true);
+        if (!chat->checked) chat_check(unread, chat, DEPTH_BRIEF);
 }
 
 /* ---- opening and closing ---- */

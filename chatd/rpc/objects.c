@@ -110,8 +110,13 @@ static const struct op_object OBJECTS[] = {
                   "the member has not seen the events before this one, which predate their join"),
             MAYBE("skipped", "seq[]",
                   "mentions that the member has not seen, whatever the positions say"),
+            MAYBE("ranges", "range[]", "what the member has seen beyond their positions"),
             MAYBE("th", "seq", "the thread that `open` named"),
             MAYBE("th_read", "seq", "the last event read in that thread"))},
+    {"range",
+     "Messages that a user has [seen beyond a read position](PROTOCOL.md#reading-part-of-a-chat).",
+     FIELDS(MAYBE("th", "seq", "the root of their thread; missing in the main chat"),
+            ALWAYS("from", "seq", "the first event"), ALWAYS("to", "seq", "the last event"))},
     {"receipt", "Whether a member has received and read an event.",
      FIELDS(
          ALWAYS("u", "user", "the member"),
@@ -179,7 +184,8 @@ static const struct op_object OBJECTS[] = {
          MAYBE("first", "seq",
                "the first event that the user can read; missing if 1. Delete your copies of "
                "earlier events"),
-         ALWAYS("unread", "int", "the number of retained messages after the user's read position"),
+         ALWAYS("unread", "int",
+                "the number of retained messages after the user's read position, outside `ranges`"),
          ALWAYS("ment", "int",
                 "the number of messages after the user's read position that mention the user or "
                 "are replies in a thread that the user follows; 99 means 99 or more"),
@@ -202,6 +208,7 @@ static const struct op_object OBJECTS[] = {
                "none and `threads` is 0"),
          ALWAYS("recv", "seq", "the last event that the user has received"),
          ALWAYS("read", "seq", "the last event that the user has read"),
+         MAYBE("ranges", "range[]", "what the user has seen beyond their read positions"),
          ALWAYS("mute", "bool", "whether the chat is muted; see `chat.mine`"),
          MAYBE(
              "until", "time",

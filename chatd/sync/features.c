@@ -91,6 +91,7 @@ static const struct {
     {"timer.cancel", LEVEL_TIMERS, NULL},
     {"mention.mark", LEVEL_KEPT, NULL},
     {"mention.send", LEVEL_KEPT, NULL},
+    {"mark.range", LEVEL_SEEN_RANGES, NULL},
     {"usergroups", LEVEL_USER_GROUPS, NULL},
     {"usergroup.set", LEVEL_USER_GROUPS, NULL},
     {"usergroup.get", LEVEL_USER_GROUPS, NULL},

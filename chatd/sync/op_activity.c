@@ -355,6 +355,7 @@ static int load_positions(struct rpc *rpc, const struct item items[], unsigned c
                                                      .chat = items[i].ref.chat,
                                                      .user = rpc->user,
                                                      .brief = true,
+                                                     .wants_ranges = true,
                                                      .done = positions_loaded},
                                            .task = rpc->task};
         replies_query_start(&positions[i]->query);
@@ -366,7 +367,6 @@ static int load_positions(struct rpc *rpc, const struct item items[], unsigned c
 static void write_item(const struct item *item, const struct thread_reads *reads, struct buf *out)
 {
     const struct message_ref *ref = &item->ref;
-    seq_t read = ref->thread != 0 ? thread_reads_of(reads, ref->thread) : reads->channel;
     out_object(out);
     out_key_string(out, "c", ref->chat);
     out_key_uint(out, "s", ref->seq);
@@ -374,7 +374,7 @@ static void write_item(const struct item *item, const struct thread_reads *reads
     out_key_uint(out, "ts", (uint64_t)item->written_ms);
     out_key_string(out, "u", (struct slice){item->author, item->author_len});
     out_key_string(out, "kind", slice_str(KIND_NAMES[item->kind]));
-    out_key_bool(out, "unread", ref->seq > read);
+    out_key_bool(out, "unread", !thread_reads_cover(reads, ref->thread, ref->seq));
     out_object_end(out);
 }
 

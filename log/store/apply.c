@@ -309,6 +309,7 @@ static void advance_do(struct change *c, const struct txn_advance *advance)
     if (advance->only_if.len != 0 && !attribute_present(c, advance->only_if)) return;
     row_key_make(&key, c->txn->stream, ROW_CURSOR, advance->key);
     if (get(c, &key, &row)) CHECK(cursor_row_get(row.value, &before));
+    if ((advance->flags & TXN_ADVANCE_IF_CURRENT) && before.ordinal < c->head.ordinal) return;
     if (after.seq <= before.seq && !MUTANT(cursor_last_wins)) return;
     if (after.ordinal < before.ordinal) after.ordinal = before.ordinal;
     cursor_row_put(value_begin(c), &after);

@@ -27,12 +27,21 @@ enum {
     TXN_PARTS = TXN_KEEPS | TXN_DIFFERS | TXN_LISTS,
 };
 
-enum { OPTION_KEEP_DIGEST = 1, OPTION_PACKED = 2 };
+/* OPTION_IF_CURRENT says that some advances have TXN_ADVANCE_IF_CURRENT. */
+enum { OPTION_KEEP_DIGEST = 1, OPTION_PACKED = 2, OPTION_IF_CURRENT = 4, OPTIONS_ALL = 7 };
+
+static uint8_t options_of(const struct txn *txn)
+{
+    int options = (txn->keep_digest ? OPTION_KEEP_DIGEST : 0) | (txn->packed ? OPTION_PACKED : 0);
+    for (unsigned i = 0; i < txn->advances_count; i++)
+        if (txn->advances[i].flags & TXN_ADVANCE_IF_CURRENT) options |= OPTION_IF_CURRENT;
+    return (uint8_t)options;
+}
 
 /* The first byte has no flag left for these fields, so a dependents_max of 0 announces them. */
 static bool is_extended(const struct txn *txn)
 {
-    return txn->forget_producers != 0 || txn->keep_digest || txn->keys_count != 0 || txn->packed;
+    return txn->forget_producers != 0 || txn->keys_count != 0 || options_of(txn) != 0;
 }
 
 /* ---- limits ---- */
@@ -59,7 +68,8 @@ static int set_limits(const struct txn_set *set)
 
 static int advance_limits(const struct txn_advance *advance)
 {
-    if (advance->flags & ~TXN_ADVANCE_WRITTEN) return ERR_INVAL;
+    if (advance->flags & ~(TXN_ADVANCE_WRITTEN | TXN_ADVANCE_IF_CURRENT)) return ERR_INVAL;
+    if (advance->flags == TXN_ADVANCE_IF_CURRENT) return ERR_INVAL;
     if (advance->key.len == 0) return ERR_INVAL;
     if (advance->key.len > KEY_BYTES_MAX || advance->only_if.len > KEY_BYTES_MAX)
         return ERR_TOO_BIG;
@@ -235,8 +245,7 @@ int txn_encode(const struct txn *txn, struct buf *out)
     if (is_extended(txn)) {
         buf_varint(out, 0);
         buf_varint(out, txn->forget_producers);
-        buf_u8(out,
-               (txn->keep_digest ? OPTION_KEEP_DIGEST : 0) | (txn->packed ? OPTION_PACKED : 0));
+        buf_u8(out, options_of(txn));
         buf_varint(out, txn->keys_count);
     }
     if (numbers & TXN_BOUNDS) buf_varint(out, txn->dependents_max);
@@ -335,32 +344,37 @@ static uint64_t flagged_decode(struct reader *r, struct txn *txn, uint8_t flag)
     return number;
 }
 
-static void bounds_decode(struct reader *r, struct txn *txn)
+/* Returns the options. */
+static uint64_t bounds_decode(struct reader *r, struct txn *txn)
 {
+    uint64_t options = 0;
     txn->flags &= (uint8_t)~TXN_BOUNDS;
     uint64_t dependents_max = read_varint(r);
     if (dependents_max == 0) {
         txn->forget_producers = read_varint(r);
-        uint64_t options = read_bounded(r, OPTION_KEEP_DIGEST | OPTION_PACKED);
+        options = read_bounded(r, OPTIONS_ALL);
         txn->keep_digest = (options & OPTION_KEEP_DIGEST) != 0;
         txn->packed = (options & OPTION_PACKED) != 0;
         txn->keys_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
-        if (!is_extended(txn)) r->failed = true;
+        if (options == 0 && !is_extended(txn)) r->failed = true;
         dependents_max = read_varint(r);
     }
     txn->dependents_max = dependents_max < UINT32_MAX ? (uint32_t)dependents_max : UINT32_MAX;
+    return options;
 }
 
-static void numbers_decode(struct reader *r, struct txn *txn)
+/* Returns the options. */
+static uint64_t numbers_decode(struct reader *r, struct txn *txn)
 {
     txn->trim = flagged_decode(r, txn, TXN_TRIMS);
     txn->forget = flagged_decode(r, txn, TXN_FORGETS);
-    if (txn->flags & TXN_BOUNDS) bounds_decode(r, txn);
+    uint64_t options = txn->flags & TXN_BOUNDS ? bounds_decode(r, txn) : 0;
     uint64_t kind = flagged_decode(r, txn, TXN_MOVES);
-    if (kind == TXN_COLD_NONE) return;
+    if (kind == TXN_COLD_NONE) return options;
     if (kind >= TXN_COLD_KINDS_END) r->failed = true;
     txn->cold_kind = kind == TXN_COLD_PIECE ? TXN_COLD_PIECE : TXN_COLD_RECALL;
     txn->cold = part_slice(r);
+    return options;
 }
 
 /* The counts, compared with their limits and with what the bytes left can hold. */
@@ -449,7 +463,7 @@ int txn_decode_in(struct slice bytes, struct txn_room *room, struct txn *out)
     txn.stream = part_slice(&r);
     txn.producer = part_slice(&r);
     if (txn.producer.len != 0) txn.n = read_varint(&r);
-    numbers_decode(&r, &txn);
+    uint64_t options = numbers_decode(&r, &txn);
     uint8_t parts = txn.flags & TXN_PARTS;
     txn.flags &= (uint8_t)~TXN_PARTS;
     int err = counts_decode(&r, &txn, &tags_count);
@@ -457,7 +471,7 @@ int txn_decode_in(struct slice bytes, struct txn_room *room, struct txn *out)
 
     parts_decode(&r, &txn, tags_count, room);
     err = reader_done(&r) ? txn_limits(&txn) : ERR_CORRUPT;
-    if (err == 0 && parts != parts_flags(&txn)) err = ERR_CORRUPT;
+    if (err == 0 && (parts != parts_flags(&txn) || options != options_of(&txn))) err = ERR_CORRUPT;
     if (err != 0) {
         txn_free(&txn);
         return err;
@@ -483,20 +497,21 @@ int txn_peek_stream(struct slice bytes, struct slice *stream)
 }
 
 /* Decode the optional fields, and return a reader that is positioned at the counts. */
-static struct reader numbers_peek(struct slice bytes, struct txn *txn)
+static struct reader numbers_peek(struct slice bytes, struct txn *txn, uint64_t *options)
 {
     struct reader r = reader_of(bytes);
     *txn = (struct txn){.flags = read_u8(&r)};
     (void)part_slice(&r);
     if (part_slice(&r).len != 0) (void)read_varint(&r);
-    numbers_decode(&r, txn);
+    *options = numbers_decode(&r, txn);
     return r;
 }
 
 uint64_t txn_peek_rows(struct slice bytes)
 {
     struct txn txn;
-    struct reader r = numbers_peek(bytes, &txn);
+    uint64_t options;
+    struct reader r = numbers_peek(bytes, &txn, &options);
     unsigned tags_count;
     if (counts_decode(&r, &txn, &tags_count) != 0) return 0;
     if (txn.cold_kind != TXN_COLD_NONE) return 2 + COLD_PIECE_RECORDS;
@@ -511,7 +526,11 @@ bool txn_peek_cold(struct slice bytes)
 
 bool txn_peek_packed(struct slice bytes)
 {
-    return txn_peek_level(bytes) == LEVEL_PACKED;
+    if (txn_peek_level(bytes) < LEVEL_PACKED) return false;
+    struct txn txn;
+    uint64_t options;
+    (void)numbers_peek(bytes, &txn, &options);
+    return txn.packed;
 }
 
 unsigned txn_peek_level(struct slice bytes)
@@ -519,7 +538,9 @@ unsigned txn_peek_level(struct slice bytes)
     uint8_t flags = bytes.len > 0 ? *(const uint8_t *)bytes.data : 0;
     if (flags & TXN_BOUNDS) {
         struct txn txn;
-        (void)numbers_peek(bytes, &txn);
+        uint64_t options;
+        (void)numbers_peek(bytes, &txn, &options);
+        if (options & OPTION_IF_CURRENT) return LEVEL_SEEN_RANGES;
         if (txn.packed) return LEVEL_PACKED;
         return is_extended(&txn) ? LEVEL_KEY_EXPIRY : LEVEL_DEPENDENTS;
     }

@@ -72,7 +72,12 @@ struct txn_set {
     uint8_t flags;
 };
 
-enum { TXN_ADVANCE_WRITTEN = 1 };
+enum {
+    TXN_ADVANCE_WRITTEN = 1,
+    /* Only with TXN_ADVANCE_WRITTEN: leave the advance out if the cursor's ordinal is below the
+     * stream's before this transaction. From LEVEL_SEEN_RANGES on. */
+    TXN_ADVANCE_IF_CURRENT = 2,
+};
 /* Raise cursor `key` to (seq, ordinal), or with TXN_ADVANCE_WRITTEN to the last record and ordinal
  * as this transaction leaves them. Below where it stands: nothing happens. Above the last
  * record: the transaction is REJECTED. only_if not empty and no such attribute (as the sets

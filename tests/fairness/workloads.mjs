@@ -189,6 +189,10 @@ const MESSAGES = {
     'mention.mark': inBigGroup('mention.mark', (f) => ({
         [coin() ? 'unread' : 'read']: f.big.messages.slice(0, 99),
     })),
+    'mark.range': inBigGroup('mark.range', (f, lane) => {
+        const s = pick(f.big.messages, lane);
+        return { from: s, to: s };
+    }),
     'mention.send': {
         async run(f) {
             const { c, members } = f.big;

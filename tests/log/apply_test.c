@@ -389,6 +389,17 @@ Test(apply, cursors_never_move_back)
     cr_expect_eq(advance(0, 0, "", TXN_ADVANCE_WRITTEN).version, 5, "to the last record");
 }
 
+Test(apply, a_conditional_advance_passes_no_earlier_counted_record)
+{
+    const uint8_t flags = TXN_ADVANCE_WRITTEN | TXN_ADVANCE_IF_CURRENT;
+    const struct txn_record counted = {.flags = RECORD_COUNTED}, uncounted = {0};
+    run(&(struct txn){.stream = chat, .records = &counted, .records_count = 1});
+    run(&(struct txn){.stream = chat, .records = &uncounted, .records_count = 1});
+    cr_expect_eq(advance(0, 0, "", flags).version, 2, "behind: nothing happens");
+    cr_expect_eq(advance(1, 1, "", 0).version, 3);
+    cr_expect_eq(advance(0, 0, "", flags).version, 4);
+}
+
 Test(apply, an_advance_of_who_is_no_member_is_left_out)
 {
     append("one");

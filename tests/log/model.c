@@ -240,6 +240,8 @@ static bool do_advance(struct model_stream *s, const struct txn *txn, const stru
             ordinal += txn->records[i].flags & RECORD_COUNTED;
     }
     struct model_item *old = item_of(s, true, a->key);
+    bool behind = (old == NULL ? 0 : old->view.ordinal) < s->head.ordinal;
+    if (behind && (a->flags & TXN_ADVANCE_IF_CURRENT)) return false;
     if (seq <= (old == NULL ? 0 : old->view.seq)) return false;
     struct model_item *item = item_make(s, true, a->key);
     item->view.seq = seq;

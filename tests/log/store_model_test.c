@@ -180,6 +180,7 @@ static void draw_txn(struct play *p, struct parts *t)
     for (unsigned i = 0; i < t->txn.advances_count; i++) {
         struct txn_advance *a = &t->advances[i];
         *a = (struct txn_advance){.key = name(p, "c/", 3), .flags = (uint8_t)draw(p, 2)};
+        if (a->flags != 0 && i == 1) a->flags |= TXN_ADVANCE_IF_CURRENT;
         if (draw(p, 2)) a->only_if = name(p, "m/", 5);
         a->seq = a->flags ? 0 : draw(p, s == NULL ? 1 : s->head.last + 1);
         a->ordinal = a->flags ? 0 : draw(p, s == NULL ? 1 : s->head.ordinal + 1);

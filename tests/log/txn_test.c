@@ -116,6 +116,8 @@ Test(txn, peeking_tells_the_level_that_it_needs)
     static const struct txn_check differs = {.kind = TXN_IF_DIFFERS, .key = {"k", 1}};
     static const struct txn_set keeps = {.key = {"k", 1}, .flags = TXN_SET_KEEP};
     static const struct txn_record listed = {.flags = RECORD_LISTED, .ref = 1};
+    static const struct txn_advance current = {
+        .key = {"k", 1}, .flags = TXN_ADVANCE_WRITTEN | TXN_ADVANCE_IF_CURRENT};
     const struct {
         struct txn txn;
         unsigned level;
@@ -127,6 +129,7 @@ Test(txn, peeking_tells_the_level_that_it_needs)
         {{.stream = {"s", 1}, .trim = 5, .forget_producers = 7}, LEVEL_KEY_EXPIRY},
         {{.stream = {"s", 1}, .dependents_max = 1, .keep_digest = true}, LEVEL_KEY_EXPIRY},
         {{.stream = {"s", 1}, .keep_digest = true, .packed = true}, LEVEL_PACKED},
+        {{.stream = {"s", 1}, .advances = &current, .advances_count = 1}, LEVEL_SEEN_RANGES},
         {{.stream = {"s", 1}, .sets = &keeps, .sets_count = 1}, LEVEL_STAMPS},
         {{.stream = {"s", 1}, .checks = &differs, .checks_count = 1}, LEVEL_DIFFERS},
         {{.stream = {"s", 1}, .records = &listed, .records_count = 1}, LEVEL_LISTS},

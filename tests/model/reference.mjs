@@ -101,7 +101,7 @@ export class Event {
 }
 
 export class Chat {
-    members = new Map(); // User -> {role, joined, recv, read}.
+    members = new Map(); // User -> {role, joined, recv, read, ranges}.
     former = new Set();
     banned = new Set();
     events = new Map(); // By seq.
@@ -197,6 +197,29 @@ export class Chat {
         if (!member) return;
         member.recv = Math.max(member.recv, recv, read);
         member.read = Math.max(member.read, read);
+    }
+
+    /* The user has seen just these events of the main chat. */
+    see(user, from, to) {
+        const member = this.members.get(user);
+        if (!member || to <= member.read) return;
+        const counted = [...this.events.values()].filter((event) => event.countsAsUnread);
+        const apart = (a, b) => counted.some(({ s }) => a < s && s < b);
+        const ranges = (member.ranges ?? []).filter((range) => range.to > member.read);
+        const touching = ranges.filter((range) => !apart(range.to, from) && !apart(to, range.from));
+        const union = {
+            from: Math.min(from, ...touching.map((range) => range.from)),
+            to: Math.max(to, ...touching.map((range) => range.to)),
+        };
+        member.ranges = ranges.filter((range) => !touching.includes(range));
+        if (apart(member.read, union.from)) member.ranges = [...member.ranges, union].slice(-32);
+        else this.mark(user, union.to, union.to);
+    }
+
+    /* Whether the member has read this event of the main chat. */
+    hasRead(user, s) {
+        const { read, ranges = [] } = this.members.get(user);
+        return s <= read || ranges.some(({ from, to }) => from <= s && s <= to);
     }
 
     append(fields) {

@@ -80,12 +80,13 @@ export function counters(chat, user) {
     const inChannel = unread.filter((event) => !event.root && event.mentioned.has(user));
     const inThreads = unreadReplies(chat, user);
     const mentioning = inThreads.filter((reply) => reply.mentioned.has(user));
+    const unseen = unread.filter((event) => event.countsAsUnread && !chat.hasRead(user, event.s));
     const countThreads = (replies) => new Set(replies.map((reply) => reply.root)).size;
     return {
         read,
-        unread: Math.max(ment, unread.filter((event) => event.countsAsUnread).length),
+        unread: Math.max(ment, unseen.length),
         ment,
-        outsideThreads: [unread.filter((event) => event.countsAsUnread).length, inChannel.length],
+        outsideThreads: [unseen.length, inChannel.length],
         mentions: inChannel.length + mentioning.length,
         threads: countThreads(inThreads),
         replied: countThreads(inThreads) - countThreads(mentioning),

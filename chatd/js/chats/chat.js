@@ -4,6 +4,8 @@
  * covers [lo, last]. An event is applied if it is last + 1 and dropped if it is older. After a gap,
  * it is held until the caller has fetched the missing events (hole(), then fill()). */
 
+import { inRanges } from './inbox.js';
+
 export const HELD_MAX = 500; // Events kept beyond a hole; what is dropped comes with fill().
 export const PAGE = 50; // Events asked for at a time.
 
@@ -19,7 +21,7 @@ export class Chat {
         this.head = 0; // The server's last seq as far as we heard.
         this.held = new Map(); // seq -> event, beyond a hole.
         this.news = []; // Events that joined the window and were not taken by takeNews().
-        this.marks = new Map(); // user -> {recv, read, from?, skipped?}
+        this.marks = new Map(); // user -> {recv, read, from?, skipped?, ranges?}
         this.thread = { th: 0, reads: new Map() }; // The thread whose receipts are known: user -> seq.
         this.firsts = new Map(); // user -> the first seq that they can read
         this.onTicks = (/** @type {number} */ s, th = 0) => void (s + th); // Called when receipts are awaited for seq s.
@@ -118,10 +120,11 @@ export class Chat {
         return now.recv > old.recv || now.read > old.read;
     }
 
-    /* Records which events a user's read mark covers although they have not seen them. */
-    except(user, { from = 0, skipped = undefined }) {
+    /* Records which events a user's read mark covers although they have not seen them, and which
+     * later ones they have seen. */
+    except(user, { from = 0, skipped = undefined, ranges = undefined }) {
         const { recv, read } = this.marks.get(user);
-        this.marks.set(user, { recv, read, ...(from && { from }), ...(skipped && { skipped }) });
+        this.marks.set(user, { recv, read, ...(from && { from }), ...(skipped && { skipped }), ...(ranges && { ranges }) });
     }
 
     /* A user can read the chat from seq first on. Returns whether that is a change. */
@@ -138,8 +141,9 @@ export class Chat {
         if (others.length === 0) return { state: 'sent', read: [], all: 0 };
         const of = (user) => this.marks.get(user) ?? { recv: 0, read: 0 };
         const read = others.filter((user) => {
-            const { read: last, from = 0, skipped } = of(user);
+            const { read: last, from = 0, skipped, ranges } = of(user);
             if (skipped?.includes(s)) return false;
+            if (inRanges(ranges, s, th)) return true;
             return th ? th === this.thread.th && this.thread.reads.get(user) >= s : from <= s && s <= last;
         });
         const recv = others.filter((user) => of(user).recv >= s && !this.onlyJoined(user, s)).length;
@@ -187,13 +191,22 @@ export class Chat {
         }
     }
 
+    /* Whether a user is known to have read every message of the main chat so far. */
+    hasReadAll(user) {
+        const read = this.marks.get(user)?.read ?? 0;
+        const latest = this.events.findLast(({ k, th, broadcast }) => k === 'msg' && (!th || broadcast));
+        return read >= (latest?.s ?? this.lo - 1);
+    }
+
     apply(ev) {
+        // If the author had unread messages, only the server knows whether writing has read them.
+        const reads = ev.k === 'msg' && !ev.th && !ev.at && !ev.scheduled && this.hasReadAll(ev.u);
         this.events.push(ev);
         this.news.push(ev);
         this.last = ev.s;
         this.head = Math.max(this.head, ev.s);
         this.typing.delete(ev.u);
-        if (ev.k === 'msg' && !ev.th && !ev.at && !ev.scheduled) this.mark(ev.u, { read: ev.s });
+        if (reads) this.mark(ev.u, { read: ev.s });
         if (ev.k === 'join')
             for (const user of ev.b?.users ?? [ev.u])
                 if (this.mark(user, { read: ev.s })) this.except(user, { from: ev.s });

@@ -12,7 +12,7 @@ import { Chat, PAGE } from './chat.js';
 import { Past } from './history.js';
 import { MEMBERS_MAX, membersAfter } from './members.js';
 import { isLoading, Outbox } from './outbox.js';
-import { SeenRange } from './seen_range.js';
+import { SeenRanges } from './seen_ranges.js';
 
 const FOLLOWED = ['ev', 'mark', 'note'];
 const CATCH_UP_MAX = 1000; // Further behind than this, start again at the present.
@@ -37,7 +37,7 @@ export class Conversation {
         this.box = box;
         this.chat = new Chat(c);
         this.past = new Past(this); // What is read of it further up.
-        this.seen = new SeenRange(this);
+        this.seen = new SeenRanges(this);
         this.outbox = new Outbox(box.get(c), { inflightMax: client.limits.inflight });
         this.outbox.onStored = (item, s) => this.stored(item, s);
         this.recent = []; // {key, s} of this device's latest stored messages.
@@ -55,9 +55,7 @@ export class Conversation {
         this.unwatched = { from: 0, to: 0 }; // No receipts are pushed for the events in (from, to].
         this.watchedThread = 0; // The root of the thread whose receipts are pushed.
         this.pushedMarks = new Set(); // Users whose pushed marks may be newer than the reply to `open`.
-        this.listedHead = client.inbox?.rows.get(c)?.head; // The row's `pending` covers the events up to here.
-        this.passed = 0; // A view on this device has moved the read position up to here.
-        this.missedChecked = false; // keepMissed() has run on this connection.
+        this.passed = 0; // A view on this device has shown the main chat up to here.
         this.newReplies = []; // They may be news, once an inbox row has unread threads.
         this.info = null; // {title, role, settings, topic?, archived?, users?}
         this.members = null; // [{u, role}]
@@ -290,11 +288,7 @@ export class Conversation {
         this.client.changed(this.c); // Drawing its receipts requests them again.
         if (this.phase === 'open' && this.chat.events.length === 0) this.older();
         if (this.phase === 'open' && this.stale) this.refreshInfo();
-        // Even a current inbox does not list the replies that a waiting reply would mark as read.
-        if (this.outbox.items.some(({ th }) => th) && this.client.titles.isDirect(this.c)) {
-            this.missedChecked = true;
-            this.client.mentions.keepMissed(this.c);
-        }
+        this.seen.report();
         this.pump();
     }
 
@@ -303,7 +297,7 @@ export class Conversation {
         clearTimeout(this.heldTimer);
         this.heldTimer = 0;
         this.outbox.lost();
-        this.asking = this.loading = this.checked = this.missedChecked = false;
+        this.asking = this.loading = this.checked = false;
         if (this.phase === 'opening') this.phase = 'closed';
     }
 
@@ -313,7 +307,7 @@ export class Conversation {
         this.phase = 'closed';
         this.chat = new Chat(this.c);
         this.past.clear();
-        this.seen = new SeenRange(this);
+        this.seen = new SeenRanges(this);
         this.hotFrom = 1;
         this.fresh = true;
         this.outbox.unsure = true;
@@ -495,9 +489,6 @@ export class Conversation {
         clearTimeout(this.typingTimer);
         this.typingTimer = 0;
         if (this.outside) this.checked = false; // The user may have been added since.
-        // A stalled connection may be holding back messages, which this one would mark as read.
-        const { online, offline, wire } = this.client.session;
-        if (k === 'msg' && online && (offline || wire?.silent)) this.client.mentions.keepMissed(this.c);
         if (media) this.client.uploads.add(this, item);
         this.pump();
         this.client.changed(this.c);
@@ -612,22 +603,11 @@ export class Conversation {
     }
 
     pump() {
-        if (!this.client.session.online || !this.maySend() || !this.keepMentions()) return;
+        if (!this.client.session.online || !this.maySend()) return;
         const untried = this.outside ? this.outbox.items.filter(({ maybe }) => !maybe) : [];
         for (const item of this.outbox.take()) this.post(item, untried.includes(item));
         if (this.outbox.next) this.encryptNext();
         if (this.outbox.held) this.heldTimer ||= setTimeout(() => this.letPass(), HELD_MS);
-    }
-
-    /* Sending moves the read position, which must not hide mentions. Returns false while it has to wait. */
-    keepMentions() {
-        const { mentions, inboxStale } = this.client;
-        return this.outbox.items.every(({ k, th }) => {
-            if (k !== 'msg') return true;
-            if (inboxStale && !this.missedChecked) mentions.keepMissed(this.c);
-            this.missedChecked = true;
-            return mentions.keep(this.c, th);
-        });
     }
 
     async post(item, untried) {
@@ -637,6 +617,7 @@ export class Conversation {
             // A void reveals whether an earlier attempt was stored.
             const withheld = outside && !this.outbox.encrypted && (item.trying ?? item).k !== 'void';
             const send = { c: this.c, ...this.outbox.fieldsOf(withheld ? { ...item, probed: true } : item) };
+            if (send.k === 'msg') Object.assign(send, this.client.mentions.sendFields);
             const reply = await this.client.session.request('send', send);
             // The user has just been added, or another message has this number. Sending the message
             // again under a new number could put it behind later ones, so the user decides.

@@ -32,7 +32,7 @@ export class Inbox {
             delete kept.replied;
             delete kept.first;
             if (kept.last?.s < row.first) delete kept.last;
-            for (const field of ['title', 'users', 'open', 'direct', 'large', 'pending', 'pending_threads']) delete kept[field];
+            for (const field of ['title', 'users', 'open', 'direct', 'large', 'pending', 'pending_threads', 'ranges']) delete kept[field];
             this.rows.set(row.c, { ...kept, until: undefined, rule: undefined, ...row, call });
             changed.add(row.c);
         }
@@ -51,8 +51,9 @@ export class Inbox {
         this.doubted.clear();
     }
 
-    /* An event that came by itself, before the inbox tells of it. True: the list is another. */
-    event(ev, { mine = false, mentioned = false }) {
+    /* An event that came by itself, before the inbox tells of it. True: the list is another.
+     * `reads`: the user's own message marks the earlier ones as read. */
+    event(ev, { mine = false, mentioned = false, reads = true }) {
         const row = this.rows.get(ev.c);
         if (!row || ev.s <= row.head) return false;
         row.head = ev.s;
@@ -61,6 +62,7 @@ export class Inbox {
         // goes for an imported message.
         if (ev.k === 'msg' && !ev.th && !ev.at) {
             row.hide = false;
+            if (mine && !reads) return true;
             if (mine) row.unseen = false;
             if (mine) delete row.thread_unread;
             if (mine) delete row.uncounted;
@@ -146,18 +148,28 @@ export class Inbox {
 
 /** A row's `unread`, without the messages that are known to be deleted or the user's own. Those may
  * have expired since, and must not cancel out a new one. @param {any} row */
-function unreadOf({ unread = 0, uncounted = [], read = 0, last }) {
-    const isNew = unread > 0 && last?.k === 'msg' && !uncounted.includes(last.s);
-    return Math.max(Number(isNew), unread - uncounted.filter((s) => s > read).length);
+function unreadOf({ unread = 0, uncounted = [], read = 0, last, ranges }) {
+    const isCounted = (/** @type {number} */ s) => s > read && !inRanges(ranges, s);
+    const isNew = unread > 0 && last?.k === 'msg' && !uncounted.includes(last.s) && !inRanges(ranges, last.s);
+    return Math.max(Number(isNew), unread - uncounted.filter(isCounted).length);
 }
+
+/** @typedef {{th?: number, from: number, to: number}} Range - what a user has seen beyond a read position */
+
+/** Whether a range has message s. @param {Range[] | undefined} ranges @param {number} s @param {number} th - 0: the main chat */
+export const inRanges = (ranges, s, th = 0) =>
+    Boolean(ranges?.some((range) => (range.th ?? 0) === th && range.from <= s && s <= range.to));
 
 /** @typedef {{s: number, th?: number, broadcast?: boolean, kept?: boolean, keyword?: boolean, u?: string, ts?: number}} Pending */
 
 /** The unread messages that mention me or contain one of my keywords. @param {any} row @returns {Pending[]} */
-export const pendingOf = ({ pending = [], keywords = [], read } = {}) => [
-    ...pending,
-    ...keywords.filter(({ s, th, kept, broadcast }) => ((th && !broadcast) || kept || s > read) && !pending.some((other) => other.s === s)),
-];
+export function pendingOf({ pending = [], keywords = [], read, ranges } = {}) {
+    /** @param {Pending} hit */
+    const isUnread = ({ s, th, broadcast }) =>
+        !inRanges(ranges, s, th) && ((th && !broadcast) || (s > read && !inRanges(ranges, s)));
+    const hits = keywords.filter((/** @type {Pending} */ hit) => isUnread(hit) && !pending.some(({ s }) => s === hit.s));
+    return [...pending, ...hits];
+}
 
 /** The seqs that are kept unread in the main chat. @param {any} row */
 export const keptIn = (row) => pendingOf(row).filter(({ kept, th }) => kept && !th).map(({ s }) => s);

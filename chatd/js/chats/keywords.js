@@ -1,11 +1,11 @@
 /* keywords.js -- finds the user's keywords in unread messages, and lists them in the inbox rows.
  *
- * Each device finds the same hits after the read position, and drops them when a position has passed
- * them. A hit that is passed unseen becomes a kept mention, except in an encrypted chat, where it
- * stays on this device: the server must not learn which of those messages contain a keyword.
+ * Each device finds the same hits after the read position, and drops them when they are read. A hit
+ * in a thread becomes a kept mention when the main chat's position passes it. In an encrypted chat it
+ * stays on this device instead: the server must not learn which messages contain a keyword.
  * A row gets `keywords`, and `searched`, the last event that was looked at. */
 
-import { pendingOf } from './inbox.js';
+import { inRanges, pendingOf } from './inbox.js';
 
 const EVENTS_MAX = 1000; // Of each chat's unread events, the latest are searched.
 const PAGE = 200;
@@ -68,14 +68,6 @@ export class Keywords {
         if (!wanted || from !== searched + 1)
             this.#found = this.#found.filter((found) => found.c !== c);
         this.#take(c, wanted ? events : events.filter(({ k }) => k === 'del'));
-    }
-
-    /** Whether a plain message is a hit that the search has yet to reach. @param {string} c @param {any} ev */
-    willFind(c, ev) {
-        const { inbox, encryption } = this.client;
-        const row = inbox.rows.get(c);
-        if (!row || ev.s <= row.searched || encryption.isEncrypted(c)) return false;
-        return !inbox.muted(row, this.client.now()) && this.#matches(c, ev);
     }
 
     #searchDecrypted() {
@@ -155,8 +147,8 @@ export class Keywords {
         const positions = new Map([[0, row.read]]);
         // A request about an encrypted hit's thread would reveal it too.
         const plain = encryption.isEncrypted(c) ? [] : row.keywords;
-        for (const { th, kept } of plain)
-            if (th && !kept && !positions.has(th) && positions.size <= THREADS_MAX)
+        for (const { th } of plain)
+            if (th && !positions.has(th) && positions.size <= THREADS_MAX)
                 positions.set(th, (await session.request('chat.thread', { c, th })).read);
         // Another device would no longer find a reply that the main chat's position has passed.
         // Only the device that moved it knows that the reply was not dismissed.
@@ -171,9 +163,11 @@ export class Keywords {
             }
         }
         const current = inbox.rows.get(c);
-        const isRead = (/** @type {Pending} */ { s, th = 0, kept, broadcast }) =>
+        const isRead = (/** @type {Pending} */ { s, th = 0, broadcast }) =>
             stored.has(s) ||
-            (!kept && (s <= positions.get(th) || (broadcast && s <= positions.get(0))));
+            (broadcast ? [th, 0] : [th]).some(
+                (view) => s <= positions.get(view) || inRanges(row.ranges, s, view),
+            );
         if (!current?.keywords?.some(isRead)) return;
         current.keywords = current.keywords.filter((/** @type {Pending} */ hit) => !isRead(hit));
         this.client.emit('inbox');

@@ -1,15 +1,11 @@
-/* mentions.js -- keeps a mention unread until it has been on screen, or the user dismisses it.
+/* mentions.js -- marks as read what a view has shown, and what the user dismisses.
  *
- * A read position covers everything before it. So before a position passes a mention that no view
- * has shown, the server is asked to keep that mention unread (PROTOCOL.md). Before unseen direct
- * messages the position waits instead (seen_range.js). They are kept only if it has to move: when
- * the user writes, or has seen a later mention. */
+ * Most of that is a matter of seen ranges (seen_ranges.js). This module adds the messages that wait
+ * for the user regardless of them: the mentions that the server keeps unread, and keywords. */
 
 import { pendingOf } from './inbox.js';
 
 const SEQS_MAX = 99; // The server's limit.
-const SKIPPED_MAX = 80; // Direct messages leave room for later mentions.
-const HANDLED_MAX = 1000;
 const RETRY_MS = 2000;
 const TRIES_MAX = 30;
 const SCROLL_MS = 1000; // How often scrolling back through history is reported.
@@ -17,17 +13,12 @@ const SCROLL_MS = 1000; // How often scrolling back through history is reported.
 /** @typedef {import('./inbox.js').Pending} Pending */
 
 export class Mentions {
-    /** Whether views report what they show. Otherwise, sending reads all earlier mentions. */
+    /** Whether views report what they show. Otherwise, sending reads all earlier messages. */
     tracking = false;
-    /** @type {Set<string>} Mentions that were shown or kept. The inbox lags behind that. */
-    #handled = new Set();
-    /** @type {Map<string, Promise<unknown>>} Chats whose positions must wait for a request. */
-    #busy = new Map();
     /** @type {Map<string, number>} By chat: the `from` that is about to be sent. */
     #from = new Map();
     /** @type {Set<{c: string, th: number, unread: number[], read: number[]}>} Not in the inbox yet. */
     #requests = new Set();
-    #broadcasts = ''; // Those that were last reported as seen.
     #searching = false;
     /** @type {import('./keywords.js').Keywords | undefined} */
     keywords;
@@ -43,6 +34,15 @@ export class Mentions {
         return this.client.feat.has('mention.mark');
     }
 
+    get hasRanges() {
+        return this.client.feat.has('mark.range');
+    }
+
+    /** The fields with which `send` and `call.join` leave earlier messages unread. */
+    get sendFields() {
+        return this.tracking && this.hasRanges ? { keep_unread: true } : {};
+    }
+
     /** From now on, messages with one of the user's keywords count as mentions. */
     searchKeywords() {
         if (!this.tracking || !this.available || this.#searching) return;
@@ -54,83 +54,59 @@ export class Mentions {
     }
 
     /**
-     * Reports the messages on screen. Returns whether the read position may move to `last` now. If
-     * not, the client emits `chat` or `inbox` when it may.
+     * Marks the messages on screen as read. Returns true if the read position may cover everything
+     * up to `last`; it then moves there soon. It is cheap enough for every step of scrolling.
      * @param {string} c
      * @param {number} th - the root of the thread, or 0 for the main chat
      * @param {number} first
      * @param {number} last
      */
     shown(c, th, first, last) {
-        const { inboxStale, conversations } = this.client;
+        const { inboxStale, conversations, inbox } = this.client;
         const one = conversations.get(c);
-        if (!this.available) return true;
-        if (inboxStale || one?.phase !== 'open' || this.#busy.has(c)) return false;
-        if (!th && first <= last && first < one.mine.from) {
-            one.mine.from = first;
-            if (!this.#from.has(c))
-                setTimeout(() => {
-                    this.mark(c, { from: this.#from.get(c) });
-                    this.#from.delete(c);
-                }, SCROLL_MS);
-            this.#from.set(c, first);
+        const row = inbox.rows.get(c);
+        if (inboxStale || one?.phase !== 'open' || first > last) return false;
+        /** @param {{s: number}} message */
+        const isOnScreen = ({ s }) => s >= first && s <= last;
+        this.#release(c, this.#pendingIn(c, th).filter(isOnScreen));
+        if (th) {
+            // Without ranges, the server has no way to tell which replies were skipped.
+            const moves = first <= th + 1 || (!this.hasRanges && this.firstUnseen(c, th) >= first);
+            one.seen.add(th, moves ? th : first, last);
+            return moves;
         }
-        const unread = this.#unread(c, th);
-        const above = unread.filter(({ s }) => s < first);
-        const onScreen = unread.filter(({ s }) => s >= first && s <= last);
-        if (th) return this.#settle(c, above, onScreen, th);
-        const { seen, chat } = one;
-        this.#readBroadcasts(c, chat.events, first, last);
-        seen.add(first, last);
-        if (seen.hasGap) {
-            // Leaving out the keywords of an encrypted chat would reveal them.
-            const skipped = seen.unseen.filter(
-                (/** @type {Pending} */ { s }) =>
-                    s < first && !above.some((other) => other.s === s && !other.keyword),
-            );
-            const fits = chat.lo <= seen.next && skipped.length <= this.#room(c);
-            if (!fits || onScreen.every(({ kept, keyword }) => kept || keyword)) {
-                this.#settle(c, [], onScreen);
-                return false;
-            }
-            above.push(...skipped);
-        }
+        if (first < one.mine.from) this.#reportHistory(one, first);
+        for (const ev of row?.pending_threads?.length ? one.chat.events : [])
+            if (ev.broadcast && isOnScreen(ev) && row.pending_threads.includes(ev.th))
+                one.seen.add(ev.th, ev.s, ev.s);
+        if (row?.unseen && row.unread_from) return false; // See Client.markUnread().
         one.passed = Math.max(one.passed, last);
-        return this.#settle(c, above, onScreen);
+        return one.seen.add(0, first, last);
     }
 
-    /** The first mention or kept message that has not been shown, or Infinity.
+    /** The first mention or keyword that has not been shown, or Infinity.
      * @param {string} c @param {number} th */
     firstUnseen(c, th) {
-        const unread = this.available && this.client.inbox.rows.has(c) ? this.#unread(c, th) : [];
-        const unseen = unread.filter(({ s, kept }) => kept || !this.#handled.has(s + c));
+        const { conversations, threads } = this.client;
+        const seen = conversations.get(c)?.seen;
+        const { marked } = threads;
+        const read = th ? (marked.c === c && marked.th === th ? marked.read : 0) : seen?.next - 1;
+        const unseen = this.#pendingIn(c, th).filter(
+            ({ s, kept }) => kept || !(s <= read || seen?.covers(s, th)),
+        );
         return Math.min(...unseen.map(({ s }) => s));
     }
 
-    /** Keeps as many of these messages unread as the server has room for.
-     * @param {string} c @param {number} th @param {Pending[]} messages */
-    skip(c, th, messages) {
-        this.#settle(c, messages.slice(0, this.#room(c)), [], th);
-    }
-
-    /** @param {string} c */
-    #room(c) {
-        const stored = this.#pending(c).filter(({ keyword }) => !keyword);
-        return Math.max(0, SKIPPED_MAX - new Set(stored.map(({ s }) => s)).size);
-    }
-
-    /** @param {string} c @param {any[]} events @param {number} first @param {number} last */
-    #readBroadcasts(c, events, first, last) {
-        const roots = this.client.inbox.rows.get(c)?.pending_threads;
-        const replies = events.filter(
-            ({ s, th, broadcast }) => broadcast && s >= first && s <= last && roots?.includes(th),
-        );
-        const before = this.#broadcasts;
-        this.#broadcasts = c + replies.map(({ s }) => s);
-        if (replies.length === 0 || before === this.#broadcasts) return;
-        import('./stale_badges.js')
-            .then(({ readBroadcasts }) => readBroadcasts(this.client, c, replies))
-            .catch(() => setTimeout(() => (this.#broadcasts = ''), RETRY_MS));
+    /** The user has scrolled to messages from before they joined.
+     * @param {import('./conversation.js').Conversation} one @param {number} first */
+    #reportHistory({ c, mine }, first) {
+        mine.from = first;
+        if (!this.#from.has(c))
+            setTimeout(() => {
+                this.mark(c, { from: this.#from.get(c) });
+                this.#from.delete(c);
+            }, SCROLL_MS);
+        this.#from.set(c, first);
     }
 
     /** Takes deleted direct messages, and the user's own, out of the badge.
@@ -145,51 +121,6 @@ export class Mentions {
                 .catch(() => {}); // The badge stays until the chat is opened.
     }
 
-    /** Keeps unseen mentions and direct messages unread. Returns false while that is under way.
-     * @param {string} c */
-    keep(c, th = 0) {
-        if (!this.tracking || !this.available) return true;
-        const unseen = (!th && this.client.conversations.get(c)?.seen.unseen) || [];
-        const passed = [...this.#unread(c, th), ...unseen.slice(0, this.#room(c))];
-        return !this.#busy.has(c) && this.#settle(c, passed, [], th);
-    }
-
-    /** The same for a message that is sent without the outbox. @param {string} c */
-    async beforeSend(c) {
-        await this.#busy.get(c);
-        this.keep(c);
-        await this.#busy.get(c);
-    }
-
-    /** The same for a whole chat, when the inbox may lack some. @param {string} c */
-    keepMissed(c) {
-        if (!this.tracking || !this.available) return;
-        const { session, conversations, titles } = this.client;
-        /** @param {string} kind @returns {Promise<Pending[]>} */
-        const list = async (kind) => {
-            const { items } = await session.request('activity', { c, kinds: [kind], limit: 50 });
-            return items.filter((/** @type {{unread: boolean}} */ { unread }) => unread);
-        };
-        const keep = async () => {
-            const missed = await list('mention');
-            const roots = conversations
-                .get(c)
-                .outbox.items.flatMap((/** @type {Pending} */ { th }) => th || []);
-            if (roots.length > 0 && titles.isDirect(c)) {
-                const replies = (await list('reply')).filter(({ th }) => roots.includes(th));
-                missed.push(...replies.slice(0, Math.max(0, this.#room(c) - missed.length)));
-            }
-            for (const th of new Set(missed.map((item) => item.th))) {
-                const unread = this.#handle(
-                    c,
-                    missed.filter((item) => item.th === th),
-                );
-                if (unread.length > 0) await this.mark(c, { unread, th });
-            }
-        };
-        this.#wait(c, keep());
-    }
-
     /**
      * Dismisses kept mentions and keywords.
      * @param {string} c
@@ -199,7 +130,7 @@ export class Mentions {
         const dismissed = this.#pending(c).filter(({ th = 0, broadcast }) =>
             root === undefined ? th : th === root || (broadcast && !root),
         );
-        this.#settle(c, [], dismissed);
+        this.#release(c, dismissed);
     }
 
     /**
@@ -244,70 +175,24 @@ export class Mentions {
         return [...pendingOf(this.client.inbox.rows.get(c)), ...keeping];
     }
 
-    /**
-     * Events arrive before their inbox row. Only the row says whom `@online` meant.
-     * @param {string} c @param {number} th @returns {Pending[]}
-     */
-    #unread(c, th) {
-        const { client } = this;
-        const one = client.conversations.get(c);
-        const read = th ? 0 : (one?.mine.read ?? 0);
-        const isNew = (/** @type {any} */ ev) =>
-            ev.s > (ev.th ? (one?.listedHead ?? Infinity) : read) &&
-            ev.k === 'msg' &&
-            ev.u !== client.me &&
-            !ev.at &&
-            (client.mentioned(ev) || this.keywords?.willFind(c, ev)) &&
-            !ev.ment?.includes('@online');
-        /** @type {any[]} */
-        const events = one?.chat.events ?? [];
-        const broadcasts = events.filter(({ broadcast }) => broadcast);
-        const isBroadcast = (/** @type {Pending} */ { s, broadcast }) =>
-            s !== this.held && (broadcast || broadcasts.some((ev) => ev.s === s));
-        return [...this.#pending(c), ...events.filter(isNew)].filter(
-            (mention) =>
-                ((mention.th ?? 0) === th || (!th && isBroadcast(mention))) &&
-                (mention.kept || mention.s > read),
+    /** Those that a view of this thread or main chat can show.
+     * @param {string} c @param {number} th */
+    #pendingIn(c, th) {
+        return this.#pending(c).filter(
+            ({ s, th: root = 0, broadcast }) =>
+                root === th || (!th && broadcast && s !== this.held),
         );
     }
 
-    /** Returns the seqs that were not handled before. @param {string} c @param {Pending[]} mentions */
-    #handle(c, mentions) {
-        const handled = this.#handled;
-        if (handled.size > HANDLED_MAX) handled.clear();
-        return mentions.map(({ s }) => s).filter((s) => !handled.has(s + c) && handled.add(s + c));
-    }
-
-    /** @param {string} c @param {Pending[]} passed @param {Pending[]} seen */
-    #settle(c, passed, seen, th = 0) {
+    /** Stops keeping these messages unread. @param {string} c @param {Pending[]} messages */
+    #release(c, messages) {
         const row = this.client.inbox.rows.get(c);
-        // The server must not learn which encrypted messages contain a keyword.
-        if (this.client.encryption.isEncrypted(c))
-            for (const hit of passed) if (hit.keyword) hit.kept = true;
-        const isSeen = (/** @type {Pending} */ hit) => seen.some(({ s }) => s === hit.s);
-        if (row?.keywords?.some(isSeen)) {
-            row.keywords = row.keywords.filter((/** @type {Pending} */ hit) => !isSeen(hit));
+        const isReleased = (/** @type {Pending} */ hit) => messages.some(({ s }) => s === hit.s);
+        if (row?.keywords?.some(isReleased)) {
+            row.keywords = row.keywords.filter((/** @type {Pending} */ hit) => !isReleased(hit));
             this.client.emit('inbox');
         }
-        this.#handle(c, seen);
-        const unread = this.#handle(
-            c,
-            passed.filter(({ kept }) => !kept),
-        );
-        const released = seen.filter(({ kept, keyword }) => kept && !keyword);
-        const read = [...new Set(released.map(({ s }) => s))].slice(-SEQS_MAX);
-        if (unread.length > 0) this.#wait(c, this.mark(c, { unread, read, th }));
-        else if (read.length > 0) this.mark(c, { read });
-        return unread.length === 0;
-    }
-
-    /** A failure does not hold back reading or sending. @param {string} c @param {Promise<void>} request */
-    async #wait(c, request) {
-        const ended = Promise.allSettled([this.#busy.get(c), request]);
-        this.#busy.set(c, ended);
-        await ended;
-        if (this.#busy.get(c) === ended) this.#busy.delete(c);
-        this.client.conversations.get(c)?.pump();
-        this.client.changed(c);
+        const kept = new Set(messages.filter((message) => message.kept).map(({ s }) => s));
+        if (kept.size > 0) this.mark(c, { read: [...kept].slice(-SEQS_MAX) });
     }
 }

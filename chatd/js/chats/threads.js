@@ -2,6 +2,8 @@
  *
  * The server knows; it is asked when something is said in a thread, or one is shown. */
 
+import { pendingOf } from './inbox.js';
+
 const FRESH_MS = 60000; // An answer is good for so long: another device of mine may change it.
 const WRITTEN_MS = 2000; // The server has noted by then that I take part.
 const KEPT_MAX = 500;
@@ -19,6 +21,13 @@ const PAGE_MAX = 50; // The server's limit.
  * @property {{u: string, b?: object, media?: object[]} | null} root - that message as it is now; null: I cannot read it
  * @property {boolean} [cold] - `root` is null because that message is in cold history, which is unavailable
  */
+
+/** The unread threads that are not just kept so, which shows that the user follows them.
+ * @param {any} row @returns {number[]} */
+const repliedIn = (row) =>
+    (row?.pending_threads ?? []).filter(
+        (/** @type {number} */ root) => !pendingOf(row).some(({ th, kept }) => kept && th === root),
+    );
 
 export class Threads {
     /** @param {import('../client.js').Client} client */
@@ -43,10 +52,12 @@ export class Threads {
         const { inbox, titles } = this.client;
         let sum = 0;
         // In a channel, a keyword can make a thread pending that the user does not follow.
-        for (const { c, threads = 0, pending_threads: roots } of inbox.rows.values())
-            sum += roots
-                ? Math.min(roots.length, titles.isDirect(c) ? Infinity : threads)
-                : threads;
+        for (const row of inbox.rows.values()) {
+            const { c, threads = 0, pending_threads: roots } = row;
+            if (!roots) sum += threads;
+            else if (titles.isDirect(c)) sum += roots.length;
+            else sum += Math.max(Math.min(roots.length, threads), repliedIn(row).length);
+        }
         return sum;
     }
 
@@ -122,8 +133,8 @@ export class Threads {
     async readAll(c) {
         this.client.mentions.dismiss(c);
         const { session, inbox } = this.client;
-        const { head: read, threads = 0 } = inbox.rows.get(c) ?? {};
-        for (const th of threads > 0 ? await this.listUnread(c) : [])
+        const { head: read, threads = 0, pending_threads: roots = [] } = inbox.rows.get(c) ?? {};
+        for (const th of new Set([...roots, ...(threads > 0 ? await this.listUnread(c) : [])]))
             if (th < read) await session.request('thread.mark', { c, th, read });
     }
 
@@ -182,9 +193,7 @@ export class Threads {
         const threads = page.threads.map(
             async (/** @type {Record<string, any>} */ { new: unmarked, unread, ...thread }) => {
                 const pending = this.client.inbox.rows.get(thread.c)?.pending_threads;
-                const mayBeNew =
-                    (unread ?? unmarked) || (pending && this.client.titles.isDirect(thread.c));
-                const isNew = Boolean(mayBeNew) && (pending?.includes(thread.th) ?? true);
+                const isNew = pending?.includes(thread.th) ?? Boolean(unread ?? unmarked);
                 try {
                     return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
                 } catch (/** @type {any} */ refusal) {

@@ -15,6 +15,7 @@ import { recall, remember } from './remembered.js';
 /** @typedef {import('../../js/chats/message_lists.js').Item & {about?: unknown}} Item */
 /** @import { Client } from '../../js/client.js' */
 
+const RANGES_MAX = 16; // Half of the server's limit. With more mentions, the read mark passes them.
 const RELOAD_MS = 300; // Marking everything as read changes many counts in a row.
 
 /** Changes when the list does. The server has no push for it. @param {Client} client */
@@ -49,18 +50,21 @@ function onePerThread(items) {
     return [...rows.values()];
 }
 
-/** Reads each chat only up to its last listed message. @param {Client} client */
+/** Reads only the listed messages. @param {Client} client */
 async function readAll(client) {
     const rows = [...client.inbox.rows.values()];
     for (const row of rows) {
-        // A position that stops at an encrypted keyword would reveal it.
-        const isEncrypted = client.encryption.isEncrypted(row.c);
+        const { c } = row;
+        // Marking just an encrypted keyword as read would reveal it.
+        const isEncrypted = client.encryption.isEncrypted(c);
         const seqs = pendingOf(row).flatMap(({ s, th, kept, keyword, broadcast }) =>
             (th && !(keyword && broadcast)) || kept || (keyword && isEncrypted) ? [] : s,
         );
-        client.mentions.dismiss(row.c, 0);
-        if (seqs.length > 0) client.mark(row.c, { read: Math.max(...seqs) });
-        if (client.activity.markedUnread(row) > 0) await client.setMine(row.c, { unseen: false });
+        client.mentions.dismiss(c, 0);
+        if (client.mentions.hasRanges && seqs.length <= RANGES_MAX)
+            for (const s of seqs) await client.session.request('mark.range', { c, from: s, to: s });
+        else if (seqs.length > 0) client.mark(c, { read: Math.max(...seqs) });
+        if (client.activity.markedUnread(row) > 0) await client.setMine(c, { unseen: false });
     }
     for (const { c } of rows) await client.threads.readAll(c);
 }

@@ -278,7 +278,8 @@ export class App {
         this.replies.draw();
         this.thread.draw();
         this.clearUnreadMark();
-        this.readWhatIsSeen();
+        if (this.active) this.active.reading = !this.thread.atEnd;
+        this.shown?.seen.report(); // Now, so that the list has no badge for what is on the screen.
         this.list.draw();
         this.page.draw();
         if (this.client.inboxLoaded && !this.preloaded) this.preload();
@@ -311,15 +312,6 @@ export class App {
             this.overElement = overView(why, this.signOut, this.client.session.deactivated);
         }
         return this.overElement;
-    }
-
-    readWhatIsSeen() {
-        if (this.active) this.active.reading = !this.thread.atEnd;
-        if (!this.thread.watched || !this.thread.settled || !this.trust.readable) return;
-        const { c, seen: range } = this.active;
-        const { seen, messages } = this.thread;
-        if (this.client.mentions.shown(c, 0, messages.firstSeen, seen))
-            this.client.read(c, Math.max(seen, range.hasGap ? 0 : range.to));
     }
 
     /* Whether the open chat's messages are on the screen, and nothing covers them. */
@@ -387,9 +379,7 @@ export class App {
         this.justOpened = false;
         const { client } = this;
         const { c } = this.active;
-        if (!client.inbox.rows.get(c)?.unseen) return;
-        if (client.titles.isDirect(c)) client.setMine(c, { unseen: false }).catch(() => {});
-        else client.readAll(c, { keepMentions: true });
+        if (client.inbox.rows.get(c)?.unseen) client.setMine(c, { unseen: false }).catch(() => {});
     }
 
     /** Open a message. @param {{c: string, s: number, th?: number}} place - th: in whose thread it is */

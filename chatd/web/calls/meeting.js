@@ -91,7 +91,7 @@ export class Meeting {
         this.entering = true;
         this.mustRejoin = false;
         try {
-            const { seq, ver } = await this.ask('call.join');
+            const { seq, ver } = await this.ask('call.join', this.client.mentions.sendFields);
             if (this.over) return;
             this.re = seq;
             this.inSince = ver;
@@ -102,10 +102,10 @@ export class Meeting {
     }
 
     /** @param {string} op */
-    async ask(op) {
+    async ask(op, fields = {}) {
         for (let tries = 1; ; tries++) {
             try {
-                return await this.client.session.request(op, { c: this.c });
+                return await this.client.session.request(op, { c: this.c, ...fields });
             } catch (/** @type {any} */ refusal) {
                 // A rejoin is retried by beat(), which waits for the inbox.
                 const again = (refusal.lost || refusal.retry) && this.inSince === 0;

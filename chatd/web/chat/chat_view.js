@@ -2,7 +2,7 @@
 
 import { html, render } from 'lit-html';
 
-import { keptIn, mentionsOf } from '../../js/chats/inbox.js';
+import { keptIn, mentionsOf, outsideThreads } from '../../js/chats/inbox.js';
 import { t } from '../i18n/i18n.js';
 import { h, setText } from '../ui/dom.js';
 import { chatHeader } from './chat_header.js';
@@ -25,7 +25,6 @@ export class ThreadView extends MessagePane {
     }
 
     show(one) {
-        if (this.one) this.one.seen.followedAt = 0;
         const { mentions, inboxStale } = this.app.client;
         mentions.held = 0;
         this.open(one?.past ?? null);
@@ -78,8 +77,8 @@ export class ThreadView extends MessagePane {
     }
 
     get firstSkipped() {
-        const { hasGap, next } = this.one.seen;
-        return Math.min(super.firstSkipped, hasGap ? next : Infinity);
+        const hasUnread = this.row && outsideThreads(this.row).unread > 0;
+        return Math.min(super.firstSkipped, hasUnread ? this.one.seen.firstUnseen : Infinity);
     }
 
     get unreadThread() {
@@ -92,18 +91,8 @@ export class ThreadView extends MessagePane {
         if (this.row) this.app.client.readAll(this.one.c);
     }
 
-    /* This runs at every step of scrolling, whereas the read position moves only now and then. */
-    drawEnd() {
-        super.drawEnd();
-        const { seen, chat, phase, client } = this.one;
-        const reads = this.watched && this.app.trust.readable && client.mentions.available;
-        if (!reads || !this.atEnd) seen.followedAt = 0;
-        if (!reads || client.inboxStale || !(this.settled || phase === 'absent')) return;
-        if (chat.last >= seen.next) {
-            if (seen.skips(this.messages.firstSeen, this.seen)) this.drawBar(true);
-            seen.add(this.messages.firstSeen, this.seen);
-        }
-        if (this.atEnd && this.seen >= this.latest) seen.followedAt = Date.now();
+    get showsLatest() {
+        return this.atEnd && this.seen >= this.latest;
     }
 
     showRows(rows) {

@@ -20,6 +20,7 @@ import { footerNotice } from './placeholders.js';
 const DAY_PX = 40; // The floating day is that of the row this far below the top.
 const DAY_MS = 1500; // It stays for this long after scrolling.
 const MOVED_MS = 200;
+const FOLLOW_MS = 30000; // What arrives after a longer sleep or disconnection was not watched.
 const PROBES = [0.1, 0.9]; // Shares of the width. A panel may cover either side.
 
 export class MessagePane {
@@ -33,7 +34,8 @@ export class MessagePane {
     seenTo = 0; // The last seq that has been on the screen.
     absent = false; // The user is not watching, or the pane has yet to catch up.
     watchedTo = Infinity; // The last seq before that, unless something was unread already.
-    missed = Infinity; // The first message that arrived in a channel meanwhile, until it is shown.
+    followedAt = 0; // When the user was last watching the end, or 0 if they have stopped.
+    reportedTo = 0; // The last seq that was on the screen then.
     /** @type {WeakMap<Conversation, Map<number, [Place, number]>>} By `th`: the scroll position and
      * the last seq when the user left. There is no entry for the end. */
     places = new WeakMap();
@@ -111,8 +113,8 @@ export class MessagePane {
         this.one = reader?.one ?? null;
         this.th = th;
         this.changed = this.unreadBar.hidden = true;
-        this.seenTo = this.unreadFrom = 0;
-        this.watchedTo = this.missed = Infinity;
+        this.seenTo = this.unreadFrom = this.followedAt = this.reportedTo = 0;
+        this.watchedTo = Infinity;
         messages.show(reader, this.left[0]);
         this.composer.show(this.one, th);
     }
@@ -177,8 +179,6 @@ export class MessagePane {
             const first = messages.all.find(
                 ({ s, kind, mine }) => s >= from && kind === 'msg' && !mine,
             );
-            this.missed = Infinity;
-            if (first && !this.direct) this.missed = messages.reader?.covers(from) ? first.s : from;
             // Another device may have read them since.
             if (first ? this.unreadFrom !== from : this.unreadFrom > this.watchedTo) {
                 this.unreadFrom = first ? from : 0;
@@ -187,18 +187,18 @@ export class MessagePane {
         }
         if (!present || !this.settled) return;
         this.absent = false;
-        if (messages.firstSeen <= this.missed) this.missed = Infinity;
-        this.watchedTo = this.missed === Infinity && this.count.hidden ? one.chat.last : Infinity;
+        const isCaughtUp = this.count.hidden && this.firstSkipped >= this.firstSeen;
+        this.watchedTo = isCaughtUp ? one.chat.last : Infinity;
     }
 
     /** Where the messages begin that the user has jumped over or missed, or Infinity. */
     get firstSkipped() {
-        return Math.min(this.missed, this.app.client.mentions.firstUnseen(this.one?.c, this.th));
+        return this.app.client.mentions.firstUnseen(this.one?.c, this.th);
     }
 
     /** Marks those messages as read. */
     dismiss() {
-        this.watchedTo = this.missed = Infinity;
+        this.watchedTo = Infinity;
         this.app.client.mentions.dismiss(this.one?.c, this.th);
         this.app.schedule();
     }
@@ -208,14 +208,11 @@ export class MessagePane {
         return 0;
     }
 
-    /**
-     * The bar takes space from the messages, so draw it before recording which are on screen.
-     * @param {boolean} [skips] - the user is jumping over messages right now
-     */
-    drawBar(skips) {
+    /** The bar takes space from the messages, so draw it before reporting which are on screen. */
+    drawBar() {
         const { messages, unreadBar } = this;
-        if (this.toUnread || messages.going) return;
-        const isAbove = skips || this.firstSkipped < messages.firstSeen;
+        if (!this.settled) return;
+        const isAbove = this.firstSkipped < this.firstSeen;
         this.barThread = isAbove ? 0 : this.unreadThread;
         setText(this.unreadLink, isAbove ? t('Jump to first unread') : t('Open unread thread'));
         const hidden = !isAbove && !this.barThread;
@@ -226,6 +223,13 @@ export class MessagePane {
 
     get atEnd() {
         return this.messages.atEnd;
+    }
+
+    /** The first seq on the screen. A user who watches the end also sees what a burst pushes off it. */
+    get firstSeen() {
+        const { firstSeen } = this.messages;
+        const follows = Date.now() - this.followedAt < FOLLOW_MS;
+        return follows ? Math.min(firstSeen, this.reportedTo + 1) : firstSeen;
     }
 
     /* The last seq on the screen, which may be marked as read. */
@@ -254,7 +258,7 @@ export class MessagePane {
         if (mine && mine.key !== this.lastMine) {
             this.lastMine = mine.key;
             this.unreadFrom = 0; // A user who writes wants to see their message.
-            this.watchedTo = this.missed = Infinity;
+            this.watchedTo = Infinity;
             this.toEnd();
         }
         const { client, calls } = this.app;
@@ -278,13 +282,34 @@ export class MessagePane {
         this.messages.draw(rows);
     }
 
+    /* This runs at every step of scrolling. */
     drawEnd() {
+        const { client, trust } = this.app;
+        const reads = this.watched && trust.readable;
+        if (!reads || !this.atEnd) this.followedAt = 0;
         this.drawBar();
         if (this.settled) this.seenTo = Math.max(this.seenTo, this.seen);
+        if (reads && !client.inboxStale && (this.settled || this.one?.phase === 'absent')) {
+            this.report();
+            this.reportedTo = this.seen;
+            if (this.showsLatest) this.followedAt = Date.now();
+        }
         this.jump.hidden = this.atEnd;
         const below = this.atEnd ? 0 : this.below();
         setText(this.count, below > 99 ? '99+' : String(below));
         this.count.hidden = below === 0;
+    }
+
+    get showsLatest() {
+        return this.atEnd;
+    }
+
+    /** Marks the messages on the screen as read. */
+    report() {
+        const { firstSeen, seen } = this;
+        // A chat may have only events without a row.
+        const first = firstSeen === Infinity ? seen : firstSeen;
+        this.app.client.mentions.shown(this.one?.c, this.th, first, seen);
     }
 
     /** Counts other users' messages after those that were seen. @param {any[]} events */
@@ -314,7 +339,7 @@ export class MessagePane {
         this.typing.replaceChildren(...(text ? [dots, h('span', {}, text)] : []));
     }
 
-    /* While the user scrolls, what they have read is reported only now and then. */
+    /* While the user scrolls, the rest of the page is drawn only now and then. */
     moved() {
         this.drawEnd();
         this.movedTimer ||= setTimeout(() => {

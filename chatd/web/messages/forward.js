@@ -76,9 +76,9 @@ export function forwardDialog(app, c, row) {
             const text = cleanText(dialog.element.querySelector('textarea')?.value.trim() ?? '');
             const comment = isVisible(text) && (await commentFor(app, to, text));
             if (!forwarded.has(to)) {
-                await client.mentions.beforeSend(to);
+                const copy = { c: to, key, k: 'msg', fwd: { c, s }, ...client.mentions.sendFields };
                 if (source || target) await client.encryption.forward(c, s, to, key, inThread);
-                else await client.session.request('send', { c: to, key, k: 'msg', fwd: { c, s } });
+                else await client.session.request('send', copy);
             }
             forwarded.add(to);
             const failure =

@@ -19,9 +19,7 @@ export class RepliesView extends MessagePane {
     /** @type {'unknown' | 'asked' | 'answered' | 'found'} The search for the first unread reply. */
     position = 'unknown';
     held = false; // After "Mark unread", nothing is read until the thread is opened again.
-    passed = 0; // The replies up to here were on screen, or are kept unread.
-    away = false; // Another device may have read further meanwhile.
-    following = false; // The user is watching the end of the thread.
+    readTo = Infinity; // The thread's read position, if the user follows it.
 
     /** @param {import('../app/app.js').App} app */
     constructor(app) {
@@ -37,7 +35,8 @@ export class RepliesView extends MessagePane {
         this.open(this.replies, root);
         this.position = 'unknown';
         this.toUnread = true;
-        this.held = this.away = this.following = false;
+        this.held = false;
+        this.readTo = Infinity;
         this.follow.show(null);
     }
 
@@ -45,7 +44,7 @@ export class RepliesView extends MessagePane {
         const { app, replies } = this;
         this.root.hidden = replies === null;
         if (replies === null) return;
-        const { one, root } = replies;
+        const { one } = replies;
         const head = html`<header class="bar">
             <div class="bar-text">
                 <h2 class="bar-title">${t('Thread')}</h2>
@@ -57,49 +56,43 @@ export class RepliesView extends MessagePane {
         if (this.position === 'unknown' && app.client.inboxLoaded && app.client.session.online)
             this.askPosition(replies);
         this.drawBody(one);
-        if (!this.settled || this.held || !this.watched || !app.trust.readable) return;
-        const { mentions, threads } = app.client;
-        const { seen, messages } = this;
-        if (mentions.shown(one.c, root, messages.firstSeen, seen)) threads.read(one.c, root, seen);
-        if (!app.inView && messages.firstSeen === root) this.readRoot(replies);
     }
 
-    /* In direct messages, the replies that the user jumps over stay unread. */
-    drawEnd() {
-        super.drawEnd();
-        const { app, watched, atEnd } = this;
-        const { c, client } = /** @type {Conversation} */ (this.one);
-        this.following &&= watched && atEnd && !client.inboxStale;
-        if (!this.settled || !app.trust.readable || !this.direct) return;
-        const wasAway = this.away;
-        this.away = !watched || client.inboxStale;
-        if (wasAway && !this.away) this.askPosition(/** @type {Replies} */ (this.replies));
-        if (wasAway || this.away) return;
-        if (!this.following && client.mentions.available && this.skipped.length > 0) {
-            this.drawBar(true);
-            client.mentions.skip(c, this.th, this.skipped);
-        }
-        this.passed = Math.max(this.passed, this.seen);
-        this.following = atEnd;
-    }
-
-    get skipped() {
-        const { all, firstSeen } = this.messages;
-        return all.filter(
-            ({ s, mine, erased }) => s > this.passed && s < firstSeen && !mine && !erased,
+    /** The replies that are meant for the user, and that no device has shown. @returns {{s: number}[]} */
+    get unseen() {
+        const { seen } = /** @type {Conversation} */ (this.one);
+        return this.messages.all.filter(
+            ({ s, mine, erased }) =>
+                s > this.readTo && !mine && !erased && !seen.covers(s, this.th),
         );
     }
 
-    /**
-     * The root belongs to the main chat. Its position passes other messages only for a mention, as it
-     * would in a jump to that mention.
-     * @param {Replies} replies
-     */
-    readRoot({ one: { c, chat, client, mine }, root }) {
-        const next = chat.events.find(({ s, k }) => s > mine.read && (k === 'msg' || k === 'call'));
-        const isNext = chat.lo <= mine.read + 1 && next?.s === root;
-        const waits = pendingOf(client.inbox.rows.get(c)).some(({ s }) => s === root);
-        if ((isNext || waits) && client.mentions.shown(c, 0, root, root)) client.read(c, root);
+    get firstSkipped() {
+        const next = this.readTo + 1;
+        const first = this.replies?.covers(next) ? (this.unseen[0]?.s ?? Infinity) : next;
+        const isUnread = this.row?.pending_threads?.includes(this.th);
+        return Math.min(super.firstSkipped, isUnread ? first : Infinity);
+    }
+
+    dismiss() {
+        this.app.client.threads.read(this.one?.c, this.th, this.latest);
+        this.readTo = Math.max(this.readTo, this.latest);
+        super.dismiss();
+    }
+
+    report() {
+        const { c, client } = /** @type {Conversation} */ (this.one);
+        const { th, firstSeen, seen } = this;
+        if (this.held) return;
+        // The root belongs to the main chat.
+        if (this.messages.firstSeen === th) client.mentions.shown(c, 0, th, th);
+        // The position moves unless that would pass a reply that is meant for the user.
+        const skips =
+            super.firstSkipped < firstSeen ||
+            !this.replies?.covers(this.readTo + 1) ||
+            this.unseen[0]?.s < firstSeen;
+        if (client.mentions.shown(c, th, skips ? firstSeen : th, seen))
+            this.readTo = Math.max(this.readTo, seen);
     }
 
     /** @param {Replies} replies */
@@ -116,7 +109,7 @@ export class RepliesView extends MessagePane {
         if (this.replies !== replies) return;
         this.position = lost || retry ? 'unknown' : 'answered';
         if (this.position === 'unknown') return;
-        this.passed = follow ? Math.max(read, root) : Infinity;
+        this.readTo = follow ? Math.max(read, root) : Infinity;
         const pending = pendingOf(inbox.rows.get(one.c));
         const mentions = pending.filter(({ th }) => th === root).map(({ s }) => s);
         const first = Math.min(follow ? Math.max(read, root) + 1 : Infinity, ...mentions);

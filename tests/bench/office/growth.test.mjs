@@ -182,7 +182,10 @@ async function perform(pages, size, c, measure) {
         ann.session.request('mention.send', { c, s, users: ['bob'] }),
     );
     await measure('read a mention', () => bob.session.request('mention.mark', { c, read: [s] }));
-    await measure('mention', () => send(ann, c, BODY, { ment: ['bob'] }));
+    const mention = await measure('mention', () => send(ann, c, BODY, { ment: ['bob'] }));
+    await measure('read a range', () =>
+        bob.session.request('mark.range', { c, from: mention, to: mention }),
+    );
     await measure('mention a group', async () => {
         const ment = ['@group:oncall'];
         await ann.session.request('usergroups', {});

@@ -710,6 +710,29 @@ static void hear_timers(void)
     ws_close(&tina.ws);
 }
 
+/* Scheduled messages stay unread, so the last of them is seen beyond the read positions. */
+static void hear_ranges(void)
+{
+    struct talker rita;
+    const char *c = "d/rita/rita";
+    connect_as(&rita, &cluster, "rita", "d1", 1);
+    json_t *ok = NULL;
+    for (int n = 1; n <= 3; n++) {
+        json_t *send = json_pack("{s:s, s:i, s:s, s:{}, s:b}", "c", c, "n", n, "k", "msg", "b",
+                                 "scheduled", 1);
+        if (n > 1) json_object_set_new(send, "th", json_integer(1));
+        json_decref(ok);
+        ok = ask_ok(&rita, "send", send);
+    }
+    json_t *s = json_object_get(ok, "s");
+    json_decref(ask_ok(&rita, "mark.range",
+                       json_pack("{s:s, s:i, s:O, s:O}", "c", c, "th", 1, "from", s, "to", s)));
+    json_decref(ok);
+    json_decref(ask_ok(&rita, "open", json_pack("{s:s}", "c", c)));
+    json_decref(ask_ok(&rita, "inbox", json_object()));
+    ws_close(&rita.ws);
+}
+
 static void hear_streams(void)
 {
     const char *consume = "{\"stream\":\"orders\",\"consumer\":\"c\",\"instance\":\"i\"}";
@@ -782,6 +805,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_hits();
     hear_keys();
     hear_timers();
+    hear_ranges();
     hear_verified_backup();
     hear_refusals(); /* Later: an inbox that is asked for saves its push. */
     hear_bob_go();

@@ -10,9 +10,9 @@ function expectedActivity(t, user) {
         .flatMap((chat) => chat.messages.filter(({ s }) => s > chat.members.get(user).joined))
         .filter((event) => event.notified.has(user) && !event.gone && !user.blocks.has(event.user))
         .map(({ chat, s, root, mentioned, user: author }) => {
-            const read = root ? threadPosition(root, user) : chat.members.get(user).read;
+            const read = root ? s <= threadPosition(root, user) : chat.hasRead(user, s);
             const kind = mentioned.has(user) ? 'mention' : 'reply';
-            return `${chat.id} ${s} ${root?.s} ${author.id} ${kind} ${s > read}`;
+            return `${chat.id} ${s} ${root?.s} ${author.id} ${kind} ${!read}`;
         });
 }
 

@@ -72,9 +72,7 @@ async function post(t, chat, user, fields, rules, { audit, ...details }) {
 export function record(t, chat, fields) {
     expect(fields.s > chat.head, 'a new event has an old seq', `${fields.s} in ${chat.id}`);
     const event = chat.append(fields);
-    if (event.countsAsUnread) {
-        chat.mark(event.user, event.s, event.s);
-    }
+    if (event.countsAsUnread) chat.mark(event.user, event.s, fields.keepUnread ? 0 : event.s);
     if (event.k === 'msg') t.choose.focus.message = event;
     eventArrives(t, event);
     if (event.k === 'del' || (chat.pair && chat.events.size === 1)) chatSettles(t, chat);
@@ -145,7 +143,9 @@ async function sendMessage(t, { chat, user, root = null, file = null, plain = fa
     // The server looks at a message's files before it looks at the chat.
     rules.push(mayRefuse(422, file && !chat.members.has(user), 'no access to the file'));
     rules.push(mayRefuse(413, large, 'large'));
+    const keepUnread = !root && !plain && t.features.has('mark.range') && t.random.chance(0.3);
     const details = {
+        keepUnread,
         markers,
         mentioned,
         mentionsAll: ment?.includes('@all'),
@@ -159,11 +159,13 @@ async function sendMessage(t, { chat, user, root = null, file = null, plain = fa
         t,
         chat,
         user,
-        { k: 'msg', b, ment, th: root?.s, media, broadcast },
+        { k: 'msg', b, ment, th: root?.s, media, broadcast, keep_unread: keepUnread || undefined },
         rules,
         details,
     );
     if (event && root) updateThread(t, event);
+    // A kill may leave the author's own message unread, until their client shows it.
+    if (event && keepUnread) await t.do('mark.range', { chat, user, s: event.s });
     if (event && file) file.wasSent = true;
     return event;
 }

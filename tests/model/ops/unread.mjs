@@ -39,8 +39,10 @@ function checkEntry(t, user, entry, source) {
             subject,
         );
     }
-    for (const { s } of entry.pending ?? [])
+    for (const { s, th, kept } of entry.pending ?? []) {
         expect(chat.canRead(user, s), `${source}: a pending mention is unreadable`, subject);
+        expect(th || kept || !chat.hasRead(user, s), `${source}: a read mention waits`, subject);
+    }
     for (const { u, d } of entry.call?.in ?? []) {
         const caller = t.world.user(u);
         // A device that disconnects stays in a call for some seconds.
@@ -133,6 +135,18 @@ export default {
             const rules = needsMember(chat, user);
             if (!(await t.request(user, 'mark', { c: chat.id, [field]: s }, rules))) return;
             chat.mark(user, s, field === 'read' ? s : 0);
+        },
+    },
+
+    'mark.range': {
+        weight: 4,
+        feature: 'mark.range',
+        async run(t, { chat = t.choose.chat(), user = t.choose.actorIn(chat), s }) {
+            const to = s ?? Math.max(1, chat.head - t.random.pick([0, 1, 3, 10]));
+            const from = s ?? Math.max(1, to - t.random.pick([0, 1, 5]));
+            const fields = { c: chat.id, from, to };
+            if (await t.request(user, 'mark.range', fields, needsMember(chat, user)))
+                chat.see(user, from, to);
         },
     },
 

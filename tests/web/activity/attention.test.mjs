@@ -180,7 +180,10 @@ async function allRead(seqs) {
 
 test('direct messages that were jumped over can be reached, and dismissed', async () => {
     const [first, last] = await jumpOverBurst('jump');
-    await directBadge().getByText('13').waitFor();
+    await until('the last is read', () => shown(DIRECT, last));
+    await directBadge()
+        .getByText(/^(\d|1[0-2])$/)
+        .waitFor(); // Of 13, some are on the screen.
     await button('Jump to first unread').click();
     await until('the first is read', () => shown(DIRECT, first));
     await page.getByRole('button', { name: 'Jump to latest' }).click();
@@ -289,26 +292,21 @@ test('scrolling up through skipped direct messages reads them all', async () => 
     await allRead(seqs);
 });
 
-test('answering leaves skipped direct messages unread, in one row of Activity', async () => {
+test('answering leaves skipped direct messages unread', async () => {
     const [first, last] = await jumpOverBurst('answer');
     await say(page, 'Yes');
+    await has(page, 'Yes');
     await until('the last is read', () => shown(DIRECT, last));
-    assert.equal(await shown(DIRECT, first), false);
     await openActivity();
-    await entry('answer')
-        .getByText(/^\d+ unread$/)
-        .waitFor();
-    assert.equal(await entry('answer').count(), 1);
-    await badge('1');
-    await shot('activity');
     const mention = await alice.say(DIRECT, 'Listed', { ment: ['bob'] });
     const { s } = await alice.say(DIRECT, 'Not listed');
     await page.locator(`[data-chat="${DIRECT}"]`, { hasText: 'Not listed' }).waitFor();
-    await badge('2');
+    await badge('1');
+    await shot('activity');
     await page.getByRole('button', { name: 'Mark all as read' }).click();
-    for (const seq of [first, mention.s]) await until(`${seq} is read`, () => shown(DIRECT, seq));
+    await until('the mention is read', () => shown(DIRECT, mention.s));
     await badge('');
-    assert.equal(await shown(DIRECT, s), false);
+    for (const seq of [first, s]) assert.equal(await shown(DIRECT, seq), false);
 });
 
 test('a message that the unread bar pushes off the screen stays unread', async () => {
@@ -378,9 +376,12 @@ test('a channel leads to what arrived while its tab was idle or closed', async (
     await lineAbove('During lunch');
     await page.keyboard.press('Shift');
     await until('the last is read', () => shown(c, last));
+    assert.equal(await shown(c, last - 12), false);
     await button('Jump to first unread').click();
     await showsLine(page, 'During lunch');
     await button('Jump to first unread').waitFor({ state: 'hidden' });
+    await page.keyboard.press('Escape'); // The middle of the burst has not been on the screen.
+    await inboxHas(0, c);
 
     const url = page.url();
     await page.goto('about:blank');
@@ -422,15 +423,16 @@ test('a message that a dialog or a panel covers is not read', async () => {
     await page.locator('[data-chat]', { hasText: 'news' }).click();
 });
 
-test('forwarding to a channel does not read a mention there', async () => {
+test('forwarding to a chat reads nothing there', async () => {
     const c = await channel(alice, 'target', ['bob']);
     const { s } = await alice.say(c, 'Please check', { ment: ['bob'] });
+    const plain = await alice.say(c, 'Meeting moved');
     await page.locator(`[data-chat="${c}"] .badge`).getByText('1').waitFor();
     await page.locator('.thread .msg', { hasText: 'Overnight' }).click({ button: 'right' });
     await page.getByRole('menuitem', { name: 'Forward' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'target' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Send', exact: true }).click();
-    await until('the copy is sent', async () => (await bob.ask('chat.get', { c })).read > s);
-    assert.equal(await shown(c, s), false);
+    await until('the copy is sent', async () => (await bob.ask('chat.get', { c })).head > plain.s);
+    for (const seq of [s, plain.s]) assert.equal(await shown(c, seq), false);
     assert.deepEqual(pages.complaints, []);
 });

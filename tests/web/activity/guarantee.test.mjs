@@ -7,6 +7,7 @@ import { after, describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 
 import { Client, Memory, randomId, Store } from '../../../chatd/js/node.js';
+import { outsideThreads } from '../../../chatd/js/chats/inbox.js';
 import { openEngine } from '../../../chatd/js/encryption/node_engine.js';
 import { recall, remember } from '../../../chatd/web/activity/remembered.js';
 import { badgeOf, titleCountOf } from '../../../chatd/web/sidebar/sections.js';
@@ -101,20 +102,25 @@ const hasLoaded = ({ c, client, phase, loading, chat }, s) =>
     !client.inboxStale &&
     Boolean(rowOf(client, c));
 
-/* Shows only message s of a direct chat, whose read position must wait for earlier ones. */
-async function jump(client, c, s) {
-    const one = client.open(c);
-    await expect(() => hasLoaded(one, s), true);
-    await expect(() => client.mentions.shown(c, 0, s, s) || one.seen.to, s);
-}
-
 /* Does what a view does while the messages from `first` to `last` are on screen. */
 async function look(client, c, th, first, last = first) {
     const one = client.open(c);
-    await expect(() => hasLoaded(one, last) && client.mentions.shown(c, th, first, last), true);
-    if (th) await client.threads.read(c, th, last);
-    else client.read(c, last);
+    await expect(() => hasLoaded(one, last), true);
+    await expect(async () => {
+        client.mentions.shown(c, th, first, last);
+        await one.seen.report();
+        const { users } = await ask(client, 'seen', { c, s: last });
+        return users.find(({ u }) => u === client.me).shown;
+    }, true);
     await expect(() => client.marksWait, false);
+}
+
+/* Sends `count` messages without waiting for their events, and returns their seqs. */
+async function sayMany(client, c, count, about = () => ({})) {
+    const seqs = [];
+    const send = (i) => ask(client, 'send', { c, key: randomId(), k: 'msg', b: {}, ...about(i) });
+    while (seqs.length < count) seqs.push((await send(seqs.length)).s);
+    return seqs;
 }
 
 let lastUserGroup = Promise.resolve();
@@ -213,6 +219,14 @@ class Scene {
         }
     }
 
+    /* Each of the reader's devices counts this many unread messages in the main chat. */
+    async expectUnread(count) {
+        for (const client of [this.reader, this.phone]) {
+            await this.caughtUp(client);
+            await expect(() => outsideThreads(rowOf(client, this.c)).unread, count);
+        }
+    }
+
     /* What the sender sees beside the message, and in the list of its readers. */
     async expectRead(s, th, read) {
         const { c, sender, reader } = this;
@@ -249,10 +263,6 @@ class Scene {
 
     async play({ kind, encrypted, place, way, state }) {
         const { c, sender, reader, phone, other } = this;
-        // Writing would keep unread what the phone has read in the previous case.
-        const open = reader.conversations.get(c);
-        if (open && state === 'on another device')
-            await expect(() => open.mine.read >= rowOf(phone, c).read, true);
         const th =
             place === 'main chat'
                 ? 0
@@ -290,30 +300,23 @@ class Scene {
         }
         await this.expectRead(s, th, false);
 
-        // Looking at a later message changes nothing, unless that device cannot see the keyword.
-        let last = s;
-        if (view || kind !== 'channel' || devices.includes(viewer)) {
-            const later = await say(sender, c, 'later');
-            const waits = kind !== 'channel' && !view;
-            if (waits) await jump(viewer, c, (last = later));
-            else await look(viewer, c, 0, later);
-            for (const client of devices) await this.caughtUp(client);
-            if (way === 'keyword' && !encrypted && !waits) {
-                for (const client of devices) await expect(() => rowOf(client, c).keywords, []);
-                const fresh = await device(reader.me);
-                await this.expectActivity(fresh, [s]);
-                await fresh.close();
-            }
-            for (const client of devices) await this.expectActivity(client, inActivity ? [s] : []);
-            if (kind !== 'channel' && place !== 'both') await this.expectBadge(waits ? 2 : 1);
-            if (waits || view || (devices.includes(phone) && !onlyFollows))
-                await this.expectRead(s, view, false);
+        // Looking at a later message changes nothing.
+        await look(viewer, c, 0, await say(sender, c, 'later'));
+        for (const client of [reader, phone]) await this.caughtUp(client);
+        if (way === 'keyword' && !encrypted) {
+            if (view) for (const one of devices) await expect(() => rowOf(one, c).keywords, []);
+            const fresh = await device(reader.me);
+            await this.expectActivity(fresh, [s]);
+            await fresh.close();
         }
+        for (const client of devices) await this.expectActivity(client, inActivity ? [s] : []);
+        if (kind !== 'channel' && place !== 'both') await this.expectBadge(1);
+        await this.expectRead(s, view, false);
 
         const { items } = await reader.activity.list({ c, limit: 1 });
         const target = inActivity ? items.find(({ unread }) => unread) : { s };
         assert.deepEqual([target.s, target.th ?? 0], [s, th]);
-        await look(viewer, c, view, s, last);
+        await look(viewer, c, view, s);
         // A keyword does not make the reader a follower, so the channel does not read its thread.
         await this.expectRead(s, kind === 'channel' && way === 'keyword' ? view : th, true);
         // Asking how far the phone has read this thread would reveal where the keyword is.
@@ -355,29 +358,96 @@ describe('G14', { concurrency: 20 }, () => {
                 else for (const place of PLACES) testWays({ kind, encrypted, state }, [place]);
             }
 
-    for (const kind of ['direct chat', 'group DM']) {
+    for (const kind of KINDS) {
         for (const reason of ['an answer', 'seeing a later mention'])
             test(`${kind}: skipped messages stay unread after ${reason}`, async () => {
                 const scene = await Scene.create(kind);
                 const { c, sender, reader, phone } = scene;
                 const [first, second] = [await say(sender, c, 'one'), await say(sender, c, 'two')];
                 const s = await scene.address(reason === 'an answer' ? 'no mention' : 'name', 0);
-                await scene.expectBadge(3);
-                if (reason === 'an answer') {
-                    await jump(reader, c, s);
-                    await say(reader, c, 'yes');
-                } else await look(reader, c, 0, s);
+                await scene.expectUnread(3);
+                await look(reader, c, 0, s);
+                if (reason === 'an answer') await say(reader, c, 'yes');
                 await scene.expectRead(s, 0, true);
-                await scene.expectBadge(2);
-                await scene.expectActivity(phone, [first]);
+                await scene.expectUnread(2);
+                await scene.expectActivity(phone, []);
                 await look(phone, c, 0, second);
                 await scene.expectRead(second, 0, true);
                 await scene.expectRead(first, 0, false);
-                await scene.expectBadge(1);
+                await scene.expectUnread(1);
                 phone.readAll(c);
                 await scene.expectBadge(0);
             });
 
+        test(`${kind}: writing in a chat that was never opened reads nothing`, async () => {
+            const scene = await Scene.create(kind);
+            const { c, sender, reader, phone } = scene;
+            const seqs = await sayMany(sender, c, 120);
+            await say(reader, c, 'unrelated');
+            await scene.expectUnread(seqs.length);
+            for (const s of [seqs[0], seqs.at(-1)]) await scene.expectRead(s, 0, false);
+            await look(phone, c, 0, seqs[0], seqs.at(-1));
+            await scene.expectUnread(0);
+        });
+
+        test(`${kind}: a reply leaves the earlier replies unread`, async () => {
+            const scene = await Scene.create(kind);
+            const { c, reader, phone } = scene;
+            const th = await say(reader, c, 'root');
+            const s = await scene.address('no mention', th);
+            const own = await say(reader, c, 'crossed', { th });
+            await scene.expectRead(own, th, true);
+            await scene.expectRead(s, th, false);
+            for (const client of [phone, await device(reader.me)]) {
+                await scene.caughtUp(client);
+                await expect(() => client.threads.unread, 1);
+            }
+            await look(phone, c, th, s);
+            await expect(() => reader.threads.unread, 0);
+        });
+    }
+
+    test('a message moves the read mark only if nothing was unread', async () => {
+        const { c, sender, reader } = await Scene.create('channel');
+        const send = async (fields) => {
+            const [s] = await sayMany(reader, c, 1, () => fields);
+            return (await ask(reader, 'chat.get', { c })).read === s;
+        };
+        assert.equal(await send({ keep_unread: true }), true);
+        await say(sender, c, 'unseen');
+        assert.equal(await send({ keep_unread: true }), false);
+        assert.equal(await send({}), true, 'as clients of version 0.4 expect');
+    });
+
+    test('beyond the limit on ranges, the oldest becomes unread again', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader } = scene;
+        const seqs = await sayMany(sender, c, 66);
+        const seen = seqs.filter((_, i) => i % 2 === 1);
+        for (const s of seen) await ask(reader, 'mark.range', { c, from: s, to: s });
+        await scene.expectUnread(66 - 32);
+        await scene.expectRead(seen[0], 0, false);
+        await scene.expectRead(seen[1], 0, true);
+        await ask(reader, 'mark.range', { c, from: seqs[0], to: seqs[2] });
+        assert.equal((await ask(reader, 'chat.get', { c })).read, seqs[3]);
+        const beyond = { c, from: seqs[0], to: seqs.at(-1) + 1 };
+        await assert.rejects(ask(reader, 'mark.range', beyond), { code: 422 });
+    });
+
+    test('turning read receipts off shows neither ranges nor skipped messages as read', async () => {
+        const scene = await Scene.create('direct chat');
+        const { c, sender, reader } = scene;
+        const [skipped, before, after] = await sayMany(sender, c, 3);
+        await look(reader, c, 0, before);
+        await say(reader, c, 'yes');
+        await reader.prefs.set({ receipts: false });
+        await expect(() => scene.phone.prefs.receipts, false);
+        await look(reader, c, 0, after);
+        await scene.expectUnread(1);
+        for (const s of [skipped, after]) await scene.expectRead(s, 0, false);
+    });
+
+    for (const kind of ['direct chat', 'group DM']) {
         test(`${kind}: skipped replies count as one thread everywhere`, async () => {
             const scene = await Scene.create(kind);
             const { c, reader, phone } = scene;
@@ -451,6 +521,7 @@ describe('G14', { concurrency: 20 }, () => {
         await look(reader, c, 0, s);
         await scene.expectRead(s, 0, true);
         for (const seq of skipped) await scene.expectRead(seq, 0, false);
+        assert.equal((await ask(reader, 'open', { c })).mine.skipped, undefined);
     });
 
     test('Activity lists encrypted keywords without asking the server about them', async (t) => {
@@ -500,7 +571,6 @@ describe('G14', { concurrency: 20 }, () => {
         await scene.address('name', await say(sender, c, 'root'), false, true);
         await scene.expectBadge(1);
         await look(reader, c, 0, await say(sender, c, 'later'));
-        await expect(() => rowOf(phone, c).pending?.[0]?.kept, true);
         await scene.expectBadge(1);
         phone.readAll(c);
         await scene.expectBadge(0);
@@ -557,7 +627,6 @@ describe('G14', { concurrency: 20 }, () => {
         await scene.caughtUp(phone);
         await scene.expectActivity(phone, [second, first]);
         await scene.expectRead(second, 0, false);
-        assert.equal(rowOf(phone, c).mentions, 0, 'older clients could not clear it');
         await phone.markAllRead();
         await scene.expectActivity(reader, []);
     });

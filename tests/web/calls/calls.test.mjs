@@ -84,6 +84,7 @@ function device(me, dev) {
     const readAll = (c) => inbox.read(c, inbox.rows.get(c).head);
     const client = { me, dev, session, inbox, readAll, feat: new Set(['turn']), emit() {} };
     client.blocks = { users: new Set() };
+    client.mentions = { sendFields: {} };
     const calls = new Calls(client, {
         open: async () => ({ getTracks: () => [] }),
         peer: (servers, stream, on) => new Peer(on),

@@ -94,6 +94,7 @@ async function join(u, d = 'phone') {
         whyNot: (refusal) => refusal.t,
     };
     const client = { me: u, dev: d, session, feat: new Set(), blocks: { users: new Set() } };
+    client.mentions = { sendFields: {} };
     const meeting = new Meeting(client, kit, C, () => {});
     devices.push({ u, d, meeting });
     meeting.told(call); // The list has it.

@@ -77,6 +77,9 @@ test('a thread opens at its first unread reply, and is read as far as it was sho
     await shot('first-unread');
     await pane.getByRole('button', { name: 'Jump to latest' }).click();
     await shows(`step ${REPLIES}.`);
+    await pane.getByRole('button', { name: 'Jump to first unread' }).waitFor();
+    assert.ok((await position()) < last - REPLIES / 2);
+    await pane.getByRole('button', { name: 'Mark as read' }).click();
     await until('all is read', async () => (await position()) === last);
 });
 
