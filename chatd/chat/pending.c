@@ -2,14 +2,20 @@
  *
  * A message counts as unread until it is known to be deleted or ignored. So a message stays in the
  * list if reading it fails, or if it is in cold history. Only the latest unread reply of each
- * thread is known up front. If that reply is ignored or seen, a query looks for earlier unread replies.
- * They are tagged with the member's id. */
+ * thread is known up front. If that reply is ignored or seen, a query looks for earlier unread
+ * replies. They are tagged with the member's id. */
 #include "chatd/chat/pending.h"
 
 #include <stdlib.h>
 
 #include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
+
+enum {
+    GAP_PAGE_EVENTS = 4000,
+    GAP_PAGE_BYTES = 256 * 1024,
+    GAP_PAGES_MAX = 100,
+};
 
 /* Why a message is in the list. */
 enum reason {
@@ -32,10 +38,13 @@ struct pending_item {
 struct pending_load {
     struct pending_list *list; /* NULL if the list has been freed. */
     const struct pending_calls *calls;
-    struct client_query tag;
+    struct client_query tag; /* Or a page of the gap. */
     struct picks picks;
     struct slice chat;
     char chat_bytes[CHAT_BYTES_MAX];
+    struct slice user; /* This and `read` are set only for a page of the gap. */
+    char user_bytes[ID_BYTES_MAX];
+    seq_t read;
 };
 
 /* ---- the list ---- */
@@ -79,8 +88,12 @@ static struct pending_item *item_add(struct pending_list *list, seq_t seq, enum 
 static void limit_reason(struct pending_list *list, unsigned reason, unsigned max)
 {
     unsigned count = 0;
-    for (unsigned i = list->count; i-- > 0;)
-        if ((list->items[i].reasons & reason) && ++count > max) list->items[i].reasons &= ~reason;
+    for (unsigned i = list->count; i-- > 0;) {
+        struct pending_item *item = &list->items[i];
+        if (!(item->reasons & reason) || ++count <= max) continue;
+        item->reasons &= ~reason;
+        if (reason == IN_CHANNEL && list->gap_end <= item->seq) list->gap_end = item->seq + 1;
+    }
     count = 0;
     for (unsigned i = 0; i < list->count; i++)
         if (list->items[i].reasons != 0) list->items[count++] = list->items[i];
@@ -93,6 +106,11 @@ void pending_add(struct pending_list *list, seq_t seq)
     limit_reason(list, IN_CHANNEL, TAG_SEQS_MAX);
 }
 
+void pending_truncated(struct pending_list *list, seq_t seq)
+{
+    if (!list->tracking && list->gap_end < seq) list->gap_end = seq;
+}
+
 void pending_deleted(struct pending_list *list, seq_t seq)
 {
     struct pending_item *item = item_find(list, seq);
@@ -101,6 +119,7 @@ void pending_deleted(struct pending_list *list, seq_t seq)
 
 void pending_reload(struct pending_list *list)
 {
+    list->tracking = false;
     for (unsigned i = 0; i < list->count; i++)
         list->items[i].examined = false;
 }
@@ -126,6 +145,7 @@ static void collect(struct pending_list *list, struct room *room, const struct r
                         (item->thread != 0 && item->seq > thread_reads_of(&reads, item->thread)));
         item->reasons &=
             (item->seq > member->read ? IN_CHANNEL : 0U) | (earlier ? EARLIER_REPLY : 0U);
+        if (item->ignored && list->gap_end != 0) item->reasons &= EARLIER_REPLY; /* Make space. */
         if (seen_ranges_find(&ranges, item->thread, item->seq) != NULL)
             item->reasons &= item->examined ? 0U : EARLIER_REPLY;
     }
@@ -254,13 +274,84 @@ static void find_earlier_replies(struct pending_list *list, struct room *room,
     client_query(room->rooms->client, &load->tag);
 }
 
+/* ---- finding the mentions that a tag lookup has left out ---- */
+
+static void gap_take(struct pending_list *list, const struct pending_load *load)
+{
+    struct slice rows = buf_bytes(&load->tag.query.rows);
+    seq_t next = load->tag.query.number;
+    list->gap_end = next < load->tag.query.from ? next + 1 : 0;
+    for (struct record_view record; next_record(&rows, &record) && record.seq > load->read;)
+        if (record.kind == EVENT_MSG && !(record.flags & (RECORD_LISTED | RECORD_ERASED)) &&
+            (tags_contain(record.tags, load->user) ||
+             tags_contain(record.tags, slice_str(MENTION_ALL))))
+            pending_add(list, record.seq);
+}
+
+/* After a temporary failure, pending_ready reads the page again. Cold history ends the search. */
+static void gap_read(struct client_query *request, int err)
+{
+    struct pending_load *load = CONTAINER_OF(request, struct pending_load, tag);
+    bool temporary = err == ERR_TIMEOUT || err == ERR_NO_LEADER || err == ERR_BUSY;
+    if (load->list != NULL && err == 0) gap_take(load->list, load);
+    if (load->list != NULL && err != 0 && !temporary) load->list->gap_end = 0;
+    buf_free(&request->query.rows);
+    load_end(&load->picks, err);
+}
+
+/* Read one more page of the unread part of the main chat, backward, unless the list is full. */
+static void find_earlier_mentions(struct pending_list *list, struct room *room,
+                                  const struct room_member *member,
+                                  const struct pending_calls *calls)
+{
+    static const uint8_t SKIPPED_KINDS[] = {EVENT_EDIT, 0, EVENT_DEL,  0, EVENT_REACT, 0,
+                                            EVENT_PIN,  0, EVENT_TOLD, 0};
+    if (list->gap_end == 0) return;
+    const struct thread_reads reads = room_thread_reads(room, member);
+    struct seen_ranges ranges;
+    thread_reads_ranges(&reads, &ranges);
+    const struct seen_range *seen = seen_ranges_find(&ranges, 0, list->gap_end - 1);
+    if (seen != NULL) list->gap_end = seen->from;
+    if (list->gap_end <= member->read + 1 || list->gap_end <= room->head.first ||
+        list->gap_pages == GAP_PAGES_MAX)
+        list->gap_end = 0;
+    unsigned count = 0;
+    for (unsigned i = 0; i < list->count; i++)
+        count += (list->items[i].reasons & IN_CHANNEL) && !list->items[i].ignored;
+    if (list->gap_end == 0 || count == TAG_SEQS_MAX) {
+        list->gap_pages = 0;
+        return;
+    }
+    struct pending_load *load = load_begin(list, room, calls);
+    seq_t events = list->gap_end - 1 - member->read;
+    list->gap_pages++;
+    load->read = member->read;
+    load->user =
+        (struct slice){memcpy(load->user_bytes, member->user, member->user_len), member->user_len};
+    load->tag = (struct client_query){
+        .query = {.kind = STORE_RECORDS,
+                  .stream = load->chat,
+                  .from = list->gap_end - 1,
+                  .backwards = true,
+                  .hot_only = true,
+                  .prefix = {SKIPPED_KINDS, sizeof(SKIPPED_KINDS)},
+                  .skip_listed = 1,
+                  .limit_count = events < GAP_PAGE_EVENTS ? (uint32_t)events : GAP_PAGE_EVENTS,
+                  .limit_bytes = GAP_PAGE_BYTES},
+        .done = gap_read};
+    client_query(room->rooms->client, &load->tag);
+}
+
 bool pending_ready(struct pending_list *list, struct room *room, const struct room_member *member,
                    const struct replies *replies, const struct pending_calls *calls)
 {
     if (list->load != NULL) return false;
+    list->tracking = true;
     collect(list, room, member, replies);
-    if (list->count == 0) return true;
+    if (list->count == 0 && list->gap_end == 0) return true;
     examine(list, room, calls);
+    if (list->load == NULL && list->gap_end != 0) collect(list, room, member, replies);
+    if (list->load == NULL) find_earlier_mentions(list, room, member, calls);
     if (list->load == NULL) find_earlier_replies(list, room, member, calls);
     if (list->load != NULL) return false;
     /* Run `collect` again, because find_earlier_replies may have added replies that the member has

@@ -4,8 +4,12 @@
  * skipped mentions that stay unread (kept.h), and leaves out messages that are seen, deleted or
  * by a blocked author. Each message is checked once, using the cache of recent events if possible,
  * and the log store otherwise.
+ *
+ * A tag lookup returns only the latest TAG_SEQS_MAX records, which may all be thread replies or
+ * mentions that are read. The list then finds the older mentions by reading the main chat.
  * Thread: the worker's.
- * Bounds: about 600 messages, the sum of the limits on mentions and threads. */
+ * Bounds: about 600 messages, the sum of the limits on mentions and threads. Older mentions take
+ * the place of those that are read. */
 #ifndef CHATD_CHAT_PENDING_H_
 #define CHATD_CHAT_PENDING_H_
 
@@ -18,6 +22,9 @@ struct pending_list {
     unsigned count, capacity;
     seq_t searched;            /* Replies before this seq have already been added to `items`. */
     seq_t searched_from;       /* That search did not reach the replies before this seq. */
+    seq_t gap_end;             /* Mentions in the main chat before this seq may be missing. */
+    unsigned gap_pages;        /* How many pages were read since the list was last full. */
+    bool tracking;             /* pending_add has been called for every new mention. */
     struct pending_load *load; /* The read that is under way, or NULL. */
 };
 
@@ -29,6 +36,8 @@ struct pending_calls {
 
 /* Add the message at `seq`, which mentions the member outside a thread. */
 void pending_add(struct pending_list *list, seq_t seq);
+/* Report that a tag lookup has left out the records before `seq`. */
+void pending_truncated(struct pending_list *list, seq_t seq);
 void pending_deleted(struct pending_list *list, seq_t seq); /* Reports a deleted message. */
 /* Make pending_ready check every message again. Call this if deletions may have been missed. */
 void pending_reload(struct pending_list *list);

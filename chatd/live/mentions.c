@@ -28,7 +28,9 @@ struct mention_query {
 static void mentions_last(struct mention_query *lookup, struct seat *seat)
 {
     struct slice rows = buf_bytes(&lookup->request.query.rows);
-    for (struct item_view item; next_item(&rows, &item);) {
+    bool truncated = seat != NULL && lookup->request.query.rows_count == TAG_SEQS_MAX;
+    for (struct item_view item; next_item(&rows, &item); truncated = false) {
+        if (truncated) pending_truncated(&seat->pending, item.seq);
         if (item.seq > lookup->last) lookup->last = item.seq;
         if (!lookup->everybody) buf_u64(&lookup->picks.seqs, item.seq);
         if (lookup->everybody && seat != NULL) pending_add(&seat->pending, item.seq);

@@ -9,6 +9,7 @@ import { keptIn, mentionsOf, outsideThreads, pendingOf } from './inbox.js';
 const PAGE = 20;
 const ACTIVITY_PAGE_MAX = 50; // The server's limit.
 const KEPT_MAX = 100;
+const LISTED_MAX = 99; // How many of a chat's latest mentions and replies `activity` has.
 const SAVED_MAX = 1000; // The server's limit, which fits into one page.
 const RETRY_MS = 5000;
 
@@ -137,7 +138,7 @@ export class Activity {
 
     /**
      * The unread messages that the server's list may lack, grouped by item: keywords, kept messages,
-     * and with `perThread` the mentions before a thread's latest reply. The first page has them all.
+     * mentions that many replies have followed, and with `perThread` the mentions before a thread's latest reply. The first page has them all.
      * @param {Row} row @param {boolean} [perThread]
      */
     #unlisted(row, perThread) {
@@ -148,7 +149,7 @@ export class Activity {
             const { s, th, kept, keyword } = message;
             const shares = th ? perThread : kept && this.client.titles.isDirect(c);
             const key = shares ? `th ${th}` : s;
-            if (shares || kept || keyword)
+            if (shares || kept || keyword || (row.ment ?? 0) >= LISTED_MAX)
                 groups.set(key, [...(groups.get(key) ?? []), { ...message, c }]);
         }
         return [...groups.values()];

@@ -754,6 +754,30 @@ describe('G14', { concurrency: 20 }, () => {
         assert.equal((await ask(reader, 'open', { c })).mine.skipped, undefined);
     });
 
+    test('a mention outlasts any number of replies in followed threads', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader } = scene;
+        const th = await say(reader, c, 'root');
+        const s = await scene.address('name', 0);
+        // The replies are too large for the front-end's cache of events.
+        await sayMany(sender, c, 110, () => ({ th, b: { text: 'x'.repeat(3000) } }));
+        const fresh = await device(reader.me);
+        await scene.expectBadge(1, [reader, fresh]);
+        const { items } = await fresh.activity.list({ c, per_thread: true });
+        assert.ok(items.some((item) => item.s === s && item.unread));
+    });
+
+    test('older mentions appear as the latest 99 are read', async () => {
+        const { c, sender, reader } = await Scene.create('channel');
+        const large = { ment: [reader.me], b: { text: 'x'.repeat(3000) } };
+        const seqs = await sayMany(sender, c, 105, () => large);
+        const pending = (client) => rowOf(client, c)?.pending?.map(({ s }) => s);
+        await expect(() => pending(reader), seqs.slice(-99));
+        await ask(reader, 'mark.range', { c, from: seqs[3], to: seqs.at(-1) });
+        for (const client of [reader, await device(reader.me)])
+            await expect(() => pending(client), seqs.slice(0, 3));
+    });
+
     test('the hundredth kept mention replaces the oldest', async () => {
         const { c, sender, reader } = await Scene.create('channel');
         const unread = [];
