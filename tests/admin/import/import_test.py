@@ -267,6 +267,18 @@ class Guards(unittest.TestCase):
             self.assertIn(why, parley("import", archive, code=1))
         self.assertEqual(people_count(), before)
 
+    def test_literal_signs_get_no_escapes_and_are_imported_once(self):
+        words = {"type": "rich_text_section", "elements": [{"type": "text", "text": "rm *a*"}]}
+        message = said("Usignsa", 1, "", blocks=[{"type": "rich_text", "elements": [words]}])
+        archive = zipped("signs.zip", {
+            **slack("signs", channels=[{"id": "C8", "name": "signs", "members": ["Usignsa"]}]),
+            "signs/2017-07-14.json": [message]})
+        parley("import", archive)
+        self.assertIn("0 chats, 0 messages", parley("import", archive))
+        alice = User.named("alice signs")
+        (event,) = alice.events(alice.chats()["signs"]["c"], fold=True)
+        self.assertEqual(event["b"], {"text": "rm *a*", "literal": [[3, 4]]})
+
     def test_who_is_here_is_known_by_their_address_and_keeps_their_direct_chat(self):
         alice = User.joined("Alice Here", "Alice@here.example")
         bob = User.joined("Bob Here", "bob@here.example")
