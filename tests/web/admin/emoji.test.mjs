@@ -112,7 +112,7 @@ test('it is suggested, picked and used as a reaction', async () => {
     await openChat(page);
     await messageBox(page).fill(':team-l');
     await image(page, '.completion').waitFor();
-    await messageBox(page).press('Enter');
+    await messageBox(page).press('Tab');
     await typed(':team-logo: ');
     await messageBox(page).fill('Go');
     await press('Emoji', page.locator('.thread .composer'));

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
+import { violationsIn } from '../lib/axe.mjs';
 import { has, messageBox, newContext, Pages, say } from '../lib/pages.mjs';
 
 const LINK = { 'text/plain': 'the plan', 'text/html': 'the <a href="https://a.test/">plan</a>' };
@@ -159,6 +160,7 @@ test('typed wildcards stay, also after an edit, and Enter sends despite a list o
     await area.pressSequentially(text);
     await page.getByRole('listbox', { name: 'Suggestions' }).waitFor();
     assert.equal(await area.textContent(), text);
+    assert.deepEqual(await violationsIn(page), []);
     await area.press('Enter');
     await has(page, text);
     await area.press('ArrowUp');
