@@ -238,7 +238,7 @@ test('struck words, code and emoji look the same in quotes, pins, search, lists 
     };
     const size = page.viewportSize();
     await page.setViewportSize({ width: 390, height: 700 });
-    await press(page, 'Back to chats');
+    await page.getByRole('button', { name: 'Back to chats' }).press('Enter');
     await isFormatted(`[data-chat="${c}"] .chat-preview`);
     await page.setViewportSize(size);
     await row(c).click();
