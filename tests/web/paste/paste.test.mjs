@@ -147,6 +147,20 @@ test('a button notifies the person in a pasted mention, or the author of a quote
     await area.fill('');
 });
 
+test('a message that is copied from the page keeps its styles and indentation', async () => {
+    const text = 'Try **this**:\n    if ready:\n        go()\n- one\n- ~~two~~';
+    await area.fill(text);
+    await area.press('Enter');
+    await page.locator('.thread .msg .text', { hasText: 'if ready' }).evaluate((message) => {
+        document.activeElement.blur();
+        getSelection().selectAllChildren(message);
+        document.execCommand('copy');
+    });
+    await area.press('Control+v');
+    await holds(`${text.replace('\n-', '\n\n-')}\n`);
+    await area.fill('');
+});
+
 test('a URL that is pasted over words links them', async () => {
     await area.fill('the plan');
     await area.setSelectionRange(4, 8);
