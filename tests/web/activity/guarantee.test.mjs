@@ -419,6 +419,39 @@ describe('G14', { concurrency: 20 }, () => {
         assert.equal(await send({}), true, 'as clients of version 0.4 expect');
     });
 
+    test('starting a group call reads nothing', async () => {
+        const scene = await Scene.create('group DM');
+        const { c, sender, reader } = scene;
+        const s = await say(sender, c, 'unseen');
+        await ask(reader, 'call.join', { c, ...reader.mentions.sendFields });
+        await scene.expectRead(s, 0, false);
+    });
+
+    test('ranges do not outlast a membership', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader } = scene;
+        const [, s] = await sayMany(sender, c, 2);
+        await look(reader, c, 0, s);
+        await ask(reader, 'chat.leave', { c });
+        await assert.rejects(ask(reader, 'mark.range', { c, from: s, to: s }), { code: 404 });
+        await scene.addReader();
+        await say(sender, c, 'welcome back');
+        await scene.expectUnread(1);
+        await scene.expectRead(s, 0, false);
+    });
+
+    test('a thread is read once the gap before its range is deleted', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader, phone } = scene;
+        const th = await say(reader, c, 'root');
+        const [re, s] = await sayMany(sender, c, 2, () => ({ th }));
+        await look(reader, c, th, s);
+        await expect(() => rowOf(phone, c).ranges?.length, 1);
+        assert.deepEqual(rowOf(phone, c).pending_threads, [th]);
+        await ask(sender, 'send', { c, key: randomId(), k: 'del', re });
+        await expect(() => phone.threads.unread, 0);
+    });
+
     test('beyond the limit on ranges, the oldest becomes unread again', async () => {
         const scene = await Scene.create('channel');
         const { c, sender, reader } = scene;

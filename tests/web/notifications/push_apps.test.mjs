@@ -218,6 +218,13 @@ test('a mention in a thread stays in the badge until the thread is read', LIMIT,
 
     await tess.ask('thread.mark', { c, th, read: await told(uli, c, { th }) });
     assert.deepEqual(await withdrawal(), [c, 0], 'reading only the thread withdraws its reply');
+
+    const { c: channel } = await uli.ask('chat.new', { key: 'k', title: 'ops', users: ['tess'] });
+    await tess.ask('chat.mine', { c: channel, mute: true });
+    await uli.say(channel, 'Skipped');
+    const s = await told(uli, channel, { ment: ['tess'] });
+    await tess.ask('mark.range', { c: channel, from: s, to: s });
+    assert.deepEqual(await withdrawal(), [channel, 0], 'reading only the mention withdraws it');
 });
 
 test('one token serves all requests, until FCM wants another', LIMIT, async () => {
