@@ -90,8 +90,9 @@ test('the script of the first view needs no other file', async () => {
     assert.equal(script.match(/(?:\bfrom|\bimport)\s*"\.*\/[^"]*"/g), null);
     assert.match(script, /import\("\.\/lang_de-\w+\.js"\)/);
     const worker = await readFile(path.join(folder, 'sw.js'), 'utf8');
+    const files = `/${(await readdir(folder)).join(' /')}`;
     for (const name of ['lang_de', 'features', 'second_factor', 'join_card', 'profile'])
-        assert.ok(worker.includes(script.match(`/${name}-\\w+\\.js`)[0]), `${name} works offline`);
+        assert.ok(worker.includes(files.match(`/${name}-\\w+\\.js`)[0]), `${name} works offline`);
     assert.doesNotMatch(worker, /"\/(emoji|viewer)_/); // They come when they are wanted.
 });
 
