@@ -71,7 +71,7 @@ static void read_text(struct news *news, const struct record_view *record)
     if (text != NULL) put_text(&news->text, slice_str(text), NEWS_TEXT_BYTES_MAX, true);
     if (text != NULL)
         put_text(&news->searched.raw, slice_str(text), KEYWORDS_TEXT_BYTES_MAX, false);
-    body_markdown(tree, buf_bytes(&news->text), &news->markdown);
+    body_source(tree, buf_bytes(&news->text), &news->markdown);
     news->cut = news->searched.raw.len > news->text.len;
     json_decref(tree);
     json_decref(files);

@@ -61,7 +61,7 @@ struct news {
     struct buf followers;
     /* The sender's name, the group's title and the message's text. Each is empty if hidden. */
     struct buf name, title, text;
-    struct buf markdown; /* `text` with an escape before each literal sign, for plain_text. */
+    struct buf markdown; /* `text` with its escapes and boundaries, for plain_text. */
     /* A longer excerpt for keyword matching, kept even if the text is hidden. */
     struct keyword_text searched;
     bool cut;          /* `text` is only the start of the message. */

@@ -20,6 +20,15 @@ static bool is_escaped(struct slice line, size_t at)
     return at >= len && slice_starts(slice_from(line, at - len), MARKDOWN_ESCAPE);
 }
 
+/* Return the character at offset `at`, or a space if it is a part of a boundary. */
+static char outside_at(struct slice line, size_t at)
+{
+    for (size_t back = 0; back < strlen(MARKDOWN_BOUNDARY) && back <= at; back++)
+        if (at < line.len && slice_starts(slice_from(line, at - back), MARKDOWN_BOUNDARY))
+            return ' ';
+    return char_at(line, at);
+}
+
 static size_t find(struct slice line, size_t at, char c)
 {
     while (at < line.len && char_at(line, at) != c)
@@ -47,13 +56,13 @@ static bool can_delimit(char delimiter, char inside, char outside)
  * closing run, or 0 if there is none. */
 static size_t find_closer(struct slice line, size_t at, size_t len)
 {
-    char c = char_at(line, at), before = at > 0 ? char_at(line, at - 1) : ' ';
+    char c = char_at(line, at), before = at > 0 ? outside_at(line, at - 1) : ' ';
     /* Leave text such as ~/src and __init__ unchanged. */
     if ((c == '~' && len != 2) || (c == '_' && len > 1)) return 0;
     if (!can_delimit(c, char_at(line, at + len), before)) return 0;
     for (at += len; (at = find(line, at, c)) < line.len; at += run_length(line, at))
         if (run_length(line, at) == len && (c == '`' || !is_escaped(line, at)) &&
-            can_delimit(c, char_at(line, at - 1), char_at(line, at + len)))
+            can_delimit(c, char_at(line, at - 1), outside_at(line, at + len)))
             return at;
     return 0;
 }
@@ -153,6 +162,18 @@ static void put_text(struct slice line, bool code, struct buf *out)
         put_inline(heading ? slice_from(line, level + 1) : line, 0, out);
 }
 
+/* Remove the boundaries from what follows offset `start`. */
+static void drop_boundaries(struct buf *out, size_t start)
+{
+    size_t end = start;
+    for (size_t at = start; at < out->len;)
+        if (slice_starts(slice_from(buf_bytes(out), at), MARKDOWN_BOUNDARY))
+            at += strlen(MARKDOWN_BOUNDARY);
+        else
+            out->data[end++] = out->data[at++];
+    out->len = end;
+}
+
 void plain_text(struct slice markdown, struct buf *out)
 {
     size_t start = out->len;
@@ -171,4 +192,5 @@ void plain_text(struct slice markdown, struct buf *out)
         /* Drop a line that contained only a code fence. */
         if (!blank && out->len == text_start) out->len = line_start;
     }
+    drop_boundaries(out, start);
 }

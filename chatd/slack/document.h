@@ -11,6 +11,8 @@
 /* The escape character of Parley's Markdown is the invisible word joiner. The web client's renderer
  * drops it, and treats the next character as literal text. */
 #define MARKDOWN_ESCAPE "\u2060"
+/* An invisible separator. A mark next to it works inside a word. */
+#define MARKDOWN_BOUNDARY "\u2063"
 
 enum {
     DOC_BOLD = 1 << 0,

@@ -264,6 +264,31 @@ Test(slack, a_message_has_no_escapes_in_its_text)
     json_decref(expected);
 }
 
+/* Clients before version 0.5 ignore "literal", and would hide the URL behind the label. */
+Test(slack, text_that_looks_like_a_labeled_link_keeps_its_escapes)
+{
+    static const char *const CASES[] = {"\u2060[Reset\u2060](https://a.test)",
+                                        "[Reset\u2060](https://a.test)"};
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        json_t *body = sent_body(slice_str(CASES[i]));
+        cr_expect_str_eq(json_string_value(json_object_get(body, "text")), CASES[i]);
+        json_decref(body);
+    }
+}
+
+Test(slack, an_indented_fence_in_code_has_no_escape_in_its_text)
+{
+    struct buf fields = {0};
+    hook_send_fields(&fields, slice_str("g/a"), "key", slice_str("```\n\u2060 \t```\n```"),
+                     slice_str(""));
+    json_t *tree = json_loadb((const char *)fields.data, fields.len, 0, NULL);
+    json_t *expected = json_pack("{s:s, s:[[i,i]]}", "text", "```\n \t```\n```", "literal", 6, 7);
+    cr_expect(json_equal(json_object_get(tree, "b"), expected));
+    json_decref(tree);
+    json_decref(expected);
+    buf_free(&fields);
+}
+
 Test(slack, the_longest_text_fits_into_a_body_whatever_it_escapes)
 {
     struct buf markdown = {0};

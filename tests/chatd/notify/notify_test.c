@@ -75,6 +75,21 @@ Test(news, literal_signs_stay_in_an_email)
     }
 }
 
+Test(news, marks_inside_a_word_are_left_out_of_an_email)
+{
+    struct news *news = news_of(
+        "{\"text\":\"\u00e9 un_believ_able a**b**c d_e_f\","
+        "\"boundaries\":[12,4,null,-1,18,23,99999]}");
+    struct buf email = {0};
+    news_write(news, NOTICES_WHOLE, slice_str("Alice"), slice_str(""));
+    digest_write_chat(&email, "https://chat.test", news, 1);
+    buf_u8(&email, 0);
+    cr_expect_not_null(strstr((char *)email.data, "> \u00e9 unbelievable abc d_e_f\n"), "%s",
+                       (char *)email.data);
+    buf_free(&email);
+    news_release(news);
+}
+
 Test(news, an_encrypted_message_has_no_text)
 {
     for (enum org_notices shown = NOTICES_WHOLE; shown <= NOTICES_NAMED; shown++) {
