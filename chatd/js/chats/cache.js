@@ -217,13 +217,28 @@ function listOf({ epoch, inbox, titles, feat }) {
     };
 }
 
+/** @param {any} position - in the text of a body */
+const isInPreview = (position) => Number.isInteger(position) && position <= PREVIEW_MAX;
+
 /** A line shows no more of it. @param {WireEvent | undefined} ev */
 function shortened(ev) {
     const wire = wireOf(ev);
     if (wire !== ev) return bytesOf(wire) > CIPHERTEXT_MAX ? { ...wire, b: undefined } : wire;
     const text = ev?.b?.text;
     const media = ev?.media?.map(({ id, name, mime, size }) => ({ id, name, mime, size }));
-    if (typeof text === 'string') return { ...ev, media, b: { text: truncate(text, PREVIEW_MAX) } };
+    if (typeof text === 'string') {
+        /** @type {Record<string, unknown>} */
+        const b = { text: truncate(text, PREVIEW_MAX) };
+        const { literal, boundaries } = /** @type {any} */ (ev).b;
+        if (Array.isArray(literal))
+            b.literal = literal
+                .filter((range) => isInPreview(range?.[0]) && Number.isInteger(range[1]))
+                .slice(0, PREVIEW_MAX)
+                .map((range) => [range[0], Math.min(range[1], PREVIEW_MAX)]);
+        if (Array.isArray(boundaries))
+            b.boundaries = boundaries.filter(isInPreview).slice(0, PREVIEW_MAX);
+        return { ...ev, media, b };
+    }
     return bytesOf(ev?.b ?? null) > 4 * PREVIEW_MAX ? { ...ev, b: undefined } : ev;
 }
 

@@ -89,6 +89,21 @@ test('without a network there are the list and its messages; what came since is 
     assert.deepEqual([texts(), asked], [['one', 'two', 'three'], [2]]);
 });
 
+test('a cached preview keeps its literal signs and boundaries', async () => {
+    const text = `rm build/*.o dist/*.map ${'a'.repeat(300)}`;
+    say(text, { b: { text, literal: [[9, 19], null, [250, 260]], boundaries: [3, 'a', 250] } });
+    await load();
+    client.inbox.rows.get(CHAT).last = model.events[0]; // The model lists no previews.
+    await settle(3000);
+    globalThis.WebSocket = NoNetwork;
+    await load('2');
+    assert.deepEqual(client.inbox.rows.get(CHAT).last.b, {
+        text: text.slice(0, 200),
+        literal: [[9, 19]],
+        boundaries: [3],
+    });
+});
+
 test('a tab that is behind does not replace the messages that another tab has cached', async () => {
     say('one');
     await load();
