@@ -1,19 +1,15 @@
-/* snippet.js -- the text of a search hit without its Markdown. Pure. */
+/* snippet.js -- the text of a search hit, until its message has loaded. Pure. */
 
-import { unescaped, unmarkedPieces } from '../markdown/markdown.js';
-
-const ESCAPE = '\u2060';
+import { unescaped } from '../../js/base/escapes.js';
 
 /**
- * A + or - at the start of a line is kept, because an excerpt may not show whether it is a sign.
+ * The Markdown is not parsed, because an excerpt does not say which of its signs are literal.
  * @param {string[]} pieces - every second one is a match
  */
-export function snippetOf(pieces) {
-    const prepared = pieces.map((piece, at) => {
-        // The edge of a match may separate an escape from its mark.
-        const carried = pieces[at - 1]?.endsWith(ESCAPE) ? ESCAPE : '';
-        const text = carried + piece.replace(/\u2060$/, '');
-        return text.replace(/^[ >]*(?=[-+] )/gm, `$&${ESCAPE}`);
-    });
-    return unmarkedPieces(prepared).map(unescaped);
-}
+export const snippetOf = (pieces) =>
+    // The edge of a match may separate an escape from its sign.
+    pieces.map((piece) =>
+        unescaped(piece)
+            .replace(/\u2060$/, '')
+            .replace(/\s+/g, ' '),
+    );

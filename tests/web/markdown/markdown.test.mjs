@@ -8,7 +8,6 @@ import {
     read,
     unescaped,
     unmarked,
-    unmarkedPieces,
     withClosedFence,
     withDoubleTildes,
 } from '../../../chatd/web/markdown/markdown.js';
@@ -205,16 +204,11 @@ test('a message is named by its words alone', () => {
 test('code and links cannot contain mentions', () =>
     assert.deepEqual(proseOf(read('**@a**`@b`https://c.d/@e\n```\n@f\n```')), ['@a']));
 
-test('a search hit loses its Markdown, but none of its matches', () => {
-    assert.deepEqual(unmarkedPieces(['**', 'Ferry', '** at `six`']), ['', 'Ferry', ' at six']);
-    const inAddress = ['[plan](https://a.b/', 'ferry', ')'];
-    assert.deepEqual(unmarkedPieces(inAddress), inAddress);
-});
-
 test('a search hit keeps its signs and pasted marks', () => {
     for (const [hit, expected] of [
         ['- |55| %\n- 12 %', '- |55| % - 12 %'],
-        ['\u2026a\n- |old|\n- **b**', '\u2026a - |old| - b'],
+        ['\u2026a\n- |old|\n- **b**', '\u2026a - |old| - **b**'],
+        ['|rm| build/*.o dist/*.map', '|rm| build/*.o dist/*.map'],
         ['|a\u2060|`|b\u2060|`', '|a|`|b|`'],
         ['\u2060|71|. a', '|71|. a'],
     ])
