@@ -32,7 +32,7 @@ import { Paste } from './paste.js';
 import { OpenDraft } from './open_draft.js';
 import { canRecord, Recorder } from './recorder.js';
 import { freeAt } from './slow_mode.js';
-import { continueList, dropAddedMarker, indentItem, insertEmoji, marked } from './text_editing.js';
+import { continueAddress, continueList, dropAddedMarker, indentItem, insertEmoji, marked } from './text_editing.js';
 
 const SEND_KEYS = MAC ? '\u2318 Enter' : 'Ctrl+Enter';
 
@@ -324,6 +324,7 @@ export class Composer {
 
     changed() {
         dropAddedMarker(this.area);
+        continueAddress(this.area);
         this.save();
         if (this.one && /[@\uff20]/.test(this.area.value)) this.mentions.prepare(this.one);
         this.completion.update();
@@ -360,9 +361,9 @@ export class Composer {
         return withClosedFence(typed);
     }
 
-    /* Returns the body of a message for a conversation, and whom it mentions. */
-    bodyOf(one, text) {
-        const source = asSent(text);
+    /* Returns the body of a message for a conversation, and whom it mentions. `stored` is the source before an edit. */
+    bodyOf(one, text, stored = '') {
+        const source = asSent(text, undefined, stored);
         const { mentions, ment, missed } = this.mentions.read(one, source);
         const channels = this.channels.read(source);
         /** @type {import('../markdown/body.js').TextFields & Record<string, any>} */
@@ -387,7 +388,7 @@ export class Composer {
             return;
         }
         const { limits } = this.app.client;
-        const { b, ment, missed } = this.bodyOf(this.one, text);
+        const { b, ment, missed } = this.bodyOf(this.one, text, this.edited?.original);
         Object.assign(b, this.draft.extras);
         if (bytesOf(b) > limits.body) {
             toast(t('This message is too long. Split it into shorter messages.'));

@@ -164,6 +164,14 @@ export function dropAddedMarker(area) {
     area.replace(from, to, typed);
 }
 
+/** Drops the boundaries of a pasted URL once the user types more of it. @param {MessageBox} area */
+export function continueAddress(area) {
+    const { value, selectionStart: to } = area;
+    if (value[to - 2] !== BOUNDARY) return;
+    const found = /\u2063https?:\/\/[^\s\u2063]+\u2063[a-z\d/#&=%]$/i.exec(value.slice(0, to));
+    if (found) area.replace(found.index, to, unescaped(found[0]));
+}
+
 /**
  * Tab nests a list item under the one above it, and Shift+Tab takes that back. Where neither is
  * possible, the key moves the focus as usual.

@@ -127,9 +127,9 @@ export function decorate({ doc, selection }, spans, visible) {
     };
 }
 
-/** @param {EditorView} view */
-const visibleSpans = ({ state: { doc }, viewport }) =>
-    doc.length > FORMATTED_MAX ? [] : spansOf(doc.toString(), viewport);
+/** @param {EditorView} view @param {import('./references.js').References} references */
+const visibleSpans = ({ state: { doc }, viewport }, { composer }) =>
+    doc.length > FORMATTED_MAX ? [] : spansOf(doc.toString(), viewport, composer.edited?.original);
 
 /** Yields the visible text that may have mentions or emoji, by line. @param {EditorView} view @param {Span[]} spans */
 function* proseLines({ state: { doc }, viewport }, spans) {
@@ -152,7 +152,7 @@ class Formatting {
     /** @param {EditorView} view @param {import('./references.js').References} references */
     constructor(view, references) {
         this.references = references;
-        this.spans = visibleSpans(view);
+        this.spans = visibleSpans(view, references);
         this.sets = decorate(view.state, this.spans, view.viewport);
     }
 
@@ -167,7 +167,7 @@ class Formatting {
     /** @param {import('@codemirror/view').ViewUpdate} update */
     update({ view, docChanged, viewportChanged, selectionSet }) {
         if (docChanged || viewportChanged) {
-            this.spans = visibleSpans(view);
+            this.spans = visibleSpans(view, this.references);
             this.findReferences(view);
         } else if (!selectionSet && !this.stale) {
             return;

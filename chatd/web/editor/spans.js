@@ -331,11 +331,12 @@ function cachingReader() {
  * Returns the formatting that readers will see if a draft is sent.
  * @param {string} draft
  * @param {Range} visible - spans outside this range may be left out
+ * @param {string} [stored] - the source that the draft is an edit of
  */
-export function spansOf(draft, visible = { from: 0, to: draft.length }) {
+export function spansOf(draft, visible = { from: 0, to: draft.length }, stored = '') {
     const trimmed = draft.trimEnd();
     const typed = withClosedFence(trimmed);
-    const sent = asSent(typed, cachingReader());
+    const sent = asSent(typed, cachingReader(), stored);
     /** @type {number[]} The end of each character that sending adds. */
     const added = [];
     for (let at = 0; added.length < sent.length - typed.length; at++)

@@ -19,8 +19,10 @@ const EMBEDDED_ADDRESS = new RegExp(
     'iy',
 );
 const ENCLOSED_ADDRESS = /(?<=\u2063)(?:https?:\/\/|www\.)[^\s\u2060\u2063]+(?=\u2063)/iy;
-// Not the user and host in git@a.test:repo or postgres://me:secret@a.test/db.
-const EMAIL = /(?<![\w.+%:/@\\-])(\w[\w.+%-]*@(?:[a-z\d-]+\.)+[a-z]{2,})(?![\w@/-]|[.:][\w/~])/i;
+// An address starts a word, so that a link never has only a part of it. These are not addresses:
+// git@a.test:repo, postgres://me:secret@a.test/db, ssh root@a.test, icon@2x.png and getty@tty1.service.
+const EMAIL =
+    /(?<![\w\p{LC}\p{M}.+%:/@\\&=#$-]|[\w\p{LC}]['\u2019!?*^|~])(?<!\b(?:ssh|sftp) (?:-\w+ (?:\S+ )?){0,4})([\w\p{LC}][\w\p{LC}\p{M}.+%'&-]{0,63}@(?:[a-z\d-]+\.)+[a-z]{2,})(?<!\.(?:png|jpe?g|gif|svg|webp|service|socket|timer))(?![\w\p{LC}\p{M}@/-]|[.:][\w\p{LC}/~])/iu;
 const ENDS = ".,;:!?'*_~\u2019\u2026\u060c\u061b\u061f\u06d4\u0964";
 const CLOSERS = ['()', '[]', '{}'];
 const LETTERS_THEN_BOLD = /[\p{L}\p{M}]+\*\*/uy;
@@ -113,7 +115,10 @@ function emailRule(state) {
         if (parts.length < 2) state.tokens.push(token);
         else
             parts.forEach((part, at) => {
-                if (at % 2) state.push('link_open', 'a', 1).attrs = [['href', `mailto:${part}`]];
+                if (at % 2)
+                    state.push('link_open', 'a', 1).attrs = [
+                        ['href', `mailto:${encodeURIComponent(part).replace('%40', '@')}`],
+                    ];
                 state.push('text', '', 0).content = part;
                 if (at % 2) state.push('link_close', 'a', -1);
             });

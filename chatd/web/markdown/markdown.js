@@ -44,7 +44,7 @@ export const parser = new MarkdownIt('zero').use(inlineRules).use(blockRules);
 
 /** @param {string} text @returns {Piece[]} */
 export function inline(text) {
-    if (!/[*_~`[\u2060\u2063]|\w@|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
+    if (!/[*_~`[\u2060\u2063]|\S@|:\/\/|www\./i.test(text)) return text === '' ? [] : [text];
     /** @type {Piece[][]} */
     const lists = [[]]; // Of pieces: the marks that are open, each within the one before.
     for (const token of parser.parseInline(text, {})[0].children ?? []) {
@@ -275,15 +275,4 @@ export function proseOf(pieces, without) {
     };
     pieces.forEach(add);
     return prose;
-}
-
-/**
- * The same for a text in pieces, such as a search hit. They are returned unchanged if one of them
- * would get lost, as a match in a link's address would.
- * @param {string[]} pieces
- */
-export function unmarkedPieces(pieces) {
-    const text = pieces.join(PIECE_SEPARATOR);
-    const plain = unmarked(text, text.length).split(PIECE_SEPARATOR);
-    return plain.length === pieces.length ? plain : pieces;
 }

@@ -5,6 +5,7 @@
  * and all others are escaped when it is sent. In doubt, a sign stays visible. */
 
 import { BOUNDARY, ESCAPE } from '../../js/base/escapes.js';
+import { movedPositions } from './diff.js';
 import { addressAt, enclosedAddressAt } from './inline_rules.js';
 import { blockTokens, parser, withClosedFence, withDoubleTildes } from './markdown.js';
 
@@ -28,6 +29,9 @@ const AT_END = /^[)\]*_~.,;:!?]*(?:$|[^!-~]|\]\()/;
 // A double mark may also be in quotes or in a compound, as in "**a**" and **Ann**'s.
 const DOUBLE_AT_START = /(?:^|[^!-~])[([*_~"']*$/;
 const DOUBLE_AT_END = /^[)\]*_~.,;:!?"']*(?:$|[^!-~]|\]\()/;
+// It may also touch the sign between two parts of a word, as in **Ctrl**+**C** and **Note**:text.
+const AFTER_SPAN = /[\p{L}\p{N}](?:\*\*|~~)[^\w*]{1,3}$/u;
+const BEFORE_PART = /^(?:['/-]?[a-z*]|[+%:=]|\W{1,3}(?:\*\*|~~))/i;
 // Stars and tildes are also wildcards and parts of file names, so their text must look like words.
 const STARTS_WORDS = /^[*_~]*(?:[^!-~]|[a-z\d`"(@#:$]|\[(?![^\]]*\](?!\()))/i;
 const ENDS_WORDS = /(?:[^!-~]|[a-z\d`")!?.:%])[*_~]*$/i;
@@ -48,10 +52,12 @@ function rolesOf(mark, before, after) {
     let opens, closes;
     if (mark.length > 1) {
         opens =
-            DOUBLE_AT_START.test(before) || (/[a-z:/-]$/i.test(before) && /^\p{L}/u.test(after));
+            DOUBLE_AT_START.test(before) ||
+            AFTER_SPAN.test(before) ||
+            (/[a-z:/+-]$/i.test(before) && /^\p{L}/u.test(after));
         closes = DOUBLE_AT_END.test(after)
             ? !/[/\\]$/.test(before) || before.includes('://')
-            : /^['/-]?[a-z*]/i.test(after) && /[\p{L}\p{N}]$/u.test(before);
+            : BEFORE_PART.test(after) && /[\p{L}\p{N}]$/u.test(before);
     } else if (mark === '_') {
         opens = AT_START.test(before) && (!/[/\\]/.test(after) || /_\W*$|:\/\//.test(after));
         closes = AT_END.test(after);
@@ -73,6 +79,8 @@ class Paragraph {
     runs = [];
     /** @type {Record<string, Run[]>} The openers, by their mark. */
     open = {};
+    /** @type {Set<number>} The backticks whose opener is on an earlier line. */
+    lateClosers = new Set();
 
     /** @param {string} text */
     constructor(text) {
@@ -121,12 +129,20 @@ class Paragraph {
     /** Returns where scanning continues. @param {number} from @param {string} ticks */
     code(from, ticks) {
         const start = from + ticks.length;
+        if (this.lateClosers.has(from)) {
+            this.escape(from, start);
+            return start;
+        }
         if (!(Number(this.lastTicks.get(ticks)) > from)) return start;
         const runs = Object.assign(/`+/g, { lastIndex: start });
         while (runs.exec(this.text)?.[0] !== ticks);
         // Inline code would turn a line break into a space.
         if (ticks.length > 2 || !this.text.slice(start, runs.lastIndex).includes('\n'))
             return runs.lastIndex;
+        // The second run is text too, unless it starts a word and so opens code of its own.
+        const closer = runs.lastIndex - ticks.length;
+        if (!/^[\s(]`+[^\s`]/.test(this.text.slice(closer - 1, runs.lastIndex + 1)))
+            this.lateClosers.add(closer);
         this.escape(from, start);
         return start;
     }
@@ -208,9 +224,9 @@ function linesOf(text) {
     });
 }
 
-/** Keeps a list as text if its bullets or numbers would hide a plus, a minus or a leading zero. @param {string} text */
-function withSignedLines(text) {
-    if (!/^[ >]*(?:[-+] |0\d)/m.test(text)) return text;
+/** Returns the escapes for each list whose bullets or numbers would hide a plus, a minus or a leading zero. @param {string} text */
+function signedLists(text) {
+    if (!/^[ >]*(?:[-+] |0\d)/m.test(text)) return [];
     const lines = linesOf(text);
     /** @type {{markers: Insertion[], signed: boolean}[]} */
     const lists = [];
@@ -228,13 +244,12 @@ function withSignedLines(text) {
         list.signed ||=
             markup === '+' || /^0\d/.test(info) || (markup === '-' && isAmount(line.slice(at + 1)));
     }
-    const markers = lists.flatMap((list) => (list.signed ? list.markers : []));
-    return withInsertions(text, [...new Map(markers)]);
+    return lists.filter((list) => list.signed).map((list) => list.markers);
 }
 
-/** @param {string} text */
-function withLiteralMarks(text) {
-    if (!/[*_~`]|:[\w+-]+:|#\s*$/m.test(text)) return text;
+/** Returns what keeps the signs within lines as text. @param {string} text */
+function literalMarks(text) {
+    if (!/[*_~`]|:[\w+-]+:|#\s*$/m.test(text)) return [];
     const lines = linesOf(text);
     /** @type {{from: number, to: number}[]} The ranges that the parser reads as one text. */
     const ranges = [];
@@ -261,13 +276,25 @@ function withLiteralMarks(text) {
     for (const { from, to } of ranges)
         for (const [at, char] of new Paragraph(scanned.slice(from, to)).scan())
             insertions.push([from + at, char]);
-    return withInsertions(text, insertions);
+    return insertions;
 }
 
 /**
  * Returns the source of the message that a draft becomes. Characters are only added to the draft.
  * @param {string} draft
  * @param {Parameters<typeof withDoubleTildes>[1]} [parse]
+ * @param {string} [stored] - the source that the draft is an edit of. It may not follow the rules for
+ *     typing, so its signs get no escapes that they did without.
  */
-export const asSent = (draft, parse) =>
-    withDoubleTildes(withLiteralMarks(withSignedLines(withClosedFence(draft))), parse);
+export function asSent(draft, parse, stored = '') {
+    let text = withClosedFence(draft);
+    const bullets = movedPositions(stored, text, signedLists(stored).flat());
+    const lists = signedLists(text).filter((list) => !list.some(([at]) => bullets.has(at)));
+    text = withInsertions(text, [...new Map(lists.flat())]);
+    const marks = movedPositions(stored, text, literalMarks(stored));
+    text = withInsertions(
+        text,
+        literalMarks(text).filter(([at]) => !marks.has(at)),
+    );
+    return withDoubleTildes(stored) === stored ? withDoubleTildes(text, parse) : text;
+}

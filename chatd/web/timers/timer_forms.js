@@ -216,7 +216,7 @@ export function messageForm({ client, thread: { composer } }, dialog, timer) {
         await client.people.load(mentioned);
         for (const user of mentioned)
             composer.mentions.chosenIn(one).set(user, client.people.name(user));
-        const { b, ment = [] } = composer.bodyOf(one, text);
+        const { b, ment = [] } = composer.bodyOf(one, text, old);
         await request(client, 'timer.set', {
             id,
             at,

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import {
+    continueAddress,
     continueList,
     dropAddedMarker,
     indentItem,
@@ -35,6 +36,7 @@ class Box {
         this.value = this.value.slice(0, from) + text + this.value.slice(to);
         this.setSelectionRange(from + text.length, from + text.length);
         dropAddedMarker(this);
+        continueAddress(this);
     }
 
     type(text) {
@@ -256,6 +258,80 @@ test('an email address is a link, but a login on a host is not', () => {
     );
     for (const text of ['git@a.test:b/c', 'pg://me:pw@a.test/db', 'lit@3.1.0', '@ann@a.test'])
         assert.equal(seen(text), text);
+});
+
+test('an email link has the whole address', () => {
+    for (const [address, href] of [
+        ['müller@corp.example', 'm%C3%BCller@corp.example'],
+        ["sean.o'brien@corp.example", "sean.o'brien@corp.example"],
+        ['r&d@corp.example', 'r%26d@corp.example'],
+    ])
+        assert.equal(seen(`'${address}'`), `'<a mailto:${href}>${address}</a>'`);
+    assert.equal(seen('連絡はa@b.testへ'), '連絡は<a mailto:a@b.test>a@b.test</a>へ');
+    for (const text of [
+        'a=b@a.test',
+        'o’brien@a.test',
+        'a@corp.exämple',
+        'icon@2x.png',
+        'getty@tty1.service',
+        'ssh root@host.example.com',
+        'ssh -p 22 -A root@host.example.com',
+    ])
+        assert.equal(seen(text), text);
+});
+
+test('bold may end before a sign', () => {
+    for (const text of [
+        '**Ctrl**+**C**',
+        '**Alt**+**1**',
+        'Ctrl+**C**',
+        '**a**->**b**',
+        '**50**%',
+        '**Note**:text',
+        '**Done**:tada:',
+    ])
+        assert.equal(seen(text), text.replace(/\*\*(.+?)\*\*/g, '<b>$1</b>'));
+});
+
+test('backticks around a line break do not pair with later ones', () => {
+    assert.equal(seen('`a\nb` and `c`'), '`a\nb` and <code>c</code>');
+    assert.equal(seen('`a\nb` and `c\nd`'), '`a\nb` and `c\nd`');
+    assert.equal(seen('it`s\nin `c`'), 'it`s\nin <code>c</code>');
+});
+
+test('an edit keeps the meaning of what it does not touch', () => {
+    const edited = (stored, draft) =>
+        show(read(sourceOf(textFields(asSent(draft, undefined, stored)))));
+    for (const stored of [
+        '*see Node.js*',
+        '"_really_"',
+        '_two\nlines_',
+        '+ a\n+ b',
+        '- 100\n- 200',
+        'a ~b~ c',
+    ])
+        for (const draft of [`${stored}\n\nok`, `So:\n${stored}\n\nok`])
+            assert.equal(edited(stored, draft), show(read(draft)));
+    for (const [stored, draft, expected] of [
+        ['*see Node.js*', '*read Node.js*', '<i>read Node.js</i>'],
+        ['*see Node.js*', 'rm a/*.o b/*.o *see Node.js*!', 'rm a/*.o b/*.o <i>see Node.js</i>!'],
+        ['rm a/*.o', 'rm a/*.o b/*.o', 'rm a/*.o b/*.o'],
+        ['+ a\n+ b', '+ a\n+ b\n+ c', '<ul><li>a</li><li>b</li><li>c</li></ul>'],
+    ])
+        assert.equal(edited(stored, draft), expected);
+});
+
+test('text that is typed right after a pasted URL continues it', () => {
+    for (const [text, typed, href] of [
+        ['https://a.test/find?', 'q=1', 'https://a.test/find?q=1'],
+        ['https://a.test/index.', 'html', 'https://a.test/index.html'],
+        ['https://a.test/Inc.', ', ok', 'https://a.test/Inc.'],
+        ['https://a.test/Inc.', ' ok', 'https://a.test/Inc.'],
+    ]) {
+        const { value } = new Box(convert({ text }).markdown).type(typed);
+        assert.equal(piecesOf(value)[0].href, href);
+        assert.equal(bodyOf(value).text, text + typed);
+    }
 });
 
 test('no draft takes long to send', () => {
