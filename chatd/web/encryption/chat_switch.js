@@ -6,15 +6,18 @@ import { html, nothing } from 'lit-html';
 import { isBot, peerOf } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { busy, chooseDialog, toast } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
-import { glyph, showDialog } from '../ui/kit.js';
+import { glyph } from '../ui/kit.js';
 import { labeledName, listNames } from '../users/names.js';
 import { isOffered, MEMBERS_MAX, tooLargeText, whyNotOffered } from './chat_offer.js';
-import { ensureRecovery, whyNotRecoverable } from './keys.js';
+import { ensureRecovery, isRecoverable, whyNotRecoverable, withScreens } from './keys.js';
 
 /** @import { App } from '../app/app.js' */
 /** @import { Client } from '../../js/client.js' */
 /** @import { Conversation } from '../../js/chats/conversation.js' */
+
+const STEP_TIMEOUT_MS = 30_000;
 
 /**
  * Throws an error that names those who cannot be in an encrypted chat. The server checks this too,
@@ -48,10 +51,49 @@ export async function checkMembers(client, members) {
     );
 }
 
-/** The dialog keeps the user from writing while the chat is still unencrypted. @param {Client} client @param {string} c */
-async function enable(client, c) {
-    const { close } = showDialog(t('Turning on encryption\u2026'), () => nothing);
-    await client.encryption.enable(c).finally(close);
+/** Opens a dialog that the user cannot dismiss, and returns the function that closes it. @param {string} text */
+function blockingDialog(text) {
+    const dialog = h(
+        'dialog',
+        {
+            'aria-label': text,
+            onkeydown: (/** @type {KeyboardEvent} */ event) => {
+                if (event.key === 'Escape') event.preventDefault();
+            },
+            // A page cannot prevent every way of closing a dialog, such as Android's Back button.
+            onclose: () => dialog.isConnected && dialog.showModal(),
+        },
+        h('div.dialog-body', {}, h('p', { tabindex: '-1', autofocus: '' }, text)),
+    );
+    document.body.append(dialog);
+    dialog.showModal();
+    return () => {
+        dialog.close();
+        dialog.remove();
+    };
+}
+
+/** Keeps the user from writing in the unencrypted chat until a step ends or times out. @param {Promise<unknown>} step */
+async function blockDuring(step) {
+    const close = blockingDialog(t('Turning on encryption\u2026'));
+    let timer = 0;
+    const timeout = new Promise((_, reject) => {
+        const error = new Error(t('You are not connected. Try again in a moment.'));
+        timer = setTimeout(() => reject(error), STEP_TIMEOUT_MS);
+    });
+    try {
+        await Promise.race([step, timeout]);
+    } finally {
+        clearTimeout(timer);
+        close();
+    }
+}
+
+/** @param {Client} client @param {string} c */
+async function enable({ encryption }, c) {
+    // Wait for the engine separately, so that no request is sent after a timeout.
+    await blockDuring(encryption.call('status'));
+    await blockDuring(encryption.enable(c));
 }
 
 /**
@@ -72,6 +114,7 @@ async function turnOn(app, { c, direct, members }) {
     for (;;) {
         let why;
         try {
+            if (!isRecoverable(client)) await blockDuring(withScreens(() => {})); // Downloads them.
             if (await ensureRecovery(app, setup)) return await enable(client, c);
             why = whyNotRecoverable(client);
         } catch (error) {

@@ -238,7 +238,25 @@ test('the switch names who has no keys yet, and then turns encryption on', async
     await scene(alice, 'switch-abandoned', 'This chat is not encrypted');
     await press(dialog(alice), 'Try again');
     assert.equal(await alice.locator('.recovery-key').textContent(), shownKey);
+    await alice.evaluate(() => {
+        const { send } = WebSocket.prototype;
+        WebSocket.prototype.send = function (text) {
+            if (!text.includes('"chat.encrypt"')) return send.call(this, text);
+            WebSocket.prototype.send = send;
+            window.sendHeldRequest = () => send.call(this, text);
+        };
+    });
     await saveRecoveryKey(alice, 'alice');
+    await alice.waitForFunction(() => window.sendHeldRequest);
+    const pending = alice.getByRole('dialog', { name: 'Turning on encryption' });
+    for (let i = 0; i < 3; i++) await alice.keyboard.press('Escape');
+    await alice.mouse.click(1, 1);
+    assert.ok(await pending.isVisible());
+    assert.equal(await pending.getByRole('button').count(), 0);
+    await pending.evaluate((element) => element.close());
+    await pending.waitFor();
+    await alice.evaluate(() => window.sendHeldRequest());
+    await pending.waitFor({ state: 'detached' });
     await openChat(bob, DIRECT);
     for (const page of [alice, bob]) {
         await shows(page, 'Encrypted from here on');
