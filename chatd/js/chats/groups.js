@@ -43,15 +43,17 @@ export class Groups {
      * @param {string} key - asking twice with one key makes one group
      * @param {string} title
      * @param {string[]} users
-     * @param {{encrypt?: boolean, settings?: Settings, topic?: string, unique?: boolean, direct?: boolean}} [options] -
+     * @param {{encrypt?: boolean, settings?: Settings, topic?: string, unique?: boolean, direct?: boolean, onCreated?: () => void}} [options] -
      *     encrypt: by default the organization's policy decides, unless the group is open; unique:
      *     reject with TAKEN if the group is open, and another open group has this title; direct: return the
-     *     group direct message of these users if they have one
+     *     group direct message of these users if they have one; onCreated: called once the group exists,
+     *     before it is encrypted
      * @returns {Promise<string>} its id
      */
-    async make(key, title, users, { encrypt, settings, topic, unique, direct } = {}) {
+    async make(key, title, users, { encrypt, settings, topic, unique, direct, onCreated } = {}) {
         const fields = { key, title, users, settings, topic: topic || undefined, unique, direct };
         const { c, n } = await this.client.session.request('chat.new', fields);
+        onCreated?.();
         this.client.conversation(c).outbox.floor(n ?? 0);
         const { encryption, me } = this.client;
         // The group may have existed, and the policy applies only to new ones.

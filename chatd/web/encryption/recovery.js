@@ -103,6 +103,6 @@ export async function setUpRecovery(client, setup = {}) {
     offerKey(client, wizard, setup).catch((error) => wizard.fail(explain(error)));
     const saved = await wizard.closed;
     if (!saved && setup.key)
-        toast(t('The recovery key that was shown will not work, because you did not confirm it.'));
+        toast(t('The recovery key that was shown will not work until you confirm it.'));
     return saved;
 }

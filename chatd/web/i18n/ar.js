@@ -203,8 +203,8 @@ export default {
     'Status ends': 'انتهاء الحالة',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'أصبحت المحادثة مشفّرة. انسخ النص وأرسله بنفسك.',
-    'The recovery key that was shown will not work, because you did not confirm it.':
-        'لن يعمل مفتاح الاسترداد المعروض لأنك لم تؤكده.',
+    'The recovery key that was shown will not work until you confirm it.':
+        'لن يعمل مفتاح الاسترداد المعروض حتى تؤكده.',
     'This chat is not encrypted. {why}': 'هذه المحادثة غير مشفّرة. {why}',
     'To use encryption, finish setting up your recovery key.':
         'لاستخدام التشفير، أكمل إعداد مفتاح الاسترداد.',

@@ -211,8 +211,8 @@ export default {
     'Status ends': 'Status endet',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'Der Chat ist jetzt verschlüsselt. Kopiere den Text und sende ihn selbst.',
-    'The recovery key that was shown will not work, because you did not confirm it.':
-        'Der angezeigte Wiederherstellungsschlüssel funktioniert nicht, weil du ihn nicht bestätigt hast.',
+    'The recovery key that was shown will not work until you confirm it.':
+        'Der angezeigte Wiederherstellungsschlüssel funktioniert erst, wenn du ihn bestätigt hast.',
     'This chat is not encrypted. {why}': 'Dieser Chat ist nicht verschlüsselt. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Schließe die Einrichtung deines Wiederherstellungsschlüssels ab, um Verschlüsselung zu nutzen.',

@@ -206,8 +206,8 @@ export default {
     'Status ends': 'Fin del estado',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'El chat ahora está cifrado. Copia el texto y envíalo tú.',
-    'The recovery key that was shown will not work, because you did not confirm it.':
-        'La clave de recuperación mostrada no funcionará porque no la confirmaste.',
+    'The recovery key that was shown will not work until you confirm it.':
+        'La clave de recuperación mostrada no funcionará hasta que la confirmes.',
     'This chat is not encrypted. {why}': 'Este chat no está cifrado. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Para usar el cifrado, termina de configurar tu clave de recuperación.',

@@ -209,8 +209,8 @@ export default {
     'Status ends': 'Fin du statut',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'La conversation est désormais chiffrée. Copiez le texte et envoyez-le vous-même.',
-    'The recovery key that was shown will not work, because you did not confirm it.':
-        'La clé de récupération affichée ne fonctionnera pas, car vous ne l’avez pas confirmée.',
+    'The recovery key that was shown will not work until you confirm it.':
+        'La clé de récupération affichée ne fonctionnera pas tant que vous ne l’aurez pas confirmée.',
     'This chat is not encrypted. {why}': 'Cette conversation n’est pas chiffrée. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Pour utiliser le chiffrement, terminez la configuration de votre clé de récupération.',

@@ -206,8 +206,8 @@ export default {
     'Status ends': 'ステータスの終了',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'チャットが暗号化されました。テキストをコピーして送信してください。',
-    'The recovery key that was shown will not work, because you did not confirm it.':
-        '確認が完了していないため、表示された復元キーは使用できません。',
+    'The recovery key that was shown will not work until you confirm it.':
+        '確認が完了するまで、表示された復元キーは使用できません。',
     'This chat is not encrypted. {why}': 'このチャットは暗号化されていません。{why}',
     'To use encryption, finish setting up your recovery key.':
         '暗号化を使うには、復元キーの設定を完了してください。',

@@ -146,9 +146,15 @@ class NewChat {
         if (!(await this.prepare(users))) return null;
         const encrypt = this.offersEncryption ? this.encrypt : undefined;
         const others = users.filter((user) => user !== me);
-        const making = groups.make(this.key, title, others, { ...options, encrypt });
-        // The chat is created first, so it may be in the sidebar although encrypting it has failed.
-        return encrypt ? making.catch(notEncrypted) : making;
+        let exists = false;
+        const onCreated = () => void (exists = true);
+        try {
+            return await groups.make(this.key, title, others, { ...options, encrypt, onCreated });
+        } catch (error) {
+            // The chat is created first, so it may be in the sidebar although encrypting it has failed.
+            if (encrypt && exists) notEncrypted(error);
+            throw error;
+        }
     }
 
     form() {
