@@ -17,7 +17,14 @@ import { reminderParts } from './timer_rows.js';
 /** @import { Due } from '../timers/timer_forms.js' */
 
 const OLDEST = 'oldest reminder'; // [epoch, seq]: all reminders before it are done, and need not be read again.
-const PAGE = 500;
+const PAGE = 50;
+const QUOTED_MAX = 500; // Later rows do not show their linked message, because QuoteSource keeps only 1,000.
+
+/** @param {any} ev */
+const isDue = ({ u, x, b }) => u === REMINDER_BOT && !x && b?.text;
+
+/** Ignores the second half of a double click, which lands on a row that has changed. @param {(event: MouseEvent) => unknown} act */
+const singleClick = (act) => (/** @type {MouseEvent} */ event) => event.detail > 1 || act(event);
 
 export class DueReminders {
     /** @type {Map<number, Due>} They keep their rows until the page is closed, so that Done can be undone. */
@@ -33,32 +40,36 @@ export class DueReminders {
         this.c = app.client.direct(REMINDER_BOT);
         /** @type {Pager<Due>} */
         this.pager = new Pager(
-            () => this.load(),
+            (cursor) => this.load(cursor),
             () => app.schedule(),
         );
     }
 
-    async load() {
+    /** Reads backward. A reload covers as much as is already shown. @param {number} [cursor] */
+    async load(cursor) {
+        if (this.head === undefined) return { items: [] };
+        const { c, pager, head } = this;
         const { session, store, epoch } = this.app.client;
-        const [storedEpoch, oldest] = store.get(OLDEST, []);
-        /** @type {Due[]} */
-        const items = [];
-        let from = storedEpoch === epoch ? oldest : undefined;
-        for (let more = this.head !== undefined; more;) {
-            const page = await session.request('hist', {
-                c: this.c,
-                from: from ?? 1,
-                limit: PAGE,
-                fold: true,
-            });
-            items.push(
-                ...page.ev.filter(
-                    (/** @type {any} */ { u, x, b }) => u === REMINDER_BOT && !x && b?.text,
-                ),
-            );
-            ({ more, next: from } = page);
+        const [storedEpoch, stored] = store.get(OLDEST, []);
+        const oldest = storedEpoch === epoch ? stored : 1;
+        const last = pager.items.at(-1)?.s;
+        const shownFrom = pager.next === undefined ? last : pager.next + 1;
+        /** @param {number} [from] @returns {Promise<{items: Due[], next: number}>} */
+        const read = async (from) => {
+            const fields = { c, from, back: true, limit: PAGE, fold: true };
+            const { ev, prev = 0 } = await session.request('hist', fields);
+            return { items: ev.filter(isDue).reverse(), next: prev };
+        };
+        const page = await read(cursor);
+        const { items } = page;
+        while (cursor === undefined && shownFrom !== undefined && page.next >= shownFrom) {
+            const earlier = await read(page.next);
+            items.push(...earlier.items.filter(({ s }) => s >= shownFrom));
+            page.next = Math.max(earlier.next, shownFrom - 1);
         }
-        store.set(OLDEST, [epoch, items[0]?.s ?? from ?? 1]);
+        if (page.next >= oldest) return page;
+        const otherwise = cursor === undefined ? head + 1 : (last ?? cursor + 1);
+        store.set(OLDEST, [epoch, items.at(-1)?.s ?? otherwise]);
         return { items };
     }
 
@@ -72,7 +83,7 @@ export class DueReminders {
         const open = this.pager.items.filter(({ s }) => !this.done.has(s));
         return [...open, ...this.done.values()]
             .sort((a, b) => b.s - a.s)
-            .map((reminder) => this.row(reminder));
+            .map((reminder, at) => this.row(reminder, at < QUOTED_MAX));
     }
 
     /** Marks a reminder as done, or brings it back as a new one. @param {Due} reminder */
@@ -97,24 +108,24 @@ export class DueReminders {
         }
     }
 
-    /** @param {Due} reminder @returns {import('./later_view.js').Keyed} */
-    row(reminder) {
+    /** @param {Due} reminder @param {boolean} quoted @returns {import('./later_view.js').Keyed} */
+    row(reminder, quoted) {
         const { app, c } = this;
         const { s, ts, b } = reminder;
         const isDone = this.done.has(s);
-        const { place = { c, s }, text, note } = reminderParts(app, b.text);
-        const snooze = (/** @type {Event} */ event) => snoozeMenu(app.client, reminder, event);
+        const { place = { c, s }, text, note } = reminderParts(app, b.text, quoted);
+        const snooze = singleClick((event) => snoozeMenu(app.client, reminder, event));
         const row = laterRow({
             icon: isDone ? 'one' : 'bell',
             title: isDone ? t('Done') : t('Due'),
             time: listTime(ts, app.client.now()),
             text: isDone ? html`<s>${text}</s>` : text,
             note,
-            open: () => app.goTo(place),
+            open: singleClick(() => app.goTo(place)),
             actions: html`<button
                     type="button"
                     class="secondary"
-                    @click=${() => attempt(this.toggle(reminder))}
+                    @click=${singleClick(() => attempt(this.toggle(reminder)))}
                 >
                     ${isDone ? t('Undo') : [glyph('one'), t('Done')]}
                 </button>

@@ -12,7 +12,7 @@ import { glyph } from '../ui/kit.js';
  * @property {unknown} [text]
  * @property {unknown} [note] - a quiet line below the text
  * @property {string} [error]
- * @property {() => unknown} open
+ * @property {(event: MouseEvent) => unknown} open
  * @property {unknown} actions - buttons
  */
 

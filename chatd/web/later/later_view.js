@@ -18,7 +18,7 @@ import { profileRows, timerRow } from './timer_rows.js';
 
 /** @import { Item } from '../../js/chats/message_lists.js' */
 /** @typedef {[key: string, row: unknown]} Keyed */
-/** @typedef {{title: string, rows: Keyed[], pagers: Pager<any>[], empty: [string, string, string]}} Section */
+/** @typedef {{title: string, rows: () => Keyed[], pagers: Pager<any>[], empty: [string, string, string]}} Section */
 
 const ROWS = '.later .entries > li';
 
@@ -91,7 +91,7 @@ export class LaterView {
         return {
             reminders: {
                 title: t('Reminders'),
-                rows: [...due.rows(), ...pending(false)],
+                rows: () => [...due.rows(), ...pending(false)],
                 pagers: [due.pager, timers],
                 empty: [
                     'clock',
@@ -101,7 +101,7 @@ export class LaterView {
             },
             drafts: {
                 title: t('Drafts'),
-                rows: draftRows(app),
+                rows: () => draftRows(app),
                 pagers: [],
                 empty: [
                     'pen',
@@ -111,7 +111,7 @@ export class LaterView {
             },
             scheduled: {
                 title: t('Scheduled'),
-                rows: [...pending(true), ...profileRows(app)],
+                rows: () => [...pending(true), ...profileRows(app)],
                 pagers: [timers],
                 empty: [
                     'send',
@@ -121,7 +121,7 @@ export class LaterView {
             },
             saved: {
                 title: t('Saved'),
-                rows: saved.items.map((item) => [`${item.c} ${item.s}`, this.savedRow(item)]),
+                rows: () => saved.items.map((item) => [`${item.c} ${item.s}`, this.savedRow(item)]),
                 pagers: [saved],
                 empty: [
                     'bookmark',
@@ -140,12 +140,14 @@ export class LaterView {
         const all = this.sections();
         const tab = Object.hasOwn(all, this.tab) ? this.tab : 'all';
         const shown = tab === 'all' ? Object.values(all) : [all[tab]];
-        const filled = shown.filter(({ rows }) => rows.length > 0);
+        const filled = shown
+            .map(({ title, rows }) => ({ title, rows: rows() }))
+            .filter(({ rows }) => rows.length > 0);
         const choices = {
             all: t('All'),
             ...Object.fromEntries(Object.entries(all).map(([name, { title }]) => [name, title])),
         };
-        /** @param {Section} section */
+        /** @param {{title: string, rows: Keyed[]}} section */
         const list = ({ title, rows }) =>
             html`<section>
                 <h2 class=${tab === 'all' ? '' : 'unseen'}>${title}</h2>
@@ -184,7 +186,7 @@ export class LaterView {
         if (pagers.length > 0 && !this.connected)
             return status(t('You are not connected. Only your drafts are up to date.'));
         const unfinished =
-            pagers.find(({ error }) => error) ?? pagers.find(({ next }) => next !== undefined);
+            pagers.find(({ error }) => error) ?? pagers.findLast(({ next }) => next !== undefined);
         if (unfinished) return unfinished.footer(nothing);
         return empty !== nothing && pagers.some(({ loading }) => loading)
             ? status(t('Loading\u2026'))

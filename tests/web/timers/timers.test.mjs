@@ -102,6 +102,8 @@ test('a reminder without a note names its chat, and the bot cannot be called', a
 
 test('a due reminder stays in Later until it is done or snoozed, by keyboard', async () => {
     const focused = (text) => entry(text).locator('.entry:focus').waitFor();
+    // A reminder is briefly listed as both pending and due.
+    const due = (text) => entry(text).filter({ hasText: 'Due' });
     const keys = async (...names) => {
         for (const name of names) await page.keyboard.press(name);
     };
@@ -112,14 +114,14 @@ test('a due reminder stays in Later until it is done or snoozed, by keyboard', a
     const badge = page.locator('.chat', { hasText: 'Reminders' }).locator('.badge');
     await badge.waitFor();
     await check('due');
-    await entry('Water the plants').locator('.entry').focus();
+    await due('Water the plants').locator('.entry').focus();
     await keys('Tab', 'Enter');
     await entry('Water the plants').getByRole('button', { name: 'Undo' }).waitFor();
     await badge.waitFor({ state: 'detached' });
     await keys('Enter');
     await entry('Water the plants').getByText('Due').waitFor();
 
-    await entry('Water the plants').locator('.entry').focus();
+    await due('Water the plants').locator('.entry').focus();
     await keys('ArrowDown');
     await focused('Reminder: #launch');
     await keys('Tab', 'Tab', 'Enter');
@@ -141,6 +143,31 @@ test('a due reminder stays in Later until it is done or snoozed, by keyboard', a
     await press('Done');
     await openLater();
     await page.getByText('Nothing for later').waitFor();
+
+    // Due reminders load 50 at a time, and marking one as done keeps the pages that are shown.
+    for (let n = 1; n <= 52; n++) {
+        await bob.ask('timer.remind', { id: `chore-${n}`, at: 0, text: `Chore ${n}.` });
+        if (n <= 2) await entry(`Chore ${n}.`).getByText('Due').waitFor();
+    }
+    await until('all are delivered', async () => (await timers()).length === 0);
+    await page.reload();
+    await entry('Chore 52.').getByText('Due').waitFor();
+    assert.equal(await entry('Chore').count(), 50);
+    await press('Show more');
+    await entry('Chore 1.').waitFor();
+    await entry('Chore 1.').getByRole('button', { name: 'Done' }).click();
+    const undo = entry('Chore 1.').getByRole('button', { name: 'Undo' });
+    await undo.waitFor();
+    const isDeleted = async () =>
+        (await bob.ask('hist', { c: 'd/bob/bot:reminders', back: true })).ev.at(-1).k === 'del';
+    await until('the reminder is deleted', isDeleted);
+    // The second half of a double click does nothing, wherever it lands.
+    for (const target of [undo, entry('Chore 1.').locator('.entry')])
+        await target.dispatchEvent('click', { detail: 2 });
+    await bob.ask('timer.remind', { id: 'last', at: 0, text: 'Chore 53.' });
+    await entry('Chore 53.').getByText('Due').waitFor();
+    assert.ok(await undo.isVisible());
+    assert.equal(await due('Chore').count(), 52);
 });
 
 test('the addresses of Saved, Drafts and Scheduled lead to Later', async () => {
