@@ -17,7 +17,7 @@ import { referencesOf, textOf } from './rows.js';
 
 const LETTERS_MAX = 300;
 const BEFORE_MATCH = 60; // Characters.
-const BLOCKS = 'div, pre, ul, ol, li, table, tr, th, td';
+const BLOCKS = 'div, ul, ol, li, table, tr, th, td';
 const UNSPACED = /[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}]/u; // A match may be inside a word.
 
 /** Stands for the excerpt in a translated sentence: see inSentence(). */
@@ -54,8 +54,9 @@ function flatten(element) {
     /** @param {string} spec */
     const inside = (spec) => h(spec, { dir: element.getAttribute('dir') }, ...element.childNodes);
     if (element.matches('button')) element.remove();
-    else if (element.matches('pre > code'))
-        element.replaceWith(inside('code')); // The highlighter keeps the old one.
+    // The syntax highlighter later rewrites the original element, so use a new one.
+    else if (element.matches('pre'))
+        element.replaceWith(' ', h('code', {}, element.textContent), ' ');
     else if (element.matches('.reference'))
         element.replaceWith(
             inside(element.matches('.me') ? 'span.reference.me' : 'span.reference'),

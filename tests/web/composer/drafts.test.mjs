@@ -254,6 +254,16 @@ test('struck words, code and emoji look the same in quotes, pins, search, lists 
     await searchFor(page, 'staging');
     await isFormatted('.found');
     assert.equal(await page.locator('.found s mark').textContent(), 'staging');
+
+    // The syntax highlighter must not remove the mark. It has run once the chat shows colors.
+    await ann.say(c, '```js\nconst walrus = 1;\n```');
+    await row(c).click();
+    await page.locator('.thread .hljs-keyword').waitFor();
+    await expect(async () => (await ann.ask('find', { q: 'walrus' })).hits.length, 1);
+    await searchFor(page, 'walrus');
+    await page.locator('.found code', { hasText: 'walrus' }).waitFor();
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    assert.deepEqual(await page.locator('.found code mark').allTextContents(), ['walrus']);
 });
 
 test('a forward carries a comment, which can mention people', async () => {
