@@ -25,7 +25,7 @@ const CLEANUP_MS = 1000; // A worker has this long to release what it has given 
  * @property {(number: number, width: number) => Promise<{node: Node, count: number}>} page
  * @property {() => unknown} tools - returns a template for the toolbar
  *
- * @typedef {Pick<DocumentViewer, 'worker' | 'refresh' | 'signal'>} Host
+ * @typedef {Pick<DocumentViewer, 'worker' | 'refresh' | 'showFirstPage' | 'signal'>} Host
  */
 
 /** Its message is for the user. */
@@ -157,6 +157,13 @@ class DocumentViewer {
         }
         this.#busy = false;
         this.#draw();
+    }
+
+    /** Renders page 1, even if it is the current page. */
+    showFirstPage() {
+        this.#page = 1;
+        this.stage.scrollTop = 0;
+        this.refresh();
     }
 
     /** @template T @param {Promise<T>} step */

@@ -87,7 +87,7 @@ export function openText(bytes, { name, mime }, host) {
     /** @param {string} text */
     const search = (text) => {
         format.search = text;
-        host.refresh();
+        host.showFirstPage();
     };
     const separators = [
         [',', t('Comma')],

@@ -166,6 +166,13 @@ test('source code has colors and pages, although the browser calls it a video', 
     await viewer.getByText('No results').waitFor();
     await page.keyboard.press('Escape');
     await button(viewer, 'Next page').waitFor();
+
+    await close();
+    await open('many.log', 'match\n'.repeat(4000));
+    await button(viewer, 'Next page').click();
+    await viewer.locator('[data-line="1"]').waitFor({ state: 'detached' });
+    await viewer.getByRole('searchbox').fill('match');
+    await viewer.locator('[data-line="1"]').waitFor();
 });
 
 test('a damaged or binary file gets a download button', async () => {
