@@ -20,6 +20,7 @@ import { footerNotice } from './placeholders.js';
 const DAY_PX = 40; // The floating day is that of the row this far below the top.
 const DAY_MS = 1500; // It stays for this long after scrolling.
 const MOVED_MS = 200;
+const FOLLOW_MS = 30000; // What arrives after a longer sleep or disconnection was not watched.
 const PROBES = [0.1, 0.9]; // Shares of the width. A panel may cover either side.
 
 export class MessagePane {
@@ -33,6 +34,8 @@ export class MessagePane {
     seenTo = 0; // The last seq that has been on the screen.
     absent = false; // The user is not watching, or the pane has yet to catch up.
     watchedTo = Infinity; // The last seq before that, unless something was unread already.
+    followedAt = 0; // When the user was last watching the end, or 0 if they have stopped.
+    reportedTo = 0; // The last seq that was on the screen then.
     /** @type {WeakMap<Conversation, Map<number, [Place, number]>>} By `th`: the scroll position and
      * the last seq when the user left. There is no entry for the end. */
     places = new WeakMap();
@@ -110,7 +113,7 @@ export class MessagePane {
         this.one = reader?.one ?? null;
         this.th = th;
         this.changed = this.unreadBar.hidden = true;
-        this.seenTo = this.unreadFrom = 0;
+        this.seenTo = this.unreadFrom = this.followedAt = this.reportedTo = 0;
         this.watchedTo = Infinity;
         messages.show(reader, this.left[0]);
         this.composer.show(this.one, th);
@@ -184,7 +187,7 @@ export class MessagePane {
         }
         if (!present || !this.settled) return;
         this.absent = false;
-        const isCaughtUp = this.count.hidden && this.firstSkipped >= messages.firstSeen;
+        const isCaughtUp = this.count.hidden && this.firstSkipped >= this.firstSeen;
         this.watchedTo = isCaughtUp ? one.chat.last : Infinity;
     }
 
@@ -209,7 +212,7 @@ export class MessagePane {
     drawBar() {
         const { messages, unreadBar } = this;
         if (!this.settled) return;
-        const isAbove = this.firstSkipped < messages.firstSeen;
+        const isAbove = this.firstSkipped < this.firstSeen;
         this.barThread = isAbove ? 0 : this.unreadThread;
         setText(this.unreadLink, isAbove ? t('Jump to first unread') : t('Open unread thread'));
         const hidden = !isAbove && !this.barThread;
@@ -220,6 +223,13 @@ export class MessagePane {
 
     get atEnd() {
         return this.messages.atEnd;
+    }
+
+    /** The first seq on the screen. A user who watches the end also sees what a burst pushes off it. */
+    get firstSeen() {
+        const { firstSeen } = this.messages;
+        const follows = Date.now() - this.followedAt < FOLLOW_MS;
+        return follows ? Math.min(firstSeen, this.reportedTo + 1) : firstSeen;
     }
 
     /* The last seq on the screen, which may be marked as read. */
@@ -274,19 +284,29 @@ export class MessagePane {
 
     /* This runs at every step of scrolling. */
     drawEnd() {
+        const { client, trust } = this.app;
+        const reads = this.watched && trust.readable;
+        if (!reads || !this.atEnd) this.followedAt = 0;
         this.drawBar();
         if (this.settled) this.seenTo = Math.max(this.seenTo, this.seen);
-        if (this.settled && this.app.trust.readable && this.watched) this.report();
+        if (reads && !client.inboxStale && (this.settled || this.one?.phase === 'absent')) {
+            this.report();
+            this.reportedTo = this.seen;
+            if (this.showsLatest) this.followedAt = Date.now();
+        }
         this.jump.hidden = this.atEnd;
         const below = this.atEnd ? 0 : this.below();
         setText(this.count, below > 99 ? '99+' : String(below));
         this.count.hidden = below === 0;
     }
 
+    get showsLatest() {
+        return this.atEnd;
+    }
+
     /** Marks the messages on the screen as read. */
     report() {
-        const { seen } = this;
-        const { firstSeen } = this.messages;
+        const { firstSeen, seen } = this;
         // A chat may have only events without a row.
         const first = firstSeen === Infinity ? seen : firstSeen;
         this.app.client.mentions.shown(this.one?.c, this.th, first, seen);

@@ -82,11 +82,10 @@ export class RepliesView extends MessagePane {
 
     report() {
         const { c, client } = /** @type {Conversation} */ (this.one);
-        const { th, seen } = this;
-        const { firstSeen } = this.messages;
+        const { th, firstSeen, seen } = this;
         if (this.held) return;
         // The root belongs to the main chat.
-        if (firstSeen === th) client.mentions.shown(c, 0, th, th);
+        if (this.messages.firstSeen === th) client.mentions.shown(c, 0, th, th);
         // The position moves unless that would pass a reply that is meant for the user.
         const skips =
             super.firstSkipped < firstSeen ||

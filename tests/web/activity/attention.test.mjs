@@ -193,26 +193,11 @@ test('direct messages that were jumped over can be reached, and dismissed', asyn
     await allRead([first + 6, last]);
 });
 
-test('what a burst pushes off the screen before it is drawn stays unread', async () => {
-    await page.evaluate(() => {
-        const frames = [];
-        const request = window.requestAnimationFrame;
-        window.requestAnimationFrame = (draw) => frames.push(draw);
-        window.resumeFrames = () => {
-            window.requestAnimationFrame = request;
-            for (const draw of frames) requestAnimationFrame(draw);
-        };
-    });
-    const [first, last] = await burst('burst');
-    await until(
-        'it is delivered',
-        async () => (await bob.ask('chat.get', { c: DIRECT })).recv >= last,
-    );
-    await page.evaluate(() => window.resumeFrames());
-    await until('the last is read', () => shown(DIRECT, last));
-    assert.equal(await shown(DIRECT, first), false);
-    await button('Mark as read').click();
-    await allRead([first]);
+test('a reader at the end of the chat has seen a burst', async () => {
+    const lines = Array.from({ length: 64 }, (_, i) => `burst ${i}`);
+    await writeMany(alice, DIRECT, lines);
+    const { s } = await alice.say(DIRECT, 'That is all');
+    await allRead([s - lines.length, s]);
 });
 
 /* Backdates the last input. Advancing the clock would also make the page reconnect. */
