@@ -6,7 +6,7 @@ export { repeat } from 'lit-html/directives/repeat.js';
 
 export { isDirect } from '../../js/base/ids.js';
 export { inviteDialog } from '../auth/invite.js';
-export { mayReset, resetDialog } from '../auth/password_reset.js';
+export { mayReset, resetDialog } from '../auth/reset_dialog.js';
 export { exportChat } from '../encryption/chat_export.js';
 export { t, tn } from '../i18n/i18n.js';
 export { textOf } from '../messages/rows.js';

@@ -5,7 +5,7 @@ import { html, nothing } from 'lit-html';
 import { isBot, peerOf } from '../../js/base/ids.js';
 import { adoptBot, mayAdoptBot, mayRemoveBot, removeBot } from '../admin/bots.js';
 import { maySilence, silenceMenu } from '../admin/mute_user.js';
-import { mayReset, resetDialog } from '../auth/password_reset.js';
+import { mayReset, resetDialog } from '../auth/reset_dialog.js';
 import { EncryptionSwitch } from '../encryption/chat_switch.js';
 import { IdentityView } from '../encryption/identity_view.js';
 import { t } from '../i18n/i18n.js';

@@ -6,7 +6,7 @@ import { keyed } from 'lit-html/directives/keyed.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
 import { mayUseSecondFactor, secondFactorSettings } from '../auth/factor_screens.js';
-import { mayAddPasskey, passkeysDialog } from '../auth/passkeys.js';
+import { mayAddPasskey, passkeysDialog } from '../auth/passkeys_dialog.js';
 import { passwordDialog } from '../auth/password.js';
 import { companyDialog, mayLink } from '../auth/sso.js';
 import { usesEncryption } from '../encryption/key_status.js';
@@ -16,7 +16,7 @@ import { loaded, openDialog } from '../ui/dialogs.js';
 import { hint } from '../ui/forms.js';
 import { glyph, iconAction, isNarrow } from '../ui/kit.js';
 import { languageName, languages } from './language.js';
-import { keysDialog } from './shortcuts.js';
+import { keysDialog } from './shortcuts_dialog.js';
 import { appearance } from './theme.js';
 
 /** @import { Dialog, Show } from '../ui/kit.js' */
