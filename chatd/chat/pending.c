@@ -15,6 +15,7 @@ enum {
     GAP_PAGE_EVENTS = 4000,
     GAP_PAGE_BYTES = 256 * 1024,
     GAP_PAGES_MAX = 100,
+    GAP_FAILURES_MAX = 3,
 };
 
 /* Why a message is in the list. */
@@ -27,6 +28,8 @@ enum reason {
     SEEN_REPLY = 1 << 5, /* The latest reply, which is not unread itself. */
     /* With SEEN_REPLY: the search cannot rule out an earlier reply that is unread. */
     UNCERTAIN = 1 << 6,
+    /* A mention outside threads, in a seen range. It is IN_CHANNEL again if that is dropped. */
+    SEEN_MENTION = 1 << 7,
 };
 
 struct pending_item {
@@ -143,18 +146,23 @@ static void collect(struct pending_list *list, struct room *room, const struct r
         bool earlier = (item->reasons & EARLIER_REPLY) &&
                        (!item->examined ||
                         (item->thread != 0 && item->seq > thread_reads_of(&reads, item->thread)));
+        if (item->reasons & SEEN_MENTION) item->reasons |= IN_CHANNEL;
         item->reasons &=
             (item->seq > member->read ? IN_CHANNEL : 0U) | (earlier ? EARLIER_REPLY : 0U);
         if (item->ignored && list->gap_end != 0) item->reasons &= EARLIER_REPLY; /* Make space. */
-        if (seen_ranges_find(&ranges, item->thread, item->seq) != NULL)
-            item->reasons &= item->examined ? 0U : EARLIER_REPLY;
+        if (seen_ranges_find(&ranges, item->thread, item->seq) == NULL) continue;
+        bool mention = (item->reasons & IN_CHANNEL) && item->thread == 0;
+        item->reasons &= item->examined ? 0U : EARLIER_REPLY;
+        if (mention) item->reasons |= SEEN_MENTION;
     }
     for (unsigned i = 0; i < replies->count; i++) {
         const struct unread_reply *reply = &replies->all[i];
         enum reason reason = reply->mention ? IN_THREAD : reply->seen ? SEEN_REPLY : LATEST_REPLY;
         struct pending_item *item = item_add(list, reply->seq, reason);
         item->thread = reply->thread;
-        if (reply->seen && list->searched_from > thread_reads_of(&reads, reply->thread) + 1)
+        /* No reply precedes its root, even if the thread has no read position yet. */
+        if (reply->seen && list->searched_from > reply->thread + 1 &&
+            list->searched_from > thread_reads_of(&reads, reply->thread) + 1)
             item->reasons |= UNCERTAIN;
     }
     for (unsigned i = 0; i < kept.count; i++)
@@ -165,6 +173,8 @@ static void collect(struct pending_list *list, struct room *room, const struct r
         if (list->items[i].seq < first || list->items[i].seq < room->head.first)
             list->items[i].reasons = 0;
     limit_reason(list, EARLIER_REPLY, TAG_SEQS_MAX);
+    limit_reason(list, SEEN_MENTION, TAG_SEQS_MAX);
+    limit_reason(list, IN_CHANNEL, TAG_SEQS_MAX);
 }
 
 /* ---- checking for deleted and ignored messages ---- */
@@ -217,7 +227,7 @@ static void examine(struct pending_list *list, struct room *room, const struct p
     struct buf seqs = {0};
     for (unsigned i = 0; i < list->count; i++) {
         struct pending_item *item = &list->items[i];
-        if (item->examined) continue;
+        if (item->examined || item->reasons == SEEN_MENTION) continue;
         item->examined = true;
         const struct room_event *event = room_event_find(room, item->seq);
         if (event == NULL || event->kind == EVENT_TOLD) {
@@ -280,6 +290,8 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
 {
     struct slice rows = buf_bytes(&load->tag.query.rows);
     seq_t next = load->tag.query.number;
+    list->gap_pages++;
+    list->gap_failures = 0;
     list->gap_end = next < load->tag.query.from ? next + 1 : 0;
     for (struct record_view record; next_record(&rows, &record) && record.seq > load->read;)
         if (record.kind == EVENT_MSG && !(record.flags & (RECORD_LISTED | RECORD_ERASED)) &&
@@ -294,9 +306,22 @@ static void gap_read(struct client_query *request, int err)
     struct pending_load *load = CONTAINER_OF(request, struct pending_load, tag);
     bool temporary = err == ERR_TIMEOUT || err == ERR_NO_LEADER || err == ERR_BUSY;
     if (load->list != NULL && err == 0) gap_take(load->list, load);
+    if (load->list != NULL && temporary) load->list->gap_failures++;
     if (load->list != NULL && err != 0 && !temporary) load->list->gap_end = 0;
     buf_free(&request->query.rows);
     load_end(&load->picks, err);
+}
+
+/* Repeated failures pause the search until the chat's next event, so that the inbox entry is sent
+ * meanwhile. */
+static bool gap_is_paused(struct pending_list *list, const struct room *room)
+{
+    if (list->gap_failures < GAP_FAILURES_MAX) return false;
+    if (list->gap_paused_at == 0) list->gap_paused_at = room->head.last;
+    if (list->gap_paused_at == room->head.last) return true;
+    list->gap_paused_at = 0;
+    list->gap_failures = 0;
+    return false;
 }
 
 /* Read one more page of the unread part of the main chat, backward, unless the list is full. */
@@ -306,7 +331,7 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
 {
     static const uint8_t SKIPPED_KINDS[] = {EVENT_EDIT, 0, EVENT_DEL,  0, EVENT_REACT, 0,
                                             EVENT_PIN,  0, EVENT_TOLD, 0};
-    if (list->gap_end == 0) return;
+    if (list->gap_end == 0 || gap_is_paused(list, room)) return;
     const struct thread_reads reads = room_thread_reads(room, member);
     struct seen_ranges ranges;
     thread_reads_ranges(&reads, &ranges);
@@ -324,7 +349,6 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
     }
     struct pending_load *load = load_begin(list, room, calls);
     seq_t events = list->gap_end - 1 - member->read;
-    list->gap_pages++;
     load->read = member->read;
     load->user =
         (struct slice){memcpy(load->user_bytes, member->user, member->user_len), member->user_len};

@@ -8,7 +8,7 @@
  * A tag lookup returns only the latest TAG_SEQS_MAX records, which may all be thread replies or
  * mentions that are read. The list then finds the older mentions by reading the main chat.
  * Thread: the worker's.
- * Bounds: about 600 messages, the sum of the limits on mentions and threads. Older mentions take
+ * Bounds: about 700 messages, the sum of the limits on mentions and threads. Older mentions take
  * the place of those that are read. */
 #ifndef CHATD_CHAT_PENDING_H_
 #define CHATD_CHAT_PENDING_H_
@@ -24,6 +24,8 @@ struct pending_list {
     seq_t searched_from;       /* That search did not reach the replies before this seq. */
     seq_t gap_end;             /* Mentions in the main chat before this seq may be missing. */
     unsigned gap_pages;        /* How many pages were read since the list was last full. */
+    unsigned gap_failures;     /* How many reads of the current page have failed. */
+    seq_t gap_paused_at;       /* The chat's last event when failures paused the search, or 0. */
     bool tracking;             /* pending_add has been called for every new mention. */
     struct pending_load *load; /* The read that is under way, or NULL. */
 };

@@ -53,7 +53,7 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     struct seen_ranges ranges;
     thread_reads_ranges(&reads, &ranges);
     uint64_t read_count = room_read_ordinal(room, me);
-    read_count += seen_ranges_messages(&ranges, read_count);
+    uint64_t seen = seen_ranges_messages(&ranges, read_count);
 
     uint64_t total = room->head.ordinal;
     out_object(out);
@@ -65,7 +65,9 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
                          room_hides(room, session_user(seat->session), last->kind, last->re));
     if (last != NULL && last->text.len > 0) row_last(last, bare, out);
     uint64_t unread = total > read_count ? total - read_count : 0;
+    /* Mentions are counted from the read mark, so compare them before subtracting the ranges. */
     uint64_t in_threads = unread < seat->mentions.count ? seat->mentions.count - unread : 0;
+    unread -= seen < unread ? seen : unread;
     out_key_uint(out, "unread", unread + in_threads);
     if (in_threads > 0) out_key_uint(out, "thread_unread", in_threads);
     out_key_uint(out, "ment", seat->mentions.count);

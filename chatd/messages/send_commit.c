@@ -215,6 +215,42 @@ static bool matches_stored(const struct send *send, const struct record_view *re
              slice_equal(body_as_sent(record), body_as_sent(&own))));
 }
 
+/* The event is stored, so it is acknowledged even if this fails. It then stays unread until a
+ * client of its author shows it. */
+static void mark_own_event(struct task *task, struct send *send, seq_t thread, unsigned flags)
+{
+    const struct outcome *outcome = &send->commit.outcome;
+    struct seen_report report = {.call = &send->call,
+                                 .chat = send_chat(send),
+                                 .user = send_user(send),
+                                 .version = outcome->version,
+                                 .range = {thread, outcome->last, outcome->last, 0, 0}};
+    int err = thread != 0 ? seen_record(task, &report) : 0;
+    report.range = (struct seen_range){0, outcome->last, outcome->last, outcome->ordinal - 1,
+                                       outcome->ordinal};
+    report.delivers = true;
+    if (err == 0 && (flags & RECORD_COUNTED)) (void)!seen_record(task, &report);
+}
+
+static bool is_reply(const struct record_view *record)
+{
+    return record->kind == EVENT_MSG && (record->flags & RECORD_LISTED) != 0;
+}
+
+/* Repeat the steps after the commit, because the first attempt may have been interrupted there. */
+static void finish_retry(struct task *task, struct send *send)
+{
+    struct slice rows = buf_bytes(&send->commit.query.query.rows);
+    struct record_view stored;
+    CHECK(next_record(&rows, &stored));
+    if (send->commit.keep_unread)
+        mark_own_event(task, send, is_reply(&stored) ? stored.ref : 0, stored.flags);
+    if (is_reply(&stored))
+        reply_finish_retry(task, send);
+    else
+        send_ok(send);
+}
+
 /* Respond to a retried send with the details of its stored record. The record has to be read
  * because the remembered outcome contains only the seq. */
 static void duplicate_read(struct client_query *request, int err)
@@ -235,9 +271,8 @@ static void duplicate_read(struct client_query *request, int err)
         send->commit.outcome.ordinal = record.ordinal;
         send->commit.outcome.time_ms = record.time_ms;
         memcpy(send->commit.outcome.chain, record.chain, sizeof(record.chain));
-        /* A reply's first attempt may have been interrupted right after its commit. */
-        if (record.kind == EVENT_MSG && (record.flags & RECORD_LISTED) != 0)
-            send_run(send, reply_finish_retry);
+        if (is_reply(&record) || (send->commit.keep_unread && (record.flags & RECORD_COUNTED)))
+            send_run(send, finish_retry);
         else
             send_ok(send);
     }
@@ -282,21 +317,9 @@ static bool leaves_own_event_unread(const struct send *send)
            (me == NULL || me->read_ordinal + 1 < send->commit.outcome.ordinal);
 }
 
-/* The event is stored, so it is acknowledged even if this fails. It then stays unread until a
- * client of its author shows it. */
-static void mark_own_event(struct task *task, struct send *send)
+static void finish_keeping_unread(struct task *task, struct send *send)
 {
-    const struct outcome *outcome = &send->commit.outcome;
-    struct seen_report report = {.call = &send->call,
-                                 .chat = send_chat(send),
-                                 .user = send_user(send),
-                                 .version = outcome->version,
-                                 .range = {send->thread, outcome->last, outcome->last, 0, 0}};
-    int err = send->thread != 0 ? seen_record(task, &report) : 0;
-    report.range = (struct seen_range){0, outcome->last, outcome->last, outcome->ordinal - 1,
-                                       outcome->ordinal};
-    report.delivers = true;
-    if (err == 0 && (record_flags(send) & RECORD_COUNTED)) (void)!seen_record(task, &report);
+    mark_own_event(task, send, send->thread, record_flags(send));
     if (send->reply.joined)
         reply_finish(task, send);
     else
@@ -323,7 +346,7 @@ static void answer(struct send *send)
     } else if (outcome->status != 0) { /* ERR_NO_STREAM, from a `void` sent to a missing chat. */
         send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
     } else if (!outcome->duplicate && leaves_own_event_unread(send)) {
-        send_run(send, mark_own_event);
+        send_run(send, finish_keeping_unread);
     } else if (!outcome->duplicate && send->reply.joined) {
         send_run(send, reply_finish);
     } else if (outcome->duplicate && outcome->last != 0) {

@@ -80,11 +80,12 @@ export function counters(chat, user) {
     const inChannel = unread.filter((event) => !event.root && event.mentioned.has(user));
     const inThreads = unreadReplies(chat, user);
     const mentioning = inThreads.filter((reply) => reply.mentioned.has(user));
-    const unseen = unread.filter((event) => event.countsAsUnread && !chat.hasRead(user, event.s));
+    const counted = unread.filter((event) => event.countsAsUnread);
+    const unseen = counted.filter((event) => !chat.hasRead(user, event.s));
     const countThreads = (replies) => new Set(replies.map((reply) => reply.root)).size;
     return {
         read,
-        unread: Math.max(ment, unseen.length),
+        unread: unseen.length + Math.max(0, ment - counted.length),
         ment,
         outsideThreads: [unseen.length, inChannel.length],
         mentions: inChannel.length + mentioning.length,
