@@ -11,6 +11,10 @@ export const PAGE = 50; // Events asked for at a time.
 
 const TYPING_MS = 6000;
 
+/** Whether the server counts an event as unread: a message in the main chat, or the start of a call.
+ * @param {{k: string, th?: number, broadcast?: boolean, re?: number}} ev */
+export const isCounted = ({ k, th, broadcast, re }) => (k === 'msg' ? !th || broadcast : k === 'call' && !re);
+
 export class Chat {
     constructor(c) {
         this.c = c;
@@ -191,10 +195,10 @@ export class Chat {
         }
     }
 
-    /* Whether a user is known to have read every message of the main chat so far. */
+    /* Whether a user is known to have read every message and call of the main chat so far. */
     hasReadAll(user) {
         const read = this.marks.get(user)?.read ?? 0;
-        const latest = this.events.findLast(({ k, th, broadcast }) => k === 'msg' && (!th || broadcast));
+        const latest = this.events.findLast(isCounted);
         return read >= (latest?.s ?? this.lo - 1);
     }
 

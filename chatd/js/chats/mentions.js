@@ -20,6 +20,7 @@ export class Mentions {
     /** @type {Set<{c: string, th: number, unread: number[], read: number[]}>} Not in the inbox yet. */
     #requests = new Set();
     #searching = false;
+    #keepsUnread = false; // See borrow().
     /** @type {import('./keywords.js').Keywords | undefined} */
     keywords;
     /** A reply that the user has marked as unread. The main chat does not read it. */
@@ -40,7 +41,12 @@ export class Mentions {
 
     /** The fields with which `send` and `call.join` leave earlier messages unread. */
     get sendFields() {
-        return this.tracking && this.hasRanges ? { keep_unread: true } : {};
+        return (this.tracking || this.#keepsUnread) && this.hasRanges ? { keep_unread: true } : {};
+    }
+
+    /** Makes a client that has no views send as another one does. @param {Mentions} other */
+    borrow({ tracking }) {
+        this.#keepsUnread = tracking;
     }
 
     /** From now on, messages with one of the user's keywords count as mentions. */
@@ -60,8 +66,9 @@ export class Mentions {
      * @param {number} th - the root of the thread, or 0 for the main chat
      * @param {number} first
      * @param {number} last
+     * @param {{alone?: boolean}} [options] - alone: it is shown outside its list, as a thread's root is
      */
-    shown(c, th, first, last) {
+    shown(c, th, first, last, { alone = false } = {}) {
         const { inboxStale, conversations, inbox } = this.client;
         const one = conversations.get(c);
         const row = inbox.rows.get(c);
@@ -75,7 +82,8 @@ export class Mentions {
             one.seen.add(th, moves ? th : first, last);
             return moves;
         }
-        if (first < one.mine.from) this.#reportHistory(one, first);
+        // Lowering `from` also shows all later history as read.
+        if (first < one.mine.from && !alone) this.#reportHistory(one, first);
         for (const ev of row?.pending_threads?.length ? one.chat.events : [])
             if (ev.broadcast && isOnScreen(ev) && row.pending_threads.includes(ev.th))
                 one.seen.add(ev.th, ev.s, ev.s);

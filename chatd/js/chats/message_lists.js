@@ -24,7 +24,7 @@ const RETRY_MS = 5000;
  * @property {string} [u] - its author; only in the activity list
  * @property {'mention' | 'reply' | 'keyword'} [kind] - only in the activity list
  * @property {boolean} [unread] - only in the activity list
- * @property {number} [count] - how many skipped direct messages it stands for, as the first of them
+ * @property {number} [count] - how many kept direct messages it stands for, as the first of them
  * @property {any} message - the event as `hist` folds it; null if it is deleted or cannot be read
  * @property {boolean} [cold] - `message` is null because cold history is unavailable
  */
@@ -160,7 +160,7 @@ export class Activity {
         return [...this.client.inbox.rows.values()].reduce((sum, row) => sum + this.count(row), 0);
     }
 
-    /** What a chat adds to the badge. A thread counts once, and so do all skipped direct messages.
+    /** What a chat adds to the badge. A thread counts once, and so do all kept direct messages.
      * @param {Row} row */
     count(row) {
         const roots = [

@@ -4,13 +4,14 @@
  * stores the others, and the inbox row lists them (PROTOCOL.md, "Reading part of a chat"). A range
  * that is lost on the way leaves its messages unread. */
 
+import { isCounted } from './chat.js';
 import { inRanges } from './inbox.js';
 
-const RANGES_MAX = 32; // The server's limit.
+export const RANGES_MAX = 32; // The server's limit.
 const GATHER_MS = 200; // Scrolling is reported this often.
 const RETRY_MS = 2000;
 
-/** @typedef {{th: number, from: number, to: number, sent?: boolean}} Range */
+/** @typedef {{th: number, from: number, to: number, sent?: boolean, stored?: boolean}} Range */
 
 export class SeenRanges {
     /** @type {Range[]} The latest last. */
@@ -50,6 +51,7 @@ export class SeenRanges {
     add(th, from, to) {
         const { next } = this;
         if (to < (th ? th + 1 : next)) return !th;
+        this.#forgetDropped();
         const known = this.#ranges.find((one) => one.th === th && one.from <= from && to <= one.to);
         const range = known ?? this.#merge({ th, from: th ? from : this.#extend(from), to });
         if (!range.sent) this.#reportIn(GATHER_MS);
@@ -62,6 +64,7 @@ export class SeenRanges {
         const { c, client } = one;
         // A restore of the cluster replaces this object.
         if (one.seen !== this || !client.session.online) return;
+        this.#forgetDropped();
         const { next } = this;
         const joined = this.#ranges.filter(({ th, from }) => from <= (th ? th + 1 : next));
         this.#ranges = this.#ranges.filter((range) => !joined.includes(range));
@@ -99,6 +102,17 @@ export class SeenRanges {
         return client.inbox.rows.get(c)?.ranges ?? [];
     }
 
+    /** Forgets the ranges that the server has dropped, so that showing them reports them again. */
+    #forgetDropped() {
+        const stored = this.#stored;
+        this.#ranges = this.#ranges.filter((range) => {
+            const isStored = inRanges(stored, range.to, range.th);
+            range.stored ||= range.sent && isStored;
+            // A thread's range also leaves the row when the thread's position passes it.
+            return isStored || !range.stored || (range.th > 0 && stored.length < RANGES_MAX);
+        });
+    }
+
     /** Adds a range, in place of those that it touches. @param {Range} range */
     #merge(range) {
         /** @param {import('./inbox.js').Range} other */
@@ -121,7 +135,7 @@ export class SeenRanges {
         return above ? above.s + 1 : Math.max(1, past.from);
     }
 
-    /** The main chat's loaded messages that are unread. @returns {{s: number}[]} */
+    /** The main chat's loaded messages and calls that are unread. @returns {{s: number}[]} */
     #unread() {
         const { next, one } = this;
         const { c, client, past } = one;
@@ -138,8 +152,8 @@ export class SeenRanges {
     }
 }
 
-/** Whether an event is a message that counts as unread in the main chat. @param {any} ev */
-export const isInMainChat = ({ k, th, broadcast, at }) => k === 'msg' && !at && (!th || broadcast);
+/** Whether an event can be unread in the main chat. An imported one cannot. @param {any} ev */
+export const isInMainChat = (ev) => isCounted(ev) && !ev.at;
 
 /** The seqs that these events delete. @param {any[]} events */
 export const deletedIn = (events) => new Set(events.map(({ k, re }) => k === 'del' && re));

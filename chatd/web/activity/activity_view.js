@@ -10,12 +10,12 @@ import { attempt } from '../ui/dialogs.js';
 import { emptyState, tabs } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
 import { inReplyTo, itemText, rootText } from './item_text.js';
+import { readAll } from './read_all.js';
 import { recall, remember } from './remembered.js';
 
 /** @typedef {import('../../js/chats/message_lists.js').Item & {about?: unknown}} Item */
 /** @import { Client } from '../../js/client.js' */
 
-const RANGES_MAX = 16; // Half of the server's limit. With more mentions, the read mark passes them.
 const RELOAD_MS = 300; // Marking everything as read changes many counts in a row.
 
 /** Changes when the list does. The server has no push for it. @param {Client} client */
@@ -48,25 +48,6 @@ function onePerThread(items) {
         if (!other || rank(item) > rank(other)) rows.set(key, item);
     }
     return [...rows.values()];
-}
-
-/** Reads only the listed messages. @param {Client} client */
-async function readAll(client) {
-    const rows = [...client.inbox.rows.values()];
-    for (const row of rows) {
-        const { c } = row;
-        // Marking just an encrypted keyword as read would reveal it.
-        const isEncrypted = client.encryption.isEncrypted(c);
-        const seqs = pendingOf(row).flatMap(({ s, th, kept, keyword, broadcast }) =>
-            (th && !(keyword && broadcast)) || kept || (keyword && isEncrypted) ? [] : s,
-        );
-        client.mentions.dismiss(c, 0);
-        if (client.mentions.hasRanges && seqs.length <= RANGES_MAX)
-            for (const s of seqs) await client.session.request('mark.range', { c, from: s, to: s });
-        else if (seqs.length > 0) client.mark(c, { read: Math.max(...seqs) });
-        if (client.activity.markedUnread(row) > 0) await client.setMine(c, { unseen: false });
-    }
-    for (const { c } of rows) await client.threads.readAll(c);
 }
 
 export class ActivityView {

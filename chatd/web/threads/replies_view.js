@@ -85,9 +85,11 @@ export class RepliesView extends MessagePane {
         const { th, firstSeen, seen } = this;
         if (this.held) return;
         // The root belongs to the main chat.
-        if (this.messages.firstSeen === th) client.mentions.shown(c, 0, th, th);
+        if (this.messages.firstSeen === th) client.mentions.shown(c, 0, th, th, { alone: true });
         // The position moves unless that would pass a reply that is meant for the user.
+        // In a thread that they do not follow, the position is unknown, so any reply may be unread.
         const skips =
+            (this.readTo === Infinity && client.mentions.hasRanges) ||
             super.firstSkipped < firstSeen ||
             !this.replies?.covers(this.readTo + 1) ||
             this.unseen[0]?.s < firstSeen;

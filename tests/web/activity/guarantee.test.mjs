@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Client, Memory, randomId, Store } from '../../../chatd/js/node.js';
 import { outsideThreads } from '../../../chatd/js/chats/inbox.js';
 import { openEngine } from '../../../chatd/js/encryption/node_engine.js';
+import { readAll } from '../../../chatd/web/activity/read_all.js';
 import { recall, remember } from '../../../chatd/web/activity/remembered.js';
 import { badgeOf, titleCountOf } from '../../../chatd/web/sidebar/sections.js';
 import { notYet, until } from '../../lib/until.mjs';
@@ -465,6 +466,108 @@ describe('G14', { concurrency: 20 }, () => {
         assert.equal((await ask(reader, 'chat.get', { c })).read, seqs[3]);
         const beyond = { c, from: seqs[0], to: seqs.at(-1) + 1 };
         await assert.rejects(ask(reader, 'mark.range', beyond), { code: 422 });
+    });
+
+    /* Sends mentions that other messages separate, so that each needs its own range. */
+    async function mentionApart({ c, sender, reader }, count) {
+        const seqs = await sayMany(sender, c, 2 * count, (i) =>
+            i % 2 ? { ment: [reader.me] } : {},
+        );
+        return seqs.filter((_, i) => i % 2 === 1);
+    }
+    const pendingSeqs = (client, c) => (rowOf(client, c)?.pending ?? []).map(({ s }) => s);
+
+    test('"Mark all as read" in Activity uses ranges only while they fit', async () => {
+        const scene = await Scene.create('channel');
+        const { c, reader } = scene;
+        const first = await mentionApart(scene, 30);
+        await expect(() => pendingSeqs(reader, c), first);
+        await readAll(reader);
+        await expect(() => rowOf(reader, c).ranges?.length, 30);
+        await scene.expectRead(first[0] - 1, 0, false);
+        const more = await mentionApart(scene, 3);
+        await expect(() => pendingSeqs(reader, c), more);
+        await readAll(reader);
+        for (const s of [more.at(-1), first[0]]) await scene.expectRead(s, 0, true);
+        await scene.expectActivity(await device(reader.me), []);
+    });
+
+    test('a mention whose range is dropped is unread until it is shown again', async () => {
+        const scene = await Scene.create('channel');
+        const { c, reader, phone } = scene;
+        const [oldest, ...rest] = await mentionApart(scene, 33);
+        await look(reader, c, 0, oldest);
+        await expect(() => pendingSeqs(reader, c), rest);
+        await look(reader, c, 0, oldest); // The view draws again when the row changes.
+        for (const s of rest) await ask(phone, 'mark.range', { c, from: s, to: s });
+        for (const client of [reader, phone]) await expect(() => pendingSeqs(client, c), [oldest]);
+        await look(reader, c, 0, oldest - 1, oldest);
+        await expect(() => pendingSeqs(phone, c), []);
+    });
+
+    test('mentions in a range do not count as unread replies', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader } = scene;
+        const [, from, to] = await sayMany(sender, c, 3, () => ({ ment: [reader.me] }));
+        await ask(reader, 'mark.range', { c, from, to });
+        await expect(() => rowOf(reader, c)?.ranges?.length, 1);
+        assert.deepEqual([rowOf(reader, c).unread, rowOf(reader, c).thread_unread], [1, undefined]);
+    });
+
+    for (const reason of ['an answer', 'seeing a later message'])
+        test(`a missed call stays unread after ${reason}, until it is shown`, async () => {
+            const scene = await Scene.create('direct chat');
+            const { c, sender, reader } = scene;
+            await look(reader, c, 0, await say(sender, c, 'before'));
+            const [call] = await sayMany(sender, c, 1, () => ({ k: 'call' }));
+            const s = await say(reason === 'an answer' ? reader : sender, c, 'later');
+            await look(reader, c, 0, s);
+            assert.ok(reader.open(c).mine.read < call);
+            await scene.expectRead(call, 0, false);
+            await scene.expectUnread(1);
+            await look(reader, c, 0, call);
+            await scene.expectUnread(0);
+        });
+
+    test('a seen reply leaves no unread thread after many earlier mentions', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader } = scene;
+        await sayMany(sender, c, 100, () => ({ ment: [reader.me] }));
+        const th = await say(sender, c, 'root');
+        await say(sender, c, 'not for the reader', { th });
+        await say(reader, c, 'answer', { th });
+        await look(reader, c, th, await say(sender, c, 'thanks', { th }));
+        const fresh = await device(reader.me);
+        await scene.caughtUp(fresh);
+        assert.deepEqual(rowOf(fresh, c).pending_threads ?? [], []);
+    });
+
+    test("showing an old thread's root does not read the history after it", async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader, phone } = scene;
+        await ask(reader, 'chat.leave', { c });
+        const [root] = await sayMany(sender, c, 2);
+        await scene.addReader();
+        await look(phone, c, 0, await say(sender, c, 'welcome'));
+        const { from } = phone.open(c).mine;
+        assert.ok(from > root);
+        phone.mentions.shown(c, 0, root, root, { alone: true });
+        assert.equal(phone.open(c).mine.from, from);
+    });
+
+    test('a repeated send marks its own event, and nothing else', async () => {
+        const scene = await Scene.create('channel');
+        const { c, sender, reader } = scene;
+        const unseen = await say(sender, c, 'unseen');
+        const message = { c, key: randomId(), k: 'msg', b: {}, keep_unread: true };
+        const { s } = await ask(reader, 'send', message);
+        // Dropping its range leaves the same state as an interruption after the commit.
+        for (const seq of await mentionApart(scene, 32))
+            await ask(reader, 'mark.range', { c, from: seq, to: seq });
+        await scene.expectRead(s, 0, false);
+        assert.equal((await ask(reader, 'send', message)).s, s);
+        await scene.expectRead(s, 0, true);
+        await scene.expectRead(unseen, 0, false);
     });
 
     test('turning read receipts off shows neither ranges nor skipped messages as read', async () => {
