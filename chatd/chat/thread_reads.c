@@ -118,6 +118,16 @@ static void positions_encode(const struct positions *positions, struct buf *out)
     buf_append(out, buf_bytes(&positions->kept));
 }
 
+bool thread_reads_apply(struct slice stored, const struct kept_change *change, struct buf *out)
+{
+    struct positions positions;
+    positions_decode(stored, &positions);
+    bool changed = kept_apply(&positions.kept, change);
+    if (changed) positions_encode(&positions, out);
+    buf_free(&positions.kept);
+    return changed;
+}
+
 /* Advance the read position of one thread, and return whether anything changed. */
 static bool positions_raise(struct positions *positions, struct thread_position to)
 {

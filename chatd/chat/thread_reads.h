@@ -38,6 +38,10 @@ void thread_reads_ranges(const struct thread_reads *reads, struct seen_ranges *o
 /* Whether the position of this thread (0: the main chat), or a seen range, covers `seq`. */
 bool thread_reads_cover(const struct thread_reads *reads, seq_t thread, seq_t seq);
 
+/* Apply `change` to a p/<user> value, for a caller that stores it in a transaction of its own.
+ * Returns whether the value changes. If so, the new one is appended to `out`. */
+bool thread_reads_apply(struct slice stored, const struct kept_change *change, struct buf *out);
+
 /* A range that the member has seen. */
 struct seen_change {
     struct seen_range range;

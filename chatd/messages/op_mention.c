@@ -1,5 +1,6 @@
 /* chatd/messages/op_mention.c -- mention.mark and mention.send: mentions that stay unread
  * regardless of the user's read positions (chatd/chat/kept.h). */
+#include "chatd/db/conflicts.h"
 #include "chatd/limits/rates.h"
 #include "chatd/messages/late_mention.h"
 #include "chatd/messages/read_privacy.h"
@@ -15,18 +16,6 @@ static int read_chat(struct rpc *rpc, struct store_query *query, struct room **r
     if (err == 0) err = rpc_read_chat(rpc, query);
     if (err == 0) err = rpc_await_room(rpc, query->head.version, room);
     return err != 0 ? err : rpc_permit(rpc, room);
-}
-
-/* Start writing a change to the user's list of mentions that stay unread. The caller must then wait
- * for the result with task_wait or task_wait_all. */
-static void store(struct rpc *rpc, struct slice user, const struct kept_change *change)
-{
-    const struct thread_mark mark = {.chat = arg_text(rpc->args, "c"),
-                                     .user = user,
-                                     .change = change,
-                                     .done = task_wake,
-                                     .arg = rpc->task};
-    thread_reads_raise(&rpc->worker->rooms.thread_writers, rpc->task->client, &mark);
 }
 
 static int read_seqs(struct rpc *rpc, const char *field, seq_t head, struct slice *out)
@@ -55,7 +44,12 @@ static int op_mention_mark(struct rpc *rpc)
     change.joined = room_member_find(room, rpc->user)->value.joined;
     err = read_privacy_sync(rpc);
     if (err != 0) return err;
-    store(rpc, rpc->user, &change);
+    const struct thread_mark mark = {.chat = query.stream,
+                                     .user = rpc->user,
+                                     .change = &change,
+                                     .done = task_wake,
+                                     .arg = rpc->task};
+    thread_reads_raise(&rpc->worker->rooms.thread_writers, rpc->task->client, &mark);
     err = task_wait(rpc->task);
     return err == ERR_REJECTED ? ERR_NO_STREAM : err;
 }
@@ -67,33 +61,60 @@ static bool is_own_message(const struct rpc *rpc, struct slice rows, seq_t seq)
            !(record.flags & RECORD_ERASED) && slice_equal(event_user(&record), rpc->user);
 }
 
-static bool is_kept(struct room *room, struct slice user, seq_t seq)
-{
-    const struct thread_reads reads = room_thread_reads(room, room_member_find(room, user));
-    struct kept kept;
-    kept_decode(thread_reads_kept(reads.stored), reads.joined, &kept);
-    return kept_has(&kept, seq);
-}
+struct late_mention {
+    struct slice chat;
+    seq_t seq;
+    bool alerts; /* The recipients also get notifications. */
+    /* The body of the `told` event, or empty in a direct chat, where the message itself has
+     * notified the recipient. The event is written even if it notifies nobody. A missing one would
+     * reveal that the users have read the message or blocked its author. */
+    struct slice notice;
+    unsigned count;
+    struct slice users[USERS_MAX];
+    seq_t joined[USERS_MAX];
+};
 
-/* Append the `told` event that notifies the users in `tags`. Write it even if `tags` is empty. A
- * missing event would reveal that the users have read the message or blocked its author. A failure
- * loses only the notifications; the mentions stay unread. */
-static void request_notifications(struct rpc *rpc, const struct slice tags[], unsigned count)
+/* Store the unread mentions and the `told` event in one transaction, so that neither can be lost
+ * without the other. */
+static int try_store(struct rpc *rpc, const struct late_mention *mention)
 {
-    struct slice chat = arg_text(rpc->args, "c");
-    /* In a direct chat, the message itself has already notified the recipient. */
-    if (chat_parse(chat, NULL, NULL) == CHAT_DIRECT) return;
-    struct buf *payload = task_buf(rpc->task);
-    struct db_txn *txn = db_txn(rpc->task, chat);
-    notice_encode(payload, rpc->user, slice_str(LATE_MENTION_BODY));
-    db_if_present(txn, db_name(rpc->task, CHAT_MEMBER, rpc->user));
-    db_append(txn, (struct txn_record){.kind = EVENT_TOLD,
-                                       .ref = (seq_t)arg_number(rpc->args, "s"),
-                                       .payload = buf_bytes(payload),
-                                       .tags = tags,
-                                       .tags_count = count});
-    audience_charge(rpc_room(rpc), payload->len);
-    (void)db_commit_all(&txn, NULL, 1);
+    struct task *task = rpc->task;
+    struct store_query *queries = task_alloc(task, USERS_MAX * sizeof(*queries));
+    struct slice tags[USERS_MAX];
+    uint8_t added[sizeof(seq_t)];
+    int errs[USERS_MAX];
+    unsigned tags_count = 0;
+    put_u64(added, mention->seq);
+    for (unsigned i = 0; i < mention->count; i++)
+        queries[i] =
+            query_attributes(mention->chat, db_name(task, CHAT_THREAD_READS, mention->users[i]), 1);
+    if (mention->count > 0) db_query_all(task, queries, errs, mention->count);
+
+    struct db_txn *txn = db_txn(task, mention->chat);
+    db_if_present(txn, db_name(task, CHAT_MEMBER, rpc->user));
+    for (unsigned i = 0; i < mention->count; i++)
+        db_if_present(txn, db_name(task, CHAT_MEMBER, mention->users[i]));
+    for (unsigned i = 0; i < mention->count; i++) {
+        if (errs[i] != 0) return errs[i];
+        const struct kept_change change = {mention->joined[i], .add = {added, sizeof(added)}};
+        struct item_view item = find_item(buf_bytes(&queries[i].rows), queries[i].prefix);
+        struct buf *value = task_buf(task);
+        if (!thread_reads_apply(item.value, &change, value)) continue;
+        db_if_version(txn, queries[i].prefix, item.version);
+        db_set(txn, queries[i].prefix, buf_bytes(value));
+        if (mention->alerts)
+            tags[tags_count++] =
+                late_mention_tag(task_alloc(task, CHAT_KEY_BYTES), mention->users[i]);
+    }
+    if (mention->notice.len > 0)
+        db_append(txn, (struct txn_record){.kind = EVENT_TOLD,
+                                           .ref = mention->seq,
+                                           .payload = mention->notice,
+                                           .tags = tags,
+                                           .tags_count = tags_count});
+    int err = txn->txn.sets_count + txn->txn.records_count > 0 ? db_commit(txn) : 0;
+    /* Somebody has just left the chat. The response to a retry will omit that user. */
+    return err == ERR_REJECTED && txn->outcome.failed <= mention->count ? ERR_BUSY : err;
 }
 
 static int op_mention_send(struct rpc *rpc)
@@ -118,14 +139,11 @@ static int op_mention_send(struct rpc *rpc)
         return rpc_bad_field(rpc, "s", "must be the seq of one of your own messages");
     if (!rate_message(rpc->worker, query.stream, &fault)) return rpc_refuse(rpc, fault);
 
-    struct kept_change changes[USERS_MAX];
-    uint8_t added[sizeof(seq)];
-    struct slice tags[USERS_MAX];
-    unsigned reached = 0, writes = 0, tags_count = 0;
+    struct late_mention mention = {.chat = query.stream, .seq = seq};
+    unsigned reached = 0;
     /* In slow mode, only admins trigger notifications. Otherwise members could get around the limit
      * by adding mentions to old messages. */
-    bool alerts = room->about.rules.pace_s == 0 || room_role(room, rpc->user) >= ROLE_ADMIN;
-    put_u64(added, seq);
+    mention.alerts = room->about.rules.pace_s == 0 || room_role(room, rpc->user) >= ROLE_ADMIN;
     out_key(rpc->reply, "users");
     out_array(rpc->reply);
     for (size_t i = 0; i < count; i++) {
@@ -136,21 +154,19 @@ static int op_mention_send(struct rpc *rpc)
         reached++;
         /* Skip users who are erased or have blocked the sender. The list of unread mentions has a
          * size limit, so a blocked sender's mention could push out a wanted one. */
-        if (wanted[i] != ADD_ALLOWED) continue;
-        if (alerts && !is_kept(room, users[i], seq))
-            tags[tags_count++] = late_mention_tag(task_alloc(rpc->task, CHAT_KEY_BYTES), users[i]);
-        changes[i] = (struct kept_change){.joined = room_member_find(room, users[i])->value.joined,
-                                          .add = {added, sizeof(added)}};
-        store(rpc, users[i], &changes[i]);
-        writes++;
+        if (wanted[i] != ADD_ALLOWED || slice_in(users[i], mention.users, mention.count)) continue;
+        mention.joined[mention.count] = room_member_find(room, users[i])->value.joined;
+        mention.users[mention.count++] = users[i];
     }
     out_array_end(rpc->reply);
-    err = task_wait_all(rpc->task, writes);
-    /* Notify even after a failure, because a retry skips the users whose write succeeded. */
-    if (reached > 0) request_notifications(rpc, tags, tags_count);
-    /* ERR_REJECTED means that one of the users has just left the chat. Ask the client to retry; the
-     * next response will omit that user. */
-    return err == ERR_REJECTED ? ERR_BUSY : err;
+    if (reached == 0) return 0;
+    if (chat_parse(mention.chat, NULL, NULL) != CHAT_DIRECT) {
+        struct buf *notice = task_buf(rpc->task);
+        notice_encode(notice, rpc->user, slice_str(LATE_MENTION_BODY));
+        mention.notice = buf_bytes(notice);
+        audience_charge(room, notice->len);
+    }
+    return RETRY_CONFLICTS(rpc->task, try_store(rpc, &mention));
 }
 
 const struct op_row MENTION_OPS[] = {

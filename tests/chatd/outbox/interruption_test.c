@@ -186,6 +186,8 @@ static void run_threads(void)
     INTERRUPT(
         &alice, "send",
         "{\"c\":\"<GROUP>\",\"key\":\"b\",\"k\":\"msg\",\"b\":{},\"th\":2,\"broadcast\":true}");
+    INTERRUPT(&bob, "mention.send",
+              "{\"c\":\"<GROUP>\",\"s\":2,\"users\":[\"alice\",\"<ACCOUNT>\"]}");
     INTERRUPT(&bob, "chat.thread", "{\"c\":\"<GROUP>\",\"th\":2,\"follow\":false}");
     for (int i = 0; i < FOLLOWERS; i++) {
         snprintf(keys[i], sizeof(keys[i]), "2/reader%d", i);
