@@ -173,6 +173,7 @@ test('source code has colors and pages, although the browser calls it a video', 
     await viewer.locator('[data-line="1"]').waitFor({ state: 'detached' });
     await viewer.getByRole('searchbox').fill('match');
     await viewer.locator('[data-line="1"]').waitFor();
+    await page.keyboard.press('Escape'); // This clears the search, so the next one closes the viewer.
 });
 
 test('a damaged or binary file gets a download button', async () => {
