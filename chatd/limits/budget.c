@@ -11,8 +11,8 @@
 #include "chatd/worker.h"
 
 enum {
-    /* A budget's capacity, expressed as the time that it takes to refill from empty. A user who spends
-     * it at once can occupy the worker and the nodes, so it must not last long. */
+    /* A budget's capacity, expressed as the time that it takes to refill from empty. A user who
+     * spends it at once can occupy the worker and the nodes, so it must not last long. */
     BURST_US = 500000,
     /* An extra delay before an overdrawn budget resumes. The waiting requests then run in batches.
      * Batches are cheaper, and other users get an idle cluster between them. */

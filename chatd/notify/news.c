@@ -95,7 +95,6 @@ struct news *news_make(struct slice chat, const struct record_view *record)
     news->broadcast = news->thread != 0 && (record->flags & RECORD_COUNTED) != 0;
     news->time_ms = record->time_ms;
     memcpy(news->chat, chat.data, chat.len);
-    news->chat_len = (uint8_t)chat.len;
     memcpy(news->by, by.data, by.len);
     buf_put(&news->tags, record->tags.data, record->tags.len);
     read_text(news, record);
@@ -112,8 +111,7 @@ void news_edit(struct news *news, const struct record_view *edit)
 struct news *news_withdrawal(struct slice chat, seq_t seq)
 {
     struct news *news = mem_zero(sizeof(*news));
-    *news = (struct news){
-        .uses = 1, .withdrawal = true, .seq = seq, .message = seq, .chat_len = (uint8_t)chat.len};
+    *news = (struct news){.uses = 1, .withdrawal = true, .seq = seq, .message = seq};
     memcpy(news->chat, chat.data, chat.len);
     return news;
 }

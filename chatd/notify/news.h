@@ -66,13 +66,12 @@ struct news {
     struct keyword_text searched;
     bool cut;          /* `text` is only the start of the message. */
     struct buf notice; /* The JSON that browsers get. */
-    char chat[CHAT_BYTES_MAX], by[ID_BYTES_MAX + 1];
-    uint8_t chat_len;
+    char chat[CHAT_BYTES_MAX + 1], by[ID_BYTES_MAX + 1];
 };
 
 static inline struct slice news_chat(const struct news *news)
 {
-    return (struct slice){news->chat, news->chat_len};
+    return slice_str(news->chat);
 }
 static inline struct slice news_sender(const struct news *news)
 {

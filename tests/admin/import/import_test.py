@@ -143,7 +143,7 @@ class Threads(unittest.TestCase):
         archive = zipped("threads.zip", {
             **slack("th", channels=[{"id": "Cth", "name": "threaded", "members": ["Utha", "Uthb", "Uthc"]}]),
             "threaded/2017-07-14.json": [said("Utha", 0, "a question", thread_ts=root),
-                                      said("Uthb", 1, "an answer", thread_ts=root)]})
+                                         said("Uthb", 1, "an answer", thread_ts=root)]})
         parley("import", archive)
         alice, bob = User.named("alice th"), User.named("bob th")
         chat = alice.chats()["threaded"]["c"]

@@ -289,7 +289,7 @@ Test(digest, an_excerpt_is_plain_text_with_an_ellipsis_and_an_encoded_link)
     struct buf out = {0};
     snprintf(body, sizeof(body), "{\"text\":\"**Look** %01800d\"}", 0);
     struct news *news = news_of(body);
-    news->chat_len = (uint8_t)snprintf(news->chat, sizeof(news->chat), "d/joe+x@example.org/zoe");
+    snprintf(news->chat, sizeof(news->chat), "d/joe+x@example.org/zoe");
     news_write(news, NOTICES_WHOLE, slice_str("Joe"), slice_str(""));
     digest_write_chat(&out, "https://x.test", news, 1);
     buf_u8(&out, 0);
