@@ -51,6 +51,10 @@ static void apply_thread_reply(struct model_chat *chat, struct model_event *even
     struct model_event *root = event_at(chat, event->thread);
     uint32_t part = (event->notified | bit(root->user) | bit(event->user)) & members_of(chat);
     if (chat->id[0] == 'd') part = members_of(chat);
+    for (int user = 0; user < MODEL_USERS; user++)
+        if (chat->users[user].joined <= event->thread)
+            part |= bit(user) & root->named & members_of(chat);
+    root->named = 0;
     root->following |= part & ~root->asked;
     root->asked |= part;
     event->notified |= root->following;
@@ -104,6 +108,7 @@ void model_event(struct model_chat *chat, json_t *event)
     if (last->message) {
         last->notified = users_of(json_object_get(event, "ment"), last->thread == 0 ? ~0U : 0) |
                          users_of(json_object_get(json_object_get(event, "b"), "mentions"), 0);
+        last->named = users_of(json_object_get(event, "ment"), 0);
         if (last->thread != 0) apply_thread_reply(chat, last);
     }
     if (last->counted) model_mark(chat, last->user, chat->head, chat->head);

@@ -19,6 +19,7 @@ struct model_event {
     bool message;      /* A `msg` event, which other events can refer to. */
     json_int_t thread; /* The thread's root, or 0. */
     uint32_t notified; /* Mentioned users, and the thread's followers at the time. */
+    uint32_t named;    /* The users whom `ment` names, until the first reply makes them follow. */
     uint32_t following; /* The followers of this message's thread. */
     uint32_t asked;     /* The followers, plus users who have opted out. */
 };
