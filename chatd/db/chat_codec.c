@@ -122,6 +122,12 @@ struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user)
     return key_join(out, CHAT_KEY_BYTES, REPLY_MENTION_TAG, number_text(hash64(user), 16, digits));
 }
 
+struct slice reaction_tag(char out[CHAT_KEY_BYTES], struct slice author)
+{
+    char digits[NUMBER_BYTES_MAX];
+    return key_join(out, CHAT_KEY_BYTES, REACTION_TAG, number_text(hash64(author), 16, digits));
+}
+
 struct slice producer_name(char out[PRODUCER_BYTES_MAX], struct slice user, struct slice device)
 {
     memcpy(out, user.data, user.len);

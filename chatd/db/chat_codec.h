@@ -64,6 +64,8 @@ struct chat_rules chat_rules_of(const char *settings); /* JSON text, or NULL: no
 /* The tag of a reply that mentions user. Their id alone is also on replies in threads that they
  * follow. Borrowed from out. */
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user);
+/* The tag of another user's reaction to a message by `author`. Borrowed from out. */
+struct slice reaction_tag(char out[CHAT_KEY_BYTES], struct slice author);
 /* Whether a record's encoded tags include `wanted`. */
 bool tags_contain(struct slice tags, struct slice wanted);
 

@@ -156,6 +156,7 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT key
 #define MENTION_ALL "@all"     /* A message that mentions everybody. */
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
 #define REPLY_MENTION_TAG "@/" /* @/<hash of a user id> tags a reply that mentions the user. */
+#define REACTION_TAG "+/"      /* +/<hash of a user id> tags a reaction to their message. */
 #define FILE_TAG "@"           /* @<file id> tags a message that has, or had, the file attached. */
 /* @at/<time> gives an imported record's original time. The tag is added if the record is out of
  * order, or if the chat is already in use. */
@@ -322,6 +323,8 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 #define USER_KEYWORDS "prefs/keywords" /* The words that notify like a mention. */
 #define USER_RECEIPTS "prefs/receipts" /* Holds `false` while read receipts are off. */
 #define USER_SECTIONS "prefs/sections" /* The sections of the sidebar. */
+/* The time up to which the user has dismissed the reactions to their messages. */
+#define USER_REACTIONS_READ "prefs/reactions_read"
 #define USER_SAVED "saved" /* Rewritten after each change of SAVED_STREAM, to notify devices. */
 
 /* The record kinds of a user's stream. The payload is the id of the blocked or unblocked user. Any

@@ -57,9 +57,10 @@ static bool event_implies_row(const struct seat *seat, const struct room_event *
     bool sent =
         following->live && (following->what & FOLLOW_EV) && following->position == event->seq;
     struct reader tags = reader_of(event->tags); /* Their number comes first. */
-    bool plain = event->kind == EVENT_REACT || (event->kind == EVENT_MSG && !event->threaded);
-    return seat->session->who.lean && sent && plain && read_varint(&tags) == 0 &&
-           seat->mentions.known && seat->mentions.count == 0 && !hidden_after(seat, event);
+    bool plain = event->kind == EVENT_REACT ||
+                 (event->kind == EVENT_MSG && !event->threaded && read_varint(&tags) == 0);
+    return seat->session->who.lean && sent && plain && seat->mentions.known &&
+           seat->mentions.count == 0 && !hidden_after(seat, event);
 }
 
 void inbox_event(struct seat *seat, const struct room_event *event)

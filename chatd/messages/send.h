@@ -66,7 +66,7 @@ struct send_original {
 
 /* The state of a send that is a thread reply. */
 struct send_reply {
-    char author[ID_BYTES_MAX]; /* The root's author; empty if the root is gone. */
+    char author[ID_BYTES_MAX]; /* The author of the root or target; empty if it is gone. */
     uint8_t author_len;
     bool continues; /* The thread has replies, so it stays open even if its root is gone. */
     bool broadcast; /* The reply also appears in the main chat. */

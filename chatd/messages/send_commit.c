@@ -9,6 +9,7 @@
  * the write-ahead log stores even rejected transactions. */
 #include "chatd/messages/send_commit.h"
 
+#include "chatd/chat/reactions.h"
 #include "chatd/db/roster.h"
 #include "chatd/messages/forward.h"
 #include "chatd/messages/group_mentions.h"
@@ -45,7 +46,8 @@ static void read_encryption(struct send *send, void (*done)(struct client_query 
 
 /* Collect the record's tags, in order of priority: files, a reply's mention tags
  * (reply_mention_tag), the ids of mentioned users, and the ids of the thread's other followers. If
- * the record has no space for a user's tag, the user gets a `told` event (send_reply.c).
+ * the record has no space for a user's tag, the user gets a `told` event (send_reply.c). A reaction
+ * has only its reaction_tag.
  *
  * If the cluster version is below LEVEL_KEPT, the mentioned users' ids come before the mention
  * tags. Older front-ends send no notification for a mention tag. `memory` is the storage for the
@@ -63,6 +65,9 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
     }
     CHECK(count + send->mentions.named_count <= RECORD_TAGS_MAX);
     unsigned level = client_level(send->call.worker->client);
+    if (send->kind == EVENT_REACT && !send->target.own && level >= LEVEL_REACTION_TAGS)
+        tags[count++] =
+            reaction_tag(memory[0], (struct slice){send->reply.author, send->reply.author_len});
     while (level < LEVEL_KEPT && tagged < send->mentions.named_count)
         tags[count++] = users[tagged++];
     if (send->thread != 0 && level >= LEVEL_THREAD_READS)

@@ -2,6 +2,7 @@
  *
  * Each preference is one attribute of the user's stream. Its JSON is rebuilt from the validated
  * values, not copied from the request. A preference that has its default value is not stored. */
+#include "chatd/chat/reactions.h"
 #include "chatd/notify/keywords.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/rpc/rpc.h"
@@ -68,6 +69,12 @@ static bool write_receipts(const struct value *on, struct buf *out)
     return true;
 }
 
+static bool write_time(const struct value *time, struct buf *out)
+{
+    out_uint(out, (uint64_t)value_integer(time));
+    return true;
+}
+
 static const struct {
     const char *field, *key, *absent;
     /* Validate `value` and write it as JSON. Returns false if it is invalid. */
@@ -76,6 +83,7 @@ static const struct {
 } PREFS[] = {
     {"keywords", USER_KEYWORDS, "[]", write_keywords,
      "must be an array of at most 30 words or phrases, each of 1 to 100 bytes on one line"},
+    {"reactions_read", USER_REACTIONS_READ, "0", write_time, "must be a time in ms"},
     {"receipts", USER_RECEIPTS, "true", write_receipts, "must be true or false"},
     {"sections", USER_SECTIONS, "[]", write_sections,
      "must be an array of at most 50 objects, each with a different id from 1 to 2147483647 and a "
@@ -94,7 +102,8 @@ static int store_given(struct rpc *rpc)
         db_set_or_drop(txn, slice_str(PREFS[i].key), buf_bytes(json));
     }
     if (txn->txn.sets_count == 0) return 0;
-    return client_level(rpc->task->client) < LEVEL_WORKPLACE ? ERR_LEVEL : db_commit(txn);
+    unsigned level = arg_given(rpc->args, "reactions_read") ? LEVEL_REACTION_TAGS : LEVEL_WORKPLACE;
+    return client_level(rpc->task->client) < level ? ERR_LEVEL : db_commit(txn);
 }
 
 static int op_me_prefs(struct rpc *rpc)
@@ -130,20 +139,24 @@ const struct op_row PREFS_OPS[] = {
                   "words or phrases that cause a notification like a mention, each of at most 100 "
                   "bytes; see [Keywords](PROTOCOL.md#keywords)",
                   .max = KEYWORDS_MAX),
+         OPTIONAL("reactions_read", INT,
+                  "the `ts` of the latest [reaction](PROTOCOL.md#reactions-to-the-users-messages) "
+                  "that the user has dismissed. Requires cluster level 14"),
          OPTIONAL("receipts", BOOL,
                   "`false`: other users no longer see how far this user has read a chat"),
          OPTIONAL("sections", CUSTOM("section[]"),
                   "the user's sidebar sections, in order. `chat.mine` puts a chat into one",
                   .max = SECTIONS_MAX)),
      .answers = FIELDS(ALWAYS("keywords", "string[]", "the keywords"),
+                       ALWAYS("reactions_read", "time", "the latest dismissed reaction, or 0"),
                        ALWAYS("receipts", "bool", "whether others see how far the user has read"),
                        ALWAYS("sections", "section[]", "the sidebar sections"),
                        ALWAYS("rule", "string", "the notification rule; see `push.set`"),
                        MAYBE("quiet", "string", "the quiet hours; see `push.set`"),
                        MAYBE("tz", "string", "their time zone")),
      .example = "{\"keywords\":[\"outage\"],\"sections\":[{\"id\":1,\"name\":\"Projects\"}]}",
-     .answer = "{\"keywords\":[\"outage\"],\"receipts\":true,\n"
-               " \"sections\":[{\"id\":1,\"name\":\"Projects\",\"collapsed\":false}],"
+     .answer = "{\"keywords\":[\"outage\"],\"reactions_read\":0,\"receipts\":true,"
+               "\"sections\":[{\"id\":1,\"name\":\"Projects\",\"collapsed\":false}],"
                "\"rule\":\"all\"}"},
     {0},
 };

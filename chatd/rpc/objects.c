@@ -240,11 +240,14 @@ static const struct op_object OBJECTS[] = {
     {"mention", "A message in the user's activity list.",
      FIELDS(ALWAYS("c", "chat", "its chat"), ALWAYS("s", "seq", "the message"),
             MAYBE("th", "seq", "for a reply in a thread: the thread's root message"),
-            ALWAYS("ts", "time", "when it was written"), ALWAYS("u", "user", "its author"),
+            ALWAYS("ts", "time", "when it was written, or the time of its latest reaction"),
+            ALWAYS("u", "user", "its author, or the author of that reaction"),
             ALWAYS("kind", "string",
-                   "`mention` if it mentions the user or everybody, otherwise `reply`"),
-            ALWAYS("unread", "bool",
-                   "whether it is after the user's read position in the chat, or in its thread"))},
+                   "`mention` if it mentions the user or everybody, otherwise `reply`. `reaction` "
+                   "only if the request asks for it"),
+            MAYBE("unread", "bool",
+                  "whether it is after the user's read position in the chat, or in its thread. "
+                  "Absent only for `reaction`"))},
     {"bookmark", "A saved message.",
      FIELDS(ALWAYS("c", "chat", "its chat"), ALWAYS("s", "seq", "the message"),
             MAYBE("th", "seq", "for a reply in a thread: the thread's root message"),

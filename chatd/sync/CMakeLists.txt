@@ -8,4 +8,5 @@ target_sources(parley_chat PRIVATE
   op_note.c
   op_presence.c
   op_saved.c
+  reaction_list.c
   recent_chats.c)

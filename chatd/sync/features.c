@@ -1,6 +1,7 @@
 /* chatd/sync/features.c -- see features.h. */
 #include "chatd/sync/features.h"
 
+#include "chatd/chat/reactions.h"
 #include "chatd/db/custom_emoji.h"
 #include "chatd/db/timers.h"
 #include "chatd/db/user_groups.h"
@@ -69,6 +70,7 @@ static const struct {
     {"guests", LEVEL_GUESTS, NULL},
     {"thread.mark", LEVEL_THREAD_READS, NULL},
     {"activity", LEVEL_THREAD_READS, NULL},
+    {"activity.reactions", LEVEL_REACTION_TAGS, NULL},
     {"saved", LEVEL_WORKPLACE, NULL},
     {"saved.set", LEVEL_WORKPLACE, NULL},
     {"me.prefs", LEVEL_WORKPLACE, NULL},

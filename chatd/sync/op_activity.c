@@ -1,5 +1,6 @@
 /* chatd/sync/op_activity.c -- the `activity` operation. It lists a user's mentions and the replies
- * in their followed threads, across all chats.
+ * in their followed threads, across all chats. Reactions are a list of their own, which
+ * reaction_list.c computes.
  *
  * The list is computed on demand, so it adds no work to sending and always agrees with the inbox's
  * counts. In each chat, the relevant records are tagged with the user's id or with MENTION_ALL.
@@ -13,9 +14,11 @@
  * READ_BYTES_MAX in total. */
 #include <stdlib.h>
 
+#include "chatd/chat/reactions.h"
 #include "chatd/chat/replies.h"
 #include "chatd/db/followed.h"
 #include "chatd/db/message_ref.h"
+#include "chatd/sync/reaction_list.h"
 #include "chatd/sync/recent_chats.h"
 #include "log/base/level.h"
 
@@ -29,8 +32,8 @@ enum {
     RECORD_BYTES = 256, /* The overhead per record that counts toward READ_BYTES_MAX. */
 };
 
-enum kind { KIND_MENTION, KIND_REPLY };
-static const char *const KIND_NAMES[] = {"mention", "reply"};
+enum kind { KIND_MENTION, KIND_REPLY, KIND_REACTION };
+static const char *const KIND_NAMES[] = {"mention", "reply", "reaction"};
 
 struct item {
     struct message_ref ref; /* Items are sorted by ref.time_ms, the time of storage. */
@@ -43,6 +46,7 @@ struct item {
 struct activity {
     struct rpc *rpc;
     struct message_ref cursor;
+    int64_t since_ms;
     uint32_t kinds; /* One bit for each requested kind. */
     bool per_thread;
     size_t read_bytes;
@@ -100,6 +104,7 @@ static void add_record(struct activity *activity, struct slice chat,
                         .kind = mention ? KIND_MENTION : KIND_REPLY,
                         .author_len = (uint8_t)author.len};
     if (!(activity->kinds & 1U << item.kind) || !is_shown_author(activity->rpc, author) ||
+        record->time_ms <= activity->since_ms ||
         !message_ref_is_after(&item.ref, &activity->cursor))
         return;
     if (reply && activity->per_thread && !replace_in_thread(activity, &item.ref)) return;
@@ -115,6 +120,7 @@ static bool may_add(const struct source *source)
 {
     const struct activity *activity = source->activity;
     if (source->opened && source->seqs->len == 0) return false;
+    if (source->latest_ms <= activity->since_ms) return false;
     return activity->count <= activity->limit ||
            source->latest_ms >= activity->items[activity->limit].ref.time_ms;
 }
@@ -294,15 +300,9 @@ static int add_latest_replies(struct rpc *rpc, struct source sources[], size_t c
     return ignore_not_member(err);
 }
 
-static int find_items(struct activity *activity)
+static int find_items(struct activity *activity, const struct recent_chat chats[], size_t count)
 {
     struct rpc *rpc = activity->rpc;
-    struct recent_chat only = {.chat = arg_text(rpc->args, "c"), .time_ms = INT64_MAX};
-    struct recent_chat *chats = &only;
-    size_t count = 1;
-    int err = only.chat.len > 0 ? 0 : recent_chats_read(rpc, &chats, &count);
-    if (err != 0) return err;
-    if (count > CHATS_MAX) count = CHATS_MAX;
     struct source *sources = task_alloc(rpc->task, (count + 1) * sizeof(*sources));
     struct txn_check member = {TXN_IF_PRESENT, .key = db_name(rpc->task, CHAT_MEMBER, rpc->user)};
     for (size_t i = 0; i < count; i++)
@@ -311,7 +311,7 @@ static int find_items(struct activity *activity)
                                      .latest_ms = chats[i].time_ms,
                                      .seqs = task_buf(rpc->task),
                                      .member = member};
-    if (activity->per_thread) err = add_latest_replies(rpc, sources, count);
+    int err = activity->per_thread ? add_latest_replies(rpc, sources, count) : 0;
     return err != 0 ? err : merge_sources(activity, sources, count);
 }
 
@@ -378,18 +378,12 @@ static void write_item(const struct item *item, const struct thread_reads *reads
     out_object_end(out);
 }
 
-static int op_activity(struct rpc *rpc)
+static int write_messages(struct activity *activity, const struct recent_chat chats[],
+                          size_t chats_count)
 {
-    struct activity *activity = task_alloc(rpc->task, sizeof(*activity));
+    struct rpc *rpc = activity->rpc;
     struct positions *positions[PAGE_MAX];
-    activity->rpc = rpc;
-    activity->limit = (unsigned)arg_number(rpc->args, "limit");
-    activity->kinds = arg_choices(rpc->args, "kinds");
-    activity->per_thread = arg_flag(rpc->args, "per_thread");
-    if (!message_cursor_read(rpc->task, arg_text(rpc->args, "from"), &activity->cursor))
-        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
-    if (client_level(rpc->task->client) < LEVEL_THREAD_READS) return ERR_LEVEL;
-    int err = find_items(activity);
+    int err = find_items(activity, chats, chats_count);
     bool more = activity->count > activity->limit;
     unsigned count = more ? activity->limit : activity->count;
     if (err == 0) err = load_positions(rpc, activity->items, count, positions);
@@ -408,6 +402,33 @@ static int op_activity(struct rpc *rpc)
     return 0;
 }
 
+static int op_activity(struct rpc *rpc)
+{
+    struct activity *activity = task_alloc(rpc->task, sizeof(*activity));
+    activity->rpc = rpc;
+    activity->limit = (unsigned)arg_number(rpc->args, "limit");
+    activity->since_ms = arg_number(rpc->args, "since");
+    activity->kinds = arg_choices(rpc->args, "kinds");
+    activity->per_thread = arg_flag(rpc->args, "per_thread");
+    bool reactions = (activity->kinds & 1U << KIND_REACTION) != 0;
+    if (reactions && activity->kinds != 1U << KIND_REACTION)
+        return rpc_bad_field(rpc, "kinds", "cannot combine reaction with another kind");
+    if (!message_cursor_read(rpc->task, arg_text(rpc->args, "from"), &activity->cursor))
+        return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
+    if (client_level(rpc->task->client) < (reactions ? LEVEL_REACTION_TAGS : LEVEL_THREAD_READS))
+        return ERR_LEVEL;
+
+    struct recent_chat only = {.chat = arg_text(rpc->args, "c"), .time_ms = INT64_MAX};
+    struct recent_chat *chats = &only;
+    size_t count = 1;
+    int err = only.chat.len > 0 ? 0 : recent_chats_read(rpc, &chats, &count);
+    if (err != 0) return err;
+    if (count > CHATS_MAX) count = CHATS_MAX;
+    if (!reactions) return write_messages(activity, chats, count);
+    struct reaction_page page = {activity->cursor, activity->since_ms, activity->limit};
+    return reaction_list_write(rpc, &page, chats, count);
+}
+
 const struct op_row ACTIVITY_OPS[] = {
     {.name = "activity",
      .guards = GUARD_READ_ONLY,
@@ -416,16 +437,21 @@ const struct op_row ACTIVITY_OPS[] = {
      .does = "Lists the messages that mention the user, and the replies in threads that the user "
              "follows, the latest first. See [Activity](PROTOCOL.md#activity) for how far back "
              "the list goes. Requires cluster level 6.",
-     .fields = FIELDS(OPTIONAL("c", CHAT, "only the messages of this chat"),
-                      OPTIONAL("kinds", CHOICES, "any of `mention` and `reply`; default: both",
-                               CHOICES(KIND_NAMES), .absent = 1 << KIND_MENTION | 1 << KIND_REPLY),
-                      OPTIONAL("per_thread", BOOL,
-                               "`true`: a page has only the latest of a thread's messages. "
-                               "Later pages may have earlier ones"),
-                      OPTIONAL("from", STRING, "the `next` that the previous page returned",
-                               .max = MESSAGE_CURSOR_BYTES_MAX),
-                      OPTIONAL("limit", INT, "messages per page; default 20", .min = 1,
-                               .max = PAGE_MAX, .absent = PAGE_DEFAULT)),
+     .fields = FIELDS(
+         OPTIONAL("c", CHAT, "only the messages of this chat"),
+         OPTIONAL("kinds", CHOICES,
+                  "any of `mention` and `reply`; default: both. Or only `reaction`: "
+                  "the user's messages that others have reacted to, which requires "
+                  "cluster level 14",
+                  CHOICES(KIND_NAMES), .absent = 1 << KIND_MENTION | 1 << KIND_REPLY),
+         OPTIONAL("since", INT, "only the messages or reactions after this time, in ms since 1970"),
+         OPTIONAL("per_thread", BOOL,
+                  "`true`: a page has only the latest of a thread's messages. "
+                  "Later pages may have earlier ones"),
+         OPTIONAL("from", STRING, "the `next` that the previous page returned",
+                  .max = MESSAGE_CURSOR_BYTES_MAX),
+         OPTIONAL("limit", INT, "messages per page; default 20", .min = 1, .max = PAGE_MAX,
+                  .absent = PAGE_DEFAULT)),
      .answers = FIELDS(
          ALWAYS("items", "mention[]", "a page of messages"),
          MAYBE("next", "string", "if there are more: pass this as `from` to read the next page"),

@@ -466,6 +466,12 @@ virtual_test(receipts_test parley_chat
   lib/people.c
   timing/receipts_test.c
   timing/scene.c)
+virtual_test(reaction_list_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/reaction_list_test.c
+  timing/scene.c)
+target_link_options(reaction_list_test PRIVATE LINKER:--wrap=client_level,--wrap=client_query)
 virtual_test(propagation_test parley_chat
   lib/browser.c
   lib/people.c

@@ -142,7 +142,7 @@ static const struct life_cycle USER_ROWS[] = {
      PERSONAL(DELETED_BY("me.unblock"), IN("blocked", KEY), DO(ACCESS_RESTRICTION))},
     {KEYS(USER_CHAT_PREFS), PERSONAL(DELETED_BY("chat.mine, or leaving the chat"),
                                      IN("chat_preferences", CHAT_PREFS), AS_BACKED_UP)},
-    {KEYS(USER_KEYWORDS, USER_RECEIPTS, USER_SECTIONS),
+    {KEYS(USER_KEYWORDS, USER_REACTIONS_READ, USER_RECEIPTS, USER_SECTIONS),
      PERSONAL(DELETED_BY("me.prefs"), IN("preferences", JSON_MEMBER), AS_BACKED_UP)},
     {KEYS(USER_PUSH),
      PERSONAL(DELETED_BY("push.set"), IN("preferences", NOTIFICATIONS), AS_BACKED_UP)},

@@ -24,6 +24,7 @@ export class Prefs {
     /** @type {string[]} */
     keywords = [];
     receipts = true;
+    reactions_read = 0; // The time of the latest reaction that the user has dismissed.
     rule = 'all';
     quiet = ''; // The quiet hours, such as 22:00-07:00,
     tz = ''; // and their time zone.
@@ -44,10 +45,11 @@ export class Prefs {
     }
 
     /** @param {any} prefs */
-    #take({ sections, keywords, receipts = true, rule = 'all', quiet = '', tz = '' }) {
+    #take({ sections, keywords, receipts = true, reactions_read = 0, rule = 'all', quiet = '', tz = '' }) {
         this.sections = Array.isArray(sections) ? sections : [];
         this.keywords = Array.isArray(keywords) ? keywords : [];
         this.receipts = receipts;
+        this.reactions_read = reactions_read;
         this.rule = rule;
         this.quiet = String(quiet);
         this.tz = tz;
@@ -88,7 +90,7 @@ export class Prefs {
         store.set('zone', tz);
     }
 
-    /** @param {{keywords?: string[], receipts?: boolean}} fields */
+    /** @param {{keywords?: string[], receipts?: boolean, reactions_read?: number}} fields */
     set(fields) {
         return this.#request(() => fields);
     }

@@ -16,6 +16,24 @@ function expectedActivity(t, user) {
         });
 }
 
+/* For each of the user's messages, the latest reaction of another user that is still in effect. */
+function expectedReactions(t, user) {
+    const latest = new Map();
+    for (const chat of t.world.chats.filter((each) => each.members.has(user))) {
+        const inEffect = new Map();
+        for (const event of chat.events.values()) {
+            if (event.k !== 'react' || event.gone || event.target.user !== user) continue;
+            if (event.user === user || user.blocks.has(event.user)) continue;
+            if (event.target.s <= chat.members.get(user).joined) continue;
+            const key = `${event.target.s} ${event.user.id} ${event.b.e}`;
+            inEffect.delete(key);
+            if (event.b.on) inEffect.set(key, event);
+        }
+        for (const event of inEffect.values()) latest.set(event.target, event.user);
+    }
+    return [...latest].map(([{ chat, s, root }, by]) => `${chat.id} ${s} ${root?.s} ${by.id}`);
+}
+
 export default {
     activity: {
         weight: 3,
@@ -29,6 +47,21 @@ export default {
                 );
                 const onPage = more ? expected.filter((item) => actual.includes(item)) : expected;
                 expectEqual(actual.sort(), onPage.sort(), 'activity differs', `${user.name} `);
+            });
+        },
+    },
+
+    'activity reactions': {
+        weight: 2,
+        readOnly: true,
+        feature: 'activity.reactions',
+        async run(t, { user = userWithChats(t) }) {
+            const fields = { kinds: ['reaction'], limit: 50 };
+            await t.poll(user, 'activity', fields, [], ({ items, more }) => {
+                const expected = expectedReactions(t, user);
+                const actual = items.map(({ c, s, th, u }) => `${c} ${s} ${th} ${u}`);
+                const onPage = more ? expected.filter((item) => actual.includes(item)) : expected;
+                expectEqual(actual.sort(), onPage.sort(), 'reactions differ', `${user.name} `);
             });
         },
     },
