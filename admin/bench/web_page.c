@@ -190,6 +190,7 @@ void page_load(struct page *page)
 static void hello_take(struct page *page, const struct value *ok)
 {
     const struct value *feat = value_member(ok, "feat");
+    page->as.keep_unread = true;
     page->as.epoch = value_integer(value_member(ok, "epoch"));
     page->features = 0;
     for (const struct value *at = NULL; (at = value_next(feat, at)) != NULL;)

@@ -5,6 +5,7 @@ target_sources(parley_chat PRIVATE
   kept.c
   meeting.c
   members.c
+  mention_search.c
   chat_prefs.c
   old_dm.c
   slow_mode.c
@@ -15,4 +16,5 @@ target_sources(parley_chat PRIVATE
   room.c
   seen_ranges.c
   summary.c
+  thread_prune.c
   thread_reads.c)

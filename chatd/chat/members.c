@@ -254,7 +254,7 @@ static seq_t thread_read_shown(const struct room *room, const struct room_member
     if (reads.joined > reads.since) reads.channel = 0;
     reads.joined = 0;
     if (hides_reads(member, viewer)) return 0;
-    if (thread_reads_of(&reads, thread) == thread_reads_floor(&reads)) reads.stored.len = 0;
+    if (thread_reads_of(&reads, thread) <= thread_reads_of(&reads, 0)) reads.stored.len = 0;
     return thread_reads_of(&reads, thread);
 }
 

@@ -14,7 +14,7 @@
 enum {
     GAP_PAGE_EVENTS = 4000,
     GAP_PAGE_BYTES = 256 * 1024,
-    GAP_PAGES_MAX = 100,
+    GAP_PAGES_MAX = 100, /* The inbox entry waits for this many. */
     GAP_FAILURES_MAX = 3,
 };
 
@@ -48,6 +48,7 @@ struct pending_load {
     struct slice user; /* This and `read` are set only for a page of the gap. */
     char user_bytes[ID_BYTES_MAX];
     seq_t read;
+    bool background; /* The inbox entry does not wait for it. */
 };
 
 /* ---- the list ---- */
@@ -290,21 +291,24 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
 {
     struct slice rows = buf_bytes(&load->tag.query.rows);
     seq_t next = load->tag.query.number;
-    list->gap_pages++;
+    list->gap_background |= ++list->gap_pages == GAP_PAGES_MAX;
     list->gap_failures = 0;
     list->gap_end = next < load->tag.query.from ? next + 1 : 0;
     for (struct record_view record; next_record(&rows, &record) && record.seq > load->read;)
         if (record.kind == EVENT_MSG && !(record.flags & (RECORD_LISTED | RECORD_ERASED)) &&
             (tags_contain(record.tags, load->user) ||
-             tags_contain(record.tags, slice_str(MENTION_ALL))))
+             tags_contain(record.tags, slice_str(MENTION_ALL))) &&
+            !load->calls->ignores(list, event_user(&record), false))
             pending_add(list, record.seq);
 }
 
-/* After a temporary failure, pending_ready reads the page again. Cold history ends the search. */
+/* After a temporary failure, pending_ready reads the page again. */
 static void gap_read(struct client_query *request, int err)
 {
     struct pending_load *load = CONTAINER_OF(request, struct pending_load, tag);
-    bool temporary = err == ERR_TIMEOUT || err == ERR_NO_LEADER || err == ERR_BUSY;
+    bool temporary =
+        err == ERR_TIMEOUT || err == ERR_NO_LEADER || err == ERR_BUSY || err == ERR_COLD;
+    if (load->list != NULL && err == ERR_COLD) load->list->gap_background = true;
     if (load->list != NULL && err == 0) gap_take(load->list, load);
     if (load->list != NULL && temporary) load->list->gap_failures++;
     if (load->list != NULL && err != 0 && !temporary) load->list->gap_end = 0;
@@ -337,19 +341,20 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
     thread_reads_ranges(&reads, &ranges);
     const struct seen_range *seen = seen_ranges_find(&ranges, 0, list->gap_end - 1);
     if (seen != NULL) list->gap_end = seen->from;
-    if (list->gap_end <= member->read + 1 || list->gap_end <= room->head.first ||
-        list->gap_pages == GAP_PAGES_MAX)
-        list->gap_end = 0;
+    if (list->gap_end <= member->read + 1 || list->gap_end <= room->head.first) list->gap_end = 0;
     unsigned count = 0;
     for (unsigned i = 0; i < list->count; i++)
         count += (list->items[i].reasons & IN_CHANNEL) && !list->items[i].ignored;
     if (list->gap_end == 0 || count == TAG_SEQS_MAX) {
         list->gap_pages = 0;
+        list->gap_background = false;
         return;
     }
     struct pending_load *load = load_begin(list, room, calls);
     seq_t events = list->gap_end - 1 - member->read;
     load->read = member->read;
+    load->background = list->gap_background;
+    list->sent_early |= load->background;
     load->user =
         (struct slice){memcpy(load->user_bytes, member->user, member->user_len), member->user_len};
     load->tag = (struct client_query){
@@ -357,7 +362,7 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
                   .stream = load->chat,
                   .from = list->gap_end - 1,
                   .backwards = true,
-                  .hot_only = true,
+                  .hot_only = !load->background,
                   .prefix = {SKIPPED_KINDS, sizeof(SKIPPED_KINDS)},
                   .skip_listed = 1,
                   .limit_count = events < GAP_PAGE_EVENTS ? (uint32_t)events : GAP_PAGE_EVENTS,
@@ -369,15 +374,16 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
 bool pending_ready(struct pending_list *list, struct room *room, const struct room_member *member,
                    const struct replies *replies, const struct pending_calls *calls)
 {
-    if (list->load != NULL) return false;
+    if (list->load != NULL && !list->load->background) return false;
     list->tracking = true;
     collect(list, room, member, replies);
+    if (list->load != NULL) return true;
     if (list->count == 0 && list->gap_end == 0) return true;
     examine(list, room, calls);
     if (list->load == NULL && list->gap_end != 0) collect(list, room, member, replies);
-    if (list->load == NULL) find_earlier_mentions(list, room, member, calls);
     if (list->load == NULL) find_earlier_replies(list, room, member, calls);
-    if (list->load != NULL) return false;
+    if (list->load == NULL) find_earlier_mentions(list, room, member, calls);
+    if (list->load != NULL && !list->load->background) return false;
     /* Run `collect` again, because find_earlier_replies may have added replies that the member has
      * already read. They can be dropped only now that their threads are known. */
     if (list->searched != 0) collect(list, room, member, replies);
@@ -385,6 +391,14 @@ bool pending_ready(struct pending_list *list, struct room *room, const struct ro
 }
 
 /* ---- the inbox entry ---- */
+
+unsigned pending_count_in_channel(const struct pending_list *list)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < list->count; i++)
+        count += (list->items[i].reasons & IN_CHANNEL) != 0;
+    return count;
+}
 
 static bool is_mention(const struct pending_item *item)
 {

@@ -6,9 +6,10 @@
  * and the log store otherwise.
  *
  * A tag lookup returns only the latest TAG_SEQS_MAX records, which may all be thread replies or
- * mentions that are read. The list then finds the older mentions by reading the main chat.
+ * mentions that are read. The list then finds the older mentions by reading the main chat. The
+ * inbox entry does not wait for a long search, or for one in cold history.
  * Thread: the worker's.
- * Bounds: about 700 messages, the sum of the limits on mentions and threads. Older mentions take
+ * Bounds: about 1,700 messages, the sum of the limits on mentions and threads. Older mentions take
  * the place of those that are read. */
 #ifndef CHATD_CHAT_PENDING_H_
 #define CHATD_CHAT_PENDING_H_
@@ -26,6 +27,8 @@ struct pending_list {
     unsigned gap_pages;        /* How many pages were read since the list was last full. */
     unsigned gap_failures;     /* How many reads of the current page have failed. */
     seq_t gap_paused_at;       /* The chat's last event when failures paused the search, or 0. */
+    bool gap_background;       /* The inbox entry no longer waits for the search. */
+    bool sent_early;           /* So it has been able to change without a change of the chat. */
     bool tracking;             /* pending_add has been called for every new mention. */
     struct pending_load *load; /* The read that is under way, or NULL. */
 };
@@ -47,6 +50,9 @@ void pending_reload(struct pending_list *list);
  * store. `calls` must have static lifetime. */
 bool pending_ready(struct pending_list *list, struct room *room, const struct room_member *member,
                    const struct replies *replies, const struct pending_calls *calls);
+/* Count the mentions in the main chat that follow the read position and are in no seen range,
+ * including deleted ones. The list must be ready. */
+unsigned pending_count_in_channel(const struct pending_list *list);
 /* Append the fields `pending` and `pending_threads` to an inbox entry; the list must be ready. An
  * empty field is omitted, unless the entry's matching count (`mentions` or `threads`) is
  * nonzero. */

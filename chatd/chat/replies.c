@@ -8,6 +8,12 @@
 
 /* ---- the set of unread replies ---- */
 
+void replies_truncated(struct replies *replies, seq_t seq)
+{
+    if (replies->mentions_from < seq) replies->mentions_from = seq;
+    replies->search_root = replies->search_place = 0;
+}
+
 static void reply_put(struct replies *replies, struct unread_reply reply)
 {
     struct unread_reply *oldest = NULL;
@@ -22,7 +28,8 @@ static void reply_put(struct replies *replies, struct unread_reply reply)
         same_kind++;
         if (oldest == NULL || known->seq < oldest->seq) oldest = known;
     }
-    if (oldest != NULL && same_kind == (reply.mention ? TAG_SEQS_MAX : FOLLOWED_MAX)) {
+    if (oldest != NULL && same_kind == (reply.mention ? TAG_SEQS_MAX : FOLLOWED_ROWS_MAX)) {
+        if (reply.mention) replies_truncated(replies, oldest->seq + 1);
         if (oldest->seq < reply.seq) *oldest = reply;
         return;
     }
@@ -218,6 +225,11 @@ static void step_parse(struct replies_query *query, const struct store_query *an
             break;
         default:
             tag_parse(query, buf_bytes(&answer->rows));
+            if (answer->rows_count == TAG_SEQS_MAX) {
+                struct slice rows = buf_bytes(&answer->rows);
+                struct item_view oldest;
+                if (next_item(&rows, &oldest)) replies_truncated(&query->replies, oldest.seq);
+            }
     }
 }
 
@@ -229,6 +241,7 @@ static void step_done(struct client_query *request, int err)
     buf_free(&request->query.rows);
     unsigned brief_end = query->wants_ranges ? STEP_POSITIONS : STEP_SINCE;
     bool enough = query->brief && query->step == brief_end && query->reads.since == 0;
+    enough |= query->positions_only && query->step == STEP_POSITIONS;
     if (err == 0 && !enough && ++query->step < STEPS) {
         step_send(query);
     } else if (query->picks.seqs.len > 0) {

@@ -3,8 +3,8 @@
  * This set is not stored. It is derived from three sources: the member's followed threads
  * (followed.h), the mention tags of replies, and the member's read positions (thread_reads.h).
  * Thread: the worker's.
- * Bounds: the latest reply of each of FOLLOWED_MAX threads, and the latest TAG_SEQS_MAX
- * mentions. */
+ * Bounds: the latest reply of each of FOLLOWED_ROWS_MAX threads, and TAG_SEQS_MAX mentions.
+ * mention_search.h finds the other mentions as these are read. */
 #ifndef CHATD_CHAT_REPLIES_H_
 #define CHATD_CHAT_REPLIES_H_
 
@@ -28,10 +28,17 @@ struct unread_reply {
 struct replies {
     struct unread_reply *all;
     unsigned count, capacity;
+    seq_t mentions_from; /* Mentions before this seq may be missing. */
+    /* The search for them goes from the latest root to the earliest, and backward in each thread.
+     * It continues at this root and this place in its list of replies. 0 stands for the last. */
+    seq_t search_root;
+    uint64_t search_place;
 };
 
 /* Add a reply; adding it twice changes nothing. A mention makes its thread unread, too. */
 void replies_add(struct replies *replies, struct unread_reply reply);
+/* Note that mentions before `seq` may be missing, and restart the search for them. */
+void replies_truncated(struct replies *replies, seq_t seq);
 /* Remove the replies in `thread` up to and including `seq`. */
 void replies_read(struct replies *replies, seq_t thread, seq_t seq);
 /* Remove the replies that have been read, and those before `first`, which have expired. Set `seen`
@@ -58,8 +65,9 @@ struct replies_query {
     /* Stop early if the chat has had no thread reply since the cluster was upgraded to
      * LEVEL_THREAD_READS. */
     bool brief;
-    bool wants_ranges; /* Even with `brief`, load all of `reads`, which has the seen ranges. */
-    seq_t probe;       /* If nonzero, also find out which thread this event is in. */
+    bool wants_ranges;   /* Even with `brief`, load all of `reads`, which has the seen ranges. */
+    bool positions_only; /* Load only `reads`, `read_ordinal` and `head`. */
+    seq_t probe;         /* If nonzero, also find out which thread this event is in. */
     /* Runs once, asynchronously. `err` is ERR_REJECTED or ERR_NO_STREAM if the user is not a
      * member. */
     void (*done)(struct replies_query *query, int err);

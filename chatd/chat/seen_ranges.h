@@ -4,6 +4,7 @@
  * A read position covers everything before it, so it cannot move when the member jumps over unread
  * messages or writes below them. What they see there is stored as a range instead. Once a range
  * touches its position, the position moves to the end of the range, and the range is dropped.
+ * History from before the member joined is stored in the same way.
  * Thread: any; no state. Format: log/FORMAT.md, "Thread read positions".
  * Bounds: SEEN_RANGES_MAX ranges. Beyond that, the oldest is dropped, and becomes unread again. */
 #ifndef CHATD_CHAT_SEEN_RANGES_H_

@@ -9,23 +9,30 @@
 #include <utlist.h>
 
 #include "chatd/chat/receipts.h"
+#include "chatd/db/followed.h"
 #include "chatd/db/rows.h"
 #include "chatd/db/table.h"
 #include "log/base/bytes.h"
 
 /* The retry limit for version conflicts. Each conflict means that another write succeeded. */
 enum { TRIES_MAX = 16 };
+enum {
+    LIST_DEADLINE_MS = 1000, /* For reading the user's list of threads. */
+    /* While that list is unavailable, no position can be dropped. This many fit into a value. */
+    POSITIONS_MAX = THREAD_READS_MAX + FOLLOWED_ROWS_MAX,
+};
 
 /* ---- encoding the read positions ---- */
 
 struct thread_position {
     seq_t thread, read;
+    bool unread; /* Set only by positions_trim. */
 };
 
 struct positions {
-    seq_t floor;
-    unsigned count;
-    struct thread_position all[THREAD_READS_MAX + 1];
+    seq_t floor; /* The position of the threads that are not in `all`. */
+    unsigned count, capacity;
+    struct thread_position *all;
     struct buf kept;
     struct receipt channel; /* How far seen ranges advance the cursors of the main chat. */
 };
@@ -37,6 +44,7 @@ static bool position_next(struct reader *r, struct thread_position *out)
     /* A 0 ends the positions. The bytes after it are a struct kept. */
     if (out->thread == 0) return false;
     out->read = out->thread + read_varint(r);
+    out->unread = false;
     return !r->failed;
 }
 
@@ -45,22 +53,29 @@ static seq_t later(seq_t a, seq_t b)
     return a > b ? a : b;
 }
 
+/* The seq up to which every thread counts as read, whatever is stored. */
+static seq_t implied_position(const struct thread_reads *reads)
+{
+    bool passed = reads->since != 0 && reads->channel > reads->since;
+    return later(reads->joined, passed ? reads->since : reads->channel);
+}
+
 seq_t thread_reads_floor(const struct thread_reads *reads)
 {
     struct reader r = reader_of(reads->stored);
-    bool passed = reads->since != 0 && reads->channel > reads->since;
-    seq_t before_upgrade = passed ? reads->since : reads->channel;
-    return later(later(read_varint(&r), reads->joined), before_upgrade);
+    seq_t lowest = read_varint(&r);
+    for (struct thread_position position; position_next(&r, &position);)
+        if (position.read < lowest) lowest = position.read;
+    return later(lowest, implied_position(reads));
 }
 
 seq_t thread_reads_of(const struct thread_reads *reads, seq_t thread)
 {
     struct reader r = reader_of(reads->stored);
-    struct thread_position position;
-    (void)read_varint(&r);
-    while (position_next(&r, &position))
-        if (position.thread == thread) return later(position.read, thread_reads_floor(reads));
-    return thread_reads_floor(reads);
+    seq_t floor = read_varint(&r);
+    for (struct thread_position position; position_next(&r, &position);)
+        if (position.thread == thread) return later(position.read, implied_position(reads));
+    return later(floor, implied_position(reads));
 }
 
 struct slice thread_reads_kept(struct slice stored)
@@ -78,13 +93,24 @@ static seq_t position_of(const struct thread_reads *reads, seq_t thread)
     return thread == 0 ? reads->channel : thread_reads_of(reads, thread);
 }
 
+bool thread_reads_is_history(const struct thread_reads *reads, const struct seen_range *range)
+{
+    struct kept kept;
+    kept_decode(thread_reads_kept(reads->stored), reads->joined, &kept);
+    return range->thread == 0 && range->to < kept.from;
+}
+
 void thread_reads_ranges(const struct thread_reads *reads, struct seen_ranges *out)
 {
     struct kept kept;
     kept_decode(thread_reads_kept(reads->stored), reads->joined, &kept);
     seen_ranges_decode(kept.ranges, out);
-    for (unsigned i = out->count; i-- > 0;)
-        if (out->all[i].to <= position_of(reads, out->all[i].thread)) seen_ranges_remove(out, i);
+    for (unsigned i = out->count; i-- > 0;) {
+        const struct seen_range *range = &out->all[i];
+        bool has_history = range->thread == 0 && range->from < kept.from;
+        if (!has_history && range->to <= position_of(reads, range->thread))
+            seen_ranges_remove(out, i);
+    }
 }
 
 bool thread_reads_cover(const struct thread_reads *reads, seq_t thread, seq_t seq)
@@ -95,16 +121,36 @@ bool thread_reads_cover(const struct thread_reads *reads, seq_t thread, seq_t se
     return seen_ranges_find(&ranges, thread, seq) != NULL;
 }
 
+static struct thread_position *positions_find(const struct positions *positions, seq_t thread)
+{
+    for (unsigned i = 0; i < positions->count; i++)
+        if (positions->all[i].thread == thread) return &positions->all[i];
+    return NULL;
+}
+
+static void positions_add(struct positions *positions, struct thread_position position)
+{
+    if (positions->count == positions->capacity) {
+        positions->capacity = 2 * positions->capacity + 8;
+        positions->all = mem_resize(positions->all, positions->capacity * sizeof(position));
+    }
+    positions->all[positions->count++] = position;
+}
+
 static void positions_decode(struct slice value, struct positions *out)
 {
     struct reader r = reader_of(value);
-    out->floor = read_varint(&r);
-    out->count = 0;
-    out->kept = (struct buf){0};
-    out->channel = (struct receipt){0};
+    *out = (struct positions){.floor = read_varint(&r)};
     buf_append(&out->kept, thread_reads_kept(value));
-    while (out->count < THREAD_READS_MAX && position_next(&r, &out->all[out->count]))
-        out->count++;
+    for (struct thread_position position; position_next(&r, &position);)
+        positions_add(out, position);
+}
+
+static void positions_free(struct positions *positions)
+{
+    free(positions->all);
+    buf_free(&positions->kept);
+    *positions = (struct positions){0};
 }
 
 static void positions_encode(const struct positions *positions, struct buf *out)
@@ -124,27 +170,60 @@ bool thread_reads_apply(struct slice stored, const struct kept_change *change, s
     positions_decode(stored, &positions);
     bool changed = kept_apply(&positions.kept, change);
     if (changed) positions_encode(&positions, out);
-    buf_free(&positions.kept);
+    positions_free(&positions);
     return changed;
 }
 
 /* Advance the read position of one thread, and return whether anything changed. */
-static bool positions_raise(struct positions *positions, struct thread_position to)
+static bool positions_raise(struct positions *positions, seq_t thread, seq_t read)
 {
-    struct thread_position *all = positions->all;
-    unsigned at = 0, lowest = 0;
-    while (at < positions->count && all[at].thread != to.thread)
-        at++;
-    if (to.read <= later(positions->floor, at < positions->count ? all[at].read : to.thread))
-        return false;
-    all[at] = to;
-    if (at == positions->count) positions->count++;
-    if (positions->count <= THREAD_READS_MAX) return true;
-    for (unsigned i = 1; i < positions->count; i++)
-        if (all[i].read < all[lowest].read) lowest = i;
-    positions->floor = later(positions->floor, all[lowest].read);
-    all[lowest] = all[--positions->count];
+    struct thread_position *known = positions_find(positions, thread);
+    if (read <= (known != NULL ? known->read : later(positions->floor, thread))) return false;
+    if (known != NULL)
+        known->read = read;
+    else
+        positions_add(positions, (struct thread_position){.thread = thread, .read = read});
     return true;
+}
+
+/* Set `unread` for the threads that have a later reply in `rows`, the user's list of threads. A
+ * thread that has no position gets one at the end. */
+static void positions_flag_unread(struct positions *positions, struct slice rows)
+{
+    struct followed row;
+    for (struct item_view item; next_item(&rows, &item);) {
+        if (followed_decode(&item, &row) != 0) continue;
+        struct thread_position *known = positions_find(positions, row.thread);
+        seq_t read = known != NULL ? known->read : later(positions->floor, row.thread);
+        if (known != NULL)
+            known->unread = row.seq > read;
+        else if (row.seq > read)
+            positions_add(positions, (struct thread_position){row.thread, read, true});
+    }
+}
+
+/* Drop the lowest positions of threads that are read, until THREAD_READS_MAX of those are left. The
+ * floor rises to cover them, so the unread threads that it passes need positions of their own. */
+static void positions_trim(struct positions *positions, struct slice rows)
+{
+    unsigned stored_count = positions->count, read_count = 0, left = 0;
+    positions_flag_unread(positions, rows);
+    struct thread_position *all = positions->all;
+    for (unsigned i = 0; i < positions->count; i++)
+        read_count += !all[i].unread;
+    for (; read_count > THREAD_READS_MAX; read_count--) {
+        struct thread_position *lowest = NULL;
+        for (struct thread_position *at = all; at < all + stored_count; at++)
+            if (at->thread != 0 && !at->unread && (lowest == NULL || at->read < lowest->read))
+                lowest = at;
+        CHECK(lowest != NULL);
+        positions->floor = later(positions->floor, lowest->read);
+        lowest->thread = 0;
+    }
+    for (unsigned i = 0; i < positions->count; i++)
+        if (all[i].thread != 0 && (i < stored_count || all[i].read < positions->floor))
+            all[left++] = all[i];
+    positions->count = left;
 }
 
 /* Record a seen range, or advance its position if no message lies between the two. Returns whether
@@ -163,20 +242,23 @@ static bool positions_see(struct positions *positions, const struct seen_change 
 
     const struct seen_range range = seen_ranges_absorb(&ranges, change->range);
     seq_t position = later(position_of(&reads, range.thread), range.thread);
+    seq_t from = 0;
     if (range.thread != 0 && range.from <= position + 1) {
-        changed = positions_raise(positions, (struct thread_position){range.thread, range.to});
-    } else if (range.thread != 0 ||
+        changed = positions_raise(positions, range.thread, range.to);
+    } else if (range.thread != 0 || thread_reads_is_history(&reads, &range) ||
                range.before > later(change->read_ordinal, channel->read_ordinal)) {
-        seen_ranges_append(&ranges, range);
-    } else if (range.to > reads.channel) {
-        *channel = (struct receipt){.recv = change->delivers ? range.to : 0,
-                                    .read = range.to,
-                                    .read_ordinal = range.through};
-        changed = true;
+        if (change->stores_range) seen_ranges_append(&ranges, range);
+    } else {
+        from = range.from; /* The range may include history. */
+        changed = range.to > reads.channel;
+        if (changed)
+            *channel = (struct receipt){.recv = change->delivers ? range.to : 0,
+                                        .read = range.to,
+                                        .read_ordinal = range.through};
     }
     seen_ranges_encode(&ranges, &encoded);
     const struct slice value = buf_bytes(&encoded);
-    const struct kept_change replace = {.joined = reads.joined, .ranges = &value};
+    const struct kept_change replace = {.joined = reads.joined, .from = from, .ranges = &value};
     changed |= kept_apply(&positions->kept, &replace);
     buf_free(&encoded);
     buf_free(&stored);
@@ -201,6 +283,8 @@ struct thread_writer {
     struct client_query query;
     struct client_txn txn;
     struct pending *writing, *waiting;
+    struct positions positions; /* The new value, until it is submitted. */
+    uint64_t version;           /* The version of the value that it replaces. */
     unsigned tries_count;
     struct slice chat, user; /* Both point into `names`, where a zero byte separates them. */
     char names[CHAT_BYTES_MAX + 1 + ID_BYTES_MAX];
@@ -215,6 +299,7 @@ static void writer_done(struct thread_writer *writer, int err)
         LL_CONCAT(written, writer->waiting);
         writer->waiting = NULL;
     }
+    positions_free(&writer->positions);
     writer->writing = NULL;
     writer->tries_count = 0;
     if (writer->waiting != NULL) {
@@ -243,17 +328,17 @@ static void stored(struct client_txn *txn, int err, const struct outcome *outcom
         writer_done(writer, ERR_BUSY);
 }
 
-static void writer_store(struct thread_writer *writer, const struct positions *positions,
-                         uint64_t version)
+static void writer_store(struct thread_writer *writer)
 {
     struct buf value = {0};
-    positions_encode(positions, &value);
+    struct receipt channel = writer->positions.channel;
+    positions_encode(&writer->positions, &value);
+    positions_free(&writer->positions);
     const struct txn_set set = {.key = KEY(CHAT_THREAD_READS, writer->user),
                                 .value = buf_bytes(&value)};
     const struct txn_check checks[] = {
         {.kind = TXN_IF_PRESENT, .key = KEY(CHAT_MEMBER, writer->user)},
-        {.kind = TXN_IF_VERSION, .key = set.key, .number = version}};
-    struct receipt channel = positions->channel;
+        {.kind = TXN_IF_VERSION, .key = set.key, .number = writer->version}};
     struct receipt_keys keys;
     struct txn_advance advances[RECEIPT_ADVANCES_MAX];
     channel.user = writer->user;
@@ -273,25 +358,44 @@ static bool pending_apply(const struct pending *pending, struct positions *posit
 {
     if (pending->change != NULL) return kept_apply(&positions->kept, pending->change);
     if (pending->seen != NULL) return positions_see(positions, pending->seen);
-    return positions_raise(positions, pending->to);
+    return positions_raise(positions, pending->to.thread, pending->to.read);
+}
+
+static void list_read(struct client_query *query, int err)
+{
+    struct thread_writer *writer = CONTAINER_OF(query, struct thread_writer, query);
+    if (err == 0 || err == ERR_NO_STREAM)
+        positions_trim(&writer->positions, buf_bytes(&query->query.rows));
+    buf_free(&query->query.rows);
+    if (err != ERR_CANCELED && writer->positions.count <= POSITIONS_MAX)
+        writer_store(writer);
+    else
+        writer_done(writer, err == ERR_CANCELED ? err : ERR_BUSY);
 }
 
 static void value_read(struct client_query *query, int err)
 {
     struct thread_writer *writer = CONTAINER_OF(query, struct thread_writer, query);
-    struct positions positions;
+    struct followed_names names;
     bool changed = false;
     const struct item_view item =
         find_item(buf_bytes(&query->query.rows), KEY(CHAT_THREAD_READS, writer->user));
-    positions_decode(item.value, &positions);
+    positions_decode(item.value, &writer->positions);
+    writer->version = item.version;
     buf_free(&query->query.rows);
+    unsigned stored_count = writer->positions.count;
     for (const struct pending *pending = writer->writing; pending != NULL; pending = pending->next)
-        changed |= pending_apply(pending, &positions);
-    if (err == 0 && changed)
-        writer_store(writer, &positions, item.version);
-    else
+        changed |= pending_apply(pending, &writer->positions);
+    if (err != 0 || !changed) {
         writer_done(writer, err);
-    buf_free(&positions.kept);
+    } else if (writer->positions.count <= later(stored_count, THREAD_READS_MAX)) {
+        writer_store(writer);
+    } else {
+        *query = (struct client_query){.query = followed_query(&names, writer->user, writer->chat),
+                                       .deadline_ms = LIST_DEADLINE_MS,
+                                       .done = list_read};
+        client_query(writer->client, query);
+    }
 }
 
 static void writer_read(struct thread_writer *writer)
@@ -330,8 +434,8 @@ void thread_reads_raise(struct thread_writers *writers, struct client *client,
         HASH_ADD_KEYPTR(hh, writers->by_key, writer->names, len, writer);
     }
     struct pending *pending = mem_alloc(sizeof(*pending));
-    *pending =
-        (struct pending){.to = {mark->thread, mark->read}, .done = mark->done, .arg = mark->arg};
+    *pending = (struct pending){
+        .to = {.thread = mark->thread, .read = mark->read}, .done = mark->done, .arg = mark->arg};
     pending->change = mark->change;
     pending->seen = mark->seen;
     LL_APPEND(writer->waiting, pending);

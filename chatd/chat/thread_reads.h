@@ -5,9 +5,10 @@
  * LEVEL_THREAD_READS have an extra rule: the member's read position in the main chat also covers
  * them. This keeps the upgrade from marking old threads as unread.
  *
- * Thread: the worker's. Bounds: THREAD_READS_MAX positions. Beyond that, the lowest position is
- * dropped, and all threads count as read up to that position. Format: log/FORMAT.md, "Thread read
- * positions". */
+ * Thread: the worker's. Bounds: positions for THREAD_READS_MAX threads that are read. Beyond that,
+ * the lowest is dropped, and becomes the default position of all threads. An unread thread in the
+ * user's list (chatd/db/followed.h) always keeps its position, even one below that default.
+ * Format: log/FORMAT.md, "Thread read positions". */
 #ifndef CHATD_CHAT_THREAD_READS_H_
 #define CHATD_CHAT_THREAD_READS_H_
 
@@ -29,11 +30,14 @@ struct thread_reads {
 
 /* The seq up to which every thread counts as read. */
 seq_t thread_reads_floor(const struct thread_reads *reads);
-/* The seq up to which the thread with this root counts as read. */
+/* The seq up to which the thread with this root counts as read. Root 0 gives the default. */
 seq_t thread_reads_of(const struct thread_reads *reads, seq_t thread);
 /* Return the part of a p/<user> value that holds the skipped messages, for kept_decode. */
 struct slice thread_reads_kept(struct slice stored);
-/* Decode the member's seen ranges, without those that a read position has passed. */
+/* Whether the range is in the main chat, and before all that the member has read since joining. The
+ * read position does not make such history seen, although it has passed it. */
+bool thread_reads_is_history(const struct thread_reads *reads, const struct seen_range *range);
+/* Decode the member's seen ranges, without those that a read position has made redundant. */
 void thread_reads_ranges(const struct thread_reads *reads, struct seen_ranges *out);
 /* Whether the position of this thread (0: the main chat), or a seen range, covers `seq`. */
 bool thread_reads_cover(const struct thread_reads *reads, seq_t thread, seq_t seq);
@@ -49,6 +53,7 @@ struct seen_change {
     struct thread_reads reads;
     uint64_t read_ordinal; /* The ordinal of reads.channel. */
     bool delivers;         /* If the main chat's read position advances, `recv` does too. */
+    bool stores_range;     /* If false, the change can only advance a position. */
 };
 
 /* The read positions that a worker is currently writing. There is at most one write per member and

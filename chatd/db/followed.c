@@ -1,7 +1,4 @@
-/* chatd/db/followed.c -- see followed.h.
- *
- * Most writes read only their own row. When the stream's version reaches a
- * multiple of DROP_EVERY, that write also reads the list and prunes the oldest rows. */
+/* chatd/db/followed.c -- see followed.h. */
 #include "chatd/db/followed.h"
 
 #include <stdio.h>
@@ -9,7 +6,7 @@
 
 #include "chatd/db/rows.h"
 
-enum { DROP_EVERY = 64 };
+enum { PRUNE_EVERY = 64 }; /* Writes. */
 
 static struct slice followed_stream(char out[FOLLOWED_STREAM_BYTES], struct slice user)
 {
@@ -99,14 +96,8 @@ struct write_request {
     struct store_query row; /* Reads the row to change. */
     struct buf value;       /* Empty to drop the row. */
     struct followed wanted; /* Only its numbers are valid. */
-    uint8_t user_len;
-    char user[ID_BYTES_MAX];
+    bool *prune_due;
 };
-
-static struct slice writing_user(const struct write_request *writing)
-{
-    return (struct slice){writing->user, writing->user_len};
-}
 
 static void writing_end(struct write_request *writing, int err)
 {
@@ -116,59 +107,15 @@ static void writing_end(struct write_request *writing, int err)
     free(writing);
 }
 
-/* Errors are ignored, because the next pruning will drop the same rows. */
-static void prune_done(struct client_txn *txn, int err, const struct outcome *outcome,
-                       uint32_t after_ms)
-{
-    (void)err, (void)outcome, (void)after_ms;
-    writing_end(CONTAINER_OF(txn, struct write_request, txn), 0);
-}
-
-struct row {
-    struct followed thread;
-    struct slice key;
-};
-
-static int row_order(const void *a, const void *b)
-{
-    const struct row *x = a, *y = b;
-    return followed_order(&x->thread, &y->thread);
-}
-
-static void prune_oldest(struct client_query *query, int err)
-{
-    struct write_request *writing = CONTAINER_OF(query, struct write_request, query);
-    struct slice page = err == 0 ? buf_bytes(&query->query.rows) : slice_str("");
-    struct row rows[FOLLOWED_ROWS_MAX];
-    struct txn_set sets[FOLLOWED_ROWS_MAX];
-    char stream[FOLLOWED_STREAM_BYTES];
-    unsigned count = 0, old = 0;
-    for (struct item_view item; count < FOLLOWED_ROWS_MAX && next_item(&page, &item);)
-        if (followed_decode(&item, &rows[count].thread) == 0) rows[count++].key = item.key;
-    if (count <= FOLLOWED_MAX) {
-        writing_end(writing, 0);
-        return;
-    }
-    qsort(rows, count, sizeof(rows[0]), row_order);
-    for (unsigned i = FOLLOWED_MAX; i < count; i++)
-        sets[old++] = (struct txn_set){.key = rows[i].key, .flags = TXN_SET_DROP};
-    struct txn txn = {
-        .stream = followed_stream(stream, writing_user(writing)), .sets = sets, .sets_count = old};
-    writing->txn = (struct client_txn){.txn = &txn, .done = prune_done};
-    client_txn(writing->client, &writing->txn);
-}
-
 static void written(struct client_txn *txn, int err, const struct outcome *outcome,
                     uint32_t after_ms)
 {
     struct write_request *writing = CONTAINER_OF(txn, struct write_request, txn);
     (void)after_ms;
     if (err == 0) err = outcome->status;
-    if (err != 0 || outcome->version % DROP_EVERY != 0)
-        writing_end(writing, err);
-    else
-        followed_read(writing->client, &writing->query, writing_user(writing),
-                      (struct slice){NULL, 0}, prune_oldest);
+    if (err == 0 && outcome->version > FOLLOWED_MAX && outcome->version % PRUNE_EVERY == 0)
+        *writing->prune_due = true;
+    writing_end(writing, err);
 }
 
 static void write_if_newer(struct client_query *query, int err)
@@ -199,7 +146,7 @@ static void write_if_newer(struct client_query *query, int err)
 }
 
 void followed_write(struct task *task, struct slice user, const struct followed *thread,
-                    enum followed_change change)
+                    enum followed_change change, bool *prune_due)
 {
     if (task->scheduler->stopped) {
         task_wake(task, ERR_CANCELED);
@@ -208,8 +155,7 @@ void followed_write(struct task *task, struct slice user, const struct followed 
     struct write_request *writing = mem_zero(sizeof(*writing));
     writing->client = task->client;
     writing->task = task;
-    writing->user_len = (uint8_t)user.len;
-    memcpy(writing->user, user.data, user.len);
+    writing->prune_due = prune_due;
     writing->row = followed_row_query(&writing->names, user, thread);
     writing->wanted = *thread;
     if (change == FOLLOWED_PUT) {

@@ -4,8 +4,9 @@
  * notified. Each user also has a list of followed threads, so that one read covers all chats. The
  * list is derived from the followers, and updated with each reply. It has its own stream,
  * ut/<user>, which is not read at login. The keys are <chat>/<message>.
- * Thread: the worker's. Bounds: each user's FOLLOWED_MAX most recently active threads. A pruned
- * thread is listed again when it gets a new reply.
+ * Thread: the worker's. Bounds: each user's FOLLOWED_MAX most recently active threads, and older
+ * unread ones up to FOLLOWED_UNREAD_MAX in all (chatd/chat/thread_prune.h). A pruned thread is
+ * listed again when it gets a new reply.
  * Format: varint time, varint seq, slice user. Later versions may append fields. */
 #ifndef CHATD_DB_FOLLOWED_H_
 #define CHATD_DB_FOLLOWED_H_
@@ -15,7 +16,8 @@
 
 enum {
     FOLLOWED_MAX = 200,
-    FOLLOWED_ROWS_MAX = 4 * FOLLOWED_MAX, /* Pruning keeps the list well below this. */
+    FOLLOWED_UNREAD_MAX = 1000,
+    FOLLOWED_ROWS_MAX = 1200, /* Pruning keeps the list below this. */
     FOLLOWED_STREAM_BYTES = 3 + ID_BYTES_MAX,
     FOLLOWED_KEY_BYTES = CHAT_BYTES_MAX + 22,
 };
@@ -60,9 +62,10 @@ void followed_read(struct client *client, struct client_query *query, struct sli
 
 /* Change the thread's row in the user's list, unless it already has a later reply than thread->seq.
  * Writes may therefore be late, repeated or reordered. The arguments are copied. This function does
- * not wait, but wakes the task once, with ERR_REJECTED after a conflict. */
+ * not wait, but wakes the task once, with ERR_REJECTED after a conflict. Before that, it sets
+ * *prune_due if the caller should prune the list. */
 enum followed_change { FOLLOWED_PUT, FOLLOWED_DROP };
 void followed_write(struct task *task, struct slice user, const struct followed *thread,
-                    enum followed_change change);
+                    enum followed_change change, bool *prune_due);
 
 #endif /* CHATD_DB_FOLLOWED_H_ */

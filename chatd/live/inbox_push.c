@@ -43,6 +43,32 @@ static void row_group(struct room *room, struct buf *out)
     out_key_string(out, "title", slice_str(title != NULL ? title : ""));
 }
 
+/* Write the counts of messages and mentions, and return `mentions`. `unread` counts the main chat
+ * outside the seen ranges. */
+static unsigned row_counts(struct seat *seat, uint64_t unread, bool has_ranges, struct buf *out)
+{
+    const struct replies *replies = &seat->threads.replies;
+    unsigned in_channel = seat->mentions.channel, ment = seat->mentions.count;
+    if (has_ranges) {
+        unsigned in_replies = ment - in_channel, threads = 0;
+        /* At its limit, the count may have left out replies in favor of mentions that are seen. */
+        for (unsigned i = 0; i < replies->count && ment == TAG_SEQS_MAX; i++)
+            threads += !replies->all[i].mention && !replies->all[i].seen &&
+                       replies->all[i].seq > seat_member(seat)->read;
+        in_channel = pending_count_in_channel(&seat->pending);
+        ment = in_channel + (in_replies > threads ? in_replies : threads);
+        if (ment > TAG_SEQS_MAX) ment = TAG_SEQS_MAX;
+    }
+    out_key_uint(out, "unread", unread < ment ? ment : unread);
+    if (unread < ment) out_key_uint(out, "thread_unread", ment - unread);
+    out_key_uint(out, "ment", ment);
+    unsigned mentions = in_channel + replies_count(replies, true);
+    if (mentions > TAG_SEQS_MAX) mentions = TAG_SEQS_MAX;
+    if (mentions > in_channel) out_key_uint(out, "thread_mentions", mentions - in_channel);
+    out_key_uint(out, "mentions", mentions);
+    return mentions;
+}
+
 bool inbox_row_write(struct seat *seat, struct buf *out)
 {
     struct room *room = seat->room;
@@ -64,18 +90,8 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
         last != NULL && (last->seq < room->head.first ||
                          room_hides(room, session_user(seat->session), last->kind, last->re));
     if (last != NULL && last->text.len > 0) row_last(last, bare, out);
-    uint64_t unread = total > read_count ? total - read_count : 0;
-    /* Mentions are counted from the read mark, so compare them before subtracting the ranges. */
-    uint64_t in_threads = unread < seat->mentions.count ? seat->mentions.count - unread : 0;
-    unread -= seen < unread ? seen : unread;
-    out_key_uint(out, "unread", unread + in_threads);
-    if (in_threads > 0) out_key_uint(out, "thread_unread", in_threads);
-    out_key_uint(out, "ment", seat->mentions.count);
-    unsigned mentions = seat->mentions.channel + replies_count(&seat->threads.replies, true);
-    if (mentions > TAG_SEQS_MAX) mentions = TAG_SEQS_MAX;
-    if (mentions > seat->mentions.channel)
-        out_key_uint(out, "thread_mentions", mentions - seat->mentions.channel);
-    out_key_uint(out, "mentions", mentions);
+    uint64_t unread = total > read_count + seen ? total - read_count - seen : 0;
+    unsigned mentions = row_counts(seat, unread, seen > 0, out);
     unsigned threads = replies_count(&seat->threads.replies, false);
     out_key_uint(out, "threads", threads);
     unsigned replied = replies_count_unmentioned(&seat->threads.replies);
@@ -111,6 +127,7 @@ static bool row_known(struct seat *seat)
     const struct room *room = seat->room;
     const struct person_chat *chat = person_chat_find(session->person, room_chat(room));
     part_t part = client_partition_of(session->worker->client, room_chat(room));
+    if (seat->pending.sent_early) return false;
     return seat_is_known(seat) && room->head.index <= position_of(&session->inbox.told, part) &&
            chat != NULL && chat->version <= session->inbox.told.listed;
 }

@@ -7,11 +7,13 @@
 
 #include <stdlib.h>
 
+#include "chatd/chat/mention_search.h"
 #include "chatd/worker.h"
 
 struct loading {
     struct call call;
-    struct replies_query query;
+    struct replies_query query; /* Only this or `search` is used. */
+    struct mention_search search;
     char chat[CHAT_BYTES_MAX], user[ID_BYTES_MAX];
 };
 
@@ -68,6 +70,7 @@ static void loaded(struct replies_query *query, int err)
     if (seat != NULL && (err == 0 || err == ERR_REJECTED || err == ERR_NO_STREAM)) {
         for (unsigned i = 0; i < query->replies.count; i++)
             replies_add(&seat->threads.replies, query->replies.all[i]);
+        replies_truncated(&seat->threads.replies, query->replies.mentions_from);
         (void)events_apply(seat, query->floor);
         seat->threads.known = !seat->threads.stale;
         inbox_dirty(seat);
@@ -77,7 +80,7 @@ static void loaded(struct replies_query *query, int err)
     free(loading);
 }
 
-static void load(struct seat *seat, seq_t floor)
+static struct loading *loading_begin(struct seat *seat)
 {
     struct loading *loading = mem_zero(sizeof(*loading));
     struct slice chat = room_chat(seat->room), user = session_user(seat->session);
@@ -85,6 +88,13 @@ static void load(struct seat *seat, seq_t floor)
     CHECK(call_seat_summary(&loading->call, chat) == seat);
     memcpy(loading->chat, chat.data, chat.len);
     memcpy(loading->user, user.data, user.len);
+    return loading;
+}
+
+static void load(struct seat *seat, seq_t floor)
+{
+    struct loading *loading = loading_begin(seat);
+    struct slice chat = room_chat(seat->room), user = session_user(seat->session);
     loading->query = (struct replies_query){.client = seat->session->worker->client,
                                             .chat = {loading->chat, chat.len},
                                             .user = {loading->user, user.len},
@@ -94,6 +104,42 @@ static void load(struct seat *seat, seq_t floor)
     seat->threads.asking = true;
     seat->threads.stale = false;
     replies_query_start(&loading->query);
+}
+
+static void searched(struct mention_search *search, int err)
+{
+    struct loading *loading = CONTAINER_OF(search, struct loading, search);
+    struct session *session = loading->call.session;
+    struct seat *seat = session == NULL ? NULL : seat_find(session, search->chat);
+    const struct room_member *me = seat != NULL && seat_is_known(seat) ? seat_member(seat) : NULL;
+    struct thread_reads reads = {0};
+    if (me != NULL) reads = room_thread_reads(seat->room, me);
+    mention_search_finish(search, me != NULL && err == 0 ? &seat->threads.replies : NULL, &reads);
+    if (seat != NULL) {
+        seat->threads.searching = false;
+        seat->threads.failed_at = err != 0 ? seat->room->head.last : 0;
+        inbox_dirty(seat);
+    }
+    call_end(&loading->call);
+    free(loading);
+}
+
+/* Look for older mentions if there is space for them. After a failure, the search resumes with the
+ * chat's next event. */
+static void search_mentions(struct seat *seat, const struct thread_reads *reads)
+{
+    struct thread_counts *counts = &seat->threads;
+    if (counts->searching || counts->failed_at == seat->room->head.last ||
+        mention_search_next(&counts->replies, reads) == 0)
+        return;
+    struct loading *loading = loading_begin(seat);
+    loading->search =
+        (struct mention_search){.client = seat->session->worker->client,
+                                .chat = {loading->chat, seat->room->chat_len},
+                                .user = {loading->user, session_user(seat->session).len},
+                                .done = searched};
+    counts->searching = true;
+    mention_search_start(&loading->search, &counts->replies, reads);
 }
 
 bool thread_counts_ready(struct seat *seat, bool old_replies)
@@ -109,8 +155,10 @@ bool thread_counts_ready(struct seat *seat, bool old_replies)
         counts->known = events_apply(seat, floor);
         if (!counts->known) load(seat, floor);
     }
-    if (counts->known) replies_prune(&counts->replies, &reads, room->head.first);
-    return counts->known;
+    if (!counts->known) return false;
+    replies_prune(&counts->replies, &reads, room->head.first);
+    search_mentions(seat, &reads);
+    return !counts->searching;
 }
 
 void thread_counts_event(struct seat *seat, const struct room_event *event)

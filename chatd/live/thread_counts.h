@@ -15,8 +15,10 @@ struct seat;
 /* The unread replies of one session in one chat. Only thread_counts.c writes this struct. */
 struct thread_counts {
     bool known, asking;
-    bool stale;  /* Events were missed during the load, so the load must be repeated. */
-    seq_t clean; /* All replies up to this seq have been read. */
+    bool stale;      /* Events were missed during the load, so the load must be repeated. */
+    seq_t clean;     /* All replies up to this seq have been read. */
+    bool searching;  /* A page of the search for older mentions is being read. */
+    seq_t failed_at; /* The chat's last event when that search failed, or 0. */
     struct replies replies;
 };
 

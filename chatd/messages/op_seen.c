@@ -112,8 +112,11 @@ int seen_record(struct task *task, const struct seen_report *report)
     if (err != 0) return err;
     const struct room_member *me = room_member_find(room, report->user);
     if (me == NULL || !me->member) return ERR_NO_STREAM;
-    if (change.range.to <= (change.range.thread != 0 ? change.range.thread : me->read)) return 0;
     change.reads = room_thread_reads(room, me);
+    change.stores_range = client_level(task->client) >= LEVEL_SEEN_RANGES;
+    if (change.range.to <= (change.range.thread != 0 ? change.range.thread : me->read) &&
+        !thread_reads_is_history(&change.reads, &change.range))
+        return 0;
     change.read_ordinal = room_read_ordinal(room, me);
     const struct thread_mark mark = {.chat = report->chat,
                                      .user = report->user,

@@ -106,9 +106,8 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     struct send *send = send_create(session, op->id, &payload, &mentions);
     send->chat_len = (uint8_t)KEY_IN(send->chat, "", chat).len;
     send->kind = kind;
-    send->commit.keep_unread = !scheduled && arg_flag(args, "keep_unread") &&
-                               client_level(session->worker->client) >= LEVEL_SEEN_RANGES;
-    send->commit.scheduled = scheduled || send->commit.keep_unread;
+    send->commit.keep_unread = arg_flag(args, "keep_unread");
+    send->commit.scheduled = scheduled;
     send->reply.broadcast = broadcast;
     send->n = n;
     send->if_head = if_head;
@@ -232,7 +231,7 @@ const struct op_row SEND_OPS[] = {
          OPTIONAL(
              "keep_unread", BOOL,
              "`true`: [mark only this message as read](PROTOCOL.md#reading-part-of-a-chat), and "
-             "not the unread ones before it. Ignored below cluster level 14"),
+             "not the unread ones before it"),
          OPTIONAL("if_head", SEQ, "send only if the chat's last event still has this seq",
                   .absent = -1),
          OPTIONAL("roster", INT,

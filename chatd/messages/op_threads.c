@@ -225,8 +225,8 @@ const struct op_row THREADS_OPS[] = {
      .run = op_threads,
      .flags = OP_LARGE | OP_COMPRESS,
      .does = "Lists the threads that the user follows, either in all chats or in one chat. The "
-             "most recently active thread comes first. The list is limited to 200 threads; an "
-             "older thread reappears when it gets a reply.",
+             "most recently active thread comes first. The list has the latest 200 threads, and "
+             "older unread ones up to 1,000 in all. Any other reappears when it gets a reply.",
      .fields = FIELDS(OPTIONAL("c", CHAT, "only the threads of this chat"),
                       OPTIONAL("from", STRING, "the `next` that the previous page returned",
                                .max = CURSOR_BYTES_MAX),

@@ -91,8 +91,8 @@ struct send_commit {
     uint64_t proposed_us;
     /* The transaction has no record, because plain text was sent to an encrypted chat. */
     bool withheld;
-    /* The send does not advance the sender's read positions. It is also set with `keep_unread`. */
-    bool scheduled;
+    /* Unless one of these two is set, the send marks all earlier messages as read. */
+    bool scheduled;   /* Its author may be away, so it does not count as a delivery either. */
     bool keep_unread; /* The send marks only its own event as read. */
     bool held;        /* The event to erase is under a legal hold, so a copy is saved first. */
     bool has_outcome;

@@ -14,6 +14,7 @@
 #include "chatd/messages/forward.h"
 #include "chatd/messages/group_mentions.h"
 #include "chatd/messages/op_seen.h"
+#include "chatd/messages/own_message.h"
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_limits.h"
 #include "chatd/messages/send_reply.h"
@@ -96,6 +97,15 @@ static bool is_reencrypted(const struct send *send)
     return send->commit.roster != 0 && send->commit.key_attempts > 0;
 }
 
+/* How many of the sender's receipts the transaction advances: none, `recv`, or `recv` and `read`.
+ * Older nodes cannot advance `read` conditionally, so mark_own_event does that afterward. */
+static unsigned receipts_count(const struct send *send)
+{
+    if (record_flags(send) != RECORD_COUNTED || send->commit.scheduled) return 0;
+    bool conditional = client_level(send->call.worker->client) >= LEVEL_SEEN_RANGES;
+    return send->commit.keep_unread && !conditional ? 1 : 2;
+}
+
 static void propose(struct sending *sending)
 {
     struct send *send = CONTAINER_OF(sending, struct send, sending);
@@ -115,8 +125,6 @@ static void propose(struct sending *sending)
         {.key = KEY_IN(read, CHAT_READ, user), .flags = TXN_ADVANCE_WRITTEN},
     };
     if (send->commit.keep_unread) receipts[1].flags |= TXN_ADVANCE_IF_CURRENT;
-    bool advances =
-        record.flags == RECORD_COUNTED && (send->commit.keep_unread || !send->commit.scheduled);
     struct txn_set touch = {.key = slice_str(deletion ? CHAT_REACTIONS_ERASED : CHAT_MENTIONS_ALL)};
     struct txn txn = {.stream = send_chat(send),
                       .producer = send_producer(send),
@@ -126,7 +134,7 @@ static void propose(struct sending *sending)
                       .sets = &touch,
                       .sets_count = send->mentions.all || send->target.reaction,
                       .advances = receipts,
-                      .advances_count = advances ? ARRAY_COUNT(receipts) : 0,
+                      .advances_count = receipts_count(send),
                       .erases = deletion ? &send->re : &send->commit.withdrawn,
                       .erases_count = deletion || send->commit.withdrawn != 0,
                       .dependents_max = send_dependents_max(send),
@@ -230,11 +238,16 @@ static void mark_own_event(struct task *task, struct send *send, seq_t thread, u
                                  .user = send_user(send),
                                  .version = outcome->version,
                                  .range = {thread, outcome->last, outcome->last, 0, 0}};
-    int err = thread != 0 ? seen_record(task, &report) : 0;
+    unsigned level = client_level(task->client);
+    int err = thread != 0 && level >= LEVEL_THREAD_READS ? seen_record(task, &report) : 0;
+    if (err != 0 || !(flags & RECORD_COUNTED)) return;
     report.range = (struct seen_range){0, outcome->last, outcome->last, outcome->ordinal - 1,
                                        outcome->ordinal};
     report.delivers = true;
-    if (err == 0 && (flags & RECORD_COUNTED)) (void)!seen_record(task, &report);
+    if (level >= LEVEL_SEEN_RANGES)
+        (void)!seen_record(task, &report);
+    else
+        (void)own_message_read(task, report.chat, report.user, outcome->last, outcome->ordinal);
 }
 
 static bool is_reply(const struct record_view *record)
@@ -319,7 +332,8 @@ static bool leaves_own_event_unread(const struct send *send)
     struct seat *seat = send_seat(send);
     const struct room_member *me = seat != NULL && seat_is_known(seat) ? seat_member(seat) : NULL;
     return record_flags(send) == RECORD_COUNTED &&
-           (me == NULL || me->read_ordinal + 1 < send->commit.outcome.ordinal);
+           (receipts_count(send) < 2 || me == NULL ||
+            me->read_ordinal + 1 < send->commit.outcome.ordinal);
 }
 
 static void finish_keeping_unread(struct task *task, struct send *send)

@@ -9,6 +9,7 @@
  * The outbox adds any missing rows and `told` events (thread_lists.h). */
 #include "chatd/messages/send_reply.h"
 
+#include "chatd/chat/thread_prune.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/followed.h"
 #include "chatd/messages/own_message.h"
@@ -165,9 +166,12 @@ static seq_t last_reply_seq(struct task *task, const struct followed *thread)
 static int try_update_lists(struct task *task, const struct followed *thread,
                             const struct slice users[], unsigned count)
 {
+    bool *prune_due = task_alloc(task, count + 1);
     for (unsigned i = 0; i < count; i++)
-        followed_write(task, users[i], thread, FOLLOWED_PUT);
+        followed_write(task, users[i], thread, FOLLOWED_PUT, &prune_due[i]);
     int err = task_wait_all(task, count);
+    for (unsigned i = 0; i < count; i++)
+        if (prune_due[i]) thread_list_prune_later(task->scheduler, users[i]);
     return err == ERR_REJECTED && last_reply_seq(task, thread) > thread->seq ? 0 : err;
 }
 
@@ -244,7 +248,8 @@ static void reply_acknowledge(struct send *send, seq_t thread)
                                      .read = send->commit.outcome.last,
                                      .done = position_stored,
                                      .arg = send};
-    if (client_level(worker->client) >= LEVEL_THREAD_READS && !send->commit.scheduled)
+    bool reads_thread = !send->commit.scheduled && !send->commit.keep_unread;
+    if (reads_thread && client_level(worker->client) >= LEVEL_THREAD_READS)
         thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
     else
         send_ok(send);
@@ -271,7 +276,7 @@ void reply_finish(struct task *task, struct send *send)
     update_first_lists(task, send, &thread, users, first);
     task->deadline_ms = 0;
     notify_untagged(task, send, users, count);
-    if (send->reply.broadcast)
+    if (send->reply.broadcast && !send->commit.keep_unread)
         (void)own_message_read(task, thread.chat, thread.by, thread.seq, outcome->ordinal);
     reply_acknowledge(send, send->thread); /* This may free the send. */
     update_other_lists(task, thread, users + first, count - first);

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/chat/thread_prune.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/followed.h"
 #include "chatd/worker.h"
@@ -23,8 +24,11 @@ enum {
 static int write_row(struct task *task, struct slice user, const struct followed *row,
                      enum followed_change change)
 {
-    followed_write(task, user, row, change);
-    return task_wait(task);
+    bool prune_due = false;
+    followed_write(task, user, row, change, &prune_due);
+    int err = task_wait(task);
+    if (prune_due) thread_list_prune(task, user);
+    return err;
 }
 
 /* Add the row or drop it, until the list agrees with a later read of the follower. */
@@ -158,7 +162,7 @@ static int read_last_reply(struct task *task, struct thread_id thread, struct la
 }
 
 /* Decide whether a row is absent for a good reason: the user was erased, or the list has been
- * pruned and has only newer rows. */
+ * pruned, and either has only newer rows or the user has read the reply. */
 static int absence_is_expected(struct task *task, struct slice user, const struct followed *row,
                                bool *expected)
 {
@@ -171,7 +175,9 @@ static int absence_is_expected(struct task *task, struct slice user, const struc
     *expected = query.head.version > FOLLOWED_MAX;
     for (struct slice rows = buf_bytes(&query.rows); next_item(&rows, &item);)
         if (followed_decode(&item, &other) == 0 && other.time_ms < row->time_ms) *expected = false;
-    if (*expected) return 0;
+    if (!*expected && query.head.version > FOLLOWED_MAX)
+        err = thread_row_is_read(task, user, row, expected);
+    if (*expected || (err != 0 && err != ERR_NO_STREAM)) return err;
     err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_ERASED), &item);
     *expected = item.version != 0;
     return err;

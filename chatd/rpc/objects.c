@@ -188,7 +188,8 @@ static const struct op_object OBJECTS[] = {
                 "the number of retained messages after the user's read position, outside `ranges`"),
          ALWAYS("ment", "int",
                 "the number of messages after the user's read position that mention the user or "
-                "are replies in a thread that the user follows; 99 means 99 or more"),
+                "are replies in a thread that the user follows, without the mentions in the main "
+                "chat's `ranges`; 99 means 99 or more"),
          ALWAYS("mentions", "int",
                 "the number of unread mentions. A mention in a thread is unread until that thread "
                 "is read; 99 means 99 or more"),

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "chatd/db/timers.h"
-#include "chatd/messages/own_message.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/timers/reminder.h"
@@ -80,22 +79,15 @@ static struct reply send_as_owner(const struct firing *firing, const struct time
     out_key_string(fields, "key", key_of(firing->task, timer));
     out_key_string(fields, "k", slice_str("msg"));
     out_key_bool(fields, "scheduled", true);
+    /* A note to self stays unread, because its author is also its reader. */
+    struct slice a, b;
+    bool to_self = chat_parse(timer->chat, &a, &b) == CHAT_DIRECT && slice_equal(a, b);
+    out_key_bool(fields, "keep_unread", !to_self);
     out_key_raw(fields, "b", timer->body);
     if (timer->thread != 0) out_key_uint(fields, "th", timer->thread);
     if (timer->mentions.len > 0) out_key_raw(fields, "ment", timer->mentions);
     out_object_end(fields);
     return rpc_call(firing->task, firing->worker, firing->timers->user, "send", buf_bytes(fields));
-}
-
-/* Mark the sent message as read by its author, if they had read all earlier messages. A note to
- * self stays unread, because its author is also its reader. */
-static int mark_sent_as_read(const struct firing *firing, struct slice chat, struct slice sent)
-{
-    struct slice seq, ordinal, a, b;
-    if (chat_parse(chat, &a, &b) == CHAT_DIRECT && slice_equal(a, b)) return 0;
-    if (!scan_member(sent, "s", &seq) || !scan_member(sent, "o", &ordinal)) return 0;
-    return own_message_read(firing->task, chat, firing->timers->user, (seq_t)slice_integer(seq),
-                            (uint64_t)slice_integer(ordinal));
 }
 
 static int fire_message(struct firing *firing, struct timer *timer)
@@ -109,10 +101,7 @@ static int fire_message(struct firing *firing, struct timer *timer)
     int err = move(firing, timer, TIMER_FIRING);
     if (err != 0) return err;
     struct reply reply = send_as_owner(firing, timer);
-    if (reply.status == 200) {
-        if (timer->thread == 0) (void)mark_sent_as_read(firing, timer->chat, reply.body);
-        return store(firing, timer, TIMER_REMOVAL);
-    }
+    if (reply.status == 200) return store(firing, timer, TIMER_REMOVAL);
     struct slice error, used;
     /* If the reply has no error type (`t`), the worker has stopped. */
     if (!scan_member(reply.body, "t", &error)) return ERR_CANCELED;

@@ -472,6 +472,12 @@ virtual_test(reaction_list_test parley_chat
   timing/reaction_list_test.c
   timing/scene.c)
 target_link_options(reaction_list_test PRIVATE LINKER:--wrap=client_level,--wrap=client_query)
+virtual_test(unread_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/scene.c
+  timing/unread_test.c)
+target_link_options(unread_test PRIVATE LINKER:--wrap=client_level,--wrap=client_query)
 virtual_test(propagation_test parley_chat
   lib/browser.c
   lib/people.c

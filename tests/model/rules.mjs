@@ -76,16 +76,16 @@ export function canReadFile(chat, user, file) {
 export function counters(chat, user) {
     const { read } = chat.members.get(user);
     const unread = [...chat.events.values()].filter((event) => event.s > read);
-    const ment = Math.min(99, unread.filter((event) => event.notified.has(user)).length);
-    const inChannel = unread.filter((event) => !event.root && event.mentioned.has(user));
+    const waiting = unread.filter((event) => event.root || !chat.hasRead(user, event.s));
+    const ment = Math.min(99, waiting.filter((event) => event.notified.has(user)).length);
+    const inChannel = waiting.filter((event) => !event.root && event.mentioned.has(user));
     const inThreads = unreadReplies(chat, user);
     const mentioning = inThreads.filter((reply) => reply.mentioned.has(user));
-    const counted = unread.filter((event) => event.countsAsUnread);
-    const unseen = counted.filter((event) => !chat.hasRead(user, event.s));
+    const unseen = unread.filter((event) => event.countsAsUnread && !chat.hasRead(user, event.s));
     const countThreads = (replies) => new Set(replies.map((reply) => reply.root)).size;
     return {
         read,
-        unread: unseen.length + Math.max(0, ment - counted.length),
+        unread: Math.max(ment, unseen.length),
         ment,
         outsideThreads: [unseen.length, inChannel.length],
         mentions: inChannel.length + mentioning.length,

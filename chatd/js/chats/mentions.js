@@ -41,7 +41,7 @@ export class Mentions {
 
     /** The fields with which `send` and `call.join` leave earlier messages unread. */
     get sendFields() {
-        return (this.tracking || this.#keepsUnread) && this.hasRanges ? { keep_unread: true } : {};
+        return this.tracking || this.#keepsUnread ? { keep_unread: true } : {};
     }
 
     /** Makes a client that has no views send as another one does. @param {Mentions} other */

@@ -152,7 +152,10 @@ describe('the inbox', { concurrency: true }, () => {
         await sleeper.ask('timer.send', { id: 'x', at: 0, c, b: { text: 'Good morning' } });
         await until('the message', () => one.chat.events.at(-1)?.scheduled);
         assert.ok(one.mine.read < s);
-        await until('both count as unread', () => client.inbox.rows.get(c)?.unread === 2);
+        await until('only the question is unread', () => {
+            const { unread, ranges } = client.inbox.rows.get(c);
+            return unread === 1 && ranges?.length === 1;
+        });
     });
 
     test(

@@ -92,8 +92,6 @@ test('what a tab left unsent is sent by one that lives, once, and only after it 
 
 for (const tracking of [true, false])
     test(`a closed tab's messages are sent with keep_unread: ${tracking}`, async () => {
-        const hello = model.hello.bind(model);
-        model.hello = (link, fields) => ({ ...hello(link, fields), feat: ['mark.range'] });
         const send = mock.method(model, 'send');
         const [closed, living] = [await openTab(), await openTab()];
         living.client.mentions.tracking = tracking;

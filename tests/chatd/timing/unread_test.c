@@ -1,0 +1,271 @@
+/* tests/chatd/timing/unread_test.c -- what waits for a user stays in their inbox entry, however
+ * much else arrives or is read. Bob is the reader. */
+#include <criterion/criterion.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "raft/client/client.h"
+#include "tests/chatd/timing/scene.h"
+
+enum { SECOND_MS = 1000, WAIT_SECONDS = 60 };
+
+#define TO_BOB ",'ment':['bob#']"
+#define KEEP ",'keep_unread':true"
+
+static unsigned level;   /* If it is not 0, the front-ends see this cluster level. */
+static bool tiny_pages;  /* The search for older mentions gets one event per page. */
+static bool all_is_cold; /* That search finds the chat in cold history. */
+static struct talker bob;
+static json_t *row; /* Bob's latest inbox entry. */
+
+unsigned __real_client_level(const struct client *client);
+unsigned __wrap_client_level(const struct client *client);
+unsigned __wrap_client_level(const struct client *client)
+{
+    return level != 0 ? level : __real_client_level(client);
+}
+
+static void (*search_done)(struct client_query *request, int err);
+static void fail_as_cold(struct client_query *request, int err)
+{
+    (void)err;
+    search_done(request, ERR_COLD);
+}
+
+void __real_client_query(struct client *client, struct client_query *request);
+void __wrap_client_query(struct client *client, struct client_query *request);
+void __wrap_client_query(struct client *client, struct client_query *request)
+{
+    bool is_search = request->query.kind == STORE_RECORDS && request->query.skip_listed == 1;
+    if (is_search && tiny_pages) request->query.limit_count = 1;
+    if (is_search && all_is_cold && request->query.hot_only) {
+        search_done = request->done;
+        request->done = fail_as_cold;
+    }
+    __real_client_query(client, request);
+}
+
+static void tear_down(void)
+{
+    json_decref(row);
+    scene_tear_down();
+}
+TestSuite(unread, .init = scene_set_up, .fini = tear_down, .timeout = 300);
+
+static int number(const json_t *object, const char *key)
+{
+    return (int)json_integer_value(json_object_get(object, key));
+}
+
+/* Send a request about the group. `format` has the other fields. */
+static void request(const char *user, const char *op, const char *format, ...) PRINTF_LIKE(3, 4);
+static void request(const char *user, const char *op, const char *format, ...)
+{
+    char fields[300] = "'c':'$C',";
+    va_list list;
+    va_start(list, format);
+    vsnprintf(fields + strlen(fields), sizeof(fields) - strlen(fields), format, list);
+    va_end(list);
+    must(user, op, fields);
+}
+
+/* Send a message to a thread, or to the main chat if `thread` is 0. Returns its seq. */
+static int write_in(const char *user, int thread, const char *fields)
+{
+    static int key;
+    char th[30] = "";
+    if (thread != 0) snprintf(th, sizeof(th), ",'th':%d", thread);
+    request(user, "send", "'k':'msg','b':{},'key':'%d'%s%s", key++, th, fields);
+    return number(response.body, "s");
+}
+
+static void take_row(json_t *page)
+{
+    json_t *first = json_array_get(json_object_get(page, "chats"), 0);
+    if (first == NULL) return;
+    json_decref(row);
+    row = json_incref(first);
+}
+
+static void load_row(void)
+{
+    submit(&bob, "inbox", "");
+    cr_assert_eq(status_of(&bob), 200);
+    take_row(json_object_get(response.body, "ok"));
+}
+
+/* Connect to a front-end that has nothing in its caches. */
+static void connect_bob(void)
+{
+    if (bob.user != NULL) ws_close(&bob.ws);
+    restart_front(&cluster, 2, "");
+    connect_as(&bob, &cluster, "bob1", "phone", 2);
+    load_row();
+}
+
+/* Whether the row's list `field` has this length, and starts with `first` unless that is 0. */
+static bool row_lists(const char *field, size_t count, int first)
+{
+    json_t *list = json_object_get(row, field), *item = json_array_get(list, 0);
+    int seq = json_is_object(item) ? number(item, "s") : (int)json_integer_value(item);
+    return json_array_size(list) == count && (first == 0 || seq == first);
+}
+
+/* Wait for a push that makes row_lists true. */
+static void expect_listed(const char *field, size_t count, int first)
+{
+    for (int waited = 0; waited < WAIT_SECONDS && !row_lists(field, count, first); waited++) {
+        json_t *pushes, *push;
+        size_t i, j;
+        cr_assert_eq(listen_for(&bob, SECOND_MS), 0);
+        json_array_foreach(response.body, i, pushes) json_array_foreach(pushes, j, push)
+            take_row(json_object_get(push, "inbox"));
+    }
+    cr_assert(row_lists(field, count, first), "%s is not %zu from %d: %s", field, count, first,
+              json_dumps(row, JSON_COMPACT));
+}
+
+static bool bob_has_seen(int seq)
+{
+    request("ann#", "seen", "'s':%d", seq);
+    json_t *users = json_object_get(response.body, "users");
+    return json_is_true(json_object_get(json_array_get(users, 1), "shown"));
+}
+
+/* ---- writing ---- */
+
+Test(unread, writing_reads_nothing_else_during_an_upgrade)
+{
+    level = 10;
+    int root = write_in("bob#", 0, KEEP), own = write_in("bob#", root, KEEP);
+    connect_bob();
+    cr_expect_eq(number(row, "read"), root, "nothing was unread before it");
+    cr_expect(bob_has_seen(own));
+    int mention = write_in("ann#", 0, TO_BOB), reply = write_in("ann#", root, TO_BOB);
+    (void)write_in("bob#", 0, KEEP);
+    (void)write_in("bob#", root, KEEP ",'broadcast':true");
+    connect_bob();
+    expect_listed("pending", 2, mention);
+    cr_expect_not(bob_has_seen(reply));
+    cr_expect_null(json_object_get(row, "ranges"), "version 0.4 cannot read them");
+}
+
+Test(unread, a_scheduled_message_is_not_unread_for_its_author)
+{
+    int unseen = write_in("ann#", 0, "");
+    request("bob#", "timer.send", "'id':'t','at':0,'b':{}");
+    cluster_advance(5 * SECOND_MS);
+    (void)write_in("ann#", 0, "");
+    connect_bob();
+    cr_expect_eq(number(row, "head"), unseen + 2);
+    cr_expect_eq(number(row, "unread"), 2);
+    cr_expect_not(bob_has_seen(unseen));
+}
+
+/* ---- ranges ---- */
+
+Test(unread, a_range_hides_its_mentions_but_no_reply)
+{
+    int root = write_in("bob#", 0, "");
+    (void)write_in("ann#", 0, "");
+    int from = write_in("ann#", 0, TO_BOB), to = 0;
+    for (int i = 0; i < 4; i++)
+        to = write_in("ann#", 0, "");
+    for (int i = 0; i < 3; i++)
+        (void)write_in("ann#", root, "");
+    request("bob#", "mark.range", "'from':%d,'to':%d", from, to);
+    connect_bob();
+    cr_expect_eq(number(row, "ment"), 3);
+    cr_expect_eq(number(row, "mentions"), 0);
+    cr_expect_eq(number(row, "unread"), 3);
+    cr_expect_eq(number(row, "thread_unread"), 2, "one message is unread in the main chat");
+}
+
+Test(unread, viewing_a_message_from_before_joining_reads_only_that_one)
+{
+    request("ann#", "chat.set", "'settings':{'history':'all'}");
+    must("bob#", "chat.leave", "'c':'$C'");
+    int viewed = write_in("ann#", 0, ""), next = write_in("ann#", 0, "");
+    int last = write_in("ann#", 0, "");
+    request("ann#", "chat.add", "'users':['bob#']");
+    int welcome = write_in("ann#", 0, "");
+    request("bob#", "mark.range", "'from':%d,'to':%d", viewed, viewed);
+    request("bob#", "mark.range", "'from':%d,'to':%d", last, last);
+    cr_expect(bob_has_seen(viewed) && bob_has_seen(last));
+    cr_expect_not(bob_has_seen(welcome));
+    request("bob#", "mark.range", "'from':%d,'to':%d", welcome, welcome);
+    cr_expect(bob_has_seen(viewed) && bob_has_seen(last) && bob_has_seen(welcome));
+    cr_expect_not(bob_has_seen(next));
+}
+
+/* ---- beyond the limits of the indexes ---- */
+
+/* Bob reads 260 other threads. That is more than he has read positions or a list of threads for. */
+Test(unread, a_thread_outlasts_any_number_of_threads_that_are_read)
+{
+    int old = write_in("bob#", 0, ""), first = write_in("ann#", old, "");
+    int second = write_in("ann#", old, "");
+    for (int i = 0; i < 260; i++)
+        (void)write_in("bob#", write_in("bob#", 0, ""), "");
+    connect_bob();
+    expect_listed("pending_threads", 1, old);
+    request("bob#", "thread.mark", "'th':%d,'read':%d", old, first);
+    connect_bob();
+    expect_listed("pending_threads", 1, old);
+    cr_expect_not(bob_has_seen(second));
+    request("bob#", "thread.mark", "'th':%d,'read':%d", old, second);
+    expect_listed("pending_threads", 0, 0);
+}
+
+Test(unread, more_than_two_hundred_threads_can_be_unread)
+{
+    enum { THREADS = 260 };
+    int first = 0;
+    for (int i = 0; i < THREADS; i++) {
+        int root = write_in("bob#", 0, "");
+        if (i == 0) first = root;
+        (void)write_in("ann#", root, "");
+    }
+    connect_bob();
+    expect_listed("pending_threads", THREADS, first);
+}
+
+Test(unread, older_mentions_in_threads_return_as_newer_ones_are_read)
+{
+    int quiet = write_in("ann#", 0, ""), busy = write_in("ann#", 0, ""), seqs[210];
+    int oldest = write_in("ann#", quiet, TO_BOB);
+    (void)write_in("ann#", quiet, "");
+    for (size_t i = 0; i < ARRAY_COUNT(seqs); i++)
+        seqs[i] = write_in("ann#", busy, TO_BOB);
+    connect_bob();
+    expect_listed("pending", 99, seqs[210 - 99]);
+    request("bob#", "mark.range", "'th':%d,'from':%d,'to':%d", busy, seqs[2], seqs[209]);
+    expect_listed("pending", 3, oldest);
+    request("bob#", "thread.mark", "'th':%d,'read':%d", busy, seqs[209]);
+    connect_bob();
+    expect_listed("pending", 1, oldest);
+    cr_expect_eq(number(row, "mentions"), 1);
+}
+
+/* Replies push a mention out of the tag index, so that the server has to search for it. */
+static void expect_buried_mention_is_found(void)
+{
+    int root = write_in("bob#", 0, ""), mention = write_in("ann#", 0, TO_BOB);
+    for (int i = 0; i < 230; i++)
+        (void)write_in("ann#", root, "");
+    connect_bob();
+    expect_listed("pending", 1, mention);
+}
+
+Test(unread, a_mention_is_found_behind_any_number_of_pages)
+{
+    tiny_pages = true;
+    expect_buried_mention_is_found();
+}
+
+Test(unread, a_mention_is_found_in_cold_history)
+{
+    all_is_cold = true;
+    expect_buried_mention_is_found();
+}
