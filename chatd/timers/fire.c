@@ -11,8 +11,6 @@
 #include "log/base/bytes.h"
 
 enum {
-    RETRY_MS_MIN = 1000,
-    RETRY_MS_MAX = 60 * 1000,
     /* A scheduled message that is overdue by more than this is not sent. Its author is notified
      * instead. */
     LATE_MS = 24 * 3600 * 1000,
@@ -152,22 +150,14 @@ static int compare_due(const void *left, const void *right)
     return (a->order > b->order) - (a->order < b->order);
 }
 
-/* Return the time of the next attempt. The more overdue the timer, the longer the backoff. */
-static int64_t retry_ms(const struct firing *firing, const struct timer *timer)
-{
-    int64_t wait_ms = RETRY_MS_MIN + (firing->now_ms - timer->at_ms) / 4;
-    if (wait_ms < RETRY_MS_MIN || wait_ms > RETRY_MS_MAX) wait_ms = RETRY_MS_MAX;
-    return firing->now_ms + (wait_ms > firing->after_ms ? wait_ms : firing->after_ms);
-}
-
-/* Fire the due timers, and return the next due time. If a timer must be retried, later timers for
- * the same chat wait for it, to keep their order. */
-static int64_t fire_due(struct firing *firing)
+/* Fire the due timers, and find the next due time. If a timer must be retried, later timers for the
+ * same chat wait for it, to keep their order. */
+static void fire_due(struct firing *firing, struct timers_round *round)
 {
     struct timer *all = firing->timers->slots;
     struct slice stalled[TIMERS_MAX];
     size_t stalled_count = 0;
-    int64_t next_ms = TIMER_NEVER;
+    round->next_ms = TIMER_NEVER;
     qsort(all, TIMERS_MAX, sizeof(*all), compare_due);
     const struct task_block *mark = task_mark(firing->task);
     for (struct timer *timer = all; timer < all + TIMERS_MAX; timer++) {
@@ -180,12 +170,14 @@ static int64_t fire_due(struct firing *firing)
                 timers_announce(firing->task, firing->timers->user);
             else
                 stalled[stalled_count++] = timer->chat;
-            again_ms = err == 0 ? due_ms(timer) : retry_ms(firing, timer);
+            int64_t wait_ms =
+                round->retry_ms > firing->after_ms ? round->retry_ms : firing->after_ms;
+            again_ms = err == 0 ? due_ms(timer) : firing->now_ms + wait_ms;
             task_free_since(firing->task, mark);
         }
-        if (again_ms < next_ms) next_ms = again_ms;
+        if (again_ms < round->next_ms) round->next_ms = again_ms;
     }
-    return next_ms;
+    round->stalled = stalled_count > 0;
 }
 
 /* Delete the user's status if it has expired. Reads already hide an expired status, but the
@@ -209,12 +201,12 @@ static int expire_status(const struct firing *firing, int64_t *next_ms)
     return db_commit(txn);
 }
 
-int timers_fire(struct task *task, struct worker *worker, struct slice user, int64_t now_ms,
-                int64_t *next_ms)
+int timers_fire(struct task *task, struct worker *worker, struct slice user,
+                struct timers_round *round)
 {
-    struct firing firing = {.task = task, .worker = worker, .now_ms = now_ms};
+    struct firing firing = {.task = task, .worker = worker, .now_ms = round->now_ms};
     int err = timers_read(task, user, &firing.timers);
     if (err != 0) return err;
-    *next_ms = fire_due(&firing);
-    return expire_status(&firing, next_ms);
+    fire_due(&firing, round);
+    return expire_status(&firing, &round->next_ms);
 }

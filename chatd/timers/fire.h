@@ -11,9 +11,15 @@
 
 #define TIMER_NEVER INT64_MAX
 
-/* Fire the user's timers that are due at `now_ms`. Sets *next_ms to the time at which to call this
- * again, or to TIMER_NEVER. */
+struct timers_round {
+    int64_t now_ms;
+    int64_t retry_ms; /* The delay before a timer that fails temporarily is tried again. */
+    int64_t next_ms;  /* Set to the time at which to call timers_fire again, or to TIMER_NEVER. */
+    bool stalled;     /* Set if a timer failed temporarily. */
+};
+
+/* Fire the user's timers that are due at round->now_ms. */
 MUST_CHECK int timers_fire(struct task *task, struct worker *worker, struct slice user,
-                           int64_t now_ms, int64_t *next_ms);
+                           struct timers_round *round);
 
 #endif /* CHATD_TIMERS_FIRE_H_ */

@@ -31,7 +31,7 @@ struct entry {
     struct shard *shard;
     int64_t due_ms;
     uint64_t version;
-    unsigned failures_count; /* Consecutive failed passes. */
+    unsigned failures_count; /* Consecutive passes that failed, or in which a timer did. */
     bool running;
     char user[];
 };
@@ -177,6 +177,7 @@ struct pass {
     struct shard *shard;
     struct slice user;
     uint64_t version;
+    unsigned failures_count;
 };
 
 static int store_entry(struct task *task, const struct pass *pass, int64_t next_ms)
@@ -192,19 +193,21 @@ static void run_pass(struct task *task, void *arg)
 {
     const struct pass *pass = arg;
     struct timers_job *job = pass->shard->job;
-    int64_t next_ms = 0;
     int err = check_clock(task, pass->shard);
-    if (err == 0) err = timers_fire(task, job->worker, pass->user, checked_time_ms(job), &next_ms);
-    if (err == 0) err = store_entry(task, pass, next_ms);
+    struct timers_round round = {.now_ms = checked_time_ms(job),
+                                 .retry_ms = RETRY_MS << pass->failures_count};
+    if (err == 0) err = timers_fire(task, job->worker, pass->user, &round);
+    if (err == 0) err = store_entry(task, pass, round.next_ms);
     job->passes_count--;
     if (!job->stopped) env_timer_start(task->env, &job->dispatch, 0);
     struct entry *entry = find_entry(pass->shard, pass->user);
     if (entry == NULL) return;
     entry->running = false;
     entry->failures_count += entry->failures_count < RETRY_DOUBLINGS_MAX;
-    if (err == 0 || err == ERR_REJECTED) entry->failures_count = 0;
+    if ((err == 0 || err == ERR_REJECTED) && !round.stalled) entry->failures_count = 0;
     if (entry->version == pass->version)
-        entry->due_ms = err == 0 ? next_ms : time_ms(job) + (RETRY_MS << entry->failures_count);
+        entry->due_ms =
+            err == 0 ? round.next_ms : time_ms(job) + (RETRY_MS << entry->failures_count);
     if (entry->due_ms < pass->shard->next_ms) pass->shard->next_ms = entry->due_ms;
 }
 
@@ -218,7 +221,8 @@ static void start_pass(struct timers_job *job, struct entry *entry)
     budgets_switch(&worker->budgets, payer);
     budget_release(budget);
     struct pass *pass = task_alloc(task, sizeof(*pass));
-    *pass = (struct pass){entry->shard, task_copy(task, slice_str(entry->user)), entry->version};
+    *pass = (struct pass){entry->shard, task_copy(task, slice_str(entry->user)), entry->version,
+                          entry->failures_count};
     if (entry->failures_count == 0) task->deadline_ms = FIRST_DEADLINE_MS;
     list_remove(&entry->ready);
     entry->running = true;

@@ -269,6 +269,15 @@ Test(timers, a_message_that_must_be_retried_is_not_overtaken)
     cr_expect(occurrences("lunch") == 1 && occurrences("dinner") == 0);
 }
 
+Test(timers, one_that_is_hours_late_is_retried_as_soon_as_any_other)
+{
+    failing_write = writes_count + 2; /* The first write stores the timer. */
+    schedule("lunch", in(-13 * HOUR_MS));
+    cluster_advance(RECOVERY_MS);
+    cr_assert_geq(writes_count, failing_write);
+    cr_expect_eq(posted("lunch"), 1);
+}
+
 /* Schedule a reminder, a message, and a reply that will be refused because it has no root. */
 static void start_three(void)
 {
