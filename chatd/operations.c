@@ -47,6 +47,7 @@
     X(MINE_OPS)          /* sync/ */       \
     X(INBOX_OPS)         /* sync/ */       \
     X(ACTIVITY_OPS)      /* sync/ */       \
+    X(HIST_BATCH_OPS)    /* sync/ */       \
     X(SAVED_OPS)         /* sync/ */       \
     X(TIMER_OPS)         /* timers/ */     \
     X(USERGROUP_OPS)     /* usergroups/ */ \

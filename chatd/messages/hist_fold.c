@@ -54,7 +54,13 @@ static int read_chat(void *arg, struct store_query *query)
 {
     struct page *page = arg;
     query->stream = page->request->chat;
+    bool refuses_cold = page->request->hot && !query->hot_only;
+    query->hot_only |= refuses_cold;
     int err = rpc_read_chat(page->rpc, query);
+    if (refuses_cold) {
+        if (query_lacks_cold(query, err)) err = ERR_COLD;
+        query->hot_only = false;
+    }
     if (err == 0) page->fold.first = query->head.first;
     return err == 0 && rpc_room(page->rpc) == NULL ? ERR_CANCELED : err;
 }
@@ -383,7 +389,7 @@ static int read_page(struct page *page)
 {
     const struct hist_request *request = page->request;
     struct room *room;
-    int err = rpc_try_preview(page->rpc, request->chat);
+    int err = request->preview ? rpc_try_preview(page->rpc, request->chat) : 0;
     if (err == 0) err = rpc_await_room(page->rpc, 0, &room);
     if (err != 0) return err;
     seq_t first = rpc_previewing(page->rpc) ? 1 : hist_first_to_read(room, page->rpc->user);
@@ -410,6 +416,16 @@ static void exclude_unwritten(struct page *page, const struct fold_result *writt
         page->high = written->last + 1;
 }
 
+static void write_thread_position(const struct page *page, struct buf *out)
+{
+    struct room *room = rpc_room(page->rpc);
+    const struct room_member *member =
+        room == NULL ? NULL : room_member_find(room, page->rpc->user);
+    if (member == NULL || !member->member) return;
+    const struct thread_reads reads = room_thread_reads(room, member);
+    out_key_uint(out, "read", thread_reads_of(&reads, page->request->thread));
+}
+
 static void write_response(const struct page *page, const struct buf *events, struct buf *out)
 {
     bool before = page->low >= page->bottom, after = page->high <= page->top;
@@ -420,6 +436,7 @@ static void write_response(const struct page *page, const struct buf *events, st
     out_key_uint(out, "next", page->high);
     if (before) out_key_uint(out, "prev", page->low);
     if (page->request->thread != 0) out_key_uint(out, "count", page->top);
+    if (page->request->thread != 0) write_thread_position(page, out);
     out_key_uint(out, "first", page->first);
     out_key_uint(out, "head", page->fold.head);
     out_key_bool(out, "more", page->request->back ? before : after);

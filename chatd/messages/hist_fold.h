@@ -13,7 +13,7 @@ struct hist_request {
     seq_t from, to, around, thread;
     int64_t at_ms;
     unsigned limit;
-    bool back, fold, hot, replies;
+    bool back, fold, hot, replies, preview;
 };
 
 /* Read one page and write the response. The caller must have called rpc_enter_chat, and the

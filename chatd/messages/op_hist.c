@@ -242,6 +242,7 @@ static struct hist_request read_request(struct args *args)
     request.back = arg_flag(args, "back") && request.around == 0 && request.at_ms == 0;
     request.fold = arg_flag(args, "fold");
     request.hot = arg_flag(args, "hot");
+    request.preview = arg_flag(args, "preview");
     request.thread = (seq_t)arg_number(args, "th");
     return request;
 }
@@ -359,6 +360,8 @@ const struct op_row HIST_OPS[] = {
          MAYBE("count", "int",
                "the number of positions in the thread, including deleted replies; only if the "
                "request set `th`"),
+         MAYBE("read", "seq",
+               "the user's read position in the thread; only if the request set `th`"),
          MAYBE("h", "string", "a hash of the chat's history up to the last returned event")),
      .example = "{\"c\":\"<CHAT>\",\"from\":1,\"limit\":50}",
      .answer = "{\"ev\":[{\"c\":\"d/alice/bob\",\"s\":1,\"ts\":1790000000123,\"u\":\"alice\","

@@ -75,9 +75,11 @@ struct fault rpc_fault(const struct rpc *rpc, int err);
 struct session *rpc_session(const struct rpc *rpc);
 struct room *rpc_room(const struct rpc *rpc);
 
-/* Subscribe the connection to a chat until the request ends. Call this at most once per request. It
- * neither waits nor checks permissions. `chat` must stay valid until the request ends. */
+/* Subscribe the connection to a chat until the request ends or calls rpc_leave_chat. A request is
+ * in at most one chat at a time. This neither waits nor checks permissions. `chat` must stay valid
+ * until the request ends. */
 MUST_CHECK int rpc_enter_chat(struct rpc *rpc, struct slice chat);
+void rpc_leave_chat(struct rpc *rpc);
 /* Wait until the chat's state is loaded and has reached stream version `version` (0 for any). */
 MUST_CHECK int rpc_await_room(struct rpc *rpc, uint64_t version, struct room **room);
 /* Wait until the chat's state is loaded, and then check that the user has the permission that the

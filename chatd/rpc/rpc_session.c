@@ -176,6 +176,13 @@ int rpc_enter_chat(struct rpc *rpc, struct slice chat)
                     SEATS_MAX);
 }
 
+void rpc_leave_chat(struct rpc *rpc)
+{
+    struct call *call = &rpc_impl(rpc)->call;
+    if (call->session != NULL && call->seat != NULL) seat_release(call->seat);
+    call->seat = NULL;
+}
+
 static struct room *call_room(const struct call *call)
 {
     return call->session != NULL && call->seat != NULL ? call->seat->room : NULL;

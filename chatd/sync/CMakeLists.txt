@@ -3,6 +3,7 @@ target_sources(parley_chat PRIVATE
   op_activity.c
   op_follow.c
   op_hello.c
+  op_hist_batch.c
   op_inbox.c
   op_mine.c
   op_note.c

@@ -57,6 +57,7 @@ static const struct {
     bool (*enabled)(const struct front *front);
 } CONDITIONAL[] = {
     {"fold", LEVEL_LISTS, NULL},
+    {"hist.batch", LEVEL_LISTS, NULL},
     {"th", LEVEL_LISTS, NULL},
     {"th.broadcast", LEVEL_FILTERS, NULL},
     {"chat.thread", LEVEL_LISTS, NULL},

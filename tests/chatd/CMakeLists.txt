@@ -420,6 +420,11 @@ virtual_test(slow_reader_test parley_chat
   live/slow_reader_test.c)
 parley_add_test(python_client_test unit
   COMMAND python3 -W ignore ${CMAKE_CURRENT_SOURCE_DIR}/python_client_test.py -v)
+virtual_test(hist_batch_test parley_chat
+  lib/browser.c
+  lib/people.c
+  messages/hist_batch_test.c
+  timing/scene.c)
 virtual_test(burst_test parley_chat
   lib/browser.c
   lib/people.c

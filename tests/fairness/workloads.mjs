@@ -157,6 +157,9 @@ const MESSAGES = {
     },
     hist: inBigGroup('hist', { from: 1, limit: 500 }),
     'hist: folded': inBigGroup('hist', { from: 1, limit: 500, fold: true }),
+    'hist.batch': inBigGroup('hist.batch', (f, lane) => ({
+        pages: times(50, () => ({ c: f.big.c, from: pick(f.big.messages, lane), limit: 1 })),
+    })),
     'hist: on 300 connections that do not read': {
         hangs: true,
         long: true,

@@ -126,6 +126,7 @@ static const struct line LINES[] = {
      "4y"},
     {"mention.mark", "{\"c\":\"<C>\",\"read\":[1]}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"mark.range", "{\"c\":\"<C>\",\"from\":1,\"to\":1}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
+    {"hist.batch", "{\"pages\":[{\"c\":\"<C>\"}]}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"threads", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"chat.mine", "{\"c\":\"<C>\",\"pin\":false}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"reports", "{}", "33333333", "33333333", "33333333", "33"},

@@ -81,6 +81,23 @@ export default {
         },
     },
 
+    'hist.batch': {
+        weight: 3,
+        readOnly: true,
+        async run(t) {
+            const chats = [t.choose.chat(), t.choose.chat(), t.choose.chat()];
+            const user = t.choose.actorIn(chats[0]);
+            const pages = chats.map(({ id }) => ({ c: id, back: true, limit: 10 }));
+            const ok = await t.request(user, 'hist.batch', { pages }, [], { channel: 'history' });
+            ok?.pages.forEach((page, at) => {
+                const chat = chats[at];
+                if (!chat.members.has(user))
+                    expectEqual(page.ev, undefined, 'hist.batch reads a chat of others', chat.id);
+                else if (page.ev) checkPage(chat, user, page, true);
+            });
+        },
+    },
+
     'hist of a thread': {
         weight: 5,
         readOnly: true,
