@@ -263,9 +263,12 @@ const viewer = {
     VIEWER_STYLE: JSON.stringify(`/${await writeHashed('document_viewer.css', viewerStyle)}`),
 };
 
+const screensStyle = await compileModule({ entryPoints: ['app/screens.css'] });
+const define = { ...viewer, SCREENS_STYLE: JSON.stringify(screensStyle) };
+
 const apart = await onDemand('main.js', {
     prepare: unindented,
-    compile: (options) => compileModule({ ...options, define: viewer }),
+    compile: (options) => compileModule({ ...options, define }),
     async save(file, code) {
         const prefix = path.dirname(file).endsWith('i18n') ? 'lang_' : '';
         return writeHashed(prefix + path.basename(file), code);

@@ -108,6 +108,7 @@ web_tests(browser release
   paste/paste threads/threads timers/timers)
 web_tests(browser release notifications/alerts)
 web_tests(browser release composer/drafts)
+web_test(web_inbox_page_test browser inbox/inbox release)
 web_test(web_browser_test browser e2e/two_people release)
 web_test(web_attention_test browser activity/attention release)
 web_test(web_viewer_test browser files/viewer release)

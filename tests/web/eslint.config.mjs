@@ -17,6 +17,7 @@ export default [
                 TEXTS: 'readonly',
                 VIEWER_FILES: 'readonly',
                 VIEWER_STYLE: 'readonly',
+                SCREENS_STYLE: 'readonly',
             },
         },
         rules: {

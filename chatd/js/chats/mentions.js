@@ -133,10 +133,12 @@ export class Mentions {
      * Dismisses kept mentions and keywords.
      * @param {string} c
      * @param {number} [root] - of their thread, or 0 for the main chat; by default, all threads
+     * @param {number} [last] - later messages stay
      */
-    dismiss(c, root) {
-        const dismissed = this.#pending(c).filter(({ th = 0, broadcast }) =>
-            root === undefined ? th : th === root || (broadcast && !root),
+    dismiss(c, root, last = Infinity) {
+        const dismissed = this.#pending(c).filter(
+            ({ s, th = 0, broadcast }) =>
+                s <= last && (root === undefined ? th : th === root || (broadcast && !root)),
         );
         this.#release(c, dismissed);
     }

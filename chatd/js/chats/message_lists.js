@@ -89,7 +89,7 @@ const isMarked = (row, { s, th }) =>
     Boolean(row?.unseen) && !th && s >= (row?.unread_from ?? Infinity) && s <= (row?.read ?? 0);
 
 export class Activity {
-    /** @type {Map<string, {range: string, count: number}>} By chat, while it is marked as unread. */
+    /** @type {Map<string, {range: string, seqs: number[]}>} By chat, while it is marked as unread. */
     #marked = new Map();
 
     /** @param {Client} client */
@@ -178,44 +178,50 @@ export class Activity {
         return mentionsOf(row) + this.markedUnread(row);
     }
 
-    /**
-     * How many mentions the user has marked as unread, which the inbox does not count. The client
-     * emits `inbox` when the answer has been loaded.
-     * @param {Row} row
-     */
+    /** @param {Row} row */
     markedUnread(row) {
+        return this.markedMentions(row).length;
+    }
+
+    /**
+     * The seqs of the mentions that the user has marked as unread, which the inbox does not list.
+     * The client emits `inbox` when the answer has been loaded.
+     * @param {Row} row @returns {number[]}
+     */
+    markedMentions(row) {
         if (!row.unseen || !row.unread_from) {
             this.#marked.delete(row.c);
-            return 0;
+            return [];
         }
         const range = `${row.unread_from} ${row.read}`;
         const known = this.#marked.get(row.c);
-        if (known?.range === range) return known.count;
-        if (!this.available || !this.client.session.online) return 0;
-        const entry = { range, count: 0 };
+        if (known?.range === range)
+            return known.seqs.filter((seq) => !pendingOf(row).some(({ s }) => s === seq));
+        if (!this.available || !this.client.session.online) return [];
+        const entry = { range, seqs: /** @type {number[]} */ ([]) };
         this.#marked.set(row.c, entry);
-        this.#countMarked({ ...row }).then(
-            (count) => {
-                entry.count = count;
+        this.#findMarked({ ...row }).then(
+            (seqs) => {
+                entry.seqs = seqs;
                 this.client.emit('inbox');
             },
             () => setTimeout(() => (entry.range = ''), RETRY_MS),
         );
-        return 0;
+        return [];
     }
 
     /** The server lists fewer than 200 mentions for a chat. @param {Row} row */
-    async #countMarked(row) {
+    async #findMarked(row) {
         const fields = { c: row.c, kinds: ['mention'], limit: ACTIVITY_PAGE_MAX };
-        let count = 0;
+        const seqs = [];
         for (let from; ;) {
             /** @type {{items: Item[], next?: string}} */
             const { items, next } = await this.client.session.request('activity', {
                 ...fields,
                 from,
             });
-            count += items.filter((item) => isMarked(row, item)).length;
-            if (!next || items.some(({ s }) => s <= (row.unread_from ?? 0))) return count;
+            seqs.push(...items.filter((item) => isMarked(row, item)).map(({ s }) => s));
+            if (!next || items.some(({ s }) => s <= (row.unread_from ?? 0))) return seqs;
             from = next;
         }
     }

@@ -275,9 +275,12 @@ export class Encryption {
         if (op === 'open' || op === 'chat.get') this.learn(fields.c, reply.encrypted);
         else if (op === 'inbox') this.rows(reply.chats, true);
         else if (op === 'find') reply.hits &&= reply.hits.filter(this.isPlain, this);
+        // One chat's missing keys must not delay the other pages, so these events may be pending.
+        if (op === 'hist.batch')
+            for (const [at, page] of fields.pages.slice(0, reply.pages.length).entries())
+                if (reply.pages[at].ev) this.decrypt(page.c, this.admitPage(page, reply.pages[at]));
         if (op !== 'hist') return reply;
-        const events = this.admit(fields.c, reply.ev ?? []);
-        if (this.isEncrypted(fields.c)) reply.ev = onPage(fields, reply);
+        const events = this.admitPage(fields, reply);
         if (raw || events.length === 0) return reply;
         return new Promise((resolve) => {
             const timer = setTimeout(resolve, PAGE_WAIT_MS, reply);
@@ -286,6 +289,13 @@ export class Encryption {
                 resolve(reply);
             });
         });
+    }
+
+    /** Masks a history page, and returns the events to decrypt. @param {any} fields @param {any} page */
+    admitPage(fields, page) {
+        const events = this.admit(fields.c, page.ev ?? []);
+        if (this.isEncrypted(fields.c)) page.ev = onPage(fields, page);
+        return events;
     }
 
     /** Masks a push. Returns false if it is to be dropped. @param {any} push */

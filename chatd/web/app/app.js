@@ -319,9 +319,9 @@ export class App {
         return this.active !== null && this.thread.uncovered;
     }
 
-    /* The open conversation, or that of the thread beside a page. */
+    /* The open conversation, or that of the thread beside a page, or the one that the page replies to. */
     get shown() {
-        return this.active ?? this.replies.one;
+        return this.active ?? this.replies.one ?? this.page.view?.one ?? null;
     }
 
     get hasPanel() {

@@ -2,6 +2,7 @@
 
 import { consolePage, hasConsole, mayInvite } from '../admin/console.js';
 import { t } from '../i18n/i18n.js';
+import { inboxCount } from '../inbox/conversations.js';
 import { mayBrowse } from '../search/browse.js';
 import { lazyView } from './lazy_view.js';
 
@@ -19,37 +20,36 @@ import { lazyView } from './lazy_view.js';
  *     entry in the sidebar, in the order of this table
  */
 
-/** Bookmarks, and the notices of failed messages, have these addresses. @param {string} tab @returns {Page} */
-const movedToLater = (tab) => ({
+/**
+ * Bookmarks, and the notices of failed messages, have the addresses of former pages.
+ * @param {string} page @param {Record<string, string>} params @returns {Page}
+ */
+const movedTo = (page, params = {}) => ({
     create(app) {
-        app.pageRoute = { page: 'later', params: {} };
-        app.setPageParams({ tab });
-        return PAGES.later.create(app, { tab });
+        app.pageRoute = { page, params };
+        app.setPageParams(params);
+        return PAGES[page].create(app, params);
     },
     offline: true,
 });
 
 /** @type {Record<string, Page>} */
 export const PAGES = {
-    activity: {
-        create: (app, params) =>
-            lazyView(app.page, ({ ActivityView }) => new ActivityView(app, params)),
-        available: (client) => client.activity.available,
-        link: { icon: 'at', label: () => t('Activity'), count: ({ activity }) => activity.unread },
+    inbox: {
+        create: (app, params) => lazyView(app.page, ({ InboxView }) => new InboxView(app, params)),
+        offline: true,
+        link: { icon: 'inbox', label: () => t('Inbox'), count: inboxCount },
     },
-    threads: {
-        create: (app) => lazyView(app.page, ({ ThreadsView }) => new ThreadsView(app)),
-        available: ({ feat }) => feat.has('threads'),
-        link: { icon: 'thread', label: () => t('Threads'), count: ({ threads }) => threads.unread },
-    },
+    activity: movedTo('inbox'),
+    threads: movedTo('inbox'),
     later: {
         create: (app, params) => lazyView(app.page, ({ LaterView }) => new LaterView(app, params)),
         offline: true,
         link: { icon: 'bookmark', label: () => t('Later') },
     },
-    saved: movedToLater('saved'),
-    drafts: movedToLater('drafts'),
-    scheduled: movedToLater('scheduled'),
+    saved: movedTo('later', { tab: 'saved' }),
+    drafts: movedTo('later', { tab: 'drafts' }),
+    scheduled: movedTo('later', { tab: 'scheduled' }),
     channels: {
         create: (app, params) =>
             lazyView(app.page, ({ BrowseView }) => new BrowseView(app, params)),

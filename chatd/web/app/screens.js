@@ -1,6 +1,5 @@
 /* screens.js -- the pages, panels, menus and dialogs that the first view does not need. lazy_view.js loads them. */
 
-export { ActivityView } from '../activity/activity_view.js';
 export { importDialog } from '../admin/import_dialog.js';
 export { inviteDialog } from '../auth/invite.js';
 export { chatMenu } from '../chat/chat_menu.js';
@@ -9,6 +8,7 @@ export { PinsView } from '../chat/pins.js';
 export { DetailsView } from '../details/details.js';
 export { PersonView } from '../details/person.js';
 export { turnOnFromMenu } from '../encryption/chat_switch.js';
+export { InboxView } from '../inbox/inbox_view.js';
 export { LaterView } from '../later/later_view.js';
 export { BrowseView } from '../search/browse_view.js';
 export { SearchView } from '../search/search_view.js';
@@ -16,5 +16,8 @@ export { preferencesDialog } from '../settings/preferences.js';
 export { keysDialog } from '../settings/shortcuts_dialog.js';
 export { channelsMenu, mainMenu, sectionMenu } from '../sidebar/list_menus.js';
 export { newChatDialog } from '../sidebar/new_chat.js';
-export { ThreadsView } from '../threads/threads_view.js';
 export { Directory } from '../users/directory.js';
+
+const style = new CSSStyleSheet();
+style.replaceSync(SCREENS_STYLE);
+document.adoptedStyleSheets.push(style);

@@ -32,7 +32,6 @@ export default {
     'Actions for {name}': 'Actions pour {name}',
     'Active invitations': 'Invitations actives',
     'Activities': 'Activités',
-    'Activity': 'Activité',
     'Add': 'Ajouter',
     'Add a passkey': 'Ajouter une clé d’accès',
     'Add a slash command': 'Ajouter une commande slash',
@@ -881,6 +880,27 @@ export default {
     'Next photo': 'Photo suivante',
     'No': 'Non',
     'No active invitations': 'Aucune invitation active',
+    'Inbox': 'Réception',
+    'Thread in {chat}': 'Fil de discussion dans {chat}',
+    'Open to see the rest': 'Ouvrir pour voir le reste',
+    'Show earlier unread messages': 'Afficher les messages non lus précédents',
+    'Mark all chats and threads as read? This cannot be undone.':
+        'Marquer toutes les conversations et tous les fils de discussion comme lus\u00a0? Cette action est irréversible.',
+    'Recent': 'Récents',
+    'Mentions, direct messages, replies and unread channels appear here.':
+        'Les mentions, messages directs, réponses et canaux non lus apparaissent ici.',
+    'You are all caught up': 'Vous êtes à jour',
+    'For you': 'Pour vous',
+    'Reactions': 'Réactions',
+    'Done: {name}': 'Terminé\u00a0: {name}',
+    '{n} left': { one: '{n} restante', many: '{n} restantes', other: '{n} restantes' },
+    'Move': 'Naviguer',
+    'React': 'Réagir',
+    'Reactions to your messages': 'Réactions à vos messages',
+    'In the Inbox: next or previous conversation':
+        'Dans la boîte de réception\u00a0: conversation suivante ou précédente',
+    'In the Inbox: done': 'Dans la boîte de réception\u00a0: terminé',
+    'In the Inbox: undo': 'Dans la boîte de réception\u00a0: annuler',
     'No activity yet': 'Aucune activité pour le moment',
     'No answer.': 'Pas de réponse.',
     'No banned users.': 'Aucun utilisateur banni.',
@@ -908,7 +928,6 @@ export default {
     'No results. “{text}” is not a filter here, so it was searched for as text.':
         'Aucun résultat. «\u00a0{text}\u00a0» n’est pas un filtre ici et a été recherché comme du texte.',
     'No saved messages': 'Aucun message enregistré',
-    'No threads yet': 'Aucun fil de discussion pour le moment',
     'No topic yet': 'Aucun sujet pour le moment',
     'No unread messages.': 'Aucun message non lu.',
     'No, create a new account': 'Non, créer un nouveau compte',
@@ -1118,7 +1137,6 @@ export default {
     'Replace keys': 'Remplacer les clés',
     'Replaced {on}': 'A remplacé {on}',
     'Replied in a thread': 'A répondu dans un fil de discussion',
-    'Replies': 'Réponses',
     'Replies in threads': 'Réponses dans les fils de discussion',
     'Reply': 'Répondre',
     'Reply in thread': 'Répondre dans un fil de discussion',
@@ -1444,7 +1462,6 @@ export default {
         'Les messages sont enregistrés dans un fichier texte non chiffré. Les pièces jointes ne sont pas incluses.',
     'This will log you out of other browsers.': 'Les autres navigateurs seront déconnectés.',
     'Thread': 'Fil de discussion',
-    'Threads': 'Fils',
     '{time} local time': '{time}, heure locale',
     '{time}, by {who}': '{time}, par {who}',
     '{time}, by {who}: {why}': '{time}, par {who}\u00a0: {why}',
@@ -1708,8 +1725,6 @@ export default {
     'You deleted a message': 'Vous avez supprimé un message',
     'You do not have permission to do that.':
         'Vous n’avez pas l’autorisation d’effectuer cette action.',
-    'You follow the threads that you post in or are mentioned in.':
-        'Vous suivez les fils de discussion où vous publiez ou êtes mentionné.',
     'You have a passkey, but it cannot be used here. Open Parley at its usual address, in a browser that supports passkeys.':
         'Vous avez une clé d’accès, mais elle est inutilisable ici. Ouvrez Parley à son adresse habituelle, dans un navigateur compatible avec les clés d’accès.',
     'You have been invited to “{group}”.': 'Vous avez une invitation pour «\u00a0{group}\u00a0».',

@@ -90,7 +90,7 @@ export function actionsOf(app, one, row, composer) {
         reactOther: reads ? null : (event) => pickEmoji(app, event, (emoji) => react(emoji, true)),
         pin: one.writes ? (on) => send('pin', { on }) : null,
         save: saved.available ? (on) => attempt(save(on)) : null,
-        reply: one.writes && threads ? () => app.openThread(row.s) : null,
+        reply: one.writes && threads ? () => app.openThread(row.s, one) : null,
         quote: one.writes && !row.unreadable ? () => composer.quote(row) : null,
         copy: row.written ? () => copySaid(row.text) : null,
         edit: one.writes && row.mine && editable ? edit : null,

@@ -324,7 +324,7 @@ export class MessagesView {
                 this.unfolded.add(row.key);
                 this.draw();
             },
-            openThread: (/** @type {number} */ root) => app.openThread(root),
+            openThread: (/** @type {number} */ root) => app.openThread(root, one),
             skipUnreadable: row.count > 0 && this.startOfEncryption(one),
             showReaders: seen ? () => showReceipts(app.client, one.c, row) : null,
             one,

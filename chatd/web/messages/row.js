@@ -47,6 +47,7 @@ const KINDS = {
                     : nothing
             }`,
     ],
+    gap: ({ text }, { showMore }) => ['row day', link(text, showMore)],
     thread: ({ text, root }, { openThread }) => [
         'row system',
         html`${glyph('thread')}${link(text, () => openThread(root))}`,

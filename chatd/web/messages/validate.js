@@ -85,6 +85,7 @@ const RULES = {
     push: object({ ev: event, inbox, note, pres: person }),
     cache: object({ chats: listOf(object({ last: event })), events: listOf(event) }),
     hist: object({ ev: listOf(event) }),
+    'hist.batch': object({ pages: listOf(object({ ev: listOf(event) })) }),
     inbox,
     reports: object({ reports: listOf(object({ ev: event })) }),
     'user.get': person,

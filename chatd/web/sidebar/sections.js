@@ -42,7 +42,7 @@ const places = new WeakMap();
 export const isListed = ({ hide, archived }) => !hide && !archived;
 
 /**
- * What a chat's row counts. Activity and Threads show the replies in a channel's threads, unless
+ * What a chat's row counts. The Inbox shows the replies in a channel's threads, unless
  * they were also sent to the channel. In direct messages, each unread thread counts once.
  * @param {Client} client
  * @param {Row} row

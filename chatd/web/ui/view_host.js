@@ -12,6 +12,7 @@ import { iconAction } from './kit.js';
  * @property {() => unknown} render - returns the body's template
  * @property {() => unknown} [actions] - returns buttons for the title bar
  * @property {boolean} [wide] - a page that uses the whole width, as for a table
+ * @property {import('../../js/chats/conversation.js').Conversation | null} [one] - the chat of its composer
  * @property {() => void} [close] - called once when the view is taken off the screen
  */
 

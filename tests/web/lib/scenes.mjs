@@ -87,7 +87,7 @@ const inChat =
     };
 
 async function openPage(page, name) {
-    const inMenu = page.viewportSize().width < PHONE_PX && !['Activity', 'Threads'].includes(name);
+    const inMenu = page.viewportSize().width < PHONE_PX && !['Inbox', 'Later'].includes(name);
     if (inMenu) await press(page.locator('.places'), 'More');
     await page.getByRole(inMenu ? 'menuitem' : 'link', { name }).click();
 }
@@ -387,8 +387,25 @@ export const SCENES = [
     { name: 'chat-menu', alike: true, go: inChat('harbour', ofChat()) },
     { name: 'chat-mute', alike: true, go: inChat('harbour', ofChat('Mute')) },
     { name: 'chat-pins', alike: true, go: inChat('harbour', ofChat('Pinned messages')) },
-    { name: 'threads', alike: true, go: onPage('Threads', '.message-entry') },
-    { name: 'activity', go: onPage('Activity', '.message-entry') },
+    { name: 'inbox', go: onPage('Inbox', '.inbox-card .msg') },
+    {
+        name: 'inbox-reply',
+        alike: true,
+        async go(page) {
+            await onPage('Inbox', '.inbox-card .msg')(page);
+            await press(page.locator('.inbox-card').first(), 'Reply');
+            await messageBox(page, '.inbox').waitFor();
+        },
+    },
+    {
+        name: 'inbox-recent',
+        alike: true,
+        async go(page) {
+            await onPage('Inbox', '.tabs')(page);
+            await press(page.locator('.tabs'), 'Recent');
+            await page.locator('.message-entry').first().waitFor();
+        },
+    },
     {
         name: 'later',
         go: inChat('ben', async (page, stage) => {

@@ -1,4 +1,4 @@
-/* item_text.js -- shows the message of an item in the activity list or among the saved messages. */
+/* item_text.js -- shows the message of an item in the Inbox's lists or among the saved messages. */
 
 import { t } from '../i18n/i18n.js';
 import { contentOf, excerpt, inSentence, SLOT } from '../messages/excerpt.js';

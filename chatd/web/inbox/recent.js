@@ -1,17 +1,15 @@
-/* activity_view.js -- the Activity page: mentions of the user, and replies in threads that they follow. */
+/* recent.js -- the Inbox's second tab: recent mentions, and replies in followed threads, read or not. */
 
-import { html, nothing } from 'lit-html';
+import { html } from 'lit-html';
 
 import { pendingOf } from '../../js/chats/inbox.js';
 import { readEach, readMessage } from '../../js/chats/message_lists.js';
 import { messageEntry, replyAction } from '../chat/message_entry.js';
 import { t, tn } from '../i18n/i18n.js';
-import { attempt } from '../ui/dialogs.js';
-import { emptyState, tabs } from '../ui/kit.js';
+import { status } from '../ui/forms.js';
+import { emptyState } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
 import { inReplyTo, itemText, rootText } from './item_text.js';
-import { readAll } from './read_all.js';
-import { recall, remember } from './remembered.js';
 
 /** @typedef {import('../../js/chats/message_lists.js').Item & {about?: unknown}} Item */
 /** @import { Client } from '../../js/client.js' */
@@ -50,33 +48,26 @@ function onePerThread(items) {
     return [...rows.values()];
 }
 
-export class ActivityView {
-    title = t('Activity');
+export class Recent {
+    /** @type {string | null} The fingerprint at the last load. */
+    loaded = null;
 
-    /** @param {import('../app/app.js').App} app @param {Record<string, string>} params */
-    constructor(app, { tab }) {
+    /** @param {import('../app/app.js').App} app */
+    constructor(app) {
         this.app = app;
-        /** @type {'all' | 'mention' | 'reply'} */
-        this.tab = tab === 'mention' || tab === 'reply' ? tab : 'all';
-        this.loaded = fingerprint(app.client);
         /** @type {Pager<Item>} */
         this.pager = new Pager(
             (from) => this.load(from),
             () => app.schedule(),
         );
-        this.pager.reload();
     }
 
     /** @param {string} [from] */
     async load(from) {
         const { client } = this.app;
         const { activity, threads } = client;
-        const kinds = this.tab === 'all' ? undefined : [this.tab];
-        const page = await activity.list({ from, kinds, per_thread: true });
-        remember(client, page.items);
-        const read = this.tab === 'reply' ? [] : await recall(client, page, this.pager.items);
-        const all = [...page.items, ...read].sort((a, b) => b.ts - a.ts);
-        const items = await readEach(onePerThread(all), async (item) => {
+        const page = await activity.list({ from, per_thread: true });
+        const items = await readEach(onePerThread(page.items), async (item) => {
             if (!item.th) return item;
             if (item.kind === 'keyword' && client.encryption.isEncrypted(item.c)) {
                 const { message } = await readMessage(client, {
@@ -104,42 +95,20 @@ export class ActivityView {
         return { ...page, items };
     }
 
-    actions() {
-        const { client, page } = this.app;
-        const onclick = () => {
-            page.focus(); // The button is about to disappear.
-            attempt(readAll(client));
-        };
-        if (client.activity.unread === 0 || !client.mentions.available) return nothing;
-        return html`<button type="button" class="secondary" @click=${onclick}>
-            ${t('Mark all as read')}
-        </button>`;
-    }
-
     close() {
         this.pager.stop();
     }
 
-    /** @param {any} tab */
-    choose(tab) {
-        this.tab = tab;
-        this.app.setPageParams(tab === 'all' ? {} : { tab });
-        this.pager.items = [];
-        this.pager.reload();
-    }
-
     render() {
-        const current = fingerprint(this.app.client);
-        if (current !== this.loaded && !this.pager.loading) {
+        const { client } = this.app;
+        const current = fingerprint(client);
+        if (client.session.online && current !== this.loaded && !this.pager.loading) {
+            this.pager.reload(this.loaded === null ? 0 : RELOAD_MS);
             this.loaded = current;
-            this.pager.reload(RELOAD_MS);
         }
-        const choices = { all: t('All'), mention: t('Mentions'), reply: t('Replies') };
+        if (this.loaded === null) return status(t('Connecting\u2026'));
         const hint = t('Mentions of you and replies in your threads appear here.');
-        return html`<div class="toolbar">
-                ${tabs(t('Activity'), choices, this.tab, (tab) => this.choose(tab))}
-            </div>
-            <ul class="entries">
+        return html`<ul class="entries">
                 ${onePerThread(this.pager.items).map((item) => this.entry(item))}
             </ul>
             ${this.pager.footer(emptyState('at', t('No activity yet'), hint))}`;

@@ -1,0 +1,166 @@
+/* card.js -- one conversation in the Inbox: its name, its unread messages, and Reply and Done. */
+
+import { html, nothing, render } from 'lit-html';
+
+import { outsideThreads } from '../../js/chats/inbox.js';
+import { t, tn } from '../i18n/i18n.js';
+import { pickEmoji } from '../emoji/picker.js';
+import { h } from '../ui/dom.js';
+import { whyNot } from '../ui/errors.js';
+import { glyph } from '../ui/kit.js';
+import { chatIcon, chatLabel } from '../users/chat_label.js';
+import { CardMessages } from './card_messages.js';
+import { Unread } from './unread.js';
+
+/** @import { Composer } from '../composer/composer.js' */
+/** @import { InboxView } from './inbox_view.js' */
+
+const RELOAD_MS = 1000; // A card in a busy chat is requested at most this often.
+const RETRY_MS = 10000;
+
+/**
+ * A button in a card's header.
+ * @param {string} icon @param {string} label @param {string} key - its shortcut @param {() => unknown} onclick
+ */
+export const cardAction = (icon, label, key, onclick, disabled = false) =>
+    html`<button
+        type="button"
+        class="secondary"
+        aria-label=${label}
+        aria-keyshortcuts=${key}
+        ?disabled=${disabled}
+        @click=${onclick}
+    >
+        ${glyph(icon)}<span>${label}</span>
+    </button>`;
+
+export class Card {
+    changed = true; // The rows must be drawn again.
+    loading = false;
+    loadsAt = 0; // No load starts before this time.
+    error = '';
+    drawnTo = 0; // The last seq that the drawn rows account for. Done reads no further.
+    count = 0;
+    /** @type {Composer | null} Set while the user replies here. */
+    composer = null;
+
+    /** @param {InboxView} view @param {string} c @param {number} th */
+    constructor(view, c, th) {
+        this.view = view;
+        this.c = c;
+        this.th = th;
+        this.unread = new Unread(view.app.client, c, th);
+        this.root = h('article.inbox-card', { tabindex: '-1', 'data-chat': c, 'data-thread': th });
+        this.messages = new CardMessages(view.app, this.unread, {
+            composer: () => this.composer,
+            reply: () => view.reply(this),
+            showMore: () => this.showMore(),
+        });
+    }
+
+    get label() {
+        const chat = chatLabel(this.view.app.client, this.c);
+        return this.th ? t('Thread in {chat}', { chat }) : chat;
+    }
+
+    get isReady() {
+        return this.drawnTo > 0;
+    }
+
+    get needsLoad() {
+        const isDue = !this.loading && performance.now() >= this.loadsAt;
+        return isDue && (this.error !== '' || this.unread.isStale);
+    }
+
+    /** @param {Parameters<Unread['load']>[0]} read */
+    async load(read) {
+        const isFirst = !this.isReady;
+        this.loading = true;
+        try {
+            await this.unread.load(read);
+            this.error = '';
+            this.loadsAt = isFirst ? 0 : performance.now() + RELOAD_MS;
+        } catch (/** @type {any} */ refusal) {
+            this.error = whyNot(refusal);
+            this.loadsAt = performance.now() + (refusal.lost ? RELOAD_MS : RETRY_MS);
+        }
+        this.loading = false;
+        this.changed = true;
+        this.view.app.schedule();
+    }
+
+    showMore() {
+        if (this.unread.isFull) this.open();
+        if (this.unread.isFull || this.loading) return;
+        this.unread.extend();
+        this.view.load([this]);
+    }
+
+    /** Leaves the Inbox for the conversation, which opens at its first unread message. */
+    open() {
+        this.view.app.goTo({ c: this.c, th: this.th, s: 0 });
+    }
+
+    /** Reacts to the latest message that is not the user's own. */
+    react() {
+        const { messages } = this;
+        const row = messages.all.findLast(({ kind, mine }) => kind === 'msg' && !mine);
+        if (!row) return;
+        messages.open();
+        const under = messages.elements.get(row.key)?.element.getBoundingClientRect();
+        const { react } = messages.context(row).actions ?? {};
+        if (react) pickEmoji(this.view.app, /** @type {any} */ ({ under }), (e) => react(e, true));
+    }
+
+    dismiss() {
+        return this.unread.dismiss(this.drawnTo);
+    }
+
+    draw() {
+        const { view, unread, c, th, label, error } = this;
+        const { client } = view.app;
+        if (this.changed && unread.head > 0) this.drawMessages();
+        this.messages.useChat();
+        this.messages.drawQuotes();
+        this.composer?.draw();
+        const { count } = this;
+        const retry = html`<p class="inbox-note" role="alert">
+            ${error}
+            <button type="button" class="link" @click=${() => view.load([this])}>
+                ${t('Try again')}
+            </button>
+        </p>`;
+        const waits = client.session.online ? t('Loading\u2026') : t('Connecting\u2026');
+        const draft = !this.composer && client.drafts.get(c, th);
+        this.root.setAttribute('aria-label', label);
+        render(
+            html`<header class="inbox-head">
+                    <h3>
+                        <button type="button" title=${t('Open')} @click=${() => this.open()}>
+                            ${th ? glyph('thread') : chatIcon(client, c)}
+                            <bdi>${th ? label : client.title(c) && label.replace(/^#/, '')}</bdi>
+                        </button>
+                    </h3>
+                    <span class="inbox-count">
+                        ${draft ? t('Draft') : count > 0 ? tn('{n} unread', '{n} unread', count) : ''}
+                    </span>
+                    ${cardAction('bubble', t('Reply'), 'R', () => view.reply(this))}
+                    ${cardAction('one', t('Done'), 'E', () => view.done(this), !this.isReady)}
+                </header>
+                ${error ? retry : this.isReady ? nothing : html`<p class="inbox-note">${waits}</p>`}
+                ${this.isReady ? this.messages.root : nothing} ${this.composer?.root ?? nothing}`,
+            this.root,
+        );
+    }
+
+    drawMessages() {
+        const { unread } = this;
+        const shown = unread.shown();
+        this.changed = false;
+        this.drawnTo = unread.last;
+        this.messages.drawShown(shown);
+        // Only the main chat has a count of the messages that are not loaded.
+        const counted = this.th ? 0 : outsideThreads(unread.row).unread;
+        this.count = shown.hasGap ? counted : shown.waiting.length;
+    }
+}

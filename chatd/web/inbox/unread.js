@@ -1,0 +1,262 @@
+/* unread.js -- the unread messages of one conversation, and how they are dismissed and restored.
+ *
+ * It loads the conversation's latest messages, and the earlier ones that mention the user. Loading
+ * marks nothing as read. It does not open the chat, but uses the chat's events once that is open. */
+
+import { inRanges, outsideThreads, pendingOf } from '../../js/chats/inbox.js';
+import { readMessage } from '../../js/chats/message_lists.js';
+import { isForReader } from '../../js/chats/seen_ranges.js';
+import { pageOfMessage } from './read_pages.js';
+
+/** @import { Client } from '../../js/client.js' */
+/** @import { Page, PageRequest } from './read_pages.js' */
+
+const CHANNEL_MESSAGES = 8;
+const ADDRESSED_MESSAGES = 20; // In a direct message or a thread.
+const MORE_MESSAGES = 50;
+const MESSAGES_MAX = 200; // Beyond this, the user reads on in the chat.
+const PAGE_MAX = 500; // The server's limit.
+const KEPT_MAX = 99; // The server's limit.
+const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
+const SHOWN = new Set(['msg', 'call', 'encrypt']);
+
+/** @param {Page} page */
+const eventsOf = ({ ev, head }) => ev.map((one) => Object.assign(one, { asOf: head }));
+
+export class Unread {
+    /** @type {any[]} The latest messages. */
+    latest = [];
+    /** @type {any[]} The thread's root, and the mentions before `latest`. */
+    earlier = [];
+    /** @type {Set<number>} The seqs that were requested for `earlier`. */
+    requested = new Set();
+    /** @type {import('../../js/chats/inbox.js').Range[]} What had been seen at the first load. */
+    ranges = [];
+    head = 0; // The messages are current as of this seq. It is 0 until they are loaded.
+    lo = 0; // `latest` has every unread message from this seq on.
+    from = Infinity; // The first seq after the read position.
+    isFull = false; // Asking for more would not help.
+
+    /** @param {Client} client @param {string} c @param {number} th - 0 for the main chat */
+    constructor(client, c, th) {
+        this.client = client;
+        this.c = c;
+        this.th = th;
+        this.isAddressed = th > 0 || client.titles.isDirect(c);
+        this.limit = this.isAddressed ? ADDRESSED_MESSAGES : CHANNEL_MESSAGES;
+    }
+
+    get row() {
+        return this.client.inbox.rows.get(this.c) ?? { c: this.c, head: 0 };
+    }
+
+    /** The mentions, keywords and kept messages. @returns {import('../../js/chats/inbox.js').Pending[]} */
+    get pending() {
+        const { client, row } = this;
+        const marked = this.th ? [] : client.activity.markedMentions(row).map((s) => ({ s }));
+        return [...pendingOf(row).filter(({ th = 0 }) => th === this.th), ...marked];
+    }
+
+    /** Requesting a message because of an encrypted keyword would tell the server that it has one.
+     * @param {{keyword?: boolean}} message */
+    isSecret({ keyword }) {
+        return Boolean(keyword) && this.client.encryption.isEncrypted(this.c);
+    }
+
+    /** Whether only such keywords make this thread unread. The server then learns nothing of it. */
+    get isLocal() {
+        const { th, row, pending } = this;
+        const isFollowed = row.pending_threads?.includes(th);
+        return th > 0 && !isFollowed && pending.length > 0 && pending.every(this.isSecret, this);
+    }
+
+    /** The open chat, if its events continue the loaded ones. */
+    get chat() {
+        const one = this.client.conversations.get(this.c);
+        return one?.phase === 'open' && one.chat.lo <= this.head + 1 ? one.chat : undefined;
+    }
+
+    /** The last seq that events() accounts for. */
+    get last() {
+        return this.head && Math.max(this.head, this.chat?.last ?? 0);
+    }
+
+    get isStale() {
+        const isMissing = (/** @type {number} */ s) => s < this.lo && !this.requested.has(s);
+        return this.last < this.row.head || this.earlierSeqs().some(isMissing);
+    }
+
+    /** Before the first load, it is a guess which messages precede the latest ones. */
+    earlierSeqs() {
+        const { th, head, lo, limit } = this;
+        const isLong = !th && outsideThreads(this.row).unread > limit;
+        const seqs = this.pending
+            .filter(({ s, kept }) => (head ? s < lo : isLong || (kept && !this.isAddressed)))
+            .map(({ s }) => s);
+        return [...(th ? [th] : []), ...seqs.sort((a, b) => a - b).slice(0, limit)];
+    }
+
+    /** @param {(requests: PageRequest[]) => Promise<Page>[]} read - see readPages() */
+    async load(read) {
+        const { client, c, th, row, limit, pending, isLocal } = this;
+        const secret = pending.filter(this.isSecret, this).map(({ s }) => s);
+        const seqs = isLocal ? secret : this.earlierSeqs();
+        const ranges = this.head ? this.ranges : (row.ranges ?? []);
+        /** @type {PageRequest[]} */
+        const requests = isLocal ? [] : [{ c, back: true, limit, ...(th && { th }) }];
+        // After a jump to the end of the chat, the unread messages lie before what was seen there.
+        const seen = ranges.findLast((/** @type {{th?: number}} */ range) => !range.th);
+        if (!th && seen?.to > seen?.from) requests.push({ c, back: true, limit, from: seen.from });
+        const asked = seqs.filter((s) => !secret.includes(s));
+        const promises = read([...requests, ...asked.map((s) => pageOfMessage(c, s))]);
+        const singles = [
+            ...promises.splice(requests.length).map((page) => page.then(eventsOf, () => [])),
+            ...seqs
+                .filter((s) => secret.includes(s))
+                .map(async (s) => {
+                    const { message } = await readMessage(client, { c, s, keyword: true });
+                    return message?.s ? [{ ...message, asOf: row.head }] : [];
+                }),
+        ];
+        const pages = await Promise.all(promises);
+        const earlier = (await Promise.all(singles)).flat();
+        const [page = { ev: [], head: row.head, prev: 1 }, before] = pages;
+        const position =
+            th && !isLocal ? (page.read ?? (await client.threads.state(c, th)).read) : 0;
+
+        /** @param {Page} one */
+        const startOf = ({ ev, prev }) => (prev ? (th ? (ev[0]?.s ?? Infinity) : prev + 1) : 0);
+        const isJoined = before && startOf(page) <= seen.to + 1;
+        this.lo = isJoined ? Math.min(startOf(page), startOf(before)) : startOf(page);
+        this.head = page.head;
+        this.latest = pages.flatMap(eventsOf);
+        this.earlier = earlier;
+        this.requested = new Set(seqs);
+        this.ranges = ranges;
+        this.isFull = isLocal || limit >= MESSAGES_MAX || page.ev.length < limit;
+        if (!isLocal) this.from = Math.min(this.from, this.firstUnread(position));
+    }
+
+    /** @param {number} position - the thread's */
+    firstUnread(position) {
+        const { th, row } = this;
+        const kept = this.pending.filter((message) => message.kept).map(({ s }) => s);
+        if (th) return Math.min(Math.max(position ?? 0, th) + 1, ...kept);
+        const marked = row.unseen && row.unread_from;
+        return Math.min(Math.max(row.read ?? 0, (row.first ?? 1) - 1) + 1, marked || Infinity);
+    }
+
+    /** Makes the next load include earlier messages. */
+    extend() {
+        this.limit += MORE_MESSAGES;
+    }
+
+    /** All that is known, in order, with the events that change the messages. */
+    events() {
+        const { th, head } = this;
+        /** @type {any[]} */
+        const live = this.chat?.events.filter((/** @type {{s: number}} */ { s }) => s > head) ?? [];
+        const bySeq = new Map([...this.earlier, ...this.latest, ...live].map((ev) => [ev.s, ev]));
+        const belongs = (/** @type {any} */ ev) => !th || ev.s === th || ev.th === th;
+        return [...bySeq.values()]
+            .filter((ev) => CHANGES.has(ev.k) || (SHOWN.has(ev.k) && belongs(ev)))
+            .sort((a, b) => a.s - b.s);
+    }
+
+    /** The known messages that wait for the user. @returns {any[]} */
+    waiting(events = this.events()) {
+        const { client, c, th, from, ranges } = this;
+        const pending = new Set(this.pending.map(({ s }) => s));
+        /** @param {any} ev */
+        const isUnread = (ev) =>
+            ev.s >= from && (th || !ev.th || ev.broadcast) && !inRanges(ranges, ev.s, th);
+        return events.filter(
+            (ev) =>
+                (ev.k === 'msg' || (ev.k === 'call' && !ev.re)) &&
+                (pending.has(ev.s) || (isUnread(ev) && isForReader(client, c, ev))),
+        );
+    }
+
+    /**
+     * What to show: the unread messages, what the user wrote since, and some context.
+     * @returns {{events: any[], waiting: any[], hasGap: boolean}} hasGap: unread messages are left out
+     */
+    shown() {
+        const { client, th, lo, from } = this;
+        const all = this.events();
+        const waiting = this.waiting(all);
+        const seqs = new Set(waiting.map(({ s }) => s));
+        const hasGap = lo > from || this.pending.some(({ s }) => s < lo && !seqs.has(s));
+        const first = waiting.find(({ s }) => s >= lo)?.s ?? Infinity;
+        const hasContext = (this.isAddressed && !hasGap) || waiting.length === 0;
+        const context = all.findLast(
+            (ev) => ev.k === 'msg' && ev.s < first && ev.s <= this.head && (th || !ev.th),
+        );
+        /** @param {any} ev */
+        const isShown = (ev) =>
+            seqs.has(ev.s) ||
+            ev.s === th ||
+            (hasContext && ev === context) ||
+            (ev.s > Math.min(first, this.head) && (ev.u === client.me || ev.th || ev.re)) ||
+            (ev.k === 'encrypt' && ev.s > first);
+        return { events: all.filter(isShown), waiting, hasGap };
+    }
+
+    /**
+     * Marks the conversation as read up to seq `last`, and returns the function that undoes that.
+     * @param {number} last
+     * @returns {Promise<() => Promise<void>>}
+     */
+    async dismiss(last) {
+        const { client, c, th, row, isLocal } = this;
+        const { mentions, session, inbox } = client;
+        const undo = this.restorer(last);
+        // No device would find a keyword in a thread again once the main chat's position has passed it.
+        const hits = th ? [] : pendingOf(row).filter((hit) => hit.keyword && hit.th);
+        for (const hit of hits)
+            if (hit.s <= last && !hit.broadcast && !this.isSecret(hit))
+                await mentions.mark(c, { unread: [hit.s], th: hit.th });
+        if (th && !isLocal) await session.request('thread.mark', { c, th, read: last });
+        if (!th) await session.request('mark', { c, read: last });
+        mentions.dismiss(c, th, last);
+        if (!th && row.unseen) await client.setMine(c, { unseen: false });
+        if (!th) inbox.read(c, last);
+        client.emit('inbox');
+        return undo;
+    }
+
+    /** A read position never moves back, so undoing marks the messages as unread. @param {number} last */
+    restorer(last) {
+        const { client, c, th, row, from, isLocal } = this;
+        const { hasGap, waiting } = this.shown();
+        const pending = this.pending.filter(({ s }) => s <= last);
+        const secret = pending.filter(this.isSecret, this);
+        const kept = pending.filter((message) => !this.isSecret(message)).map(({ s }) => s);
+        const seqs = waiting.filter(({ s }) => s <= last && s >= from).map(({ s }) => s);
+        const canKeep = waiting.every(({ k, u, x }) => k === 'msg' && u !== client.me && !x);
+        // Kept direct messages are counted exactly, and their sender no longer sees "Read".
+        const keepsAll = this.isAddressed && canKeep && !hasGap && seqs.length <= KEPT_MAX;
+        const marks = row.unseen || (!keepsAll && (seqs.length > 0 || hasGap));
+        const start = row.unseen && !row.unread_from && !hasGap ? seqs[0] : from;
+        return async () => {
+            if (th && !isLocal) kept.push(...(await this.firstReply(hasGap, seqs)));
+            if (!th && keepsAll) kept.push(...seqs);
+            const unread = [...new Set(kept)].sort((a, b) => a - b);
+            if (unread.length > 0) await client.mentions.mark(c, { unread, th });
+            if (!th && marks)
+                await client.setMine(c, { unseen: true, ...(start && { unread_from: start }) });
+            if (secret.length > 0) this.row.keywords = [...secret, ...(this.row.keywords ?? [])];
+            client.emit('inbox');
+        };
+    }
+
+    /** The thread's first unread reply, if any. @param {boolean} hasGap @param {number[]} seqs - the loaded ones */
+    async firstReply(hasGap, seqs) {
+        const { client, c, th, from } = this;
+        if (!hasGap) return seqs.slice(0, 1);
+        /** @type {Page} */
+        const { ev } = await client.session.request('hist', { c, th, back: true, limit: PAGE_MAX });
+        const unread = ev.filter(({ s, u, b }) => s >= from && u !== client.me && b);
+        return unread.slice(0, 1).map(({ s }) => s);
+    }
+}

@@ -1,0 +1,227 @@
+/* tests/web/inbox/inbox.test.mjs -- the Inbox page, in a browser. */
+import assert from 'node:assert/strict';
+import { after, afterEach, before, test } from 'node:test';
+
+import { notYet, until } from '../../lib/until.mjs';
+import { violationsIn } from '../lib/axe.mjs';
+import { messageBox, Pages } from '../lib/pages.mjs';
+
+let pages;
+let page;
+let me; // Each test has a reader of its own.
+let count = 0;
+
+const ask = (user, op, fields) => pages.cluster.user(user).ask(op, fields);
+const send = (user, c, fields) => ask(user, 'send', { c, key: `k${++count}`, k: 'msg', ...fields });
+const say = (user, c, text, more) => send(user, c, { b: { text }, ...more });
+const direct = (user) => `d/${[me, user].sort().join('/')}`;
+const channel = async (title) =>
+    (await ask('alice', 'chat.new', { key: `k${++count}`, title, users: [me] })).c;
+const rowOf = async (c) =>
+    (await ask(me, 'inbox', { limit: 200 })).chats.find((row) => row.c === c);
+
+const card = (c, th = 0) => page.locator(`.inbox-card[data-chat="${c}"][data-thread="${th}"]`);
+const badge = () => page.locator('[href="#page=inbox"] .badge');
+const press = (key) => page.keyboard.press(key);
+const sees = (what, read, expected) =>
+    until(what, async () => {
+        const found = JSON.stringify(await read());
+        return found === JSON.stringify(expected) || notYet(found);
+    });
+const labels = () =>
+    page.locator('.inbox-card').evaluateAll((all) => all.map((one) => one.ariaLabel));
+const textsIn = (locator) => () => locator.locator('.msg .text').allInnerTexts();
+const selected = (label) =>
+    page.locator(`.inbox-card:focus[aria-label="${label}"] :is(.msg, .entry)`).first().waitFor();
+
+async function openInbox(options) {
+    page = await pages.visit(2, me, options);
+    await page.getByRole('link', { name: 'Inbox' }).press('Enter');
+}
+
+before(async () => {
+    pages = await Pages.open();
+});
+afterEach(async () => {
+    await page?.context().close();
+    assert.deepEqual(pages.complaints, []);
+});
+after(() => pages?.close());
+
+test('it lists what is addressed to the reader first, and looking marks nothing as read', async () => {
+    me = 'reader1';
+    const [news, ops, muted] = [
+        await channel('news'),
+        await channel('ops'),
+        await channel('muted'),
+    ];
+    await ask(me, 'chat.mine', { c: muted, mute: true });
+    await say('alice', muted, 'noise');
+    const { s: th } = await say(me, news, 'Ready?');
+    await say('alice', news, 'Not before noon', { th });
+    await send('alice', news, { k: 'react', re: th, b: { e: '\u{1f440}', on: true } });
+    await say('alice', news, '**Lunch** is served');
+    await say('alice', ops, 'Restart db2', { ment: [me] });
+    for (let i = 1; i <= 30; i++) await say('alice', ops, `alarm ${i}`);
+    await say('carol', direct('carol'), 'Got a minute?');
+    await openInbox();
+    await sees('the cards', labels, [
+        'carol',
+        '#ops',
+        'Thread in #news',
+        'Reactions to your messages',
+        '#news',
+    ]);
+    assert.equal(await badge().innerText(), '3');
+    await sees('the thread', textsIn(card(news, th)), ['Ready?', 'Not before noon']);
+    assert.equal(await card(news).locator('.text :is(strong, b)').innerText(), 'Lunch');
+    const alarms = (from) => Array.from({ length: 31 - from }, (_, i) => `alarm ${from + i}`);
+    await sees('the mention, then the end', textsIn(card(ops)), ['Restart db2', ...alarms(23)]);
+    assert.deepEqual(await violationsIn(page), []);
+    await card(ops).getByRole('button', { name: 'Show earlier unread messages' }).click();
+    await sees('all of them', textsIn(card(ops)), ['Restart db2', ...alarms(1)]);
+
+    const { s } = await say('carol', direct('carol'), 'It is urgnet');
+    await send('carol', direct('carol'), { k: 'edit', re: s, b: { text: 'It is urgent' } });
+    await sees('the news', textsIn(card(direct('carol'))), ['Got a minute?', 'It is urgent']);
+    assert.equal((await rowOf(direct('carol'))).unread, 2);
+    assert.equal((await rowOf(ops)).unread, 31);
+    await ask(me, 'mark', { c: direct('carol'), read: s + 1 }); // On another device.
+    await card(direct('carol')).waitFor({ state: 'detached' });
+});
+
+test('30 conversations are answered and dismissed by keyboard, without leaving the page', async () => {
+    me = 'reader2';
+    const people = Array.from({ length: 10 }, (_, i) => `colleague${i}`);
+    const threads = [];
+    for (const user of people) {
+        const c = await channel(`of-${user}`);
+        const { s: th } = await say(me, c, 'Any objections?');
+        await say('alice', c, 'None', { th });
+        await say('alice', c, 'Good morning');
+        await say(user, direct(user), `Welcome back, from ${user}`);
+        threads.push({ c, th });
+    }
+    await openInbox();
+    await selected('colleague9');
+    await press('r');
+    await messageBox(page, '.inbox').fill('Thanks, see you later');
+    await press('Enter');
+    await card(direct('colleague9')).locator('.msg.mine').waitFor();
+    await press('Escape');
+    for (const user of people.reverse()) {
+        await selected(user);
+        await press('e');
+    }
+    await selected('Thread in #of-colleague9');
+    await press('+');
+    await page.getByRole('combobox', { name: 'Search emoji' }).fill('tada');
+    await page.locator('.emoji-list [role=option]').first().waitFor();
+    await press('Enter');
+    const { c, th } = threads.at(-1);
+    await card(c, th).locator('.reaction[aria-pressed=true]').waitFor();
+    await press('r');
+    await messageBox(page, '.inbox').fill('Then we go ahead');
+    await press('Enter');
+    await press('Escape');
+    for (const prefix of ['Thread in #of-', '#of-'])
+        for (const user of people) {
+            await selected(prefix + user);
+            await press('e');
+        }
+    await page.getByText('You are all caught up').waitFor();
+    const unread = async () =>
+        (await ask(me, 'inbox')).chats.filter((row) => row.unread || row.pending_threads?.length);
+    await sees('what the server has', unread, []);
+    assert.equal(await page.evaluate(() => location.hash), '#page=inbox');
+    const said = async (fields) =>
+        (await ask(me, 'hist', { ...fields, fold: true })).ev.map(({ b, r }) => [
+            b.text,
+            r?.[0][0],
+        ]);
+    assert.equal((await said({ c: direct('colleague9') }))[1][0], 'Thanks, see you later');
+    assert.deepEqual((await said({ c, th })).slice(1), [
+        ['None', '\u{1f389}'],
+        ['Then we go ahead', undefined],
+    ]);
+});
+
+test('undo makes each kind of card unread again, also after a reload', async () => {
+    me = 'reader3';
+    const [news, ops] = [await channel('news'), await channel('ops')];
+    const { s: th } = await say(me, news, 'Ready?');
+    await send('alice', news, { k: 'react', re: th, b: { e: '\u{1f440}', on: true } });
+    for (const text of ['Soon', 'Now']) await say('alice', news, text, { th });
+    await say('alice', news, 'Lunch');
+    await say('alice', ops, 'Restart db2', { ment: [me] });
+    for (let i = 1; i <= 9; i++) await say('alice', ops, `alarm ${i}`);
+    for (const text of ['One', 'Two']) await say('carol', direct('carol'), text);
+    await openInbox();
+    const all = ['carol', '#ops', 'Thread in #news', 'Reactions to your messages', '#news'];
+    await sees('the cards', labels, all);
+    await card(news).locator('.msg').waitFor();
+    const shown = await textsIn(page.locator('.inbox'))();
+    for (const label of all) {
+        await selected(label);
+        await press('e');
+    }
+    await badge().waitFor({ state: 'hidden' });
+    await until('it is read', async () => (await rowOf(news)).unread === 0);
+    for (const label of [...all].reverse()) {
+        await press('z');
+        await selected(label);
+    }
+    await sees(
+        'the direct messages',
+        async () => (await rowOf(direct('carol'))).pending?.length,
+        2,
+    );
+    await page.reload();
+    await sees('the cards', labels, all);
+    await sees('the messages', textsIn(page.locator('.inbox')), shown);
+    assert.equal(await badge().innerText(), '3');
+    assert.equal(await page.locator(`.chat[data-chat="${ops}"] .badge`).innerText(), '1');
+});
+
+test('Done leaves a message that the card has not shown', async () => {
+    me = 'reader4';
+    const c = direct('carol');
+    await say('carol', c, 'Meeting at noon');
+    await openInbox();
+    await selected('carol');
+    // From here on, the page's requests for messages are held back.
+    await page.evaluate(() => {
+        const { send } = WebSocket.prototype;
+        const held = [];
+        WebSocket.prototype.send = function (text) {
+            if (text.includes('"hist')) held.push(() => send.call(this, text));
+            else send.call(this, text);
+        };
+        globalThis.release = () => {
+            WebSocket.prototype.send = send;
+            for (const go of held) go();
+        };
+    });
+    const { s } = await say('carol', c, 'Moved to 13:00');
+    await page.locator(`.chat[data-chat="${c}"] .badge`).getByText('2').waitFor();
+    await press('e');
+    await sees('the read position', async () => (await rowOf(c)).read, s - 1);
+    await page.evaluate(() => globalThis.release());
+    await card(c).locator('.unread-line + .msg', { hasText: 'Moved to 13:00' }).waitFor();
+});
+
+test('the addresses of Activity and Threads lead to it, and a draft survives Done', async () => {
+    me = 'reader5';
+    await say('carol', direct('carol'), 'Got a minute?');
+    await openInbox({ viewport: { width: 390, height: 700 } });
+    for (const name of ['activity', 'threads']) {
+        await page.goto(`${pages.cluster.url(2)}#page=${name}`);
+        await page.waitForURL(/#page=inbox$/);
+    }
+    await page.getByRole('button', { name: 'Reply', exact: true }).click();
+    await messageBox(page, '.inbox').fill('Not yet');
+    await page.getByRole('button', { name: 'Done' }).click();
+    await page.getByText('You are all caught up').waitFor();
+    await page.getByRole('link', { name: 'Later' }).click();
+    await page.locator('.later').getByText('Not yet').waitFor();
+});
