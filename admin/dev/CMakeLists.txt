@@ -3,6 +3,7 @@ target_sources(parley PRIVATE
   cluster_certs.c
   demo.c
   demo_archive.c
+  demo_unread.c
   dev.c
   dev_banner.c
   dev_folder.c

@@ -83,22 +83,31 @@ static int complete_person(struct cli_link *link, size_t index)
     return failed(intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT}));
 }
 
-static int add_default_channels(struct task *task, struct org_change *change)
+int demo_channel(struct task *task, const char *name, struct slice *chat)
 {
     char prefix[DIRECTORY_KEY_BYTES];
     struct directory_entry group;
-    struct slice groups;
+    struct slice rows;
     int err = db_list(task, slice_str(DIRECTORY_GROUPS), directory_prefix(prefix, slice_str("")),
-                      DEMO_CHANNELS_COUNT, &groups);
-    for (size_t i = 0; err == 0 && i < DEMO_CHANNELS_COUNT; i++) {
-        struct slice rows = groups;
-        if (DEMO_CHANNELS[i].access != DEMO_DEFAULT) continue;
-        for (struct item_view item; next_item(&rows, &item);)
-            if (directory_decode(&item, &group) == 0 &&
-                slice_is(group.title, DEMO_CHANNELS[i].name))
-                CHECK(org_change_add_channel(change, group.subject));
+                      DEMO_CHANNELS_COUNT, &rows);
+    for (struct item_view item; err == 0 && next_item(&rows, &item);) {
+        if (directory_decode(&item, &group) != 0 || !slice_is(group.title, name)) continue;
+        *chat = task_copy(task, group.subject);
+        return 0;
     }
-    return failed(err);
+    return failed(err != 0 ? err : ERR_NOT_FOUND);
+}
+
+static int add_default_channels(struct task *task, struct org_change *change)
+{
+    for (size_t i = 0; i < DEMO_CHANNELS_COUNT; i++) {
+        struct slice chat = {0};
+        if (DEMO_CHANNELS[i].access != DEMO_DEFAULT) continue;
+        int rv = demo_channel(task, DEMO_CHANNELS[i].name, &chat);
+        if (rv != 0) return rv;
+        CHECK(org_change_add_channel(change, chat));
+    }
+    return 0;
 }
 
 static int complete_company(struct cli_link *link)
@@ -112,7 +121,7 @@ static int complete_company(struct cli_link *link)
     return rv != 0 ? rv : failed(org_change_apply(link->task, &change));
 }
 
-int demo_fill(struct cli *cli, const char *bin, bool is_new)
+int demo_fill(struct cli *cli, const char *bin, bool is_new, bool *filled)
 {
     struct org_profile org;
     int rv = cli_connect(cli);
@@ -124,6 +133,7 @@ int demo_fill(struct cli *cli, const char *bin, bool is_new)
                         "add --fresh to delete its data",
                         cli->dir);
     if (org.sample_ms != 0 && (org.name.len > 0 || org.channels_count > 0)) return 0;
+    *filled = true;
     int64_t now_ms = org.sample_ms != 0 ? org.sample_ms : env_wall_ms(cli->link->env);
     rv = mark_as_sample(cli->link->task, now_ms);
     /* Disconnect, because the connection's event loop does not run while we wait for the import. */

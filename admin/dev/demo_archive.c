@@ -85,8 +85,6 @@ static const struct post {
     {"launch-harbor", 35, "amara", "The new map pins are in the release build.", NULL, false},
     {"launch-harbor", 27, "lena", "Help articles are ready in all three languages.", "heart priya",
      false},
-    {"launch-harbor", 9, "tom", "@priya the announcement is drafted. Can you read it before 4?",
-     NULL, false},
 
     {"engineering", DAY + HOUR, "sofia",
      "The station map is fast again: the query went from 840 ms to 12 ms.\n```sql\n"

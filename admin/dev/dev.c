@@ -15,6 +15,7 @@
 #include "admin/cli/installed.h"
 #include "admin/cluster/bootstrap.h"
 #include "admin/dev/demo.h"
+#include "admin/dev/demo_unread.h"
 #include "admin/dev/dev_impl.h"
 #include "admin/restore/repartition.h"
 #include "admin/restore/restore.h"
@@ -109,10 +110,12 @@ int dev_start(struct dev *dev)
     if (rv == 0 && fresh) rv = dev_folder_reset(dev);
     if (rv == 0) rv = dev_folder_write(dev);
     if (rv != 0) return rv;
+    bool filled = false;
     rv = dev_start_nodes(dev);
-    if (rv == 0 && dev->options->demo) rv = demo_fill(dev->cli, dev->bin, dev->is_new);
+    if (rv == 0 && dev->options->demo) rv = demo_fill(dev->cli, dev->bin, dev->is_new, &filled);
     cli_disconnect(dev->cli);
     if (rv == 0) rv = dev_start_fronts(dev);
+    if (rv == 0 && filled) rv = demo_send_unread(dev);
     if (rv != 0) dev_stop_all(dev);
     return rv;
 }

@@ -11,13 +11,18 @@
 
 enum { TOKEN_DAYS = 30 };
 
+int dev_token(const struct dev *dev, struct slice user, struct buf *out)
+{
+    int64_t now_ms = (int64_t)time(NULL) * 1000;
+    struct auth_grant grant = {
+        .user = user, .exp_ms = now_ms + TOKEN_DAYS * 86400000LL, .iat_ms = now_ms};
+    return auth_sign(&grant, slice_str(dev->secret), out);
+}
+
 char *dev_login_link(const struct dev *dev, const char *user, uint64_t front)
 {
     struct buf token = {0};
-    int64_t now_ms = (int64_t)time(NULL) * 1000;
-    struct auth_grant grant = {
-        .user = slice_str(user), .exp_ms = now_ms + TOKEN_DAYS * 86400000LL, .iat_ms = now_ms};
-    if (auth_sign(&grant, slice_str(dev->secret), &token) != 0) return NULL;
+    if (dev_token(dev, slice_str(user), &token) != 0) return NULL;
     char *link;
     CHECK(asprintf(&link, "http%s://%s:%llu/#token=%.*s", dev->options->https ? "s" : "",
                    dev_host_or(dev, "127.0.0.1"), dev_front_port(dev, front), (int)token.len,

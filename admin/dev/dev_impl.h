@@ -89,6 +89,8 @@ MUST_CHECK int dev_start_fronts(struct dev *dev);
 
 /* ---- dev_banner.c ---- */
 
+/* Append a token for `user` to `out`. Errors: those of auth_sign, and nothing is printed. */
+MUST_CHECK int dev_token(const struct dev *dev, struct slice user, struct buf *out);
 /* Return a link that logs `user` in at a front-end, or NULL on error. The caller frees it. */
 char *dev_login_link(const struct dev *dev, const char *user, uint64_t front);
 /* Create an invitation, and print the startup banner with the cluster's links and commands. */

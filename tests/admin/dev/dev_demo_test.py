@@ -29,6 +29,12 @@ class Demo(unittest.TestCase):
 
         self.assertEqual(priya.ask("admin.users.count")["admins"], 1, "the console lists her")
 
+        waiting = {item["kind"] for item in priya.ask("activity")["items"] if item["unread"]}
+        self.assertEqual(waiting, {"mention", "reply"}, "a mention and a reply wait for her")
+        self.assertEqual(len(priya.ask("activity", kinds=["reaction"])["items"]), 1, "so does a reaction")
+        unread = sorted(row["c"][0] for row in priya.ask("inbox")["chats"] if row.get("unread"))
+        self.assertEqual(unread, ["c", "c", "d", "d"], "two channels and two direct messages are unread")
+
         joined = post("join", {"code": re.search(r"#join=(\S+)", links)[1], "name": "Visitor"})
         self.assertIn("channel", joined, "a visitor lands in a channel")
         visitor = User(joined["user"])
