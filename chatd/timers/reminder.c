@@ -4,6 +4,7 @@
 #include "chatd/db/lists.h"
 #include "chatd/db/timers.h"
 #include "chatd/proto/out.h"
+#include "chatd/slack/body.h"
 
 static int name_bot(struct task *task)
 {
@@ -52,7 +53,7 @@ int reminder_post(struct task *task, struct slice user, struct slice key, struct
 
     struct buf *body = task_buf(task);
     out_object(body);
-    out_key_string(body, "text", text);
+    body_write_text(body, text);
     out_key_string(body, REMINDER_OWNER, user);
     out_object_end(body);
     struct db_txn *txn = db_txn(task, chat);

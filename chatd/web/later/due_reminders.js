@@ -5,6 +5,7 @@ import { html } from 'lit-html';
 
 import { randomId } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
+import { sourceOf } from '../markdown/body.js';
 import { complete, request, snoozeMenu } from '../timers/timer_forms.js';
 import { REMINDER_BOT } from '../timers/timers.js';
 import { attempt } from '../ui/dialogs.js';
@@ -96,7 +97,11 @@ export class DueReminders {
         this.done.set(s, reminder); // A reload must not take the row away meanwhile.
         try {
             if (undoes)
-                await request(client, 'timer.remind', { id: randomId(8), at: 0, text: b.text });
+                await request(client, 'timer.remind', {
+                    id: randomId(8),
+                    at: 0,
+                    text: sourceOf(b),
+                });
             else await complete(client, reminder);
             if (undoes) this.done.delete(s);
         } catch (refusal) {
@@ -113,7 +118,7 @@ export class DueReminders {
         const { app, c } = this;
         const { s, ts, b } = reminder;
         const isDone = this.done.has(s);
-        const { place = { c, s }, text, note } = reminderParts(app, b.text, quoted);
+        const { place = { c, s }, text, note } = reminderParts(app, sourceOf(b), quoted);
         const snooze = singleClick((event) => snoozeMenu(app.client, reminder, event));
         const row = laterRow({
             icon: isDone ? 'one' : 'bell',

@@ -2,9 +2,11 @@
 
 import { html, nothing } from 'lit-html';
 
+import { unescaped } from '../../js/base/escapes.js';
 import { bytesOf, cleanText, isVisible, linkTo, randomId } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { sourceOf } from '../markdown/body.js';
+import { asSent } from '../markdown/typed.js';
 import { attempt, toast } from '../ui/dialogs.js';
 import { form, hint, labeled } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
@@ -66,13 +68,14 @@ export function reminderForm(client, dialog, { about, timer }) {
     const link = about
         ? `[${about.s ? t('View the message') : t('Open the chat')}](${linkTo(location.href, { th: 0, ...about })})`
         : (LINK_LINE.exec(old)?.[0].trim() ?? '');
+    const note = old.replace(LINK_LINE, '').replaceAll('\n', ' ');
     const input = html`<input
         name="note"
         dir="auto"
         autocomplete="off"
         maxlength=${NOTE_LETTERS_MAX}
         ?required=${!link}
-        value=${old.replace(LINK_LINE, '').replaceAll('\n', ' ')}
+        value=${unescaped(note)}
     />`;
     const fields = [
         timeField(t('When'), client.now(), timer?.at),
@@ -87,8 +90,8 @@ export function reminderForm(client, dialog, { about, timer }) {
     ];
     return form(fields, t('Save'), async (values) => {
         const at = chosenTime(values, client.now());
-        const text =
-            `${cleanText(values.note).trim() || defaultNote(client, about?.c)}\n${link}`.trim();
+        const typed = asSent(cleanText(values.note).trim());
+        const text = `${typed || defaultNote(client, about?.c)}\n${link}`.trim();
         await request(client, timer ? 'timer.set' : 'timer.remind', { id, at, text });
         confirm(client, dialog, at);
     });
@@ -111,7 +114,7 @@ export function snoozeMenu(client, reminder, event) {
     const snooze = async (when, dialog) => {
         const at = chosenTime(when, client.now());
         const id = `snooze-${reminder.s}-${reminder.ts}`; // A retry changes the same timer.
-        await request(client, 'timer.remind', { id, at, text: reminder.b.text });
+        await request(client, 'timer.remind', { id, at, text: sourceOf(reminder.b) });
         await complete(client, reminder);
         confirm(client, dialog, at);
     };

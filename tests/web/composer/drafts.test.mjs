@@ -266,6 +266,20 @@ test('struck words, code and emoji look the same in quotes, pins, search, lists 
     assert.deepEqual(await page.locator('.found code mark').allTextContents(), ['walrus']);
 });
 
+test('a forwarded glob keeps its stars', async () => {
+    const b = { text: 'rm a/*.o b/*.o', literal: [[5, 12]] };
+    const [c, to] = [await group('Globs'), await group('Cleanup')];
+    await ben.ask('send', { c, key: 'glob', k: 'msg', b });
+    await row(to).getByText('Cleanup').waitFor();
+    await row(c).click();
+    await choose(message(b.text), 'Forward');
+    const dialog = page.getByRole('dialog');
+    await dialog.getByRole('group', { name: 'Preview' }).getByText(b.text).waitFor();
+    await dialog.getByRole('button', { name: 'Cleanup' }).press('Enter');
+    await press(dialog, 'Send');
+    await expect(async () => (await stored(to)).map((event) => event.b), [b]);
+});
+
 test('a forward carries a comment, which can mention people', async () => {
     const [c, to] = [await group('Source'), await group('Target')];
     await ben.say(c, 'the news');

@@ -29,6 +29,7 @@ import { byRelay, CALL_FLAGS, startRelay } from '../lib/relay.mjs';
 import { World } from './harness.mjs';
 
 const MARKER = 'zanzibar'; // Every encrypted text has it, and nothing that the server gets may.
+const GLOBS = 'rm a/*.o b/*.o'; // Without the body's `literal`, the stars would be formatting.
 const DIRECT = 'd/alice/bob';
 const PLAIN_HOST = 'parley.test'; // A name of this machine that browsers do not take for it.
 const PNG = Buffer.from(
@@ -303,7 +304,8 @@ test('edits, reactions and photos arrive', async () => {
     await message(alice, 'example.org').locator('.reaction', { hasText: '\u{1f389} 1' }).waitFor();
     const photo = { name: `${MARKER}.png`, mimeType: 'image/png', buffer: PNG };
     await alice.locator('.thread input[type=file]').setInputFiles(photo);
-    await say(alice, `A photo of ${MARKER}`);
+    await say(alice, `A photo of ${MARKER}: ${GLOBS}`);
+    await has(bob, GLOBS);
     const image = bob.locator('.media-cell img[src^="blob:"]');
     await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
     await scene(bob, 'chat', 'A photo of');
@@ -549,7 +551,7 @@ test('a message is forwarded with its photo, and out of encryption only after a 
     await useTool(alice, 'A photo of', 'More', 'Forward');
     await dialog(alice).getByRole('button', { name: 'Secret plans' }).click();
     await press(dialog(alice), 'Send');
-    await message(carol, 'A photo of').getByText('Forwarded').waitFor();
+    await message(carol, GLOBS).getByText('Forwarded').waitFor();
     const image = carol.locator('.media-cell img[src^="blob:"]');
     await until('the photo is shown', () => image.evaluate((img) => img.naturalWidth === 1));
 
@@ -558,14 +560,14 @@ test('a message is forwarded with its photo, and out of encryption only after a 
     await press(bob, 'Members');
     await scene(bob, 'switch-not-admin', 'Only the channel\u2019s admins can turn on encryption');
     await openChat(alice, DIRECT);
-    await say(alice, 'nothing secret');
+    await say(alice, `nothing secret: ${GLOBS}`);
     await message(alice, 'nothing secret').locator('.tick:not(.sending)').waitFor();
     await useTool(alice, 'nothing secret', 'More', 'Forward');
     await dialog(alice).getByRole('button', { name: 'Public' }).click();
     await press(dialog(alice), 'Send');
     await scene(alice, 'forward-warning', 'Public is not encrypted');
     await press(dialog(alice), 'Forward');
-    await has(bob, 'nothing secret');
+    await has(bob, `nothing secret: ${GLOBS}`);
 });
 
 test('a quote and a message link cause no request until the reader asks', async () => {

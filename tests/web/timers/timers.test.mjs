@@ -211,6 +211,43 @@ test('a scheduled message that fails is reported, edited and sent', async () => 
     assert.deepEqual(b, { text: '@alice I did.', mentions: ['alice'] });
 });
 
+test('a glob keeps its stars in a scheduled message, and in a reminder that is snoozed', async () => {
+    const typed = { text: 'rm a/*.o b/*.o', literal: [[5, 12]] };
+    const inbox = 'd/bob/bot:reminders';
+    const pending = async () =>
+        (await timers()).find(({ b, text = b.text }) => text.startsWith('rm a/'));
+    /* Fires the timer, and returns the text fields of the message that it posts. */
+    const fire = async (chat) => {
+        const { id } = await until('it is scheduled', pending);
+        await bob.ask('timer.set', { id, at: 0 });
+        await until('it has fired', async () => !(await pending()));
+        const { ev } = await bob.ask('hist', { c: chat, back: true });
+        const { text, literal } = ev.findLast(({ k }) => k === 'msg').b;
+        return { text: text.split('\n')[0], literal };
+    };
+    await openChat(c, 'Who has the keys?');
+    await messageBox(page).fill(typed.text);
+    await press('Schedule for later');
+    await submit('Schedule');
+    assert.deepEqual(await fire(c), typed);
+
+    const row = page.locator('.thread .msg', { hasText: typed.text });
+    await row.hover();
+    await row.getByRole('button', { name: 'More' }).press('Enter');
+    await page.getByRole('menuitem', { name: 'Remind me' }).press('Enter');
+    await dialog().getByLabel('Note').fill(typed.text);
+    await submit('Save');
+    assert.deepEqual(await fire(inbox), typed);
+    await openLater();
+    await press('Snooze', entry(typed.text).filter({ hasText: 'Due' }));
+    await page.getByRole('menuitem', { name: 'In 1 hour' }).press('Enter');
+    await entry(typed.text).getByText('Due').waitFor({ state: 'detached' });
+    assert.deepEqual(await fire(inbox), typed);
+    await press('Done', entry(typed.text).filter({ hasText: 'Due' }));
+    await entry(typed.text).getByRole('button', { name: 'Undo' }).waitFor();
+    await openChat(c, 'Who has the keys?');
+});
+
 test('Do Not Disturb ends by itself, for its user and for others', async () => {
     const connection = await alice.connect();
     await alice.say('d/alice/bob', 'Busy today');
