@@ -45,7 +45,15 @@ export class Prefs {
     }
 
     /** @param {any} prefs */
-    #take({ sections, keywords, receipts = true, reactions_read = 0, rule = 'all', quiet = '', tz = '' }) {
+    #take({
+        sections,
+        keywords,
+        receipts = true,
+        reactions_read = 0,
+        rule = 'all',
+        quiet = '',
+        tz = '',
+    }) {
         this.sections = Array.isArray(sections) ? sections : [];
         this.keywords = Array.isArray(keywords) ? keywords : [];
         this.receipts = receipts;

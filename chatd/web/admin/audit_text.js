@@ -27,12 +27,14 @@ function loginText({ how }) {
 /** how: such as "2 uses until TIME, for guests". @param {{on: string, how: string}} about */
 function invitationText({ on, how: said }) {
     const [, uses, time, role] = /^(\d+) uses? until (.+?)(?:, for (\w+))?$/.exec(said) ?? [];
-    const roles = { guests: t('as guests'), administrators: t('as administrators') };
+    const roles = { guests: t('Guest'), administrators: t('Administrator') };
     const parts = [
         tn('For {n} person, expires {time}', 'For {n} people, expires {time}', Number(uses), {
             time,
         }),
-        role === 'guests' || role === 'administrators' ? roles[role] : role,
+        role === 'guests' || role === 'administrators'
+            ? t('Role: {role}', { role: roles[role] })
+            : role,
     ];
     const how = uses ? parts.filter(Boolean).join(' \u00b7 ') : said;
     return on === ''

@@ -220,9 +220,9 @@ export class App {
     }
 
     /* The title and the text of a message's notification. */
-    describe(ev) {
+    describe(ev, slot) {
         const name = (!isDirect(ev.c) && this.client.title(ev.c)) || labeledName(this.client, ev.u);
-        const text = previewOf(ev, '', isDirect(ev.c), (user) => labeledName(this.client, user));
+        const text = previewOf(ev, '', isDirect(ev.c), (user) => labeledName(this.client, user), slot);
         return { name, text };
     }
 

@@ -3,6 +3,7 @@
 import { html, nothing, render } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
+import { contentOf, excerpt, inSentence, SLOT } from '../messages/excerpt.js';
 import { h } from '../ui/dom.js';
 import { iconAction, portrait } from '../ui/kit.js';
 
@@ -58,7 +59,8 @@ export class Banner {
     /** @param {Message} message */
     template(message) {
         const { app } = this;
-        const { name, text } = app.describe(message);
+        const { name, text } = app.describe(message, SLOT);
+        const content = excerpt(contentOf(app.client, message.c, message));
         const open = () => {
             this.message = null;
             app.goTo(message);
@@ -71,7 +73,7 @@ export class Banner {
                 ${portrait(app.client.people.face(message.u))}
                 <span class="bar-text">
                     <strong class="bar-sub" dir="auto">${name}</strong>
-                    <span class="bar-sub" dir="auto">${text}</span>
+                    <span class="bar-sub" dir="auto">${inSentence(text, content)}</span>
                 </span>
             </button>
             ${iconAction('close', t('Dismiss'), () => this.dismiss())}

@@ -137,8 +137,8 @@ function describe(client, { by, c, rank, note, left, until }, here) {
     const about = [
         by === client.me ? '' : maker,
         c && c !== here ? t('to {group}', { group: client.title(c) ?? t('Channel') }) : '',
-        rank === 'admin' ? t('as administrators') : '',
-        rank === 'guest' ? t('as guests') : '',
+        rank === 'admin' ? t('Role: {role}', { role: t('Administrator') }) : '',
+        rank === 'guest' ? t('Role: {role}', { role: t('Guest') }) : '',
         note,
     ];
     return [text, about.filter(Boolean).join(' \u00b7 ')];

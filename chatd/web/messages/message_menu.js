@@ -55,7 +55,7 @@ export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remo
                 save?.(!saved),
             ),
             item(feat.has('timer.remind'), 'clock', t('Remind me\u2026'), remind),
-            item(marks, 'unread', t('Mark unread'), markUnread),
+            item(marks, 'unread', t('Mark as unread'), markUnread),
         ],
         [
             item(row.written, 'copy', t('Copy text'), () => copySaid(row.text)),

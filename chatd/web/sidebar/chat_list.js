@@ -256,7 +256,7 @@ export class ListView {
             more ? shortcut('more', t('Show more'), showMore) : nothing,
             this.rows.some(({ c }) => c === notes) ? nothing : shortcut('note', t('Notes to self'), () => app.go(notes)),
             mayInvite(client)
-                ? shortcut('invite', t('Invite others'), () => this.app.withScreens(({ inviteDialog }) => inviteDialog(client)))
+                ? shortcut('invite', t('Invite people'), () => this.app.withScreens(({ inviteDialog }) => inviteDialog(client)))
                 : nothing,
         ];
     }

@@ -18,7 +18,7 @@ export class RepliesView extends MessagePane {
     replies = null;
     /** @type {'unknown' | 'asked' | 'answered' | 'found'} The search for the first unread reply. */
     position = 'unknown';
-    held = false; // After "Mark unread", nothing is read until the thread is opened again.
+    held = false; // After "Mark as unread", nothing is read until the thread is opened again.
     readTo = Infinity; // The thread's read position, if the user follows it.
 
     /** @param {import('../app/app.js').App} app */

@@ -26,11 +26,11 @@ test('an administrator invites a guest, who is not offered groups', async () => 
         .user('admin')
         .ask('chat.new', { key: 'partners', title: 'partners' });
     await admin.locator(`[data-chat="${c}"]`).getByText('partners').waitFor();
-    await admin.getByRole('button', { name: 'Invite others' }).click();
+    await admin.getByRole('button', { name: 'Invite people' }).click();
     await admin.getByLabel('Add them to').selectOption('#partners');
     await admin.getByRole('switch', { name: 'Invite as guests' }).check();
     await admin.getByRole('button', { name: 'Create link' }).click();
-    await admin.locator('dialog .member', { hasText: 'as guests' }).waitFor();
+    await admin.locator('dialog .member', { hasText: 'Role: Guest' }).waitFor();
     const link = await admin.locator('.made-link input').inputValue();
     await admin.keyboard.press('Escape');
 

@@ -126,7 +126,7 @@ async function invite(page, uses) {
 }
 
 test('an administrator makes a link that lets people in, until it is ended', async () => {
-    await zoe.getByRole('button', { name: 'Invite others' }).click();
+    await zoe.getByRole('button', { name: 'Invite people' }).click();
     const dialog = zoe.locator('dialog');
     const link = await invite(zoe, '3');
     bob = await pages.newcomer(link, 1280);

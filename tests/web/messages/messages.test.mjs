@@ -249,7 +249,7 @@ test('a message is saved and marked unread, and its thread shows unread replies'
     const { s: th } = await ann.say(c, 'a question');
     const { s } = await ben.say(c, 'remember this');
     const row = page.locator('.thread .msg', { hasText: 'remember this' });
-    for (const name of ['Save for later', 'Mark unread']) {
+    for (const name of ['Save for later', 'Mark as unread']) {
         await row.hover();
         await row.getByRole('button', { name: 'More' }).click();
         await page.getByRole('menuitem', { name }).click();

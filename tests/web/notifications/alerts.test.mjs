@@ -106,8 +106,8 @@ test('a phone shows a banner that leads to the message, and a badge on Back that
     const { page, me, c, s, direct } = await reader('cy', { ...PHONE, banners: true });
     const banner = page.getByRole('complementary', { name: 'New messages' });
     await page.evaluate(stopClock, 1000);
-    await ann.say(direct, 'Do you have a minute to look at the new launch plan?');
-    await banner.getByText('Do you have a minute').waitFor();
+    await ann.say(direct, 'Do you have a minute to look at the `new` launch plan?');
+    await banner.getByText('Do you have a minute').locator('code').waitFor();
     await button(page, 'Back to chats, 1 unread').click({ trial: true });
     await check(page, 'banner');
     await page.evaluate(stopClock, 7000);

@@ -87,7 +87,7 @@ test('a reply that is marked as unread stays so until its thread is opened again
     const unread = entry('The deploy failed').getByRole('img', { name: 'Unread' });
     await unread.waitFor({ state: 'detached' });
     await reply(`step ${REPLIES - 1}.`).click({ button: 'right' });
-    await page.getByRole('menuitem', { name: 'Mark unread' }).click();
+    await page.getByRole('menuitem', { name: 'Mark as unread' }).click();
     await pane.locator('.unread-line').waitFor();
     await unread.waitFor();
     await pane.getByRole('button', { name: 'Close' }).click();
@@ -119,6 +119,23 @@ test('typing in a thread shows there, and not in the channel', async () => {
     assert.equal(await page.locator('.thread .typing-line').textContent(), '');
     await shot('broadcast');
     connection.close();
+});
+
+test("a thread's narrow box has the rarer formats in a menu", async () => {
+    const area = messageBox(page, '.replies');
+    const buttons = pane.getByRole('toolbar', { name: 'Formatting' }).getByRole('button');
+    await area.fill('a\nb');
+    await area.press('Control+a');
+    assert.equal(await buttons.count(), 5);
+    await buttons.first().press('ArrowLeft');
+    await page.keyboard.press('Enter');
+    await page.getByRole('menuitem', { name: 'Numbered list' }).waitFor();
+    await shot('formats');
+    await page.getByRole('menuitem', { name: 'Numbered list' }).press('Enter');
+    assert.equal(await area.inputValue(), '1. a\n2. b');
+    await page.keyboard.type('!');
+    assert.match(await area.inputValue(), /!/); // The box has the focus again.
+    await area.fill('');
 });
 
 test("a message's menu opens its thread, which warns about @channel before sending", async () => {
