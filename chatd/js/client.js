@@ -300,7 +300,7 @@ export class Client {
         const mine = ev.u === this.me && !ev.scheduled;
         if (this.isLean && this.inboxRequests > 0) this.inboxEvents.push(ev);
         else if (this.inbox.event(ev, { mine, mentioned, reads: !this.mentions.sendFields.keep_unread })) {
-            this.mentions.correctCount(ev.c, ev);
+            this.mentions.correctCount(ev.c, ev, this.inbox.rows.get(ev.c));
             this.emit('inbox');
         }
     }
@@ -390,7 +390,7 @@ export class Client {
             }
             const old = before.get(c);
             const events = row.head - (old?.head ?? 0);
-            if (events > 0) this.mentions.correctCount(c, row.last);
+            if (events > 0) this.mentions.correctCount(c, row.last, old);
             const delivered = !this.isLean || !this.inboxLoaded || events > 1 || (events === 1 && (row.last?.k ?? 'msg') === 'msg');
             if (delivered && (row.recv ?? 0) < row.head) this.received(c, row.head);
             const told = row.last?.th

@@ -3,6 +3,7 @@
  * Most of that is a matter of seen ranges (seen_ranges.js). This module adds the messages that wait
  * for the user regardless of them: the mentions that the server keeps unread, and keywords. */
 
+import { isCounted } from './chat.js';
 import { pendingOf } from './inbox.js';
 
 const SEQS_MAX = 99; // The server's limit.
@@ -11,6 +12,10 @@ const TRIES_MAX = 30;
 const SCROLL_MS = 1000; // How often scrolling back through history is reported.
 
 /** @typedef {import('./inbox.js').Pending} Pending */
+
+/** How many events after the read mark are not unread messages. @param {any} row */
+const othersIn = ({ head, read = 0, unread = 0, thread_unread: replies = 0 }) =>
+    head - read - unread + replies;
 
 export class Mentions {
     /** Whether views report what they show. Otherwise, sending reads all earlier messages. */
@@ -66,9 +71,8 @@ export class Mentions {
      * @param {number} th - the root of the thread, or 0 for the main chat
      * @param {number} first
      * @param {number} last
-     * @param {{alone?: boolean}} [options] - alone: it is shown outside its list, as a thread's root is
      */
-    shown(c, th, first, last, { alone = false } = {}) {
+    shown(c, th, first, last) {
         const { inboxStale, conversations, inbox } = this.client;
         const one = conversations.get(c);
         const row = inbox.rows.get(c);
@@ -82,8 +86,8 @@ export class Mentions {
             one.seen.add(th, moves ? th : first, last);
             return moves;
         }
-        // Lowering `from` also shows all later history as read.
-        if (first < one.mine.from && !alone) this.#reportHistory(one, first);
+        // Lowering `from` also shows all later history as read, so a jump is left to the ranges.
+        if (first < one.mine.from && last >= one.mine.from - 1) this.#reportHistory(one, first);
         for (const ev of row?.pending_threads?.length ? one.chat.events : [])
             if (ev.broadcast && isOnScreen(ev) && row.pending_threads.includes(ev.th))
                 one.seen.add(ev.th, ev.s, ev.s);
@@ -118,12 +122,17 @@ export class Mentions {
     }
 
     /** Takes deleted direct messages, and the user's own, out of the badge.
-     * @param {string} c @param {any} ev - the latest event */
-    correctCount(c, ev) {
+     * @param {string} c @param {any} ev - the latest event
+     * @param {any} [old] - the row before this event, and before those that the device has missed */
+    correctCount(c, ev, old) {
         const { client } = this;
         const row = client.inbox.rows.get(c);
-        const isOwn = ev?.u === client.me && (ev.scheduled || ev.broadcast);
-        if (this.tracking && (isOwn || ev?.k === 'del') && row?.unread && client.titles.isDirect(c))
+        if (!this.tracking || !row?.unread || !client.titles.isDirect(c)) return;
+        const isOwn = ev?.u === client.me;
+        // Any missed event that is not an unread message may be a deletion.
+        const others = othersIn(row) - (old?.read === row.read ? othersIn(old) : 0);
+        const isOther = ev?.s === row.head && (isOwn || !isCounted(ev));
+        if (others > Number(isOther) || ev?.k === 'del' || (isOwn && (ev.scheduled || ev.broadcast)))
             import('./stale_badges.js')
                 .then(({ findUncounted }) => findUncounted(client, c))
                 .catch(() => {}); // The badge stays until the chat is opened.

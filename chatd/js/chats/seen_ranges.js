@@ -50,10 +50,11 @@ export class SeenRanges {
      */
     add(th, from, to) {
         const { next } = this;
-        if (to < (th ? th + 1 : next)) return !th;
+        const isHistory = this.#isHistory({ th, to });
+        if (to < (th ? th + 1 : next) && !isHistory) return !th;
         this.#forgetDropped();
         const known = this.#ranges.find((one) => one.th === th && one.from <= from && to <= one.to);
-        const range = known ?? this.#merge({ th, from: th ? from : this.#extend(from), to });
+        const range = known ?? this.#merge({ th, from: th || isHistory ? from : this.#extend(from), to });
         if (!range.sent) this.#reportIn(GATHER_MS);
         return !th && range.from <= next;
     }
@@ -66,7 +67,9 @@ export class SeenRanges {
         if (one.seen !== this || !client.session.online) return;
         this.#forgetDropped();
         const { next } = this;
-        const joined = this.#ranges.filter(({ th, from }) => from <= (th ? th + 1 : next));
+        const joined = this.#ranges.filter(
+            (range) => range.from <= (range.th ? range.th + 1 : next) && !this.#isHistory(range),
+        );
         this.#ranges = this.#ranges.filter((range) => !joined.includes(range));
         for (const { th, to } of joined) {
             if (th) client.threads.read(c, th, to);
@@ -85,6 +88,12 @@ export class SeenRanges {
         }
         this.#sending = false;
         if (this.#ranges.some(({ sent }) => !sent)) this.#reportIn(pause);
+    }
+
+    /** Whether a range is from before the user joined, so that the read position says nothing about it.
+     * @param {{th: number, to: number}} range */
+    #isHistory({ th, to }) {
+        return !th && to < this.one.mine.from;
     }
 
     /** @param {number} ms */

@@ -91,10 +91,6 @@ export class ThreadView extends MessagePane {
         if (this.row) this.app.client.readAll(this.one.c);
     }
 
-    get showsLatest() {
-        return this.atEnd && this.seen >= this.latest;
-    }
-
     showRows(rows) {
         this.drawNote(rows.length);
         const intro = rows.length > 0 ? channelIntro(this.app, this.one) : null;

@@ -20,7 +20,6 @@ import { footerNotice } from './placeholders.js';
 const DAY_PX = 40; // The floating day is that of the row this far below the top.
 const DAY_MS = 1500; // It stays for this long after scrolling.
 const MOVED_MS = 200;
-const FOLLOW_MS = 30000; // What arrives after a longer sleep or disconnection was not watched.
 const PROBES = [0.1, 0.9]; // Shares of the width. A panel may cover either side.
 
 export class MessagePane {
@@ -34,8 +33,7 @@ export class MessagePane {
     seenTo = 0; // The last seq that has been on the screen.
     absent = false; // The user is not watching, or the pane has yet to catch up.
     watchedTo = Infinity; // The last seq before that, unless something was unread already.
-    followedAt = 0; // When the user was last watching the end, or 0 if they have stopped.
-    reportedTo = 0; // The last seq that was on the screen then.
+    follows = false; // The user has been watching the end ever since the pane last settled.
     /** @type {WeakMap<Conversation, Map<number, [Place, number]>>} By `th`: the scroll position and
      * the last seq when the user left. There is no entry for the end. */
     places = new WeakMap();
@@ -113,7 +111,8 @@ export class MessagePane {
         this.one = reader?.one ?? null;
         this.th = th;
         this.changed = this.unreadBar.hidden = true;
-        this.seenTo = this.unreadFrom = this.followedAt = this.reportedTo = 0;
+        this.seenTo = this.unreadFrom = 0;
+        this.follows = false;
         this.watchedTo = Infinity;
         messages.show(reader, this.left[0]);
         this.composer.show(this.one, th);
@@ -187,7 +186,7 @@ export class MessagePane {
         }
         if (!present || !this.settled) return;
         this.absent = false;
-        const isCaughtUp = this.count.hidden && this.firstSkipped >= this.firstSeen;
+        const isCaughtUp = this.count.hidden && this.firstSkipped >= messages.firstSeen;
         this.watchedTo = isCaughtUp ? one.chat.last : Infinity;
     }
 
@@ -212,7 +211,7 @@ export class MessagePane {
     drawBar() {
         const { messages, unreadBar } = this;
         if (!this.settled) return;
-        const isAbove = this.firstSkipped < this.firstSeen;
+        const isAbove = this.firstSkipped < messages.firstSeen;
         this.barThread = isAbove ? 0 : this.unreadThread;
         setText(this.unreadLink, isAbove ? t('Jump to first unread') : t('Open unread thread'));
         const hidden = !isAbove && !this.barThread;
@@ -223,13 +222,6 @@ export class MessagePane {
 
     get atEnd() {
         return this.messages.atEnd;
-    }
-
-    /** The first seq on the screen. A user who watches the end also sees what a burst pushes off it. */
-    get firstSeen() {
-        const { firstSeen } = this.messages;
-        const follows = Date.now() - this.followedAt < FOLLOW_MS;
-        return follows ? Math.min(firstSeen, this.reportedTo + 1) : firstSeen;
     }
 
     /* The last seq on the screen, which may be marked as read. */
@@ -285,28 +277,23 @@ export class MessagePane {
     /* This runs at every step of scrolling. */
     drawEnd() {
         const { client, trust } = this.app;
-        const reads = this.watched && trust.readable;
-        if (!reads || !this.atEnd) this.followedAt = 0;
         this.drawBar();
         if (this.settled) this.seenTo = Math.max(this.seenTo, this.seen);
-        if (reads && !client.inboxStale && (this.settled || this.one?.phase === 'absent')) {
-            this.report();
-            this.reportedTo = this.seen;
-            if (this.showsLatest) this.followedAt = Date.now();
-        }
+        // A busy chat is often behind its inbox row, and so not settled. Its frames count all the same.
+        const shows = this.settled || (this.follows && this.atEnd);
+        const reads = shows && this.watched && trust.readable && !client.inboxStale;
+        if (reads) this.report();
+        this.follows = reads && this.atEnd;
         this.jump.hidden = this.atEnd;
         const below = this.atEnd ? 0 : this.below();
         setText(this.count, below > 99 ? '99+' : String(below));
         this.count.hidden = below === 0;
     }
 
-    get showsLatest() {
-        return this.atEnd;
-    }
-
     /** Marks the messages on the screen as read. */
     report() {
-        const { firstSeen, seen } = this;
+        const { seen } = this;
+        const { firstSeen } = this.messages;
         // A chat may have only events without a row.
         const first = firstSeen === Infinity ? seen : firstSeen;
         this.app.client.mentions.shown(this.one?.c, this.th, first, seen);

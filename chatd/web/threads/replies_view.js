@@ -82,10 +82,11 @@ export class RepliesView extends MessagePane {
 
     report() {
         const { c, client } = /** @type {Conversation} */ (this.one);
-        const { th, firstSeen, seen } = this;
+        const { th, seen } = this;
+        const { firstSeen } = this.messages;
         if (this.held) return;
         // The root belongs to the main chat.
-        if (this.messages.firstSeen === th) client.mentions.shown(c, 0, th, th, { alone: true });
+        if (firstSeen === th) client.mentions.shown(c, 0, th, th);
         // The position moves unless that would pass a reply that is meant for the user.
         // In a thread that they do not follow, the position is unknown, so any reply may be unread.
         const skips =

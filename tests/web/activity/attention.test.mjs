@@ -193,11 +193,37 @@ test('direct messages that were jumped over can be reached, and dismissed', asyn
     await allRead([first + 6, last]);
 });
 
-test('a reader at the end of the chat has seen a burst', async () => {
-    const lines = Array.from({ length: 64 }, (_, i) => `burst ${i}`);
-    await writeMany(alice, DIRECT, lines);
-    const { s } = await alice.say(DIRECT, 'That is all');
-    await allRead([s - lines.length, s]);
+test('a reader at the end of a busy chat has nothing unread', async () => {
+    const seqs = [];
+    for (let round = 0; round < 10; round++) {
+        const sent = await Promise.all([1, 2, 3].map((i) => alice.say(DIRECT, `busy ${round}.${i}`)));
+        for (const i of [1, 2, 3]) await has(page, `busy ${round}.${i}`);
+        seqs.push(...sent.map(({ s }) => s));
+    }
+    await allRead(seqs);
+});
+
+test('what a burst pushes off the screen before it is drawn stays unread', async () => {
+    // The page draws no frame until all the messages have arrived.
+    await page.evaluate(() => {
+        const { requestAnimationFrame } = window;
+        const frames = [];
+        window.requestAnimationFrame = (draw) => frames.push(draw);
+        window.resumeFrames = () => {
+            window.requestAnimationFrame = requestAnimationFrame;
+            for (const draw of frames) requestAnimationFrame(draw);
+        };
+    });
+    const [first, last] = await burst('flood');
+    await until('it is delivered', async () => {
+        const { users } = await alice.ask('seen', { c: DIRECT, s: last });
+        return users.find(({ u }) => u === 'bob').recv;
+    });
+    await page.evaluate(() => window.resumeFrames());
+    await until('the last is read', () => shown(DIRECT, last));
+    assert.equal(await shown(DIRECT, first), false);
+    await button('Mark as read').click();
+    await allRead([first, last]);
 });
 
 /* Backdates the last input. Advancing the clock would also make the page reconnect. */
@@ -354,7 +380,10 @@ test('a thread opens where it was left', async () => {
 });
 
 test('a direct chat leads to a reply in an old thread', async () => {
-    await allRead(await burst('later'));
+    for (const word of ['one', 'two', 'three', 'four', 'five', 'six']) {
+        const { s } = await alice.say(DIRECT, `later ${word}${'\nmore'.repeat(10)}`);
+        await allRead([s]);
+    }
     await openActivity();
     const { s } = await alice.say(DIRECT, 'About that topic', { th: topic });
     await directBadge().click();

@@ -542,17 +542,17 @@ describe('G14', { concurrency: 20 }, () => {
         assert.deepEqual(rowOf(fresh, c).pending_threads ?? [], []);
     });
 
-    test("showing an old thread's root does not read the history after it", async () => {
+    test('showing a message from before joining does not read the history after it', async () => {
         const scene = await Scene.create('channel');
         const { c, sender, reader, phone } = scene;
         await ask(reader, 'chat.leave', { c });
-        const [root] = await sayMany(sender, c, 2);
+        const [viewed, next] = await sayMany(sender, c, 2);
         await scene.addReader();
         await look(phone, c, 0, await say(sender, c, 'welcome'));
-        const { from } = phone.open(c).mine;
-        assert.ok(from > root);
-        phone.mentions.shown(c, 0, root, root, { alone: true });
-        assert.equal(phone.open(c).mine.from, from);
+        await look(phone, c, 0, viewed);
+        await scene.expectRead(next, 0, false);
+        await look(phone, c, 0, next, phone.open(c).mine.from);
+        await scene.expectRead(viewed, 0, true);
     });
 
     test('a repeated send marks its own event, and nothing else', async () => {
@@ -622,6 +622,8 @@ describe('G14', { concurrency: 20 }, () => {
                 true,
             );
             await scene.expectBadge(1);
+            await say(sender, c, 'later');
+            await scene.expectBadge(2, [reader, phone, await device(reader.me)]);
         });
 
         test(`${kind}: a deleted message leaves the badge`, async () => {
@@ -633,7 +635,7 @@ describe('G14', { concurrency: 20 }, () => {
             await ask(sender, 'send', { c, key: randomId(), k: 'del', re });
             await scene.expectBadge(0, [reader, scene.phone, await device(reader.me)]);
             await say(sender, c, 'meant');
-            await scene.expectBadge(1);
+            await scene.expectBadge(1, [reader, scene.phone, await device(reader.me)]);
         });
     }
 
