@@ -34,6 +34,7 @@ add_library(parley_log STATIC
   stream/piece.c
   stream/record.c
   stream/row.c
+  stream/tags.c
   stream/txn.c
   wal/wal.c
   wal/wal_entries.c

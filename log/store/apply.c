@@ -19,6 +19,7 @@
 #include "log/store/apply_impl.h"
 #include "log/store/steps.h"
 #include "log/stream/piece.h"
+#include "log/stream/tags.h"
 
 /* With keep_digest, a rejected number stores this in place of its content's hash. */
 #define CONTENT_REJECTED UINT64_MAX
@@ -434,9 +435,7 @@ static void record_do(struct change *c, const struct txn_record *record)
     uint8_t salt[SHA_BYTES]; /* Its first bytes. */
     struct buf *tags = &c->store->applier.scratch;
     tags->len = 0;
-    buf_varint(tags, record->tags_count);
-    for (unsigned i = 0; i < record->tags_count; i++)
-        buf_slice(tags, record->tags[i]);
+    tags_encode(record->tags, record->tags_count, tags);
 
     c->head.last++;
     if (record->flags & RECORD_COUNTED) c->head.ordinal++;

@@ -1,6 +1,8 @@
 /* log/stream/record.c -- see record.h. */
 #include "log/stream/record.h"
 
+#include "log/stream/tags.h"
+
 #include "log/base/limits.h"
 
 static void read_chain(struct reader *r, uint8_t chain[32])
@@ -84,7 +86,7 @@ void record_decode(struct reader *r, struct record_view *out)
     out->payload = read_slice(r, PAYLOAD_BYTES_MAX);
     *(out->flags & RECORD_ERASED ? &out->digest : &out->salt) = read_slice(r, sizeof(out->chain));
     read_chain(r, out->chain);
-    out->tags = read_slice(r, 1 + RECORD_TAGS_MAX * (TAG_BYTES_MAX + 1));
+    out->tags = read_slice(r, TAGS_AND_PAYLOAD_BYTES_MAX - out->payload.len);
 }
 
 enum { ITEM_CURSOR = 1, ITEM_DROPPED = 2 };

@@ -5,6 +5,8 @@
  * front, and dropping the oldest moves the base. */
 #include "log/stream/row.h"
 
+#include "log/stream/tags.h"
+
 #include "log/stream/packed.h"
 #include "log/stream/piece.h"
 
@@ -347,7 +349,7 @@ bool record_row_get(seq_t seq, struct slice value, struct record_view *out)
     out->producer = read_slice(&r, PRODUCER_BYTES_MAX);
     out->n = read_varint(&r);
     out->ref = read_varint(&r);
-    out->tags = read_slice(&r, 1 + RECORD_TAGS_MAX * (TAG_BYTES_MAX + 1));
+    out->tags = read_slice(&r, TAGS_AND_PAYLOAD_BYTES_MAX);
     struct slice chain = read_bytes(&r, sizeof(out->chain));
     out->salt = read_bytes(&r, salt_bytes(out->flags));
     struct slice body = reader_rest(&r);
@@ -358,7 +360,8 @@ bool record_row_get(seq_t seq, struct slice value, struct record_view *out)
         out->digest = body;
     else
         out->payload = body;
-    return erased ? body.len == sizeof(out->chain) : body.len <= PAYLOAD_BYTES_MAX;
+    if (erased) return body.len == sizeof(out->chain);
+    return body.len <= PAYLOAD_BYTES_MAX && out->tags.len + body.len <= TAGS_AND_PAYLOAD_BYTES_MAX;
 }
 
 bool row_head_loses(const struct row *row, struct stream_head *out)

@@ -12,6 +12,7 @@
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/stream/piece.h"
+#include "log/stream/tags.h"
 
 /* Beside TXN_ANY_CONTENT in the first byte: `trim` follows n, then `forget`, `dependents_max` and
  * the cold part; some sets have TXN_SET_KEEP, some checks are TXN_IF_DIFFERS, some records
@@ -27,14 +28,21 @@ enum {
     TXN_PARTS = TXN_KEEPS | TXN_DIFFERS | TXN_LISTS,
 };
 
-/* OPTION_IF_CURRENT says that some advances have TXN_ADVANCE_IF_CURRENT. */
-enum { OPTION_KEEP_DIGEST = 1, OPTION_PACKED = 2, OPTION_IF_CURRENT = 4, OPTIONS_ALL = 7 };
+enum {
+    OPTION_KEEP_DIGEST = 1,
+    OPTION_PACKED = 2,
+    OPTION_IF_CURRENT = 4,  /* Some advances have TXN_ADVANCE_IF_CURRENT. */
+    OPTION_HASHED_TAGS = 8, /* Some records have more than RECORD_TAGS_MAX tags. */
+    OPTIONS_ALL = 15,
+};
 
 static uint8_t options_of(const struct txn *txn)
 {
     int options = (txn->keep_digest ? OPTION_KEEP_DIGEST : 0) | (txn->packed ? OPTION_PACKED : 0);
     for (unsigned i = 0; i < txn->advances_count; i++)
         if (txn->advances[i].flags & TXN_ADVANCE_IF_CURRENT) options |= OPTION_IF_CURRENT;
+    for (unsigned i = 0; i < txn->records_count; i++)
+        if (txn->records[i].tags_count > RECORD_TAGS_MAX) options |= OPTION_HASHED_TAGS;
     return (uint8_t)options;
 }
 
@@ -84,7 +92,7 @@ static int record_limits(const struct txn_record *record, bool packed)
     if (about != 0 && record->ref == 0) return ERR_INVAL;
     if (about == (RECORD_DEPENDENT | RECORD_LISTED)) return ERR_INVAL;
     if (record->payload.len > PAYLOAD_BYTES_MAX) return ERR_TOO_BIG;
-    if (record->tags_count > RECORD_TAGS_MAX) return ERR_TOO_BIG;
+    if (record->tags_count > tags_count_max(record->payload.len)) return ERR_TOO_BIG;
     for (unsigned i = 0; i < record->tags_count; i++) {
         if (record->tags[i].len == 0) return ERR_INVAL;
         if (record->tags[i].len > TAG_BYTES_MAX) return ERR_TOO_BIG;
@@ -388,7 +396,7 @@ static int counts_decode(struct reader *r, struct txn *txn, unsigned *tags)
     *tags = (unsigned)read_bounded(r, TXN_BYTES_MAX);
     uint64_t parts = parts_count(txn);
     if (r->failed || parts + *tags + txn->keys_count > reader_left(r)) return ERR_CORRUPT;
-    if (parts > TXN_PARTS_MAX || *tags > txn->records_count * RECORD_TAGS_MAX) return ERR_TOO_BIG;
+    if (parts > TXN_PARTS_MAX || *tags > txn->records_count * tags_count_max(0)) return ERR_TOO_BIG;
     return 0;
 }
 
@@ -540,6 +548,7 @@ unsigned txn_peek_level(struct slice bytes)
         struct txn txn;
         uint64_t options;
         (void)numbers_peek(bytes, &txn, &options);
+        if (options & OPTION_HASHED_TAGS) return LEVEL_HASHED_TAGS;
         if (options & OPTION_IF_CURRENT) return LEVEL_SEEN_RANGES;
         if (txn.packed) return LEVEL_PACKED;
         return is_extended(&txn) ? LEVEL_KEY_EXPIRY : LEVEL_DEPENDENTS;

@@ -9,6 +9,7 @@
 #include "log/base/pack.h"
 #include "log/base/sha.h"
 #include "log/stream/row.h"
+#include "log/stream/tags.h"
 #include "tests/log/store_rig.h"
 
 static struct world *world;
@@ -579,6 +580,43 @@ Test(apply, the_chain_can_be_computed_again_also_after_an_erasure)
     }
     cr_expect_eq(memcmp(chain, head().chain, 32), 0);
     sha_close(&sha);
+}
+
+/* The record has as many tags as fit next to its payload. */
+Test(apply, tags_beyond_those_stored_by_name_are_indexed_and_found)
+{
+    enum { COUNT = RECORD_TAGS_MAX + (PAYLOAD_BYTES_MAX - 2) / TAG_HASH_BYTES };
+    static char names[COUNT + 1][16];
+    static struct slice tags[COUNT + 1];
+    for (int i = 0; i <= COUNT; i++)
+        tags[i] = (struct slice){names[i], (size_t)snprintf(names[i], sizeof(names[i]), "u%d", i)};
+    struct txn_record record = {.payload = {"hi", 2}, .tags = tags, .tags_count = COUNT + 1};
+    const struct txn txn = {.stream = chat, .records = &record, .records_count = 1};
+    struct buf bytes = {0};
+    cr_expect_eq(txn_encode(&txn, &bytes), ERR_TOO_BIG);
+    record.tags_count = COUNT;
+    cr_assert_eq(txn_encode(&txn, &bytes), 0);
+    cr_expect_eq(txn_peek_level(buf_bytes(&bytes)), LEVEL_HASHED_TAGS);
+    buf_free(&bytes);
+    cr_assert_eq(run(&txn).status, 0);
+
+    struct store_query query = {.kind = STORE_TAG,
+                                .stream = chat,
+                                .prefix = tags[COUNT - 1],
+                                .limit_count = 1,
+                                .limit_bytes = 1};
+    cr_assert_eq(rig_query(&rig, &query), 0);
+    cr_expect_eq(query.rows_count, 1);
+    query.kind = STORE_RECORDS;
+    query.prefix = (struct slice){0};
+    cr_assert_eq(rig_query(&rig, &query), 0);
+    struct reader r = reader_of(buf_bytes(&query.rows));
+    struct record_view stored;
+    record_decode(&r, &stored);
+    cr_assert(reader_done(&r));
+    for (int i = 0; i <= COUNT; i++)
+        cr_assert_eq(tags_include(stored.tags, tags[i]), i < COUNT, "u%d", i);
+    buf_free(&query.rows);
 }
 
 Test(apply, a_tag_keeps_its_last_99_seqs)
