@@ -51,7 +51,7 @@ static bool resolve(void *arg, const struct slack_mention *mention, struct buf *
     struct resolver *resolver = arg;
     const char *id = mention->id;
     if (mention->kind == SLACK_BROADCAST && mention->notifies)
-        add_mention(resolver, strcmp(id, "here") == 0 ? "@here" : MENTION_ALL);
+        add_mention(resolver, strcmp(id, "here") == 0 ? "@online" : MENTION_ALL);
     if ((mention->kind == SLACK_GROUP || mention->kind == SLACK_USERNAME) && mention->notifies)
         add_group(resolver, mention);
     if (mention->kind != SLACK_USER || !id_valid(slice_str(id))) return false;

@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   audience.c
+  bulk_mentions.c
   edit_privacy.c
   events.c
   kept.c

@@ -21,15 +21,18 @@ static struct room_event *ring_at(const struct events *events, seq_t seq)
 
 static void frames_free(struct room_event *event)
 {
-    if (event->frame != NULL) message_unref(event->frame);
-    if (event->own != NULL) message_unref(event->own);
-    event->frame = event->own = NULL;
+    struct message **frames[] = {&event->frame, &event->own, event->flagged, event->flagged + 1};
+    for (size_t i = 0; i < ARRAY_COUNT(frames); i++) {
+        if (*frames[i] != NULL) message_unref(*frames[i]);
+        *frames[i] = NULL;
+    }
 }
 
 static void drop_first(struct events *events)
 {
     struct room_event *event = ring_at(events, events->first);
     events->bytes -= event->text.len;
+    events->tags_bytes -= event->tags.len;
     frames_free(event);
     buf_free(&event->text);
     free(event->memory);
@@ -75,6 +78,8 @@ static void event_fill(struct room_event *event, struct slice chat,
                                  .threaded = (record->flags & RECORD_LISTED) != 0,
                                  .counted = (record->flags & RECORD_COUNTED) != 0,
                                  .memory = memory};
+    event->bulk =
+        !(record->flags & RECORD_ERASED) && tags_contain(record->tags, slice_str(MENTION_BULK));
     event->user = copy_to(&at, user);
     event->tags = copy_to(&at, record->tags);
     event->device = copy_to(&at, device);
@@ -105,7 +110,9 @@ struct room_event *events_add(struct events *events, struct slice chat,
     if (events->first == 0) events->first = record->seq;
     events->last = record->seq;
     events->bytes += event->text.len;
-    while (events->bytes > EVENTS_BYTES && events->first < events->last)
+    events->tags_bytes += event->tags.len;
+    while ((events->bytes > EVENTS_BYTES || events->tags_bytes > EVENTS_BYTES) &&
+           events->first < events->last)
         drop_first(events);
     return event;
 }
@@ -120,6 +127,7 @@ static void event_erase(struct events *events, struct room_event *event)
 {
     if (event->text.len == 0) return;
     events->bytes -= event->text.len;
+    event->bulk = false;
     event->text.len = event->brief_bytes;
     out_object_end(&event->text);
     struct buf brief = {0}; /* Copy the text to a smaller buffer, to free the body's memory. */
@@ -209,5 +217,21 @@ struct message *event_frame(struct room_event *event, bool own)
     *frame = message_parts(parts, ARRAY_COUNT(parts));
     message_allow_compression(*frame, COMPRESS_ALL);
     buf_free(&own_key);
+    return *frame;
+}
+
+struct message *event_frame_for(struct room_event *event, struct slice user)
+{
+    bool own = slice_equal(user, event->user);
+    if (own || !event->bulk || event->text.len == 0) return event_frame(event, own);
+    bool mentioned = tags_mention(event->tags, event->threaded, user);
+    struct message **frame = &event->flagged[mentioned];
+    if (*frame != NULL) return *frame;
+    const struct slice parts[] = {
+        slice_str("{\"ev\":"),
+        {event->text.data, event->text.len - 1},
+        slice_str(mentioned ? ",\"mentioned\":true}}" : ",\"mentioned\":false}}")};
+    *frame = message_parts(parts, ARRAY_COUNT(parts));
+    message_allow_compression(*frame, COMPRESS_ALL);
     return *frame;
 }

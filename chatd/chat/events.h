@@ -3,8 +3,8 @@
  * Most events are loaded only for the inbox, so the frames that are pushed to connections are built
  * on first use.
  * Owns:   the texts and frames. Thread: the worker's.
- * Bounds: EVENTS_MAX events and EVENTS_BYTES of text; the latest one is always kept, but
- *         events_shrink may drop its body. */
+ * Bounds: EVENTS_MAX events, and EVENTS_BYTES each of text and tags; the latest event is always
+ *         kept, but events_shrink may drop its body. */
 #ifndef CHATD_CHAT_EVENTS_H_
 #define CHATD_CHAT_EVENTS_H_
 
@@ -27,12 +27,14 @@ struct room_event {
     bool counted;  /* The event counts as a message in the chat's main timeline. */
     /* The body was dropped to save memory, so subscribers must read it from the store. */
     bool cut;
+    bool bulk;                   /* The event has the tag MENTION_BULK, and has not been deleted. */
     struct buf text;             /* The event as a JSON object. Empty if the kind is unknown. */
     size_t brief_bytes;          /* The length of `text` before the body. */
     struct slice user;           /* The author. */
     struct slice tags;           /* The record's tags, encoded as in struct record_view. */
     struct slice device;         /* The author's device. Fields from here on are private. */
     struct message *frame, *own; /* Built on demand; `own` is for the author's connections. */
+    struct message *flagged[2];  /* With `bulk`: the frames with `mentioned` false and true. */
     void *memory;                /* The allocation that the slices above point into. */
 };
 
@@ -43,6 +45,7 @@ struct events {
     seq_t first;             /* The ring holds first .. last without gaps. */
     seq_t last;              /* The ring is empty if `first` is 0. */
     size_t bytes;            /* The total size of the texts. */
+    size_t tags_bytes;
 };
 
 /* Add an event to the cache. Returns NULL if it is not newer than the last cached event. If its seq
@@ -66,6 +69,8 @@ void events_shrink(struct events *events, size_t memory_bytes);
  * Set `own` to get the variant for the author's connections, which also names the sending
  * device. */
 struct message *event_frame(struct room_event *event, bool own);
+/* Like event_frame, but choose the variant for `user`, as event_write_for does. */
+struct message *event_frame_for(struct room_event *event, struct slice user);
 /* Build an uncached frame of the event without its body. The caller unrefs the result. */
 struct message *event_frame_without_body(const struct room_event *event);
 

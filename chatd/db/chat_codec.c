@@ -8,6 +8,7 @@
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
+#include "log/stream/tags.h"
 
 enum { STAMP_BYTES = 16 };
 
@@ -109,10 +110,7 @@ struct chat_rules chat_rules_of(const char *settings)
 
 bool tags_contain(struct slice tags, struct slice wanted)
 {
-    struct reader r = reader_of(tags);
-    for (uint64_t left = read_bounded(&r, RECORD_TAGS_MAX); left > 0 && !r.failed; left--)
-        if (slice_equal(read_slice(&r, TAG_BYTES_MAX), wanted)) return true;
-    return false;
+    return tags_include(tags, wanted);
 }
 
 /* A hash, because an id may be as long as a tag. No id has a slash. */
@@ -126,6 +124,12 @@ struct slice reaction_tag(char out[CHAT_KEY_BYTES], struct slice author)
 {
     char digits[NUMBER_BYTES_MAX];
     return key_join(out, CHAT_KEY_BYTES, REACTION_TAG, number_text(hash64(author), 16, digits));
+}
+
+bool tags_mention(struct slice tags, bool reply, struct slice user)
+{
+    char tag[CHAT_KEY_BYTES];
+    return tags_contain(tags, reply ? reply_mention_tag(tag, user) : user);
 }
 
 struct slice producer_name(char out[PRODUCER_BYTES_MAX], struct slice user, struct slice device)
@@ -279,6 +283,21 @@ bool event_write(struct buf *out, struct slice chat, const struct record_view *r
     if (threaded && (record->flags & RECORD_COUNTED)) out_key_bool(out, "broadcast", true);
     if (re != 0) out_key_uint(out, "re", re);
     if (!(record->flags & RECORD_ERASED) && body.len > 0) out_key_raw(out, "b", body);
+    out_object_end(out);
+    return true;
+}
+
+bool event_write_for(struct buf *out, struct slice chat, const struct record_view *record,
+                     struct slice viewer)
+{
+    bool own = slice_equal(event_user(record), viewer);
+    if (!event_write(out, chat, record, own)) return false;
+    if (own || (record->flags & RECORD_ERASED) ||
+        !tags_contain(record->tags, slice_str(MENTION_BULK)))
+        return true;
+    out->len--;
+    out_key_bool(out, "mentioned",
+                 tags_mention(record->tags, (record->flags & RECORD_LISTED) != 0, viewer));
     out_object_end(out);
     return true;
 }

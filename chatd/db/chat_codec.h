@@ -68,6 +68,8 @@ struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user);
 struct slice reaction_tag(char out[CHAT_KEY_BYTES], struct slice author);
 /* Whether a record's encoded tags include `wanted`. */
 bool tags_contain(struct slice tags, struct slice wanted);
+/* Whether the tags of a message, or of a thread reply, mention this user in particular. */
+bool tags_mention(struct slice tags, bool reply, struct slice user);
 
 /* Write a producer's name, <user>/<device>. The result borrows from out. */
 struct slice producer_name(char out[PRODUCER_BYTES_MAX], struct slice user, struct slice device);
@@ -90,6 +92,10 @@ MUST_CHECK int notice_decode(struct slice payload, struct slice *actor, struct s
  * when own is true: for the author's own connections. False, and nothing is appended, for a kind
  * this build does not know. */
 bool event_write(struct buf *out, struct slice chat, const struct record_view *record, bool own);
+/* Like event_write, for one user. If another user's message has the tag MENTION_BULK, add the field
+ * `mentioned`. */
+bool event_write_for(struct buf *out, struct slice chat, const struct record_view *record,
+                     struct slice viewer);
 /* Append "e":{..}, what a message says since this edit of it. */
 void edit_write(struct buf *out, const struct record_view *edit);
 /* The JSON object that begins at out->data + at and ends with out is a folded message. If it is an

@@ -126,6 +126,7 @@ enum { INTENT_RECORDED = 100 };
 /* Marks where thread replies begin. The stamp is the seq just before the chat's first reply.
  * Replies from before the upgrade to LEVEL_THREAD_READS do not count. */
 #define CHAT_REPLIES "replies"
+#define CHAT_PINS "pins" /* A snapshot of the pinned messages (chatd/chat/pins.h). */
 /* p/<user> holds the user's thread read positions (chatd/chat/thread_reads.h). */
 #define CHAT_THREAD_READS "p/"
 /* q/<user> is present if the user has turned read receipts off. The value is the u64 read position
@@ -153,7 +154,9 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT key
 
 /* Record tags. In addition to these, a record is tagged with a user's id if it mentions that user,
  * or is a reply in a thread that the user follows. */
-#define MENTION_ALL "@all"     /* A message that mentions everybody. */
+#define MENTION_ALL "@all" /* A message that mentions everybody. */
+/* A message whose tags mention users that its payload does not list (LEVEL_HASHED_TAGS). */
+#define MENTION_BULK "@bulk"
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
 #define REPLY_MENTION_TAG "@/" /* @/<hash of a user id> tags a reply that mentions the user. */
 #define REACTION_TAG "+/"      /* +/<hash of a user id> tags a reaction to their message. */
@@ -585,6 +588,8 @@ enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE }
 /* User groups (chatd/db/user_groups.h, LEVEL_USER_GROUPS). */
 #define USERGROUPS_STREAM "sys/usergroups"
 #define USERGROUP_KEY "g/" /* g/<normalized handle> is a struct user_group. */
+/* m/<hash of a group's key>/<digit> holds some of the members of a large group. */
+#define USERGROUP_MEMBERS "m/"
 /* Rewritten with every new group, so that concurrent additions conflict and cannot exceed the
  * limit. */
 #define USERGROUPS_FENCE "fence"

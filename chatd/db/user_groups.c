@@ -5,8 +5,38 @@
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
+#include "log/base/pack.h"
 
-enum { ATTEMPTS_MAX = 8 }; /* For a write whose outcome is unknown. */
+enum {
+    ATTEMPTS_MAX = 8, /* For a write whose outcome is unknown. */
+    PART_MEMBERS = 250,
+    PARTS_MAX = USER_GROUP_MEMBERS_MAX / PART_MEMBERS,
+};
+_Static_assert(PART_MEMBERS *(1 + ID_BYTES_MAX) <= VALUE_BYTES_MAX, "a part is one attribute");
+_Static_assert(USER_GROUP_MEMBERS_MAX % PART_MEMBERS == 0, "the parts hold all members");
+_Static_assert(PARTS_MAX <= 10, "a part's number is one digit");
+
+unsigned user_group_members_max(const struct task *task)
+{
+    return client_level(task->client) >= LEVEL_LARGE_GROUPS ? USER_GROUP_MEMBERS_MAX
+                                                            : USER_GROUP_INLINE_MAX;
+}
+
+static unsigned parts_needed(unsigned users_count)
+{
+    return users_count > USER_GROUP_INLINE_MAX ? (users_count - 1) / PART_MEMBERS + 1 : 0;
+}
+
+/* The prefix is a hash, because the group's key may be as long as a key can be. */
+static struct slice parts_prefix(struct task *task, const struct user_group *group)
+{
+    return task_format(task, USERGROUP_MEMBERS "%016llx/", (unsigned long long)hash64(group->key));
+}
+
+static struct slice part_key(struct task *task, const struct user_group *group, unsigned part)
+{
+    return task_format(task, "%s%u", (const char *)parts_prefix(task, group).data, part);
+}
 
 bool user_group_mentionable(struct slice handle)
 {
@@ -16,6 +46,14 @@ bool user_group_mentionable(struct slice handle)
     return handle.len > 0 && handle.len <= USER_GROUP_HANDLE_BYTES_MAX;
 }
 
+static void read_users(struct task *task, struct reader *r, struct user_group *group)
+{
+    group->users = task_alloc(task, (group->users_count + 1) * sizeof(*group->users));
+    for (unsigned i = 0; i < group->users_count; i++)
+        group->users[i] = read_slice(r, ID_BYTES_MAX);
+}
+
+/* Decode a group's own attribute. If it has parts, `users` stays NULL. */
 static int decode(struct task *task, const struct item_view *item, struct user_group *group)
 {
     struct reader r = reader_of(task_copy(task, item->value));
@@ -26,8 +64,8 @@ static int decode(struct task *task, const struct item_view *item, struct user_g
     group->sync = (enum user_group_sync)read_bounded(&r, GROUP_SYNC_FAILED);
     group->omitted_count = read_varint(&r);
     group->users_count = (unsigned)read_bounded(&r, USER_GROUP_MEMBERS_MAX);
-    for (unsigned i = 0; i < group->users_count; i++)
-        group->users[i] = read_slice(&r, ID_BYTES_MAX);
+    group->parts_count = parts_needed(group->users_count);
+    if (group->parts_count == 0) read_users(task, &r, group);
     group->edited = reader_left(&r) > 0 ? read_varint(&r) : item->version;
     return r.failed ? ERR_CORRUPT : 0;
 }
@@ -43,20 +81,46 @@ struct slice user_group_purged(struct task *task, const struct item_view *item)
     return buf_bytes(value);
 }
 
+/* Read the members of a large group. Returns ERR_REJECTED if the group has changed. */
+static int read_parts(struct task *task, struct user_group *group)
+{
+    const struct txn_check unchanged = {TXN_IF_VERSION, .key = group->key,
+                                        .number = group->version};
+    struct store_query query =
+        query_attributes(slice_str(USERGROUPS_STREAM), parts_prefix(task, group), PARTS_MAX);
+    query.checks = &unchanged;
+    query.checks_count = 1;
+    struct db_scan *scan = db_scan(task, query);
+    struct buf *ids = task_buf(task);
+    struct item_view item;
+    for (unsigned i = 0; i < group->parts_count && db_next_item(scan, &item); i++)
+        buf_append(ids, item.value);
+    if (scan->err != 0) return scan->err;
+    struct reader r = reader_of(buf_bytes(ids));
+    read_users(task, &r, group);
+    return reader_done(&r) ? 0 : ERR_CORRUPT;
+}
+
+static int try_read(struct task *task, struct slice key, struct user_group *group)
+{
+    struct item_view item;
+    *group = (struct user_group){.key = key};
+    int err = db_get(task, slice_str(USERGROUPS_STREAM), key, &item);
+    if (err == 0 && item.version != 0) err = decode(task, &item, group);
+    return err != 0 || group->parts_count == 0 ? err : read_parts(task, group);
+}
+
 int user_group_read(struct task *task, struct slice handle, struct user_group *group)
 {
     struct buf *key = task_buf(task);
-    struct item_view item;
     buf_str(key, USERGROUP_KEY);
     normalize(handle, key);
     *group = (struct user_group){0};
     if (key->len > KEY_BYTES_MAX) return 0;
-    group->key = buf_bytes(key);
-    int err = db_get(task, slice_str(USERGROUPS_STREAM), group->key, &item);
-    return err != 0 || item.version == 0 ? err : decode(task, &item, group);
+    return RETRY_CONFLICTS(task, try_read(task, buf_bytes(key), group));
 }
 
-int user_groups_read(struct task *task, struct user_group **groups, size_t *count)
+int user_groups_list(struct task *task, struct user_group **groups, size_t *count)
 {
     struct buf *all = task_buf(task);
     struct db_scan *scan = db_scan(
@@ -73,6 +137,26 @@ int user_groups_read(struct task *task, struct user_group **groups, size_t *coun
     return err != 0 ? err : scan->err;
 }
 
+int user_groups_read(struct task *task, struct user_group **groups, size_t *count)
+{
+    size_t listed;
+    int err = user_groups_list(task, groups, &listed);
+    *count = 0;
+    for (size_t i = 0; i < listed && err == 0; i++) {
+        struct user_group group = (*groups)[i];
+        struct slice key = group.key;
+        if (group.parts_count > 0) err = RETRY_CONFLICTS(task, try_read(task, key, &group));
+        if (err == 0 && group.version != 0) (*groups)[(*count)++] = group;
+    }
+    return err;
+}
+
+static void write_users(const struct user_group *group, unsigned from, struct buf *out)
+{
+    for (unsigned i = from; i < group->users_count && i < from + PART_MEMBERS; i++)
+        buf_slice(out, group->users[i]);
+}
+
 struct db_txn *user_group_txn(struct task *task, const struct user_group *group)
 {
     struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));
@@ -83,10 +167,25 @@ struct db_txn *user_group_txn(struct task *task, const struct user_group *group)
     buf_varint(value, group->sync);
     buf_varint(value, group->omitted_count);
     buf_varint(value, group->users_count);
-    for (unsigned i = 0; i < group->users_count; i++)
-        buf_slice(value, group->users[i]);
+    unsigned parts_count = parts_needed(group->users_count);
+    if (parts_count == 0) write_users(group, 0, value);
     db_if_version(txn, group->key, group->version);
     db_set(txn, group->key, buf_bytes(value));
+    for (unsigned i = 0; i < parts_count || i < group->parts_count; i++) {
+        struct buf *part = task_buf(task);
+        if (i < parts_count) write_users(group, i * PART_MEMBERS, part);
+        db_set_or_drop(txn, part_key(task, group, i), buf_bytes(part));
+    }
+    return txn;
+}
+
+struct db_txn *user_group_delete_txn(struct task *task, const struct user_group *group)
+{
+    struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));
+    db_drop(txn, group->key);
+    /* Drop every possible part, because the group may have grown since it was read. */
+    for (unsigned i = 0; i < parts_needed(user_group_members_max(task)); i++)
+        db_drop(txn, part_key(task, group, i));
     return txn;
 }
 
@@ -129,11 +228,10 @@ int user_groups_remove(struct task *task, struct slice user)
 int users_have(struct task *task, const struct slice users[], unsigned count, const char *key,
                bool has[])
 {
-    CHECK(count <= USER_GROUP_MEMBERS_MAX);
     if (count == 0) return 0;
     const struct txn_check absent = {TXN_IF_ABSENT, .key = slice_str(key)};
     struct store_query *queries = task_alloc(task, count * sizeof(*queries));
-    int errs[USER_GROUP_MEMBERS_MAX], err = 0;
+    int *errs = task_alloc(task, count * sizeof(*errs)), err = 0;
     for (unsigned i = 0; i < count; i++)
         queries[i] = (struct store_query){.kind = STORE_HEAD,
                                           .stream = db_name(task, USER_STREAM, users[i]),

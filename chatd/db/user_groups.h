@@ -1,8 +1,8 @@
 /* chatd/db/user_groups.h -- user groups: named lists of users, such as @oncall.
  *
- * Each user group is stored in one attribute, so changes to it are atomic. Membership grants no
- * access. Deactivated users stay in the list, and a mention skips them
- * (chatd/messages/group_mentions.h).
+ * A user group is stored in one attribute, and the members of a large one in a few more. One
+ * transaction writes them all, so changes are atomic. Membership grants no access. Deactivated
+ * users stay in the list, and a mention skips them (chatd/messages/group_mentions.h).
  * Thread: the task's; results are in its memory. Errors: those of db.h. Format: log/FORMAT.md.
  * Tests: usergroups_test. */
 #ifndef CHATD_DB_USER_GROUPS_H_
@@ -17,8 +17,12 @@
 enum {
     LEVEL_USER_GROUPS = LEVEL_FANOUTS,
     USER_GROUPS_MAX = 200,
-    /* A group mention adds one tag per member to the message, and tags are limited. */
-    USER_GROUP_MEMBERS_MAX = 50,
+    /* A mention of a group costs a read and a tag for each member. */
+    USER_GROUP_MEMBERS_MAX = 1000,
+    /* The most members that a group's own attribute holds, and the limit below LEVEL_LARGE_GROUPS.
+     */
+    USER_GROUP_INLINE_MAX = 50,
+    LEVEL_LARGE_GROUPS = LEVEL_SEEN_RANGES,
     USER_GROUP_HANDLE_BYTES_MAX = 64,
     USER_GROUP_ABOUT_BYTES_MAX = 128,
     USER_GROUP_DN_BYTES_MAX = 512,
@@ -36,8 +40,12 @@ struct user_group {
     enum user_group_sync sync;
     uint64_t omitted_count; /* How many members of the LDAP group did not fit into `users`. */
     unsigned users_count;
-    struct slice users[USER_GROUP_MEMBERS_MAX];
+    struct slice *users;
+    unsigned parts_count; /* Private. How many further attributes held the members when read. */
 };
+
+/* Return how many members a group can have at the cluster's level. */
+unsigned user_group_members_max(const struct task *task);
 
 /* Return whether `handle` can be used in a mention. It must be short enough, and need no escaping
  * in JSON. */
@@ -48,9 +56,13 @@ bool user_group_mentionable(struct slice handle);
 MUST_CHECK int user_group_read(struct task *task, struct slice handle, struct user_group *group);
 /* Read all groups, in the order of their keys. */
 MUST_CHECK int user_groups_read(struct task *task, struct user_group **groups, size_t *count);
+/* Like user_groups_read, but cheaper. The results must not be stored, and have no `users`. */
+MUST_CHECK int user_groups_list(struct task *task, struct user_group **groups, size_t *count);
 /* Build a transaction that stores the group. It fails if the group has changed since it was
  * read. */
 struct db_txn *user_group_txn(struct task *task, const struct user_group *group);
+/* Build a transaction that deletes the group. */
+struct db_txn *user_group_delete_txn(struct task *task, const struct user_group *group);
 /* Describe the group for the audit log, for example "@oncall (3 members)". */
 struct slice user_group_text(struct task *task, const struct user_group *group);
 /* Remove a user from all user groups. Returns ERR_BUSY if every attempt conflicted with a
@@ -58,7 +70,7 @@ struct slice user_group_text(struct task *task, const struct user_group *group);
 MUST_CHECK int user_groups_remove(struct task *task, struct slice user);
 
 /* Set has[i] to whether the stream of users[i] has the attribute `key`, or to false if the read
- * failed. `count` must not exceed USER_GROUP_MEMBERS_MAX. Returns the first error. */
+ * failed. Returns the first error. */
 int users_have(struct task *task, const struct slice users[], unsigned count, const char *key,
                bool has[]);
 

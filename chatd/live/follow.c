@@ -68,8 +68,7 @@ static void push_event(struct seat *seat, struct room_event *event)
     CHECK(event->seq == seat->following.position + 1); /* Nothing is left out. */
     struct slice user = session_user(seat->session);
     struct message *bare = NULL, *frame = NULL;
-    if (seat->following.what & FOLLOW_EV)
-        frame = event_frame(event, slice_equal(user, event->user));
+    if (seat->following.what & FOLLOW_EV) frame = event_frame_for(event, user);
     if (frame != NULL && room_hides(seat->room, user, event->kind, event->re))
         frame = bare = event_frame_without_body(event);
     if (frame != NULL && !seat->following.live) session_charge_compression(seat->session, frame);
@@ -98,11 +97,10 @@ static bool ring_advance(struct seat *seat)
 static void say_event(struct seat *seat, const struct record_view *told)
 {
     struct slice user = session_user(seat->session);
-    bool own = slice_equal(event_user(told), user);
     struct record_view record = *told;
     struct buf text = {0}, out = {0};
     if (room_hides(seat->room, user, record.kind, record.ref)) record.flags |= RECORD_ERASED;
-    if (event_write(&text, room_chat(seat->room), &record, own)) {
+    if (event_write_for(&text, room_chat(seat->room), &record, user)) {
         out_object(&out);
         out_key_raw(&out, "ev", buf_bytes(&text));
         out_object_end(&out);

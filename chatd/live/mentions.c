@@ -140,22 +140,17 @@ static void mentions_load(struct seat *seat, seq_t read)
 
 static void event_count(struct seat *seat, const struct room_event *event)
 {
-    struct reader r = reader_of(event->tags);
-    uint64_t count = read_bounded(&r, RECORD_TAGS_MAX);
-    while (count-- > 0 && !r.failed) {
-        struct slice tag = read_slice(&r, TAG_BYTES_MAX);
-        if (!slice_equal(tag, session_user(seat->session)) &&
-            !slice_equal(tag, slice_str(MENTION_ALL)))
-            continue;
-        if (seat->mentions.count < TAG_SEQS_MAX) seat->mentions.count++;
-        if (event->threaded || event->kind == EVENT_TOLD) {
-            seat->mentions.replies = true;
-        } else {
-            seat->mentions.channel = capped(seat->mentions.channel + 1U);
-            pending_add(&seat->pending, event->seq);
-        }
-        seat->mentions.last = event->seq;
+    if (!tags_contain(event->tags, session_user(seat->session)) &&
+        !tags_contain(event->tags, slice_str(MENTION_ALL)))
+        return;
+    if (seat->mentions.count < TAG_SEQS_MAX) seat->mentions.count++;
+    if (event->threaded || event->kind == EVENT_TOLD) {
+        seat->mentions.replies = true;
+    } else {
+        seat->mentions.channel = capped(seat->mentions.channel + 1U);
+        pending_add(&seat->pending, event->seq);
     }
+    seat->mentions.last = event->seq;
 }
 
 void mentions_event(struct seat *seat, const struct room_event *event)

@@ -199,10 +199,9 @@ static void write_event(const struct fold *fold, const struct fold_event *event,
     bool came_later = viewer_came_later(viewer, &record);
     /* If the message expired between the reads, its edits are unknown. */
     bool deleted = event_deleted(fold, event) || (came_later && record.seq < fold->first);
-    bool own = slice_equal(event_user(&record), viewer.user);
     if (deleted) record.flags |= RECORD_ERASED;
     if (!deleted && came_later && edit != NULL) message_replace_body(&record, edit, &payload);
-    bool written = event_write(out, chat, &record, own);
+    bool written = event_write_for(out, chat, &record, viewer.user);
     buf_free(&payload);
     if (!written || !folded) return;
     if (record.kind != EVENT_MSG && !deleted) return;

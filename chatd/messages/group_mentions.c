@@ -1,22 +1,23 @@
 /* chatd/messages/group_mentions.c -- see group_mentions.h. */
 #include "chatd/messages/group_mentions.h"
 
+#include <stdlib.h>
+
 #include "chatd/proto/json.h"
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
+#include "log/stream/tags.h"
 
 #define GROUPS_FIELD "ment_groups"
 #define USERS_FIELD "ment_users"
 
 enum {
-    NAMED_MAX = RECORD_TAGS_MAX - MEDIA_MAX,
     /* The timeout for checking whether users are deactivated. On a timeout, the users are assumed
      * to be active, so that one unavailable partition does not block the message for everyone. */
     ACTIVE_DEADLINE_MS = 5000,
     /* The timeout for reading the groups that a webhook mentions. See mention_groups. */
     WEBHOOK_DEADLINE_MS = 5000,
 };
-_Static_assert((int)USER_GROUP_MEMBERS_MAX <= (int)NAMED_MAX, "one group always fits");
 
 /* Compare the accents of two texts that are equal once normalized. An unaccented letter matches any
  * accented form of it, but two different accents do not match. */
@@ -30,7 +31,8 @@ static bool accents_agree(struct task *task, struct slice one, struct slice othe
     return true;
 }
 
-static int add_group(struct task *task, struct group_reach *reach, struct slice handle)
+static int add_group(struct task *task, struct group_reach *reach, struct slice handle,
+                     struct buf *users)
 {
     struct user_group group;
     int err = user_group_read(task, handle, &group);
@@ -41,21 +43,49 @@ static int add_group(struct task *task, struct group_reach *reach, struct slice 
     reach->handles[reach->handles_count++] = group.handle;
     reach->omitted_count += group.omitted_count;
     for (unsigned i = 0; i < group.users_count; i++)
-        if (!slice_equal(group.users[i], reach->sender) &&
-            !slice_in(group.users[i], reach->users, reach->users_count))
-            reach->users[reach->users_count++] = group.users[i];
+        if (!slice_equal(group.users[i], reach->sender))
+            buf_put(users, &group.users[i], sizeof(group.users[i]));
     return 0;
+}
+
+/* Order pointers into one array of ids by the id, and then by their position. */
+static int user_order(const void *a, const void *b)
+{
+    const struct slice *x = *(struct slice *const *)a, *y = *(struct slice *const *)b;
+    if (x->len != y->len) return x->len < y->len ? -1 : 1;
+    int order = memcmp(x->data, y->data, x->len);
+    return order != 0 ? order : (x > y) - (x < y);
+}
+
+/* Keep the first occurrence of each user, and return how many remain. */
+static unsigned drop_duplicates(struct task *task, struct slice users[], unsigned count)
+{
+    struct slice **sorted = task_alloc(task, (count + 1) * sizeof(struct slice *));
+    unsigned kept = 0;
+    for (unsigned i = 0; i < count; i++)
+        sorted[i] = &users[i];
+    qsort(sorted, count, sizeof(struct slice *), user_order);
+    for (unsigned i = count; i > 1; i--)
+        if (slice_equal(*sorted[i - 1], *sorted[i - 2])) sorted[i - 1]->len = 0;
+    for (unsigned i = 0; i < count; i++)
+        if (users[i].len > 0) users[kept++] = users[i];
+    return kept;
 }
 
 static int add_groups(struct task *task, struct group_reach *reach, struct slice ment)
 {
     json_t *list = json_loadb(ment.data, ment.len, JSON_ALLOW_NUL, NULL);
+    struct buf *users = task_buf(task);
     struct slice handle;
     int err = 0;
     for (size_t i = 0; i < json_array_size(list) && err == 0; i++)
         if (key_strip(json_slice(json_array_get(list, i)), MENTION_GROUP, &handle))
-            err = add_group(task, reach, handle);
+            err = add_group(task, reach, handle, users);
     json_decref(list);
+    reach->users = (struct slice *)users->data;
+    reach->users_count =
+        drop_duplicates(task, reach->users, (unsigned)(users->len / sizeof(*reach->users)));
+    reach->results = task_alloc(task, (reach->users_count + 1) * sizeof(*reach->results));
     return err;
 }
 
@@ -75,10 +105,10 @@ static enum reach_result access_of(const struct group_reach *reach, struct room 
 unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
                                    enum reach_result result, unsigned from)
 {
-    struct slice users[USER_GROUP_MEMBERS_MAX];
-    bool off[USER_GROUP_MEMBERS_MAX] = {0};
-    unsigned places[USER_GROUP_MEMBERS_MAX], count = 0;
-    for (; from < reach->users_count && count < USER_GROUP_MEMBERS_MAX; from++) {
+    struct slice users[REACH_BATCH_USERS];
+    bool off[REACH_BATCH_USERS] = {0};
+    unsigned places[REACH_BATCH_USERS], count = 0;
+    for (; from < reach->users_count && count < REACH_BATCH_USERS; from++) {
         if (reach->results[from] != result) continue;
         places[count] = from;
         users[count++] = reach->users[from];
@@ -94,17 +124,21 @@ unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
 }
 
 /* Add the eligible group members to the mentions. Checking whether a user is deactivated costs a
- * read, so stop checking once the message has NAMED_MAX mentions. */
+ * read, so skip it for those who cannot be mentioned anyway. */
 static void add_mentions(struct task *task, struct group_reach *reach)
 {
     struct mentions *mentions = &reach->mentions;
+    bool unlimited = client_level(task->client) >= LEVEL_HASHED_TAGS;
     for (unsigned i = 0, checked = 0; i < reach->users_count; i++) {
-        bool fits = mentions->count < NAMED_MAX;
-        if (fits && i == checked)
+        bool fits = mentions->count < NAMED_MENTIONS_MAX;
+        if ((fits || unlimited) && i == checked)
             checked = group_reach_drop_inactive(task, reach, REACH_MENTIONED, i);
         if (reach->results[i] != REACH_MENTIONED) continue;
         if (fits) mentions_add(mentions, reach->users[i]);
-        if (!slice_in(reach->users[i], mentions->tags, mentions->count))
+        if (slice_in(reach->users[i], mentions->tags, mentions->count)) continue;
+        if (unlimited)
+            reach->bulk = true;
+        else
             reach->results[i] = REACH_SKIPPED;
     }
 }
@@ -160,7 +194,7 @@ static void add_fields(struct task *task, struct send *send, const struct group_
     struct slice to = task_copy(task, slice_from(record.payload, event_body(&record).len));
     send->payload.len -= to.len;
     group_reach_write_handles(reach, GROUPS_FIELD, &send->payload);
-    group_reach_write_users(reach, REACH_MENTIONED, USERS_FIELD, &send->payload);
+    if (!reach->bulk) group_reach_write_users(reach, REACH_MENTIONED, USERS_FIELD, &send->payload);
     buf_append(&send->payload, to);
 }
 
@@ -183,6 +217,16 @@ static void add_tags(struct send *send, const struct mentions *all)
         mentions_add(&send->mentions, slice_from(buf_bytes(ids), ids->len - all->tags[i].len));
     }
     send->mentions.named_count = send->mentions.count;
+}
+
+static void add_bulk(struct task *task, struct send *send, const struct group_reach *reach)
+{
+    struct slice *users = task_alloc(task, reach->users_count * sizeof(*users));
+    unsigned count = 0;
+    for (unsigned i = 0; i < reach->users_count; i++)
+        if (reach->results[i] == REACH_MENTIONED) users[count++] = reach->users[i];
+    bulk_mentions_add(&send->tags.bulk, users, count, send->mentions.tags, send->mentions.count);
+    send->tags.bulk.flagged = true;
 }
 
 int mention_groups(struct task *task, struct send *send, struct fault *fault)
@@ -210,8 +254,17 @@ int mention_groups(struct task *task, struct send *send, struct fault *fault)
         return -1;
     }
     if (reach->handles_count == 0) return 0;
-    add_tags(send, &reach->mentions);
+    if (reach->bulk)
+        add_bulk(task, send, reach);
+    else
+        add_tags(send, &reach->mentions);
     add_fields(task, send, reach);
-    if (send->payload.len <= PAYLOAD_BYTES_MAX) return 0;
-    return fault_set(fault, FAULT_BIG, "b and media leave no room for the mentions: shorten them");
+    if (send->payload.len > PAYLOAD_BYTES_MAX)
+        return fault_set(fault, FAULT_BIG,
+                         "b and media leave no room for the mentions: shorten them");
+    if (!reach->bulk || bulk_mentions_fit(&send->tags.bulk, send->payload.len, send->thread != 0))
+        return 0;
+    return fault_set(fault, FAULT_BIG,
+                     "the groups have %u members here, too many for one message: mention fewer",
+                     send->tags.bulk.count);
 }

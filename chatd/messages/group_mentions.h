@@ -1,8 +1,9 @@
 /* chatd/messages/group_mentions.h -- turn mentions of user groups into mentions of their members.
  *
  * The record is tagged with each member as for an ordinary mention, so unread counts, notifications
- * and the activity list need no knowledge of groups. The event also lists the mentioned users, so
- * clients do not have to look up a group's members.
+ * and the activity list need no knowledge of groups. If the message mentions at most
+ * NAMED_MENTIONS_MAX users, the event lists the members, and they count as mentioned by name.
+ * Otherwise they are all bulk mentions (chatd/chat/bulk_mentions.h).
  * Thread: the worker's. Tests: usergroups_test. */
 #ifndef CHATD_MESSAGES_GROUP_MENTIONS_H_
 #define CHATD_MESSAGES_GROUP_MENTIONS_H_
@@ -10,7 +11,7 @@
 #include "chatd/db/user_groups.h"
 #include "chatd/messages/send.h"
 
-enum { GROUP_USERS_MAX = MENTIONED_GROUPS_MAX * USER_GROUP_MEMBERS_MAX };
+enum { REACH_BATCH_USERS = 50 };
 
 /* The recipients of a message's group mentions. The caller sets the fields from `call` to
  * `mentions`, and zeroes the rest. */
@@ -18,21 +19,26 @@ struct group_reach {
     struct call *call; /* The request. It must be subscribed to the chat (call_seat). */
     struct slice chat, sender;
     seq_t thread;
-    struct mentions mentions; /* The mentioned group members are added to this list. */
+    /* The mentioned group members are added to this list, as far as they fit. */
+    struct mentions mentions;
 
     struct slice handles[MENTIONED_GROUPS_MAX]; /* The mentioned groups that exist. */
     unsigned handles_count;
     /* The groups' members, without the sender or duplicates. */
-    struct slice users[GROUP_USERS_MAX];
+    struct slice *users;
     enum reach_result {
         REACH_MENTIONED,
         REACH_OUTSIDE, /* The user is not in the chat. */
-        REACH_SKIPPED, /* The user cannot open the thread, or the message has too many mentions. */
+        /* The user cannot open the thread. Or, below LEVEL_HASHED_TAGS, the message has too many
+         * mentions. */
+        REACH_SKIPPED,
         /* The user is deactivated. group_reach_find checks only users that it would mention. */
         REACH_INACTIVE,
-    } results[GROUP_USERS_MAX];
+    } *
+        results;
     unsigned users_count;
     uint64_t omitted_count; /* The sum of the groups' `omitted_count` (see struct user_group). */
+    bool bulk;              /* Some of the mentioned members did not fit into `mentions`. */
     bool outage; /* Private. A check for deactivated users failed, so further checks are skipped. */
 };
 
@@ -40,7 +46,7 @@ struct group_reach {
  * accepted. The results are in the task's memory. */
 MUST_CHECK int group_reach_find(struct task *task, struct group_reach *reach, struct slice ment);
 /* Mark deactivated users as REACH_INACTIVE. Only users whose current result is `result` are
- * checked. One call starts at index `from`, and checks up to USER_GROUP_MEMBERS_MAX users. Returns
+ * checked. One call starts at index `from`, and checks up to REACH_BATCH_USERS users. Returns
  * the index for the next call. */
 unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
                                    enum reach_result result, unsigned from);

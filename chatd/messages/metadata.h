@@ -13,6 +13,8 @@
 enum {
     MEDIA_MAX = 10,
     MEDIA_BYTES_MAX = 16 * 1024, /* Fits into one record together with the largest body. */
+    /* The most users that fit into the tags stored by name, next to a message's files. */
+    NAMED_MENTIONS_MAX = RECORD_TAGS_MAX - MEDIA_MAX,
 };
 #define MENTION_HERE "@here"     /* An alias of MENTION_ALL, for compatibility with 0.1. */
 #define MENTION_ONLINE "@online" /* The members who are connected (online.h). */

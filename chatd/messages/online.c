@@ -5,20 +5,23 @@
 #include "chatd/messages/online.h"
 
 #include "log/base/bytes.h"
+#include "log/stream/tags.h"
 
 enum {
-    MEMBERS_MAX = 256,
+    BATCH_MEMBERS = 512, /* The most subscriptions that are open at a time. */
     POLL_MS = 5,
     /* How long to wait for a member's sessions to appear before treating the member as offline. A
      * newly elected partition leader takes 15 s to confirm that its session list is complete.
      * Waiting that long is unnecessary, because front-ends register their devices as soon as they
      * find the new leader. */
     GRACE_MS = 500,
-    DEADLINE_MS = 2000, /* A member whose partition has not answered in time counts as online. */
+    LATER_GRACE_MS = 25, /* The same for a batch that starts after GRACE_MS has passed. */
+    DEADLINE_MS = 2000,  /* A member whose partition has not answered in time counts as online. */
 };
 
 struct member {
     struct slice user;
+    part_t part;
     struct client_tail *tail;
     bool answered, confirmed, online;
 };
@@ -49,7 +52,8 @@ static bool all_known(const struct member members[], unsigned count, bool grace_
     return true;
 }
 
-static void poll_members(struct task *task, struct member members[], unsigned count)
+static void poll_members(struct task *task, struct member members[], unsigned count,
+                         uint64_t grace_ms)
 {
     static const struct tail_handlers TAIL = {
         .started = member_started, .session = member_session, .session_reset = member_confirmed};
@@ -58,36 +62,86 @@ static void poll_members(struct task *task, struct member members[], unsigned co
         member->tail = client_tail_open(task->client, user_stream(stream, member->user), TAIL_HEADS,
                                         (struct tail_position){0, 0}, true, &TAIL, member);
     uint64_t start_ms = env_now_ms(task->env), waited_ms = 0;
-    while (!all_known(members, count, waited_ms >= GRACE_MS) && waited_ms < DEADLINE_MS &&
+    while (!all_known(members, count, waited_ms >= grace_ms) && waited_ms < DEADLINE_MS &&
            task_sleep(task, POLL_MS) == 0)
         waited_ms = env_now_ms(task->env) - start_ms;
     for (unsigned i = 0; i < count; i++)
         client_tail_close(members[i].tail);
 }
 
-void mention_online(struct task *task, struct send *send)
+/* Return the chat's members other than the sender, in the task's memory. */
+static struct slice *list_members(struct task *task, const struct send *send,
+                                  const struct room *room, unsigned *count)
 {
-    struct seat *seat = send_seat(send);
-    if (seat == NULL || !seat->room->loaded || seat->room->members_count > MEMBERS_MAX) return;
-    struct member *members = task_alloc(task, MEMBERS_MAX * sizeof(*members));
-    unsigned count = 0;
-    for (struct room_member *m = seat->room->members.first; m != NULL; m = m->next) {
+    struct slice *users = task_alloc(task, (room->members_count + 1) * sizeof(*users));
+    struct buf *ids = task_buf(task);
+    *count = 0;
+    for (const struct room_member *m = room->members.first; m != NULL; m = m->next) {
         struct slice user = {m->user, m->user_len};
-        if (m->member && !slice_equal(user, send_user(send)))
-            members[count++].user = task_copy(task, user);
+        if (!m->member || slice_equal(user, send_user(send))) continue;
+        buf_slice(ids, user);
+        ++*count;
     }
-    poll_members(task, members, count);
+    CHECK(*count <= room->members_count);
+    struct reader r = reader_of(buf_bytes(ids));
+    for (unsigned i = 0; i < *count; i++)
+        users[i] = read_slice(&r, ID_BYTES_MAX);
+    return users;
+}
 
-    struct mentions narrowed = send->mentions;
-    /* Reserve the space now: the tags point into this buffer, so it must not be reallocated. */
-    buf_reserve(&send->tags.online_users, (size_t)count * ID_BYTES_MAX);
-    for (const struct member *member = members; member < members + count; member++) {
-        if (member->answered && !member->online) continue;
-        if (narrowed.count >= RECORD_TAGS_MAX - MEDIA_MAX) return;
-        buf_append(&send->tags.online_users, member->user);
-        mentions_add(&narrowed, slice_from(buf_bytes(&send->tags.online_users),
-                                           send->tags.online_users.len - member->user.len));
+/* Remove the users who are known to be offline, and return how many remain. A partition that has
+ * failed to answer is not asked again, so that it delays the message only once. */
+static unsigned drop_offline(struct task *task, const struct send *send, struct slice users[],
+                             unsigned count)
+{
+    struct member *batch = task_alloc(task, BATCH_MEMBERS * sizeof(*batch));
+    bool *silent = task_alloc(task, PARTITIONS_MAX * sizeof(*silent));
+    uint64_t start_ms = env_now_ms(task->env);
+    unsigned kept = 0;
+    for (unsigned at = 0; at < count && send_seat(send) != NULL;) {
+        unsigned polled = 0;
+        for (; at < count && polled < BATCH_MEMBERS; at++) {
+            char stream[USER_STREAM_BYTES];
+            part_t part = client_partition_of(task->client, user_stream(stream, users[at]));
+            if (silent[part])
+                users[kept++] = users[at];
+            else
+                batch[polled++] = (struct member){.user = users[at], .part = part};
+        }
+        bool waited = env_now_ms(task->env) - start_ms >= GRACE_MS;
+        poll_members(task, batch, polled, waited ? LATER_GRACE_MS : GRACE_MS);
+        for (const struct member *member = batch; member < batch + polled; member++) {
+            silent[member->part] |= !member->answered;
+            if (member->online || !member->answered) users[kept++] = member->user;
+        }
     }
-    narrowed.all = false;
-    send->mentions = narrowed;
+    return kept;
+}
+
+int mention_online(struct task *task, struct send *send, struct fault *fault)
+{
+    struct bulk_mentions *bulk = &send->tags.bulk;
+    struct seat *seat = send_seat(send);
+    unsigned count = 0;
+    if (seat != NULL && seat->room->loaded) {
+        struct slice *users = list_members(task, send, seat->room, &count);
+        count = drop_offline(task, send, users, count);
+        bulk_mentions_add(bulk, users, count, send->mentions.tags, send->mentions.count);
+        seat = send_seat(send);
+    } else {
+        seat = NULL;
+    }
+    if (seat == NULL) { /* The result is incomplete. The client sends the message again. */
+        *fault = fault_from_err(ERR_NO_LEADER);
+        return -1;
+    }
+    bulk->flagged = client_level(task->client) >= LEVEL_HASHED_TAGS;
+    bool fits = bulk->flagged ? bulk_mentions_fit(bulk, send->payload.len, false)
+                              : send->mentions.count + bulk->count <= NAMED_MENTIONS_MAX;
+    send->mentions.all = !fits;
+    /* A webhook or a scheduled message has nobody to rephrase it, so it mentions everybody. */
+    if (fits || !bulk->flagged || send->sender.internal) return 0;
+    return fault_set(fault, FAULT_BIG,
+                     "%u members are online, too many for one message: mention everyone instead",
+                     bulk->count);
 }

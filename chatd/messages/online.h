@@ -1,18 +1,16 @@
 /* chatd/messages/online.h -- turn a mention of MENTION_ONLINE into mentions of the members who are
- * connected.
+ * connected (chatd/chat/bulk_mentions.h).
  *
- * The record is tagged with each of them as for an ordinary mention, so unread counts,
- * notifications and the activity list need no special case. If too many members are online, or the
- * group is too large to check, the message mentions everybody instead. It may therefore notify too
+ * A member whose presence cannot be read counts as connected. An outage may therefore notify too
  * many users, but never too few.
- * Thread: the worker's. */
+ * Thread: the worker's. Tests: group_mentions_test. */
 #ifndef CHATD_MESSAGES_ONLINE_H_
 #define CHATD_MESSAGES_ONLINE_H_
 
 #include "chatd/messages/send.h"
 
-/* Replace the @online mention in send->mentions with the connected members. This needs a round trip
- * to the log store, and waits at most two seconds. */
-void mention_online(struct task *task, struct send *send);
+/* Replace the send's mention of @online with mentions of the connected members. This needs a round
+ * trip to the log store for every few hundred members. Returns 0, or sets *fault. */
+MUST_CHECK int mention_online(struct task *task, struct send *send, struct fault *fault);
 
 #endif /* CHATD_MESSAGES_ONLINE_H_ */

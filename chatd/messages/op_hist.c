@@ -89,8 +89,7 @@ static void write_page(const struct hist *hist, struct room *room, struct record
         if (record->seq < first) continue; /* It predates the user's join. */
         if (room_hides(room, user, record->kind, record->ref)) record->flags |= RECORD_ERASED;
         edit_filter_apply(edits, record);
-        bool own = slice_equal(event_user(record), user);
-        (void)event_write(ok, reading_chat(&hist->reading), record, own);
+        (void)event_write_for(ok, reading_chat(&hist->reading), record, user);
         if (low == 0) low = record->seq;
         next = record->seq + 1;
     }

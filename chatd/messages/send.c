@@ -17,7 +17,7 @@ static void deliver_response(struct sending *sending)
     buf_free(&send->answer);
     buf_free(&send->payload);
     buf_free(&send->tags.files);
-    buf_free(&send->tags.online_users);
+    bulk_mentions_free(&send->tags.bulk);
     buf_free(&send->tags.group_users);
     buf_free(&send->reply.root_mentions);
     buf_free(&send->reply.followers);

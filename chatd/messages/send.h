@@ -15,6 +15,7 @@
 #ifndef CHATD_MESSAGES_SEND_H_
 #define CHATD_MESSAGES_SEND_H_
 
+#include "chatd/chat/bulk_mentions.h"
 #include "chatd/live/direct.h"
 #include "chatd/messages/metadata.h"
 #include "chatd/messages/permissions.h"
@@ -103,9 +104,9 @@ struct send_commit {
 
 /* Backing storage for the tags that the server adds to the record. */
 struct send_tags {
-    struct buf files;        /* One slice for each attached file. */
-    struct buf online_users; /* The ids that mention_online has added. */
-    struct buf group_users;  /* The ids that mention_groups has added. */
+    struct buf files;       /* One slice for each attached file. */
+    struct buf group_users; /* The ids that mention_groups has added to `mentions`. */
+    struct bulk_mentions bulk;
 };
 
 struct send {

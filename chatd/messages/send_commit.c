@@ -9,7 +9,9 @@
  * the write-ahead log stores even rejected transactions. */
 #include "chatd/messages/send_commit.h"
 
+#include <stdlib.h>
 #include "chatd/chat/reactions.h"
+
 #include "chatd/db/roster.h"
 #include "chatd/messages/forward.h"
 #include "chatd/messages/group_mentions.h"
@@ -120,6 +122,7 @@ static void propose(struct sending *sending)
                                 .payload = buf_bytes(&send->payload),
                                 .tags = tags,
                                 .tags_count = record_tags(send, tags, tag_memory)};
+    void *bulk_memory = send->mentions.all ? NULL : bulk_mentions_tag(&send->tags.bulk, &record);
     struct txn_advance receipts[] = {
         {.key = KEY_IN(delivered, CHAT_DELIVERED, user), .flags = TXN_ADVANCE_WRITTEN},
         {.key = KEY_IN(read, CHAT_READ, user), .flags = TXN_ADVANCE_WRITTEN},
@@ -153,6 +156,7 @@ static void propose(struct sending *sending)
     send->commit.proposed_us = env_now_us(send->call.worker->env);
     send->commit.request = (struct client_txn){.txn = &txn, .done = committed};
     client_txn(send->call.worker->client, &send->commit.request);
+    free(bulk_memory);
 }
 
 static void propose_in_order(struct send *send, struct seat *seat)

@@ -100,6 +100,22 @@ static int preserve_erased(struct task *task, struct send *send, seq_t erased)
     return hold_preserve(task, send_chat(send), erased);
 }
 
+/* Whether the send has yet to find out whom its mention of @online means. */
+static bool needs_online(const struct send *send)
+{
+    return send->mentions.online && send->mentions.all && send->sender.role != ROLE_NONE;
+}
+
+/* Do the last steps that can refuse the send, and then commit it. */
+static void check_and_commit(struct task *task, struct send *send)
+{
+    struct fault fault = {0};
+    if (needs_online(send) && mention_online(task, send, &fault) != 0)
+        send_refuse(send, &fault, false);
+    else
+        send_commit(send);
+}
+
 /* Do the writes that must come first, and then commit the send. If the send erases an event under
  * legal hold, preserve a copy of the event. If the send is a permitted reply, add the thread's new
  * followers. */
@@ -116,7 +132,7 @@ static void write_prerequisites(struct task *task, struct send *send)
         has_permission(send, seat->room))
         err = reply_prepare(task, send, seat->room);
     if (err == 0)
-        send_commit(send);
+        check_and_commit(task, send);
     else
         fail_unsent(send, err);
 }
@@ -315,12 +331,6 @@ static bool find_target(struct send *send, struct room *room)
     return (send->reply.continues || !may_mention) && reply_names_members(send, room);
 }
 
-static void find_online(struct task *task, struct send *send)
-{
-    mention_online(task, send);
-    send_commit(send);
-}
-
 static void budget_refilled(struct budget_waiter *turn)
 {
     struct send *send = CONTAINER_OF(turn, struct send, sender.delivery.turn);
@@ -376,8 +386,8 @@ static void room_loaded(struct room_waiter *waiter, int err)
         send_run(send, look_up);
     else if (send->thread != 0 || send->kind == EVENT_DEL)
         send_run(send, write_prerequisites);
-    else if (send->mentions.online && send->sender.role != ROLE_NONE)
-        send_run(send, find_online);
+    else if (needs_online(send))
+        send_run(send, check_and_commit);
     else
         send_commit(send);
 }

@@ -212,6 +212,20 @@ static void update_other_lists(struct task *task, struct followed thread,
                      count - at < LIST_WRITES_MAX ? count - at : LIST_WRITES_MAX);
 }
 
+/* Add the thread to the lists of the members of large groups that the reply mentions. They do not
+ * follow the thread, so a newer reply would not do this. */
+static void update_bulk_lists(struct task *task, const struct followed *thread,
+                              const struct bulk_mentions *bulk)
+{
+    for (unsigned at = 0; at < bulk->count;) {
+        struct slice users[LIST_WRITES_MAX];
+        unsigned count = 0;
+        while (count < LIST_WRITES_MAX && at < bulk->count)
+            users[count++] = bulk_mentions_at(bulk, at++);
+        update_lists(task, thread, users, count);
+    }
+}
+
 /* Append `told` events for the users who have no tag in the reply. */
 static void notify_untagged(struct task *task, const struct send *send, const struct slice users[],
                             unsigned users_count)
@@ -220,7 +234,8 @@ static void notify_untagged(struct task *task, const struct send *send, const st
     unsigned count = 0;
     for (unsigned i = 0; i < users_count; i++)
         if (!slice_equal(users[i], send_user(send)) &&
-            !slice_in(users[i], send->mentions.tags, send->commit.tagged_count))
+            !slice_in(users[i], send->mentions.tags, send->commit.tagged_count) &&
+            !bulk_mentions_have(&send->tags.bulk, users[i]))
             tags[count++] = users[i];
     for (unsigned i = send->commit.tagged_count; i < send->mentions.named_count; i++)
         if (!slice_in(send->mentions.tags[i], users, users_count))
@@ -278,8 +293,12 @@ void reply_finish(struct task *task, struct send *send)
     notify_untagged(task, send, users, count);
     if (send->reply.broadcast && !send->commit.keep_unread)
         (void)own_message_read(task, thread.chat, thread.by, thread.seq, outcome->ordinal);
+    struct bulk_mentions bulk = send->tags.bulk;
+    send->tags.bulk = (struct bulk_mentions){0};
     reply_acknowledge(send, send->thread); /* This may free the send. */
     update_other_lists(task, thread, users + first, count - first);
+    update_bulk_lists(task, &thread, &bulk);
+    bulk_mentions_free(&bulk);
 }
 
 void reply_finish_retry(struct task *task, struct send *send)

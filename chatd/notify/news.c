@@ -151,10 +151,7 @@ static bool has_follower(const struct news *news, struct slice user)
 
 static bool has_tag(const struct news *news, struct slice wanted)
 {
-    struct reader r = reader_of(buf_bytes(&news->tags));
-    for (uint64_t left = read_varint(&r); left > 0 && !r.failed; left--)
-        if (slice_equal(read_slice(&r, news->tags.len), wanted)) return true;
-    return false;
+    return tags_contain(buf_bytes(&news->tags), wanted);
 }
 
 bool news_mentions(const struct news *news, struct slice user)

@@ -244,7 +244,7 @@ size_t arg_user_list(struct args *a, const char *name, struct slice out[])
             args_refuse(a, element, "must be a user id: " ID_ALPHABET);
             return 0;
         }
-        /* Ids often have equal lengths, so comparing their bytes in all 125,000 pairs would cost
+        /* Ids often have equal lengths, so comparing their bytes in all 500,000 pairs would cost
          * far more than the request is charged. */
         size_t same = 0;
         hashes[count] = hash64(user);

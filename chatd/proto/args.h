@@ -15,7 +15,7 @@
     ((int64_t)1 << 53) /* Integers stay below it: a JavaScript number holds them. \
                         */
 
-enum { ARG_USERS_MAX = 500 }; /* The most that any field of user ids takes. */
+enum { ARG_USERS_MAX = 1000 }; /* The most that any field of user ids takes. */
 
 enum presence {
     ARG_REQUIRED,

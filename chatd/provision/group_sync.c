@@ -18,6 +18,7 @@ int group_sync_begin(struct task *task, struct group_sync *sync, struct ldap_req
             (struct ldap_group){.dn = task_copy(task, group.dn).data, .members = task_buf(task)};
         sync->stored[sync->count] = group;
         group.omitted_count = group.users_count = 0;
+        group.users = task_alloc(task, USER_GROUP_MEMBERS_MAX * sizeof(*group.users));
         sync->planned[sync->count++] = group;
     }
     return 0;
@@ -29,7 +30,7 @@ void group_sync_add(struct task *task, struct group_sync *sync, const struct lda
     for (size_t i = 0; i < sync->count; i++) {
         struct user_group *group = &sync->planned[i];
         if (!ldap_group_has(request, &request->groups[i], person)) continue;
-        if (group->users_count < USER_GROUP_MEMBERS_MAX)
+        if (group->users_count < user_group_members_max(task))
             group->users[group->users_count++] = task_copy(task, user);
         else
             group->omitted_count++;

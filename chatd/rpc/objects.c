@@ -63,7 +63,11 @@ static const struct op_object OBJECTS[] = {
          MAYBE("broadcast", "bool", "`true` for a reply that was also sent to the channel"),
          MAYBE("ment", "string[]", "as given in `send`"),
          MAYBE("ment_groups", "string[]", "the handles of the user groups that it mentions"),
-         MAYBE("ment_users", "user[]", "the users that it mentions through those groups"),
+         MAYBE("ment_users", "user[]",
+               "the users that it mentions through those groups; missing if there are too many"),
+         MAYBE("mentioned", "bool",
+               "for another user's message that mentions `@online`, or groups without "
+               "`ment_users`: whether it [mentions the reader](PROTOCOL.md#mentions)"),
          MAYBE("media", "object[]", "as given in `send`"),
          MAYBE("at", "time", "for an imported message: when it was originally written"),
          MAYBE("after", "time",

@@ -27,7 +27,7 @@ static int check_new(struct rpc *rpc, const struct user_group *group, uint64_t *
                         "handle already mentions a user or a whole channel: choose another");
     if (err == 0)
         err = db_get(rpc->task, slice_str(USERGROUPS_STREAM), slice_str(USERGROUPS_FENCE), &item);
-    if (err == 0) err = user_groups_read(rpc->task, &all, &count);
+    if (err == 0) err = user_groups_list(rpc->task, &all, &count);
     if (err != 0) return err;
     *fence = item.version;
     if (count < USER_GROUPS_MAX) return 0;
@@ -57,7 +57,11 @@ static int set_members(struct rpc *rpc, struct user_group *group, bool first, bo
     if (!arg_given(rpc->args, "users")) return 0;
     if (group->dn.len > 0)
         return rpc_bad_field(rpc, "users", "come from the directory: clear ldap to set them here");
+    group->users = task_alloc(rpc->task, USER_GROUP_MEMBERS_MAX * sizeof(*group->users));
     unsigned count = (unsigned)arg_user_list(rpc->args, "users", group->users);
+    _Static_assert(USER_GROUP_INLINE_MAX == 50, "the refusal states the limit");
+    if (count > user_group_members_max(rpc->task))
+        return rpc_bad_field(rpc, "users", "must be at most 50 until the upgrade is finalized");
     int err = first ? users_have(rpc->task, group->users, count, USER_ERASED, erased) : 0;
     group->users_count = 0;
     for (unsigned i = 0; i < count; i++)
@@ -109,9 +113,7 @@ static int op_delete(struct rpc *rpc)
     if (group.version == 0) group.handle = handle;
     if (err == 0) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
     if (err != 0 || group.version == 0) return err;
-    struct db_txn *txn = db_txn(rpc->task, slice_str(USERGROUPS_STREAM));
-    db_drop(txn, group.key);
-    return db_commit(txn);
+    return db_commit(user_group_delete_txn(rpc->task, &group));
 }
 
 /* ---- reading ---- */
@@ -140,7 +142,7 @@ static int op_list(struct rpc *rpc)
     size_t count = 0;
     bool guest;
     int err = users_have(rpc->task, &rpc->user, 1, USER_GUEST, &guest);
-    if (err == 0 && !guest) err = user_groups_read(rpc->task, &groups, &count);
+    if (err == 0 && !guest) err = user_groups_list(rpc->task, &groups, &count);
     if (err != 0) return err;
     out_key(out, "groups");
     out_array(out);
@@ -158,15 +160,16 @@ static int op_list(struct rpc *rpc)
 }
 
 /* Report the users that a group mention would not notify. The response lists up to
- * USER_GROUP_MEMBERS_MAX users who are outside the chat and visible to the caller. It gives only a
+ * REACH_BATCH_USERS users who are outside the chat and visible to the caller. It gives only a
  * count of the others. */
 static int write_unreached(struct rpc *rpc, struct group_reach *reach)
 {
-    struct slice outside[USER_GROUP_MEMBERS_MAX] = {0};
-    bool seen[USER_GROUP_MEMBERS_MAX];
+    struct slice outside[REACH_BATCH_USERS] = {0};
+    bool seen[REACH_BATCH_USERS];
     uint64_t others = reach->omitted_count;
     size_t count = 0;
-    (void)group_reach_drop_inactive(rpc->task, reach, REACH_SKIPPED, 0);
+    for (unsigned at = 0; at < reach->users_count;)
+        at = group_reach_drop_inactive(rpc->task, reach, REACH_SKIPPED, at);
     unsigned checked = group_reach_drop_inactive(rpc->task, reach, REACH_OUTSIDE, 0);
     for (unsigned i = 0; i < reach->users_count; i++) {
         if (reach->results[i] != REACH_OUTSIDE) continue;
@@ -224,7 +227,8 @@ const struct op_row USERGROUP_OPS[] = {
          "level 10.",
      .fields = FIELDS(
          HANDLE, OPTIONAL("about", STRING, "a description", .max = USER_GROUP_ABOUT_BYTES_MAX),
-         OPTIONAL("users", USERS, "all its members; erased users are ignored",
+         OPTIONAL("users", USERS,
+                  "all its members; erased users are ignored. At most 50 below cluster level 14",
                   .max = USER_GROUP_MEMBERS_MAX),
          OPTIONAL(
              "ldap", STRING,
@@ -240,7 +244,7 @@ const struct op_row USERGROUP_OPS[] = {
     {.name = "usergroup.get",
      .guards = GUARD_READ_ONLY,
      .run = op_get,
-     .flags = OP_ORG_ADMIN,
+     .flags = OP_ORG_ADMIN | OP_LARGE,
      .does = "Returns a user group, or 409 `GONE`. Only for administrators of the organization.",
      .fields = FIELDS(HANDLE),
      .answers = FIELDS(ALWAYS("about", "string", "its description"),
@@ -276,7 +280,8 @@ const struct op_row USERGROUP_OPS[] = {
          ALWAYS("users", "user[]", "their members who would be mentioned"),
          ALWAYS("outside", "user[]", "up to 50 who are not in the chat"),
          ALWAYS("skipped", "user[]",
-                "those who cannot open the thread, or who exceed the limit for one message"),
+                "those who cannot open the thread. Below cluster level 14, also those who exceed "
+                "the limit for one message"),
          ALWAYS("others", "int",
                 "how many more would be missed: users whom the caller may not see, and the rest of "
                 "a directory group that is too large")),

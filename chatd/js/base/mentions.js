@@ -128,9 +128,11 @@ export function referencesIn(text, sign, lookup) {
 
 /**
  * Whether an event mentions a user, by name, in a user group or with everybody.
- * @param {{b?: any, ment?: string[], ment_users?: string[]}} event @param {string} user
+ * @param {{b?: any, ment?: string[], ment_users?: string[], mentioned?: boolean}} event
+ * @param {string} user - the reader, if the event has `mentioned`
  */
-export function mentions({ b, ment, ment_users }, user) {
+export function mentions({ b, ment, ment_users, mentioned }, user) {
+    if (mentioned !== undefined) return mentioned;
     const named = [ment, ment_users, b?.mentions].filter(Array.isArray).flat();
     return [user, '@all', '@here', '@online'].some((name) => named.includes(name));
 }

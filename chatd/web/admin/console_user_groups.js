@@ -8,7 +8,7 @@ import { attempt, entry, formDialog, List, named, rowMenu, select } from './cons
 /** @import { App } from '../app/app.js' */
 /** @import { UserGroup } from '../composer/user_groups.js' */
 
-const MEMBERS_MAX = 50; // The server's limits.
+const MEMBERS_MAX = 1000; // The server's limits.
 const BYTES_MAX = { handle: 64, about: 128, ldap: 512 };
 
 const tooMany = () => t('A user group can notify at most {n} people.', { n: MEMBERS_MAX });

@@ -21,6 +21,7 @@ import { read } from './markdown.js';
  * @property {boolean} everyone - it mentions the whole channel
  * @property {string[]} [groups] - the handles of the user groups that it mentions
  * @property {boolean} [inGroup] - it mentions me through one of them
+ * @property {boolean} [missed] - I was not online for its @here
  * @property {{c: string, name: string}[]} channels
  *
  * @typedef {(text: string) => (Node | string)[]} Linker - renders text outside code and links
@@ -128,7 +129,15 @@ function withEmoji(text) {
 }
 
 /** @param {References} [references] @returns {Linker} */
-function linkerOf({ me, people, everyone, channels, groups = [], inGroup } = NO_REFERENCES) {
+function linkerOf({
+    me,
+    people,
+    everyone,
+    channels,
+    groups = [],
+    inGroup,
+    missed,
+} = NO_REFERENCES) {
     const named = usersByName(Object.keys(people), (user) => people[user].name);
     const group = byName(groups.map((handle) => [handle, handle]));
     /** @param {string} typed */
@@ -140,7 +149,7 @@ function linkerOf({ me, people, everyone, channels, groups = [], inGroup } = NO_
     /** @param {string} typed @param {string[]} [meant] - empty for the whole channel or a user group */
     const mention = (typed, meant) => {
         if (!meant) return h('bdi', {}, typed);
-        const mine = inGroup || !group(typed.slice(1));
+        const mine = group(typed.slice(1)) ? inGroup : !missed;
         if (meant.length === 0)
             return h(mine ? 'mark.reference.me' : 'mark.reference', { dir: 'auto' }, typed);
         const user = meant.includes(me) ? me : meant[0];

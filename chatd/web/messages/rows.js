@@ -164,7 +164,7 @@ function addReferences(row, ev, context) {
 
 /* Returns the people and channels that a body refers to, if any. A sender can list any ids, and each
  * name costs a request, so only a few of those who are not known to be members are looked up. */
-export function referencesOf(b, { ment = [], ment_groups, ment_users }, { me, members, faceOf }) {
+export function referencesOf(b, { ment = [], ment_groups, ment_users, mentioned }, { me, members, faceOf }) {
     const { mentions: listed = [], named = [], channels = [] } = b ?? {};
     const all = [...listed, ...ment, ...named];
     if (all.length + channels.length === 0) return undefined;
@@ -177,7 +177,8 @@ export function referencesOf(b, { ment = [], ment_groups, ment_users }, { me, me
         people: Object.fromEntries(users.map((user) => [user, faceOf(user)])),
         everyone: mentions({ b, ment }, '@all'),
         groups: ment_groups,
-        inGroup: ment_users?.includes(me),
+        inGroup: ment_users?.includes(me) ?? mentioned,
+        missed: mentioned === false,
         channels: channels.filter(({ c = '', name }) => name && isChat(c)),
     };
 }

@@ -231,7 +231,7 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
                         name_of, &calls, &message),
         0);
     char *mentions = json_dumps(message.mentions, JSON_COMPACT);
-    cr_expect_str_eq(mentions, "[\"alice\",\"bob\",\"@here\"]");
+    cr_expect_str_eq(mentions, "[\"alice\",\"bob\",\"@online\"]");
     cr_expect(slice_starts(buf_bytes(&message.text), "@Alice A @Alice A @bob @here"));
     cr_expect_eq(calls, 2);
     free(mentions);
@@ -310,7 +310,7 @@ Test(slack, a_sender_can_keep_typed_names_from_being_mentions)
         struct slack_message message;
         cr_assert_eq(slack_read(slice_str(BODIES[i]), &message), 0);
         char *mentions = json_dumps(message.mentions, JSON_COMPACT);
-        cr_expect_str_eq(mentions, "[\"@here\"]", "%s", BODIES[i]);
+        cr_expect_str_eq(mentions, "[\"@online\"]", "%s", BODIES[i]);
         free(mentions);
         slack_free(&message);
     }

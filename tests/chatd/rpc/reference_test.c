@@ -372,6 +372,18 @@ static void hear_user_groups(void)
     json_decref(ask_ok(&alice, "hist", json_pack("{s:s}", "c", "d/alice/uma")));
 }
 
+static void hear_online_mention(void)
+{
+    json_t *made =
+        ask_ok(&alice, "chat.new", json_pack("{s:s, s:[s]}", "key", "online", "users", "bob"));
+    json_t *chat = json_object_get(made, "c");
+    json_decref(ask_ok(&alice, "send",
+                       json_pack("{s:O, s:s, s:s, s:{}, s:[s]}", "c", chat, "key", "online", "k",
+                                 "msg", "b", "ment", "@online")));
+    json_decref(ask_ok(&bob, "hist", json_pack("{s:O}", "c", chat)));
+    json_decref(made);
+}
+
 /* She was silenced by the example. */
 static void hear_mallory(void)
 {
@@ -794,6 +806,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_files();
     hear_imported();
     hear_user_groups();
+    hear_online_mention();
     hear_mallory();
     hear_fold();
     hear_threads();

@@ -260,7 +260,7 @@ describe('the inbox', { concurrency: true }, () => {
         assert.deepEqual(await mentioned(c, [hereMention, '@all']), [true, true, true]);
         const crowd = Array.from({ length: 256 }, (_, i) => `crowd${i}`);
         const large = await group(kai, [lea, max, noa, ...crowd], 'large');
-        assert.deepEqual(await mentioned(large, [hereMention]), [true, true, true]);
+        assert.deepEqual(await mentioned(large, [hereMention]), [true, false, false]);
     });
 
     test('a user who turns read receipts off reads unseen', LIMIT, async () => {

@@ -352,6 +352,26 @@ static json_int_t post_draft(void)
     return seq;
 }
 
+/* Bob's id sorts last, so the record has only a hash of his tag. */
+Test(push_fanout, a_large_user_group_notifies_only_its_members)
+{
+    struct buf fields = {0};
+    buf_str(&fields, "'c':'$C','handle':'team','users':['bob#'");
+    for (int i = 0; i < RECORD_TAGS_MAX; i++)
+        buf_printf(&fields, ",'a%d'", i);
+    buf_put(&fields, "]", 2);
+    scene_make_admin("ann#");
+    must("ann#", "chat.add", (const char *)fields.data);
+    must("ann#", "usergroup.set", (const char *)fields.data);
+    buf_free(&fields);
+    must("eve#", "push.set", "'rule':'mentions'");
+    must("bob#", "push.set", "'rule':'mentions'");
+    must("ann#", "send", "'c':'$C','key':'m','k':'msg','b':{'text':'fire'},'ment':['@group:team']");
+    serve(QUIET_MS);
+    expect_sent("fire", 1);
+    cr_expect_not_null(strstr((char *)service.heard.data, "POST /bob"));
+}
+
 Test(push_fanout, a_late_mention_notifies_only_its_users_and_only_once)
 {
     char place[TEXT_BYTES];

@@ -4,7 +4,7 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-enum { TEXT_BYTES = 4096, REQUEST_ID = 2, LISTEN_STEP_MS = 100 };
+enum { TEXT_BYTES = 8192, REQUEST_ID = 2, LISTEN_STEP_MS = 100 };
 
 struct cluster cluster;
 struct browser response = {.cluster = &cluster};

@@ -121,6 +121,7 @@ test('deactivated and erased users drop out', async () => {
     const c = await channel('bob', 'leaver');
     await cluster.user('leaver').ask('me.set', { name: 'Lee' });
     await set('ops', ['bob', 'leaver']);
+    await set('staff', [...crowd('s', 999), 'leaver']);
     await boss.ask('user.deactivate', { user: 'leaver' });
     assert.deepEqual(await reached(ann, c, ment('ops')), ['bob']);
     const elsewhere = { c: await channel('cat'), ...ment('ops') };
@@ -130,9 +131,11 @@ test('deactivated and erased users drop out', async () => {
     await cluster.parley('user', 'export', 'leaver', cluster.path('export'));
     assert.deepEqual(JSON.parse(await readFile(cluster.path('export/person.json'))).user_groups, [
         'ops',
+        'staff',
     ]);
     await cluster.parley('user', 'erase', 'leaver');
     assert.deepEqual((await boss.ask('usergroup.get', { handle: 'ops' })).users, ['bob']);
+    assert.deepEqual((await boss.ask('usergroup.get', { handle: 'staff' })).users, crowd('s', 999));
     await set('ops', ['leaver']);
     assert.deepEqual((await boss.ask('usergroup.get', { handle: 'ops' })).users, []);
 });
@@ -182,13 +185,16 @@ test('a change from an outdated version is refused', async () => {
         });
 });
 
-test('a message mentions at most 54 people and 10 groups', async () => {
+test('a message mentions every member of up to 10 groups, and lists at most 54', async () => {
     const [first, second] = [crowd('a', 50), crowd('b', 6)];
     const c = await channel(...first, ...second);
     await Promise.all([set('first', first), set('second', second)]);
     const fields = ment('first', 'second');
-    assert.deepEqual(await reached(ann, c, fields), [...first, ...second.slice(0, 4)]);
-    assert.deepEqual((await ann.ask('usergroup.reach', { c, ...fields })).skipped, ['b4', 'b5']);
+    assert.deepEqual(await reached(ann, c, ment('first')), first);
+    assert.equal(await reached(ann, c, fields), undefined);
+    await expect(() => mentionsOf('b5', c), [(await latest(c)).s]);
+    const { users, skipped } = await ann.ask('usergroup.reach', { c, ...fields });
+    assert.deepEqual([users, skipped], [[...first, ...second], []]);
     const { outside, others } = await ann.ask('usergroup.reach', {
         c: await channel('bob'),
         ...fields,

@@ -88,6 +88,25 @@ test('a member sees the mention, and can use the group before its list has loade
     await tab.locator('.mention-hint', { hasText: 'notified. @nobody did not notify' }).waitFor();
 });
 
+test('a large group and @here are highlighted only for those whom they reached', async () => {
+    const staff = Array.from({ length: 60 }, (_, i) => `staff${i}`);
+    const users = ['bob', 'late', ...staff];
+    const { c: large } = await alice.ask('chat.new', { key: 'large', title: 'large', users });
+    await alice.ask('usergroup.set', { handle: 'staff', users: ['late', ...staff] });
+    await alice.say(large, '@staff, hello', { ment: ['@group:staff'] });
+    await alice.say(large, '@here, hello', { ment: ['@online'] }); // Bob's tab is still open.
+    for (const [user, reached, missed] of [
+        ['bob', '@here', '@staff'],
+        ['late', '@staff', '@here'],
+    ]) {
+        const tab = await pages.visit(2, user, OPTIONS);
+        await tab.locator(`.chat[data-chat="${large}"]`).press('Enter');
+        await tab.locator('.thread .called mark.me', { hasText: reached }).waitFor();
+        await tab.locator('.thread .msg:not(.called) mark:not(.me)', { hasText: missed }).waitFor();
+    }
+    await alice.ask('usergroup.delete', { handle: 'staff' });
+});
+
 test('the group is handed to the directory, and deleted', async () => {
     await openConsole();
     await press('Actions for @oncall');
