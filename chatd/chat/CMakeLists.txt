@@ -11,6 +11,7 @@ target_sources(parley_chat PRIVATE
   old_dm.c
   slow_mode.c
   pending.c
+  pins.c
   reactions.c
   receipts.c
   replies.c

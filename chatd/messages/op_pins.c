@@ -1,72 +1,58 @@
-/* chatd/messages/op_pins.c -- the `pins` operation, which lists a chat's pinned messages.
- *
- * Every pin and unpin event has the tag PIN_TAG, and the log store indexes the last TAG_SEQS_MAX of
- * them. The latest of these events for a message decides whether it is pinned. A deleted message is
- * never pinned. */
-#include "chatd/chat/reactions.h"
+/* chatd/messages/op_pins.c -- the `pins` operation, which lists a chat's pinned messages. */
+#include "chatd/chat/pins.h"
 #include "chatd/rpc/rpc.h"
 
-/* Read the chat's latest pin and unpin events into query->rows, which is empty if there are
- * none. */
-static int read_pins(struct rpc *rpc, struct slice chat, struct store_query *query)
+struct row {
+    seq_t message;
+    int64_t time_ms;
+    char user[ID_BYTES_MAX];
+    size_t user_len;
+};
+
+static int read_chat(void *rpc, struct store_query *query)
 {
-    *query = (struct store_query){.kind = STORE_TAG,
-                                  .stream = chat,
-                                  .prefix = slice_str(PIN_TAG),
-                                  .limit_count = TAG_SEQS_MAX,
-                                  .limit_bytes = BODY_BYTES_MAX};
-    int err = rpc_read_chat(rpc, query);
-    struct buf *picks = task_buf(rpc->task);
-    struct slice rows = buf_bytes(&query->rows);
-    for (struct item_view item; next_item(&rows, &item);)
-        buf_u64(picks, item.seq);
-    if (err != 0 || picks->len == 0) return err;
-    *query = (struct store_query){.kind = STORE_PICKED,
-                                  .stream = chat,
-                                  .picks = buf_bytes(picks),
-                                  .limit_count = TAG_SEQS_MAX,
-                                  .limit_bytes = FRAME_BYTES_MAX - PAYLOAD_BYTES_MAX};
     return rpc_read_chat(rpc, query);
 }
 
-/* Write the pins, newest first. Skip pins of messages older than `first`. */
-static void write_pins(struct slice rows, seq_t first, struct buf *out)
+static void add_row(void *rows, const struct record_view *event)
 {
-    struct record_view pins[TAG_SEQS_MAX];
-    unsigned count = 0;
-    while (count < TAG_SEQS_MAX && next_record(&rows, &pins[count]))
-        count++;
-    for (unsigned i = count; i-- > 0;) {
-        const struct record_view *pin = &pins[i];
-        bool latest = true;
-        for (unsigned later = i + 1; later < count && latest; later++)
-            latest = pins[later].ref != pin->ref;
-        if (!latest || pin->ref < first || (pin->flags & RECORD_ERASED) != 0 ||
-            !reaction_on(event_body(pin)))
-            continue;
+    struct slice user = event_user(event);
+    struct row row = {event->ref, event_written_ms(event), .user_len = user.len};
+    if (user.len == 0 || user.len > sizeof(row.user)) return;
+    memcpy(row.user, user.data, user.len);
+    buf_put(rows, &row, sizeof(row));
+}
+
+/* Write the pins, newest first. Skip pins of messages older than `first`. */
+static void write_pins(const struct buf *rows, seq_t first, struct buf *out)
+{
+    for (size_t i = rows->len / sizeof(struct row); i-- > 0;) {
+        const struct row *row = (const struct row *)rows->data + i;
+        if (row->message < first) continue;
         out_object(out);
-        out_key_uint(out, "s", pin->ref);
-        out_key_uint(out, "ts", (uint64_t)event_written_ms(pin));
-        out_key_string(out, "u", event_user(pin));
+        out_key_uint(out, "s", row->message);
+        out_key_uint(out, "ts", (uint64_t)row->time_ms);
+        out_key_string(out, "u", (struct slice){row->user, row->user_len});
         out_object_end(out);
     }
 }
 
 static int op_pins(struct rpc *rpc)
 {
-    struct slice chat = arg_text(rpc->args, "c");
-    struct store_query query;
-    int err = rpc_enter_chat(rpc, chat);
-    if (err == 0) err = rpc_try_preview(rpc, chat);
-    if (err == 0) err = read_pins(rpc, chat, &query);
+    struct pins pins = {rpc->task, arg_text(rpc->args, "c"), rpc->user, read_chat, .arg = rpc};
+    struct buf *rows = task_buf(rpc->task);
+    int err = rpc_enter_chat(rpc, pins.chat);
+    if (err == 0) err = rpc_try_preview(rpc, pins.chat);
+    if (err == 0) err = pins_find(&pins);
+    if (err == 0) err = pins_read(&pins, add_row, rows);
     if (err != 0) return err;
     out_key(rpc->reply, "pins");
     out_array(rpc->reply);
-    if (query.rows_count > 0) {
+    if (rows->len > 0) {
         struct room *room;
-        err = rpc_await_room(rpc, query.head.version, &room);
+        err = rpc_await_room(rpc, pins.head.version, &room);
         if (err != 0) return err;
-        write_pins(buf_bytes(&query.rows), rpc_first_visible(rpc, room), rpc->reply);
+        write_pins(rows, rpc_first_visible(rpc, room), rpc->reply);
     }
     out_array_end(rpc->reply);
     return 0;
@@ -76,10 +62,10 @@ const struct op_row PINS_OPS[] = {
     {.name = "pins",
      .guards = GUARD_READ_ONLY,
      .run = op_pins,
-     .flags = OP_LARGE, /* Pin events may have long bodies. */
+     .flags = OP_LARGE,
      .allow = ALLOW_MEMBERS,
-     .does = "Lists the pinned messages of a chat, the most recently pinned first. The list is "
-             "built from the chat's last 99 pin and unpin events.",
+     .does = "Lists the pinned messages of a chat, the most recently pinned first. A chat can "
+             "have 1,000 of them.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), PREVIEW_FIELD),
      .answers = FIELDS(ALWAYS("pins", "pinned[]", "the pinned messages")),
      .example = "{\"c\":\"<CHAT>\"}",

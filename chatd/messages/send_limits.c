@@ -7,6 +7,7 @@
  * reaction, so it can happen only once per reaction. */
 #include "chatd/messages/send_limits.h"
 
+#include "chatd/chat/pins.h"
 #include "chatd/messages/reaction_reads.h"
 #include "log/base/level.h"
 
@@ -80,6 +81,18 @@ static int read_chat(void *arg, struct store_query *query)
     const struct send_read *read = arg;
     query->stream = send_chat(read->send);
     return call_read_chat(read->task, &read->send->call, query);
+}
+
+int send_check_pins(struct task *task, struct send *send, struct fault *fault)
+{
+    if (send->kind != EVENT_PIN || is_removal(send) || send->sender.role < ROLE_MEMBER) return 0;
+    struct pins pins = {task, send_chat(send), send_user(send), read_chat,
+                        .arg = &(struct send_read){task, send}};
+    bool full = false;
+    /* Allow the pin if the others cannot be counted. The list is exact beyond the limit too. */
+    if (pins_are_full(&pins, send->re, &full) != 0 || !full) return 0;
+    return fault_set(fault, FAULT_BIG,
+                     "a chat can have at most %d pinned messages: unpin one first", PINNED_MAX);
 }
 
 /* Count the message's reaction events after seq *last, add the result to *count, and set *last to

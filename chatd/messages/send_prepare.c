@@ -110,7 +110,8 @@ static bool needs_online(const struct send *send)
 static void check_and_commit(struct task *task, struct send *send)
 {
     struct fault fault = {0};
-    if (needs_online(send) && mention_online(task, send, &fault) != 0)
+    if ((needs_online(send) && mention_online(task, send, &fault) != 0) ||
+        send_check_pins(task, send, &fault) != 0)
         send_refuse(send, &fault, false);
     else
         send_commit(send);
@@ -386,7 +387,7 @@ static void room_loaded(struct room_waiter *waiter, int err)
         send_run(send, look_up);
     else if (send->thread != 0 || send->kind == EVENT_DEL)
         send_run(send, write_prerequisites);
-    else if (needs_online(send))
+    else if (needs_online(send) || send->kind == EVENT_PIN)
         send_run(send, check_and_commit);
     else
         send_commit(send);

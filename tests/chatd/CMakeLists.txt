@@ -508,6 +508,12 @@ virtual_test(group_mentions_test parley_chat
   timing/group_mentions_test.c
   timing/scene.c)
 target_link_options(group_mentions_test PRIVATE LINKER:--wrap=client_level)
+virtual_test(pins_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/pins_test.c
+  timing/scene.c)
+target_link_options(pins_test PRIVATE LINKER:--wrap=send_check_pins)
 virtual_test(stream_follow_test parley_chat
   lib/browser.c
   lib/people.c

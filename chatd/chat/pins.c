@@ -1,0 +1,284 @@
+/* chatd/chat/pins.c -- see pins.h.
+ *
+ * The pins are collected from three sources, oldest first: the snapshot, a search of the history
+ * between the snapshot and the tag index, and the tag index. Pinning and listing both refresh the
+ * snapshot long before the index overflows, so the search is normally empty. */
+#include "chatd/chat/pins.h"
+
+#include <stdlib.h>
+
+#include "chatd/chat/reactions.h"
+#include "log/base/bytes.h"
+
+enum {
+    SNAPSHOT_FROM_EVENTS = 64, /* A chat with fewer pin events needs no snapshot yet. */
+    SNAPSHOT_EVERY_EVENTS = 24,
+    /* What always fits into the snapshot. Versions up to 0.4 and imports ignore PINNED_MAX. */
+    LISTED_MAX = 1500,
+    SEARCH_PAGE_EVENTS = 4000,
+    /* One call searches until it has read this many pages, or found this many pin events. */
+    SEARCH_PAGES_MAX = 250,
+    SEARCH_FOUND_MAX = 10000,
+    PICKS_MAX = 1000,
+};
+_Static_assert((int)SNAPSHOT_FROM_EVENTS < (int)TAG_SEQS_MAX, "the first snapshot needs no search");
+
+struct pin {
+    seq_t seq, message; /* The pin event, and the message that it refers to. */
+    bool on;            /* False for an unpin and for an erased event. */
+};
+
+static struct pin *pins_array(const struct pins *pins)
+{
+    return (struct pin *)pins->found->data;
+}
+
+static size_t pins_count(const struct pins *pins)
+{
+    return pins->found->len / sizeof(struct pin);
+}
+
+/* Call `each` for the events at `seqs`, which is a list of u64 in ascending order. */
+static int read_events(const struct pins *pins, struct slice seqs, bool hot_only, pin_each each,
+                       void *arg)
+{
+    const struct task_block *mark = task_mark(pins->task);
+    while (seqs.len > 0) {
+        size_t bytes = seqs.len < PICKS_MAX * sizeof(seq_t) ? seqs.len : PICKS_MAX * sizeof(seq_t);
+        struct store_query query = query_page(STORE_PICKED, pins->chat, PICKS_MAX);
+        query.picks = slice_range(seqs, 0, bytes);
+        query.hot_only = hot_only;
+        int err = pins->read(pins->arg, &query);
+        if (err != 0) return err;
+        seq_t last = 0;
+        struct slice rows = buf_bytes(&query.rows);
+        for (struct record_view event; next_record(&rows, &event); last = event.seq)
+            each(arg, &event);
+        if (query.more && last != 0)
+            for (bytes = 0; bytes < seqs.len && get_u64(slice_from(seqs, bytes).data) <= last;)
+                bytes += sizeof(seq_t);
+        seqs = slice_from(seqs, bytes);
+        task_free_since(pins->task, mark);
+    }
+    return 0;
+}
+
+struct live_filter {
+    pin_each each;
+    void *arg;
+};
+
+static void skip_erased(void *arg, const struct record_view *event)
+{
+    const struct live_filter *filter = arg;
+    if (!(event->flags & RECORD_ERASED)) filter->each(filter->arg, event);
+}
+
+static int read_live(const struct pins *pins, bool hot_only, pin_each each, void *arg)
+{
+    struct buf *seqs = task_buf(pins->task);
+    for (size_t i = 0; i < pins_count(pins); i++)
+        buf_u64(seqs, pins_array(pins)[i].seq);
+    return read_events(pins, buf_bytes(seqs), hot_only, skip_erased,
+                       &(struct live_filter){each, arg});
+}
+
+int pins_read(const struct pins *pins, pin_each each, void *arg)
+{
+    return read_live(pins, false, each, arg);
+}
+
+/* ---- reducing the events to the pins in effect ---- */
+
+static int seq_order(const void *a, const void *b)
+{
+    const struct pin *x = a, *y = b;
+    return (x->seq > y->seq) - (x->seq < y->seq);
+}
+
+static int message_order(const void *a, const void *b)
+{
+    const struct pin *x = a, *y = b;
+    if (x->message != y->message) return x->message < y->message ? -1 : 1;
+    return seq_order(a, b);
+}
+
+/* Keep only each message's latest event, and only if it pins the message. */
+static void drop_superseded(struct pins *pins)
+{
+    struct pin *all = pins_array(pins);
+    size_t count = pins_count(pins), kept = 0;
+    if (count == 0) return;
+    qsort(all, count, sizeof(*all), message_order);
+    for (size_t i = 0; i < count; i++)
+        if (all[i].on && (i + 1 == count || all[i + 1].message != all[i].message))
+            all[kept++] = all[i];
+    qsort(all, kept, sizeof(*all), seq_order);
+    pins->found->len = kept * sizeof(*all);
+}
+
+struct survivors {
+    struct pin *all;
+    size_t count, next, kept;
+};
+
+static void keep_survivor(void *arg, const struct record_view *event)
+{
+    struct survivors *list = arg;
+    for (; list->next < list->count && list->all[list->next].seq <= event->seq; list->next++)
+        if (list->all[list->next].seq == event->seq)
+            list->all[list->kept++] = list->all[list->next];
+}
+
+/* Drop the pins whose events were erased or have expired. Deleting a message erases its pins. */
+static int drop_erased(struct pins *pins)
+{
+    struct survivors list = {pins_array(pins), .count = pins_count(pins)};
+    int err = read_live(pins, true, keep_survivor, &list);
+    if (err != 0) return err;
+    size_t excess = list.kept > LISTED_MAX ? list.kept - LISTED_MAX : 0;
+    pins->found->len = (list.kept - excess) * sizeof(struct pin);
+    if (excess > 0) memmove(list.all, list.all + excess, pins->found->len);
+    return 0;
+}
+
+/* ---- the snapshot ---- */
+
+static int snapshot_read(struct pins *pins)
+{
+    struct store_query query = query_attributes(pins->chat, slice_str(CHAT_PINS), 1);
+    int err = pins->read(pins->arg, &query);
+    if (err != 0) return err;
+    struct item_view item = find_item(buf_bytes(&query.rows), query.prefix);
+    if (item.version == 0) return 0;
+    struct reader r = reader_of(item.value);
+    pins->snapshot_version = item.version;
+    pins->through = read_varint(&r);
+    for (struct pin pin = {.on = true}; reader_left(&r) > 0 && !r.failed;) {
+        pin.seq += read_varint(&r);
+        pin.message = pin.seq - read_varint(&r);
+        buf_put(pins->found, &pin, sizeof(pin));
+    }
+    return r.failed ? ERR_CORRUPT : 0;
+}
+
+/* A failed write only leaves more work for the next call. The check on the user's membership keeps
+ * the write out of a chat that was just deleted. */
+static int snapshot_write(struct pins *pins)
+{
+    int err = drop_erased(pins);
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(pins->task, pins->chat);
+    struct buf *value = task_buf(pins->task);
+    const struct pin *all = pins_array(pins);
+    buf_varint(value, pins->through);
+    for (size_t i = 0; i < pins_count(pins); i++) {
+        buf_varint(value, all[i].seq - (i > 0 ? all[i - 1].seq : 0));
+        buf_varint(value, all[i].seq - all[i].message);
+    }
+    db_if_present(txn, db_name(pins->task, CHAT_MEMBER, pins->user));
+    db_if_version(txn, slice_str(CHAT_PINS), pins->snapshot_version);
+    db_set(txn, slice_str(CHAT_PINS), buf_bytes(value));
+    (void)db_commit_all(&txn, NULL, 1);
+    return 0;
+}
+
+/* ---- collecting the events ---- */
+
+static void add_event(void *arg, const struct record_view *event)
+{
+    struct pins *pins = arg;
+    const struct pin pin = {event->seq, event->ref,
+                            !(event->flags & RECORD_ERASED) && reaction_on(event_body(event))};
+    pins->lacks_cold |= (event->flags & RECORD_COLD) != 0;
+    if (event->kind == EVENT_PIN) buf_put(pins->found, &pin, sizeof(pin));
+}
+
+/* Add the pin events from the history after pins->through, and advance that toward `to`. */
+static int search_history(struct pins *pins, seq_t to)
+{
+    struct buf *skipped_kinds = task_buf(pins->task);
+#define X(number, constant, name) \
+    if (EVENT_##constant != EVENT_PIN) buf_u16(skipped_kinds, number);
+    EVENT_TABLE(X)
+#undef X
+    const struct task_block *mark = task_mark(pins->task);
+    if (pins->through + 1 < pins->head.first) pins->through = pins->head.first - 1;
+    for (unsigned pages = 0; pins->through < to; pages++) {
+        if (pages == SEARCH_PAGES_MAX || pins_count(pins) >= SEARCH_FOUND_MAX) return ERR_BUSY;
+        struct store_query query = query_records(pins->chat, pins->through + 1, SEARCH_PAGE_EVENTS);
+        query.to = to;
+        query.prefix = buf_bytes(skipped_kinds);
+        query.hot_only = pins->hot_only;
+        int err = pins->read(pins->arg, &query);
+        if (err != 0) return err == ERR_RESET ? ERR_BUSY : err; /* Events have just expired. */
+        struct slice rows = buf_bytes(&query.rows);
+        for (struct record_view event; next_record(&rows, &event);)
+            add_event(pins, &event);
+        if (query.number <= pins->through + 1) return ERR_BUSY;
+        pins->through = query.number - 1;
+        task_free_since(pins->task, mark);
+    }
+    return 0;
+}
+
+/* Read the seqs of the latest pin events, as a list of u64. */
+static int read_index(struct pins *pins, struct slice *seqs)
+{
+    struct store_query query = query_page(STORE_TAG, pins->chat, TAG_SEQS_MAX);
+    struct buf *list = task_buf(pins->task);
+    query.prefix = slice_str(PIN_TAG);
+    query.limit_bytes = BODY_BYTES_MAX;
+    int err = pins->read(pins->arg, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    for (struct item_view item; next_item(&rows, &item);)
+        buf_u64(list, item.seq);
+    *seqs = buf_bytes(list);
+    pins->head = query.head;
+    pins->found = task_buf(pins->task);
+    return err;
+}
+
+static int collect(struct pins *pins, struct slice seqs)
+{
+    size_t indexed_count = seqs.len / sizeof(seq_t);
+    bool has_snapshot = indexed_count >= SNAPSHOT_FROM_EVENTS;
+    int err = has_snapshot ? snapshot_read(pins) : 0;
+    seq_t snapshot_through = pins->through;
+    if (err == 0 && indexed_count == TAG_SEQS_MAX) {
+        err = search_history(pins, get_u64(seqs.data) - 1);
+        drop_superseded(pins);
+        if (err != 0 && pins->through > snapshot_through) (void)!snapshot_write(pins);
+    }
+    while (seqs.len > 0 && get_u64(seqs.data) <= pins->through)
+        seqs = slice_from(seqs, sizeof(seq_t));
+    if (err == 0) err = read_events(pins, seqs, pins->hot_only, add_event, pins);
+    if (err != 0 || pins->lacks_cold) return err != 0 ? err : ERR_COLD;
+    drop_superseded(pins);
+    if (!has_snapshot || seqs.len < SNAPSHOT_EVERY_EVENTS * sizeof(seq_t)) return 0;
+    pins->through = get_u64(slice_from(seqs, seqs.len - sizeof(seq_t)).data);
+    return snapshot_write(pins);
+}
+
+int pins_find(struct pins *pins)
+{
+    struct slice seqs;
+    int err = read_index(pins, &seqs);
+    return err != 0 ? err : collect(pins, seqs);
+}
+
+int pins_are_full(struct pins *pins, seq_t message, bool *full)
+{
+    struct slice seqs;
+    *full = false;
+    pins->hot_only = true;
+    int err = read_index(pins, &seqs);
+    if (err != 0 || seqs.len < SNAPSHOT_FROM_EVENTS * sizeof(seq_t)) return err;
+    err = collect(pins, seqs);
+    if (err == 0 && pins_count(pins) >= PINNED_MAX) err = drop_erased(pins);
+    if (err != 0) return err;
+    for (size_t i = 0; i < pins_count(pins); i++)
+        if (pins_array(pins)[i].message == message) return 0;
+    *full = pins_count(pins) >= PINNED_MAX;
+    return 0;
+}
