@@ -53,9 +53,12 @@ export default {
 
     'activity reactions': {
         weight: 2,
-        readOnly: true,
         feature: 'activity.reactions',
-        async run(t, { user = userWithChats(t) }) {
+        async run(t) {
+            const target = t.choose.event(({ k, user }) => k === 'msg' && user.kind !== 'hook');
+            if (!target || !t.choose.actors.includes(target.user)) return;
+            const { user } = target;
+            await t.do('send react', { target });
             const fields = { kinds: ['reaction'], limit: 50 };
             await t.poll(user, 'activity', fields, [], ({ items, more }) => {
                 const expected = expectedReactions(t, user);

@@ -91,7 +91,10 @@ export default {
             const ok = await t.request(user, 'hist.batch', { pages }, [], { channel: 'history' });
             ok?.pages.forEach((page, at) => {
                 const chat = chats[at];
-                if (!chat.members.has(user))
+                // A user's own direct chat is empty before its first message.
+                if (chat.members.size === 0 && chat.pair?.includes(user))
+                    expectEqual(page.ev ?? [], [], 'hist.batch invents events', chat.id);
+                else if (!chat.members.has(user))
                     expectEqual(page.ev, undefined, 'hist.batch reads a chat of others', chat.id);
                 else if (page.ev) checkPage(chat, user, page, true);
             });
