@@ -173,6 +173,7 @@ export class Unread {
         return events.filter(
             (ev) =>
                 (ev.k === 'msg' || (ev.k === 'call' && !ev.re)) &&
+                !ev.x &&
                 (pending.has(ev.s) || (isUnread(ev) && isForReader(client, c, ev))),
         );
     }
@@ -233,7 +234,7 @@ export class Unread {
         const secret = pending.filter(this.isSecret, this);
         const kept = pending.filter((message) => !this.isSecret(message)).map(({ s }) => s);
         const seqs = waiting.filter(({ s }) => s <= last && s >= from).map(({ s }) => s);
-        const canKeep = waiting.every(({ k, u, x }) => k === 'msg' && u !== client.me && !x);
+        const canKeep = waiting.every(({ k, u }) => k === 'msg' && u !== client.me);
         // Kept direct messages are counted exactly, and their sender no longer sees "Read".
         const keepsAll = this.isAddressed && canKeep && !hasGap && seqs.length <= KEPT_MAX;
         const marks = row.unseen || (!keepsAll && (seqs.length > 0 || hasGap));

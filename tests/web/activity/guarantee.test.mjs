@@ -7,10 +7,11 @@ import { after, describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 
 import { Client, Memory, randomId, Store } from '../../../chatd/js/node.js';
-import { outsideThreads } from '../../../chatd/js/chats/inbox.js';
+import { outsideThreads, pendingOf } from '../../../chatd/js/chats/inbox.js';
 import { openEngine } from '../../../chatd/js/encryption/node_engine.js';
-import { readAll } from '../../../chatd/web/activity/read_all.js';
-import { recall, remember } from '../../../chatd/web/activity/remembered.js';
+import { inboxCount, OTHER, unreadIn } from '../../../chatd/web/inbox/conversations.js';
+import { readPages } from '../../../chatd/web/inbox/read_pages.js';
+import { Unread } from '../../../chatd/web/inbox/unread.js';
 import { badgeOf, titleCountOf } from '../../../chatd/web/sidebar/sections.js';
 import { notYet, until } from '../../lib/until.mjs';
 import { World } from '../encryption/clients.mjs';
@@ -116,6 +117,22 @@ async function look(client, c, th, first, last = first) {
     await expect(() => client.marksWait, false);
 }
 
+/* Loads a card of the Inbox. */
+async function loadCard(client, c, th = 0) {
+    const card = new Unread(client, c, th);
+    const read = (requests) => readPages(client, requests);
+    await card.load(read);
+    if (card.isStale) await card.load(read);
+    return card;
+}
+
+/* The seqs of the unread messages on a card that are addressed to the reader. */
+function addressedOn(card) {
+    const pending = pendingOf(card.row).map(({ s }) => s);
+    const seqs = card.shown().waiting.map(({ s }) => s);
+    return seqs.filter((s) => card.isAddressed || pending.includes(s));
+}
+
 /* Sends `count` messages without waiting for their events, and returns their seqs. */
 async function sayMany(client, c, count, about = () => ({})) {
     const seqs = [];
@@ -200,17 +217,27 @@ class Scene {
         }[way];
     }
 
-    /* Activity has these unread messages, and its badge has their number. */
-    async expectActivity(client, seqs) {
+    /* The cards that the Inbox's badge counts show these messages, and none of the cards is empty. */
+    async expectCards(client, seqs) {
         const { c } = this;
-        await expect(
-            () => rowOf(client, c) && client.activity.count(rowOf(client, c)),
-            seqs.length,
-        );
+        await expect(async () => {
+            if (!rowOf(client, c)) return 'no row';
+            const counted = unreadIn(client, [rowOf(client, c)]).filter(({ rank }) => rank < OTHER);
+            const cards = await Promise.all(counted.map(({ th }) => loadCard(client, c, th)));
+            const shown = cards.map(addressedOn);
+            if (shown.some(({ length }) => length === 0)) return { counted, shown };
+            return [...new Set(shown.flat())].sort((a, b) => b - a);
+        }, seqs);
+    }
+
+    /* Both tabs have these unread messages, the latest first. Recent omits ordinary direct messages. */
+    async expectInbox(client, seqs, recent = seqs) {
+        const { c } = this;
+        await this.expectCards(client, seqs);
         await expect(async () => {
             const { items } = await client.activity.list({ c, limit: 3 });
             return items.filter(({ unread }) => unread).map(({ s }) => s);
-        }, seqs);
+        }, recent);
     }
 
     async expectBadge(count, devices = [this.reader, this.phone]) {
@@ -271,7 +298,7 @@ class Scene {
         const view = place === 'thread' ? th : 0; // Where the reader will see the message.
         if (th) await ask(reader, 'mark', { c, read: th });
         for (const client of [reader, phone]) await this.caughtUp(client);
-        const inActivity = th > 0 || way !== 'no mention';
+        const inRecent = th > 0 || way !== 'no mention';
         // The phone has no keys, so it cannot find keywords in an encrypted chat.
         const devices = encrypted && way === 'keyword' ? [reader] : [reader, phone];
         // For a follower in a channel, the sign is on the thread, and the channel's copy is an ordinary message.
@@ -292,7 +319,7 @@ class Scene {
         );
         if (state === 'offline') reader.session.connect();
         for (const client of devices) {
-            if (inActivity) await this.expectActivity(client, [s]);
+            await this.expectInbox(client, [s], inRecent ? [s] : []);
             if ((!view && !onlyFollows) || kind !== 'channel')
                 await expect(
                     () => rowOf(client, c)?.head >= s && badgeOf(client, rowOf(client, c)) > 0,
@@ -307,15 +334,15 @@ class Scene {
         if (way === 'keyword' && !encrypted) {
             if (view) for (const one of devices) await expect(() => rowOf(one, c).keywords, []);
             const fresh = await device(reader.me);
-            await this.expectActivity(fresh, [s]);
+            await this.expectInbox(fresh, [s]);
             await fresh.close();
         }
-        for (const client of devices) await this.expectActivity(client, inActivity ? [s] : []);
+        for (const client of devices) await this.expectInbox(client, [s], inRecent ? [s] : []);
         if (kind !== 'channel' && place !== 'both') await this.expectBadge(1);
         await this.expectRead(s, view, false);
 
         const { items } = await reader.activity.list({ c, limit: 1 });
-        const target = inActivity ? items.find(({ unread }) => unread) : { s };
+        const target = inRecent ? items.find(({ unread }) => unread) : { s };
         assert.deepEqual([target.s, target.th ?? 0], [s, th]);
         await look(viewer, c, view, s);
         // A keyword does not make the reader a follower, so the channel does not read its thread.
@@ -323,13 +350,13 @@ class Scene {
         // Asking how far the phone has read this thread would reveal where the keyword is.
         if (view && !devices.includes(viewer)) await look(reader, c, view, s);
         for (const client of devices) {
-            await this.expectActivity(client, []);
+            await this.expectInbox(client, []);
             await expect(() => badgeOf(client, rowOf(client, c)), 0);
         }
 
         if (kind !== 'channel') return;
         await this.caughtUp(other);
-        await this.expectActivity(other, TO_EVERYONE.includes(way) ? [s] : []);
+        await this.expectInbox(other, TO_EVERYONE.includes(way) ? [s] : []);
         if (TO_EVERYONE.includes(way)) await look(other, c, 0, s);
     }
 }
@@ -371,7 +398,7 @@ describe('G14', { concurrency: 20 }, () => {
                 if (reason === 'an answer') await say(reader, c, 'yes');
                 await scene.expectRead(s, 0, true);
                 await scene.expectUnread(2);
-                await scene.expectActivity(phone, []);
+                await scene.expectInbox(phone, kind === 'channel' ? [] : [second, first], []);
                 await look(phone, c, 0, second);
                 await scene.expectRead(second, 0, true);
                 await scene.expectRead(first, 0, false);
@@ -477,19 +504,20 @@ describe('G14', { concurrency: 20 }, () => {
     }
     const pendingSeqs = (client, c) => (rowOf(client, c)?.pending ?? []).map(({ s }) => s);
 
-    test('"Mark all as read" in Activity uses ranges only while they fit', async () => {
+    test('Done reads more mentions than there are ranges, but no later one', async () => {
         const scene = await Scene.create('channel');
-        const { c, reader } = scene;
-        const first = await mentionApart(scene, 30);
-        await expect(() => pendingSeqs(reader, c), first);
-        await readAll(reader);
-        await expect(() => rowOf(reader, c).ranges?.length, 30);
-        await scene.expectRead(first[0] - 1, 0, false);
-        const more = await mentionApart(scene, 3);
-        await expect(() => pendingSeqs(reader, c), more);
-        await readAll(reader);
-        for (const s of [more.at(-1), first[0]]) await scene.expectRead(s, 0, true);
-        await scene.expectActivity(await device(reader.me), []);
+        const { c, reader, phone } = scene;
+        const seqs = await mentionApart(scene, 33);
+        await expect(() => pendingSeqs(reader, c), seqs);
+        const card = await loadCard(reader, c);
+        const { last } = card;
+        const later = await scene.address('name', 0);
+        await expect(() => pendingSeqs(reader, c), [...seqs, later]);
+        await card.dismiss(last);
+        for (const s of [seqs[0], seqs.at(-1)]) await scene.expectRead(s, 0, true);
+        await scene.expectRead(later, 0, false);
+        for (const client of [reader, phone, await device(reader.me)])
+            await scene.expectInbox(client, [later]);
     });
 
     test('a mention whose range is dropped is unread until it is shown again', async () => {
@@ -605,7 +633,7 @@ describe('G14', { concurrency: 20 }, () => {
                 () => [
                     titleCountOf(phone, rowOf(phone, c)),
                     phone.threads.unread,
-                    phone.activity.unread,
+                    inboxCount(phone),
                 ],
                 [1, 1, 1],
             );
@@ -655,33 +683,26 @@ describe('G14', { concurrency: 20 }, () => {
         const { c, reader } = scene;
         const skipped = [await scene.address('no mention', 0), await scene.address('keyword', 0)];
         const s = await scene.address('name', 0);
-        await scene.expectActivity(reader, [s, skipped[1]]);
+        await scene.expectInbox(reader, [s, ...skipped.toReversed()], [s, skipped[1]]);
         await look(reader, c, 0, s);
         await scene.expectRead(s, 0, true);
         for (const seq of skipped) await scene.expectRead(seq, 0, false);
         assert.equal((await ask(reader, 'open', { c })).mine.skipped, undefined);
     });
 
-    test('Activity lists encrypted keywords without asking the server about them', async (t) => {
+    test('the Inbox lists encrypted keywords without asking the server about them', async (t) => {
         const scene = await Scene.create('channel', true);
         const { c, sender, reader } = scene;
         const request = t.mock.method(reader.session, 'request');
         const calls = (op) => request.mock.calls.filter(({ arguments: [name] }) => name === op);
         const s = await scene.address('keyword', 0);
-        const reply = await scene.address('keyword', await say(sender, c, 'root'));
+        const th = await say(sender, c, 'root');
+        const reply = await scene.address('keyword', th);
         await expect(() => rowOf(reader, c)?.keywords?.length, 2);
         await say(sender, c, 'no outage', { k: 'edit', re: s });
         const words = ({ message }) => (message.e ?? message).b.text.slice(0, 9);
         const list = async () => (await reader.activity.list({ c })).items;
         await expect(async () => (await list()).map(words).sort(), ['an outage', 'no outage']);
-
-        remember(reader, await list());
-        reader.mentions.dismiss(c, 0);
-        reader.mentions.dismiss(c);
-        const recalled = async () => (await recall(reader, { items: [] }, [])).map(words).sort();
-        assert.deepEqual(await recalled(), ['an outage', 'no outage']);
-        await ask(sender, 'send', { c, key: randomId(), k: 'del', re: reply });
-        await expect(recalled, ['no outage']);
         // The search reads every event, unfolded.
         const revealing = [
             ...calls('hist').filter(({ arguments: [, { fold }] }) => fold),
@@ -691,15 +712,26 @@ describe('G14', { concurrency: 20 }, () => {
             revealing.map((call) => call.arguments),
             [],
         );
+
+        // The channel's card requests its latest page, as it would without a keyword.
+        request.mock.resetCalls();
+        await scene.expectCards(reader, [reply, s]);
+        const card = await loadCard(reader, c, th);
+        await card.dismiss(card.last);
+        await scene.expectCards(reader, [s]);
+        const naming = request.mock.calls
+            .flatMap(({ arguments: [, fields = {}] }) => fields.pages ?? fields)
+            .filter((fields) => fields.th || fields.to || fields.s);
+        assert.deepEqual([...naming, ...calls('mention.mark')], []);
     });
 
     test('a keyword in a reply that is seen in the channel is read on every device', async () => {
         const scene = await Scene.create('channel');
         const { c, sender, reader, phone } = scene;
         const s = await scene.address('keyword', await say(sender, c, 'root'), false, true);
-        for (const client of [reader, phone]) await scene.expectActivity(client, [s]);
+        for (const client of [reader, phone]) await scene.expectInbox(client, [s]);
         await look(reader, c, 0, s);
-        for (const client of [reader, phone]) await scene.expectActivity(client, []);
+        for (const client of [reader, phone]) await scene.expectInbox(client, []);
         await scene.expectRead(s, 0, true);
     });
 
@@ -737,7 +769,7 @@ describe('G14', { concurrency: 20 }, () => {
         reader.session.connect();
         await expect(() => reader.session.online, true);
         await reader.mentions.mark(c, { read: [seen] });
-        await scene.expectActivity(scene.phone, [unseen]);
+        await scene.expectInbox(scene.phone, [unseen]);
     });
 
     test('adding a member delivers nothing to them', async () => {
@@ -755,7 +787,7 @@ describe('G14', { concurrency: 20 }, () => {
         const scene = await Scene.create('channel');
         const { c, reader, phone } = scene;
         const first = await scene.address('name', 0);
-        await scene.expectActivity(reader, [first]);
+        await scene.expectInbox(reader, [first]);
         await say(reader, c, 'unrelated');
         disconnect(reader);
         const second = await scene.address('name', 0);
@@ -763,10 +795,10 @@ describe('G14', { concurrency: 20 }, () => {
         reader.session.connect();
         await queued;
         await scene.caughtUp(phone);
-        await scene.expectActivity(phone, [second, first]);
+        await scene.expectInbox(phone, [second, first]);
         await scene.expectRead(second, 0, false);
         await phone.markAllRead();
-        await scene.expectActivity(reader, []);
+        await scene.expectInbox(reader, []);
     });
 
     for (const [outage, interrupt] of Object.entries({ closed: disconnect, stalled: stall }))
@@ -778,13 +810,13 @@ describe('G14', { concurrency: 20 }, () => {
                 const th = kind === 'channel' ? undefined : root;
                 const resume = interrupt(reader) ?? (() => reader.session.connect());
                 const s = await scene.address(th ? 'no mention' : 'name', th);
-                await scene.expectActivity(phone, [s]);
+                await scene.expectInbox(phone, [s]);
                 const queued = say(reader, c, 'written offline', { th });
                 resume();
                 await queued;
                 await scene.expectRead(s, th, false);
                 await scene.caughtUp(phone);
-                await scene.expectActivity(phone, [s]);
+                await scene.expectInbox(phone, [s]);
             });
 
     test('a mention in a thread stays unread when a later reply is read', async () => {
@@ -792,12 +824,12 @@ describe('G14', { concurrency: 20 }, () => {
         const { c, sender, reader, phone } = scene;
         const th = await say(sender, c, 'root');
         const s = await scene.address('name', th);
-        await scene.expectActivity(reader, [s]);
+        await scene.expectInbox(reader, [s]);
         const later = await say(sender, c, 'more', { th });
         await look(reader, c, th, later);
         await scene.expectRead(later, th, true);
         await scene.expectRead(s, th, false);
-        await scene.expectActivity(phone, [s]);
+        await scene.expectInbox(phone, [s]);
     });
 
     test('nothing is read after reconnecting until the inbox has arrived', async () => {
@@ -823,11 +855,11 @@ describe('G14', { concurrency: 20 }, () => {
         const gone = [await scene.address('name', th)];
         for (const way of ['name', '@all', 'keyword', 'edit'])
             gone.push(await scene.address(way, 0));
-        await expect(() => rowOf(reader, c) && reader.activity.count(rowOf(reader, c)), 5);
+        await scene.expectCards(reader, [reply, ...gone].reverse());
         for (const s of gone) await remove(s);
-        await scene.expectActivity(reader, [reply]);
+        await scene.expectInbox(reader, [reply]);
         await remove(reply);
-        await scene.expectActivity(reader, []);
+        await scene.expectInbox(reader, []);
         assert.equal(reader.threads.unread, 0);
 
         await ask(reader, 'me.block', { user: other.me });
@@ -840,8 +872,8 @@ describe('G14', { concurrency: 20 }, () => {
         const filler = { c, k: 'msg', b: { text: 'x'.repeat(30000) } };
         for (let i = 0; i < 10; i++) await ask(sender, 'send', { ...filler, key: randomId() });
         const s = await scene.address('name', 0);
-        await scene.expectActivity(reader, [s]);
-        await scene.expectActivity(await device(reader.me), [s]);
+        await scene.expectInbox(reader, [s]);
+        await scene.expectInbox(await device(reader.me), [s]);
     });
 
     test('neither joining nor a scheduled message reads anything', async () => {
@@ -855,7 +887,7 @@ describe('G14', { concurrency: 20 }, () => {
         await expect(async () => (await ask(reader, 'timers', {})).timers, []);
         await expect(() => sender.open(c).chat.events.at(-1).scheduled, true);
         for (const seq of [welcome, s]) await scene.expectRead(seq, 0, false);
-        await scene.expectActivity(reader, [s]);
+        await scene.expectInbox(reader, [s]);
         await scene.caughtUp(scene.phone);
         await look(scene.phone, c, 0, welcome, s);
         await scene.expectRead(welcome, 0, true);
@@ -871,9 +903,9 @@ describe('G14', { concurrency: 20 }, () => {
         const s = await scene.address('edit', th);
         // The row may have the reply before the mention, and look() reports only once.
         await expect(() => rowOf(reader, c)?.pending?.[0]?.kept, true);
-        await scene.expectActivity(reader, [s]);
+        await scene.expectInbox(reader, [s, th], [s]);
         await look(reader, c, th, s);
-        await scene.expectActivity(reader, []);
+        await scene.expectInbox(reader, [th], []);
         await scene.expectRead(s, th, false);
         const { marks } = await ask(sender, 'open', { c, th });
         assert.equal(marks.find(({ u }) => u === reader.me).th_read, 0);
