@@ -245,6 +245,23 @@ export async function writeTo(page, user) {
     });
 }
 
+export const openInbox = (page) => page.getByRole('link', { name: 'Inbox' }).press('Enter');
+
+/* Opens the Inbox's list of mentions and replies. */
+export async function openRecent(page) {
+    await openInbox(page);
+    await page.locator('.page .tabs').getByRole('button', { name: 'Recent' }).press('Enter');
+}
+
+export const inboxBadge = (page) => page.locator('[href="#page=inbox"] .badge');
+
+/* The Inbox's card for a chat, or for one of its threads. */
+export const inboxCard = (page, c, th = 0) =>
+    page.locator(`.inbox-card[data-chat="${c}"][data-thread="${th}"]`);
+
+/* Leaves the Inbox for a card's conversation. */
+export const openCard = (card) => card.getByRole('heading').getByRole('button').press('Enter');
+
 /* Types into the Ctrl+K switcher, and returns the options. */
 export async function jumpTo(page, text) {
     await page.keyboard.press('Control+k');

@@ -8,7 +8,17 @@ import { Cluster } from '../../lib/cluster.mjs';
 import { program } from '../../lib/environment.mjs';
 import { notYet, until } from '../../lib/until.mjs';
 import { Reader } from '../../robustness/reader.mjs';
-import { has, messageBox, onScreen, say, startBrowser } from '../lib/pages.mjs';
+import {
+    has,
+    inboxBadge,
+    inboxCard,
+    messageBox,
+    onScreen,
+    openCard,
+    openInbox,
+    say,
+    startBrowser,
+} from '../lib/pages.mjs';
 
 let cluster, browser, page, ann, ben;
 
@@ -36,33 +46,32 @@ const gone = (locator) => locator.waitFor({ state: 'hidden' });
 
 test('a mention in a thread stays unread until the thread is read', async () => {
     const c = await openGroup();
-    const mention = page.locator('[href="#page=activity"] .badge');
-    const badge = page.locator('[href="#page=threads"] .badge');
+    const badge = inboxBadge(page);
     const { s: th } = await ben.say(c, 'the root');
     await ben.say(c, 'for Ann', { th, ment: ['ann'] });
     const { s } = await ben.say(c, 'later');
     await until('the channel is read', async () => (await ann.ask('chat.get', { c })).read >= s);
     await page.reload();
     await page.locator('.dot.online').waitFor();
-    await mention.getByText('1').waitFor();
     await badge.getByText('1').waitFor();
     assert.match(await page.title(), /^\(1\) /);
     assert.equal(await page.locator(`[data-chat="${c}"]:is(.is-new, :has(.badge))`).count(), 0);
 
-    await until('it is listed', async () => (await ann.ask('threads')).threads[0]?.unread === true);
-    await page.getByRole('link', { name: 'Threads' }).click();
-    await page.locator('.page .entry', { hasText: 'Mentions you' }).click();
+    const card = inboxCard(page, c, th);
+    await openInbox(page);
+    await card.locator('.called', { hasText: 'for Ann' }).waitFor();
+    await openCard(card);
     await page.locator('.replies').getByText('for Ann').waitFor();
-    await gone(mention);
     await gone(badge);
 
     await page.locator('.replies').getByRole('button', { name: 'Close' }).click();
-    await page.getByRole('link', { name: 'Threads' }).click();
+    await openInbox(page);
     await ben.say(c, 'a plain reply', { th });
     await badge.waitFor();
+    await card.getByText('a plain reply').waitFor();
     assert.doesNotMatch(await page.title(), /^\(/);
-    assert.equal(await page.locator(`[data-chat="${c}"].is-new`).count(), 0);
-    await page.locator(`[data-chat="${c}"]`).click();
+    assert.equal(await page.locator(`.chat[data-chat="${c}"].is-new`).count(), 0);
+    await page.locator(`.chat[data-chat="${c}"]`).click();
     await until('it is listed', async () => (await ann.ask('threads')).threads[0].unread);
     await page.locator('.thread .bar').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'Mark as read' }).click();

@@ -1,9 +1,18 @@
-/* tests/web/threads/threads.test.mjs -- the thread pane, and threads in Activity, in a browser. */
+/* tests/web/threads/threads.test.mjs -- the thread pane, and threads in the Inbox, in a browser. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { until } from '../../lib/until.mjs';
-import { has, messageBox, Pages, writeMany } from '../lib/pages.mjs';
+import {
+    has,
+    inboxBadge,
+    inboxCard,
+    messageBox,
+    openInbox,
+    openRecent,
+    Pages,
+    writeMany,
+} from '../lib/pages.mjs';
 
 const REPLIES = 110; // More than a page of a thread, and than the user's tag keeps.
 
@@ -46,12 +55,16 @@ before(async () => {
 
 after(() => pages?.close());
 
-test('Activity has one row for each thread, which names it and shows its mention', async () => {
-    await page.getByRole('link', { name: 'Activity' }).click();
+test('the Inbox has one card and one row for each thread, with its root and its mention', async () => {
+    await openInbox(page);
+    for (const text of ['The deploy failed', 'Approve the rollback?', `step ${REPLIES}.`])
+        await inboxCard(page, c, th).getByText(text).waitFor();
+    await inboxCard(page, c, quiet).getByText('At noon').waitFor();
+    await openRecent(page);
     await entry('In reply to: Lunch?').getByText('At noon').waitFor();
     await entry('In reply to: The deploy failed').getByText('Approve the rollback?').waitFor();
     assert.equal(await entry('').count(), 2);
-    await page.locator('[href="#page=activity"] .badge').getByText('2').waitFor();
+    await inboxBadge(page).getByText('2').waitFor();
 });
 
 test('on a phone, the label of a mention does not cut off its author or channel', async () => {
@@ -97,7 +110,7 @@ test('a reply that is marked as unread stays so until its thread is opened again
     await unread.waitFor({ state: 'detached' });
 });
 
-test('a reply from Activity can also go to the channel, where it leads to its thread', async () => {
+test('a reply from Recent can also go to the channel, where it leads to its thread', async () => {
     await entry('Lunch?').getByRole('button', { name: 'Reply in thread' }).click();
     await pane.getByLabel('Also send to channel').check();
     await messageBox(pane.page(), '.replies').fill('Everybody is welcome');
