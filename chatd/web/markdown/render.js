@@ -21,7 +21,7 @@ import { read } from './markdown.js';
  * @property {boolean} everyone - it mentions the whole channel
  * @property {string[]} [groups] - the handles of the user groups that it mentions
  * @property {boolean} [inGroup] - it mentions me through one of them
- * @property {boolean} [missed] - I was not online for its @here
+ * @property {boolean} [missed] - it mentions those who were online, and I was not
  * @property {{c: string, name: string}[]} channels
  *
  * @typedef {(text: string) => (Node | string)[]} Linker - renders text outside code and links
