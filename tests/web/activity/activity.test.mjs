@@ -1,10 +1,18 @@
-/* tests/web/activity/activity.test.mjs -- the Activity page, saved messages, and the settings for keywords
- * and read receipts, in a browser. */
+/* tests/web/activity/activity.test.mjs -- the Inbox's tab Recent, saved messages, and the settings for
+ * keywords and read receipts, in a browser. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
-import { has, Pages } from '../lib/pages.mjs';
+import {
+    has,
+    inboxBadge,
+    inboxCard,
+    openCard,
+    openInbox,
+    openRecent,
+    Pages,
+} from '../lib/pages.mjs';
 
 let pages;
 let page; // Bob's.
@@ -14,7 +22,6 @@ const ask = (user, op, fields) => pages.cluster.user(user).ask(op, fields);
 
 const say = (user, text, more) =>
     ask(user, 'send', { c, key: text, k: 'msg', b: { text }, ...more });
-const openPage = (name) => page.getByRole('link', { name }).press('Enter');
 const entry = (text) => page.locator('.page .message-entry', { hasText: text });
 
 before(async () => {
@@ -25,14 +32,14 @@ before(async () => {
 
 after(() => pages?.close());
 
-test('Activity shows new mentions and replies, and each leads to its message', async () => {
-    await openPage('Activity');
+test('Recent shows new mentions and replies, and each leads to its message', async () => {
+    await openRecent(page);
     await page.getByText('No activity yet').waitFor();
     const { s: th } = await say('bob', 'Ready?');
     await say('alice', 'Not before noon', { th });
     await say('alice', 'Bob has the keys', { ment: ['bob'] });
     await entry('Bob has the keys').getByRole('img', { name: 'Unread' }).waitFor();
-    const badge = page.locator('[href="#page=activity"] .badge');
+    const badge = inboxBadge(page);
     await badge.getByText('2').waitFor();
     await say('alice', 'Ask Bob', { th, ment: ['bob'] });
     await entry('Ask Bob').waitFor();
@@ -40,9 +47,7 @@ test('Activity shows new mentions and replies, and each leads to its message', a
     await entry('Ask Bob').getByText('alice').click();
     await page.getByRole('dialog', { name: 'alice' }).waitFor();
     await page.keyboard.press('Escape');
-    await page.getByRole('button', { name: 'Replies' }).press('Enter');
-    await entry('Bob has the keys').waitFor({ state: 'detached' });
-    await entry('Not before noon').locator('.entry').press('Enter');
+    await entry('Ask Bob').locator('.entry').press('Enter');
     await page.getByRole('complementary').getByText('Not before noon').waitFor();
     await has(page, 'Bob has the keys');
     await until('both are read', async () =>
@@ -51,7 +56,7 @@ test('Activity shows new mentions and replies, and each leads to its message', a
     await badge.waitFor({ state: 'hidden' });
 });
 
-test('on a phone, a thread that is opened from Activity leaves its channel unread', async () => {
+test('on a phone, a thread that is opened from the Inbox leaves its channel unread', async () => {
     const inboxEntry = async () => (await ask('bob', 'inbox')).chats.find((row) => row.c === c);
     const { s: th } = await say('alice', 'Lunch?');
     // If this read mark were stored later, it would undo "Mark as unread" below.
@@ -64,15 +69,15 @@ test('on a phone, a thread that is opened from Activity leaves its channel unrea
         await until('the thread is read', async () => (await inboxEntry()).threads === 0);
         await back();
         await entry(text).waitFor();
-        await page.getByRole('link', { name: 'Threads' }).waitFor(); // The tab bar.
+        await page.getByRole('link', { name: 'Inbox' }).waitFor(); // The tab bar.
     };
     await page.setViewportSize({ width: 390, height: 700 });
     // Each Escape goes back in the history, which the browser does asynchronously.
     await page.keyboard.press('Escape');
-    await page.getByRole('main', { name: 'Activity' }).waitFor();
+    await page.getByRole('main', { name: 'Inbox' }).waitFor();
     await page.keyboard.press('Escape');
     await until('the browser has gone back', () => page.evaluate(() => location.hash === ''));
-    await openPage('Activity');
+    await openRecent(page);
     const { s } = await say('alice', 'Bob pays', { ment: ['bob'] });
     await visitThread('Bob knows a place');
     assert.ok((await inboxEntry()).read < s);
@@ -86,27 +91,34 @@ test('on a phone, a thread that is opened from Activity leaves its channel unrea
 });
 
 test('a mention that is marked as unread has its badges again, until the channel is opened', async () => {
-    const badges = page.locator(`[href="#page=activity"] .badge, [data-chat="${c}"] .badge`);
+    const badges = [inboxBadge(page), page.locator(`.chat[data-chat="${c}"] .badge`)];
+    const card = inboxCard(page, c);
     const counts = (expected) =>
         until('the badges', async () => {
-            const found = String(await badges.allInnerTexts());
+            const found = String(
+                (await Promise.all(badges.map((one) => one.allInnerTexts()))).flat(),
+            );
             return found === expected || notYet(found);
         });
     await say('alice', 'Bob saw this', { ment: ['bob'] });
     const { s } = await say('alice', 'Bob, for later', { ment: ['bob'] });
     await until('it is read', async () => (await ask('bob', 'chat.get', { c })).read >= s);
-    await openPage('Activity');
+    await openInbox(page);
     await ask('bob', 'chat.mine', { c, unseen: true, unread_from: s });
     await counts('1,1');
+    await card.getByText('for later').waitFor();
+    assert.equal(await card.getByText('Bob saw this').count(), 0);
+    await openRecent(page);
     await entry('for later').getByRole('img', { name: 'Unread' }).waitFor();
     await say('alice', 'Bob, one more', { ment: ['bob'] });
-    await counts('2,2');
-    await entry('for later').locator('.entry').press('Enter');
+    await counts('1,2'); // The Inbox counts conversations.
+    await page.getByRole('button', { name: 'Unread', exact: true }).press('Enter');
+    await openCard(card);
     await counts('');
 });
 
 test('Saved follows other devices, and a deleted message can be removed from it', async () => {
-    await openPage('Later');
+    await page.getByRole('link', { name: 'Later' }).press('Enter');
     await page.getByRole('button', { name: 'Saved', exact: true }).press('Enter');
     await page.getByText('No saved messages').waitFor();
     const [gone, kept] = [await say('alice', 'The old plan'), await say('alice', 'The new plan')];

@@ -5,7 +5,19 @@ import { after, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
 import { violationsIn } from '../lib/axe.mjs';
-import { has, messageBox, Pages, say, showsLine, writeMany } from '../lib/pages.mjs';
+import {
+    has,
+    inboxBadge,
+    inboxCard,
+    messageBox,
+    openCard,
+    openInbox,
+    openRecent,
+    Pages,
+    say,
+    showsLine,
+    writeMany,
+} from '../lib/pages.mjs';
 
 let pages, page, alice, bob; // The page is Bob's.
 
@@ -20,7 +32,6 @@ after(() => pages?.close());
 
 const channel = async (owner, title, users) =>
     (await owner.ask('chat.new', { key: title, title, users, settings: { history: 'all' } })).c;
-const openActivity = () => page.getByRole('link', { name: 'Activity' }).press('Enter');
 const entry = (text) => page.locator('.page .message-entry', { hasText: text });
 const follow = (text) => entry(text).getByRole('button').first().press('Enter');
 const shown = async (c, s) =>
@@ -32,12 +43,12 @@ const shot = (name) =>
     process.env.SCREENSHOTS && page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png` });
 const badge = (expected) =>
     until('the badge', async () => {
-        const found = String(await page.locator('[href="#page=activity"] .badge').allInnerTexts());
+        const found = String(await inboxBadge(page).allInnerTexts());
         return found === expected || notYet(found);
     });
 
 test('a mention and a keyword that were jumped over stay unread until they are shown', async () => {
-    await openActivity();
+    await openInbox(page);
     await bob.ask('me.prefs', { keywords: ['outage'] });
     const c = await channel(alice, 'launch', ['bob']);
     const older = await alice.say(c, 'First question', { ment: ['bob'] });
@@ -48,24 +59,24 @@ test('a mention and a keyword that were jumped over stay unread until they are s
         Array.from({ length: 80 }, (_, i) => `filler ${i}`),
     );
     const newer = await alice.say(c, 'Second question', { ment: ['bob'] });
-    await badge('3');
+    const mentions = page.locator(`.chat[data-chat="${c}"] .badge`);
+    const card = inboxCard(page, c);
+    await mentions.getByText('3').waitFor();
+    await badge('1');
+    await card.getByText('Second question').waitFor();
+    await openRecent(page);
     await follow('Second question');
     await until('the newer one is read', () => shown(c, newer.s));
     assert.equal(await shown(c, older.s), false);
-    await badge('2');
+    await mentions.getByText('2').waitFor();
+    await badge('1');
     await button('Jump to first unread').waitFor();
-    await openActivity();
-    await entry('First question').getByRole('img', { name: 'Unread' }).waitFor();
-    await entry('an outage').getByRole('img', { name: 'Unread' }).waitFor();
-    await follow('First question');
-    await page.locator('.called', { hasText: 'an outage' }).waitFor();
+    await openInbox(page);
+    for (const text of ['First question', 'an outage']) await card.getByText(text).waitFor();
+    await openCard(card);
+    await page.locator('.thread .called', { hasText: 'an outage' }).waitFor();
     await until('the older one is read', () => shown(c, older.s));
     await badge('');
-});
-
-test('a keyword stays in Activity after it is read', async () => {
-    await openActivity();
-    await page.locator('.page .message-entry:not(.is-new)', { hasText: 'an outage' }).waitFor();
 });
 
 test('a welcome is read when the new member opens the channel', async () => {
@@ -73,13 +84,13 @@ test('a welcome is read when the new member opens the channel', async () => {
     const { s } = await alice.say(c, 'Welcome, all');
     await alice.ask('chat.add', { c, users: ['bob'] });
     assert.equal(await shown(c, s), false);
-    await page.locator(`[data-chat="${c}"]`).click();
+    await page.locator(`.chat[data-chat="${c}"]`).click();
     await until('it is read', () => shown(c, s));
 });
 
 test('the hints deliver a mention to a new member, and one that an edit added', async () => {
     const c = await channel(bob, 'plans', []);
-    await page.locator(`[data-chat="${c}"]`).click();
+    await page.locator(`.chat[data-chat="${c}"]`).click();
     await page.locator('.thread .bar-title', { hasText: 'plans' }).waitFor();
     await say(page, '@Alice see this');
     await page.getByRole('button', { name: 'Add to channel' }).click();
@@ -107,8 +118,8 @@ test('Enter sends a message that ends in a mention and punctuation', async () =>
 const replyTo = (text) =>
     entry(text).getByRole('button', { name: 'Reply in thread' }).press('Enter');
 
-test('a mention is read when its thread opens beside Activity', async () => {
-    await openActivity();
+test('a mention is read when its thread opens beside the Inbox', async () => {
+    await openRecent(page);
     const c = await channel(alice, 'budget', ['bob']);
     await alice.say(c, 'Here are the numbers');
     const { s } = await alice.say(c, 'Do you approve', { ment: ['bob'] });
@@ -117,12 +128,12 @@ test('a mention is read when its thread opens beside Activity', async () => {
     await badge('');
 });
 
-test('a direct chat loses its badge when its reply is read beside Activity', async () => {
-    await openActivity();
+test('a direct chat loses its badge when its reply is read beside the Inbox', async () => {
+    await openRecent(page);
     const c = 'd/alice/bob';
     const { s } = await bob.say(c, 'Lunch today');
     await alice.say(c, 'At noon', { th: s });
-    const count = page.locator(`[data-chat="${c}"] .badge`);
+    const count = page.locator(`.chat[data-chat="${c}"] .badge`);
     await count.waitFor();
     await replyTo('At noon');
     await count.waitFor({ state: 'hidden' });
@@ -135,11 +146,11 @@ test('a jump reaches a message that is newer than the cached chat', async () => 
         c,
         Array.from({ length: 60 }, (_, i) => `old ${i}`),
     );
-    await openActivity();
+    await openRecent(page);
     const { s } = await alice.say(c, 'Last in the cache', { ment: ['bob'] });
     await follow('Last in the cache');
     await until('it is read', () => shown(c, s));
-    await openActivity();
+    await openRecent(page);
     await entry('Last in the cache').waitFor();
     await page.reload();
     await entry('Last in the cache').waitFor();
@@ -149,7 +160,7 @@ test('a jump reaches a message that is newer than the cached chat', async () => 
 });
 
 const DIRECT = 'd/alice/bob';
-const directBadge = () => page.locator(`[data-chat="${DIRECT}"] .badge`);
+const directBadge = () => page.locator(`.chat[data-chat="${DIRECT}"] .badge`);
 
 /* Alice writes more than a screenful. Returns the first and the last seq. */
 async function burst(word, about, c = DIRECT) {
@@ -161,10 +172,10 @@ async function burst(word, about, c = DIRECT) {
 
 /* Bob is elsewhere meanwhile, and then follows a link to the last message. */
 async function jumpOverBurst(word, th) {
-    await openActivity();
+    await openInbox(page);
     const [first] = await burst(word, { th });
     const { s } = await alice.say(DIRECT, `${word} ends`, { th });
-    await page.locator(`[data-chat="${DIRECT}"]`, { hasText: `${word} ends` }).waitFor();
+    await page.locator(`.chat[data-chat="${DIRECT}"]`, { hasText: `${word} ends` }).waitFor();
     const hash = `#chat=${DIRECT}&s=${s}${th ? `&th=${th}` : ''}`;
     await page.evaluate((to) => (location.hash = to), hash);
     await button('Jump to first unread').waitFor();
@@ -196,7 +207,9 @@ test('direct messages that were jumped over can be reached, and dismissed', asyn
 test('a reader at the end of a busy chat has nothing unread', async () => {
     const seqs = [];
     for (let round = 0; round < 10; round++) {
-        const sent = await Promise.all([1, 2, 3].map((i) => alice.say(DIRECT, `busy ${round}.${i}`)));
+        const sent = await Promise.all(
+            [1, 2, 3].map((i) => alice.say(DIRECT, `busy ${round}.${i}`)),
+        );
         for (const i of [1, 2, 3]) await has(page, `busy ${round}.${i}`);
         seqs.push(...sent.map(({ s }) => s));
     }
@@ -281,9 +294,9 @@ const scrollUp = (pane = '.thread') =>
 test('a direct chat that was left scrolled up opens at a new message', async () => {
     await scrollUp();
     await page.locator('.thread .jump .badge').waitFor({ state: 'hidden' });
-    await openActivity();
+    await openInbox(page);
     const { s } = await alice.say(DIRECT, 'One more thing');
-    await page.locator(`[data-chat="${DIRECT}"]`, { hasText: 'One more thing' }).click();
+    await page.locator(`.chat[data-chat="${DIRECT}"]`, { hasText: 'One more thing' }).click();
     await showsLine(page, 'One more thing');
     await allRead([s]);
 });
@@ -297,11 +310,11 @@ test('it does so even if it is opened during a reconnect', async () => {
         };
         window.reconnect = () => (WebSocket.prototype.send = send);
     });
-    await openActivity(); // Its request closes the connection.
+    await openRecent(page); // Its request closes the connection.
     await page.locator('.dot:not(.online)').waitFor();
     const { s } = await alice.say(DIRECT, 'Still there');
     await inboxHas(1);
-    await page.locator(`[data-chat="${DIRECT}"]`).click();
+    await page.locator(`.chat[data-chat="${DIRECT}"]`).click();
     await page.evaluate(() => void window.reconnect());
     await showsLine(page, 'Still there');
     await allRead([s]);
@@ -323,16 +336,15 @@ test('answering leaves skipped direct messages unread', async () => {
     await say(page, 'Yes');
     await has(page, 'Yes');
     await until('the last is read', () => shown(DIRECT, last));
-    await openActivity();
-    const mention = await alice.say(DIRECT, 'Listed', { ment: ['bob'] });
-    const { s } = await alice.say(DIRECT, 'Not listed');
-    await page.locator(`[data-chat="${DIRECT}"]`, { hasText: 'Not listed' }).waitFor();
+    await openInbox(page);
+    const card = inboxCard(page, DIRECT);
+    await card.getByText(/^answer 1\D/).waitFor();
     await badge('1');
-    await shot('activity');
-    await page.getByRole('button', { name: 'Mark all as read' }).click();
-    await until('the mention is read', () => shown(DIRECT, mention.s));
+    await shot('inbox');
+    assert.equal(await shown(DIRECT, first), false);
+    await card.getByRole('button', { name: 'Done' }).click();
+    await allRead([first]);
     await badge('');
-    for (const seq of [first, s]) assert.equal(await shown(DIRECT, seq), false);
 });
 
 test('a message that the unread bar pushes off the screen stays unread', async () => {
@@ -342,6 +354,7 @@ test('a message that the unread bar pushes off the screen stays unread', async (
         Array.from({ length: 40 }, (_, i) => `line ${i}`),
     );
     const { s } = await alice.say(DIRECT, 'Your turn', { ment: ['bob'] });
+    await openRecent(page);
     await follow('Your turn');
     await until('the mention is read', () => shown(DIRECT, s));
     await button('Mark as read').click({ trial: true });
@@ -384,7 +397,7 @@ test('a direct chat leads to a reply in an old thread', async () => {
         const { s } = await alice.say(DIRECT, `later ${word}${'\nmore'.repeat(10)}`);
         await allRead([s]);
     }
-    await openActivity();
+    await openInbox(page);
     const { s } = await alice.say(DIRECT, 'About that topic', { th: topic });
     await directBadge().click();
     await button('Open unread thread').waitFor();
@@ -396,7 +409,7 @@ test('a direct chat leads to a reply in an old thread', async () => {
 test('a channel leads to what arrived while its tab was idle or closed', async () => {
     const c = await channel(alice, 'news', ['bob']);
     const { s } = await alice.say(c, 'Good morning');
-    await page.locator(`[data-chat="${c}"]`).click();
+    await page.locator(`.chat[data-chat="${c}"]`).click();
     await until('it is read', () => shown(c, s));
     await goIdle();
     await alice.say(c, 'During lunch');
@@ -426,7 +439,7 @@ test('a message that a dialog or a panel covers is not read', async () => {
     const c = await channel(alice, 'covered', ['bob']);
     const { s: root } = await alice.say(c, 'Deploying now');
     await alice.say(c, 'Go ahead', { th: root });
-    await page.locator(`[data-chat="${c}"]`).click();
+    await page.locator(`.chat[data-chat="${c}"]`).click();
     await until('it is read', () => shown(c, root));
     const size = page.viewportSize();
     const covers = {
@@ -456,7 +469,7 @@ test('forwarding to a chat reads nothing there', async () => {
     const c = await channel(alice, 'target', ['bob']);
     const { s } = await alice.say(c, 'Please check', { ment: ['bob'] });
     const plain = await alice.say(c, 'Meeting moved');
-    await page.locator(`[data-chat="${c}"] .badge`).getByText('1').waitFor();
+    await page.locator(`.chat[data-chat="${c}"] .badge`).getByText('1').waitFor();
     await page.locator('.thread .msg', { hasText: 'Overnight' }).click({ button: 'right' });
     await page.getByRole('menuitem', { name: 'Forward' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'target' }).click();

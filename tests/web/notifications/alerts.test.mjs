@@ -141,8 +141,8 @@ test('a phone has five tabs, and DMs lists only direct messages', async () => {
     assert.deepEqual(await page.locator('.place-name:visible').allInnerTexts(), [
         'Home',
         'DMs',
-        'Activity',
-        'Threads',
+        'Inbox',
+        'Later',
         'More',
     ]);
     await button(page, 'DMs 1 unread').press('Enter');
