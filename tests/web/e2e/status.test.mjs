@@ -4,7 +4,16 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
-import { has, makeGroup, messageBox, newContext, Pages, say, writeTo } from '../lib/pages.mjs';
+import {
+    has,
+    inboxBadge,
+    makeGroup,
+    messageBox,
+    newContext,
+    Pages,
+    say,
+    writeTo,
+} from '../lib/pages.mjs';
 
 let pages;
 let alice;
@@ -137,15 +146,14 @@ test('a thread is left and followed again, which decides what is news', async ()
     await reply(bob, 'and a dictionary');
     await say(bob, 'and you?');
     await alice.getByRole('button', { name: /^Books 1 unread\b/ }).waitFor(); // It mentions nobody.
-    const threadsBadge = alice.locator('[href="#page=threads"] .badge');
-    await threadsBadge.waitFor({ state: 'hidden' });
+    await inboxBadge(alice).waitFor({ state: 'hidden' });
     await chat(alice, 'Books');
     await alice.getByRole('button', { name: '2 replies' }).click();
     await bell.press('Enter');
     await alice.getByRole('button', { name: 'Follow this thread', pressed: true }).waitFor();
     await chat(alice, 'bob');
     await reply(bob, 'and a cookbook');
-    await threadsBadge.waitFor();
+    await inboxBadge(alice).waitFor();
     assert.equal(await alice.getByRole('button', { name: /^Books .*mentions you\b/ }).count(), 0);
 });
 

@@ -15,9 +15,11 @@ import { notYet, until } from '../../lib/until.mjs';
 import { violationsIn } from '../lib/axe.mjs';
 import {
     has,
+    inboxCard,
     makeGroup,
     messageBox,
     newContext,
+    openInbox,
     Pages,
     say,
     searchFor,
@@ -660,6 +662,46 @@ test('<parley-chat> reads and writes an encrypted chat', async () => {
     await page.keyboard.press('Enter');
     await has(bob, 'from the shop');
     await page.context().close();
+});
+
+test('a card in the Inbox decrypts and encrypts, and does not request a keyword', async () => {
+    const sent = async (text) => {
+        await say(alice, `${MARKER} ${text}`);
+        await message(alice, text).locator('.tick:not(.sending)').waitFor();
+    };
+    await post('bob', 'me.prefs', { keywords: ['outage'] });
+    await bob.getByRole('link', { name: 'Later' }).press('Enter');
+    await openChat(alice, DIRECT);
+    await sent('has an outage');
+    const { head: s } = await post('alice', 'chat.get', { c: DIRECT });
+    // The keyword precedes the page of messages that the card requests.
+    for (let i = 1; i < 20; i++) await say(alice, `${MARKER} update ${i}`);
+    await sent('is back');
+
+    const requests = [];
+    const record = (socket) => socket.on('framesent', ({ payload }) => requests.push(payload));
+    bob.on('websocket', record);
+    await bob.reload();
+    await openInbox(bob);
+    const card = inboxCard(bob, DIRECT);
+    for (const text of ['has an outage', 'is back']) await card.getByText(text).waitFor();
+    bob.off('websocket', record);
+    assert.ok(requests.some((frame) => frame.includes('"hist.batch"')));
+    const naming = new RegExp(`"(s|to|th)":${s}\\b`);
+    assert.deepEqual(
+        requests.filter((frame) => naming.test(frame)),
+        [],
+    );
+
+    await card.locator('header').getByRole('button', { name: 'Reply' }).click();
+    await messageBox(bob, '.inbox').fill(`${MARKER} from the card`);
+    await bob.keyboard.press('Enter');
+    await has(alice, 'from the card');
+    assert.deepEqual(leaks, []);
+    await press(card, 'Done');
+    await card.waitFor({ state: 'detached' });
+    await post('bob', 'me.prefs', { keywords: [] });
+    await openChat(bob, DIRECT);
 });
 
 test('an insecure page says why it cannot take part, and sends nothing', async () => {
