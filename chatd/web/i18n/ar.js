@@ -1598,6 +1598,7 @@ export default {
     'Unmute': 'إلغاء الكتم',
     'Unmuted {on}': 'ألغى كتم {on}',
     'Unpin': 'إلغاء التثبيت',
+    'Unpin another message first.': 'ألغِ تثبيت رسالة أخرى أولًا.',
     'Unread': 'غير مقروءة',
     'Until': 'إلى',
     'Until I unmute it': 'حتى ألغي الكتم',

@@ -1527,6 +1527,7 @@ export default {
     'Unmute': 'Stummschaltung aufheben',
     'Unmuted {on}': 'Hat die Stummschaltung von {on} aufgehoben',
     'Unpin': 'Pin entfernen',
+    'Unpin another message first.': 'Entferne zuerst den Pin einer anderen Nachricht.',
     'Unread': 'Ungelesen',
     'Until': 'Bis',
     'Until I unmute it': 'Bis ich die Stummschaltung aufhebe',

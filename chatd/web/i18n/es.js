@@ -1505,6 +1505,7 @@ export default {
     'Unmute': 'Dejar de silenciar',
     'Unmuted {on}': 'Dejó de silenciar a {on}',
     'Unpin': 'Desfijar',
+    'Unpin another message first.': 'Primero desfija otro mensaje.',
     'Unread': 'Sin leer',
     'Until': 'Hasta',
     'Until I unmute it': 'Hasta que deje de silenciarlo',

@@ -1538,6 +1538,7 @@ export default {
     'Unmute': 'Désactiver la sourdine',
     'Unmuted {on}': 'A levé la mise en sourdine de {on}',
     'Unpin': 'Désépingler',
+    'Unpin another message first.': 'Désépinglez d’abord un autre message.',
     'Unread': 'Non lu',
     'Until': 'À',
     'Until I unmute it': 'Jusqu’à ce que je désactive la sourdine',

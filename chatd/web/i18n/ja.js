@@ -1482,6 +1482,7 @@ export default {
     'Unmute': 'ミュートを解除',
     'Unmuted {on}': '{on}のミュートを解除しました',
     'Unpin': 'ピン留めを解除',
+    'Unpin another message first.': '先に別のメッセージのピン留めを外してください。',
     'Unread': '未読',
     'Until': '終了',
     'Until I unmute it': '解除するまで',

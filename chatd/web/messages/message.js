@@ -256,6 +256,7 @@ function whyNotSent({ t: kind, msg, until }, media) {
         const time = untilTime(until, Date.now());
         return t('Not sent: an administrator has muted you until {time}.', { time });
     }
+    if (kind === 'BIG' && msg?.includes('too many')) return t('Not sent: {why}.', { why: msg });
     if (kind === 'BIG' && media?.length > 0) return t('Not sent: a file is too large.');
     if (REASONS[kind]) return REASONS[kind]();
     return msg

@@ -89,6 +89,7 @@ export function whyNot(error) {
     if (code === 429 && after_ms > 1000) return tooOften(after_ms);
     if (kind === 'TAKEN' && text.includes('archived'))
         return t('An archived channel has this name. Unarchive it, or choose another name.');
+    if (kind === 'BIG' && text.includes('unpin one')) return t('Unpin another message first.');
     const known = kind === 'FIELD' ? fields()[text.split(/\W/)[0]] : kinds()[kind];
     return known ?? t('Something went wrong: {why}', { why: text });
 }
