@@ -5,6 +5,10 @@
 #include "chatd/live/visibility.h"
 #include "chatd/messages/group_mentions.h"
 #include "chatd/usergroups/handle.h"
+#include "log/base/bytes.h"
+
+/* The most ids in one field. A whole group of the longest ids would not fit into a request. */
+enum { FIELD_USERS_MAX = 900 };
 
 static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
@@ -54,19 +58,31 @@ static int set_source(struct rpc *rpc, struct user_group *group)
  * it. */
 static int set_members(struct rpc *rpc, struct user_group *group, bool first, bool erased[])
 {
-    if (!arg_given(rpc->args, "users")) return 0;
+    bool replaces = arg_given(rpc->args, "users"), adds = arg_given(rpc->args, "add");
+    if (!replaces && !adds) return 0;
+    const char *field = adds ? "add" : "users";
     if (group->dn.len > 0)
-        return rpc_bad_field(rpc, "users", "come from the directory: clear ldap to set them here");
-    group->users = task_alloc(rpc->task, USER_GROUP_MEMBERS_MAX * sizeof(*group->users));
-    unsigned count = (unsigned)arg_user_list(rpc->args, "users", group->users);
-    _Static_assert(USER_GROUP_INLINE_MAX == 50, "the refusal states the limit");
-    if (count > user_group_members_max(rpc->task))
-        return rpc_bad_field(rpc, "users", "must be at most 50 until the upgrade is finalized");
-    int err = first ? users_have(rpc->task, group->users, count, USER_ERASED, erased) : 0;
-    group->users_count = 0;
+        return rpc_bad_field(rpc, field, "come from the directory: clear ldap to set them here");
+    unsigned kept = replaces ? 0 : group->users_count;
+    struct slice *users = task_alloc(rpc->task, (kept + 2 * FIELD_USERS_MAX) * sizeof(*users));
+    struct slice *given = users + kept;
+    if (kept > 0) memcpy(users, group->users, kept * sizeof(*users));
+    unsigned replacing = (unsigned)arg_user_list(rpc->args, "users", given);
+    unsigned count = replacing + (unsigned)arg_user_list(rpc->args, "add", given + replacing);
+    int err = first ? users_have(rpc->task, given, count, USER_ERASED, erased) : 0;
+    if (err != 0) return err;
     for (unsigned i = 0; i < count; i++)
-        if (!erased[i]) group->users[group->users_count++] = group->users[i];
-    return err;
+        if (!erased[i] && (i < replacing || !slice_in(given[i], users, kept)))
+            users[kept++] = given[i];
+    group->users = users;
+    group->users_count = kept;
+    _Static_assert(USER_GROUP_MEMBERS_MAX == 1000 && USER_GROUP_INLINE_MAX == 50, "see below");
+    if (kept > USER_GROUP_MEMBERS_MAX)
+        return rpc_bad_field(rpc, field, "would give the group more than 1000 members");
+    if (kept > user_group_members_max(rpc->task))
+        return rpc_bad_field(rpc, field,
+                             "cannot make a group of more than 50 until the upgrade is finalized");
+    return 0;
 }
 
 static int try_set(struct rpc *rpc, bool first, bool erased[])
@@ -100,7 +116,7 @@ static int op_set(struct rpc *rpc)
     if (client_level(rpc->task->client) < LEVEL_USER_GROUPS)
         return rpc_fail(rpc, FAULT_OP,
                         "user groups are not available until the upgrade is finalized");
-    bool erased[USER_GROUP_MEMBERS_MAX] = {0};
+    bool erased[2 * FIELD_USERS_MAX] = {0};
     unsigned attempt = 0;
     return RETRY_CONFLICTS(rpc->task, try_set(rpc, attempt++ == 0, erased));
 }
@@ -227,9 +243,12 @@ const struct op_row USERGROUP_OPS[] = {
          "level 10.",
      .fields = FIELDS(
          HANDLE, OPTIONAL("about", STRING, "a description", .max = USER_GROUP_ABOUT_BYTES_MAX),
-         OPTIONAL("users", USERS,
-                  "all its members; erased users are ignored. At most 50 below cluster level 14",
-                  .max = USER_GROUP_MEMBERS_MAX),
+         OPTIONAL("users", USERS, "all its members; erased users are ignored",
+                  .max = FIELD_USERS_MAX),
+         OPTIONAL("add", USERS,
+                  "members to add to `users`, or else to the current ones. A group can have 1,000, "
+                  "or 50 below cluster level 14",
+                  .max = FIELD_USERS_MAX),
          OPTIONAL(
              "ldap", STRING,
              "instead of `users`: the DN of the directory group to take them from, or empty to "

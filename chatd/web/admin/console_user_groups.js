@@ -9,6 +9,7 @@ import { attempt, entry, formDialog, List, named, rowMenu, select } from './cons
 /** @import { UserGroup } from '../composer/user_groups.js' */
 
 const MEMBERS_MAX = 1000; // The server's limits.
+const FIELD_USERS_MAX = 900;
 const BYTES_MAX = { handle: 64, about: 128, ldap: 512 };
 
 const tooMany = () => t('A user group can notify at most {n} people.', { n: MEMBERS_MAX });
@@ -110,7 +111,15 @@ async function groupDialog(client, saved, handle) {
             const users = ldap ? undefined : [...new Set([...members, ...(await names.users())])];
             if (users && users.length > MEMBERS_MAX) throw new Error(tooMany());
             const typed = handle ?? values.handle.trim().replace(/^[@\uff20]/, '');
-            await request('usergroup.set', { handle: typed, about, ldap, users, ver: group.ver });
+            const add = users?.splice(FIELD_USERS_MAX);
+            await request('usergroup.set', {
+                handle: typed,
+                about,
+                ldap,
+                users,
+                ...(add?.length && { add }),
+                ver: group.ver,
+            });
             saved();
         },
     );

@@ -10,6 +10,7 @@ enum {
     TEXT_BYTES = 1024,
     SETTLE_MS = 2000,
     ADD_USERS_MAX = 500,
+    FIELD_USERS_MAX = 900,
     SAMPLE_STEP = 37, /* This includes u0 and u999. */
     ONLINE_STEP = 14, /* Gives more users than a record has tags. */
     ONLINE_COUNT = USER_GROUP_MEMBERS_MAX / ONLINE_STEP + 1,
@@ -29,13 +30,14 @@ unsigned __wrap_client_level(const struct client *client)
 
 TestSuite(group_mentions, .init = scene_set_up, .fini = scene_tear_down);
 
-/* Send a request as Ann, with `fields` plus a `users` array from u<from> to before u<to>. */
+/* Send a request as Ann, with `fields` plus a `users` array from u<from> to before u<to>.
+ * Those that do not fit go into `add`. */
 static int with_users(const char *op, const char *fields, int from, int to)
 {
     struct buf all = {0};
     buf_printf(&all, "%s,'users':['u%d'", fields, from);
     for (int i = from + 1; i < to; i++)
-        buf_printf(&all, ",'u%d'", i);
+        buf_printf(&all, "%s'u%d'", i - from == FIELD_USERS_MAX ? "],'add':[" : ",", i);
     buf_put(&all, "]", 2);
     int status = attempt("ann#", op, (const char *)all.data);
     buf_free(&all);

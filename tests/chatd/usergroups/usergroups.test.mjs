@@ -121,7 +121,11 @@ test('deactivated and erased users drop out', async () => {
     const c = await channel('bob', 'leaver');
     await cluster.user('leaver').ask('me.set', { name: 'Lee' });
     await set('ops', ['bob', 'leaver']);
-    await set('staff', [...crowd('s', 999), 'leaver']);
+    await set('staff', crowd('s', 900));
+    await boss.ask('usergroup.set', {
+        handle: 'staff',
+        add: [...crowd('s', 999).slice(500), 'leaver'],
+    });
     await boss.ask('user.deactivate', { user: 'leaver' });
     assert.deepEqual(await reached(ann, c, ment('ops')), ['bob']);
     const elsewhere = { c: await channel('cat'), ...ment('ops') };
