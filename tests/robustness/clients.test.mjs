@@ -133,6 +133,16 @@ test('each message has its row in the chat, and in pins, files and threads', asy
     }
 });
 
+/* In the page: scrolls to the end of the Inbox, which adds cards until it has them all. */
+function hasLoadedCards() {
+    const cards = [...document.querySelectorAll('.inbox-card')];
+    const counts = [...document.querySelectorAll('.inbox h2 span')];
+    const total = counts.reduce((sum, count) => sum + Number(count.textContent), 0);
+    const loaded = cards.filter((card) => !card.querySelector('.inbox-note')).length;
+    cards.at(-1)?.scrollIntoView();
+    return (total > 0 && loaded === total) || `${loaded} of ${total} are loaded`;
+}
+
 test('reports, followed threads and search results are listed', async () => {
     reader.errors.length = 0;
     const acceptedOf = (...forms) =>
@@ -141,8 +151,18 @@ test('reports, followed threads and search results are listed', async () => {
             .reduce((sum, { accepted }) => sum + accepted, 0);
     await reader.click('button.notice', 'reported message');
     assert.equal(await reader.expectList('reports', '.page'), acceptedOf('report', 'reported'));
-    await reader.click('a.place', 'Threads');
-    assert.equal(await reader.expectList('threads', '.page'), acceptedOf('thread root'));
+    await reader.click('a.place', 'Inbox');
+    await reader.until('the cards', hasLoadedCards);
+    await reader.expectIntact('the cards');
+    const reply = { has: reader.page.getByText('a reply', { exact: true }) };
+    assert.equal(
+        await reader.page.locator('.inbox-card', reply).count(),
+        acceptedOf('thread root'),
+    );
+    await reader.click('.page .tabs button', 'Recent');
+    await reader.page.locator('.page .message-entry').first().waitFor();
+    await reader.expectList('recent', '.page');
+    assert.equal(await reader.page.locator('.page li', reply).count(), acceptedOf('thread root'));
     for (const words of ['needle', 'a', 'http', 'script']) {
         const find = () => cluster.user('reader').ask('find', { q: words });
         await until(words, async () => (await find()).hits.length > 0);

@@ -13,6 +13,7 @@ import {
     jumpTo,
     makeGroup,
     messageBox,
+    openRecent,
     Pages,
     say,
     searchFor,
@@ -313,8 +314,8 @@ test('a thread is whole, though its message is further up than what is loaded', 
 
 test('the threads that one follows are listed, and lead there', async () => {
     await chat(alice, 'bob').click();
-    await alice.getByRole('link', { name: 'Threads' }).click();
-    const list = alice.getByRole('main', { name: 'Threads' });
+    await openRecent(alice);
+    const list = alice.getByRole('main', { name: 'Inbox' });
     await list.getByRole('button', { name: 'who has the board?' }).click();
     await alice.locator('.thread .bar-title', { hasText: 'Tea' }).waitFor();
     await alice.locator('.replies .msg .text', { hasText: 'good' }).waitFor();
