@@ -151,10 +151,10 @@ static void collect(struct pending_list *list, struct room *room, const struct r
         item->reasons &=
             (item->seq > member->read ? IN_CHANNEL : 0U) | (earlier ? EARLIER_REPLY : 0U);
         if (item->ignored && list->gap_end != 0) item->reasons &= EARLIER_REPLY; /* Make space. */
-        if (seen_ranges_find(&ranges, item->thread, item->seq) == NULL) continue;
-        bool mention = (item->reasons & IN_CHANNEL) && item->thread == 0;
-        item->reasons &= item->examined ? 0U : EARLIER_REPLY;
-        if (mention) item->reasons |= SEEN_MENTION;
+        if ((item->reasons & IN_CHANNEL) && seen_ranges_find(&ranges, 0, item->seq) != NULL)
+            item->reasons ^= IN_CHANNEL | SEEN_MENTION;
+        if (item->examined && seen_ranges_find(&ranges, item->thread, item->seq) != NULL)
+            item->reasons &= ~(unsigned)EARLIER_REPLY;
     }
     for (unsigned i = 0; i < replies->count; i++) {
         const struct unread_reply *reply = &replies->all[i];
@@ -295,8 +295,8 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
     list->gap_failures = 0;
     list->gap_end = next < load->tag.query.from ? next + 1 : 0;
     for (struct record_view record; next_record(&rows, &record) && record.seq > load->read;)
-        if (record.kind == EVENT_MSG && !(record.flags & (RECORD_LISTED | RECORD_ERASED)) &&
-            (tags_contain(record.tags, load->user) ||
+        if (record.kind == EVENT_MSG && !(record.flags & RECORD_ERASED) &&
+            ((!(record.flags & RECORD_LISTED) && tags_contain(record.tags, load->user)) ||
              tags_contain(record.tags, slice_str(MENTION_ALL))) &&
             !load->calls->ignores(list, event_user(&record), false))
             pending_add(list, record.seq);
@@ -408,7 +408,8 @@ static bool is_mention(const struct pending_item *item)
 static bool makes_thread_unread(const struct pending_item *item)
 {
     if (item->reasons & UNCERTAIN) return true;
-    return item->thread != 0 && !item->ignored && item->reasons != SEEN_REPLY;
+    return item->thread != 0 && !item->ignored &&
+           (item->reasons & (IN_THREAD | KEPT | LATEST_REPLY | EARLIER_REPLY));
 }
 
 /* Return whether `item` is the first unread item of its thread. */
@@ -429,8 +430,10 @@ static void write_mentions(const struct pending_list *list, struct buf *out)
         if (!is_mention(item)) continue;
         out_object(out);
         out_key_uint(out, "s", item->seq);
-        if (item->thread != 0) out_key_uint(out, "th", item->thread);
-        if (item->thread != 0 && item->in_main_chat) out_key_bool(out, "broadcast", true);
+        /* A reply that mentions everybody does so in the main chat. */
+        bool in_thread = item->thread != 0 && (item->reasons & (IN_THREAD | KEPT));
+        if (in_thread) out_key_uint(out, "th", item->thread);
+        if (in_thread && item->in_main_chat) out_key_bool(out, "broadcast", true);
         if (item->reasons & KEPT) out_key_bool(out, "kept", true);
         out_object_end(out);
     }

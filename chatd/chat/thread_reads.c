@@ -226,6 +226,16 @@ static void positions_trim(struct positions *positions, struct slice rows)
     positions->count = left;
 }
 
+/* A range of history only affects receipts, so it never displaces one that keeps messages read. */
+static void ranges_append(struct seen_ranges *ranges, struct seen_range range,
+                          const struct thread_reads *reads)
+{
+    for (unsigned i = 0; ranges->count == SEEN_RANGES_MAX && i < ranges->count; i++)
+        if (thread_reads_is_history(reads, &ranges->all[i])) seen_ranges_remove(ranges, i);
+    if (ranges->count < SEEN_RANGES_MAX || !thread_reads_is_history(reads, &range))
+        seen_ranges_append(ranges, range);
+}
+
 /* Record a seen range, or advance its position if no message lies between the two. Returns whether
  * anything changed. */
 static bool positions_see(struct positions *positions, const struct seen_change *change)
@@ -247,7 +257,7 @@ static bool positions_see(struct positions *positions, const struct seen_change 
         changed = positions_raise(positions, range.thread, range.to);
     } else if (range.thread != 0 || thread_reads_is_history(&reads, &range) ||
                range.before > later(change->read_ordinal, channel->read_ordinal)) {
-        if (change->stores_range) seen_ranges_append(&ranges, range);
+        if (change->stores_range) ranges_append(&ranges, range, &reads);
     } else {
         from = range.from; /* The range may include history. */
         changed = range.to > reads.channel;

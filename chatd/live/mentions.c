@@ -85,7 +85,9 @@ static void record_picked(struct picks *picks, const struct record_view *record)
 {
     struct mention_query *lookup = CONTAINER_OF(picks, struct mention_query, picks);
     struct seat *seat = query_seat(lookup);
-    if ((record->flags & RECORD_LISTED) != 0 || record->kind == EVENT_TOLD)
+    if (lookup->everybody && tags_contain(record->tags, slice_str(MENTION_ALL)))
+        lookup->count--; /* Both queries have counted it. */
+    else if ((record->flags & RECORD_LISTED) != 0 || record->kind == EVENT_TOLD)
         lookup->replies_count++;
     else if (seat != NULL)
         pending_add(&seat->pending, record->seq);
@@ -140,11 +142,10 @@ static void mentions_load(struct seat *seat, seq_t read)
 
 static void event_count(struct seat *seat, const struct room_event *event)
 {
-    if (!tags_contain(event->tags, session_user(seat->session)) &&
-        !tags_contain(event->tags, slice_str(MENTION_ALL)))
-        return;
+    bool everybody = tags_contain(event->tags, slice_str(MENTION_ALL));
+    if (!everybody && !tags_contain(event->tags, session_user(seat->session))) return;
     if (seat->mentions.count < TAG_SEQS_MAX) seat->mentions.count++;
-    if (event->threaded || event->kind == EVENT_TOLD) {
+    if (!everybody && (event->threaded || event->kind == EVENT_TOLD)) {
         seat->mentions.replies = true;
     } else {
         seat->mentions.channel = capped(seat->mentions.channel + 1U);

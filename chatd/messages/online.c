@@ -121,12 +121,15 @@ static unsigned drop_offline(struct task *task, const struct send *send, struct 
 int mention_online(struct task *task, struct send *send, struct fault *fault)
 {
     struct bulk_mentions *bulk = &send->tags.bulk;
+    bool reply = send->thread != 0;
     struct seat *seat = send_seat(send);
     unsigned count = 0;
     if (seat != NULL && seat->room->loaded) {
         struct slice *users = list_members(task, send, seat->room, &count);
         count = drop_offline(task, send, users, count);
-        bulk_mentions_add(bulk, users, count, send->mentions.tags, send->mentions.count);
+        /* A reply's other tags are those of its followers, whom it has yet to mention. */
+        unsigned named = reply ? send->mentions.named_count : send->mentions.count;
+        bulk_mentions_add(bulk, users, count, send->mentions.tags, named);
         seat = send_seat(send);
     } else {
         seat = NULL;
@@ -136,8 +139,9 @@ int mention_online(struct task *task, struct send *send, struct fault *fault)
         return -1;
     }
     bulk->flagged = client_level(task->client) >= LEVEL_HASHED_TAGS;
-    bool fits = bulk->flagged ? bulk_mentions_fit(bulk, send->payload.len, false)
-                              : send->mentions.count + bulk->count <= NAMED_MENTIONS_MAX;
+    bool fits = bulk->flagged
+                    ? bulk_mentions_fit(bulk, send->payload.len, reply)
+                    : (send->mentions.count + bulk->count) * (reply ? 2 : 1) <= NAMED_MENTIONS_MAX;
     send->mentions.all = !fits;
     /* A webhook or a scheduled message has nobody to rephrase it, so it mentions everybody. */
     if (fits || !bulk->flagged || send->sender.internal) return 0;

@@ -47,14 +47,15 @@ static void check_toggle(enum event_kind kind, bool encrypted, const struct op *
 }
 
 static struct mentions read_mentions(struct session *session, struct op *op, struct args *args,
-                                     bool in_thread, struct buf *payload)
+                                     bool only_in_thread, struct buf *payload)
 {
     struct mentions mentions = metadata_read(op, args, payload);
     if (mentions.groups_count > 0 && client_level(session->worker->client) < LEVEL_USER_GROUPS)
         args_refuse(args, "ment", "cannot contain user groups until the upgrade is finalized");
     mentions_drop(&mentions, session_user(session)); /* A user's own messages never count. */
-    if (in_thread) mentions.all = false;             /* Its followers are notified instead. */
-    if (mentions.all && !mentions.online) mentions.count = 0;
+    if (only_in_thread) mentions.all = false;        /* Its followers are notified instead. */
+    /* The users whom a reply names still have to follow its thread. */
+    if (mentions.all && !mentions.online && !arg_given(args, "th")) mentions.count = 0;
     return mentions;
 }
 
@@ -97,7 +98,7 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     if (kind != EVENT_NONE && kind != EVENT_DEL) buf_put(&payload, body.data, body.len);
     if (roster != 0) out_key_bool(&payload, EVENT_ENCRYPTED_FIELD, true);
     if (kind == EVENT_MSG && !args_failed(args))
-        mentions = read_mentions(session, op, args, thread != 0, &payload);
+        mentions = read_mentions(session, op, args, thread != 0 && !broadcast, &payload);
     bool scheduled = kind == EVENT_MSG && arg_flag(args, "scheduled");
     if (scheduled) out_key_bool(&payload, "scheduled", true);
     if (kind == EVENT_PIN) mentions_add(&mentions, slice_str(PIN_TAG));
@@ -214,8 +215,9 @@ const struct op_row SEND_OPS[] = {
          OPTIONAL("ment", CUSTOM("string[]"),
                   "the users that a `msg` mentions; each mention is counted in the mentioned "
                   "user's inbox. `@all` and `@here` mention everybody, and `@online` the members "
-                  "who are connected; see [Mentions](PROTOCOL.md#mentions). These three do nothing "
-                  "in threads. In groups of over 100 members, only owners and admins may use them. "
+                  "who are connected; see [Mentions](PROTOCOL.md#mentions). In a thread, they "
+                  "need `broadcast`. In groups of over 100 members, only owners and admins may use "
+                  "them. "
                   "`@group:HANDLE` mentions a user group",
                   .max = RECORD_TAGS_MAX),
          OPTIONAL("media", CUSTOM("object[]"),

@@ -64,6 +64,9 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
         tags[count++] = read_slice(&files, KEY_BYTES_MAX);
     if (send->mentions.all) {
         tags[count++] = slice_str(MENTION_ALL);
+        while (send->thread != 0 && tagged < send->mentions.count && count < RECORD_TAGS_MAX)
+            tags[count++] = users[tagged++];
+        send->commit.tagged_count = tagged;
         return count;
     }
     CHECK(count + send->mentions.named_count <= RECORD_TAGS_MAX);

@@ -293,8 +293,11 @@ static bool is_from_webhook(const struct send *send)
 /* Enforce slow mode and the limit on mentioning everybody. Owners and admins are exempt. */
 static int check_limits(struct send *send, struct room *room, struct fault *fault)
 {
-    if (send->mentions.all && !may_mention_all(send->sender.role, room->members_count) &&
-        !is_from_webhook(send))
+    bool denied = send->mentions.all && !may_mention_all(send->sender.role, room->members_count) &&
+                  !is_from_webhook(send);
+    if (denied && send->thread != 0)
+        send->mentions.all = false; /* Version 0.4 accepts such a reply, and ignores the mention. */
+    else if (denied)
         return fault_set(
             fault, FAULT_DENIED,
             "only the owner and admins can mention everyone in a group of more than %d members",

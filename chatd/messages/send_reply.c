@@ -287,6 +287,7 @@ void reply_finish(struct task *task, struct send *send)
     }
     _Static_assert(FOLLOWERS_MAX + 1 <= LIST_WRITES_MAX,
                    "that list points into the send, so it must fit in the first batch");
+    if (send->mentions.all) bulk_mentions_free(&send->tags.bulk); /* The record lacks their tags. */
     unsigned first = count < LIST_WRITES_MAX ? count : LIST_WRITES_MAX;
     update_first_lists(task, send, &thread, users, first);
     task->deadline_ms = 0;

@@ -133,8 +133,7 @@ static int read_last_record(struct task *task, struct thread_id thread, struct r
     return err == ERR_COLD || err == ERR_RESET ? 0 : err;
 }
 
-/* A follower who has no tag in the reply began to follow later, unless the tags ran out or the
- * reply mentions everybody. */
+/* A follower who has no tag in the reply began to follow later, unless the tags ran out. */
 static int read_last_reply(struct task *task, struct thread_id thread, struct last_reply *reply)
 {
     const struct record_view *record = &reply->record;
@@ -146,8 +145,7 @@ static int read_last_reply(struct task *task, struct thread_id thread, struct la
     reply->row = (struct followed){thread.chat, thread.root, record->seq, record->time_ms, by};
     if (event_written_ms(record) != record->time_ms) return 0; /* An import notifies nobody. */
     struct reader tags = reader_of(record->tags);
-    bool full =
-        read_varint(&tags) >= FOLLOWERS_MAX || tags_contain(record->tags, slice_str(MENTION_ALL));
+    bool full = read_varint(&tags) >= FOLLOWERS_MAX;
     err = followers_read_all(task, thread, by, &reply->users, &count);
     for (unsigned i = 0; i < count; i++) {
         struct slice user = reply->users[i];

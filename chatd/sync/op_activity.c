@@ -95,7 +95,9 @@ static void add_record(struct activity *activity, struct slice chat,
                        const struct record_view *record)
 {
     char tag[CHAT_KEY_BYTES];
-    bool reply = (record->flags & RECORD_LISTED) != 0;
+    /* A mention of everybody belongs to the main chat, even if the message is also a reply. */
+    bool reply =
+        (record->flags & RECORD_LISTED) && !tags_contain(record->tags, slice_str(MENTION_ALL));
     bool mention =
         !reply || tags_contain(record->tags, reply_mention_tag(tag, activity->rpc->user));
     struct slice author = event_user(record);

@@ -91,6 +91,11 @@ export class Event {
         return this.deleted || Boolean(this.target?.deleted);
     }
 
+    /* A reply that mentions everybody does so in the main chat, and makes nobody follow it. */
+    get repliesToAll() {
+        return Boolean(this.broadcast && this.mentionsAll);
+    }
+
     get countsAsUnread() {
         return (this.k === 'msg' && (!this.root || this.broadcast)) || this.k === 'call';
     }

@@ -76,9 +76,11 @@ export function canReadFile(chat, user, file) {
 export function counters(chat, user) {
     const { read } = chat.members.get(user);
     const unread = [...chat.events.values()].filter((event) => event.s > read);
-    const waiting = unread.filter((event) => event.root || !chat.hasRead(user, event.s));
-    const ment = Math.min(99, waiting.filter((event) => event.notified.has(user)).length);
-    const inChannel = waiting.filter((event) => !event.root && event.mentioned.has(user));
+    const isReply = (event) => event.root && !event.repliesToAll;
+    const waiting = unread.filter((event) => isReply(event) || !chat.hasRead(user, event.s));
+    const notifies = (event) => event.notified.has(user) || event.repliesToAll;
+    const ment = Math.min(99, waiting.filter(notifies).length);
+    const inChannel = waiting.filter((event) => !isReply(event) && notifies(event));
     const inThreads = unreadReplies(chat, user);
     const mentioning = inThreads.filter((reply) => reply.mentioned.has(user));
     const unseen = unread.filter((event) => event.countsAsUnread && !chat.hasRead(user, event.s));

@@ -85,7 +85,7 @@ export class Composer {
     constructor(app, label = t('Message')) {
         this.app = app;
         this.th = 0; // The message in whose thread it is said, if any.
-        this.broadcast = h('input', { type: 'checkbox', onchange: () => this.save() }); // The next reply also goes to the channel.
+        this.broadcast = h('input', { type: 'checkbox', onchange: () => this.toggled() }); // The next reply also goes to the channel.
         this.one = null;
         this.draft = new OpenDraft(app.client);
         this.free = true; // Slow mode lets me write.
@@ -139,6 +139,12 @@ export class Composer {
         this.area.value = text;
         this.draw();
         this.area.grow();
+    }
+
+    /* Whether a reply may mention everybody depends on where it goes. */
+    toggled() {
+        this.save();
+        this.draw();
     }
 
     save() {

@@ -145,15 +145,12 @@ export class MentionHint {
             outsiders.length,
             { names },
         );
-        const refused = this.composer.th
-            ? t('{mention} does not notify anyone in a thread.', { mention: group })
-            : t('Only admins can use {mention} in a channel this large.', { mention: group });
         const unclear = t('{mention} did not notify anyone. Pick a name from the suggestions.', {
             mention: listNames(unknown),
         });
         return [
             outsiders.length > 0 ? absent : '',
-            group && refused,
+            group && this.composer.mentions.whyNotAll(this.composer.one, group),
             unknown[0] && unclear,
             note,
             ...edited.map((text) => text || ''),

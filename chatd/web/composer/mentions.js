@@ -41,6 +41,9 @@ const OUTSIDERS_MAX = 3; // Suggestions of people who are not members.
 const userIdsOf = ({ c, direct, members }) =>
     direct ? [...new Set(c.split('/').slice(1))] : (members ?? []).map(({ u }) => u);
 
+/** @param {Conversation} one */
+const isRestricted = ({ members, manages }) => (members ?? []).length > ALL_MAX && !manages;
+
 export class Mentions {
     /** @param {import('./composer.js').Composer} composer */
     constructor(composer) {
@@ -81,10 +84,17 @@ export class Mentions {
         return this.chosenIn(one).get(user) ?? this.client.people.known.get(user)?.name ?? user;
     }
 
-    /** Whether one may mention everybody at once. @param {Conversation} one */
+    /** Whether the message may mention everybody. @param {Conversation} one */
     mayAll(one) {
-        const few = (one.members ?? []).length <= ALL_MAX;
-        return this.client.feat.has('ment') && this.composer.th === 0 && (few || one.manages);
+        const { th, broadcast } = this.composer;
+        return this.client.feat.has('ment') && (!th || broadcast.checked) && !isRestricted(one);
+    }
+
+    /** Explains why `@channel` or `@here` has no effect. @param {Conversation} one @param {string} mention */
+    whyNotAll(one, mention) {
+        return this.composer.th && !isRestricted(one)
+            ? t('{mention} works in a reply only if you also send it to the channel.', { mention })
+            : t('Only admins can use {mention} in a channel this large.', { mention });
     }
 
     /** Returns the members, and a lookup of what a name means. @param {Conversation} one */
@@ -177,13 +187,12 @@ export class Mentions {
     /** Warns before a reply is sent that its `@channel` or `@here` has no effect. */
     threadWarning() {
         const { one, th, area } = this.composer;
-        const likely = one && th && /[@＠](channel|here|all|everyone)/i.test(area.value);
+        const likely = one && th && !one.direct && /[@＠](channel|here|all|everyone)/i.test(area.value);
         const mention = likely && this.read(one, this.composer.text).missed.group;
         if (!mention) return undefined;
-        const warning = t('{mention} does not notify anyone in a thread.', { mention });
         return html`<div class="mention-hint">
             ${glyph('info')}
-            <p>${warning}</p>
+            <p>${this.whyNotAll(one, mention)}</p>
         </div>`;
     }
 

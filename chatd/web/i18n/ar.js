@@ -727,8 +727,8 @@ export default {
     'Members and settings': 'الأعضاء والإعدادات',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         'لم ترسل الإشارة {mention} إشعارًا إلى أحد. اختر اسمًا من الاقتراحات.',
-    '{mention} does not notify anyone in a thread.':
-        'لا ترسل الإشارة {mention} إشعارًا إلى أحد داخل سلسلة ردود.',
+    '{mention} works in a reply only if you also send it to the channel.':
+        'لا تعمل الإشارة {mention} في الرد إلا إذا أُرسل إلى القناة أيضًا.',
     'Mention added': 'تمت إضافة إشارة',
     'Mention someone': 'الإشارة إلى شخص',
     'Mentions': 'الإشارات',

@@ -752,8 +752,8 @@ export default {
     'Members and settings': 'Mitglieder und Einstellungen',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} hat niemanden benachrichtigt. Wähle einen Namen aus den Vorschlägen.',
-    '{mention} does not notify anyone in a thread.':
-        '{mention} benachrichtigt in einem Thread niemanden.',
+    '{mention} works in a reply only if you also send it to the channel.':
+        '{mention} wirkt in einer Antwort nur, wenn sie auch an den Channel gesendet wird.',
     'Mention added': 'Erwähnung hinzugefügt',
     'Mention someone': 'Jemanden erwähnen',
     'Mentions': 'Erwähnungen',

@@ -745,7 +745,8 @@ export default {
     'Members and settings': 'Miembros y ajustes',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} no notificó a nadie. Elige un nombre de las sugerencias.',
-    '{mention} does not notify anyone in a thread.': '{mention} no notifica a nadie en un hilo.',
+    '{mention} works in a reply only if you also send it to the channel.':
+        '{mention} solo funciona en una respuesta si también se envía al canal.',
     'Mention added': 'Mención añadida',
     'Mention someone': 'Mencionar a alguien',
     'Mentions': 'Menciones',

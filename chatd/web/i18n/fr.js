@@ -755,8 +755,8 @@ export default {
     'Members and settings': 'Membres et paramètres',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} n’a notifié personne. Choisissez un nom dans les suggestions.',
-    '{mention} does not notify anyone in a thread.':
-        '{mention} ne notifie personne dans un fil de discussion.',
+    '{mention} works in a reply only if you also send it to the channel.':
+        '{mention} ne fonctionne dans une réponse que si elle est aussi envoyée dans le canal.',
     'Mention added': 'Mention ajoutée',
     'Mention someone': 'Mentionner quelqu’un',
     'Mentions': 'Mentions',

@@ -735,8 +735,8 @@ export default {
     'Members and settings': 'メンバーと設定',
     '{mention} did not notify anyone. Pick a name from the suggestions.':
         '{mention} は誰にも通知されませんでした。候補から名前を選んでください。',
-    '{mention} does not notify anyone in a thread.':
-        'スレッド内の {mention} は誰にも通知されません。',
+    '{mention} works in a reply only if you also send it to the channel.':
+        '返信の {mention} は、チャンネルにも送信する場合にのみ有効です。',
     'Mention added': 'メンションが追加されました',
     'Mention someone': 'ユーザーをメンション',
     'Mentions': 'メンション',

@@ -199,6 +199,23 @@ Test(unread, viewing_a_message_from_before_joining_reads_only_that_one)
     cr_expect_not(bob_has_seen(next));
 }
 
+Test(unread, browsing_history_makes_nothing_unread_again)
+{
+    request("ann#", "chat.set", "'settings':{'history':'all'}");
+    must("bob#", "chat.leave", "'c':'$C'");
+    int first = write_in("ann#", 0, "");
+    for (int i = 0; i < 80; i++)
+        (void)write_in("ann#", 0, "");
+    request("ann#", "chat.add", "'users':['bob#']");
+    (void)write_in("ann#", 0, "");
+    int seen = write_in("ann#", 0, TO_BOB);
+    request("bob#", "mark.range", "'from':%d,'to':%d", seen, seen);
+    for (int seq = first; seq < first + 80; seq += 2)
+        request("bob#", "mark.range", "'from':%d,'to':%d", seq, seq);
+    cr_expect(bob_has_seen(seen));
+    cr_expect(bob_has_seen(first + 78));
+}
+
 /* ---- beyond the limits of the indexes ---- */
 
 /* Bob reads 260 other threads. That is more than he has read positions or a list of threads for. */
@@ -268,4 +285,37 @@ Test(unread, a_mention_is_found_in_cold_history)
 {
     all_is_cold = true;
     expect_buried_mention_is_found();
+}
+
+/* ---- mentioning everybody ---- */
+
+Test(unread, a_reply_that_is_also_sent_to_the_channel_can_mention_everybody)
+{
+    int root = write_in("eve#", 0, "");
+    connect_bob();
+    (void)write_in("ann#", root, ",'ment':['@all']");
+    int mention = write_in("ann#", root, ",'ment':['@all'],'broadcast':true");
+    for (int fresh = 0; fresh < 2; fresh++) {
+        if (fresh) connect_bob();
+        expect_listed("pending", 1, mention);
+        expect_listed("pending_threads", 0, 0);
+        cr_expect_eq(number(row, "mentions"), 1);
+    }
+    must("eve#", "inbox", "");
+    cr_expect_eq(occurrences("'ment':2,"), 1, "a follower gets each reply once");
+    request("bob#", "mark.range", "'from':%d,'to':%d", mention, mention);
+    expect_listed("pending", 0, 0);
+}
+
+Test(unread, such_a_reply_can_mention_those_who_are_online)
+{
+    int root = write_in("ann#", 0, "");
+    connect_bob();
+    cluster_advance(SECOND_MS);
+    int mention = write_in("ann#", root, ",'ment':['@online'],'broadcast':true");
+    expect_listed("pending", 1, mention);
+    connect_bob();
+    expect_listed("pending", 1, mention);
+    must("eve#", "inbox", "");
+    cr_expect_eq(occurrences("'ment':0,"), 1);
 }

@@ -8,10 +8,12 @@ function expectedActivity(t, user) {
     return t.world.chats
         .filter((chat) => chat.members.has(user))
         .flatMap((chat) => chat.messages.filter(({ s }) => s > chat.members.get(user).joined))
-        .filter((event) => event.notified.has(user) && !event.gone && !user.blocks.has(event.user))
-        .map(({ chat, s, root, mentioned, user: author }) => {
+        .filter((event) => event.notified.has(user) || (event.repliesToAll && event.user !== user))
+        .filter((event) => !event.gone && !user.blocks.has(event.user))
+        .map(({ chat, s, root: thread, mentioned, repliesToAll, user: author }) => {
+            const root = repliesToAll ? null : thread;
             const read = root ? s <= threadPosition(root, user) : chat.hasRead(user, s);
-            const kind = mentioned.has(user) ? 'mention' : 'reply';
+            const kind = mentioned.has(user) || repliesToAll ? 'mention' : 'reply';
             return `${chat.id} ${s} ${root?.s} ${author.id} ${kind} ${!read}`;
         });
 }

@@ -160,9 +160,13 @@ test("a message's menu opens its thread, which warns about @channel before sendi
     await pane.getByText('Any questions?').waitFor();
     for (const word of ['@channel', '@here']) {
         await messageBox(pane.page(), '.replies').fill(`${word} look`);
-        await pane.getByText(`${word} does not notify anyone in a thread.`).waitFor();
+        await pane.getByText(`${word} works in a reply only if`).waitFor();
     }
     await shot('warning');
+    await pane.getByLabel('Also send to channel').check();
+    await pane.locator('.mention-hint').waitFor({ state: 'detached' });
+    await pane.getByLabel('Also send to channel').uncheck();
+    await pane.locator('.mention-hint').waitFor();
     await messageBox(pane.page(), '.replies').fill('`@here` look');
     await pane.locator('.mention-hint').waitFor({ state: 'detached' });
     assert.deepEqual(pages.complaints, []);
