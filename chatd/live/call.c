@@ -101,6 +101,7 @@ int call_allow_cold(struct call *call)
 {
     if (call->session == NULL) return ERR_CANCELED;
     if (call->cold) return 0;
+    if (call->hot_only) return ERR_COLD;
     struct budget *budget = call->session->budget;
     if (call->worker->memory.cold_calls == COLD_CALLS_MAX ||
         budget_queued(budget, POOL_COLD) >= POOL_COLD_MAX)

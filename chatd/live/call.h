@@ -39,6 +39,7 @@ struct call {
     void (*orphaned)(struct call *call); /* Optional: the session is gone. It may end the call. */
     enum compression compression;        /* What its successful response allows. */
     bool cold;                           /* Read-only: see call_allow_cold. */
+    bool hot_only;                       /* If set, call_allow_cold refuses. */
     struct budget_waiter cold_place;     /* Private. */
     size_t bytes;                        /* Private: see call_holds. */
     struct seat *seat;                   /* Private: held until the end. */

@@ -54,13 +54,7 @@ static int read_chat(void *arg, struct store_query *query)
 {
     struct page *page = arg;
     query->stream = page->request->chat;
-    bool refuses_cold = page->request->hot && !query->hot_only;
-    query->hot_only |= refuses_cold;
     int err = rpc_read_chat(page->rpc, query);
-    if (refuses_cold) {
-        if (query_lacks_cold(query, err)) err = ERR_COLD;
-        query->hot_only = false;
-    }
     if (err == 0) page->fold.first = query->head.first;
     return err == 0 && rpc_room(page->rpc) == NULL ? ERR_CANCELED : err;
 }
@@ -276,6 +270,7 @@ static int list_replies(struct page *page, struct buf *picks)
     uint64_t from = request->from, count = query.rows_count;
     page->bottom = 1;
     page->top = query.number;
+    page->fold.head = query.head.last; /* A later read may find replies that this list lacks. */
     if (request->back)
         page->low = (from != 0 && from < page->top ? from : page->top) - count;
     else
@@ -334,7 +329,6 @@ static int read_thread(struct page *page)
         task_free_since(task, mark);
     }
     int err = find_first_visible(page, &query.head);
-    page->fold.head = query.head.last;
     struct slice rows = buf_bytes(&query.rows);
     for (struct record_view record; err == 0 && next_record(&rows, &record);) {
         if (record.seq < page->first) continue;

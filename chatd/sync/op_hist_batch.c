@@ -29,7 +29,7 @@ static int parse_page(struct rpc *rpc, const struct value *value, struct hist_re
 {
     if (!value_is(value, VALUE_OBJECT)) return rpc_bad_field(rpc, "pages", "must contain objects");
     struct args args = args_of(&(struct op){.args = value}, PAGE_FIELDS);
-    *page = (struct hist_request){.chat = arg_text(&args, "c"), .fold = true, .hot = true};
+    *page = (struct hist_request){.chat = arg_text(&args, "c"), .fold = true};
     page->from = (seq_t)arg_number(&args, "from");
     page->to = (seq_t)arg_number(&args, "to");
     page->limit = (unsigned)arg_number(&args, "limit");
@@ -67,6 +67,7 @@ static int op_hist_batch(struct rpc *rpc)
         if (err != 0) return err;
     }
 
+    rpc->call->hot_only = true;
     rpc->task->deadline_ms = READ_DEADLINE_MS;
     uint64_t until_ms = env_now_ms(rpc->task->env) + REPLY_MS;
     out_key(rpc->reply, "pages");

@@ -132,7 +132,11 @@ export class Mentions {
         // Any missed event that is not an unread message may be a deletion.
         const others = othersIn(row) - (old?.read === row.read ? othersIn(old) : 0);
         const isOther = ev?.s === row.head && (isOwn || !isCounted(ev));
-        if (others > Number(isOther) || ev?.k === 'del' || (isOwn && (ev.scheduled || ev.broadcast)))
+        if (
+            others > Number(isOther) ||
+            ev?.k === 'del' ||
+            (isOwn && (ev.scheduled || ev.broadcast))
+        )
             import('./stale_badges.js')
                 .then(({ findUncounted }) => findUncounted(client, c))
                 .catch(() => {}); // The badge stays until the chat is opened.
@@ -142,12 +146,12 @@ export class Mentions {
      * Dismisses kept mentions and keywords.
      * @param {string} c
      * @param {number} [root] - of their thread, or 0 for the main chat; by default, all threads
-     * @param {number} [last] - later messages stay
+     * @param {(s: number) => boolean} [isChosen] - the other messages stay
      */
-    dismiss(c, root, last = Infinity) {
+    dismiss(c, root, isChosen = () => true) {
         const dismissed = this.#pending(c).filter(
             ({ s, th = 0, broadcast }) =>
-                s <= last && (root === undefined ? th : th === root || (broadcast && !root)),
+                isChosen(s) && (root === undefined ? th : th === root || (broadcast && !root)),
         );
         this.#release(c, dismissed);
     }

@@ -95,6 +95,13 @@ export class Threads {
         return known.roots.has(th);
     }
 
+    /** The roots of a chat's unread threads, as far as they are known. @param {any} row @returns {number[]} */
+    rootsIn({ c, threads, pending_threads: roots }) {
+        if (roots || !threads) return roots ?? [];
+        this.isUnread(c, 0); // Below cluster level 10, they must be requested.
+        return [...(this.unreadRoots.get(c)?.roots ?? [])];
+    }
+
     /** The roots of a chat's unread threads. @param {string} c @returns {Promise<number[]>} */
     async listUnread(c) {
         /** @type {number[]} */

@@ -41,6 +41,7 @@ export class Card {
     error = '';
     drawnTo = 0; // The last seq that the drawn rows account for. Done reads no further.
     count = 0;
+    isDecrypting = false;
     /** @type {Composer | null} Set while the user replies here. */
     composer = null;
 
@@ -67,6 +68,13 @@ export class Card {
         return this.drawnTo > 0;
     }
 
+    /** What this device cannot read yet must not be dismissed by one more press of a key. */
+    get mayDismiss() {
+        const { encryption } = this.view.app.client;
+        const isLocked = encryption.isEncrypted(this.c) && encryption.status.state !== 'ready';
+        return this.isReady && !this.isDecrypting && !isLocked;
+    }
+
     get needsLoad() {
         const isDue = !this.loading && performance.now() >= this.loadsAt;
         return isDue && (this.error !== '' || this.unread.isStale);
@@ -79,7 +87,8 @@ export class Card {
         try {
             await this.unread.load(read);
             this.error = '';
-            this.loadsAt = isFirst ? 0 : performance.now() + RELOAD_MS;
+            const pause = this.unread.isPartial ? RETRY_MS : isFirst ? 0 : RELOAD_MS;
+            this.loadsAt = performance.now() + pause;
         } catch (/** @type {any} */ refusal) {
             this.error = whyNot(refusal);
             this.loadsAt = performance.now() + (refusal.lost ? RELOAD_MS : RETRY_MS);
@@ -145,7 +154,7 @@ export class Card {
                         ${draft ? t('Draft') : count > 0 ? tn('{n} unread', '{n} unread', count) : ''}
                     </span>
                     ${cardAction('bubble', t('Reply'), 'R', () => view.reply(this))}
-                    ${cardAction('one', t('Done'), 'E', () => view.done(this), !this.isReady)}
+                    ${cardAction('one', t('Done'), 'E', () => view.done(this), !this.mayDismiss)}
                 </header>
                 ${error ? retry : this.isReady ? nothing : html`<p class="inbox-note">${waits}</p>`}
                 ${this.isReady ? this.messages.root : nothing} ${this.composer?.root ?? nothing}`,
@@ -158,6 +167,7 @@ export class Card {
         const shown = unread.shown();
         this.changed = false;
         this.drawnTo = unread.last;
+        this.isDecrypting = shown.waiting.some(({ encryption }) => encryption?.pending);
         this.messages.drawShown(shown);
         // Only the main chat has a count of the messages that are not loaded.
         const counted = this.th ? 0 : outsideThreads(unread.row).unread;

@@ -17,7 +17,7 @@ export const OTHER = 3;
 export function unreadIn(client, rows) {
     const all = [];
     for (const row of rows) {
-        const { c, unseen, pending_threads: roots = [] } = row;
+        const { c, unseen } = row;
         const { unread, mentions } = outsideThreads(row);
         const isDirect = client.titles.isDirect(c);
         const isHeard = isListed(row) && !client.inbox.muted(row, client.now());
@@ -26,7 +26,7 @@ export function unreadIn(client, rows) {
         else if (unseen || (unread > 0 && isHeard))
             all.push({ c, th: 0, rank: isDirect ? DIRECT : OTHER });
         const mentioning = pendingOf(row).flatMap(({ th }) => th ?? []);
-        for (const th of new Set([...mentioning, ...roots]))
+        for (const th of new Set([...mentioning, ...client.threads.rootsIn(row)]))
             all.push({
                 c,
                 th,

@@ -46,11 +46,8 @@ export class InboxView {
     /** @param {App} app @param {Record<string, string>} params */
     constructor(app, { tab }) {
         this.app = app;
-        /** @type {Queue<Card | ReactionsCard>} */
-        this.queue = new Queue(app.client, (error) => {
-            toast(whyNot(error));
-            app.schedule();
-        });
+        this.inbox = app.client.inbox;
+        this.queue = this.newQueue();
         this.reactions = new ReactionsCard(this);
         if (tab === 'recent') this.recent = new Recent(app);
         const { signal } = this.listening;
@@ -63,6 +60,14 @@ export class InboxView {
                     card.changed ||= what === 'chat' ? card.c === c : what === 'people';
             },
         );
+    }
+
+    /** @returns {Queue<Card | ReactionsCard>} */
+    newQueue() {
+        return new Queue(this.app.client, (error) => {
+            toast(whyNot(error));
+            this.app.schedule();
+        });
     }
 
     /** The chat that the user is replying to. The app checks its members' keys. */
@@ -79,6 +84,7 @@ export class InboxView {
     close() {
         this.listening.abort();
         this.recent?.close();
+        this.reactions.pager.stop();
         this.endReply();
     }
 
@@ -174,9 +180,16 @@ export class InboxView {
 
     /** Updates the entries. If the selected one has left, the one that takes its place is selected. */
     arrange() {
+        // The client replaces its inbox after a restore, when a seq may belong to another message.
+        if (this.inbox !== this.app.client.inbox) {
+            this.inbox = this.app.client.inbox;
+            this.queue = this.newQueue();
+            this.reactions = new ReactionsCard(this);
+        }
         const { selected, replying } = this;
         const before = selected ? this.entries.indexOf(selected) : 0;
-        const following = this.entries.slice(before);
+        const staysFirst = before === 0 && !this.queue.isOrdered && !replying;
+        const following = staysFirst ? [] : this.entries.slice(before);
         this.hadFocus = Boolean(selected?.card?.root.contains(document.activeElement));
         this.reactions.refresh();
         this.entries = this.queue.update(
@@ -185,7 +198,7 @@ export class InboxView {
         );
         const remaining = new Set(this.entries);
         this.selected = following.find((entry) => remaining.has(entry));
-        this.selected ??= selected ? this.entries.at(-1) : this.entries[0];
+        this.selected ??= this.entries.at(selected && !staysFirst ? -1 : 0);
         this.wantsFocus ||= this.hadFocus && this.selected !== selected;
         if (!this.entries.some(({ card }) => card === replying)) this.endReply();
         const at = this.entries.findIndex((entry) => entry === this.selected);
@@ -264,17 +277,24 @@ export class InboxView {
         this.app.draw();
     }
 
+    /** Says so if the server cannot be told now. */
+    isOffline() {
+        const { online } = this.app.client.session;
+        if (!online) toast(t('The connection was lost.'));
+        return !online;
+    }
+
     /** @param {Card | ReactionsCard} card */
     done(card) {
         const entry = this.entries.find((one) => one.card === card);
-        if (!entry || !card.isReady) return;
+        if (!entry || !card.mayDismiss || this.isOffline()) return;
         if (card === this.replying) this.endReply();
         this.queue.done(entry);
         this.select(entry);
     }
 
     undo() {
-        const entry = this.queue.undo();
+        const entry = this.isOffline() ? undefined : this.queue.undo();
         if (!entry) return;
         if (entry.card instanceof Card) entry.card.changed = true;
         this.entries = [entry]; // The next draw finds its place.

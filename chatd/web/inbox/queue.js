@@ -1,6 +1,6 @@
 /* queue.js -- the order of the Inbox's cards, and Done with its undo. It does not touch the page.
  *
- * A card keeps its place while the page is open, and a new one joins the end of its section. Done
+ * Once the inbox is loaded, a card keeps its place, and a new one joins the end of its section. Done
  * and undo show at once, although the inbox rows follow a moment later. */
 
 import { OTHER, unreadIn } from './conversations.js';
@@ -29,6 +29,7 @@ export class Queue {
     /** @type {Map<string, Entry<Card>>} */
     #entries = new Map();
     #added = 0;
+    isOrdered = false; // The order is final. Before, it may be that of the cached rows.
     /** @type {{entry: Entry<Card>, undo: Promise<(() => Promise<void>) | null>}[]} The latest last. */
     dismissed = [];
     /** @type {Promise<unknown>} The last undo. A second Done of the same card must not overtake it. */
@@ -67,9 +68,10 @@ export class Queue {
         for (const [key, place] of unread) {
             const entry = this.#entries.get(key);
             if (!entry) this.#entries.set(key, { key, ...place, order: this.#added++ });
-            else if (place.section < entry.section && !isInUse(entry))
+            else if ((place.section < entry.section || !this.isOrdered) && !isInUse(entry))
                 Object.assign(entry, place, { order: this.#added++ });
         }
+        this.isOrdered ||= !client.inboxStale;
         return [...this.#entries.values()]
             .filter(({ change }) => change?.shown !== false)
             .sort((a, b) => a.section - b.section || a.order - b.order);
@@ -91,6 +93,7 @@ export class Queue {
         if (!last) return undefined;
         this.#entries.set(last.entry.key, last.entry);
         const work = last.undo.then((undo) => undo?.());
+        work.catch(() => this.dismissed.push(last)); // The user can try again.
         this.#undoing = this.#change(last.entry, true, work);
         return last.entry;
     }

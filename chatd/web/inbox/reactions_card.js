@@ -1,72 +1,89 @@
 /* reactions_card.js -- the card with other people's reactions to the user's messages. They never
  * count in a badge. */
 
-import { html, render } from 'lit-html';
+import { html, nothing, render } from 'lit-html';
 
 import { messageEntry } from '../chat/message_entry.js';
 import { emojiNode } from '../emoji/custom.js';
 import { t } from '../i18n/i18n.js';
 import { h } from '../ui/dom.js';
 import { glyph } from '../ui/kit.js';
+import { Pager } from '../ui/pager.js';
 import { cardAction } from './card.js';
-import { itemText } from './item_text.js';
+import { itemText } from '../chat/item_text.js';
 import { pageOfMessage, readPages } from './read_pages.js';
 
 /** @typedef {import('../../js/chats/message_lists.js').Item & {u: string}} Item */
 
-const ITEMS_MAX = 20;
+const PAGE_ITEMS = 20;
 const RECENT_MS = 14 * 24 * 3600_000; // Older reactions are no longer news.
-const RELOAD_MS = 30000; // The server looks at all of the user's chats.
+// The server looks at all of the user's chats, so it is not asked often. An inbox row shows a
+// reaction only if that is the chat's last event.
+const RELOAD_MS = 30_000;
+const POLL_MS = 300_000;
 
 /** @param {Item} item @returns {[string, number, boolean][]} */
 const byOthers = ({ message }) =>
     (message?.r ?? []).filter((/** @type {any[]} */ [, count, mine]) => count > Number(mine));
 
 export class ReactionsCard {
-    /** @type {Item[]} */
-    loaded = [];
     loadedAt = 0; // By the server's clock.
-    isReady = true;
+    hasNews = false;
+    mayDismiss = true;
 
     /** @param {import('./inbox_view.js').InboxView} view */
     constructor(view) {
         this.view = view;
         this.client = view.app.client;
+        /** @type {Pager<Item>} */
+        this.pager = new Pager(
+            (from) => this.load(from),
+            () => view.app.schedule(),
+        );
         this.label = t('Reactions to your messages');
         this.root = h('article.inbox-card.quiet', { tabindex: '-1', 'aria-label': this.label });
     }
 
     get items() {
         const { prefs, inbox } = this.client;
-        return this.loaded.filter(
+        return this.pager.items.filter(
             (item) =>
                 item.ts > prefs.reactions_read &&
                 inbox.rows.has(item.c) &&
-                byOthers(item).length > 0,
+                (item.cold || byOthers(item).length > 0),
         );
     }
 
     /** Loads the reactions when the page opens, and later if a chat has had a new one. */
-    async refresh() {
-        const { client, loadedAt } = this;
-        const now = client.now();
-        const isAble = client.session.online && client.feat.has('activity.reactions');
-        if (!isAble || now - loadedAt < RELOAD_MS) return;
+    refresh() {
+        const { client, loadedAt, pager } = this;
+        if (!client.session.online || !client.feat.has('activity.reactions')) return;
         const isNew = (/** @type {any} */ { last }) => last?.k === 'react' && last.ts > loadedAt;
-        if (loadedAt > 0 && ![...client.inbox.rows.values()].some(isNew)) return;
-        this.loadedAt = now;
-        const since = Math.max(client.prefs.reactions_read, Math.round(now - RECENT_MS));
-        const fields = { kinds: ['reaction'], since, limit: ITEMS_MAX };
-        /** @type {{items: Item[]}} */
-        const { items } = await client.session
-            .request('activity', fields)
-            .catch(() => ({ items: this.loaded }));
-        const requests = items.map(({ c, s }) => pageOfMessage(c, s));
-        const pages = await Promise.all(
-            readPages(client, requests).map((page) => page.catch(() => null)),
+        this.hasNews ||= [...client.inbox.rows.values()].some(isNew);
+        if (client.now() - loadedAt < (this.hasNews || pager.error ? RELOAD_MS : POLL_MS)) return;
+        this.loadedAt = client.now();
+        this.hasNews = false;
+        pager.reload();
+    }
+
+    /** @param {string} [from] */
+    async load(from) {
+        const { client } = this;
+        const since = Math.max(client.prefs.reactions_read, Math.round(client.now() - RECENT_MS));
+        const fields = { kinds: ['reaction'], since, from, limit: PAGE_ITEMS };
+        /** @type {{items: Item[], next?: string, more: boolean}} */
+        const { items, next, more } = await client.session.request('activity', fields);
+        const pages = readPages(
+            client,
+            items.map(({ c, s }) => pageOfMessage(c, s)),
         );
-        this.loaded = items.map((item, at) => ({ ...item, message: pages[at]?.ev[0] }));
-        this.view.app.schedule();
+        /** @param {Item} item @param {number} at */
+        const withMessage = (item, at) =>
+            pages[at].then(
+                ({ ev }) => ({ ...item, message: ev[0] }),
+                () => ({ ...item, cold: true }),
+            );
+        return { items: await Promise.all(items.map(withMessage)), next: more ? next : undefined };
     }
 
     async dismiss() {
@@ -93,7 +110,8 @@ export class ReactionsCard {
                 </header>
                 <ul class="entries">
                     ${this.items.map(entry)}
-                </ul>`,
+                </ul>
+                ${this.pager.next === undefined ? nothing : this.pager.footer(nothing)}`,
             this.root,
         );
     }

@@ -9,7 +9,7 @@ import { t, tn } from '../i18n/i18n.js';
 import { status } from '../ui/forms.js';
 import { emptyState } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
-import { inReplyTo, itemText, rootText } from './item_text.js';
+import { inReplyTo, itemText, rootText } from '../chat/item_text.js';
 
 /** @typedef {import('../../js/chats/message_lists.js').Item & {about?: unknown}} Item */
 /** @import { Client } from '../../js/client.js' */

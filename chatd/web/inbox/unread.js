@@ -5,7 +5,7 @@
 
 import { inRanges, outsideThreads, pendingOf } from '../../js/chats/inbox.js';
 import { readMessage } from '../../js/chats/message_lists.js';
-import { isForReader } from '../../js/chats/seen_ranges.js';
+import { deletedIn, isForReader } from '../../js/chats/seen_ranges.js';
 import { pageOfMessage } from './read_pages.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -13,6 +13,7 @@ import { pageOfMessage } from './read_pages.js';
 
 const CHANNEL_MESSAGES = 8;
 const ADDRESSED_MESSAGES = 20; // In a direct message or a thread.
+const MENTIONS_MIN = 20; // How many earlier mentions are loaded at first.
 const MORE_MESSAGES = 50;
 const MESSAGES_MAX = 200; // Beyond this, the user reads on in the chat.
 const PAGE_MAX = 500; // The server's limit.
@@ -20,21 +21,22 @@ const KEPT_MAX = 99; // The server's limit.
 const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
 const SHOWN = new Set(['msg', 'call', 'encrypt']);
 
-/** @param {Page} page */
-const eventsOf = ({ ev, head }) => ev.map((one) => Object.assign(one, { asOf: head }));
+/** @param {Page | undefined} page */
+const eventsOf = (page) => page?.ev.map((ev) => Object.assign(ev, { asOf: page.head })) ?? [];
 
 export class Unread {
     /** @type {any[]} The latest messages. */
     latest = [];
     /** @type {any[]} The thread's root, and the mentions before `latest`. */
     earlier = [];
-    /** @type {Set<number>} The seqs that were requested for `earlier`. */
-    requested = new Set();
+    /** @type {Set<number>} The seqs that were loaded for `earlier`, also if they had no message. */
+    answered = new Set();
     /** @type {import('../../js/chats/inbox.js').Range[]} What had been seen at the first load. */
     ranges = [];
     head = 0; // The messages are current as of this seq. It is 0 until they are loaded.
     lo = 0; // `latest` has every unread message from this seq on.
     from = Infinity; // The first seq after the read position.
+    isPartial = false; // A request of the last load failed.
     isFull = false; // Asking for more would not help.
 
     /** @param {Client} client @param {string} c @param {number} th - 0 for the main chat */
@@ -82,7 +84,7 @@ export class Unread {
     }
 
     get isStale() {
-        const isMissing = (/** @type {number} */ s) => s < this.lo && !this.requested.has(s);
+        const isMissing = (/** @type {number} */ s) => s < this.lo && !this.answered.has(s);
         return this.last < this.row.head || this.earlierSeqs().some(isMissing);
     }
 
@@ -90,17 +92,21 @@ export class Unread {
     earlierSeqs() {
         const { th, head, lo, limit } = this;
         const isLong = !th && outsideThreads(this.row).unread > limit;
-        const seqs = this.pending
-            .filter(({ s, kept }) => (head ? s < lo : isLong || (kept && !this.isAddressed)))
-            .map(({ s }) => s);
-        return [...(th ? [th] : []), ...seqs.sort((a, b) => a - b).slice(0, limit)];
+        const pending = this.pending.filter(({ s, kept }) =>
+            head ? s < lo : isLong || (kept && !this.isAddressed),
+        );
+        const secret = this.pending.filter(this.isSecret, this).map(({ s }) => s);
+        if (this.isLocal) return secret;
+        const seqs = pending.map(({ s }) => s).filter((s) => !secret.includes(s));
+        const first = seqs.sort((a, b) => a - b).slice(0, Math.max(limit, MENTIONS_MIN));
+        return [...(th ? [th] : []), ...secret, ...first];
     }
 
     /** @param {(requests: PageRequest[]) => Promise<Page>[]} read - see readPages() */
     async load(read) {
         const { client, c, th, row, limit, pending, isLocal } = this;
         const secret = pending.filter(this.isSecret, this).map(({ s }) => s);
-        const seqs = isLocal ? secret : this.earlierSeqs();
+        const seqs = this.earlierSeqs();
         const ranges = this.head ? this.ranges : (row.ranges ?? []);
         /** @type {PageRequest[]} */
         const requests = isLocal ? [] : [{ c, back: true, limit, ...(th && { th }) }];
@@ -109,18 +115,20 @@ export class Unread {
         if (!th && seen?.to > seen?.from) requests.push({ c, back: true, limit, from: seen.from });
         const asked = seqs.filter((s) => !secret.includes(s));
         const promises = read([...requests, ...asked.map((s) => pageOfMessage(c, s))]);
-        const singles = [
-            ...promises.splice(requests.length).map((page) => page.then(eventsOf, () => [])),
-            ...seqs
-                .filter((s) => secret.includes(s))
-                .map(async (s) => {
-                    const { message } = await readMessage(client, { c, s, keyword: true });
-                    return message?.s ? [{ ...message, asOf: row.head }] : [];
-                }),
-        ];
-        const pages = await Promise.all(promises);
-        const earlier = (await Promise.all(singles)).flat();
-        const [page = { ev: [], head: row.head, prev: 1 }, before] = pages;
+        const local = secret.map(async (s) => {
+            const { message } = await readMessage(client, { c, s, keyword: true });
+            return message?.s ? [{ ...message, asOf: row.head }] : [];
+        });
+        // Only the first page is essential. The others may be in cold history.
+        const results = await Promise.all(
+            promises.map((promise, at) => (at === 0 ? promise : promise.catch(() => undefined))),
+        );
+        const singles = results.slice(requests.length);
+        const [page = { ev: [], head: row.head, prev: 1 }, before] = results.slice(
+            0,
+            requests.length,
+        );
+        const earlier = [...singles.flatMap(eventsOf), ...(await Promise.all(local)).flat()];
         const position =
             th && !isLocal ? (page.read ?? (await client.threads.state(c, th)).read) : 0;
 
@@ -129,9 +137,10 @@ export class Unread {
         const isJoined = before && startOf(page) <= seen.to + 1;
         this.lo = isJoined ? Math.min(startOf(page), startOf(before)) : startOf(page);
         this.head = page.head;
-        this.latest = pages.flatMap(eventsOf);
+        this.latest = [before, page].flatMap(eventsOf);
         this.earlier = earlier;
-        this.requested = new Set(seqs);
+        this.answered = new Set([...secret, ...asked.filter((_, at) => singles[at])]);
+        this.isPartial = results.includes(undefined);
         this.ranges = ranges;
         this.isFull = isLocal || limit >= MESSAGES_MAX || page.ev.length < limit;
         if (!isLocal) this.from = Math.min(this.from, this.firstUnread(position));
@@ -169,7 +178,7 @@ export class Unread {
         const pending = new Set(this.pending.map(({ s }) => s));
         /** @param {any} ev */
         const isUnread = (ev) =>
-            ev.s >= from && (th || !ev.th || ev.broadcast) && !inRanges(ranges, ev.s, th);
+            ev.s >= from && !ev.at && (th || !ev.th || ev.broadcast) && !inRanges(ranges, ev.s, th);
         return events.filter(
             (ev) =>
                 (ev.k === 'msg' || (ev.k === 'call' && !ev.re)) &&
@@ -204,14 +213,20 @@ export class Unread {
     }
 
     /**
-     * Marks the conversation as read up to seq `last`, and returns the function that undoes that.
+     * Marks the conversation as read up to seq `last`, except for the mentions that were not loaded.
+     * Returns the function that undoes that.
      * @param {number} last
      * @returns {Promise<() => Promise<void>>}
      */
     async dismiss(last) {
-        const { client, c, th, row, isLocal } = this;
+        const { client, c, th, row, lo, answered, isLocal } = this;
         const { mentions, session, inbox } = client;
         const undo = this.restorer(last);
+        const isShown = (/** @type {number} */ s) => s <= last && (s >= lo || answered.has(s));
+        const left = this.pending.filter(
+            (one) => one.s <= last && !isShown(one.s) && !this.isSecret(one),
+        );
+        if (left.length > 0) await mentions.mark(c, { unread: left.map(({ s }) => s), th });
         // No device would find a keyword in a thread again once the main chat's position has passed it.
         const hits = th ? [] : pendingOf(row).filter((hit) => hit.keyword && hit.th);
         for (const hit of hits)
@@ -219,7 +234,7 @@ export class Unread {
                 await mentions.mark(c, { unread: [hit.s], th: hit.th });
         if (th && !isLocal) await session.request('thread.mark', { c, th, read: last });
         if (!th) await session.request('mark', { c, read: last });
-        mentions.dismiss(c, th, last);
+        mentions.dismiss(c, th, isShown);
         if (!th && row.unseen) await client.setMine(c, { unseen: false });
         if (!th) inbox.read(c, last);
         client.emit('inbox');
@@ -229,7 +244,9 @@ export class Unread {
     /** A read position never moves back, so undoing marks the messages as unread. @param {number} last */
     restorer(last) {
         const { client, c, th, row, from, isLocal } = this;
-        const { hasGap, waiting } = this.shown();
+        const { hasGap, events, waiting: all } = this.shown();
+        const deleted = deletedIn(events);
+        const waiting = all.filter((ev) => !deleted.has(ev.s) && this.isKeepable(ev));
         const pending = this.pending.filter(({ s }) => s <= last);
         const secret = pending.filter(this.isSecret, this);
         const kept = pending.filter((message) => !this.isSecret(message)).map(({ s }) => s);
@@ -251,13 +268,20 @@ export class Unread {
         };
     }
 
+    /** The server does not list a deleted message as unread, or one by a blocked user. @param {any} ev */
+    isKeepable({ u, b, x }) {
+        return b !== undefined && !x && !this.client.blocks.users.has(u);
+    }
+
     /** The thread's first unread reply, if any. @param {boolean} hasGap @param {number[]} seqs - the loaded ones */
     async firstReply(hasGap, seqs) {
         const { client, c, th, from } = this;
         if (!hasGap) return seqs.slice(0, 1);
         /** @type {Page} */
         const { ev } = await client.session.request('hist', { c, th, back: true, limit: PAGE_MAX });
-        const unread = ev.filter(({ s, u, b }) => s >= from && u !== client.me && b);
+        const unread = ev.filter(
+            (one) => one.s >= from && one.u !== client.me && this.isKeepable(one),
+        );
         return unread.slice(0, 1).map(({ s }) => s);
     }
 }

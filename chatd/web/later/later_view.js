@@ -3,7 +3,7 @@
 import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 
-import { itemText } from '../inbox/item_text.js';
+import { itemText } from '../chat/item_text.js';
 import { messageEntry } from '../chat/message_entry.js';
 import { t } from '../i18n/i18n.js';
 import { timerDialog } from '../timers/open.js';

@@ -20,7 +20,7 @@ PUSH_KEYS = {"auth": "BTBZMqHH6r4Tts7J_aSIgg",
 # Patterns of OPERATION:FIELD.
 UNMARKED = {
     "ids and positions": r".*:(must|pos|what|c|u|user|users|dev|device|id|from|next|iv|ment|master_key|session)"
-                         r"|send:fwd|note:to|keys.claim:devices|org.set:channels|mention.mark:.*",
+                         r"|send:fwd|note:to|keys.claim:devices|org.set:channels|mention.mark:.*|hist.batch:pages",
     "a fixed syntax": r".*:(tz|sha256)|push.set:quiet|push.add:keys|chat.mine:mute|admin.set:value|find:has"
                       r"|activity:kinds|hello:v",
     "names something that exists": r"usergroup.(get|delete):handle|emoji.(get|remove):names?|command:name",

@@ -151,6 +151,8 @@ test('undo makes each kind of card unread again, also after a reload', async () 
     const [news, ops] = [await channel('news'), await channel('ops')];
     const { s: th } = await say(me, news, 'Ready?');
     await send('alice', news, { k: 'react', re: th, b: { e: '\u{1f440}', on: true } });
+    const { s: typo } = await say('alice', news, 'Sono', { th });
+    await send('alice', news, { k: 'del', re: typo });
     for (const text of ['Soon', 'Now']) await say('alice', news, text, { th });
     await say('alice', news, 'Lunch');
     await say('alice', ops, 'Restart db2', { ment: [me] });
@@ -160,7 +162,8 @@ test('undo makes each kind of card unread again, also after a reload', async () 
     const all = ['carol', '#ops', 'Thread in #news', 'Reactions to your messages', '#news'];
     await sees('the cards', labels, all);
     await card(news).locator('.msg').waitFor();
-    const shown = await textsIn(page.locator('.inbox'))();
+    const texts = () => page.locator('.inbox .msg:not(.erased) .text').allInnerTexts();
+    const shown = await texts();
     for (const label of all) {
         await selected(label);
         await press('e');
@@ -178,7 +181,7 @@ test('undo makes each kind of card unread again, also after a reload', async () 
     );
     await page.reload();
     await sees('the cards', labels, all);
-    await sees('the messages', textsIn(page.locator('.inbox')), shown);
+    await sees('the messages', texts, shown);
     assert.equal(await badge().innerText(), '3');
     assert.equal(await page.locator(`.chat[data-chat="${ops}"] .badge`).innerText(), '1');
 });
@@ -208,6 +211,21 @@ test('Done leaves a message that the card has not shown', async () => {
     await sees('the read position', async () => (await rowOf(c)).read, s - 1);
     await page.evaluate(() => globalThis.release());
     await card(c).locator('.unread-line + .msg', { hasText: 'Moved to 13:00' }).waitFor();
+});
+
+test('Done leaves the mentions that did not fit into the card', async () => {
+    me = 'reader6';
+    const c = await channel('ops');
+    for (let i = 1; i <= 30; i++) await say('alice', c, `task ${i}`, { ment: [me] });
+    await openInbox();
+    await selected('#ops');
+    const shown = await textsIn(card(c))();
+    await press('e');
+    const left = Array.from({ length: 30 }, (_, i) => `task ${i + 1}`).filter(
+        (text) => !shown.includes(text),
+    );
+    assert.ok(left.length > 0);
+    await sees('the others', textsIn(card(c)), left);
 });
 
 test('the addresses of Activity and Threads lead to it, and a draft survives Done', async () => {
