@@ -40,6 +40,7 @@ export class Card {
     loadsAt = 0; // No load starts before this time.
     error = '';
     drawnTo = 0; // The last seq that the drawn rows account for. Done reads no further.
+    drawnFull = false; // The drawn link says "Open to see the rest". It lags behind a load.
     count = 0;
     isDecrypting = false;
     /** @type {Composer | null} Set while the user replies here. */
@@ -99,7 +100,7 @@ export class Card {
     }
 
     showMore() {
-        if (this.unread.isFull) this.open();
+        if (this.drawnFull) this.open();
         if (this.unread.isFull || this.loading) return;
         this.unread.extend();
         this.view.load([this]);
@@ -168,6 +169,7 @@ export class Card {
         this.changed = false;
         this.drawnTo = unread.last;
         this.isDecrypting = shown.waiting.some(({ encryption }) => encryption?.pending);
+        this.drawnFull = unread.isFull;
         this.messages.drawShown(shown);
         // Only the main chat has a count of the messages that are not loaded.
         const counted = this.th ? 0 : outsideThreads(unread.row).unread;
