@@ -109,6 +109,7 @@ web_tests(browser release
 web_tests(browser release notifications/alerts)
 web_tests(browser release composer/drafts)
 web_test(web_inbox_page_test browser inbox/inbox release)
+web_test(web_walk_test browser inbox/walk release)
 web_test(web_browser_test browser e2e/two_people release)
 web_test(web_attention_test browser activity/attention release)
 web_test(web_viewer_test browser files/viewer release)
@@ -149,6 +150,7 @@ web_test(attention_test process activity/guarantee release)
 web_test(doctor_test process doctor/doctor sanitized)
 
 web_test(web_access_soak soak e2e/access release)
+web_test(web_walk_soak soak inbox/walk release)
 web_test(web_push_large_soak soak notifications/push_large release)
 # These add the cases that need release 0.2.
 web_test(sdk_encryption_soak soak encryption/interruptions release)

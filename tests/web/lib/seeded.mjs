@@ -3,6 +3,11 @@
 export const ROUNDS = Number(process.env.ROUNDS ?? 2000);
 let state = Number(process.env.PARLEY_SEED ?? 1) >>> 0;
 
+/** Starts over, for a test that runs several seeds. @param {number} seed */
+export function reseed(seed) {
+    state = Math.imul(seed, 0x9e3779b1) >>> 0; // Otherwise, neighboring seeds would begin alike.
+}
+
 /** @param {number} n */
 export function below(n) {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
