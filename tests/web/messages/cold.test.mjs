@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { until } from '../../lib/until.mjs';
 import { Bucket } from '../lib/bucket.mjs';
 import { ColdHistory, Member } from '../lib/cold.mjs';
-import { has, Pages, say, searchFor } from '../lib/pages.mjs';
+import { has, inboxCard, openInbox, Pages, say, searchFor } from '../lib/pages.mjs';
 
 const OLDER = 'Older messages are temporarily unavailable.';
 const LINKED = 'This message is temporarily unavailable.';
@@ -84,5 +84,18 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
             await recover(pane, text);
             await page.locator(`${pane} .msg .text`, { hasText: shown }).waitFor();
         }
+    });
+
+    test('the Inbox shows the new reply of a cold thread, and leads to the rest', async () => {
+        await alice.send(team, { th: root, b: { text: 'any news?' }, ment: ['bob'] });
+        await pages.cluster.user('alice').say('d/alice/bob', 'got a minute?');
+        await openTeam();
+        await openInbox(page);
+        await inboxCard(page, 'd/alice/bob').getByText('got a minute?').waitFor();
+        const card = inboxCard(page, team, root);
+        await card.getByText('any news?').waitFor();
+        await card.getByRole('button', { name: 'Open to see the rest' }).click();
+        await recover('.replies', OLDER);
+        await page.locator('.replies .msg .text', { hasText: 'walrus' }).waitFor();
     });
 });
