@@ -68,6 +68,7 @@ export class CardMessages extends MessagesView {
         };
         const first = waiting[0]?.s;
         const hasContext = events.some(({ s, k }) => k === 'msg' && s < first && s !== th);
+        /** @type {any[]} */
         const rows = rowsOf(view, {
             me: client.me,
             dev: client.dev,
@@ -100,7 +101,7 @@ export class CardMessages extends MessagesView {
         return [0, this.all.length];
     }
 
-    /** @returns {false} */
+    /** A card offers no jump to the start of encryption. @returns {any} */
     startOfEncryption() {
         return false;
     }

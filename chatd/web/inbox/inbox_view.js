@@ -350,7 +350,7 @@ export class InboxView {
         else if (card && !isOnScreen(card.root)) this.select(selected);
         else if (card && action === 'done') this.done(card);
         else if (card instanceof Card && action === 'reply') this.reply(card);
-        else if (card instanceof Card && action !== 'done') card[action]();
+        else if (card instanceof Card && action !== 'done' && action !== 'reply') card[action]();
     }
 
     leaveComposer() {

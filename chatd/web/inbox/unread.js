@@ -124,10 +124,9 @@ export class Unread {
             promises.map((promise, at) => (at === 0 ? promise : promise.catch(() => undefined))),
         );
         const singles = results.slice(requests.length);
-        const [page = { ev: [], head: row.head, prev: 1 }, before] = results.slice(
-            0,
-            requests.length,
-        );
+        /** @type {Page} */
+        const empty = { ev: [], head: row.head, prev: 1 };
+        const [page = empty, before] = results.slice(0, requests.length);
         const earlier = [...singles.flatMap(eventsOf), ...(await Promise.all(local)).flat()];
         const position =
             th && !isLocal ? (page.read ?? (await client.threads.state(c, th)).read) : 0;
