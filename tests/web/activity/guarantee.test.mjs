@@ -510,6 +510,8 @@ describe('G14', { concurrency: 20 }, () => {
         const seqs = await mentionApart(scene, 33);
         await expect(() => pendingSeqs(reader, c), seqs);
         const card = await loadCard(reader, c);
+        card.extend(); // "Show earlier unread messages": Done leaves the mentions that it has not loaded.
+        await card.load((requests) => readPages(reader, requests));
         const { last } = card;
         const later = await scene.address('name', 0);
         await expect(() => pendingSeqs(reader, c), [...seqs, later]);
