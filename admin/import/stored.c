@@ -17,6 +17,7 @@
 #include "chatd/proto/json.h"
 #include "chatd/slack/body.h"
 #include "log/base/bytes.h"
+#include "log/stream/tags.h"
 #include "log/stream/times.h"
 
 enum {
@@ -104,13 +105,6 @@ static bool next_tag(struct reader *tags, const char *prefix, struct slice *rest
     return false;
 }
 
-static struct reader tags_of(const struct record_view *record)
-{
-    struct reader tags = reader_of(record->tags);
-    if (reader_left(&tags) > 0) (void)read_varint(&tags);
-    return tags;
-}
-
 static int64_t payload_number(const struct record_view *record, const char *name)
 {
     struct slice value;
@@ -120,7 +114,7 @@ static int64_t payload_number(const struct record_view *record, const char *name
 /* Return an imported record's original timestamp, or 0 if deletion has erased it. */
 static int64_t original_time(struct scan_state *reading, const struct record_view *record)
 {
-    struct reader tags = tags_of(record);
+    struct reader tags = tags_named(record->tags);
     struct slice tagged;
     if (next_tag(&tags, IMPORTED_TAG, &tagged)) return slice_integer(tagged);
     int64_t at_ms = payload_number(record, IMPORTED_AT);
@@ -165,7 +159,7 @@ static void add_file(struct stage *stage, int64_t at_ms, struct slice name_or_id
 static void add_files(struct stage *stage, const struct record_view *record, int64_t at_ms)
 {
     struct slice id, media;
-    for (struct reader tags = tags_of(record); next_tag(&tags, FILE_TAG, &id);)
+    for (struct reader tags = tags_named(record->tags); next_tag(&tags, FILE_TAG, &id);)
         if (file_id_valid(id)) add_file(stage, at_ms, id);
     if (!event_beside(record, "media", &media)) return;
     json_t *files = json_loadb(media.data, media.len, 0, NULL);

@@ -6,6 +6,7 @@
 #include "chatd/files/reference.h"
 #include "chatd/files/remove.h"
 #include "log/base/bytes.h"
+#include "log/stream/tags.h"
 
 /* How often to recheck an attached file: daily in chats that have been trimmed, and weekly in other
  * chats. Polling is needed because no event reports that retention has removed a message. */
@@ -72,9 +73,8 @@ int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot
     struct record_view message;
     (void)next_record(&rows, &message);
 
-    /* The payload is erased, but the tags still name the files. Skip the leading tag count. */
-    struct reader tags = reader_of(message.tags);
-    if (reader_left(&tags) > 0) (void)read_varint(&tags);
+    /* The payload is erased, but the tags still name the files. */
+    struct reader tags = tags_named(message.tags);
     while (err == 0 && reader_left(&tags) > 0) {
         if (!key_strip(read_slice(&tags, TAG_BYTES_MAX), FILE_TAG, &id) || !file_id_valid(id))
             continue;

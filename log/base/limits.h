@@ -17,7 +17,7 @@ enum {
     TXN_PARTS_MAX = 2048,          /* Checks + sets + advances + erases + records of one
                                               transaction: 500 users added, each with a check, a set
                                        and two cursors. */
-    RECORD_TAGS_MAX = 64,          /* Tags on one record. */
+    RECORD_TAGS_MAX = 64,          /* Tags that one record keeps by name. */
     ENTRY_BYTES_MAX = 1024 * 1024, /* One raft entry, a batch of transactions. */
     ENTRY_TXNS_MAX = 4096,         /* Transactions in one raft entry. */
     ENTRY_ROWS_MAX = 16 * 1024,    /* Rows that the transactions of an entry touch, unless it is one

@@ -27,7 +27,7 @@ struct record_view {
     struct slice salt;   /* RECORD_SALTED and not erased: SALT_BYTES; otherwise empty. */
     struct slice digest; /* RECORD_ERASED: of the salt and payload there were; otherwise empty. */
     uint8_t chain[32];
-    struct slice tags; /* Encoded: varint count, then slices. */
+    struct slice tags; /* Encoded as in tags.h. */
 };
 void record_encode(const struct record_view *record, struct buf *out);
 void record_decode(struct reader *r, struct record_view *out); /* Fails the reader. */

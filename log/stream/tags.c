@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 static int hash_order(const void *a, const void *b)
@@ -24,6 +25,17 @@ void tags_encode(const struct slice tags[], unsigned count, struct buf *out)
         buf_put(out, hash, TAG_HASH_BYTES);
     }
     qsort(out->data + hashes_at, count - named, TAG_HASH_BYTES, hash_order);
+}
+
+struct reader tags_named(struct slice tags)
+{
+    struct reader r = reader_of(tags);
+    uint64_t count = read_bounded(&r, RECORD_TAGS_MAX);
+    size_t start = tags.len - reader_left(&r);
+    for (; count > 0 && !r.failed; count--)
+        (void)read_slice(&r, TAG_BYTES_MAX);
+    if (r.failed) return reader_of(slice_str(""));
+    return reader_of(slice_range(tags, start, tags.len - reader_left(&r)));
 }
 
 bool tags_include(struct slice tags, struct slice wanted)

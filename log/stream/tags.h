@@ -29,6 +29,8 @@ static inline size_t tags_count_max(size_t payload_bytes)
 
 /* Append the encoding of `tags` to `out`. */
 void tags_encode(const struct slice tags[], unsigned count, struct buf *out);
+/* Return a reader of the slices that name tags. It ends before the hashes. */
+struct reader tags_named(struct slice tags);
 /* Whether the encoded `tags` include `wanted`, by name or by hash. */
 bool tags_include(struct slice tags, struct slice wanted);
 

@@ -107,7 +107,7 @@ struct txn_record {
     seq_t ref; /* 0, or an earlier seq of this stream. */
     struct slice payload;
     const struct slice *tags;
-    unsigned tags_count; /* At most RECORD_TAGS_MAX. */
+    unsigned tags_count; /* At most RECORD_TAGS_MAX, or more from level 14 (tags.h). */
 };
 
 /* The attribute that tells what stood before the first record once some were trimmed: its seq and

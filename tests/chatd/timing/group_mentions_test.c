@@ -138,6 +138,8 @@ Test(group_mentions, the_members_of_a_small_group_follow_a_thread_that_mentions_
     cr_expect_eq(occurrences("'kind':'reply'"), 1);
 }
 
+enum { OUTBOX_MS = 60 * 1000 };
+
 Test(group_mentions, a_full_group_is_mentioned_once_until_the_message_is_deleted)
 {
     const char *message = MESSAGE ",'key':'k','ment':['u0','@group:team']";
@@ -154,6 +156,7 @@ Test(group_mentions, a_full_group_is_mentioned_once_until_the_message_is_deleted
     expect_in_history("u999", "'mentioned':true");
     expect_in_history("bob#", "'mentioned':false");
     must("ann#", "send", deletion);
+    cluster_advance(OUTBOX_MS); /* It looks for the message's files among these tags. */
     expect_mentions("u999", 0);
 }
 
