@@ -9,6 +9,7 @@
 
 #include "chatd/chat/reactions.h"
 #include "log/base/bytes.h"
+#include "log/stream/piece.h"
 
 enum {
     SNAPSHOT_FROM_EVENTS = 64, /* A chat with fewer pin events needs no snapshot yet. */
@@ -162,8 +163,7 @@ static int snapshot_read(struct pins *pins)
     return r.failed ? ERR_CORRUPT : 0;
 }
 
-/* A failed write only leaves more work for the next call. The check on the user's membership keeps
- * the write out of a chat that was just deleted. */
+/* A failed write only leaves more work for the next call. */
 static int snapshot_write(struct pins *pins)
 {
     int err = drop_erased(pins);
@@ -176,7 +176,7 @@ static int snapshot_write(struct pins *pins)
         buf_varint(value, all[i].seq - (i > 0 ? all[i - 1].seq : 0));
         buf_varint(value, all[i].seq - all[i].message);
     }
-    db_if_present(txn, db_name(pins->task, CHAT_MEMBER, pins->user));
+    db_if_absent(txn, slice_str(CHAT_DELETED));
     db_if_version(txn, slice_str(CHAT_PINS), pins->snapshot_version);
     db_set(txn, slice_str(CHAT_PINS), buf_bytes(value));
     (void)db_commit_all(&txn, NULL, 1);
@@ -204,13 +204,20 @@ static int search_history(struct pins *pins, seq_t to)
 #undef X
     const struct task_block *mark = task_mark(pins->task);
     if (pins->through + 1 < pins->head.first) pins->through = pins->head.first - 1;
+    seq_t by_piece_to = 0; /* A piece of cold history up to this seq is lost. */
     for (unsigned pages = 0; pins->through < to; pages++) {
         if (pages == SEARCH_PAGES_MAX || pins_count(pins) >= SEARCH_FOUND_MAX) return ERR_BUSY;
         struct store_query query = query_records(pins->chat, pins->through + 1, SEARCH_PAGE_EVENTS);
-        query.to = to;
+        bool by_piece = pins->through < by_piece_to;
+        query.to = by_piece && cold_piece_last(query.from) < to ? cold_piece_last(query.from) : to;
         query.prefix = buf_bytes(skipped_kinds);
         query.hot_only = pins->hot_only;
         int err = pins->read(pins->arg, &query);
+        if (err == ERR_COLD_LOST) { /* That must not hide all other pins for good. */
+            if (by_piece) pins->through = query.to;
+            if (!by_piece) by_piece_to = pins->through + SEARCH_PAGE_EVENTS;
+            continue;
+        }
         if (err != 0) return err == ERR_RESET ? ERR_BUSY : err; /* Events have just expired. */
         struct slice rows = buf_bytes(&query.rows);
         for (struct record_view event; next_record(&rows, &event);)

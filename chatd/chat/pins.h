@@ -12,10 +12,10 @@
 
 enum { PINNED_MAX = 1000 }; /* A chat with this many pinned messages refuses another pin. */
 
-/* The caller sets the first five fields, and zeroes the rest. */
+/* The caller sets the first four fields, and zeroes the rest. */
 struct pins {
     struct task *task;
-    struct slice chat, user;
+    struct slice chat;
     /* Runs a query on the chat for the user. */
     int (*read)(void *arg, struct store_query *query);
     void *arg;

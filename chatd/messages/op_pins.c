@@ -39,7 +39,7 @@ static void write_pins(const struct buf *rows, seq_t first, struct buf *out)
 
 static int op_pins(struct rpc *rpc)
 {
-    struct pins pins = {rpc->task, arg_text(rpc->args, "c"), rpc->user, read_chat, .arg = rpc};
+    struct pins pins = {rpc->task, arg_text(rpc->args, "c"), read_chat, .arg = rpc};
     struct buf *rows = task_buf(rpc->task);
     int err = rpc_enter_chat(rpc, pins.chat);
     if (err == 0) err = rpc_try_preview(rpc, pins.chat);

@@ -86,8 +86,7 @@ static int read_chat(void *arg, struct store_query *query)
 int send_check_pins(struct task *task, struct send *send, struct fault *fault)
 {
     if (send->kind != EVENT_PIN || is_removal(send) || send->sender.role < ROLE_MEMBER) return 0;
-    struct pins pins = {task, send_chat(send), send_user(send), read_chat,
-                        .arg = &(struct send_read){task, send}};
+    struct pins pins = {task, send_chat(send), read_chat, .arg = &(struct send_read){task, send}};
     bool full = false;
     /* Allow the pin if the others cannot be counted. The list is exact beyond the limit too. */
     if (pins_are_full(&pins, send->re, &full) != 0 || !full) return 0;

@@ -513,7 +513,7 @@ virtual_test(pins_test parley_chat
   lib/people.c
   timing/pins_test.c
   timing/scene.c)
-target_link_options(pins_test PRIVATE LINKER:--wrap=send_check_pins)
+target_link_options(pins_test PRIVATE LINKER:--wrap=send_check_pins,--wrap=rpc_read_chat)
 virtual_test(stream_follow_test parley_chat
   lib/browser.c
   lib/people.c

@@ -4,12 +4,15 @@
 
 #include "chatd/chat/pins.h"
 #include "chatd/messages/send_limits.h"
+#include "chatd/rpc/rpc.h"
+#include "log/stream/piece.h"
 #include "tests/chatd/timing/scene.h"
 
 enum { TEXT_BYTES = 256, RATE_LIMITED = 429, PAUSE_MS = 1000 };
 
 /* If true, pinning neither checks the limit nor refreshes the snapshot, as in version 0.4. */
 static bool released;
+static seq_t lost_through; /* The history up to this seq is lost from the bucket. */
 static struct talker ann;
 static int sent_count;
 
@@ -19,6 +22,14 @@ __typeof__(send_check_pins) __real_send_check_pins, __wrap_send_check_pins;
 int __wrap_send_check_pins(struct task *task, struct send *send, struct fault *fault)
 {
     return released ? 0 : __real_send_check_pins(task, send, fault);
+}
+
+__typeof__(rpc_read_chat) __real_rpc_read_chat, __wrap_rpc_read_chat;
+
+int __wrap_rpc_read_chat(struct rpc *rpc, struct store_query *query)
+{
+    bool is_lost = query->kind == STORE_RECORDS && query->from <= lost_through;
+    return is_lost ? ERR_COLD_LOST : __real_rpc_read_chat(rpc, query);
 }
 // NOLINTEND(bugprone-reserved-identifier)
 
@@ -111,6 +122,19 @@ Test(pins, so_does_a_pin_that_a_released_version_stored)
 {
     released = true;
     old_pins_stay_listed();
+}
+
+Test(pins, lost_history_hides_no_later_pin)
+{
+    released = true;
+    lost_through = cold_piece_last(1);
+    json_int_t rules;
+    do
+        rules = say_hi();
+    while ((seq_t)rules <= lost_through);
+    pin(rules, true);
+    churn(say_hi());
+    expect_pins((json_int_t[]){rules, 0});
 }
 
 Test(pins, a_full_chat_refuses_a_pin_until_one_is_gone)
