@@ -336,7 +336,7 @@ static bool write_body(struct relay *relay, const struct record_view *record)
 {
     struct buf event = {0}, *body = &relay->body;
     bool wanted = !slice_equal(event_user(record), relay->to.bot) &&
-                  event_write(&event, relay->to.chat, record, false);
+                  event_write_for(&event, relay->to.chat, record, relay->to.bot);
     if (wanted) {
         body->len = 0;
         out_object(body);

@@ -67,6 +67,7 @@ bool slack_event_mentions(const struct record_view *record, struct slice bot)
     /* A message does not list the members of large groups. */
     bool found = tags_contain(record->tags, slice_str(MENTION_BULK)) &&
                  event_beside(record, "ment_groups", &groups) &&
+                 !event_beside(record, "ment_users", &groups) &&
                  tags_mention(record->tags, (record->flags & RECORD_LISTED) != 0, bot);
     for (size_t i = 0; i < json_array_size(users); i++)
         found |= slice_equal(json_slice(json_array_get(users, i)), bot);

@@ -262,7 +262,8 @@ int mention_groups(struct task *task, struct send *send, struct fault *fault)
     if (send->payload.len > PAYLOAD_BYTES_MAX)
         return fault_set(fault, FAULT_BIG,
                          "b and media leave no room for the mentions: shorten them");
-    if (!reach->bulk || bulk_mentions_fit(&send->tags.bulk, send->payload.len, send->thread != 0))
+    bool needs_tags = reach->bulk && (!send->mentions.all || send->mentions.online || send->thread);
+    if (!needs_tags || bulk_mentions_fit(&send->tags.bulk, send->payload.len, send->thread != 0))
         return 0;
     return fault_set(fault, FAULT_BIG,
                      "the groups have %u members here, too many for one message: mention fewer",

@@ -162,9 +162,8 @@ static seq_t last_reply_seq(struct task *task, const struct followed *thread)
     return next_item(&rows, &last) ? last.seq : 0;
 }
 
-/* Of several concurrent replies, only the last retries. Otherwise the work would be quadratic. */
-static int try_update_lists(struct task *task, const struct followed *thread,
-                            const struct slice users[], unsigned count)
+static int write_lists(struct task *task, const struct followed *thread, const struct slice users[],
+                       unsigned count)
 {
     bool *prune_due = task_alloc(task, count + 1);
     for (unsigned i = 0; i < count; i++)
@@ -172,6 +171,14 @@ static int try_update_lists(struct task *task, const struct followed *thread,
     int err = task_wait_all(task, count);
     for (unsigned i = 0; i < count; i++)
         if (prune_due[i]) thread_list_prune_later(task->scheduler, users[i]);
+    return err;
+}
+
+/* Of several concurrent replies, only the last retries. Otherwise the work would be quadratic. */
+static int try_update_lists(struct task *task, const struct followed *thread,
+                            const struct slice users[], unsigned count)
+{
+    int err = write_lists(task, thread, users, count);
     return err == ERR_REJECTED && last_reply_seq(task, thread) > thread->seq ? 0 : err;
 }
 
@@ -213,7 +220,8 @@ static void update_other_lists(struct task *task, struct followed thread,
 }
 
 /* Add the thread to the lists of the members of large groups that the reply mentions. They do not
- * follow the thread, so a newer reply would not do this. */
+ * follow the thread, so neither a newer reply nor the outbox would do this. If it fails, the
+ * mention still reaches their inbox through its tag. */
 static void update_bulk_lists(struct task *task, const struct followed *thread,
                               const struct bulk_mentions *bulk)
 {
@@ -222,7 +230,7 @@ static void update_bulk_lists(struct task *task, const struct followed *thread,
         unsigned count = 0;
         while (count < LIST_WRITES_MAX && at < bulk->count)
             users[count++] = bulk_mentions_at(bulk, at++);
-        update_lists(task, thread, users, count);
+        (void)RETRY_CONFLICTS(task, write_lists(task, thread, users, count));
     }
 }
 
