@@ -7,6 +7,7 @@
 #include "chatd/chat/pending.h"
 
 #include <stdlib.h>
+#include <utlist.h>
 
 #include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
@@ -16,6 +17,8 @@ enum {
     GAP_PAGE_BYTES = 256 * 1024,
     GAP_PAGES_MAX = 100, /* The inbox entry waits for this many. */
     GAP_FAILURES_MAX = 3,
+    /* Further pages may come from S3. A worker reads this many at once, for all connections. */
+    BACKGROUND_PAGES_MAX = 2,
 };
 
 /* Why a message is in the list. */
@@ -49,6 +52,9 @@ struct pending_load {
     char user_bytes[ID_BYTES_MAX];
     seq_t read;
     bool background; /* The inbox entry does not wait for it. */
+    bool queued;     /* It is in rooms->searches_waiting. */
+    struct rooms *rooms;
+    struct pending_load *prev, *next;
 };
 
 /* ---- the list ---- */
@@ -130,7 +136,12 @@ void pending_reload(struct pending_list *list)
 
 void pending_free(struct pending_list *list)
 {
-    if (list->load != NULL) list->load->list = NULL;
+    struct pending_load *load = list->load;
+    if (load != NULL) load->list = NULL;
+    if (load != NULL && load->queued) {
+        DL_DELETE(load->rooms->searches_waiting, load);
+        free(load);
+    }
     free(list->items);
 }
 
@@ -186,6 +197,7 @@ static struct pending_load *load_begin(struct pending_list *list, const struct r
     struct pending_load *load = list->load = mem_zero(sizeof(*load));
     load->list = list;
     load->calls = calls;
+    load->rooms = room->rooms;
     load->chat =
         (struct slice){memcpy(load->chat_bytes, room->chat, room->chat_len), room->chat_len};
     return load;
@@ -302,6 +314,17 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
             pending_add(list, record.seq);
 }
 
+static void start_waiting_pages(struct rooms *rooms)
+{
+    while (rooms->searches_waiting != NULL && rooms->searches_running < BACKGROUND_PAGES_MAX) {
+        struct pending_load *load = rooms->searches_waiting;
+        DL_DELETE(rooms->searches_waiting, load);
+        load->queued = false;
+        rooms->searches_running++;
+        client_query(rooms->client, &load->tag);
+    }
+}
+
 /* After a temporary failure, pending_ready reads the page again. */
 static void gap_read(struct client_query *request, int err)
 {
@@ -313,6 +336,8 @@ static void gap_read(struct client_query *request, int err)
     if (load->list != NULL && temporary) load->list->gap_failures++;
     if (load->list != NULL && err != 0 && !temporary) load->list->gap_end = 0;
     buf_free(&request->query.rows);
+    if (load->background) load->rooms->searches_running--;
+    if (load->background && err != ERR_CANCELED) start_waiting_pages(load->rooms);
     load_end(&load->picks, err);
 }
 
@@ -368,7 +393,13 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
                   .limit_count = events < GAP_PAGE_EVENTS ? (uint32_t)events : GAP_PAGE_EVENTS,
                   .limit_bytes = GAP_PAGE_BYTES},
         .done = gap_read};
-    client_query(room->rooms->client, &load->tag);
+    load->queued = load->background;
+    if (!load->queued) {
+        client_query(room->rooms->client, &load->tag);
+        return;
+    }
+    DL_APPEND(room->rooms->searches_waiting, load);
+    start_waiting_pages(room->rooms);
 }
 
 bool pending_ready(struct pending_list *list, struct room *room, const struct room_member *member,

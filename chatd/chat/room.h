@@ -110,6 +110,8 @@ struct rooms {
     size_t events_bytes_max;   /* Above it, the largest caches shrink; 0: no limit. */
     struct reactions_cache reactions;
     struct thread_writers thread_writers;
+    struct pending_load *searches_waiting; /* pending.c writes this and the next field. */
+    unsigned searches_running;
     struct histogram events;         /* From their commit until they were handed to connections. */
     bool late;                       /* Marks wait. load.c writes it. */
     struct participant *participant; /* Devices here that are in calls. participant.c writes it. */

@@ -13,6 +13,7 @@
 #include "chatd/db/rows.h"
 #include "chatd/db/table.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 /* The retry limit for version conflicts. Each conflict means that another write succeeded. */
 enum { TRIES_MAX = 16 };
@@ -399,6 +400,9 @@ static void value_read(struct client_query *query, int err)
     if (err != 0 || !changed) {
         writer_done(writer, err);
     } else if (writer->positions.count <= later(stored_count, THREAD_READS_MAX)) {
+        writer_store(writer);
+    } else if (client_level(writer->client) < LEVEL_SEEN_RANGES) {
+        positions_trim(&writer->positions, slice_str("")); /* Version 0.4 reads no more. */
         writer_store(writer);
     } else {
         *query = (struct client_query){.query = followed_query(&names, writer->user, writer->chat),

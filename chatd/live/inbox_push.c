@@ -127,7 +127,7 @@ static bool row_known(struct seat *seat)
     const struct room *room = seat->room;
     const struct person_chat *chat = person_chat_find(session->person, room_chat(room));
     part_t part = client_partition_of(session->worker->client, room_chat(room));
-    if (seat->pending.sent_early) return false;
+    if (seat->pending.sent_early || seat->threads.sent_early) return false;
     return seat_is_known(seat) && room->head.index <= position_of(&session->inbox.told, part) &&
            chat != NULL && chat->version <= session->inbox.told.listed;
 }

@@ -10,6 +10,8 @@
 #include "chatd/chat/mention_search.h"
 #include "chatd/worker.h"
 
+enum { SEARCH_PAGES_MAX = 50 }; /* The inbox entry waits for this many. */
+
 struct loading {
     struct call call;
     struct replies_query query; /* Only this or `search` is used. */
@@ -129,9 +131,13 @@ static void searched(struct mention_search *search, int err)
 static void search_mentions(struct seat *seat, const struct thread_reads *reads)
 {
     struct thread_counts *counts = &seat->threads;
-    if (counts->searching || counts->failed_at == seat->room->head.last ||
-        mention_search_next(&counts->replies, reads) == 0)
+    if (counts->searching) return;
+    if (counts->failed_at == seat->room->head.last ||
+        mention_search_next(&counts->replies, reads) == 0) {
+        counts->searched_pages = 0;
         return;
+    }
+    counts->sent_early |= ++counts->searched_pages > SEARCH_PAGES_MAX;
     struct loading *loading = loading_begin(seat);
     loading->search =
         (struct mention_search){.client = seat->session->worker->client,
@@ -158,7 +164,7 @@ bool thread_counts_ready(struct seat *seat, bool old_replies)
     if (!counts->known) return false;
     replies_prune(&counts->replies, &reads, room->head.first);
     search_mentions(seat, &reads);
-    return !counts->searching;
+    return !counts->searching || counts->searched_pages > SEARCH_PAGES_MAX;
 }
 
 void thread_counts_event(struct seat *seat, const struct room_event *event)

@@ -19,6 +19,8 @@ struct thread_counts {
     seq_t clean;     /* All replies up to this seq have been read. */
     bool searching;  /* A page of the search for older mentions is being read. */
     seq_t failed_at; /* The chat's last event when that search failed, or 0. */
+    unsigned searched_pages;
+    bool sent_early; /* An inbox entry did not wait for the search, so it may change later. */
     struct replies replies;
 };
 

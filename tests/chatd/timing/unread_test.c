@@ -33,6 +33,13 @@ static void fail_as_cold(struct client_query *request, int err)
     search_done(request, ERR_COLD);
 }
 
+static bool bucket_stalls;
+static struct {
+    struct client *client;
+    struct client_query *request;
+} stalled[16];
+static unsigned stalled_count;
+
 void __real_client_query(struct client *client, struct client_query *request);
 void __wrap_client_query(struct client *client, struct client_query *request);
 void __wrap_client_query(struct client *client, struct client_query *request)
@@ -42,6 +49,10 @@ void __wrap_client_query(struct client *client, struct client_query *request)
     if (is_search && all_is_cold && request->query.hot_only) {
         search_done = request->done;
         request->done = fail_as_cold;
+    } else if (is_search && bucket_stalls) {
+        stalled[stalled_count].client = client;
+        stalled[stalled_count++].request = request;
+        return;
     }
     __real_client_query(client, request);
 }
@@ -285,6 +296,33 @@ Test(unread, a_mention_is_found_in_cold_history)
 {
     all_is_cold = true;
     expect_buried_mention_is_found();
+}
+
+Test(unread, connections_take_turns_to_search_cold_history)
+{
+    static struct talker others[8];
+    all_is_cold = true;
+    expect_buried_mention_is_found();
+    int mention = number(json_array_get(json_object_get(row, "pending"), 0), "s");
+    ws_close(&bob.ws);
+    bucket_stalls = true;
+    for (size_t i = 0; i < ARRAY_COUNT(others); i++) {
+        connect_as(&others[i], &cluster, "bob1", "phone", 2);
+        submit(&others[i], "inbox", "");
+        cr_assert_eq(status_of(&others[i]), 200, "the entry does not wait for the bucket");
+    }
+    connect_as(&bob, &cluster, "bob1", "phone", 2);
+    load_row();
+    cr_expect_leq(stalled_count, 4, "%u pages are read at once", stalled_count);
+    for (size_t i = 0; i < ARRAY_COUNT(others) / 2; i++)
+        ws_close(&others[i].ws);
+    cluster_advance(SECOND_MS);
+    bucket_stalls = false;
+    for (unsigned i = 0; i < stalled_count; i++)
+        __real_client_query(stalled[i].client, stalled[i].request);
+    expect_listed("pending", 1, mention);
+    for (size_t i = ARRAY_COUNT(others) / 2; i < ARRAY_COUNT(others); i++)
+        ws_close(&others[i].ws);
 }
 
 /* ---- mentioning everybody ---- */
