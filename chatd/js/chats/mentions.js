@@ -158,6 +158,7 @@ export class Mentions {
 
     /**
      * Keeps messages unread, or stops doing so. After a temporary failure it resolves, and tries again.
+     * It resolves to the refusal, if there was one.
      * @param {string} c
      * @param {{unread?: number[], read?: number[], from?: number, th?: number}} seqs - th: their thread
      */
@@ -179,15 +180,14 @@ export class Mentions {
         const { session } = this.client;
         const { c, unread, read, from } = request;
         this.#requests.add(request);
-        try {
-            await session.request('mention.mark', { c, unread, read, from });
-        } catch (/** @type {any} */ { lost, retry, after_ms: afterMs = RETRY_MS }) {
-            if ((lost || retry) && tries > 1 && session.state !== 'over') {
-                setTimeout(() => this.#request(request, tries - 1), afterMs);
-                return;
-            }
-        }
-        setTimeout(() => this.#requests.delete(request), RETRY_MS); // The row lags behind.
+        const refusal = await session.request('mention.mark', { c, unread, read, from }).then(
+            () => undefined,
+            (/** @type {any} */ error) => error,
+        );
+        if ((refusal?.lost || refusal?.retry) && tries > 1 && session.state !== 'over')
+            setTimeout(() => this.#request(request, tries - 1), refusal.after_ms ?? RETRY_MS);
+        else setTimeout(() => this.#requests.delete(request), RETRY_MS); // The row lags behind.
+        return refusal;
     }
 
     /** The row's mentions, and those that are about to be kept. @param {string} c @returns {Pending[]} */

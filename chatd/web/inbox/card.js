@@ -17,6 +17,8 @@ import { Unread } from './unread.js';
 
 const RELOAD_MS = 1000; // A card in a busy chat is requested at most this often.
 const RETRY_MS = 10000;
+// A message that cannot be decrypted for one of these reasons will be readable later.
+const TEMPORARY = new Set(['offline', 'load-failed', 'crashed', 'storage-blocked']);
 
 /**
  * A button in a card's header.
@@ -168,7 +170,9 @@ export class Card {
         const shown = unread.shown();
         this.changed = false;
         this.drawnTo = unread.last;
-        this.isDecrypting = shown.waiting.some(({ encryption }) => encryption?.pending);
+        this.isDecrypting = shown.waiting.some(
+            ({ encryption }) => encryption?.pending || TEMPORARY.has(encryption?.reason),
+        );
         this.drawnFull = unread.isFull;
         this.messages.drawShown(shown);
         // Only the main chat has a count of the messages that are not loaded.

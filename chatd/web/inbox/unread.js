@@ -18,6 +18,7 @@ const MORE_MESSAGES = 50;
 const MESSAGES_MAX = 200; // Beyond this, the user reads on in the chat.
 const PAGE_MAX = 500; // The server's limit.
 const KEPT_MAX = 99; // The server's limit.
+const PENDING_MAX = 99; // A row lists this many mentions of the main chat, and as many of threads.
 const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
 const SHOWN = new Set(['msg', 'call', 'encrypt']);
 
@@ -211,10 +212,36 @@ export class Unread {
         return { events: all.filter(isShown), waiting, hasGap };
     }
 
+    /** Messages before this seq may be for the user, although they are not in `pending`. */
+    get unlistedBefore() {
+        const { th, row } = this;
+        if (!th && this.isAddressed) return this.lo;
+        const listed = pendingOf(row).filter(
+            (one) => !one.kept && !one.keyword && Boolean(one.th) === th > 0,
+        );
+        return listed.length >= PENDING_MAX ? Math.min(this.lo, ...listed.map(({ s }) => s)) : 0;
+    }
+
     /**
-     * Marks the conversation as read up to seq `last`, except for the mentions that were not loaded.
-     * Returns the function that undoes that.
-     * @param {number} last
+     * The parts of the conversation that Done reads: all up to seq `last`, except around the
+     * mentions and direct messages that were not loaded. `from` is 0 for the read position.
+     * @param {number} last @param {(s: number) => boolean} isShown
+     */
+    dismissedRanges(last, isShown) {
+        const { client, th, row, lo, unlistedBefore } = this;
+        const first = th ? this.from : Math.max(this.from, (row.read ?? 0) + 1);
+        const from = client.mentions.hasRanges && unlistedBefore > first ? unlistedBefore : 0;
+        const left = this.pending.filter(
+            (one) => one.s >= from && !one.kept && !isShown(one.s) && !this.isSecret(one),
+        );
+        const to = Math.min(last, ...left.map(({ s }) => s - 1));
+        const latest = client.mentions.hasRanges && to < lo - 1 ? [{ from: lo, to: last }] : [];
+        return [{ from, to }, ...latest].filter((range) => range.from <= range.to);
+    }
+
+    /**
+     * Marks what the card stands for as read, and returns the function that undoes that.
+     * @param {number} last - the last seq that the card accounts for
      * @returns {Promise<() => Promise<void>>}
      */
     async dismiss(last) {
@@ -222,20 +249,22 @@ export class Unread {
         const { mentions, session, inbox } = client;
         const undo = this.restorer(last);
         const isShown = (/** @type {number} */ s) => s <= last && (s >= lo || answered.has(s));
-        const left = this.pending.filter(
-            (one) => one.s <= last && !isShown(one.s) && !this.isSecret(one),
-        );
-        if (left.length > 0) await mentions.mark(c, { unread: left.map(({ s }) => s), th });
+        const ranges = isLocal ? [] : this.dismissedRanges(last, isShown);
         // No device would find a keyword in a thread again once the main chat's position has passed it.
         const hits = th ? [] : pendingOf(row).filter((hit) => hit.keyword && hit.th);
-        for (const hit of hits)
-            if (hit.s <= last && !hit.broadcast && !this.isSecret(hit))
-                await mentions.mark(c, { unread: [hit.s], th: hit.th });
-        if (th && !isLocal) await session.request('thread.mark', { c, th, read: last });
-        if (!th) await session.request('mark', { c, read: last });
+        for (const hit of hits) {
+            if (hit.s > last || hit.broadcast || this.isSecret(hit)) continue;
+            const refusal = await mentions.mark(c, { unread: [hit.s], th: hit.th });
+            if (refusal) throw refusal;
+        }
+        for (const { from, to } of ranges) {
+            if (from) await session.request('mark.range', { c, from, to, ...(th && { th }) });
+            else if (th) await session.request('thread.mark', { c, th, read: to });
+            else await session.request('mark', { c, read: to });
+        }
         mentions.dismiss(c, th, isShown);
         if (!th && row.unseen) await client.setMine(c, { unseen: false });
-        if (!th) inbox.read(c, last);
+        if (!th && ranges[0]?.from === 0) inbox.read(c, ranges[0].to);
         client.emit('inbox');
         return undo;
     }

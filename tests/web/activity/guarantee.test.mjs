@@ -522,6 +522,29 @@ describe('G14', { concurrency: 20 }, () => {
             await scene.expectInbox(client, [later]);
     });
 
+    for (const [kind, inThread, count] of [
+        ['channel', false, 130],
+        ['channel', true, 130],
+        ['direct chat', false, 50],
+    ])
+        test(`Done shows each of ${count} messages: ${inThread ? 'thread' : kind}`, async () => {
+            const { c, sender, reader } = await Scene.create(kind);
+            const th = inThread ? await say(sender, c, 'root') : 0;
+            const about = { ...(th && { th }), ...(kind === 'channel' && { ment: [reader.me] }) };
+            const seqs = await sayMany(sender, c, count, () => about);
+            const shown = new Set();
+            for (let round = 0; round < 10 && shown.size < count; round++) {
+                const card = await loadCard(await device(reader.me), c, th);
+                for (const s of addressedOn(card)) shown.add(s);
+                await card.dismiss(card.last);
+            }
+            assert.deepEqual(
+                seqs.filter((s) => !shown.has(s)),
+                [],
+            );
+            await expect(() => pendingSeqs(reader, c), []);
+        });
+
     test('a mention whose range is dropped is unread until it is shown again', async () => {
         const scene = await Scene.create('channel');
         const { c, reader, phone } = scene;
