@@ -1,4 +1,4 @@
-/* chatd/users/op_profile.c -- me.set, me.get and user.get, which change and read user profiles.
+/* chatd/users/op_profile.c -- the operations that change and read user profiles.
  *
  * A name is only for display, and need not be unique. Every user may read every profile, unless the
  * organization restricts visibility (chatd/live/visibility.h). */
@@ -18,6 +18,12 @@ static const struct {
              {"title", USER_JOB_TITLE}};
 
 enum { PROFILE_ROWS_MAX = 64 }; /* Leaves room for fields that later versions add. */
+enum {
+    BATCH_USERS_MAX = 100,
+    /* No further profile is read after this many bytes, or after this much time. */
+    BATCH_BYTES = 32 * 1024,
+    BATCH_MS = 250,
+};
 
 static void write_profile(struct rpc *rpc, struct slice user, struct slice rows)
 {
@@ -79,9 +85,8 @@ static int op_me_get(struct rpc *rpc)
     return reply_profile(rpc, rpc->user, true);
 }
 
-static int op_user_get(struct rpc *rpc)
+static int reply_visible_profile(struct rpc *rpc, struct slice user)
 {
-    struct slice user = arg_text(rpc->args, "user");
     bool visible = visibility_unrestricted(rpc_session(rpc));
     int err = visible ? 0
                       : visibility_check(rpc->task, rpc->worker, rpc->user, &user, 1, VISIBLE_EVER,
@@ -89,6 +94,29 @@ static int op_user_get(struct rpc *rpc)
     if (err != 0) return err;
     if (visible) return reply_profile(rpc, user, false);
     write_profile(rpc, user, slice_str("")); /* Respond as if the user did not exist. */
+    return 0;
+}
+
+static int op_user_get(struct rpc *rpc)
+{
+    return reply_visible_profile(rpc, arg_text(rpc->args, "user"));
+}
+
+static int op_user_batch(struct rpc *rpc)
+{
+    struct slice *users = task_alloc(rpc->task, BATCH_USERS_MAX * sizeof(*users));
+    size_t count = arg_user_list(rpc->args, "users", users);
+    uint64_t until_ms = env_now_ms(rpc->task->env) + BATCH_MS;
+    out_key(rpc->reply, "users");
+    out_array(rpc->reply);
+    for (size_t i = 0; i < count; i++) {
+        out_object(rpc->reply);
+        int err = rpc_session(rpc) != NULL ? reply_visible_profile(rpc, users[i]) : ERR_CANCELED;
+        if (err != 0) return err;
+        out_object_end(rpc->reply);
+        if (rpc->reply->len > BATCH_BYTES || env_now_ms(rpc->task->env) > until_ms) break;
+    }
+    out_array_end(rpc->reply);
     return 0;
 }
 
@@ -195,5 +223,17 @@ const struct op_row PROFILE_OPS[] = {
      .answer = "{\"u\":\"alice\",\"name\":\"Alice Liddell\","
                "\"avatar\":\"https://example.com/alice.png\",\"status\":\"on holiday\","
                "\"tz\":\"Europe/London\",\"dnd\":4000000000000,\"ver\":4}"},
+
+    {.name = "user.batch",
+     .guards = GUARD_READ_ONLY,
+     .run = op_user_batch,
+     .does = "Returns the profiles of several users.",
+     .fields = FIELDS(REQUIRED("users", USERS, "the users", .max = BATCH_USERS_MAX)),
+     .answers = FIELDS(ALWAYS("users", "object[]",
+                              "the response of `user.get` for each user, in the order of the "
+                              "request. If the response is large or slow, it has only the first "
+                              "profiles, but at least one")),
+     .example = "{\"users\":[\"nobody\"]}",
+     .answer = "{\"users\":[{\"u\":\"nobody\",\"ver\":0}]}"},
     {0},
 };

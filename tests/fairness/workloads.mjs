@@ -427,6 +427,7 @@ const PEOPLE = {
     'me.get': repeated('me.get'),
     'me.files': repeated('me.files'),
     'user.get': repeated('user.get', (f, lane) => ({ user: pick(f.big.members, lane) })),
+    'user.batch': repeated('user.batch', (f) => ({ users: f.big.members.slice(0, 100) })),
     'user.find': repeated('user.find', { q: 'm', limit: 100 }),
     'me.devices': repeated('me.devices'),
     'me.device.drop': repeated('me.device.drop', (f) => ({ dev: f.unique() })),

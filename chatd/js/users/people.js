@@ -77,10 +77,15 @@ export class People {
             this.known.set(user, profileOf(user, fields ?? {}, Number(at) || 0));
     }
 
+    /** Whether the profile is unknown, or should be requested again. @param {string} user */
+    isOld(user) {
+        return Date.now() - (this.known.get(user)?.at ?? 0) > OLD_MS;
+    }
+
     /** @param {string} user @returns {Profile} */
     of(user) {
         const profile = this.known.get(user);
-        if (!profile || Date.now() - profile.at > OLD_MS) this.want(user);
+        if (this.isOld(user)) this.want(user);
         if (profile?.until && profile.until <= this.client.now()) return { ...profile, status: '' };
         return profile ?? profileOf(user, {}, 0);
     }

@@ -11,6 +11,7 @@ import { confirmDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { status } from '../ui/forms.js';
 import { emptyState, tabs } from '../ui/kit.js';
+import { loadAuthors } from './authors.js';
 import { Card } from './card.js';
 import { actionOf, keyHints } from './keys.js';
 import { CHANNELS, FOR_YOU, Queue, REACTIONS } from './queue.js';
@@ -253,9 +254,14 @@ export class InboxView {
         /** @type {PageRequest[]} */
         const requests = [];
         const pages = Promise.resolve().then(() => readPages(this.app.client, requests));
+        /** @param {number} at */
+        const pageAt = async (at) => {
+            const page = await (await pages)[at];
+            loadAuthors(this.app.client, page.ev);
+            return page;
+        };
         /** @param {PageRequest[]} more @returns {Promise<Page>[]} */
-        const read = (more) =>
-            more.map((request) => requests.push(request) - 1).map(async (at) => (await pages)[at]);
+        const read = (more) => more.map((request) => requests.push(request) - 1).map(pageAt);
         // The order of the page would tell the server which encrypted chats contain a keyword.
         const idle = cards.filter(({ loading }) => !loading);
         for (const card of idle.sort((a, b) => (a.c < b.c ? -1 : 1))) card.load(read);

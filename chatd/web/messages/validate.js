@@ -89,6 +89,7 @@ const RULES = {
     inbox,
     reports: object({ reports: listOf(object({ ev: event })) }),
     'user.get': person,
+    'user.batch': object({ users: listOf(person) }),
     'pres.watch': object({ states: listOf(person) }),
 };
 

@@ -97,6 +97,16 @@ static bool has_profile(int who, const char *user)
     return has;
 }
 
+Test(visibility, a_batch_of_profiles_hides_the_same_users)
+{
+    set_shared();
+    json_t *ok = ask(DAVE, "user.batch", "\"users\":[\"carol\",\"dave\"]");
+    json_t *users = json_object_get(ok, "users");
+    cr_expect_null(json_object_get(json_array_get(users, 0), "name"));
+    cr_expect_not_null(json_object_get(json_array_get(users, 1), "name"));
+    json_decref(ok);
+}
+
 Test(visibility, users_see_and_message_only_those_who_share_a_chat)
 {
     static const char SEND[] = "\"c\":\"d/%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}";

@@ -49,6 +49,7 @@ static const struct line LINES[] = {
     {"bot.adopt", "{\"user\":\"bot:abcdefghijklmno\"}", "33333333", "33333333", "33333333", "33"},
     {"bot.remove", "{\"user\":\"bot:abcdefghijklmno\"}", "33333333", "33333333", "33333333", "33"},
     {"user.get", "{\"user\":\"victim\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
+    {"user.batch", "{\"users\":[\"victim\"]}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"user.find", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"push.get", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"push.add",

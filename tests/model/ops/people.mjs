@@ -147,6 +147,29 @@ export default {
         },
     },
 
+    'user.batch': {
+        weight: 1,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const others = [...new Set([1, 2, 3].map(() => t.random.pick(t.choose.actors)))];
+            await t.poll(user, 'user.batch', { users: others.map(({ id }) => id) }, [], (ok) => {
+                ok.users.forEach(({ u, status, ver }, at) => {
+                    const other = others[at];
+                    const subject = `${other.id} for ${user.name} `;
+                    expectEqual(u, other.id, 'user.batch is out of order', subject);
+                    if (seesPerson(t.world, user, other))
+                        expectEqual(status, other.status, 'user.batch differs', subject);
+                    else
+                        expect(
+                            ver === 0 || sharedGroupOnce(t.world, user, other),
+                            'user.batch shows a stranger',
+                            subject,
+                        );
+                });
+            });
+        },
+    },
+
     'user.find': {
         weight: 2,
         readOnly: true,
