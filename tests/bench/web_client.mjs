@@ -5,7 +5,7 @@
  *     FOLDER      a built web client (default: build/web). Name several to compare them.
  *     --messages  the length of the channel that is scrolled (default: 100000)
  *     --seconds   how long to scroll (default: 30)
- *     --only      some of load,list,switch,layout,scroll
+ *     --only      some of load,list,switch,layout,scroll,inbox
  *
  * It needs the release build and the browser tooling, which `tests/run -R web_browser_test` sets up.
  * Elapsed times need an idle machine. "CPU" is the time of the page's main thread. */
@@ -23,6 +23,7 @@ import { chromium, FLAGS, onScreen, writeMany } from '../web/lib/pages.mjs';
 const CHANNELS = 500;
 const VISITED = 10; // These channels have MESSAGES messages each. The next has one-line messages.
 const MESSAGES = 50;
+const UNREAD = 20; // In each channel, for the Inbox. Every 25th channel has a mention.
 const ROUNDS = 7;
 const CACHE_MS = 2500; // The client has saved its cache by then.
 const FRAME_MS = 1000 / 60;
@@ -42,11 +43,13 @@ const { values: options, positionals: folders } = parseArgs({
     options: {
         messages: { type: 'string', default: '100000' },
         seconds: { type: 'string', default: '30' },
-        only: { type: 'string', default: 'load,list,switch,layout,scroll' },
+        only: { type: 'string', default: 'load,list,switch,layout,scroll,inbox' },
     },
 });
 const parts = options.only.split(',');
 const cluster = await Cluster.dev();
+/** @type {Map<string, any>} By channel. */
+const owners = new Map();
 
 /** @param {number[]} values @param {number} share */
 const percentile = (values, share) =>
@@ -73,6 +76,7 @@ async function createChannels() {
             await (m % 2 ? ann : owner).ask('send', { c, key: `${m}`, k: 'msg', b: { text } });
         }
         chats.push(c);
+        owners.set(c, owner);
     }
     return chats;
 }
@@ -84,6 +88,16 @@ async function fillLongChannel(c) {
         await Promise.all(WRITERS.map((user) => writeMany(cluster.user(user), c, texts)));
     }
     await writeMany(cluster.user('ann'), c, [LAST_TEXT]);
+}
+
+/** @param {string[]} chats */
+async function addUnread(chats) {
+    const texts = Array.from({ length: UNREAD - 1 }, (_, n) => TEXTS[n % TEXTS.length]);
+    for (const [n, c] of chats.entries()) {
+        const first = { c, key: `unread ${Date.now()}`, k: 'msg', b: { text: 'Any news?' } };
+        await owners.get(c).ask('send', { ...first, ...(n % 25 === 0 && { ment: ['ann'] }) });
+        await writeMany(owners.get(c), c, texts);
+    }
 }
 
 /** In the page: defines painted(), which returns the time after the frame that shows a match. */
@@ -160,6 +174,46 @@ async function measureLayout(page, c) {
     console.log(`  on the screen: ${channels} channels, ${messages} one-line messages`);
 }
 
+/** Opens the Inbox by a click, and by a reload. @param {Page} page */
+async function measureInbox(page) {
+    /** @type {string[]} */
+    const sent = [];
+    /** @param {{payload: string | Buffer}} frame */
+    const note = ({ payload }) => sent.push(Object.keys(JSON.parse(String(payload))).at(-1) ?? '');
+    page.on('websocket', (socket) => socket.on('framesent', note));
+    await page.addInitScript(() => {
+        const shown = () =>
+            Promise.all([window.painted('.inbox-card'), window.painted('.inbox-card .msg')]);
+        Object.assign(window, { shown, inboxShown: shown() });
+    });
+    /** @type {number[][]} */
+    const [clicks, reloads] = [[], []];
+    for (let round = 0; round < ROUNDS; round++) {
+        await page.evaluate(`location.hash = '#page=later'`);
+        await page.reload({ waitUntil: 'commit' });
+        await sleep(2 * CACHE_MS);
+        sent.length = 0;
+        clicks.push(
+            await page.evaluate(`(async () => {
+                const start = performance.now();
+                document.querySelector('[href="#page=inbox"]').click();
+                return (await shown()).map((time) => time - start);
+            })()`),
+        );
+        await sleep(CACHE_MS);
+        if (round === 0 || round === ROUNDS - 1) console.log(`  requests of the Inbox: ${sent}`);
+        await page.reload({ waitUntil: 'commit' });
+        await sleep(CACHE_MS);
+        reloads.push(await page.evaluate('(async () => [await listed, ...(await inboxShown)])()'));
+    }
+    /** @param {number[][]} rounds @param {number} at */
+    const column = (rounds, at) => rounds.map((times) => times[at]);
+    report('from a click to the Inbox cards', column(clicks, 0));
+    report('from a click to their messages', column(clicks, 1));
+    for (const [at, what] of ['the list', 'the Inbox cards', 'their messages'].entries())
+        report(`from a reload in the Inbox to ${what}`, column(reloads, at));
+}
+
 /** In the page: scrolls up at a constant speed. @param {Element} list @param {number[]} run */
 async function scrollUp(list, [frames, step]) {
     /** @type {number[]} */
@@ -215,6 +269,7 @@ async function measureInBrowser(chats) {
         if (parts.includes('switch')) await measureSwitch(page, chats);
         if (parts.includes('layout')) await measureLayout(page, chats[VISITED]);
         if (parts.includes('scroll')) await measureScroll(page, chats[CHANNELS - 1]);
+        if (parts.includes('inbox')) await addUnread(chats).then(() => measureInbox(page));
     } finally {
         await context.close();
         await rm(profile, { recursive: true });
