@@ -54,7 +54,8 @@ export class SeenRanges {
         if (to < (th ? th + 1 : next) && !isHistory) return !th;
         this.#forgetDropped();
         const known = this.#ranges.find((one) => one.th === th && one.from <= from && to <= one.to);
-        const range = known ?? this.#merge({ th, from: th || isHistory ? from : this.#extend(from), to });
+        const range =
+            known ?? this.#merge({ th, from: th || isHistory ? from : this.#extend(from), to });
         if (!range.sent) this.#reportIn(GATHER_MS);
         return !th && range.from <= next;
     }

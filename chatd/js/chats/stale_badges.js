@@ -26,7 +26,12 @@ async function check(client, c) {
     /** @type {any[]} */
     const ev = [];
     for (let from = Math.max(read, head - EVENTS_MAX) + 1; from <= head; from = ev.at(-1).s + 1) {
-        const page = await client.session.request('hist', { c, from, limit: PAGE_EVENTS, hot: true });
+        const page = await client.session.request('hist', {
+            c,
+            from,
+            limit: PAGE_EVENTS,
+            hot: true,
+        });
         ev.push(...page.ev);
         if (!page.more || page.ev.length === 0) break;
     }

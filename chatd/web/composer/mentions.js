@@ -187,7 +187,8 @@ export class Mentions {
     /** Warns before a reply is sent that its `@channel` or `@here` has no effect. */
     threadWarning() {
         const { one, th, area } = this.composer;
-        const likely = one && th && !one.direct && /[@＠](channel|here|all|everyone)/i.test(area.value);
+        const likely =
+            one && th && !one.direct && /[@＠](channel|here|all|everyone)/i.test(area.value);
         const mention = likely && this.read(one, this.composer.text).missed.group;
         if (!mention) return undefined;
         return html`<div class="mention-hint">
