@@ -34,6 +34,7 @@ export async function writeViewer(compile, save) {
     const add = async (key, code) => (urls[key] = `/${await save(`viewer_${key}.mjs`, code)}`);
     /** @param {string} file */
     const read = (file) => readFile(`${PDFJS}/${file}`, 'utf8');
+    const polyfills = await compile('files/pdf_polyfills.js');
 
     // The Content Security Policy allows no WebAssembly here, so scans need these image decoders.
     let parser = await read('legacy/build/pdf.worker.min.mjs');
@@ -42,9 +43,9 @@ export async function writeViewer(compile, save) {
         if (!parser.includes(name)) throw new Error(`PDF.js no longer loads ${name}`);
         parser = parser.replaceAll(name, (await add(key, await read(`wasm/${name}`))).slice(1));
     }
-    await add('parser', parser);
-    await add('renderer', await read('legacy/build/pdf.renderer.min.mjs'));
-    await add('pdf', await read('legacy/build/pdf.min.mjs'));
+    await add('parser', polyfills + parser);
+    await add('renderer', polyfills + (await read('legacy/build/pdf.renderer.min.mjs')));
+    await add('pdf', polyfills + (await read('legacy/build/pdf.min.mjs')));
     await add('data', await pdfData());
     await add('text', await compile('files/text_worker.js'));
     return urls;

@@ -137,6 +137,30 @@ test('a PDF shows its text, fonts that it does not embed, and scans', async () =
     await until('the workers have ended', () => workers().length === 0);
 });
 
+test('a PDF opens without the functions that Safari 16.4 and Chrome 110 lack', async (t) => {
+    const missing = [
+        'Promise.withResolvers',
+        'ArrayBuffer.prototype.transferToFixedLength',
+        'AbortSignal.any',
+        'Response.prototype.bytes',
+        'Blob.prototype.bytes',
+        'ReadableStream.prototype[Symbol.asyncIterator]',
+    ];
+    const deletions = missing.map((name) => `delete ${name};`).join('');
+    const modules = /viewer_(pdf|parser|renderer)/;
+    const changed = new Set();
+    await page.context().route(modules, async (route) => {
+        const response = await route.fetch();
+        changed.add(modules.exec(route.request().url())[1]);
+        await route.fulfill({ response, body: deletions + (await response.text()) });
+    });
+    t.after(() => page.context().unroute(modules));
+    await page.reload();
+    await open('old browser', pdfOf(pdfText('Day ferries')));
+    await viewer.getByText('Day ferries').waitFor();
+    assert.equal(changed.size, 3);
+});
+
 test('a table from Excel has its cells, and the user can correct the guesses', async () => {
     const table = Buffer.from('Artikel;Preis\r\nM\xfctze <b>;12,50 \x80\r\n', 'latin1');
     await open('prices.csv', table, 'application/vnd.ms-excel');
