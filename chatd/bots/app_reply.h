@@ -11,6 +11,7 @@
 struct app_reply {
     struct slice bot, chat; /* Set by the caller, and borrowed. */
     seq_t thread;           /* The root of the thread to reply in, or 0. */
+    bool broadcast;         /* Also send the reply to the channel. */
     bool mentions; /* If set, <@id> is shown as the member's name and notifies that member. */
     struct slack_message *message; /* Set by app_reply_read, in the task's memory. */
 };

@@ -98,11 +98,44 @@ static struct slack_message convert(const json_t *tree, bool incomplete, struct 
     return message;
 }
 
+/* Slack also accepts these arrays as strings of JSON, which is how a form has them. */
+static void parse_quoted_lists(json_t *tree, bool *incomplete)
+{
+    static const char *const FIELDS[] = {"blocks", "attachments"};
+    for (size_t i = 0; i < ARRAY_COUNT(FIELDS); i++) {
+        struct slice text = json_member_slice(tree, FIELDS[i]);
+        if (text.len == 0) continue;
+        struct buf wrapped = {0};
+        bool cut = false;
+        buf_append(&wrapped, slice_str("{\"list\":"));
+        buf_append(&wrapped, text);
+        buf_u8(&wrapped, '}');
+        json_t *parsed = payload_parse(buf_bytes(&wrapped), &cut);
+        json_t *list = json_object_get(parsed, "list");
+        if (json_is_array(list)) json_object_set(tree, FIELDS[i], list);
+        *incomplete |= cut;
+        json_decref(parsed);
+        buf_free(&wrapped);
+    }
+}
+
+/* `markdown_text` is short for one Markdown block. */
+static void expand_markdown_text(json_t *tree)
+{
+    json_t *text = json_object_get(tree, "markdown_text");
+    if (json_string_length(text) > 0 && json_object_get(tree, "blocks") == NULL &&
+        json_member_slice(tree, "text").len == 0)
+        json_object_set_new(tree, "blocks",
+                            json_pack("[{s:s,s:O}]", "type", "markdown", "text", text));
+}
+
 int slack_read_with(struct slice body, slack_name_fn name_of, void *arg, struct slack_message *out)
 {
     bool incomplete = false;
     json_t *tree = payload_parse(body, &incomplete);
     if (tree == NULL) return ERR_CORRUPT;
+    parse_quoted_lists(tree, &incomplete);
+    expand_markdown_text(tree);
     struct slack_message message =
         convert(tree, incomplete, &(struct resolver){.name_of = name_of, .arg = arg});
     json_decref(tree);

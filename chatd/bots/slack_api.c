@@ -3,6 +3,8 @@
  *
  * The caller authenticates with a bot's token. As in Slack, permanent errors use HTTP status 200,
  * because Slack's libraries retry on any other status. Tests: web_bolt_test. */
+#include <stdlib.h>
+
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
@@ -34,6 +36,8 @@ static int refuse(struct rpc *rpc, const char *error)
 struct api_args {
     struct slice json; /* All the arguments, as a JSON object. */
     struct slice token, channel, thread_ts;
+    bool broadcast;
+    bool has_two_texts; /* `markdown_text` comes with `text` or `blocks`. */
 };
 
 /* Convert a URL-encoded form to a JSON object. Arguments such as `blocks` are already JSON text in
@@ -44,7 +48,8 @@ static struct slice form_to_json(struct task *task, struct slice form)
     out_object(json);
     for (; http_query_next(&form, name, value); name->len = value->len = 0) {
         struct slice key = buf_bytes(name), text = buf_bytes(value);
-        bool flag = slice_is(key, "mrkdwn") || slice_is(key, "link_names");
+        bool flag = slice_is(key, "mrkdwn") || slice_is(key, "link_names") ||
+                    slice_is(key, "reply_broadcast");
         if (key.len == 0 || text.len == 0) continue;
         out_name(json, key);
         if (flag)
@@ -60,13 +65,34 @@ static struct slice form_to_json(struct task *task, struct slice form)
     return form.len == 0 ? buf_bytes(json) : slice_str("");
 }
 
+/* Add the arguments in the URL's query to `tree` and args->json, unless the body has them. A token
+ * is not accepted there, because proxies log URLs. */
+static void add_query(struct task *task, struct slice query, json_t *tree, struct api_args *args)
+{
+    bool incomplete;
+    json_t *more = payload_parse(form_to_json(task, query), &incomplete);
+    (void)json_object_del(more, "token");
+    if (json_object_size(more) > 0 && json_object_update_missing(tree, more) == 0) {
+        char *text = json_dumps(tree, JSON_COMPACT);
+        if (text != NULL) args->json = task_copy(task, slice_str(text));
+        free(text);
+    }
+    json_decref(more);
+}
+
 /* Extract the arguments from args->json. The client is not authenticated yet, so it must not tie up
  * much memory. The JSON tree therefore has a size limit, and is freed before the task waits. */
-static bool read_args(struct task *task, struct api_args *args)
+static bool read_args(struct task *task, struct slice query, struct api_args *args)
 {
     bool incomplete;
     json_t *tree = payload_parse(args->json, &incomplete);
     if (tree == NULL) return false;
+    if (query.len > 0 && !incomplete) add_query(task, query, tree, args);
+    const json_t *broadcast = json_object_get(tree, "reply_broadcast");
+    args->broadcast = json_is_true(broadcast) || json_is_text(broadcast, "true");
+    args->has_two_texts =
+        json_member_slice(tree, "markdown_text").len > 0 &&
+        (json_member_slice(tree, "text").len > 0 || json_object_get(tree, "blocks") != NULL);
     args->token = task_copy(task, json_member_slice(tree, "token"));
     args->channel = task_copy(task, json_member_slice(tree, "channel"));
     args->thread_ts = task_copy(task, json_member_slice(tree, "thread_ts"));
@@ -103,17 +129,45 @@ static int resolve_channel(struct task *task, struct slice bot, struct slice *ch
     return bot_find_group(task, bot, slice_starts(name, "#") ? slice_from(name, 1) : name, channel);
 }
 
+/* Set reply->thread to the thread of the message that `ts` names. A `ts` includes the message's
+ * time, so that one from Slack or from another chat does not select an unrelated thread. Returns an
+ * HTTP status, which is 422 if there is no such message. */
+static int find_thread(struct rpc *rpc, struct slice ts, struct app_reply *reply)
+{
+    unsigned long long seq = slack_ts_seq(ts);
+    struct slice events, time, root;
+    if (seq == 0) return 422;
+    struct buf *fields = task_buf(rpc->task);
+    out_object(fields);
+    out_key_string(fields, "c", reply->chat);
+    out_key_uint(fields, "from", seq);
+    out_key_uint(fields, "to", seq);
+    out_object_end(fields);
+    struct reply page = rpc_call(rpc->task, rpc->worker, reply->bot, "hist", buf_bytes(fields));
+    reply->thread = seq;
+    /* A thread outlives a root that has expired or is unavailable, so let `send` decide. */
+    if (page.status != 200 || !scan_member(page.body, "ev", &events) ||
+        !scan_member(slice_from(events, 1), "ts", &time))
+        return page.status == 429 || page.status == 503 ? page.status : 200;
+    if (!slice_equal(ts, slack_ts(rpc->task, slice_integer(time), seq))) return 422;
+    if (scan_member(slice_from(events, 1), "th", &root)) reply->thread = (seq_t)slice_integer(root);
+    return 200;
+}
+
 static int post_message(struct rpc *rpc, struct slice bot, const struct api_args *args)
 {
-    struct slice thread_ts = args->thread_ts;
+    if (args->has_two_texts) return refuse(rpc, "markdown_text_conflict");
     struct app_reply reply = {
-        .bot = bot, .chat = args->channel, .thread = slack_ts_seq(thread_ts), .mentions = true};
+        .bot = bot, .chat = args->channel, .broadcast = args->broadcast, .mentions = true};
     int err = resolve_channel(rpc->task, bot, &reply.chat);
     if (err == ERR_NOT_FOUND) return refuse(rpc, "channel_not_found");
     if (err == ERR_EXISTS) return refuse(rpc, "ambiguous_channel");
     if (err == ERR_TOO_BIG) return refuse(rpc, "too_many_channels");
     if (err != 0) return respond(rpc, 503, 0, "service_unavailable");
-    if (thread_ts.len > 0 && reply.thread == 0) return refuse(rpc, "invalid_thread_ts");
+    int status = args->thread_ts.len > 0 ? find_thread(rpc, args->thread_ts, &reply) : 200;
+    if (status == 422) return refuse(rpc, "invalid_thread_ts");
+    if (status == 429) return respond(rpc, 429, RETRY_MS, "ratelimited");
+    if (status != 200) return respond(rpc, 503, 0, "service_unavailable");
     if (app_reply_read(rpc->task, args->json, &reply) != 0) return refuse(rpc, "no_text");
 
     struct reply sent = app_reply_post(rpc, &reply);
@@ -183,7 +237,7 @@ static int route_api(struct rpc *rpc)
                                        "application/json");
     struct api_args args = {.json = is_json && body.len > 0 ? body : form_to_json(rpc->task, body)};
     budget_charge(budgets_payer(&rpc->worker->budgets), body.len * SLACK_READ_NS);
-    if (read_args(rpc->task, &args)) return serve(rpc, &args);
+    if (read_args(rpc->task, rpc->http->query, &args)) return serve(rpc, &args);
     return refuse(rpc, is_json ? "invalid_json" : "invalid_form_data");
 }
 

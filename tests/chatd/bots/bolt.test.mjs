@@ -267,6 +267,35 @@ test('chat.postMessage takes the name of a channel or the id of a user', async (
     assert.equal(await post('#alerts'), alerts);
 });
 
+test("chat.postMessage takes Slack's other ways to give a text and a thread", async () => {
+    const post = (fields) => app.client.chat.postMessage({ channel: ops, ...fields });
+    const { ts } = await post({ markdown_text: '**bold** and *slanted*' });
+    const root = await posted(ops, '**bold** and *slanted*');
+    await assert.rejects(post({ markdown_text: 'a', text: 'b' }), /markdown_text_conflict/);
+
+    const reply = await post({ text: 'loud', thread_ts: ts, reply_broadcast: true });
+    const { th, broadcast } = await posted(ops, 'loud');
+    assert.deepEqual([th, broadcast], [root.s, true]);
+    await post({ text: 'to a reply', thread_ts: reply.ts });
+    assert.equal((await posted(ops, 'to a reply')).th, root.s);
+    const foreign = ts.replace(/^\d+/, '1700000000');
+    await assert.rejects(post({ text: 'lost', thread_ts: foreign }), /invalid_thread_ts/);
+
+    const call = async (query, fields) => {
+        const url = `${settings.SLACK_API_URL}chat.postMessage?${new URLSearchParams(query)}`;
+        const headers = { 'Content-Type': 'application/json' };
+        if (!query.token) headers.Authorization = `Bearer ${settings.SLACK_BOT_TOKEN}`;
+        return (await fetch(url, { method: 'POST', headers, body: JSON.stringify(fields) })).json();
+    };
+    const blocks = JSON.stringify([{ type: 'section', text: { type: 'mrkdwn', text: 'quoted' } }]);
+    await call({}, { channel: ops, text: 'fallback', blocks });
+    await posted(ops, 'quoted');
+    await call({ channel: ops, text: 'in the query' });
+    await posted(ops, 'in the query');
+    const token = settings.SLACK_BOT_TOKEN;
+    assert.equal((await call({ token }, { channel: ops, text: 'x' })).error, 'not_authed');
+});
+
 test('the Web API names what it does not do, and ends with the bot', async () => {
     const post = (fields) => app.client.chat.postMessage({ channel: ops, text: 'x', ...fields });
     await assert.rejects(app.client.views.open({ trigger_id: 't', view: {} }), /unknown_method/);
