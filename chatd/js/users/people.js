@@ -79,7 +79,7 @@ export class People {
 
     /** Whether the profile is unknown, or should be requested again. @param {string} user */
     isOld(user) {
-        return Date.now() - (this.known.get(user)?.at ?? 0) > OLD_MS;
+        return Date.now() - (this.known.get(user)?.at ?? -Infinity) > OLD_MS;
     }
 
     /** @param {string} user @returns {Profile} */
