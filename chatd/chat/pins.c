@@ -39,25 +39,39 @@ static size_t pins_count(const struct pins *pins)
     return pins->found->len / sizeof(struct pin);
 }
 
-/* Call `each` for the events at `seqs`, which is a list of u64 in ascending order. */
-static int read_events(const struct pins *pins, struct slice seqs, bool hot_only, pin_each each,
+/* Return the size of the start of `seqs` that is at most `last`. */
+static size_t bytes_through(struct slice seqs, seq_t last)
+{
+    size_t bytes = 0;
+    while (bytes < seqs.len && get_u64(slice_from(seqs, bytes).data) <= last)
+        bytes += sizeof(seq_t);
+    return bytes;
+}
+
+/* Call `each` for the events at `seqs`, which is a list of u64 in ascending order. Events in a lost
+ * piece of cold history are skipped. */
+static int read_events(struct pins *pins, struct slice seqs, bool hot_only, pin_each each,
                        void *arg)
 {
     const struct task_block *mark = task_mark(pins->task);
-    while (seqs.len > 0) {
+    for (bool by_piece = false; seqs.len > 0;) {
         size_t bytes = seqs.len < PICKS_MAX * sizeof(seq_t) ? seqs.len : PICKS_MAX * sizeof(seq_t);
+        if (by_piece) bytes = bytes_through(seqs, cold_piece_last(get_u64(seqs.data)));
         struct store_query query = query_page(STORE_PICKED, pins->chat, PICKS_MAX);
         query.picks = slice_range(seqs, 0, bytes);
         query.hot_only = hot_only;
         int err = pins->read(pins->arg, &query);
+        if (err == ERR_COLD_LOST) {
+            if (by_piece) seqs = slice_from(seqs, bytes);
+            by_piece = pins->skipped_lost = true;
+            continue;
+        }
         if (err != 0) return err;
         seq_t last = 0;
         struct slice rows = buf_bytes(&query.rows);
         for (struct record_view event; next_record(&rows, &event); last = event.seq)
             each(arg, &event);
-        if (query.more && last != 0)
-            for (bytes = 0; bytes < seqs.len && get_u64(slice_from(seqs, bytes).data) <= last;)
-                bytes += sizeof(seq_t);
+        if (query.more && last != 0) bytes = bytes_through(seqs, last);
         seqs = slice_from(seqs, bytes);
         task_free_since(pins->task, mark);
     }
@@ -75,7 +89,7 @@ static void skip_erased(void *arg, const struct record_view *event)
     if (!(event->flags & RECORD_ERASED)) filter->each(filter->arg, event);
 }
 
-static int read_live(const struct pins *pins, bool hot_only, pin_each each, void *arg)
+static int read_live(struct pins *pins, bool hot_only, pin_each each, void *arg)
 {
     struct buf *seqs = task_buf(pins->task);
     for (size_t i = 0; i < pins_count(pins); i++)
@@ -84,7 +98,7 @@ static int read_live(const struct pins *pins, bool hot_only, pin_each each, void
                        &(struct live_filter){each, arg});
 }
 
-int pins_read(const struct pins *pins, pin_each each, void *arg)
+int pins_read(struct pins *pins, pin_each each, void *arg)
 {
     return read_live(pins, false, each, arg);
 }
@@ -166,6 +180,7 @@ static int snapshot_read(struct pins *pins)
 /* A failed write only leaves more work for the next call. */
 static int snapshot_write(struct pins *pins)
 {
+    if (pins->skipped_lost) return 0; /* The operator may yet restore that piece. */
     int err = drop_erased(pins);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(pins->task, pins->chat);
@@ -214,6 +229,7 @@ static int search_history(struct pins *pins, seq_t to)
         query.hot_only = pins->hot_only;
         int err = pins->read(pins->arg, &query);
         if (err == ERR_COLD_LOST) { /* That must not hide all other pins for good. */
+            pins->skipped_lost = true;
             if (by_piece) pins->through = query.to;
             if (!by_piece) by_piece_to = pins->through + SEARCH_PAGE_EVENTS;
             continue;

@@ -25,7 +25,7 @@ struct pins {
     struct buf *found; /* Fields from here on are private. */
     seq_t through;     /* `found` covers the events up to this seq. */
     uint64_t snapshot_version;
-    bool hot_only, lacks_cold;
+    bool hot_only, lacks_cold, skipped_lost;
 };
 
 /* Find the pins that are in effect, and keep them in the task's memory. Returns the errors of
@@ -35,7 +35,7 @@ MUST_CHECK int pins_find(struct pins *pins);
 /* After pins_find, call `each` with the event of every pin, oldest first. The event is valid only
  * during the call. Returns the errors of `read`. */
 typedef void (*pin_each)(void *arg, const struct record_view *event);
-MUST_CHECK int pins_read(const struct pins *pins, pin_each each, void *arg);
+MUST_CHECK int pins_read(struct pins *pins, pin_each each, void *arg);
 
 /* Instead of pins_find: set *full to whether pinning `message` would exceed PINNED_MAX. This never
  * waits for cold history, and returns ERR_COLD if it would have to. */

@@ -5,6 +5,7 @@
 #include "chatd/chat/pins.h"
 #include "chatd/messages/send_limits.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
 #include "log/stream/piece.h"
 #include "tests/chatd/timing/scene.h"
 
@@ -28,7 +29,8 @@ __typeof__(rpc_read_chat) __real_rpc_read_chat, __wrap_rpc_read_chat;
 
 int __wrap_rpc_read_chat(struct rpc *rpc, struct store_query *query)
 {
-    bool is_lost = query->kind == STORE_RECORDS && query->from <= lost_through;
+    bool is_lost = (query->kind == STORE_RECORDS && query->from <= lost_through) ||
+                   (query->kind == STORE_PICKED && get_u64(query->picks.data) <= lost_through);
     return is_lost ? ERR_COLD_LOST : __real_rpc_read_chat(rpc, query);
 }
 // NOLINTEND(bugprone-reserved-identifier)
@@ -128,13 +130,17 @@ Test(pins, lost_history_hides_no_later_pin)
 {
     released = true;
     lost_through = cold_piece_last(1);
-    json_int_t rules;
+    json_int_t rules, lost = say_hi();
+    pin(lost, true);
     do
         rules = say_hi();
     while ((seq_t)rules <= lost_through);
     pin(rules, true);
+    expect_pins((json_int_t[]){rules, 0});
     churn(say_hi());
     expect_pins((json_int_t[]){rules, 0});
+    lost_through = 0;
+    expect_pins((json_int_t[]){rules, lost, 0});
 }
 
 Test(pins, a_full_chat_refuses_a_pin_until_one_is_gone)
