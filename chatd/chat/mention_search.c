@@ -5,15 +5,30 @@
 
 enum { PAGE_REPLIES = TAG_SEQS_MAX }; /* Even a page of mentions fits into search->found. */
 
+static bool is_searched(const struct replies *replies, seq_t root)
+{
+    return replies->search_root != 0 && root >= replies->search_root &&
+           (root > replies->search_root || replies->search_place == 0);
+}
+
+/* The set drops its oldest mention first, and the search runs backward. So no mention is missing
+ * after one that is in the set. */
+seq_t mention_search_end(const struct replies *replies, seq_t root)
+{
+    seq_t end = is_searched(replies, root) ? 0 : replies->mentions_from;
+    for (const struct unread_reply *reply = replies->all; reply < replies->all + replies->count;
+         reply++)
+        if (reply->mention && reply->thread == root && reply->seq < end) end = reply->seq;
+    return end;
+}
+
 seq_t mention_search_next(const struct replies *replies, const struct thread_reads *reads)
 {
     seq_t next = 0;
     if (replies->mentions_from == 0 || replies_count(replies, true) == TAG_SEQS_MAX) return 0;
     for (unsigned i = 0; i < replies->count; i++) {
         seq_t root = replies->all[i].thread;
-        bool searched = replies->search_root != 0 && root >= replies->search_root &&
-                        (root > replies->search_root || replies->search_place == 0);
-        if (!searched && root > next && root + 1 < replies->mentions_from &&
+        if (!is_searched(replies, root) && root > next && root + 1 < replies->mentions_from &&
             thread_reads_of(reads, root) + 1 < replies->mentions_from)
             next = root;
     }

@@ -24,6 +24,8 @@ struct mention_search {
     uint64_t next_place; /* 0 if the thread has no further page. */
 };
 
+/* Return the seq before which the thread may have mentions that `replies` lacks, or 0. */
+seq_t mention_search_end(const struct replies *replies, seq_t root);
 /* Return the root of the thread to search next, or 0 if there is nothing to do for now. */
 seq_t mention_search_next(const struct replies *replies, const struct thread_reads *reads);
 /* Read a page of the thread that mention_search_next returns. */

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "chatd/chat/mention_search.h"
 #include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
 
@@ -305,7 +306,9 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
     seq_t next = load->tag.query.number;
     list->gap_background |= ++list->gap_pages == GAP_PAGES_MAX;
     list->gap_failures = 0;
-    list->gap_end = next < load->tag.query.from ? next + 1 : 0;
+    /* New mentions may have pushed out a later one meanwhile. */
+    if (list->gap_end == load->tag.query.from + 1)
+        list->gap_end = next < load->tag.query.from ? next + 1 : 0;
     for (struct record_view record; next_record(&rows, &record) && record.seq > load->read;)
         if (record.kind == EVENT_MSG && !(record.flags & RECORD_ERASED) &&
             ((!(record.flags & RECORD_LISTED) && tags_contain(record.tags, load->user)) ||
@@ -485,4 +488,31 @@ void pending_write(const struct pending_list *list, unsigned mentions, unsigned 
     for (unsigned i = 0; i < list->count; i++)
         if (is_first_in_thread(list, &list->items[i])) out_uint(out, list->items[i].thread);
     out_array_end(out);
+}
+
+static void write_gap(unsigned *count, seq_t thread, seq_t read, seq_t end, struct buf *out)
+{
+    if (end <= read + 1) return;
+    if ((*count)++ == 0) {
+        out_key(out, "pending_gaps");
+        out_array(out);
+    }
+    out_object(out);
+    if (thread != 0) out_key_uint(out, "th", thread);
+    out_key_uint(out, "from", read + 1);
+    out_key_uint(out, "to", end - 1);
+    out_object_end(out);
+}
+
+void pending_write_gaps(const struct pending_list *list, const struct replies *replies,
+                        const struct thread_reads *reads, struct buf *out)
+{
+    unsigned count = 0;
+    write_gap(&count, 0, reads->channel, list->gap_end, out);
+    for (unsigned i = 0; replies->mentions_from != 0 && i < replies->count; i++) {
+        if (replies->all[i].mention) continue; /* Each thread has one other entry. */
+        seq_t root = replies->all[i].thread, read = thread_reads_of(reads, root);
+        write_gap(&count, root, read > root ? read : root, mention_search_end(replies, root), out);
+    }
+    if (count > 0) out_array_end(out);
 }

@@ -58,6 +58,9 @@ unsigned pending_count_in_channel(const struct pending_list *list);
  * nonzero. */
 void pending_write(const struct pending_list *list, unsigned mentions, unsigned threads,
                    struct buf *out);
+/* Append the field `pending_gaps` if `pending` may lack some mentions. */
+void pending_write_gaps(const struct pending_list *list, const struct replies *replies,
+                        const struct thread_reads *reads, struct buf *out);
 void pending_free(struct pending_list *list); /* No callback runs afterwards. */
 
 #endif /* CHATD_CHAT_PENDING_H_ */

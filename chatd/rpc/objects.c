@@ -118,7 +118,8 @@ static const struct op_object OBJECTS[] = {
             MAYBE("th", "seq", "the thread that `open` named"),
             MAYBE("th_read", "seq", "the last event read in that thread"))},
     {"range",
-     "Messages that a user has [seen beyond a read position](PROTOCOL.md#reading-part-of-a-chat).",
+     "A part of a chat or thread, such as what a user has [seen beyond a read "
+     "position](PROTOCOL.md#reading-part-of-a-chat).",
      FIELDS(MAYBE("th", "seq", "the root of their thread; missing in the main chat"),
             ALWAYS("from", "seq", "the first event"), ALWAYS("to", "seq", "the last event"))},
     {"receipt", "Whether a member has received and read an event.",
@@ -208,6 +209,7 @@ static const struct op_object OBJECTS[] = {
          MAYBE("pending", "pending[]",
                "[the mentions that wait for the user](PROTOCOL.md#mentions-that-stay-unread); "
                "missing if there are none and `mentions` is 0"),
+         MAYBE("pending_gaps", "range[]", "where there may be mentions that `pending` lacks"),
          MAYBE("pending_threads", "seq[]",
                "the roots of the threads in which a reply waits for the user; missing if there are "
                "none and `threads` is 0"),

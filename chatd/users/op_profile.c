@@ -229,10 +229,11 @@ const struct op_row PROFILE_OPS[] = {
      .run = op_user_batch,
      .does = "Returns the profiles of several users.",
      .fields = FIELDS(REQUIRED("users", USERS, "the users", .max = BATCH_USERS_MAX)),
-     .answers = FIELDS(ALWAYS("users", "object[]",
-                              "the response of `user.get` for each user, in the order of the "
-                              "request. If the response is large or slow, it has only the first "
-                              "profiles, but at least one")),
+     .answers =
+         FIELDS(ALWAYS("users", "object[]",
+                       "the response of `user.get` for each distinct user, in the order of "
+                       "the request. If the response is large or slow, it has only the first "
+                       "profiles, but at least one")),
      .example = "{\"users\":[\"nobody\"]}",
      .answer = "{\"users\":[{\"u\":\"nobody\",\"ver\":0}]}"},
     {0},

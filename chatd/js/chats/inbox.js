@@ -32,7 +32,7 @@ export class Inbox {
             delete kept.replied;
             delete kept.first;
             if (kept.last?.s < row.first) delete kept.last;
-            for (const field of ['title', 'users', 'open', 'direct', 'large', 'pending', 'pending_threads', 'ranges']) delete kept[field];
+            for (const field of ['title', 'users', 'open', 'direct', 'large', 'pending', 'pending_threads', 'pending_gaps', 'ranges']) delete kept[field];
             this.rows.set(row.c, { ...kept, until: undefined, rule: undefined, ...row, call });
             changed.add(row.c);
         }

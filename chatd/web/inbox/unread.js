@@ -18,7 +18,6 @@ const MORE_MESSAGES = 50;
 const MESSAGES_MAX = 200; // Beyond this, the user reads on in the chat.
 const PAGE_MAX = 500; // The server's limit.
 const KEPT_MAX = 99; // The server's limit.
-const PENDING_MAX = 99; // A row lists this many mentions of the main chat, and as many of threads.
 const CHANGES = new Set(['edit', 'del', 'react', 'pin']);
 const SHOWN = new Set(['msg', 'call', 'encrypt']);
 
@@ -32,12 +31,15 @@ export class Unread {
     earlier = [];
     /** @type {Set<number>} The seqs that were loaded for `earlier`, also if they had no message. */
     answered = new Set();
+    /** @type {Set<number>} Those whose request failed. */
+    failed = new Set();
     /** @type {import('../../js/chats/inbox.js').Range[]} What had been seen at the first load. */
     ranges = [];
     head = 0; // The messages are current as of this seq. It is 0 until they are loaded.
     lo = 0; // `latest` has every unread message from this seq on.
     from = Infinity; // The first seq after the read position.
     isPartial = false; // A request of the last load failed.
+    isExhausted = false; // Everything that was loaded has been seen, but earlier replies have not.
     isFull = false; // Asking for more would not help.
 
     /** @param {Client} client @param {string} c @param {number} th - 0 for the main chat */
@@ -86,7 +88,7 @@ export class Unread {
 
     get isStale() {
         const isMissing = (/** @type {number} */ s) => s < this.lo && !this.answered.has(s);
-        return this.last < this.row.head || this.earlierSeqs().some(isMissing);
+        return this.isExhausted || this.last < this.row.head || this.earlierSeqs().some(isMissing);
     }
 
     /** Before the first load, it is a guess which messages precede the latest ones. */
@@ -108,7 +110,8 @@ export class Unread {
         const { client, c, th, row, limit, pending, isLocal } = this;
         const secret = pending.filter(this.isSecret, this).map(({ s }) => s);
         const seqs = this.earlierSeqs();
-        const ranges = this.head ? this.ranges : (row.ranges ?? []);
+        const isMarked = !th && row.unseen && row.unread_from; // That overrides what was seen.
+        const ranges = this.head ? this.ranges : isMarked ? [] : (row.ranges ?? []);
         /** @type {PageRequest[]} */
         const requests = isLocal ? [] : [{ c, back: true, limit, ...(th && { th }) }];
         // After a jump to the end of the chat, the unread messages lie before what was seen there.
@@ -140,13 +143,16 @@ export class Unread {
         this.latest = [before, page].flatMap(eventsOf);
         this.earlier = earlier;
         this.answered = new Set([...secret, ...asked.filter((_, at) => singles[at])]);
+        this.failed = new Set(asked.filter((_, at) => !singles[at]));
         this.isPartial = results.includes(undefined);
         this.ranges = ranges;
         this.isFull = isLocal || limit >= MESSAGES_MAX || page.ev.length < limit;
         if (!isLocal) this.from = Math.min(this.from, this.firstUnread(position));
+        this.isExhausted = th > 0 && !this.isFull && this.lo > this.from && !this.waiting().length;
+        if (this.isExhausted) this.extend();
     }
 
-    /** @param {number} position - the thread's */
+    /** @param {number | undefined} position - the thread's */
     firstUnread(position) {
         const { th, row } = this;
         const kept = this.pending.filter((message) => message.kept).map(({ s }) => s);
@@ -212,58 +218,67 @@ export class Unread {
         return { events: all.filter(isShown), waiting, hasGap };
     }
 
-    /** Messages before this seq may be for the user, although they are not in `pending`. */
-    get unlistedBefore() {
-        const { th, row } = this;
-        if (!th && this.isAddressed) return this.lo;
-        const listed = pendingOf(row).filter(
-            (one) => !one.kept && !one.keyword && Boolean(one.th) === th > 0,
+    /** The seq from which Done reads, if earlier messages may be for the user without being in
+     * `pending`. Otherwise it is 0, and Done moves the read position. */
+    get dismissedFrom() {
+        const { client, c, th, row, lo } = this;
+        const gap = row.pending_gaps?.find(
+            (/** @type {{th?: number}} */ one) => (one.th ?? 0) === th,
         );
-        return listed.length >= PENDING_MAX ? Math.min(this.lo, ...listed.map(({ s }) => s)) : 0;
+        const from = client.titles.isDirect(c) ? lo : Math.min(lo, gap ? gap.to + 1 : 0);
+        const first = th ? this.from : Math.max(this.from, (row.read ?? 0) + 1);
+        return client.mentions.hasRanges && from > first ? from : 0;
     }
 
     /**
-     * The parts of the conversation that Done reads: all up to seq `last`, except around the
-     * mentions and direct messages that were not loaded. `from` is 0 for the read position.
-     * @param {number} last @param {(s: number) => boolean} isShown
+     * The parts of the conversation that Done reads.
+     * @param {number} last @param {number[]} left - the mentions that stay unread
      */
-    dismissedRanges(last, isShown) {
-        const { client, th, row, lo, unlistedBefore } = this;
-        const first = th ? this.from : Math.max(this.from, (row.read ?? 0) + 1);
-        const from = client.mentions.hasRanges && unlistedBefore > first ? unlistedBefore : 0;
-        const left = this.pending.filter(
-            (one) => one.s >= from && !one.kept && !isShown(one.s) && !this.isSecret(one),
-        );
-        const to = Math.min(last, ...left.map(({ s }) => s - 1));
+    dismissedRanges(last, left) {
+        const { client, lo, dismissedFrom: from } = this;
+        const to = Math.min(last, ...left.filter((s) => s >= from).map((s) => s - 1));
         const latest = client.mentions.hasRanges && to < lo - 1 ? [{ from: lo, to: last }] : [];
         return [{ from, to }, ...latest].filter((range) => range.from <= range.to);
     }
 
     /**
-     * Marks what the card stands for as read, and returns the function that undoes that.
-     * @param {number} last - the last seq that the card accounts for
+     * Marks the conversation as read up to seq `last`, except for the mentions and direct messages
+     * that were not loaded. Returns the function that undoes that.
+     * @param {number} last
      * @returns {Promise<() => Promise<void>>}
      */
     async dismiss(last) {
-        const { client, c, th, row, lo, answered, isLocal } = this;
+        const { client, c, th, row, lo, answered, failed, isLocal } = this;
         const { mentions, session, inbox } = client;
         const undo = this.restorer(last);
         const isShown = (/** @type {number} */ s) => s <= last && (s >= lo || answered.has(s));
-        const ranges = isLocal ? [] : this.dismissedRanges(last, isShown);
-        // No device would find a keyword in a thread again once the main chat's position has passed it.
-        const hits = th ? [] : pendingOf(row).filter((hit) => hit.keyword && hit.th);
-        for (const hit of hits) {
-            if (hit.s > last || hit.broadcast || this.isSecret(hit)) continue;
-            const refusal = await mentions.mark(c, { unread: [hit.s], th: hit.th });
+        const unshown = this.pending.filter(
+            (one) => !one.kept && !isShown(one.s) && !this.isSecret(one),
+        );
+        const left = unshown.map(({ s }) => s).filter((s) => !failed.has(s));
+        const ranges = isLocal ? [] : this.dismissedRanges(last, left);
+        // Once the main chat's position has passed a keyword in a thread, no device would find it.
+        const hits = th
+            ? []
+            : pendingOf(row).filter((hit) => hit.keyword && hit.th && !hit.broadcast);
+        for (const one of [...hits, ...unshown.filter(({ s }) => failed.has(s))]) {
+            if (one.s > last || this.isSecret(one)) continue;
+            const refusal = await mentions.mark(c, { unread: [one.s], th: one.th });
             if (refusal) throw refusal;
         }
+        // Only the mark as unread makes the mentions before the read position wait.
+        const marked = Math.min(...left.filter((s) => s <= row.read));
         for (const { from, to } of ranges) {
             if (from) await session.request('mark.range', { c, from, to, ...(th && { th }) });
             else if (th) await session.request('thread.mark', { c, th, read: to });
             else await session.request('mark', { c, read: to });
         }
         mentions.dismiss(c, th, isShown);
-        if (!th && row.unseen) await client.setMine(c, { unseen: false });
+        if (!th && row.unseen)
+            await client.setMine(
+                c,
+                marked < Infinity ? { unseen: true, unread_from: marked } : { unseen: false },
+            );
         if (!th && ranges[0]?.from === 0) inbox.read(c, ranges[0].to);
         client.emit('inbox');
         return undo;
@@ -281,12 +296,17 @@ export class Unread {
         const seqs = waiting.filter(({ s }) => s <= last && s >= from).map(({ s }) => s);
         const canKeep = waiting.every(({ k, u }) => k === 'msg' && u !== client.me);
         // Kept direct messages are counted exactly, and their sender no longer sees "Read".
-        const keepsAll = this.isAddressed && canKeep && !hasGap && seqs.length <= KEPT_MAX;
+        const keepsAll =
+            this.isAddressed &&
+            canKeep &&
+            (!hasGap || this.dismissedFrom > 0) &&
+            seqs.length <= KEPT_MAX;
         const marks = row.unseen || (!keepsAll && (seqs.length > 0 || hasGap));
         const start = row.unseen && !row.unread_from && !hasGap ? seqs[0] : from;
         return async () => {
-            if (th && !isLocal) kept.push(...(await this.firstReply(hasGap, seqs)));
-            if (!th && keepsAll) kept.push(...seqs);
+            if (th && !isLocal && !(keepsAll && hasGap))
+                kept.push(...(await this.firstReply(hasGap, seqs)));
+            if (keepsAll && (!th || hasGap)) kept.push(...seqs);
             const unread = [...new Set(kept)].sort((a, b) => a - b);
             if (unread.length > 0) await client.mentions.mark(c, { unread, th });
             if (!th && marks)

@@ -745,6 +745,20 @@ static void hear_ranges(void)
     ws_close(&rita.ws);
 }
 
+static void hear_pending_gaps(void)
+{
+    struct talker sam, tom;
+    connect_as(&sam, &cluster, "sam", "d1", 1);
+    for (int n = 1; n <= TAG_SEQS_MAX + 1; n++)
+        json_decref(ask_ok(&sam, "send",
+                           json_pack("{s:s, s:i, s:s, s:{}, s:[s]}", "c", "d/sam/tom", "n", n, "k",
+                                     "msg", "b", "ment", "tom")));
+    connect_as(&tom, &cluster, "tom", "d1", 1);
+    json_decref(ask_ok(&tom, "inbox", json_object()));
+    ws_close(&tom.ws);
+    ws_close(&sam.ws);
+}
+
 static void hear_streams(void)
 {
     const char *consume = "{\"stream\":\"orders\",\"consumer\":\"c\",\"instance\":\"i\"}";
@@ -819,6 +833,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_keys();
     hear_timers();
     hear_ranges();
+    hear_pending_gaps();
     hear_verified_backup();
     hear_refusals(); /* Later: an inbox that is asked for saves its push. */
     hear_bob_go();

@@ -526,14 +526,21 @@ describe('G14', { concurrency: 20 }, () => {
         ['channel', false, 130],
         ['channel', true, 130],
         ['direct chat', false, 50],
+        ['direct chat', true, 50],
     ])
-        test(`Done shows each of ${count} messages: ${inThread ? 'thread' : kind}`, async () => {
+        test(`Done shows each of ${count} messages: ${kind}${inThread ? ', thread' : ''}`, async () => {
             const { c, sender, reader } = await Scene.create(kind);
             const th = inThread ? await say(sender, c, 'root') : 0;
             const about = { ...(th && { th }), ...(kind === 'channel' && { ment: [reader.me] }) };
             const seqs = await sayMany(sender, c, count, () => about);
+            // The server still counts it toward its limit, but does not list it.
+            const [re] = seqs.splice(-30, 1);
+            await ask(sender, 'send', { c, key: randomId(), k: 'del', re });
+            const first = await loadCard(await device(reader.me), c, th);
+            const undo = await first.dismiss(first.last);
+            await undo();
             const shown = new Set();
-            for (let round = 0; round < 10 && shown.size < count; round++) {
+            for (let round = 0; round < 10 && seqs.some((s) => !shown.has(s)); round++) {
                 const card = await loadCard(await device(reader.me), c, th);
                 for (const s of addressedOn(card)) shown.add(s);
                 await card.dismiss(card.last);
@@ -544,6 +551,21 @@ describe('G14', { concurrency: 20 }, () => {
             );
             await expect(() => pendingSeqs(reader, c), []);
         });
+
+    test('Done leaves the unloaded mentions of a chat that is marked as unread', async () => {
+        const scene = await Scene.create('channel');
+        const { c, reader } = scene;
+        const seqs = await mentionApart(scene, 30);
+        await ask(reader, 'mark', { c, read: seqs.at(-1) });
+        await reader.setMine(c, { unseen: true, unread_from: seqs[0] });
+        await expect(() => reader.activity.markedMentions(rowOf(reader, c)).length, 30);
+        const card = await loadCard(reader, c);
+        await card.dismiss(card.last);
+        await expect(
+            () => reader.activity.markedMentions(rowOf(reader, c)).includes(seqs[20]),
+            true,
+        );
+    });
 
     test('a mention whose range is dropped is unread until it is shown again', async () => {
         const scene = await Scene.create('channel');
