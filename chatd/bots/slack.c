@@ -98,7 +98,7 @@ static struct slack_message convert(const json_t *tree, bool incomplete, struct 
     return message;
 }
 
-/* Slack also accepts these arrays as strings of JSON, which is how a form has them. */
+/* Slack also accepts these arrays as JSON strings, because a form cannot hold an array. */
 static void parse_quoted_lists(json_t *tree, bool *incomplete)
 {
     static const char *const FIELDS[] = {"blocks", "attachments"};

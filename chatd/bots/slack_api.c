@@ -145,7 +145,7 @@ static int find_thread(struct rpc *rpc, struct slice ts, struct app_reply *reply
     out_object_end(fields);
     struct reply page = rpc_call(rpc->task, rpc->worker, reply->bot, "hist", buf_bytes(fields));
     reply->thread = seq;
-    /* A thread outlives a root that has expired or is unavailable, so let `send` decide. */
+    /* A thread outlives an expired root, so let `send` decide unless the failure is temporary. */
     if (page.status != 200 || !scan_member(page.body, "ev", &events) ||
         !scan_member(slice_from(events, 1), "ts", &time))
         return page.status == 429 || page.status == 503 ? page.status : 200;
