@@ -39,7 +39,7 @@ static size_t pins_count(const struct pins *pins)
     return pins->found->len / sizeof(struct pin);
 }
 
-/* Return the size of the start of `seqs` that is at most `last`. */
+/* Return how many bytes of the ascending list `seqs` hold the seqs up to `last`. */
 static size_t bytes_through(struct slice seqs, seq_t last)
 {
     size_t bytes = 0;
@@ -180,7 +180,6 @@ static int snapshot_read(struct pins *pins)
 /* A failed write only leaves more work for the next call. */
 static int snapshot_write(struct pins *pins)
 {
-    if (pins->skipped_lost) return 0; /* The operator may yet restore that piece. */
     int err = drop_erased(pins);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(pins->task, pins->chat);
@@ -271,6 +270,7 @@ static int collect(struct pins *pins, struct slice seqs)
     if (err == 0 && indexed_count == TAG_SEQS_MAX) {
         err = search_history(pins, get_u64(seqs.data) - 1);
         drop_superseded(pins);
+        /* Without this, a search that is too long for one call would never finish. */
         if (err != 0 && pins->through > snapshot_through) (void)!snapshot_write(pins);
     }
     while (seqs.len > 0 && get_u64(seqs.data) <= pins->through)
@@ -278,6 +278,7 @@ static int collect(struct pins *pins, struct slice seqs)
     if (err == 0) err = read_events(pins, seqs, pins->hot_only, add_event, pins);
     if (err != 0 || pins->lacks_cold) return err != 0 ? err : ERR_COLD;
     drop_superseded(pins);
+    if (pins->skipped_lost) return 0; /* The operator may yet restore that piece. */
     if (!has_snapshot || seqs.len < SNAPSHOT_EVERY_EVENTS * sizeof(seq_t)) return 0;
     pins->through = get_u64(slice_from(seqs, seqs.len - sizeof(seq_t)).data);
     return snapshot_write(pins);
