@@ -12,6 +12,7 @@
 #include "chatd/chat/mention_search.h"
 #include "chatd/db/rows.h"
 #include "chatd/proto/out.h"
+#include "log/stream/piece.h"
 
 enum {
     GAP_PAGE_EVENTS = 4000,
@@ -317,6 +318,17 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
             pending_add(list, record.seq);
 }
 
+/* Some piece of the page is lost. Read the page again piece by piece, and skip only that one. */
+static void gap_skip_lost(struct pending_list *list, const struct store_query *page)
+{
+    if (list->gap_end != page->from + 1) return;
+    seq_t first = page->from + 1 - page->limit_count;
+    if (first >= cold_piece_first(page->from))
+        list->gap_end = first;
+    else
+        list->gap_lost_from = first;
+}
+
 static void start_waiting_pages(struct rooms *rooms)
 {
     while (rooms->searches_waiting != NULL && rooms->searches_running < BACKGROUND_PAGES_MAX) {
@@ -337,7 +349,10 @@ static void gap_read(struct client_query *request, int err)
     if (load->list != NULL && err == ERR_COLD) load->list->gap_background = true;
     if (load->list != NULL && err == 0) gap_take(load->list, load);
     if (load->list != NULL && temporary) load->list->gap_failures++;
-    if (load->list != NULL && err != 0 && !temporary) load->list->gap_end = 0;
+    if (load->list != NULL && err == ERR_COLD_LOST)
+        gap_skip_lost(load->list, &request->query);
+    else if (load->list != NULL && err != 0 && !temporary)
+        load->list->gap_end = 0;
     buf_free(&request->query.rows);
     if (load->background) load->rooms->searches_running--;
     if (load->background && err != ERR_CANCELED) start_waiting_pages(load->rooms);
@@ -380,6 +395,9 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
     }
     struct pending_load *load = load_begin(list, room, calls);
     seq_t events = list->gap_end - 1 - member->read;
+    seq_t piece_events = list->gap_end - cold_piece_first(list->gap_end - 1);
+    if (list->gap_end <= list->gap_lost_from) list->gap_lost_from = 0;
+    if (list->gap_lost_from != 0 && piece_events < events) events = piece_events;
     load->read = member->read;
     load->background = list->gap_background;
     list->sent_early |= load->background;

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/stream/piece.h"
 #include "raft/client/client.h"
 #include "tests/chatd/timing/scene.h"
 
@@ -33,6 +34,19 @@ static void fail_as_cold(struct client_query *request, int err)
     search_done(request, ERR_COLD);
 }
 
+static seq_t lost_seq; /* Its piece of cold history is lost. */
+static void fail_as_lost(struct client_query *request, int err)
+{
+    (void)err;
+    search_done(request, ERR_COLD_LOST);
+}
+
+static bool reads_lost_piece(const struct store_query *query)
+{
+    return lost_seq != 0 && query->from >= cold_piece_first(lost_seq) &&
+           query->from < cold_piece_last(lost_seq) + query->limit_count;
+}
+
 static bool bucket_stalls;
 static struct {
     struct client *client;
@@ -49,6 +63,9 @@ void __wrap_client_query(struct client *client, struct client_query *request)
     if (is_search && all_is_cold && request->query.hot_only) {
         search_done = request->done;
         request->done = fail_as_cold;
+    } else if (is_search && reads_lost_piece(&request->query)) {
+        search_done = request->done;
+        request->done = fail_as_lost;
     } else if (is_search && bucket_stalls) {
         stalled[stalled_count].client = client;
         stalled[stalled_count++].request = request;
@@ -295,6 +312,13 @@ Test(unread, a_mention_is_found_behind_any_number_of_pages)
 Test(unread, a_mention_is_found_in_cold_history)
 {
     all_is_cold = true;
+    expect_buried_mention_is_found();
+}
+
+Test(unread, a_mention_is_found_before_a_lost_piece_of_history)
+{
+    all_is_cold = true;
+    lost_seq = cold_piece_last(1) + 1;
     expect_buried_mention_is_found();
 }
 
