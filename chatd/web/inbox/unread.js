@@ -101,7 +101,9 @@ export class Unread {
         const secret = this.pending.filter(this.isSecret, this).map(({ s }) => s);
         if (this.isLocal) return secret;
         const seqs = pending.map(({ s }) => s).filter((s) => !secret.includes(s));
-        const first = seqs.sort((a, b) => a - b).slice(0, Math.max(limit, MENTIONS_MIN));
+        // Mentions that fail to load must not block the later ones.
+        const count = Math.max(limit, MENTIONS_MIN) + this.failed.size;
+        const first = seqs.sort((a, b) => a - b).slice(0, count);
         return [...(th ? [th] : []), ...secret, ...first];
     }
 
@@ -266,7 +268,7 @@ export class Unread {
             const refusal = await mentions.mark(c, { unread: [one.s], th: one.th });
             if (refusal) throw refusal;
         }
-        // Only the mark as unread makes the mentions before the read position wait.
+        // Mentions before the read position stay unread only while the chat is marked as unread.
         const marked = Math.min(...left.filter((s) => s <= row.read));
         for (const { from, to } of ranges) {
             if (from) await session.request('mark.range', { c, from, to, ...(th && { th }) });
@@ -286,20 +288,22 @@ export class Unread {
 
     /** A read position never moves back, so undoing marks the messages as unread. @param {number} last */
     restorer(last) {
-        const { client, c, th, row, from, isLocal } = this;
+        const { client, c, th, row, from, lo, answered, isLocal } = this;
         const { hasGap, events, waiting: all } = this.shown();
         const deleted = deletedIn(events);
         const waiting = all.filter((ev) => !deleted.has(ev.s) && this.isKeepable(ev));
         const pending = this.pending.filter(({ s }) => s <= last);
         const secret = pending.filter(this.isSecret, this);
-        const kept = pending.filter((message) => !this.isSecret(message)).map(({ s }) => s);
+        const kept = pending
+            .filter((one) => !this.isSecret(one) && (one.s >= lo || answered.has(one.s)))
+            .map(({ s }) => s);
         const seqs = waiting.filter(({ s }) => s <= last && s >= from).map(({ s }) => s);
         const canKeep = waiting.every(({ k, u }) => k === 'msg' && u !== client.me);
         // Kept direct messages are counted exactly, and their sender no longer sees "Read".
         const keepsAll =
             this.isAddressed &&
             canKeep &&
-            (!hasGap || this.dismissedFrom > 0) &&
+            (!hasGap || (client.titles.isDirect(c) && this.dismissedFrom > 0)) &&
             seqs.length <= KEPT_MAX;
         const marks = row.unseen || (!keepsAll && (seqs.length > 0 || hasGap));
         const start = row.unseen && !row.unread_from && !hasGap ? seqs[0] : from;

@@ -552,6 +552,24 @@ describe('G14', { concurrency: 20 }, () => {
             await expect(() => pendingSeqs(reader, c), []);
         });
 
+    test('undoing Done in a thread restores its oldest mentions', async () => {
+        const { c, sender, reader } = await Scene.create('channel');
+        const th = await say(sender, c, 'root');
+        const mentions = await sayMany(sender, c, 130, () => ({ th, ment: [reader.me] }));
+        await sayMany(sender, c, 20, () => ({ th }));
+        const card = await loadCard(await device(reader.me), c, th);
+        const shown = addressedOn(card).filter((s) => mentions.includes(s));
+        const undo = await card.dismiss(card.last);
+        await undo();
+        const again = await loadCard(await device(reader.me), c, th);
+        const pending = again.pending.map(({ s }) => s);
+        assert.equal(shown.length, 20);
+        assert.deepEqual(
+            shown.filter((s) => !pending.includes(s)),
+            [],
+        );
+    });
+
     test('Done leaves the unloaded mentions of a chat that is marked as unread', async () => {
         const scene = await Scene.create('channel');
         const { c, reader } = scene;
