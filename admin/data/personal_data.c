@@ -55,7 +55,7 @@ static void write_notifications(struct buf *out, const struct attribute *at)
     out_key(out, "notifications");
     out_object(out);
     prefs_write(&prefs, &(struct org){0}, out);
-    if (prefs.from == prefs.to && prefs.zone[0] != '\0')
+    if (!prefs_has_schedule(&prefs) && prefs.zone[0] != '\0')
         out_key_string(out, "tz", slice_str(prefs.zone));
     out_object_end(out);
 }

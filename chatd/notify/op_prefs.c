@@ -153,6 +153,7 @@ const struct op_row PREFS_OPS[] = {
                        ALWAYS("sections", "section[]", "the sidebar sections"),
                        ALWAYS("rule", "string", "the notification rule; see `push.set`"),
                        MAYBE("quiet", "string", "the quiet hours; see `push.set`"),
+                       MAYBE("quiet_days", "int[]", "the quiet days; see `push.set`"),
                        MAYBE("tz", "string", "their time zone")),
      .example = "{\"keywords\":[\"outage\"],\"sections\":[{\"id\":1,\"name\":\"Projects\"}]}",
      .answer = "{\"keywords\":[\"outage\"],\"reactions_read\":0,\"receipts\":true,"

@@ -61,6 +61,34 @@ static int parse_quiet_hours(struct rpc *rpc, struct prefs *prefs)
         return rpc_bad_field(rpc, "quiet", "must be a time range such as 22:00-07:00, or empty");
     prefs->from = (uint16_t)from;
     prefs->to = (uint16_t)to;
+    return 0;
+}
+
+static int parse_quiet_days(struct rpc *rpc, struct prefs *prefs)
+{
+    static const char RULE[] = "must be an array of weekdays, from 1 for Monday to 7 for Sunday";
+    if (!arg_given(rpc->args, "quiet_days")) return 0;
+    const struct value *days = arg_value(rpc->args, "quiet_days");
+    if (!value_is(days, VALUE_ARRAY) || value_count(days) > WEEK_DAYS)
+        return rpc_bad_field(rpc, "quiet_days", RULE);
+    for (const struct value *day = NULL; (day = value_next(days, day)) != NULL;) {
+        int64_t number = value_integer(day);
+        if (number < 1 || number > WEEK_DAYS) return rpc_bad_field(rpc, "quiet_days", RULE);
+        prefs->days |= 1U << (number - 1);
+    }
+    return prefs->days != 0 && client_level(rpc->task->client) < LEVEL_QUIET_DAYS ? ERR_LEVEL : 0;
+}
+
+/* Whether the request sets the time zone. New quiet hours always do, because it defaults to UTC. */
+static bool sets_zone(struct args *args)
+{
+    return arg_text(args, "quiet").len > 0 ||
+           (arg_given(args, "quiet_days") && arg_given(args, "tz"));
+}
+
+static int parse_zone(struct rpc *rpc, struct prefs *prefs)
+{
+    if (!sets_zone(rpc->args)) return 0;
     struct slice zone = arg_text(rpc->args, "tz");
     memcpy(prefs->zone, zone.data, zone.len);
     if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
@@ -71,7 +99,7 @@ static int parse_quiet_hours(struct rpc *rpc, struct prefs *prefs)
 }
 
 /* Update the given fields. Returns ERR_REJECTED if the preferences changed concurrently. */
-static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct slice address)
+static int write_prefs(struct rpc *rpc, const struct prefs *given, struct slice address)
 {
     struct args *args = rpc->args;
     struct slice key = slice_str(USER_PUSH), rows;
@@ -84,7 +112,11 @@ static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct 
 
     struct item_view stored = find_item(rows, key);
     struct prefs before = prefs_of(stored.value);
-    struct prefs after = arg_given(args, "quiet") ? *quiet_hours : before;
+    struct prefs after = arg_given(args, "quiet") ? *given : before;
+    after.days = arg_given(args, "quiet_days") ? given->days : before.days;
+    memcpy(after.zone, sets_zone(args) ? given->zone : before.zone, sizeof(after.zone));
+    if (!prefs_has_schedule(&after) && arg_given(args, "quiet") && !sets_zone(args))
+        after.zone[0] = '\0';
     after.rule = arg_given(args, "rule") ? (enum prefs_rule)arg_choice(args, "rule")
                                          : prefs_rule_in(&before, &rpc->worker->org);
     struct buf *value = task_buf(rpc->task);
@@ -103,14 +135,17 @@ static int write_prefs(struct rpc *rpc, const struct prefs *quiet_hours, struct 
 static int op_push_set(struct rpc *rpc)
 {
     struct args *args = rpc->args;
-    struct prefs quiet_hours = {0};
+    struct prefs given = {0};
     struct slice address;
-    if (!arg_given(args, "rule") && !arg_given(args, "quiet") && !arg_given(args, "mail"))
-        return rpc_bad_field(rpc, "rule", "or quiet or mail must be given");
-    int err = parse_quiet_hours(rpc, &quiet_hours);
+    if (!arg_given(args, "rule") && !arg_given(args, "quiet") && !arg_given(args, "mail") &&
+        !arg_given(args, "quiet_days"))
+        return rpc_bad_field(rpc, "rule", "or quiet, quiet_days or mail must be given");
+    int err = parse_quiet_hours(rpc, &given);
+    if (err == 0) err = parse_quiet_days(rpc, &given);
+    if (err == 0) err = parse_zone(rpc, &given);
     if (err == 0) err = read_address(rpc, &address);
     if (err != 0) return err;
-    return RETRY_CONFLICTS(rpc->task, write_prefs(rpc, &quiet_hours, address));
+    return RETRY_CONFLICTS(rpc->task, write_prefs(rpc, &given, address));
 }
 
 /* ---- push.add ---- */
@@ -267,7 +302,13 @@ const struct op_row PUSH_OPS[] = {
                   CHOICES(PREFS_RULE_NAMES)),
          OPTIONAL("quiet", STRING, "quiet hours without notifications; empty: none",
                   .max = QUIET_BYTES),
-         OPTIONAL("tz", STRING, "the IANA time zone of the quiet hours (`quiet`); default UTC",
+         OPTIONAL("quiet_days", CUSTOM("int[]"),
+                  "weekdays without notifications, from 1 for Monday to 7 for Sunday; empty: none. "
+                  "Requires the feature `quiet_days`",
+                  .max = WEEK_DAYS),
+         OPTIONAL("tz", STRING,
+                  "the IANA time zone of both `quiet` and `quiet_days`, given with either. With "
+                  "`quiet`, the default is UTC",
                   .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
          OPTIONAL("mail", BOOL,
                   "`true`: a user who is away for `digest-after` gets one email digest of their "
@@ -338,7 +379,8 @@ const struct op_row PUSH_OPS[] = {
                 "if the user has no such address, or if the server sends "
                 "no email"),
          ALWAYS("mail", "bool", "see `push.set`"), ALWAYS("rule", "string", "see `push.set`"),
-         MAYBE("quiet", "string", "see `push.set`"), MAYBE("tz", "string", "see `push.set`")),
+         MAYBE("quiet", "string", "see `push.set`"), MAYBE("quiet_days", "int[]", "see `push.set`"),
+         MAYBE("tz", "string", "see `push.set`")),
      .example = "{}",
      .answer =
          "{\"key\":\"BEl6...\",\"providers\":[\"webpush\",\"apns\"],\"on\":true,"

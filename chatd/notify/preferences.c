@@ -58,6 +58,7 @@ void prefs_encode(const struct prefs *prefs, struct buf *out)
     buf_u16(out, prefs->from);
     buf_u16(out, prefs->to);
     buf_slice(out, slice_str(prefs->zone));
+    if (prefs->days != 0) buf_u8(out, prefs->days);
 }
 
 int prefs_decode(struct slice value, struct prefs *out)
@@ -67,6 +68,7 @@ int prefs_decode(struct slice value, struct prefs *out)
     made.from = read_u16(&r);
     made.to = read_u16(&r);
     struct slice zone = read_slice(&r, PREFS_ZONE_BYTES_MAX);
+    if (reader_left(&r) > 0) made.days = read_u8(&r);
     if (r.failed || made.rule >= PREFS_RULES || made.from >= DAY_MINUTES || made.to >= DAY_MINUTES)
         return ERR_CORRUPT;
     memcpy(made.zone, zone.data, zone.len);
@@ -85,25 +87,42 @@ enum prefs_rule prefs_rule_in(const struct prefs *prefs, const struct org *org)
     return !prefs->stored && org->notify_mentions ? PREFS_MENTIONS : prefs->rule;
 }
 
+bool prefs_has_schedule(const struct prefs *prefs)
+{
+    return prefs->from != prefs->to || prefs->days != 0;
+}
+
 bool prefs_paused(const struct prefs *prefs, int64_t dnd_ms, int64_t now_ms)
 {
     /* Fall back to UTC for an unknown time zone, which versions before 0.4 could store. */
     int32_t offset_s = 0;
     if (dnd_ms > now_ms) return true;
-    if (prefs->from == prefs->to) return false;
+    if (!prefs_has_schedule(prefs)) return false;
     (void)time_zone_offset(prefs->zone, now_ms, &offset_s);
-    int64_t minute = (now_ms / 1000 + offset_s) / 60 % DAY_MINUTES;
-    if (prefs->from < prefs->to) return minute >= prefs->from && minute < prefs->to;
+    uint64_t minutes = (uint64_t)(now_ms / 1000 + offset_s) / 60, minute = minutes % DAY_MINUTES;
+    uint64_t weekday = (minutes / DAY_MINUTES + 3) % WEEK_DAYS; /* 1 January 1970 was a Thursday. */
+    if (prefs->days & 1U << weekday) return true;
+    if (prefs->from <= prefs->to) return minute >= prefs->from && minute < prefs->to;
     return minute >= prefs->from || minute < prefs->to; /* The range spans midnight. */
+}
+
+static void write_days(unsigned days, struct buf *out)
+{
+    out_key(out, "quiet_days");
+    out_array(out);
+    for (unsigned day = 0; day < WEEK_DAYS; day++)
+        if (days & 1U << day) out_uint(out, day + 1);
+    out_array_end(out);
 }
 
 void prefs_write(const struct prefs *prefs, const struct org *org, struct buf *out)
 {
     char quiet[32];
     out_key_string(out, "rule", slice_str(PREFS_RULE_NAMES[prefs_rule_in(prefs, org)]));
-    if (prefs->from == prefs->to) return;
+    if (!prefs_has_schedule(prefs)) return;
     snprintf(quiet, sizeof(quiet), "%02u:%02u-%02u:%02u", prefs->from / 60U, prefs->from % 60U,
              prefs->to / 60U, prefs->to % 60U);
-    out_key_string(out, "quiet", slice_str(quiet));
+    if (prefs->from != prefs->to) out_key_string(out, "quiet", slice_str(quiet));
+    if (prefs->days != 0) write_days(prefs->days, out);
     out_key_string(out, "tz", slice_str(prefs->zone));
 }

@@ -16,6 +16,7 @@
 #include "chatd/notify/notices_stats.h"
 #include "chatd/notify/webpush.h"
 #include "chatd/proto/ids.h"
+#include "log/base/level.h"
 
 enum {
     SUBSCRIPTION_ADDRESS_BYTES_MAX = 1024, /* Push service URLs are about 200 bytes. */
@@ -26,6 +27,8 @@ enum {
 
     PREFS_ZONE_BYTES_MAX = 64,
     DAY_MINUTES = 24 * 60,
+    WEEK_DAYS = 7,
+    LEVEL_QUIET_DAYS = LEVEL_SEEN_RANGES,
 };
 
 /* Whether a front-end with these settings can use this provider. */
@@ -52,8 +55,8 @@ MUST_CHECK int subscription_decode(struct slice value, struct subscription *out)
 enum prefs_rule { PREFS_ALL, PREFS_MENTIONS, PREFS_NOTHING, PREFS_RULES };
 extern const char *const PREFS_RULE_NAMES[PREFS_RULES];
 
-/* A user's notification preferences, stored as u8 `rule`, u16 `from`, u16 `to` and slice `zone`. A
- * zeroed struct holds the defaults. */
+/* A user's notification preferences, stored as u8 `rule`, u16 `from`, u16 `to`, slice `zone` and,
+ * unless it is 0, u8 `days`. A zeroed struct holds the defaults. */
 struct prefs {
     /* The user has saved preferences. Otherwise the organization's default replaces `rule`. */
     bool stored;
@@ -61,6 +64,7 @@ struct prefs {
     /* The start and end of quiet hours, in minutes since local midnight. They are equal if there
      * are no quiet hours. */
     uint16_t from, to;
+    uint8_t days;                        /* The weekdays that are quiet all day. Bit 0 is Monday. */
     char zone[PREFS_ZONE_BYTES_MAX + 1]; /* Such as "Europe/London", or empty for UTC. */
 };
 void prefs_encode(const struct prefs *prefs, struct buf *out);
@@ -69,10 +73,12 @@ struct prefs prefs_of(struct slice value); /* Returns the defaults for an empty 
 
 /* Return which messages notify the user: their own choice, or else the organization's default. */
 enum prefs_rule prefs_rule_in(const struct prefs *prefs, const struct org *org);
-/* Whether quiet hours or Do Not Disturb apply at the wall-clock time `now_ms`. `dnd_ms` is when Do
- * Not Disturb ends. */
+/* Whether quiet hours, a quiet day or Do Not Disturb apply at the wall-clock time `now_ms`.
+ * `dnd_ms` is when Do Not Disturb ends. */
 bool prefs_paused(const struct prefs *prefs, int64_t dnd_ms, int64_t now_ms);
-/* Append the fields `rule` and, if there are quiet hours, `quiet` and `tz`. */
+/* Whether there are quiet hours or quiet days, which are in the time zone `zone`. */
+bool prefs_has_schedule(const struct prefs *prefs);
+/* Append the field `rule` and, if they are set, `quiet`, `quiet_days` and `tz`. */
 void prefs_write(const struct prefs *prefs, const struct org *org, struct buf *out);
 
 #endif /* CHATD_NOTIFY_PREFERENCES_H_ */

@@ -5,6 +5,7 @@
 #include "chatd/db/custom_emoji.h"
 #include "chatd/db/timers.h"
 #include "chatd/db/user_groups.h"
+#include "chatd/notify/preferences.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
@@ -75,6 +76,7 @@ static const struct {
     {"saved", LEVEL_WORKPLACE, NULL},
     {"saved.set", LEVEL_WORKPLACE, NULL},
     {"me.prefs", LEVEL_WORKPLACE, NULL},
+    {"quiet_days", LEVEL_QUIET_DAYS, NULL},
     {"ment.online", LEVEL_WORKPLACE, NULL},
     {"report.delete", LEVEL_DELETE_ANY, NULL},
     {"webhook.add", LEVEL_WORKPLACE, NULL},

@@ -6,15 +6,22 @@ import { hasKeyword } from '../base/words.js';
 
 const SECTION_ID_MAX = 2 ** 31 - 1;
 const KEYWORDS_TEXT_MAX = 8192; // The server searches this many bytes of a message.
+const WEEKDAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 
 /** @typedef {{id: number, name: string, collapsed: boolean}} Section */
 
-/** The time of day as HH:MM. An unknown zone means UTC. @param {number} now @param {string} timeZone */
+/** The weekday and time, such as "Sat 22:00". An unknown zone means UTC.
+ * @param {number} now @param {string} timeZone @returns {string} */
 function clockIn(now, timeZone) {
     try {
-        return new Date(now).toLocaleTimeString('en-GB', { timeZone, timeStyle: 'short' });
+        const fields = /** @type {const} */ ({
+            weekday: 'short',
+            hour: '2-digit',
+            minute: '2-digit',
+        });
+        return new Date(now).toLocaleString('en-GB', { timeZone, ...fields });
     } catch {
-        return new Date(now).toISOString().slice(11, 16);
+        return clockIn(now, 'UTC');
     }
 }
 
@@ -26,8 +33,10 @@ export class Prefs {
     receipts = true;
     reactions_read = 0; // The time of the latest reaction that the user has dismissed.
     rule = 'all';
-    quiet = ''; // The quiet hours, such as 22:00-07:00,
-    tz = ''; // and their time zone.
+    quiet = ''; // The quiet hours, such as 22:00-07:00.
+    /** @type {number[]} The weekdays that are quiet all day, where 1 is Monday. */
+    quiet_days = [];
+    tz = ''; // The time zone of both.
     /** @type {(() => string) | undefined} Set this on a device that travels with the user. */
     deviceZone;
     /** @type {Promise<unknown>} Requests run in turn, so that each change builds on the last. */
@@ -52,6 +61,7 @@ export class Prefs {
         reactions_read = 0,
         rule = 'all',
         quiet = '',
+        quiet_days = [],
         tz = '',
     }) {
         this.sections = Array.isArray(sections) ? sections : [];
@@ -60,6 +70,7 @@ export class Prefs {
         this.reactions_read = reactions_read;
         this.rule = rule;
         this.quiet = String(quiet);
+        this.quiet_days = quiet_days;
         this.tz = tz;
     }
 
@@ -93,8 +104,9 @@ export class Prefs {
         const { store, session } = this.client;
         const [before, tz] = [store.get('zone'), this.deviceZone?.()];
         if (!tz || tz === before) return;
-        if (before && this.quiet && tz !== this.tz)
-            await session.request('push.set', { quiet: this.quiet, tz });
+        const { quiet, quiet_days } = this;
+        if (before && tz !== this.tz && (quiet || quiet_days.length > 0))
+            await session.request('push.set', quiet ? { quiet, tz } : { quiet_days, tz });
         store.set('zone', tz);
     }
 
@@ -153,15 +165,17 @@ export class Prefs {
         return this.rule === 'mentions' && this.#isPersonal(c) ? 'all' : this.rule;
     }
 
-    /** Whether Do Not Disturb or the quiet hours hold back notifications now. */
+    /** Whether Do Not Disturb, quiet hours or a quiet day hold back notifications now. */
     get paused() {
         const { people, me } = this.client;
         const now = this.client.now();
         if (people.of(me).quiet > now) return true;
-        if (!this.quiet) return false;
-        const [from, to] = this.quiet.split('-');
-        const time = clockIn(now, this.tz);
-        return from < to ? time >= from && time < to : time >= from || time < to;
+        if (!this.quiet && this.quiet_days.length === 0) return false;
+        const [from, to = from] = this.quiet.split('-');
+        const clock = clockIn(now, this.tz);
+        if (this.quiet_days.some((day) => clock.startsWith(WEEKDAYS[day - 1]))) return true;
+        const time = clock.slice(-5);
+        return from <= to ? time >= from && time < to : time >= from || time < to;
     }
 
     /**

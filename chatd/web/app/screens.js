@@ -10,6 +10,7 @@ export { PersonView } from '../details/person.js';
 export { turnOnFromMenu } from '../encryption/chat_switch.js';
 export { InboxView } from '../inbox/inbox_view.js';
 export { LaterView } from '../later/later_view.js';
+export { bellMenu } from '../notifications/bell_menu.js';
 export { BrowseView } from '../search/browse_view.js';
 export { SearchView } from '../search/search_view.js';
 export { preferencesDialog } from '../settings/preferences.js';

@@ -128,6 +128,7 @@ export default {
     'Delete this scheduled message?': 'هل تريد حذف هذه الرسالة المجدولة؟',
     'DMs': 'المباشرة',
     'Deleted unused objects from the bucket': 'حذف الكائنات غير المستخدمة من الحاوية',
+    'Do not disturb': 'عدم الإزعاج',
     'Do not disturb ends': 'انتهاء عدم الإزعاج',
     'Don’t clear': 'عدم المسح',
     'Due': 'حان موعده',
@@ -441,6 +442,7 @@ export default {
     'Do not disturb until {time}': 'عدم الإزعاج حتى {time}',
     'do not disturb until {time}': 'عدم الإزعاج حتى {time}',
     'Do not disturb until tomorrow morning': 'عدم الإزعاج حتى صباح الغد',
+    'Do not disturb until…': 'عدم الإزعاج حتى…',
     'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
         'افعل ذلك إذا كنت تشك في أن أحد أجهزتك بحوزة شخص آخر. ستحصل على مفاتيح جديدة وتحتفظ بسجل رسائلك.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
@@ -1156,6 +1158,7 @@ export default {
     'Public channel': 'قناة عامة',
     'Push notifications show': 'محتوى الإشعارات الفورية',
     'QR code': 'رمز QR',
+    'Quiet all day on': 'أيام الهدوء',
     'Quiet hours': 'ساعات الهدوء',
     'Quote message': 'اقتباس الرسالة',
     'React with another emoji': 'التفاعل برمز تعبيري آخر',
@@ -1424,6 +1427,7 @@ export default {
         'مساحة التخزين في المتصفح لا تكفي لحفظ هذه الرسالة حتى إرسالها.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'لا يمكن قراءة هذه الرسائل لأن التشفير لم يبدأ في هذا المتصفح.',
+    'These times are in the time zone {zone}.': 'هذه الأوقات بحسب المنطقة الزمنية {zone}.',
     'They are on another call.': 'الطرف الآخر في مكالمة أخرى.',
     'They cannot talk right now.': 'لا يستطيع الطرف الآخر التحدث الآن.',
     'They do not match': 'غير متطابقة',
@@ -1612,6 +1616,7 @@ export default {
     'Use a recovery code': 'استخدام رمز استرداد',
     'Use another device': 'استخدام جهاز آخر',
     'Use my default': 'استخدام إعدادي الافتراضي',
+    'Use my time zone ({zone})': 'استخدام منطقتي الزمنية ({zone})',
     'Use Parley here': 'استخدام Parley هنا',
     'Use single sign-on': 'استخدام تسجيل الدخول الموحّد',
     'Use these to log in on another phone or computer.':

@@ -132,6 +132,7 @@ export default {
     'Delete this scheduled message?': 'Diese geplante Nachricht löschen?',
     'DMs': 'Direkt',
     'Deleted unused objects from the bucket': 'Hat ungenutzte Objekte aus dem Bucket gelöscht',
+    'Do not disturb': 'Nicht stören',
     'Do not disturb ends': '„Nicht stören“ endet',
     'Don’t clear': 'Nicht löschen',
     'Due': 'Fällig',
@@ -464,6 +465,7 @@ export default {
     'Do not disturb until {time}': 'Nicht stören bis {time}',
     'do not disturb until {time}': 'nicht stören bis {time}',
     'Do not disturb until tomorrow morning': 'Nicht stören bis morgen früh',
+    'Do not disturb until…': 'Nicht stören bis…',
     'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
         'Tu das, wenn jemand anderes eines deiner Geräte haben könnte. Du bekommst neue Schlüssel und behältst deinen Verlauf.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
@@ -1070,6 +1072,7 @@ export default {
     'Public channel': 'Öffentlicher Channel',
     'Push notifications show': 'Inhalt von Push-Benachrichtigungen',
     'QR code': 'QR-Code',
+    'Quiet all day on': 'Ganztägig Ruhe am',
     'Quiet hours': 'Ruhezeiten',
     'Quote message': 'Nachricht zitieren',
     'React with another emoji': 'Mit einem anderen Emoji reagieren',
@@ -1348,6 +1351,7 @@ export default {
         'Der Browserspeicher reicht nicht aus, um diese Nachricht bis zum Senden zu speichern.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'Diese Nachrichten sind nicht lesbar, weil die Verschlüsselung in diesem Browser nicht gestartet ist.',
+    'These times are in the time zone {zone}.': 'Diese Zeiten gelten in der Zeitzone {zone}.',
     'They are on another call.': 'Die Person ist in einem anderen Anruf.',
     'They cannot talk right now.': 'Die Person kann gerade nicht sprechen.',
     'They do not match': 'Sie stimmen nicht überein',
@@ -1541,6 +1545,7 @@ export default {
     'Use a recovery code': 'Wiederherstellungscode verwenden',
     'Use another device': 'Anderes Gerät verwenden',
     'Use my default': 'Meine Standardeinstellung verwenden',
+    'Use my time zone ({zone})': 'Meine Zeitzone verwenden ({zone})',
     'Use Parley here': 'Parley hier verwenden',
     'Use single sign-on': 'Mit SSO anmelden',
     'Use these to log in on another phone or computer.':

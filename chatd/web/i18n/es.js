@@ -130,6 +130,7 @@ export default {
     'Delete this scheduled message?': '¿Eliminar este mensaje programado?',
     'DMs': 'Directos',
     'Deleted unused objects from the bucket': 'Eliminó del bucket los objetos sin usar',
+    'Do not disturb': 'No molestar',
     'Do not disturb ends': 'Fin de «No molestar»',
     'Don’t clear': 'No borrar',
     'Due': 'Pendiente',
@@ -456,6 +457,7 @@ export default {
     'Do not disturb until {time}': 'No molestar hasta {time}',
     'do not disturb until {time}': 'no molestar hasta {time}',
     'Do not disturb until tomorrow morning': 'No molestar hasta mañana por la mañana',
+    'Do not disturb until…': 'No molestar hasta…',
     'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
         'Hazlo si otra persona puede tener uno de tus dispositivos. Tendrás claves nuevas y conservarás tu historial.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
@@ -1058,6 +1060,7 @@ export default {
     'Public channel': 'Canal público',
     'Push notifications show': 'Contenido de las notificaciones push',
     'QR code': 'Código QR',
+    'Quiet all day on': 'Días de silencio',
     'Quiet hours': 'Horas de silencio',
     'Quote message': 'Citar mensaje',
     'React with another emoji': 'Reaccionar con otro emoji',
@@ -1333,6 +1336,7 @@ export default {
         'El navegador no tiene espacio suficiente para guardar este mensaje hasta que se envíe.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'No se pueden leer estos mensajes porque el cifrado no se inició en este navegador.',
+    'These times are in the time zone {zone}.': 'Estas horas corresponden a la zona horaria {zone}.',
     'They are on another call.': 'Está en otra llamada.',
     'They cannot talk right now.': 'No puede hablar ahora.',
     'They do not match': 'No coinciden',
@@ -1520,6 +1524,7 @@ export default {
     'Use a recovery code': 'Usar un código de recuperación',
     'Use another device': 'Usar otro dispositivo',
     'Use my default': 'Usar mi ajuste predeterminado',
+    'Use my time zone ({zone})': 'Usar mi zona horaria ({zone})',
     'Use Parley here': 'Usar Parley aquí',
     'Use single sign-on': 'Usar inicio de sesión único',
     'Use these to log in on another phone or computer.':

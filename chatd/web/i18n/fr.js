@@ -133,6 +133,7 @@ export default {
     'Delete this scheduled message?': 'Supprimer ce message programmé\u00a0?',
     'DMs': 'Directs',
     'Deleted unused objects from the bucket': 'A supprimé du bucket les objets inutilisés',
+    'Do not disturb': 'Ne pas déranger',
     'Do not disturb ends': 'Fin du mode Ne pas déranger',
     'Don’t clear': 'Ne pas effacer',
     'Due': 'À traiter',
@@ -464,6 +465,7 @@ export default {
     'Do not disturb until {time}': 'Ne pas déranger jusqu’à {time}',
     'do not disturb until {time}': 'ne pas déranger jusqu’à {time}',
     'Do not disturb until tomorrow morning': 'Ne pas déranger jusqu’à demain matin',
+    'Do not disturb until…': 'Ne pas déranger jusqu’à…',
     'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
         'Faites-le si vous pensez que quelqu’un d’autre détient l’un de vos appareils. Vous aurez de nouvelles clés et conserverez votre historique.',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
@@ -1083,6 +1085,7 @@ export default {
     'Public channel': 'Canal public',
     'Push notifications show': 'Contenu des notifications push',
     'QR code': 'Code QR',
+    'Quiet all day on': 'Jours de silence',
     'Quiet hours': 'Heures de silence',
     'Quote message': 'Citer le message',
     'React with another emoji': 'Réagir avec un autre émoji',
@@ -1360,6 +1363,7 @@ export default {
         'L’espace de stockage du navigateur est insuffisant pour conserver ce message jusqu’à son envoi.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'Ces messages sont illisibles, car le chiffrement n’a pas démarré dans ce navigateur.',
+    'These times are in the time zone {zone}.': 'Ces heures sont dans le fuseau horaire {zone}.',
     'They are on another call.': 'Cette personne est déjà en communication.',
     'They cannot talk right now.': 'Cette personne ne peut pas répondre pour le moment.',
     'They do not match': 'Ils sont différents',
@@ -1552,6 +1556,7 @@ export default {
     'Use a recovery code': 'Utiliser un code de récupération',
     'Use another device': 'Utiliser un autre appareil',
     'Use my default': 'Utiliser mon paramètre par défaut',
+    'Use my time zone ({zone})': 'Utiliser mon fuseau horaire ({zone})',
     'Use Parley here': 'Utiliser Parley ici',
     'Use single sign-on': 'Utiliser l’authentification unique',
     'Use these to log in on another phone or computer.':

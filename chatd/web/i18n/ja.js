@@ -129,6 +129,7 @@ export default {
     'Delete this scheduled message?': 'この予約メッセージを削除しますか？',
     'DMs': 'DM',
     'Deleted unused objects from the bucket': 'バケットから未使用のオブジェクトを削除しました',
+    'Do not disturb': 'おやすみモード',
     'Do not disturb ends': 'おやすみモードの終了',
     'Don’t clear': '削除しない',
     'Due': '期限です',
@@ -455,6 +456,7 @@ export default {
     'Do not disturb until {time}': '{time}までおやすみモード',
     'do not disturb until {time}': '{time}までおやすみモード',
     'Do not disturb until tomorrow morning': '明日の朝までおやすみモード',
+    'Do not disturb until…': '指定日時までおやすみモード…',
     'Do this if someone else may have one of your devices. You will get new keys and keep your message history.':
         'デバイスが他人の手に渡ったおそれがある場合に実行してください。新しい鍵が作成され、メッセージの履歴は残ります。',
     'Do this if someone else may have your recovery key or one of your devices. You will get new keys and keep your message history.':
@@ -1038,6 +1040,7 @@ export default {
     'Public channel': 'パブリックチャンネル',
     'Push notifications show': 'プッシュ通知の表示内容',
     'QR code': 'QRコード',
+    'Quiet all day on': '終日通知しない曜日',
     'Quiet hours': '通知しない時間帯',
     'Quote message': 'メッセージを引用',
     'React with another emoji': '別の絵文字でリアクション',
@@ -1310,6 +1313,7 @@ export default {
         'ブラウザの空き容量が足りないため、このメッセージを送信まで保存できません。',
     'These messages cannot be read, because encryption did not start in this browser.':
         'このブラウザで暗号化を開始できなかったため、これらのメッセージは読めません。',
+    'These times are in the time zone {zone}.': 'これらの時刻のタイムゾーンは{zone}です。',
     'They are on another call.': '相手は通話中です。',
     'They cannot talk right now.': '相手は現在応答できません。',
     'They do not match': '一致しません',
@@ -1496,6 +1500,7 @@ export default {
     'Use a recovery code': 'リカバリーコードを使う',
     'Use another device': '別のデバイスを使う',
     'Use my default': '自分のデフォルト設定を使う',
+    'Use my time zone ({zone})': '自分のタイムゾーン（{zone}）を使用',
     'Use Parley here': 'ここでParleyを使う',
     'Use single sign-on': 'シングルサインオンを使う',
     'Use these to log in on another phone or computer.':

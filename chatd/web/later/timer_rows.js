@@ -6,7 +6,6 @@ import { t } from '../i18n/i18n.js';
 import { contentOf, excerpt, inSentence, SLOT } from '../messages/excerpt.js';
 import { validate } from '../messages/validate.js';
 import { timerDialog } from '../timers/open.js';
-import { chosenTime, timeField } from '../timers/time_field.js';
 import { LINK_LINE, request } from '../timers/timer_forms.js';
 import { REMINDER_BOT } from '../timers/timers.js';
 import { attempt, confirmDialog } from '../ui/dialogs.js';
@@ -14,6 +13,7 @@ import { whyNot } from '../ui/errors.js';
 import { form } from '../ui/forms.js';
 import { iconAction } from '../ui/kit.js';
 import { dateAndTime } from '../ui/time.js';
+import { chosenTime, timeField } from '../ui/time_field.js';
 import { chatLabel } from '../users/chat_label.js';
 import { laterRow } from './later_row.js';
 

@@ -3,11 +3,8 @@
 import { html, nothing } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { toast } from '../ui/dialogs.js';
-import { whyNot } from '../ui/errors.js';
 import { iconAction } from '../ui/kit.js';
-import { showMenu } from '../ui/menu.js';
-import { pauses, untilTime } from '../ui/time.js';
+import { untilTime } from '../ui/time.js';
 import { askPermission, permission } from './desktop.js';
 import { Push } from './push.js';
 
@@ -27,54 +24,14 @@ export class Bell {
         return quiet > now ? untilTime(quiet, now) : '';
     }
 
-    button() {
+    /** @param {(event: Event) => void} openMenu */
+    button(openMenu) {
         if (!this.client.feat.has('me.set') && permission() !== 'default') return nothing;
         const { quiet } = this;
         const label = quiet
             ? t('Notifications: do not disturb until {time}', { time: quiet })
             : t('Notifications');
-        return iconAction(quiet ? 'mute' : 'bell', label, (event) => this.menu(event));
-    }
-
-    /** @param {Event} event */
-    menu(event) {
-        showMenu(t('Notifications'), event, this.items());
-    }
-
-    /* What there is to choose. @returns {import('../ui/menu.js').Item[]} */
-    items() {
-        const { client } = this;
-        /** @param {number} dnd */
-        const set = (dnd) => () => this.set(dnd);
-        const items = [];
-        if (permission() === 'default')
-            items.push({ label: t('Enable desktop notifications'), act: () => this.allow() });
-        if (client.feat.has('me.set') && this.quiet)
-            items.push({ label: t('Resume notifications'), act: set(0) });
-        else if (client.feat.has('me.set')) {
-            const labels = [
-                t('Do not disturb for 1 hour'),
-                t('Do not disturb for 8 hours'),
-                t('Do not disturb until tomorrow morning'),
-            ];
-            for (const { label, until } of pauses(client.now(), labels))
-                items.push({ label, act: set(until) });
-        }
-        return items;
-    }
-
-    async allow() {
-        await askPermission();
-        await this.push.begin();
-    }
-
-    /** @param {number} dnd */
-    async set(dnd) {
-        try {
-            await this.client.people.setMine({ dnd });
-        } catch (refusal) {
-            toast(whyNot(refusal));
-        }
+        return iconAction(quiet ? 'mute' : 'bell', label, openMenu);
     }
 }
 

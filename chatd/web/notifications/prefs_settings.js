@@ -5,6 +5,7 @@ import { html, nothing } from 'lit-html';
 import { t } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { bellItems } from './bell_menu.js';
 import { permission } from './desktop.js';
 import { pushRules } from './push_settings.js';
 
@@ -95,7 +96,7 @@ export function notifications(bell, show) {
         () =>
             html`<p>${told[permission()] ?? none}</p>
                 ${bell.quiet ? html`<p>${t('Do not disturb until {time}', { time: bell.quiet })}</p>` : nothing}
-                <div class="toolbar">${bell.items().map(choice)}</div>
+                <div class="toolbar">${bellItems(bell).map(choice)}</div>
                 ${rules?.()} ${prefs} ${soundSetting(client)}`,
     );
 }

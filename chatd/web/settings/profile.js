@@ -3,10 +3,10 @@
 import { html, nothing, render } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { chosenTime, timeField } from '../timers/time_field.js';
 import { attempt, busy, toast } from '../ui/dialogs.js';
 import { portrait } from '../ui/kit.js';
 import { checkBytes, NAME_BYTES_MAX, TITLE_BYTES_MAX } from '../ui/length_limit.js';
+import { chosenTime, timeField } from '../ui/time_field.js';
 import { photoPicker } from '../users/photo_picker.js';
 
 const STATUS_BYTES_MAX = 512; // The server's limit.

@@ -172,9 +172,10 @@ export class ListView {
     own() {
         const { people, me } = this.app.client;
         const open = () => this.app.withScreens(({ preferencesDialog }) => preferencesDialog(this.app));
+        const menu = (event) => this.app.withScreens(({ bellMenu }) => bellMenu(this.bell, event));
         const label = t('Your profile');
         return html`<div class="own">
-            ${this.bell.button()} ${iconAction('settings', t('Settings'), open)}
+            ${this.bell.button(menu)} ${iconAction('settings', t('Settings'), open)}
             <button type="button" class="me" aria-label=${label} title=${label} @click=${open}>
                 ${portrait(people.face(me))}
             </button>

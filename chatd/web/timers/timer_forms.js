@@ -12,8 +12,8 @@ import { form, hint, labeled } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
 import { untilTime } from '../ui/time.js';
+import { chosenTime, presets, timeField } from '../ui/time_field.js';
 import { chatLabel } from '../users/chat_label.js';
-import { chosenTime, presets, timeField } from './time_field.js';
 import { REMINDER_BOT } from './timers.js';
 
 /** @import { Client } from '../../js/client.js' */

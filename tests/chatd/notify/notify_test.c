@@ -415,6 +415,9 @@ static void check_pause(json_t *table, json_t *row, size_t number)
     state.quiet_ms = now_ms + json_integer_value(json_object_get(row, "dnd_left_ms"));
     state.prefs.from = (uint16_t)(from.tm_hour * 60 + from.tm_min);
     state.prefs.to = (uint16_t)(to.tm_hour * 60 + to.tm_min);
+    json_t *days = json_object_get(row, "quiet_days");
+    for (size_t i = 0; i < json_array_size(days); i++)
+        state.prefs.days |= 1U << (json_integer_value(json_array_get(days, i)) - 1);
     snprintf(state.prefs.zone, sizeof(state.prefs.zone), "%s", cell(row, "tz"));
     bool paused = json_is_true(json_object_get(row, "paused"));
     cr_expect_eq(prefs_paused(&state.prefs, state.quiet_ms, now_ms), paused, "push %zu", number);

@@ -479,3 +479,29 @@ test('quiet hours reach the page, and move with a device that travels', LIMIT, a
         assert.deepEqual([prefs.quiet, (await gita.ask('push.get')).tz], [quiet, stored]);
     }
 });
+
+test('quiet days and quiet hours are set separately, and share a time zone', LIMIT, async () => {
+    const [hana] = people('hana');
+    const [night, weekend] = ['22:00-07:00', [6, 7]];
+    for (const quiet_days of [[0], [8], ['6'], 6, [1.5]])
+        assert.match(await hana.refusal('push.set', { quiet_days }), /quiet_days must/);
+    assert.match(await hana.refusal('push.set', { quiet_days: [1], tz: 'Mars' }), /tz must/);
+    for (const [fields, expected] of [
+        [{ quiet_days: [7, 6, 6], tz: 'Asia/Tokyo' }, [undefined, weekend, 'Asia/Tokyo']],
+        [{ quiet: night, tz: 'Europe/Paris' }, [night, weekend, 'Europe/Paris']],
+        [{ quiet_days: [] }, [night, undefined, 'Europe/Paris']],
+        [{ quiet_days: weekend }, [night, weekend, 'Europe/Paris']],
+        [{ rule: 'mentions' }, [night, weekend, 'Europe/Paris']],
+        [{ quiet: '', tz: 'UTC' }, [undefined, weekend, 'Europe/Paris']],
+    ]) {
+        await hana.ask('push.set', fields);
+        const { quiet, quiet_days, tz } = await hana.ask('push.get');
+        assert.deepEqual([quiet, quiet_days, tz], expected, JSON.stringify(fields));
+    }
+    const { prefs, store } = await connect(hana);
+    store.set('zone', 'Europe/Paris');
+    prefs.deviceZone = () => 'Asia/Tokyo';
+    prefs.load();
+    await until('the days move with the device', () => prefs.tz === 'Asia/Tokyo');
+    assert.deepEqual(prefs.quiet_days, weekend);
+});

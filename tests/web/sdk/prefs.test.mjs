@@ -49,8 +49,8 @@ test('the rules decide which messages notify', () => {
 });
 
 test('quiet hours and Do Not Disturb pause notifications', () => {
-    for (const { quiet, tz, at, dnd_left_ms = 0, paused } of CASES.pauses) {
-        const client = clientWith({ quiet, tz }, Date.parse(at) + dnd_left_ms);
+    for (const { quiet, quiet_days, tz, at, dnd_left_ms = 0, paused } of CASES.pauses) {
+        const client = clientWith({ quiet, quiet_days, tz }, Date.parse(at) + dnd_left_ms);
         client.now = () => Date.parse(at);
         assert.equal(
             client.prefs.notifies({ c: 'd/ann/zoe', ment: ['zoe'] }),

@@ -301,3 +301,35 @@ test('a failure is reported even if its dialog has been closed', async () => {
     });
     await page.locator('.toast', { hasText: 'already been sent or deleted' }).waitFor();
 });
+
+test('quiet days name their time zone, and a pause lasts until a date', async () => {
+    await bob.ask('me.set', { dnd: 0 });
+    await bob.ask('push.set', { quiet: '22:00-07:00', tz: 'Europe/London' });
+    const saved = (wanted) =>
+        until(wanted, async () => {
+            const { quiet, quiet_days, tz } = await bob.ask('push.get');
+            return `${quiet} ${quiet_days} ${tz}` === wanted;
+        });
+    await press('Settings');
+    await press('Notifications', dialog());
+    await dialog().getByText('in the time zone Europe/London').waitFor();
+    await dialog().getByLabel('Saturday').press('Space');
+    await dialog().getByLabel('Sunday').press('Space');
+    await saved('22:00-07:00 6,7 Europe/London');
+    await check('quiet-days');
+    await press('Use my time zone (Asia/Tokyo)');
+    await saved('22:00-07:00 6,7 Asia/Tokyo');
+    await dialog().getByText('in the time zone').waitFor({ state: 'detached' });
+    assert.ok(await dialog().getByLabel('Sunday').isChecked());
+    await page.keyboard.press('Escape');
+
+    await press('Notifications');
+    await page.getByRole('menuitem', { name: 'Do not disturb until…' }).press('Enter');
+    await dialog().getByLabel('Until').fill('2090-01-02T09:30');
+    await check('pause');
+    await submit('Save');
+    assert.equal((await bob.ask('user.get', { user: 'bob' })).dnd, Date.UTC(2090, 0, 2, 0, 30));
+    await press('Notifications: do not disturb until Jan 2, 2090, 9:30 AM');
+    await page.getByRole('menuitem', { name: 'Resume notifications' }).press('Enter');
+    await page.getByRole('button', { name: 'Notifications', exact: true }).waitFor();
+});

@@ -3,8 +3,8 @@
 import { html } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
-import { labeled } from '../ui/forms.js';
-import { clockTime, dateAndTime } from '../ui/time.js';
+import { labeled } from './forms.js';
+import { clockTime, dateAndTime } from './time.js';
 
 const MINUTE = 60000;
 const HOUR = 60 * MINUTE;
@@ -38,6 +38,27 @@ export function presets(now) {
 }
 
 /**
+ * A field named `custom` for a date and a time.
+ * @param {string} label
+ * @param {number} now
+ * @param {number} [current] - the time that is being changed
+ * @param {boolean} [hidden]
+ */
+export const dateField = (label, now, current = 0, hidden = false) =>
+    html`<label class="field" ?hidden=${hidden}>
+        <span>${label}</span>
+        <input
+            type="datetime-local"
+            name="custom"
+            required
+            ?disabled=${hidden}
+            max="9999-12-31T23:59"
+            min=${inputValue(now)}
+            value=${inputValue(current > now ? current : morningAfter(now, 1))}
+        />
+    </label>`;
+
+/**
  * The first choice is selected. chosenTime() reads the result.
  * @param {string} label
  * @param {number} now
@@ -58,23 +79,12 @@ export function timeField(label, now, current = 0, more = []) {
     };
     const options = choices.map(([value, text]) => html`<option value=${value}>${text}</option>`);
     return html`${labeled(
-            label,
-            html`<select name="when" @change=${toggle}>
-                ${options}
-            </select>`,
-        )}
-        <label class="field" hidden>
-            <span>${t('Date and time')}</span>
-            <input
-                type="datetime-local"
-                name="custom"
-                required
-                disabled
-                max="9999-12-31T23:59"
-                min=${inputValue(now)}
-                value=${inputValue(current > now ? current : morningAfter(now, 1))}
-            />
-        </label>`;
+        label,
+        html`<select name="when" @change=${toggle}>
+            ${options}
+        </select>`,
+    )}
+    ${dateField(t('Date and time'), now, current, true)}`;
 }
 
 /** @param {Record<string, string>} fields - of a form with a timeField() @param {number} now */
