@@ -8,11 +8,14 @@ import { guard } from 'lit-html/directives/guard.js';
 import { t } from '../i18n/i18n.js';
 import { unescaped } from '../markdown/markdown.js';
 import { textNodes } from '../markdown/render.js';
+import { timerDialog } from '../timers/open.js';
+import { REMINDER_BOT } from '../timers/timers.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { iconAction } from '../ui/kit.js';
 
 const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
+const REMIND = 'remind'; // The page handles it, unless the chat has a command of that name.
 const RESPONSES_MAX = 20; // In all chats together.
 
 /**
@@ -51,11 +54,18 @@ export class Commands {
         );
     }
 
+    get reminds() {
+        return !this.composer.edited && this.composer.app.client.feat.has('timer.remind');
+    }
+
     /** @param {string} wanted @param {import('./autocomplete.js').Show} show */
     async find(wanted, show) {
-        if (!this.able) return;
         /** @type {{name: string, help: string}[]} */
-        const found = await this.groups.commands(this.composer.one.c).catch(() => []);
+        let found = this.able
+            ? await this.groups.commands(this.composer.one.c).catch(() => [])
+            : [];
+        if (this.reminds && !found.some(({ name }) => name === REMIND))
+            found = [...found, { name: REMIND, help: t('New reminder') }];
         /** @param {{name: string, help: string}} command */
         const line = ({ name, help }) => ({
             text: `/${name}`,
@@ -114,7 +124,11 @@ export class Commands {
      * @param {string} typed
      */
     take(typed) {
-        const command = this.composer.edited || this.unknown?.confirmed ? null : commandOf(typed);
+        const { app, one, edited } = this.composer;
+        if (edited || this.unknown?.confirmed) return false;
+        const toBot = one.c === app.client.direct(REMINDER_BOT); // It reads no messages.
+        const command =
+            commandOf(typed) ?? (toBot ? { name: REMIND, text: unescaped(typed) } : null);
         if (command) this.ask(typed, command);
         return command !== null;
     }
@@ -136,6 +150,10 @@ export class Commands {
                 ? t('/{name} is not a command in this chat.', { name })
                 : whyNot(refusal);
             this.composer.giveBack(one, typed);
+            if (unknown && name === REMIND && this.reminds)
+                return timerDialog(t('New reminder'), (forms, dialog) =>
+                    forms.remindCommand(this.composer, dialog, { c: one.c, typed, text }),
+                );
             if (unknown) this.unknown = { one, typed, why };
             this.composer.draw(); // This drops the notice if the user has moved on.
             if (!this.unknown) toast(why);

@@ -61,9 +61,10 @@ function defaultNote(client, c) {
  * A reminder links to its message and does not quote it, because that may be deleted or encrypted.
  * @param {Client} client
  * @param {Dialog} dialog
- * @param {{about?: {c: string, s: number, th?: number}, timer?: Timer}} options
+ * @param {{about?: {c: string, s: number, th?: number}, timer?: Timer, given?: string, saved?: () => void}} options
+ *     - `given` is the text of a /remind command
  */
-export function reminderForm(client, dialog, { about, timer }) {
+export function reminderForm(client, dialog, { about, timer, given, saved }) {
     const { id = randomId(8), text: old = '' } = timer ?? {};
     const link = about
         ? `[${about.s ? t('View the message') : t('Open the chat')}](${linkTo(location.href, { th: 0, ...about })})`
@@ -75,10 +76,11 @@ export function reminderForm(client, dialog, { about, timer }) {
         autocomplete="off"
         maxlength=${NOTE_LETTERS_MAX}
         ?required=${!link}
-        value=${unescaped(note)}
+        value=${given?.replace(/\s*\n\s*/g, ' ') ?? unescaped(note)}
     />`;
     const fields = [
         timeField(t('When'), client.now(), timer?.at),
+        given ? hint(t('Choose the time here. It is not read from your note.')) : nothing,
         labeled(t('Note'), input),
         about && client.encryption.isEncrypted(about.c)
             ? hint(
@@ -94,7 +96,26 @@ export function reminderForm(client, dialog, { about, timer }) {
         const text = `${typed || defaultNote(client, about?.c)}\n${link}`.trim();
         await request(client, timer ? 'timer.set' : 'timer.remind', { id, at, text });
         confirm(client, dialog, at);
+        saved?.();
     });
+}
+
+/**
+ * The form for /remind. The command stays in the composer until the reminder is saved.
+ * @param {import('../composer/composer.js').Composer} composer
+ * @param {Dialog} dialog
+ * @param {{c: string, typed: string, text: string}} command
+ */
+export function remindCommand(composer, dialog, { c, typed, text }) {
+    const { client } = composer.app;
+    const { th } = composer;
+    const about = c === client.direct(REMINDER_BOT) ? undefined : { c, s: 0, th };
+    const saved = () => {
+        if (composer.one?.c !== c || composer.th !== th || composer.text !== typed) return;
+        composer.area.value = '';
+        composer.changed();
+    };
+    return reminderForm(client, dialog, { about, given: text, saved });
 }
 
 /** Deletes a reminder that is due. @param {Client} client @param {Due} reminder */

@@ -303,7 +303,7 @@ test('a failure is reported even if its dialog has been closed', async () => {
 });
 
 test('quiet days name their time zone, and a pause lasts until a date', async () => {
-    await bob.ask('me.set', { dnd: 0 });
+    await page.setViewportSize({ width: 1100, height: 700 });
     await bob.ask('push.set', { quiet: '22:00-07:00', tz: 'Europe/London' });
     const saved = (wanted) =>
         until(wanted, async () => {
@@ -332,4 +332,34 @@ test('quiet days name their time zone, and a pause lasts until a date', async ()
     await press('Notifications: do not disturb until Jan 2, 2090, 9:30 AM');
     await page.getByRole('menuitem', { name: 'Resume notifications' }).press('Enter');
     await page.getByRole('button', { name: 'Notifications', exact: true }).waitFor();
+});
+
+test('/remind and a message to the bot open the form, which keeps the text until it is saved', async () => {
+    const area = messageBox(page);
+    const reminder = async (start) => (await timers()).find(({ text }) => text?.startsWith(start));
+    const { c: plans } = await alice.ask('chat.new', { key: 'p', title: 'plans', users: ['bob'] });
+    await alice.say(plans, 'Any plans?');
+    await openChat(plans, 'Any plans?');
+    await area.fill('/rem');
+    await page.getByRole('option', { name: /remind.*New reminder/ }).waitFor();
+    await area.fill('/remind call Ann');
+    await area.press('Enter');
+    await dialog().locator('select:focus').press('Escape');
+    assert.equal(await area.inputValue(), '/remind call Ann');
+    await area.press('Enter');
+    await dialog().locator('select:focus').waitFor();
+    await check('remind-command');
+    await submit('Save');
+    assert.match((await reminder('call Ann')).text, /Open the chat/);
+    assert.equal(await area.inputValue(), '');
+
+    await bob.ask('timer.remind', { id: 'hello', at: 0, text: 'Stretch' });
+    await openChat('d/bob/bot:reminders', 'Stretch');
+    await area.fill('remind me tomorrow at 9');
+    await area.press('Enter');
+    await dialog().getByText('It is not read from your note').waitFor();
+    await submit('Save');
+    assert.equal((await reminder('remind me')).text, 'remind me tomorrow at 9');
+    const { ev } = await bob.ask('hist', { c: 'd/bob/bot:reminders', back: true });
+    assert.equal(ev.at(-1).b.text, 'Stretch');
 });
