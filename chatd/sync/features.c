@@ -100,6 +100,7 @@ static const struct {
     {"usergroups", LEVEL_USER_GROUPS, NULL},
     {"usergroup.set", LEVEL_USER_GROUPS, NULL},
     {"usergroup.get", LEVEL_USER_GROUPS, NULL},
+    {"usergroup.members", LEVEL_USER_GROUPS, NULL},
     {"usergroup.reach", LEVEL_USER_GROUPS, NULL},
     {"usergroup.delete", LEVEL_USER_GROUPS, NULL},
     {"emoji.add", LEVEL_CUSTOM_EMOJI, NULL},

@@ -9,6 +9,7 @@
 
 /* The most ids in one field. A whole group of the longest ids would not fit into a request. */
 enum { FIELD_USERS_MAX = 900 };
+enum { MEMBERS_PAGE = 50 };
 
 static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
@@ -151,6 +152,42 @@ static int op_get(struct rpc *rpc)
     return 0;
 }
 
+/* Write the active users whom the caller may see, and count the other active ones. */
+static int write_visible(struct rpc *rpc, const struct slice users[], unsigned count)
+{
+    bool off[MEMBERS_PAGE], seen[MEMBERS_PAGE];
+    unsigned others = 0;
+    int err = users_have(rpc->task, users, count, USER_OFF, off);
+    if (err == 0)
+        err = visibility_check(rpc->task, rpc->worker, rpc->user, users, count, VISIBLE_NOW, seen);
+    if (err != 0) return err;
+    out_key(rpc->reply, "users");
+    out_array(rpc->reply);
+    for (unsigned i = 0; i < count; i++) {
+        if (!off[i] && seen[i]) out_string(rpc->reply, users[i]);
+        others += !off[i] && !seen[i];
+    }
+    out_array_end(rpc->reply);
+    out_key_uint(rpc->reply, "others", others);
+    return 0;
+}
+
+static int op_members(struct rpc *rpc)
+{
+    struct user_group group = {0};
+    bool guest;
+    int err = users_have(rpc->task, &rpc->user, 1, USER_GUEST, &guest);
+    if (err == 0 && !guest) err = user_group_read(rpc->task, arg_text(rpc->args, "handle"), &group);
+    if (err != 0) return err;
+    if (group.version == 0) return rpc_fail(rpc, FAULT_GONE, "no user group has this handle");
+    unsigned from = (unsigned)arg_number(rpc->args, "from");
+    if (from > group.users_count) from = group.users_count;
+    unsigned left = group.users_count - from;
+    out_key_string(rpc->reply, "about", group.about);
+    if (left > MEMBERS_PAGE) out_key_uint(rpc->reply, "next", from + MEMBERS_PAGE);
+    return write_visible(rpc, group.users + from, left > MEMBERS_PAGE ? MEMBERS_PAGE : left);
+}
+
 static int op_list(struct rpc *rpc)
 {
     struct buf *out = rpc->reply;
@@ -272,6 +309,21 @@ const struct op_row USERGROUP_OPS[] = {
                        ALWAYS("ver", "int", "its version")),
      .example = "{\"handle\":\"oncall\"}",
      .answer = "{\"about\":\"On duty\",\"ldap\":\"\",\"users\":[\"bob\",\"carol\"],\"ver\":1}"},
+
+    {.name = "usergroup.members",
+     .guards = GUARD_READ_ONLY,
+     .run = op_members,
+     .flags = OP_LARGE,
+     .does = "Returns a page of up to 50 active members of a user group. It fails with 409 `GONE` "
+             "if the group does not exist, or if the caller is a guest.",
+     .fields = FIELDS(HANDLE, OPTIONAL("from", INT, "the `next` of the previous page",
+                                       .max = USER_GROUP_MEMBERS_MAX)),
+     .answers = FIELDS(ALWAYS("about", "string", "its description"),
+                       ALWAYS("users", "user[]", "the members whom the caller may see"),
+                       ALWAYS("others", "int", "how many other members this page has"),
+                       MAYBE("next", "int", "present if there is another page")),
+     .example = "{\"handle\":\"oncall\"}",
+     .answer = "{\"about\":\"On duty\",\"users\":[\"bob\",\"carol\"],\"others\":0}"},
 
     {.name = "usergroups",
      .guards = GUARD_READ_ONLY,

@@ -520,6 +520,7 @@ const ADMINISTRATION = {
     })),
     'usergroup.get': withUserGroups('usergroup.get', { handle: 'team-0' }),
     'usergroup.delete': repeated('usergroup.delete', { handle: 'no-team' }, admin),
+    'usergroup.members': withUserGroups('usergroup.members', { handle: 'team-0' }),
     'usergroup.reach': withUserGroups('usergroup.reach', (f, fields) => fields),
     usergroups: withUserGroups('usergroups', {}),
     'send: 10 user groups': withUserGroups('send', (f, fields) => message(f, fields.c, fields)),

@@ -45,6 +45,7 @@ const PREPARATIONS = {
     'timer.set': ['timer.remind'],
     'timer.cancel': ['timer.remind'],
     'usergroup.get': ['usergroup.set'],
+    'usergroup.members': ['usergroup.set'],
     'report.close': ['report'],
     'report.delete': ['report'],
     'webhook.add': ['make a group admin an administrator'],

@@ -42,6 +42,7 @@ const PAGES_MAX = 5; // Of one search: where people see few others, pages may be
  * @property {string} name
  * @property {string} [id] - decides the colour; without it the name does
  * @property {string} [picture]
+ * @property {string} [status]
  * @property {boolean} [group]
  * @property {boolean} [guest]
  */
@@ -97,8 +98,8 @@ export class People {
 
     /** @param {string} user @returns {Face} */
     face(user) {
-        const { name, picture, guest } = this.of(user);
-        return { id: user, name, picture, ...(guest && { guest }) };
+        const { name, picture, guest, status } = this.of(user);
+        return { id: user, name, picture, ...(guest && { guest }), ...(status && { status }) };
     }
 
     /** Somebody looks at this very person. @param {string} user */

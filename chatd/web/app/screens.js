@@ -18,6 +18,7 @@ export { keysDialog } from '../settings/shortcuts_dialog.js';
 export { channelsMenu, mainMenu, sectionMenu } from '../sidebar/list_menus.js';
 export { newChatDialog } from '../sidebar/new_chat.js';
 export { Directory } from '../users/directory.js';
+export { groupDialog } from '../users/group_dialog.js';
 
 const style = new CSSStyleSheet();
 style.replaceSync(SCREENS_STYLE);

@@ -21,6 +21,7 @@ import { h } from '../ui/dom.js';
 import { composes, MAC } from '../ui/keyboard.js';
 import { glyph, iconAction } from '../ui/kit.js';
 import { chatLabel, isChannel } from '../users/chat_label.js';
+import { absenceIn } from '../users/presence.js';
 import { Tray } from './attachment_tray.js';
 import { Completion } from './autocomplete.js';
 import { ChannelLinks } from './channel_links.js';
@@ -258,7 +259,9 @@ export class Composer {
         </button>`;
         const { quote } = this.draft.saved;
         const unsaved = t('This draft could not be saved in the browser. Keep this page open until you send it.');
+        const absence = one?.direct && !closed && !edited && absenceIn(this.app.client, one.c);
         const above = [
+            absence ? html`<div class="editing absence" dir="auto">${absence}</div>` : nothing,
             html`<div role="status">${this.notice.render(notice)}</div>`,
             this.commands.render(),
             this.paste.render(),

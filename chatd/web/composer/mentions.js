@@ -297,7 +297,8 @@ export class Mentions {
         const name = this.nameOf(one, user);
         const outside = this.outsiders.has(`${one.c} ${user}`);
         const absent = one.direct ? t('Not in this chat') : t('Not in this channel');
-        const detail = outside ? absent : this.client.people.of(user).title;
+        const { title, status } = this.client.people.of(user);
+        const detail = outside ? absent : title;
         const hasNamesake = listed.some(
             (other) => other !== user && this.nameOf(one, other) === name,
         );
@@ -306,7 +307,7 @@ export class Mentions {
             portrait({ ...this.client.people.face(user), name }),
             html`<span dir="auto">${name}</span>`,
             userTag(this.client, user),
-            about([detail, showsId && user].filter(Boolean).join(' \u00b7 ')),
+            about([status, detail, showsId && user].filter(Boolean).join(' \u00b7 ')),
         ];
         return { text: `@${name}`, label, chosen: () => this.chosenIn(one).set(user, name) };
     }

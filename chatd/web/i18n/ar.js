@@ -337,6 +337,8 @@ export default {
     'Choose at most {n} people, or create a channel.':
         'اختر من الأشخاص ما لا يزيد على {n}، أو أنشئ قناة.',
     'Choose one person for a direct message.': 'اختر شخصًا واحدًا للرسالة المباشرة.',
+    'Choose the time here. It is not read from your note.':
+        'اختر الوقت هنا، فهو لا يُقرأ من ملاحظتك.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'اختر «مسح رمز QR» على أحد الجهازين ووجّهه نحو الآخر، أو قارن الرموز التعبيرية.',
     'Close': 'إغلاق',
@@ -731,6 +733,7 @@ export default {
         'لم ترسل الإشارة {mention} إشعارًا إلى أحد. اختر اسمًا من الاقتراحات.',
     '{mention} works in a reply only if you also send it to the channel.':
         'لا تعمل الإشارة {mention} في الرد إلا إذا أُرسل إلى القناة أيضًا.',
+    'Members whom you cannot see: {n}': 'أعضاء لا يمكنك رؤيتهم: {n}',
     'Mention added': 'تمت إضافة إشارة',
     'Mention someone': 'الإشارة إلى شخص',
     'Mentions': 'الإشارات',
@@ -925,6 +928,9 @@ export default {
     },
     '{names} joined': 'انضم {names}',
     '{names} replied to an earlier message': '{names}: رد على رسالة سابقة',
+    '{name}: {status}': '{name}: {status}',
+    '{name}: {status}, until {time}': '{name}: {status}، حتى {time}',
+    '{name} has paused notifications until {time}.': 'إشعارات {name} متوقفة مؤقتًا حتى {time}.',
     'Never': 'أبدًا',
     'New chat': 'محادثة جديدة',
     'New direct message': 'رسالة مباشرة جديدة',
@@ -1517,6 +1523,8 @@ export default {
         'سُحب هذا الطلب أو تم الرد عليه من علامة تبويب أخرى أو جهاز آخر.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'تُحفظ الرسائل في ملف نصي غير مشفّر. لا يتضمن المرفقات.',
+    'This user group was deleted, or you cannot see it.':
+        'حُذفت مجموعة المستخدمين هذه، أو لا يمكنك رؤيتها.',
     'This will log you out of other browsers.': 'سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى.',
     'Thread': 'سلسلة الردود',
     '{time} local time': '{time} بالتوقيت المحلي',

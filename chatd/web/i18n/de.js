@@ -356,6 +356,8 @@ export default {
     'Choose at most {n} people, or create a channel.':
         'Wähle höchstens {n} Personen oder erstelle einen Channel.',
     'Choose one person for a direct message.': 'Wähle für eine Direktnachricht eine Person aus.',
+    'Choose the time here. It is not read from your note.':
+        'Wähle die Zeit hier. Sie wird nicht aus deiner Notiz gelesen.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Wähle auf einem Gerät „QR-Code scannen“ und richte es auf das andere, oder vergleiche Emojis.',
     'Close': 'Schließen',
@@ -756,6 +758,7 @@ export default {
         '{mention} hat niemanden benachrichtigt. Wähle einen Namen aus den Vorschlägen.',
     '{mention} works in a reply only if you also send it to the channel.':
         '{mention} wirkt in einer Antwort nur, wenn sie auch an den Channel gesendet wird.',
+    'Members whom you cannot see: {n}': 'Mitglieder, die du nicht sehen kannst: {n}',
     'Mention added': 'Erwähnung hinzugefügt',
     'Mention someone': 'Jemanden erwähnen',
     'Mentions': 'Erwähnungen',
@@ -854,6 +857,10 @@ export default {
     '{names} are typing': { one: '{names} schreibt', other: '{names} schreiben' },
     '{names} joined': '{names} sind beigetreten',
     '{names} replied to an earlier message': '{names}: Antwort auf eine frühere Nachricht',
+    '{name}: {status}': '{name}: {status}',
+    '{name}: {status}, until {time}': '{name}: {status}, bis {time}',
+    '{name} has paused notifications until {time}.':
+        '{name} hat Benachrichtigungen bis {time} pausiert.',
     'Never': 'Nie',
     'New chat': 'Neuer Chat',
     'New direct message': 'Neue Direktnachricht',
@@ -1450,6 +1457,8 @@ export default {
         'Diese Anfrage wurde zurückgezogen oder in einem anderen Tab oder auf einem anderen Gerät beantwortet.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Die Nachrichten werden als unverschlüsselte Textdatei gespeichert. Anhänge sind nicht enthalten.',
+    'This user group was deleted, or you cannot see it.':
+        'Diese Benutzergruppe wurde gelöscht oder ist für dich nicht sichtbar.',
     'This will log you out of other browsers.': 'Dadurch wirst du in anderen Browsern abgemeldet.',
     'Thread': 'Thread',
     '{time} local time': '{time} Ortszeit',

@@ -349,6 +349,8 @@ export default {
     'Choose at most {n} people, or create a channel.':
         'Elige como máximo {n} personas o crea un canal.',
     'Choose one person for a direct message.': 'Elige a una persona para un mensaje directo.',
+    'Choose the time here. It is not read from your note.':
+        'Elige la hora aquí. No se toma de tu nota.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Elige «Escanear código QR» en un dispositivo y apunta al otro, o compara emojis.',
     'Close': 'Cerrar',
@@ -749,6 +751,7 @@ export default {
         '{mention} no notificó a nadie. Elige un nombre de las sugerencias.',
     '{mention} works in a reply only if you also send it to the channel.':
         '{mention} solo funciona en una respuesta si también se envía al canal.',
+    'Members whom you cannot see: {n}': 'Miembros que no puedes ver: {n}',
     'Mention added': 'Mención añadida',
     'Mention someone': 'Mencionar a alguien',
     'Mentions': 'Menciones',
@@ -846,6 +849,10 @@ export default {
     '{names} are typing': { one: '{names} está escribiendo', other: '{names} están escribiendo' },
     '{names} joined': '{names} se unieron',
     '{names} replied to an earlier message': '{names}: respuesta a un mensaje anterior',
+    '{name}: {status}': '{name}: {status}',
+    '{name}: {status}, until {time}': '{name}: {status}, hasta {time}',
+    '{name} has paused notifications until {time}.':
+        '{name} ha pausado las notificaciones hasta {time}.',
     'Never': 'Nunca',
     'New chat': 'Nuevo chat',
     'New direct message': 'Nuevo mensaje directo',
@@ -1336,7 +1343,8 @@ export default {
         'El navegador no tiene espacio suficiente para guardar este mensaje hasta que se envíe.',
     'These messages cannot be read, because encryption did not start in this browser.':
         'No se pueden leer estos mensajes porque el cifrado no se inició en este navegador.',
-    'These times are in the time zone {zone}.': 'Estas horas corresponden a la zona horaria {zone}.',
+    'These times are in the time zone {zone}.':
+        'Estas horas corresponden a la zona horaria {zone}.',
     'They are on another call.': 'Está en otra llamada.',
     'They cannot talk right now.': 'No puede hablar ahora.',
     'They do not match': 'No coinciden',
@@ -1430,6 +1438,8 @@ export default {
         'Esta solicitud se retiró, o se respondió en otra pestaña o en otro dispositivo.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Los mensajes se guardan en un archivo de texto sin cifrar. No se incluyen los adjuntos.',
+    'This user group was deleted, or you cannot see it.':
+        'Este grupo de usuarios se eliminó o no puedes verlo.',
     'This will log you out of other browsers.': 'Se cerrará la sesión en los demás navegadores.',
     'Thread': 'Hilo',
     '{time} local time': '{time}, hora local',

@@ -356,6 +356,8 @@ export default {
         'Choisissez au plus {n} personnes, ou créez un canal.',
     'Choose one person for a direct message.':
         'Choisissez une seule personne pour un message direct.',
+    'Choose the time here. It is not read from your note.':
+        'Choisissez l’heure ici. Elle n’est pas lue dans votre note.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Choisissez «\u00a0Scanner le code QR\u00a0» sur un appareil et dirigez-le vers l’autre, ou comparez des émojis.',
     'Close': 'Fermer',
@@ -759,6 +761,7 @@ export default {
         '{mention} n’a notifié personne. Choisissez un nom dans les suggestions.',
     '{mention} works in a reply only if you also send it to the channel.':
         '{mention} ne fonctionne dans une réponse que si elle est aussi envoyée dans le canal.',
+    'Members whom you cannot see: {n}': 'Membres que vous ne pouvez pas voir\u00a0: {n}',
     'Mention added': 'Mention ajoutée',
     'Mention someone': 'Mentionner quelqu’un',
     'Mentions': 'Mentions',
@@ -858,6 +861,10 @@ export default {
     },
     '{names} joined': '{names} ont rejoint la conversation',
     '{names} replied to an earlier message': '{names}\u00a0: réponse à un message précédent',
+    '{name}: {status}': '{name}\u00a0: {status}',
+    '{name}: {status}, until {time}': '{name}\u00a0: {status}, jusqu’à {time}',
+    '{name} has paused notifications until {time}.':
+        '{name} a suspendu ses notifications jusqu’à {time}.',
     'Never': 'Jamais',
     'New chat': 'Nouvelle conversation',
     'New direct message': 'Nouveau message direct',
@@ -1461,6 +1468,8 @@ export default {
         'Cette demande a été retirée, ou traitée dans un autre onglet ou sur un autre appareil.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Les messages sont enregistrés dans un fichier texte non chiffré. Les pièces jointes ne sont pas incluses.',
+    'This user group was deleted, or you cannot see it.':
+        'Ce groupe d’utilisateurs a été supprimé, ou vous ne pouvez pas le voir.',
     'This will log you out of other browsers.': 'Les autres navigateurs seront déconnectés.',
     'Thread': 'Fil de discussion',
     '{time} local time': '{time}, heure locale',

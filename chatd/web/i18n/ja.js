@@ -347,6 +347,8 @@ export default {
     'Choose at most {n} people, or create a channel.':
         '{n}人まで選択するか、チャンネルを作成してください。',
     'Choose one person for a direct message.': 'ダイレクトメッセージの相手を1人選択してください。',
+    'Choose the time here. It is not read from your note.':
+        '日時はここで選択してください。メモからは読み取られません。',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         '一方のデバイスで「QRコードをスキャン」を選んでもう一方に向けるか、絵文字を比較してください。',
     'Close': '閉じる',
@@ -739,6 +741,7 @@ export default {
         '{mention} は誰にも通知されませんでした。候補から名前を選んでください。',
     '{mention} works in a reply only if you also send it to the channel.':
         '返信の {mention} は、チャンネルにも送信する場合にのみ有効です。',
+    'Members whom you cannot see: {n}': '表示できないメンバー：{n}',
     'Mention added': 'メンションが追加されました',
     'Mention someone': 'ユーザーをメンション',
     'Mentions': 'メンション',
@@ -829,6 +832,9 @@ export default {
     '{names} are typing': { other: '{names}が入力中' },
     '{names} joined': '{names}が参加しました',
     '{names} replied to an earlier message': '{names}が以前のメッセージに返信しました',
+    '{name}: {status}': '{name}：{status}',
+    '{name}: {status}, until {time}': '{name}：{status}（{time}まで）',
+    '{name} has paused notifications until {time}.': '{name}は{time}まで通知を一時停止しています。',
     'Never': 'なし',
     'New chat': '新しいチャット',
     'New direct message': '新しいダイレクトメッセージ',
@@ -1407,6 +1413,8 @@ export default {
         'このリクエストは取り消されたか、別のタブまたはデバイスで応答されました。',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'メッセージを暗号化されていないテキストファイルとして保存します。添付ファイルは含まれません。',
+    'This user group was deleted, or you cannot see it.':
+        'このユーザーグループは削除されたか、表示する権限がありません。',
     'This will log you out of other browsers.': 'ほかのブラウザからはログアウトされます。',
     'Thread': 'スレッド',
     '{time} local time': '現地時間{time}',

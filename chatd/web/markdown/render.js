@@ -42,7 +42,7 @@ export function isEmoji(text) {
 }
 
 /**
- * A mention of a user has `data-user`, and a link to a channel has `data-channel`. The caller
+ * A mention has `data-user` or `data-group`, and a link to a channel has `data-channel`. The caller
  * handles clicks on them.
  * @param {string} text
  * @param {References} [references]
@@ -149,14 +149,17 @@ function linkerOf({
     /** @param {string} typed @param {string[]} [meant] - empty for the whole channel or a user group */
     const mention = (typed, meant) => {
         if (!meant) return h('bdi', {}, typed);
-        const mine = group(typed.slice(1)) ? inGroup : !missed;
-        if (meant.length === 0)
-            return h(mine ? 'mark.reference.me' : 'mark.reference', { dir: 'auto' }, typed);
+        const [handle] = group(typed.slice(1)) ?? [];
+        const button = { dir: 'auto', role: 'button', tabindex: '0' };
+        if (meant.length === 0) {
+            const tag = (handle ? inGroup : !missed) ? 'mark.reference.me' : 'mark.reference';
+            return h(tag, handle ? { ...button, 'data-group': handle } : { dir: 'auto' }, typed);
+        }
         const user = meant.includes(me) ? me : meant[0];
         const name = isAccount(typed.slice(1)) ? `@${people[user].name}` : typed;
         const label = withLabel({ ...people[user], name });
-        const button = { dir: 'auto', role: 'button', tabindex: '0', 'data-user': user };
-        return h(user === me ? 'mark.reference.me' : 'mark.reference', button, label);
+        const tag = user === me ? 'mark.reference.me' : 'mark.reference';
+        return h(tag, { ...button, 'data-user': user }, label);
     };
     /** @param {string} typed @param {string[]} [meant] */
     const channel = (typed, [c] = []) =>

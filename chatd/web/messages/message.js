@@ -14,7 +14,7 @@ import { glyph, portrait } from '../ui/kit.js';
 import { clockTime, dateAndTime, exactTime, sameDay, untilTime } from '../ui/time.js';
 import { isChannel } from '../users/chat_label.js';
 import { listNames } from '../users/names.js';
-import { faceTag } from '../users/user_tag.js';
+import { faceTag, statusMark } from '../users/user_tag.js';
 import { previewCard } from './link_preview_card.js';
 import { previewOf } from './link_previews.js';
 import { toolbar, waitingToolbar } from './toolbar.js';
@@ -141,7 +141,7 @@ function header({ user, face, ts, pinned }, active) {
         <button type="button" data-user=${user} tabindex=${active ? 0 : -1}>
             <span class="author"><bdi>${face.name}</bdi>${faceTag(face)}</span>
         </button>
-        ${time(ts, 'sent-at')}
+        ${statusMark(face)} ${time(ts, 'sent-at')}
         ${pinned ? html`<span class="pin-mark">${glyph('pin')}${t('pinned')}</span>` : nothing}
     </div>`;
 }

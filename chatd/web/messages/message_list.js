@@ -280,13 +280,17 @@ export class MessagesView {
         if (changed.length > 0 && !this.going) this.restore();
     }
 
-    /** Opens the profile or the channel that a name in a message stands for. @param {Event} event */
+    /** Opens the profile, user group or channel that a name in a message stands for. @param {Event} event */
     follow(event) {
-        const name = /** @type {Element} */ (event.target).closest('[data-user], [data-channel]');
+        const name = /** @type {Element} */ (event.target).closest(
+            '[data-user], [data-group], [data-channel]',
+        );
         if (!(name instanceof HTMLElement)) return;
         event.preventDefault();
-        const { user, channel } = name.dataset;
+        const { user, group, channel } = name.dataset;
         if (user) showProfile(this.app, user, { currentTarget: name });
+        else if (group)
+            this.app.withScreens(({ groupDialog }) => groupDialog(this.app.client, group));
         else if (channel) this.app.goTo({ c: channel, s: 0 });
     }
 
@@ -374,7 +378,7 @@ export class MessagesView {
      * @param {KeyboardEvent} event
      */
     key(event) {
-        const onMention = /** @type {Element} */ (event.target).matches('mark[data-user]');
+        const onMention = /** @type {Element} */ (event.target).matches('mark[role]');
         if (onMention && ['Enter', ' '].includes(event.key)) this.follow(event);
         const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
         if (!step || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;

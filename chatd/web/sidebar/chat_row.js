@@ -13,7 +13,7 @@ import { badge, glyph, isNarrow } from '../ui/kit.js';
 import { chatIcon, isChannel, kindOf } from '../users/chat_label.js';
 import { withLabel } from '../users/names.js';
 import { presenceOf } from '../users/presence.js';
-import { peerTag } from '../users/user_tag.js';
+import { peerTag, statusMark } from '../users/user_tag.js';
 import { badgeOf, countsOf, isUnread } from './sections.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -127,7 +127,7 @@ export function chatRow(client, row, { current, tabStop, hasDraft }) {
                     ${preview?.line ? previewLine(preview) : nothing}
                 </span>
                 ${state.deactivated ? html`<span class="chat-note">${t('Deactivated')}</span>` : nothing}
-                ${peerTag(client, row.c)}
+                ${peerTag(client, row.c)} ${state.face ? statusMark(state.face) : nothing}
                 ${state.failed ? mark('failed', t('Sending failed')) : nothing}
                 ${state.draft ? mark('pen', t('Draft')) : nothing}
                 ${muted ? mark('mute', t('Muted')) : nothing}

@@ -1,5 +1,6 @@
 /* presence.js -- whether people are there, in words and as the dot at their face. */
 
+import { peerOf } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { lastSeen, untilTime } from '../ui/time.js';
 
@@ -27,4 +28,23 @@ export function presenceOf(client, user) {
 /** The words alone. @param {import('../../js/client.js').Client} client @param {string} user */
 export function presenceText(client, user) {
     return presenceOf(client, user).text;
+}
+
+/**
+ * Says why the other person in a direct chat may not answer, or returns ''.
+ * @param {import('../../js/client.js').Client} client @param {string} c
+ */
+export function absenceIn(client, c) {
+    const user = peerOf(c, client.me);
+    const { name, status, until } = client.people.of(user);
+    const { on, away, quiet = 0 } = client.presence.get(user) ?? {};
+    const now = client.now();
+    if (user === client.me) return '';
+    if (status && (!on || away || quiet > now))
+        return until
+            ? t('{name}: {status}, until {time}', { name, status, time: untilTime(until, now) })
+            : t('{name}: {status}', { name, status });
+    return quiet > now
+        ? t('{name} has paused notifications until {time}.', { name, time: untilTime(quiet, now) })
+        : '';
 }

@@ -192,6 +192,9 @@ async function perform(pages, size, c, measure) {
         await send(ann, c, BODY, { ment });
         await ann.session.request('usergroup.reach', { c, ment });
     });
+    await measure("list a group's members", () =>
+        ann.session.request('usergroup.members', { handle: 'oncall' }),
+    );
     await measure('download the emoji', async () => {
         await ann.session.request('emoji.list', {});
         await ann.session.request('emoji.get', { names: ['shipit'] });

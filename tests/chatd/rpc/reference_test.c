@@ -366,6 +366,12 @@ static void hear_user_groups(void)
     json_decref(ask_ok(&alice, "usergroup.set",
                        json_pack("{s:s, s:s}", "handle", "staff", "ldap", "cn=staff")));
     json_decref(ask_ok(&alice, "usergroups", json_object()));
+    json_t *users = json_array();
+    for (int i = 0; i < 51; i++)
+        json_array_append_new(users, json_sprintf("member%d", i));
+    json_decref(
+        ask_ok(&alice, "usergroup.set", json_pack("{s:s, s:o}", "handle", "many", "users", users)));
+    json_decref(ask_ok(&alice, "usergroup.members", json_pack("{s:s}", "handle", "many")));
     json_decref(ask_ok(&alice, "send",
                        json_pack("{s:s, s:s, s:s, s:{}, s:[s]}", "c", "d/alice/uma", "key", "staff",
                                  "k", "msg", "b", "ment", "@group:staff")));
@@ -527,7 +533,9 @@ static void hear_activity(void)
     json_decref(ask_ok(&alice, "activity", json_pack("{s:i}", "limit", 1)));
     json_decref(
         ask_ok(&alice, "saved.set", json_pack("{s:s, s:I, s:b}", "c", CHAT, "s", seq, "saved", 1)));
-    json_decref(ask_ok(&alice, "push.set", json_pack("{s:s}", "quiet", "22:00-07:00")));
+    json_decref(ask_ok(&alice, "push.set",
+                       json_pack("{s:s, s:[i]}", "quiet", "22:00-07:00", "quiet_days", 7)));
+    json_decref(ask_ok(&alice, "push.get", json_object()));
     json_decref(ask_ok(&alice, "me.prefs", json_object()));
     json_decref(ask_ok(&alice, "saved", json_pack("{s:i}", "limit", 1)));
     json_decref(ask_ok(

@@ -41,6 +41,7 @@ static const struct line LINES[] = {
     {"emoji.add", "{\"name\":\"x\",\"data\":\"x\"}", "33333333", "33333333", "33333333", "33"},
     {"emoji.remove", "{\"name\":\"x\"}", "33333333", "33333333", "33333333", "33"},
     {"usergroup.delete", "{\"handle\":\"x\"}", "33333333", "33333333", "33333333", "33"},
+    {"usergroup.members", "{\"handle\":\"x\"}", "99999999", "99999999", "99999999", "99"},
     {"usergroup.reach", "{\"c\":\"<C>\",\"ment\":[]}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"me.files", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"file.put", "{\"id\":\"f" SOME_ID "\"}", "44444444", "44444444", "44444444", "44"},

@@ -212,6 +212,23 @@ test('a message mentions every member of up to 10 groups, and lists at most 54',
     await assert.rejects(ann.say(c, 'hi', ment(...crowd('g', 11))), { t: 'FIELD' });
 });
 
+test('a member lists the active members of a large group, page by page', async () => {
+    const members = crowd('paged', 120);
+    await set('paged', members);
+    await cluster.parley('user', 'deactivate', members[70]);
+    const listed = [];
+    for (let from = 0; from !== undefined;) {
+        const page = await ann.ask('usergroup.members', { handle: 'Paged', from });
+        listed.push(...page.users);
+        from = page.next;
+    }
+    assert.deepEqual(listed.sort(), members.toSpliced(70, 1).sort());
+    assert.deepEqual(
+        (await ann.ask('usergroup.members', { handle: 'paged', from: 999 })).users,
+        [],
+    );
+});
+
 test('nobody learns of users whom they may not see', async () => {
     const c = await channel('bob', 'gus');
     await set('board', ['bob', 'gus', 'stranger']);
@@ -223,8 +240,11 @@ test('nobody learns of users whom they may not see', async () => {
     assert.deepEqual(await reach(guest), [[], [], [], [], 0]);
     assert.equal(await reached(guest, c, ment('board')), undefined);
     assert.deepEqual(await reached(ann, c, ment('board')), ['bob', 'gus']);
+    await assert.rejects(guest.ask('usergroup.members', { handle: 'board' }), { t: 'GONE' });
     await cluster.parley('org', 'people', 'shared');
     await expect(() => reach(ann), [['board'], ['bob', 'gus'], [], [], 1]);
+    const { users, others } = await ann.ask('usergroup.members', { handle: 'board' });
+    assert.deepEqual([users, others], [['bob', 'gus'], 1]);
 });
 
 test('concurrent requests cannot exceed 200 groups', async () => {

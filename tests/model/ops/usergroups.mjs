@@ -1,6 +1,6 @@
 /* tests/model/ops/usergroups.mjs -- managing user groups. messages.mjs mentions them. */
 import { expect, expectEqual } from '../findings.mjs';
-import { needsMember, needsOrgAdmin, refuse } from '../rules.mjs';
+import { needsMember, needsOrgAdmin, refuse, seesPerson } from '../rules.mjs';
 
 const HANDLES = ['oncall-team', 'design-team'];
 
@@ -50,6 +50,18 @@ export default {
         const ok = await t.request(user, 'usergroup.get', { handle }, needsOrgAdmin(user, absent));
         if (ok)
             expectEqual(ok.users.sort(), ids(membersOf(t, handle)), 'a user group differs', handle);
+    }),
+
+    'usergroup.members': step(true, async (t, { user = t.choose.actor() }) => {
+        const handle = anyHandle(t);
+        const hidden = user.rank === 'guest' || !t.world.userGroups.has(handle);
+        const absent = refuse(409, hidden, 'no such user group');
+        const active = membersOf(t, handle).filter((member) => member.active);
+        const seen = active.filter((member) => seesPerson(t.world, user, member));
+        await t.poll(user, 'usergroup.members', { handle }, [absent], ({ users, others }) => {
+            const expected = [ids(seen), active.length - seen.length];
+            expectEqual([users.sort(), others], expected, 'usergroup.members differs', handle);
+        });
     }),
 
     usergroups: step(true, async (t, { user = t.choose.actor() }) => {

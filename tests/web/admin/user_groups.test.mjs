@@ -12,10 +12,10 @@ let pages, page, alice, c;
 
 const press = (name, role = 'button') => page.getByRole(role, { name, exact: true }).press('Enter');
 
-async function check(name) {
-    assert.deepEqual(await violationsIn(page), []);
+async function check(name, tab = page) {
+    assert.deepEqual(await violationsIn(tab), []);
     if (process.env.SCREENSHOTS)
-        await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png` });
+        await tab.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png` });
 }
 
 async function save() {
@@ -86,6 +86,43 @@ test('a member sees the mention, and can use the group before its list has loade
     });
     await page.locator('.thread mark.me', { hasText: '@OnCall' }).waitFor();
     await tab.locator('.mention-hint', { hasText: 'notified. @nobody did not notify' }).waitFor();
+});
+
+test('a mention and People show the members, and a status shows where people write', async () => {
+    const [tab, dirk] = [await pages.visit(2, 'bob', OPTIONS), pages.cluster.user('dirk')];
+    await openChat(tab);
+    await alice.ask('me.set', { status: 'In <b>Oslo</b>' });
+    await tab.locator('.thread .msg-head').getByTitle('In <b>Oslo</b>').first().waitFor();
+    await tab.getByRole('button', { name: '@oncall', exact: true }).press('Enter');
+    const members = tab.getByRole('dialog', { name: '@oncall' }).getByRole('listitem');
+    await members.filter({ hasText: 'In <b>Oslo</b>' }).waitFor();
+    assert.equal(await members.count(), 3);
+    await check('user-group-members', tab);
+    await tab.keyboard.press('Escape');
+    await messageBox(tab).fill('@ali');
+    await tab.getByRole('option', { name: /alice.*Oslo/ }).waitFor();
+    await messageBox(tab).fill('');
+
+    await tab.getByRole('link', { name: 'People' }).press('Enter');
+    await tab.getByLabel('Search people').fill('@onc');
+    const entry = tab.getByRole('button', { name: /@oncall.*3 members/ });
+    await entry.waitFor();
+    await check('user-group-search', tab);
+    await entry.press('Enter');
+    await members.filter({ hasText: 'cleo' }).waitFor();
+    await tab.keyboard.press('Escape');
+
+    await dirk.say('d/bob/dirk', 'Bye');
+    await dirk.ask('me.set', { status: 'On vacation', status_until: Date.UTC(2090, 5, 15) });
+    const row = tab.locator('.chat[data-chat="d/bob/dirk"]');
+    await row.press('Enter');
+    await row.getByTitle('On vacation').waitFor();
+    await tab.locator('.absence', { hasText: /On vacation, until Jun 1\d, 2090/ }).waitFor();
+    await check('absence', tab);
+    await dirk.ask('me.set', { status: '', dnd: Date.UTC(2090, 5, 15) });
+    await tab.locator('.absence', { hasText: 'has paused notifications until Jun' }).waitFor();
+    await dirk.ask('me.set', { dnd: 0 });
+    await tab.locator('.absence').waitFor({ state: 'detached' });
 });
 
 test('a large group and @here are highlighted only for those whom they reached', async () => {
