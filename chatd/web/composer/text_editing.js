@@ -227,6 +227,7 @@ export function copyText(markdown) {
     const focused = /** @type {HTMLElement | null} */ (document.activeElement);
     const area = h('textarea.unseen', { readonly: true, 'aria-hidden': 'true' });
     area.value = text;
+    area.style.whiteSpace = 'pre'; // Otherwise the copy loses its indentation.
     document.body.append(area);
     area.select();
     const done = document.execCommand('copy');
