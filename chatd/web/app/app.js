@@ -28,9 +28,9 @@ import { Attention } from '../notifications/idle.js';
 import { chime } from '../notifications/sound.js';
 import { pressed } from '../settings/shortcuts.js';
 import { ListView } from '../sidebar/chat_list.js';
-import { hasNews, isListed, sumOver, titleCountOf } from '../sidebar/sections.js';
+import { badgeOf, hasNews, isListed, sumOver, titleCountOf } from '../sidebar/sections.js';
 import { RepliesView } from '../threads/replies_view.js';
-import { toast } from '../ui/dialogs.js';
+import { confirmDialog, toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { composes, isField } from '../ui/keyboard.js';
@@ -565,6 +565,15 @@ export class App {
         event.preventDefault();
         if (this.hasPanel || this.pageRoute || isNarrow()) this.back();
         else if (this.client.inbox.rows.has(this.active?.c) && this.trust.readable)
-            this.thread.dismiss();
+            this.dismissChat();
+    }
+
+    /* Escape is easily pressed once too often, so ask before it drops a message for the user. */
+    async dismissChat() {
+        const { client, active } = this;
+        const question = t('This chat has unread messages for you. Mark them as read?');
+        const isAddressed = badgeOf(client, client.inbox.rows.get(active.c)) > 0;
+        if (isAddressed && !(await confirmDialog(question, t('Mark as read')))) return;
+        if (this.active === active) this.thread.dismiss();
     }
 }

@@ -342,7 +342,8 @@ export default {
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'اختر «مسح رمز QR» على أحد الجهازين ووجّهه نحو الآخر، أو قارن الرموز التعبيرية.',
     'Close': 'إغلاق',
-    'Close the current dialog or panel': 'إغلاق النافذة أو اللوحة الحالية',
+    'Close the current dialog or panel, or mark the chat as read':
+        'إغلاق النافذة أو اللوحة، أو تحديد المحادثة كمقروءة',
     'Close the report about {who}': 'إغلاق البلاغ عن {who}',
     'Closed {on}': 'أغلق {on}',
     'Code': 'شيفرة برمجية',
@@ -976,6 +977,10 @@ export default {
     'Reactions to your messages': 'التفاعلات مع رسائلك',
     'In the Inbox: next or previous conversation': 'في الوارد: المحادثة التالية أو السابقة',
     'In the Inbox: done': 'في الوارد: تم',
+    'In the Inbox: open the conversation': 'في الوارد: فتح المحادثة',
+    'In the Inbox: react': 'في الوارد: تفاعل',
+    'In the Inbox: reply': 'في الوارد: رد',
+    'In the Inbox: show earlier messages': 'في الوارد: عرض الرسائل السابقة',
     'In the Inbox: undo': 'في الوارد: تراجع',
     'No activity yet': 'لا يوجد نشاط بعد',
     'No answer.': 'لا يوجد رد.',
@@ -1457,6 +1462,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'تمت استعادة بيانات هذا المتصفح أو نسخها، لذلك أُعدّ كجهاز جديد. إن لم تفعل ذلك فراجع أجهزتك.',
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
+    'This chat has unread messages for you. Mark them as read?':
+        'في هذه المحادثة رسائل غير مقروءة موجهة إليك. هل تريد تحديدها كمقروءة؟',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'هذه المحادثة مشفّرة. يتضمن البلاغ نص هذه الرسالة، دون أي رسائل أخرى أو ملفات.',
     'This chat is not encrypted, because encryption is not set up for {names}.':

@@ -361,7 +361,8 @@ export default {
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Wähle auf einem Gerät „QR-Code scannen“ und richte es auf das andere, oder vergleiche Emojis.',
     'Close': 'Schließen',
-    'Close the current dialog or panel': 'Aktuellen Dialog oder Bereich schließen',
+    'Close the current dialog or panel, or mark the chat as read':
+        'Dialog oder Bereich schließen oder den Chat als gelesen markieren',
     'Close the report about {who}': 'Meldung über {who} schließen',
     'Closed {on}': 'Hat {on} geschlossen',
     'Code': 'Code',
@@ -900,6 +901,10 @@ export default {
     'In the Inbox: next or previous conversation':
         'Im Eingang: nächste oder vorherige Unterhaltung',
     'In the Inbox: done': 'Im Eingang: erledigt',
+    'In the Inbox: open the conversation': 'Im Eingang: Unterhaltung öffnen',
+    'In the Inbox: react': 'Im Eingang: reagieren',
+    'In the Inbox: reply': 'Im Eingang: antworten',
+    'In the Inbox: show earlier messages': 'Im Eingang: frühere Nachrichten anzeigen',
     'In the Inbox: undo': 'Im Eingang: rückgängig machen',
     'No activity yet': 'Noch keine Aktivität',
     'No answer.': 'Keine Antwort.',
@@ -1383,6 +1388,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Die Daten dieses Browsers wurden wiederhergestellt oder kopiert, daher wurde er als neues Gerät eingerichtet. Wenn du das nicht warst, prüfe deine Geräte.',
     'This call is full.': 'Dieser Anruf ist voll.',
+    'This chat has unread messages for you. Mark them as read?':
+        'Dieser Chat enthält ungelesene Nachrichten für dich. Als gelesen markieren?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'Dieser Chat ist verschlüsselt. Die Meldung enthält den Text dieser Nachricht, aber keine anderen Nachrichten und keine Dateien.',
     'This chat is not encrypted, because encryption is not set up for {names}.':

@@ -354,7 +354,8 @@ export default {
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Elige «Escanear código QR» en un dispositivo y apunta al otro, o compara emojis.',
     'Close': 'Cerrar',
-    'Close the current dialog or panel': 'Cerrar la ventana o el panel actual',
+    'Close the current dialog or panel, or mark the chat as read':
+        'Cerrar el diálogo o el panel, o marcar el chat como leído',
     'Close the report about {who}': 'Cerrar la denuncia sobre {who}',
     'Closed {on}': 'Cerró {on}',
     'Code': 'Código',
@@ -893,6 +894,10 @@ export default {
     'In the Inbox: next or previous conversation':
         'En la bandeja: conversación siguiente o anterior',
     'In the Inbox: done': 'En la bandeja: hecho',
+    'In the Inbox: open the conversation': 'En la bandeja: abrir la conversación',
+    'In the Inbox: react': 'En la bandeja: reaccionar',
+    'In the Inbox: reply': 'En la bandeja: responder',
+    'In the Inbox: show earlier messages': 'En la bandeja: mostrar mensajes anteriores',
     'In the Inbox: undo': 'En la bandeja: deshacer',
     'No activity yet': 'Aún no hay actividad',
     'No answer.': 'Sin respuesta.',
@@ -1368,6 +1373,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Los datos de este navegador se restauraron o se copiaron, así que se configuró como un dispositivo nuevo. Si no fuiste tú, revisa tus dispositivos.',
     'This call is full.': 'Esta llamada está llena.',
+    'This chat has unread messages for you. Mark them as read?':
+        'Este chat tiene mensajes sin leer para ti. ¿Marcarlos como leídos?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'Este chat está cifrado. La denuncia incluye el texto de este mensaje, pero no otros mensajes ni archivos.',
     'This chat is not encrypted, because encryption is not set up for {names}.':

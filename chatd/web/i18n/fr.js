@@ -361,7 +361,8 @@ export default {
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Choisissez «\u00a0Scanner le code QR\u00a0» sur un appareil et dirigez-le vers l’autre, ou comparez des émojis.',
     'Close': 'Fermer',
-    'Close the current dialog or panel': 'Fermer la fenêtre ou le panneau en cours',
+    'Close the current dialog or panel, or mark the chat as read':
+        'Fermer la boîte de dialogue ou le panneau, ou marquer la conversation comme lue',
     'Close the report about {who}': 'Fermer le signalement concernant {who}',
     'Closed {on}': 'A fermé {on}',
     'Code': 'Code',
@@ -905,6 +906,12 @@ export default {
     'In the Inbox: next or previous conversation':
         'Dans la boîte de réception\u00a0: conversation suivante ou précédente',
     'In the Inbox: done': 'Dans la boîte de réception\u00a0: terminé',
+    'In the Inbox: open the conversation':
+        'Dans la boîte de réception\u00a0: ouvrir la conversation',
+    'In the Inbox: react': 'Dans la boîte de réception\u00a0: réagir',
+    'In the Inbox: reply': 'Dans la boîte de réception\u00a0: répondre',
+    'In the Inbox: show earlier messages':
+        'Dans la boîte de réception\u00a0: afficher les messages précédents',
     'In the Inbox: undo': 'Dans la boîte de réception\u00a0: annuler',
     'No activity yet': 'Aucune activité pour le moment',
     'No answer.': 'Pas de réponse.',
@@ -1395,6 +1402,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Les données de ce navigateur ont été restaurées ou copiées, il a donc été configuré comme un nouvel appareil. Si ce n’était pas vous, vérifiez vos appareils.',
     'This call is full.': 'Cet appel est complet.',
+    'This chat has unread messages for you. Mark them as read?':
+        'Cette conversation contient des messages non lus pour vous. Les marquer comme lus\u00a0?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'Cette conversation est chiffrée. Le signalement contient le texte de ce message, mais aucun autre message ni aucun fichier.',
     'This chat is not encrypted, because encryption is not set up for {names}.':

@@ -352,7 +352,8 @@ export default {
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         '一方のデバイスで「QRコードをスキャン」を選んでもう一方に向けるか、絵文字を比較してください。',
     'Close': '閉じる',
-    'Close the current dialog or panel': '現在のダイアログまたはパネルを閉じる',
+    'Close the current dialog or panel, or mark the chat as read':
+        'ダイアログやパネルを閉じる、またはチャットを既読にする',
     'Close the report about {who}': '{who}さんに関する報告を閉じる',
     'Closed {on}': '{on}を閉じました',
     'Code': 'コード',
@@ -873,6 +874,10 @@ export default {
     'Reactions to your messages': 'あなたのメッセージへのリアクション',
     'In the Inbox: next or previous conversation': '受信トレイ：次または前の会話',
     'In the Inbox: done': '受信トレイ：完了',
+    'In the Inbox: open the conversation': '受信トレイ：会話を開く',
+    'In the Inbox: react': '受信トレイ：リアクション',
+    'In the Inbox: reply': '受信トレイ：返信',
+    'In the Inbox: show earlier messages': '受信トレイ：以前のメッセージを表示',
     'In the Inbox: undo': '受信トレイ：元に戻す',
     'No activity yet': '新着はまだありません',
     'No answer.': '応答がありません。',
@@ -1343,6 +1348,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'このブラウザのデータが復元またはコピーされたため、新しいデバイスとして設定しました。心当たりがない場合は、デバイスの一覧を確認してください。',
     'This call is full.': '通話の参加者数が上限に達しています。',
+    'This chat has unread messages for you. Mark them as read?':
+        'このチャットにはあなた宛ての未読メッセージがあります。既読にしますか？',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
         'このチャットは暗号化されています。報告にはこのメッセージのテキストが含まれますが、他のメッセージやファイルは含まれません。',
     'This chat is not encrypted, because encryption is not set up for {names}.':

@@ -7,7 +7,7 @@ import { repeat } from 'lit-html/directives/repeat.js';
 
 import { Composer } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
-import { confirmDialog, toast } from '../ui/dialogs.js';
+import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { status } from '../ui/forms.js';
 import { emptyState, tabs } from '../ui/kit.js';
@@ -93,10 +93,8 @@ export class InboxView {
         if (this.recent || !this.entries.some(({ c }) => c)) return nothing;
         const label = t('Mark all as read');
         const onclick = async () => {
-            const question = t('Mark all chats and threads as read? This cannot be undone.');
-            if (!(await confirmDialog(question, label))) return;
-            this.app.page.focus(); // The button is about to disappear.
-            this.app.list.markAllRead();
+            // The button is about to disappear.
+            if (await this.app.list.markAllRead()) this.app.page.focus();
         };
         return html`<button type="button" class="secondary" @click=${onclick}>${label}</button>`;
     }
@@ -347,6 +345,7 @@ export class InboxView {
         const card = selected?.card;
         const action = actionOf(event, target === card?.root);
         if (!action || (action === 'close' && !replying)) return;
+        if (card && continuesOffScreen(card.root, event.key)) return; // The browser scrolls.
         event.preventDefault();
         const at = entries.findIndex((entry) => entry === selected);
         if (action === 'close') this.leaveComposer();
@@ -371,4 +370,15 @@ function isOnScreen(root) {
     const { top, bottom } = root.getBoundingClientRect();
     const frame = /** @type {HTMLElement} */ (root.closest('.scroll')).getBoundingClientRect();
     return bottom > frame.top && top < frame.bottom;
+}
+
+/** Whether an arrow key has more of a tall card to show. @param {HTMLElement} root @param {string} key */
+function continuesOffScreen(root, key) {
+    const { top, bottom } = root.getBoundingClientRect();
+    const scroller = /** @type {HTMLElement} */ (root.closest('.scroll'));
+    const frame = scroller.getBoundingClientRect();
+    if (!isOnScreen(root)) return false;
+    return key === 'ArrowDown'
+        ? bottom > frame.bottom + 1
+        : key === 'ArrowUp' && top < frame.top - 1;
 }

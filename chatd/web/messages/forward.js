@@ -14,6 +14,7 @@ import { t } from '../i18n/i18n.js';
 import { chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { labeled } from '../ui/forms.js';
+import { composes } from '../ui/keyboard.js';
 import { glyph, searchBox, showDialog } from '../ui/kit.js';
 import { chatIcon, chatLabel } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
@@ -150,7 +151,14 @@ export function forwardDialog(app, c, row) {
         // The destination stays visible while the user searches for another.
         const chats = chosen && !listed.has(chosen) ? [chosen, ...listed] : [...listed];
         const comment = html`<textarea rows="2" dir="auto" maxlength=${COMMENT_MAX}></textarea>`;
-        return html`${searchBox(t('Search chats'), query, search)}
+        /** @param {KeyboardEvent} event */
+        const pickFirst = (event) => {
+            const [first] = listed;
+            if (event.key !== 'Enter' || composes(event) || !first || !wanted) return;
+            event.preventDefault();
+            choose(first);
+        };
+        return html`<div @keydown=${pickFirst}>${searchBox(t('Search chats'), query, search)}</div>
             <ul class="chats scroll forward-to" aria-label=${t('Chats')}>
                 ${repeat(chats, (to) => to, line)}
             </ul>

@@ -11,7 +11,7 @@ import { KeyNotices } from '../encryption/key_notices.js';
 import { t, tn } from '../i18n/i18n.js';
 import { Bell, pushOffer } from '../notifications/bell.js';
 import { openSwitcher } from '../search/switcher.js';
-import { attempt } from '../ui/dialogs.js';
+import { attempt, confirmDialog } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { MAC } from '../ui/keyboard.js';
 import { glyph, iconAction, isNarrow, portrait } from '../ui/kit.js';
@@ -54,8 +54,12 @@ export class ListView {
         openSwitcher(this.app);
     }
 
-    markAllRead() {
-        attempt(this.app.client.markAllRead());
+    /* Resolves to whether the user confirmed it. */
+    async markAllRead() {
+        const question = t('Mark all chats and threads as read? This cannot be undone.');
+        const confirmed = await confirmDialog(question, t('Mark all as read'));
+        if (confirmed) attempt(this.app.client.markAllRead());
+        return confirmed;
     }
 
     /* The list is one tab stop, and the arrow keys move through it. */

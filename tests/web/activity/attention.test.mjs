@@ -279,6 +279,7 @@ test('a restored tab opens a direct chat at the first unread message', async () 
     await showsLine(page, 'While you were out');
     assert.equal(await shown(DIRECT, last), false);
     await page.keyboard.press('Escape');
+    await page.getByRole('dialog').getByRole('button', { name: 'Mark as read' }).click();
     await allRead([last]);
 });
 

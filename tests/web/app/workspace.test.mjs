@@ -195,6 +195,7 @@ test('a section holds a channel on every device, and everything is marked as rea
     await row(ann, 'beta').locator('.badge').waitFor();
     await hasTitle(ann, '(1) Search - Parley');
     await ann.keyboard.press('Shift+Escape');
+    await ann.getByRole('dialog').getByRole('button', { name: 'Mark all as read' }).click();
     await hasTitle(ann, 'Search - Parley');
     await press(ann, 'More actions for Projects');
     await ann.getByRole('menuitem', { name: 'Delete section' }).click();

@@ -439,7 +439,8 @@ test('a message is forwarded to another chat, with the name of its author', asyn
     await bob.getByRole('menuitem', { name: 'Forward' }).press('Enter');
     const dialog = bob.getByRole('dialog', { name: 'Forward to' });
     await dialog.getByLabel('Search chats').fill('tÉa');
-    await dialog.getByRole('button', { name: 'Tea' }).click();
+    await dialog.getByLabel('Search chats').press('Enter');
+    await dialog.getByRole('button', { name: 'Tea', pressed: true }).waitFor();
     await dialog.getByRole('button', { name: 'Send', exact: true }).click();
     await bob.locator('.toast', { hasText: 'Forwarded to Tea' }).waitFor();
     await chat(alice, 'Tea').click();

@@ -243,3 +243,45 @@ test('the addresses of Activity and Threads lead to it, and a draft survives Don
     await page.getByRole('link', { name: 'Later' }).click();
     await page.locator('.later').getByText('Not yet').waitFor();
 });
+
+test('Down scrolls through a tall card before it leaves it, and Copy text keeps indentation', async () => {
+    me = 'reader7';
+    const text = 'steps:\n  - name:   x\n\trun: y' + '\nmore'.repeat(8);
+    await say('alice', await channel('later'), 'Hello');
+    for (let i = 0; i < 7; i++) await say('alice', direct('alice'), text);
+    await openInbox({ permissions: ['clipboard-read', 'clipboard-write'] });
+    await selected('alice');
+    const last = card(direct('alice')).locator('.msg .text').last();
+    const focused = () => page.locator('.inbox-card:focus').getAttribute('aria-label');
+    await press('ArrowDown');
+    assert.equal(await focused(), 'alice');
+    await until('Down reaches the next card', async () => {
+        await press('ArrowDown');
+        return (await focused()) === '#later';
+    });
+    await last.click({ button: 'right' });
+    await page.getByRole('menuitem', { name: 'Copy text' }).click();
+    await sees('the clipboard', () => page.evaluate(() => navigator.clipboard.readText()), text);
+});
+
+test('a slip on Esc or Shift+Esc does not dismiss an unseen mention', async () => {
+    me = 'reader8';
+    const c = await channel('busy');
+    for (let i = 0; i < 40; i++) await say('alice', c, `Line\nof\n${i}`);
+    await say('alice', c, 'Please look', { ment: [me] });
+    page = await pages.visit(2, me);
+    const row = page.locator(`.chat[data-chat="${c}"]`);
+    const question = page.getByRole('dialog');
+    await row.click();
+    await page.locator('.thread .msg .text').first().waitFor();
+    for (const key of ['Escape', 'Shift+Escape']) {
+        await press(key);
+        await question.waitFor();
+        await press('Escape');
+        await question.waitFor({ state: 'detached' });
+        assert.equal(await row.locator('.badge').textContent(), '1');
+    }
+    await press('Escape');
+    await question.getByRole('button', { name: 'Mark as read' }).click();
+    await row.locator('.badge').waitFor({ state: 'detached' });
+});
