@@ -10,6 +10,7 @@
 #include "chatd/proto/time_zone.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "raft/http/url.h"
 
 enum {

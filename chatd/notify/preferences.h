@@ -16,7 +16,6 @@
 #include "chatd/notify/notices_stats.h"
 #include "chatd/notify/webpush.h"
 #include "chatd/proto/ids.h"
-#include "log/base/level.h"
 
 enum {
     SUBSCRIPTION_ADDRESS_BYTES_MAX = 1024, /* Push service URLs are about 200 bytes. */
@@ -28,7 +27,6 @@ enum {
     PREFS_ZONE_BYTES_MAX = 64,
     DAY_MINUTES = 24 * 60,
     WEEK_DAYS = 7,
-    LEVEL_QUIET_DAYS = LEVEL_SEEN_RANGES,
 };
 
 /* Whether a front-end with these settings can use this provider. */

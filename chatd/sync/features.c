@@ -5,7 +5,6 @@
 #include "chatd/db/custom_emoji.h"
 #include "chatd/db/timers.h"
 #include "chatd/db/user_groups.h"
-#include "chatd/notify/preferences.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"

@@ -58,6 +58,7 @@ enum {
     LEVEL_OUTBOX = 14,       /* Intents, and their retry queue (chatd/db/outbox/). */
     LEVEL_LIFE_CYCLE = 14,   /* What holds and erasure record about each other. */
     LEVEL_SEEN_RANGES = 14,  /* Seen ranges (chatd/chat/), and TXN_ADVANCE_IF_CURRENT. */
+    LEVEL_QUIET_DAYS = 14,   /* Quiet days in notification preferences. */
     LEVEL_MAX = 14,          /* Of this build. */
 };
 

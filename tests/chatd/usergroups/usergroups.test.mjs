@@ -215,7 +215,8 @@ test('a message mentions every member of up to 10 groups, and lists at most 54',
 test('a member lists the active members of a large group, page by page', async () => {
     const members = crowd('paged', 120);
     await set('paged', members);
-    await cluster.parley('user', 'deactivate', members[70]);
+    await cluster.user(members[70]).ask('me.set', { name: 'Gone' });
+    await boss.ask('user.deactivate', { user: members[70] });
     const listed = [];
     for (let from = 0; from !== undefined;) {
         const page = await ann.ask('usergroup.members', { handle: 'Paged', from });
