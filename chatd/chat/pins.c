@@ -220,7 +220,8 @@ static int search_history(struct pins *pins, seq_t to)
     if (pins->through + 1 < pins->head.first) pins->through = pins->head.first - 1;
     seq_t by_piece_to = 0; /* A piece of cold history up to this seq is lost. */
     for (unsigned pages = 0; pins->through < to; pages++) {
-        if (pages == SEARCH_PAGES_MAX || pins_count(pins) >= SEARCH_FOUND_MAX) return ERR_BUSY;
+        pins->out_of_budget = pages == SEARCH_PAGES_MAX || pins_count(pins) >= SEARCH_FOUND_MAX;
+        if (pins->out_of_budget) return ERR_BUSY;
         struct store_query query = query_records(pins->chat, pins->through + 1, SEARCH_PAGE_EVENTS);
         bool by_piece = pins->through < by_piece_to;
         query.to = by_piece && cold_piece_last(query.from) < to ? cold_piece_last(query.from) : to;
@@ -270,8 +271,10 @@ static int collect(struct pins *pins, struct slice seqs)
     if (err == 0 && indexed_count == TAG_SEQS_MAX) {
         err = search_history(pins, get_u64(seqs.data) - 1);
         drop_superseded(pins);
-        /* Without this, a search that is too long for one call would never finish. */
-        if (err != 0 && pins->through > snapshot_through) (void)!snapshot_write(pins);
+        /* Without this, a search that is too long for one call would never finish. Only that
+         * justifies saving a list without the pins of a lost piece. */
+        bool saves = pins->skipped_lost ? pins->out_of_budget : err != 0;
+        if (saves && pins->through > snapshot_through) (void)!snapshot_write(pins);
     }
     while (seqs.len > 0 && get_u64(seqs.data) <= pins->through)
         seqs = slice_from(seqs, sizeof(seq_t));

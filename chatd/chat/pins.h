@@ -25,7 +25,7 @@ struct pins {
     struct buf *found; /* Fields from here on are private. */
     seq_t through;     /* `found` covers the events up to this seq. */
     uint64_t snapshot_version;
-    bool hot_only, lacks_cold, skipped_lost;
+    bool hot_only, lacks_cold, skipped_lost, out_of_budget;
 };
 
 /* Find the pins that are in effect, and keep them in the task's memory. Returns the errors of

@@ -14,6 +14,7 @@ enum { TEXT_BYTES = 256, RATE_LIMITED = 429, PAUSE_MS = 1000 };
 /* If true, pinning neither checks the limit nor refreshes the snapshot, as in version 0.4. */
 static bool released;
 static seq_t lost_through; /* The history up to this seq is lost from the bucket. */
+static bool search_fails;  /* Reading the history fails two pieces after the lost one. */
 static struct talker ann;
 static int sent_count;
 
@@ -31,6 +32,8 @@ int __wrap_rpc_read_chat(struct rpc *rpc, struct store_query *query)
 {
     bool is_lost = (query->kind == STORE_RECORDS && query->from <= lost_through) ||
                    (query->kind == STORE_PICKED && get_u64(query->picks.data) <= lost_through);
+    if (search_fails && query->kind == STORE_RECORDS && query->from > 2 * lost_through)
+        return ERR_TIMEOUT;
     return is_lost ? ERR_COLD_LOST : __real_rpc_read_chat(rpc, query);
 }
 // NOLINTEND(bugprone-reserved-identifier)
@@ -141,6 +144,22 @@ Test(pins, lost_history_hides_no_later_pin)
     expect_pins((json_int_t[]){rules, 0});
     lost_through = 0;
     expect_pins((json_int_t[]){rules, lost, 0});
+}
+
+Test(pins, a_failed_search_does_not_save_a_list_without_the_lost_pins)
+{
+    released = true;
+    json_int_t lost = say_hi();
+    pin(lost, true);
+    lost_through = cold_piece_last(1);
+    while ((seq_t)say_hi() <= 3 * lost_through)
+        continue;
+    churn(say_hi());
+    search_fails = true;
+    cr_expect_neq(attempt("bob#", "pins", "'c':'$C'"), 200);
+    search_fails = false;
+    lost_through = 0;
+    expect_pins((json_int_t[]){lost, 0});
 }
 
 Test(pins, a_full_chat_refuses_a_pin_until_one_is_gone)
