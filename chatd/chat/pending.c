@@ -19,6 +19,7 @@ enum {
     GAP_PAGE_BYTES = 256 * 1024,
     GAP_PAGES_MAX = 100, /* The inbox entry waits for this many. */
     GAP_FAILURES_MAX = 3,
+    GAP_LOST_READS_MAX = 100, /* After this many in a row, the rest is probably lost too. */
     /* Further pages may come from S3. A worker reads this many at once, for all connections. */
     BACKGROUND_PAGES_MAX = 2,
 };
@@ -306,7 +307,7 @@ static void gap_take(struct pending_list *list, const struct pending_load *load)
     struct slice rows = buf_bytes(&load->tag.query.rows);
     seq_t next = load->tag.query.number;
     list->gap_background |= ++list->gap_pages == GAP_PAGES_MAX;
-    list->gap_failures = 0;
+    list->gap_failures = list->gap_lost_reads = 0;
     /* New mentions may have pushed out a later one meanwhile. */
     if (list->gap_end == load->tag.query.from + 1)
         list->gap_end = next < load->tag.query.from ? next + 1 : 0;
@@ -323,7 +324,9 @@ static void gap_skip_lost(struct pending_list *list, const struct store_query *p
 {
     if (list->gap_end != page->from + 1) return;
     seq_t first = page->from + 1 - page->limit_count;
-    if (first >= cold_piece_first(page->from))
+    if (++list->gap_lost_reads == GAP_LOST_READS_MAX)
+        list->gap_end = 0;
+    else if (first >= cold_piece_first(page->from))
         list->gap_end = first;
     else
         list->gap_lost_from = first;
@@ -378,6 +381,7 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
 {
     static const uint8_t SKIPPED_KINDS[] = {EVENT_EDIT, 0, EVENT_DEL,  0, EVENT_REACT, 0,
                                             EVENT_PIN,  0, EVENT_TOLD, 0};
+    if (list->gap_end == 0) list->gap_lost_from = list->gap_lost_reads = 0;
     if (list->gap_end == 0 || gap_is_paused(list, room)) return;
     const struct thread_reads reads = room_thread_reads(room, member);
     struct seen_ranges ranges;
@@ -389,7 +393,7 @@ static void find_earlier_mentions(struct pending_list *list, struct room *room,
     for (unsigned i = 0; i < list->count; i++)
         count += (list->items[i].reasons & IN_CHANNEL) && !list->items[i].ignored;
     if (list->gap_end == 0 || count == TAG_SEQS_MAX) {
-        list->gap_pages = 0;
+        list->gap_lost_from = list->gap_lost_reads = list->gap_pages = 0;
         list->gap_background = false;
         return;
     }

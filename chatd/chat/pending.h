@@ -24,7 +24,8 @@ struct pending_list {
     seq_t searched;            /* Replies before this seq have already been added to `items`. */
     seq_t searched_from;       /* That search did not reach the replies before this seq. */
     seq_t gap_end;             /* Mentions in the main chat before this seq may be missing. */
-    seq_t gap_lost_from;       /* A piece of history from this seq on is lost, or it is 0. */
+    seq_t gap_lost_from;       /* Read piece by piece down to this seq; 0 if none is lost. */
+    unsigned gap_lost_reads;   /* How many reads in a row have found history lost. */
     unsigned gap_pages;        /* How many pages were read since the list was last full. */
     unsigned gap_failures;     /* How many reads of the current page have failed. */
     seq_t gap_paused_at;       /* The chat's last event when failures paused the search, or 0. */
