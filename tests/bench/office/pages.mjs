@@ -127,6 +127,7 @@ export class Pages {
         const identity = { user, tok: this.cluster.token(user), dev: 'web' };
         const url = this.urls[this.#clients.size % this.urls.length];
         const page = new Client(identity, url, new Store(new Memory()));
+        if (page.mentions) page.mentions.tracking = true; // As the page does, since 0.4.
         let timer;
         const drawSidebar = () => {
             timer = undefined;
