@@ -20,10 +20,11 @@ PUSH_KEYS = {"auth": "BTBZMqHH6r4Tts7J_aSIgg",
 # Patterns of OPERATION:FIELD.
 UNMARKED = {
     "ids and positions": r".*:(must|pos|what|c|u|user|users|dev|device|id|from|next|iv|ment|master_key|session)"
-                         r"|send:fwd|note:to|keys.claim:devices|org.set:channels|mention.mark:.*|hist.batch:pages",
-    "a fixed syntax": r".*:(tz|sha256)|push.set:quiet|push.add:keys|chat.mine:mute|admin.set:value|find:has"
-                      r"|activity:kinds|hello:v",
-    "names something that exists": r"usergroup.(get|delete):handle|emoji.(get|remove):names?|command:name",
+                         r"|send:fwd|note:to|keys.claim:devices|org.set:channels|mention.mark:.*|hist.batch:pages"
+                         r"|usergroup.set:add",
+    "a fixed syntax": r".*:(tz|sha256)|push.set:quiet(_days)?|push.add:keys|chat.mine:mute|admin.set:value"
+                      r"|find:has|activity:kinds|hello:v",
+    "names something that exists": r"usergroup.(get|members|delete):handle|emoji.(get|remove):names?|command:name",
     "belongs to an application, and not to a user": r"stream\..*",
     "needs a browser session; traces_test covers logins": r"me.pass.*|.*:old|user.login:login",
     "needs another server": r"push.add:token|usergroup.set:ldap",
