@@ -28,7 +28,7 @@ import { Attention } from '../notifications/idle.js';
 import { chime } from '../notifications/sound.js';
 import { pressed } from '../settings/shortcuts.js';
 import { ListView } from '../sidebar/chat_list.js';
-import { badgeOf, hasNews, isListed, sumOver, titleCountOf } from '../sidebar/sections.js';
+import { hasAddressed, hasNews, isListed, sumOver, titleCountOf } from '../sidebar/sections.js';
 import { RepliesView } from '../threads/replies_view.js';
 import { confirmDialog, toast } from '../ui/dialogs.js';
 import { arrange, h } from '../ui/dom.js';
@@ -568,11 +568,11 @@ export class App {
             this.dismissChat();
     }
 
-    /* Escape is easily pressed once too often, so ask before it drops a message for the user. */
+    /* Escape is easily pressed once too often, so ask before it marks a mention or direct message as read. */
     async dismissChat() {
         const { client, active } = this;
         const question = t('This chat has unread messages for you. Mark them as read?');
-        const isAddressed = badgeOf(client, client.inbox.rows.get(active.c)) > 0;
+        const isAddressed = hasAddressed(client, client.inbox.rows.get(active.c));
         if (isAddressed && !(await confirmDialog(question, t('Mark as read')))) return;
         if (this.active === active) this.thread.dismiss();
     }

@@ -33,6 +33,7 @@ export class Unread {
     answered = new Set();
     /** @type {Set<number>} Those whose request failed. */
     failed = new Set();
+    failedMost = 0; // The most that have failed in one load. The card must not shrink again.
     /** @type {import('../../js/chats/inbox.js').Range[]} What had been seen at the first load. */
     ranges = [];
     head = 0; // The messages are current as of this seq. It is 0 until they are loaded.
@@ -102,7 +103,7 @@ export class Unread {
         if (this.isLocal) return secret;
         const seqs = pending.map(({ s }) => s).filter((s) => !secret.includes(s));
         // Mentions that fail to load must not block the later ones.
-        const count = Math.max(limit, MENTIONS_MIN) + this.failed.size;
+        const count = Math.max(limit, MENTIONS_MIN) + this.failedMost;
         const first = seqs.sort((a, b) => a - b).slice(0, count);
         return [...(th ? [th] : []), ...secret, ...first];
     }
@@ -146,6 +147,7 @@ export class Unread {
         this.earlier = earlier;
         this.answered = new Set([...secret, ...asked.filter((_, at) => singles[at])]);
         this.failed = new Set(asked.filter((_, at) => !singles[at]));
+        this.failedMost = Math.max(this.failedMost, this.failed.size);
         this.isPartial = results.includes(undefined);
         this.ranges = ranges;
         this.isFull = isLocal || limit >= MESSAGES_MAX || page.ev.length < limit;

@@ -71,6 +71,12 @@ export function badgeOf(client, row) {
     return unread || mentions || Number(row.unseen ?? false);
 }
 
+/** Whether a mention or a direct message is unread outside the threads. @param {Client} client @param {Row} row */
+export function hasAddressed(client, row) {
+    const { unread, mentions } = outsideThreads(row);
+    return mentions > 0 || (unread > 0 && !isChannel(client, row.c));
+}
+
 /** What a chat adds to the number in the page's title. @param {Client} client @param {Row} row */
 export const titleCountOf = (client, row) =>
     isChannel(client, row.c) ? client.activity.mentions(row) : badgeOf(client, row);

@@ -247,7 +247,9 @@ function placeOf(page, text, scrollTop = null) {
 
 test('a reload shows the end, and scrolling back the beginning', async () => {
     await until('bob has read everything', async () => {
-        await bob.keyboard.press('Escape'); // A slow failover can leave messages unread.
+        // A slow failover can leave messages unread.
+        const confirm = bob.getByRole('dialog').getByRole('button', { name: 'Mark as read' });
+        await ((await confirm.isVisible()) ? confirm.click() : bob.keyboard.press('Escape'));
         const { chats } = await cluster.user('bob').ask('inbox');
         return chats.every(({ unread, pending }) => !unread && !pending?.length) || notYet(chats);
     });

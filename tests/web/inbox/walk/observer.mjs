@@ -69,20 +69,29 @@ export function observe() {
         const label = target.closest('button')?.textContent.trim();
         const [card, bar] = [target.closest('.inbox-card'), target.closest('.unread-bar')];
         if (card && label === 'Done') done(card);
+        if (target.closest('dialog') && label === 'Mark as read')
+            dismissed({ c: address('chat'), th: 0 });
         if (!bar || label !== 'Mark as read') return;
         const th = bar.closest('.replies') ? Number(address('th')) : 0;
         const isAboutThreads = bar.textContent.includes('Open unread thread');
         dismissed({ c: address('chat'), th: isAboutThreads ? 'all' : th });
     }
 
+    let escapeDismisses = false;
     function pressed({ key }) {
         const card = document.querySelector('.inbox-card.is-selected');
         if (card && key === 'e') done(card);
         // Escape first closes whatever is open, and on a phone it leaves the chat.
         const closes = document.querySelector('dialog[open], .has-details') || innerWidth <= 720;
-        if (key === 'Escape' && !closes && address('chat'))
+        escapeDismisses = key === 'Escape' && !closes && address('chat');
+    }
+
+    /** This runs after the page's listeners. If they ask first, only the answer dismisses. */
+    function handled() {
+        if (escapeDismisses && !document.querySelector('dialog[open]'))
             dismissed({ c: address('chat'), th: 0 });
     }
+    addEventListener('keydown', handled);
     addEventListener('click', clicked, true);
     addEventListener('keydown', pressed, true);
 }

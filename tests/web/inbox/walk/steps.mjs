@@ -161,6 +161,14 @@ export const WRITER_STEPS = [
 ];
 
 /** @type {Step[]} */
+async function pressEscape({ reader, roll }) {
+    await reader.press('Escape');
+    const confirm = reader.page.getByRole('dialog').getByRole('button', { name: 'Mark as read' });
+    if (roll() % 2 === 0 || !(await confirm.isVisible())) return 'press Escape';
+    await confirm.click();
+    return 'press Escape, and confirm';
+}
+
 export const READER_STEPS = [
     { weight: 5, run: openChat },
     { weight: 5, run: followLink },
@@ -170,7 +178,7 @@ export const READER_STEPS = [
     { weight: 4, run: clickOn('.jump', 'Jump to latest') },
     { weight: 3, run: clickOn('.unread-bar button:first-child', '', 'jump to what is unread') },
     { weight: 3, run: clickOn('.unread-bar button', 'Mark as read') },
-    { weight: 2, run: async ({ reader }) => reader.press('Escape').then(() => 'press Escape') },
+    { weight: 2, run: pressEscape },
     { weight: 3, run: async ({ reader, roll }) => (await reader.write('OK', roll())) && 'answer' },
     { weight: 4, run: forward },
     { weight: 4, run: openFile },
