@@ -308,8 +308,9 @@ const struct op_row PUSH_OPS[] = {
                   "Requires the feature `quiet_days`",
                   .max = WEEK_DAYS),
          OPTIONAL("tz", STRING,
-                  "the IANA time zone of both `quiet` and `quiet_days`, given with either. With "
-                  "`quiet`, the default is UTC",
+                  "the IANA time zone of both `quiet` and `quiet_days`. With new quiet hours, the "
+                  "default is UTC. With only `quiet_days`, it is the stored zone. Otherwise it is "
+                  "ignored",
                   .max = PREFS_ZONE_BYTES_MAX, .on_demand = true),
          OPTIONAL("mail", BOOL,
                   "`true`: a user who is away for `digest-after` gets one email digest of their "

@@ -152,11 +152,11 @@ static int op_get(struct rpc *rpc)
     return 0;
 }
 
-/* Write the active users whom the caller may see, and count the other active ones. */
-static int write_visible(struct rpc *rpc, const struct slice users[], unsigned count)
+/* Write the active users whom the caller may see, and add the other active ones to `others`. */
+static int write_visible(struct rpc *rpc, const struct slice users[], unsigned count,
+                         uint64_t others)
 {
     bool off[MEMBERS_PAGE], seen[MEMBERS_PAGE];
-    unsigned others = 0;
     int err = users_have(rpc->task, users, count, USER_OFF, off);
     if (err == 0)
         err = visibility_check(rpc->task, rpc->worker, rpc->user, users, count, VISIBLE_NOW, seen);
@@ -184,8 +184,10 @@ static int op_members(struct rpc *rpc)
     if (from > group.users_count) from = group.users_count;
     unsigned left = group.users_count - from;
     out_key_string(rpc->reply, "about", group.about);
-    if (left > MEMBERS_PAGE) out_key_uint(rpc->reply, "next", from + MEMBERS_PAGE);
-    return write_visible(rpc, group.users + from, left > MEMBERS_PAGE ? MEMBERS_PAGE : left);
+    if (left <= MEMBERS_PAGE)
+        return write_visible(rpc, group.users + from, left, group.omitted_count);
+    out_key_uint(rpc->reply, "next", from + MEMBERS_PAGE);
+    return write_visible(rpc, group.users + from, MEMBERS_PAGE, 0);
 }
 
 static int op_list(struct rpc *rpc)
@@ -320,7 +322,9 @@ const struct op_row USERGROUP_OPS[] = {
                                        .max = USER_GROUP_MEMBERS_MAX)),
      .answers = FIELDS(ALWAYS("about", "string", "its description"),
                        ALWAYS("users", "user[]", "the members whom the caller may see"),
-                       ALWAYS("others", "int", "how many other members this page has"),
+                       ALWAYS("others", "int",
+                              "how many other members this page has. The last page adds the rest "
+                              "of a directory group that is too large"),
                        MAYBE("next", "int", "present if there is another page")),
      .example = "{\"handle\":\"oncall\"}",
      .answer = "{\"about\":\"On duty\",\"users\":[\"bob\",\"carol\"],\"others\":0}"},

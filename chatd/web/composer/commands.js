@@ -135,7 +135,7 @@ export class Commands {
 
     /** @param {string} typed @param {{name: string, text: string}} command */
     async ask(typed, { name, text }) {
-        const { one } = this.composer;
+        const { one, th } = this.composer;
         this.clear();
         try {
             // The server must not see the text of an encrypted chat.
@@ -152,7 +152,7 @@ export class Commands {
             this.composer.giveBack(one, typed);
             if (unknown && name === REMIND && this.reminds)
                 return timerDialog(t('New reminder'), (forms, dialog) =>
-                    forms.remindCommand(this.composer, dialog, { c: one.c, typed, text }),
+                    forms.remindCommand(this.composer, dialog, { c: one.c, th, typed, text }),
                 );
             if (unknown) this.unknown = { one, typed, why };
             this.composer.draw(); // This drops the notice if the user has moved on.

@@ -104,11 +104,10 @@ export function reminderForm(client, dialog, { about, timer, given, saved }) {
  * The form for /remind. The command stays in the composer until the reminder is saved.
  * @param {import('../composer/composer.js').Composer} composer
  * @param {Dialog} dialog
- * @param {{c: string, typed: string, text: string}} command
+ * @param {{c: string, th: number, typed: string, text: string}} command
  */
-export function remindCommand(composer, dialog, { c, typed, text }) {
+export function remindCommand(composer, dialog, { c, th, typed, text }) {
     const { client } = composer.app;
-    const { th } = composer;
     const about = c === client.direct(REMINDER_BOT) ? undefined : { c, s: 0, th };
     const saved = () => {
         if (composer.one?.c !== c || composer.th !== th || composer.text !== typed) return;

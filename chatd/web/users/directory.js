@@ -35,7 +35,7 @@ export class Directory {
             async (from) => {
                 const [{ users, next }] = await Promise.all([
                     app.client.people.page(this.query, from),
-                    this.loadGroups(),
+                    this.loadGroups().catch(() => {}), // People can be found without them.
                 ]);
                 return { items: users, next };
             },

@@ -39,7 +39,7 @@ export function absenceIn(client, c) {
     const { name, status, until } = client.people.of(user);
     const { on, away, quiet = 0 } = client.presence.get(user) ?? {};
     const now = client.now();
-    if (user === client.me) return '';
+    if (user === client.me || !client.presence.has(user)) return '';
     if (status && (!on || away || quiet > now))
         return until
             ? t('{name}: {status}, until {time}', { name, status, time: untilTime(until, now) })
