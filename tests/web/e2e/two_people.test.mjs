@@ -120,6 +120,17 @@ async function linesAdded(page, lines) {
     return added;
 }
 
+/* A burst can push lines off the screen before they are drawn. They stay unread, so a new tab would
+ * open at the first of them instead of at the end. */
+const dismissSkipped = (page) =>
+    until('nothing is unread', async () => {
+        await page
+            .locator('.thread .unread-bar:visible')
+            .getByText('Mark as read')
+            .evaluateAll((buttons) => buttons[0]?.click());
+        return (await page.locator('.chat .badge').count()) === 0;
+    });
+
 /* Both write LINES lines at once; trouble comes when alice is half through. Then both must show
  * all there was before and every new line once, in one order, each writer's own in theirs. */
 async function writeThrough(mark, trouble) {
@@ -148,6 +159,7 @@ async function writeThrough(mark, trouble) {
         const own = order.filter((text) => text.startsWith(`${user} ${mark} `));
         assert.deepEqual(own, lines(user));
     }
+    await Promise.all([alice, bob].map(dismissSkipped));
 }
 
 test('a front-end dies in the middle; nothing is lost, doubled or swapped', async () => {
