@@ -336,23 +336,14 @@ export const SCENES = [
         name: 'message-edit',
         alike: true,
         go: inChat('harbour', async (page) => {
-            await ofMessage('Nice catch')(page);
-            await page
-                .locator('.msg', { hasText: 'Nice catch' })
-                .getByRole('button', { name: 'Edit' })
-                .click();
+            await ofMessage('Nice catch', '')(page);
+            await page.getByRole('menuitem', { name: 'Edit' }).click();
         }),
     },
     {
         name: 'message-delete',
         alike: true,
-        go: inChat('harbour', async (page) => {
-            await ofMessage('Nice catch')(page);
-            await page
-                .locator('.msg', { hasText: 'Nice catch' })
-                .getByRole('button', { name: 'Delete' })
-                .click();
-        }),
+        go: inChat('harbour', ofMessage('Nice catch', 'Delete')),
     },
     {
         name: 'emoji',
