@@ -204,13 +204,13 @@ export class Chat {
 
     apply(ev) {
         // If the author had unread messages, only the server knows whether writing has read them.
-        const reads = ev.k === 'msg' && !ev.th && !ev.at && !ev.scheduled && this.hasReadAll(ev.u);
+        if (ev.k === 'msg' && !ev.th && !ev.at && !ev.scheduled)
+            this.mark(ev.u, this.hasReadAll(ev.u) ? { read: ev.s } : { recv: ev.s });
         this.events.push(ev);
         this.news.push(ev);
         this.last = ev.s;
         this.head = Math.max(this.head, ev.s);
         this.typing.delete(ev.u);
-        if (reads) this.mark(ev.u, { read: ev.s });
         if (ev.k === 'join')
             for (const user of ev.b?.users ?? [ev.u])
                 if (this.mark(user, { read: ev.s })) this.except(user, { from: ev.s });

@@ -137,6 +137,13 @@ test('who writes has read; a message ends typing, and so does time', () => {
     assert.equal(chat.marks.get('bob').read, 1);
 });
 
+test('an author with unread messages has received them, and needs no receipt for that', () => {
+    const chat = opened();
+    chat.push(ev(1, 'carol'));
+    chat.push(ev(2, 'bob'));
+    assert.deepEqual(chat.marks.get('bob'), { recv: 2, read: 0 });
+});
+
 test('trimming forgets the oldest, which can be had again', () => {
     const chat = opened();
     for (const one of range(1, 21)) chat.push(one);
