@@ -32,6 +32,7 @@ const VALUES = {
     string: (size) => text(size),
     object: padded,
     'seq[]': (count) => times(count, () => 1),
+    quiet_days: (count) => times(count, (i) => 1 + (i % 7)),
     'user[]': ids,
     'string[]': ids,
     'object[]': (count) => times(count, () => ({ url: 'https://localhost/' })),

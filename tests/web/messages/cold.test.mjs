@@ -87,6 +87,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
     });
 
     test('the Inbox shows the new reply of a cold thread, and leads to the rest', async () => {
+        await page.context().close(); // It has the thread open, and would read the reply.
         await alice.send(team, { th: root, b: { text: 'any news?' }, ment: ['bob'] });
         await pages.cluster.user('alice').say('d/alice/bob', 'got a minute?');
         await openTeam();
