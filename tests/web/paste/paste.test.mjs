@@ -95,11 +95,11 @@ test('Ctrl+I works inside a Japanese sentence', async () => {
 });
 
 test('what looks like a command is sent to a colleague only on request', async () => {
-    await say(page, '/remind me to ask');
-    await page.getByText('/remind is not a command in this chat.').waitFor();
-    await holds('/remind me to ask');
+    await say(page, '/giphy me to ask');
+    await page.getByText('/giphy is not a command in this chat.').waitFor();
+    await holds('/giphy me to ask');
     await press('Send as a message');
-    await has(page, '/remind me to ask');
+    await has(page, '/giphy me to ask');
     await holds('');
 });
 
