@@ -189,9 +189,18 @@ test('in the evening hundreds of messages are new; a link leads to one of them',
         delete at[user];
     }
     await emeka.getByRole('button', { name: 'Back to chats' }).click();
+    // The count below needs a closed chat with nothing unread. Going back is asynchronous, and the
+    // last stage's burst can push lines off a phone's screen before they are drawn.
+    const row = emeka.locator(`.chat[data-chat="${c}"]`);
+    await row.waitFor();
+    const { chats } = await cluster.user('emeka').ask('inbox');
+    await cluster.user('emeka').ask('mark', { c, read: chats.find((one) => one.c === c).head });
     const lines = Array.from({ length: NIGHT }, (_, n) => `Build ${n + 1} has passed.`);
     await writeMany(cluster.user('dmitri'), c, lines);
-    await emeka.getByRole('button', { name: new RegExp(`^Launch .*${NIGHT} unread`) }).waitFor();
+    await until('the night is unread', async () => {
+        const label = await row.textContent();
+        return new RegExp(`\\b${NIGHT} unread`).test(label) || notYet(label);
+    });
     await picture('evening', ['emeka']);
     await chat(emeka, 'Launch');
     await showsLine(emeka, lines[0]);
