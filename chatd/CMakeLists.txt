@@ -37,7 +37,7 @@ add_library(parley_chat STATIC
 # The other folders list their own files.
 foreach(folder
     slack task net mail ldap s3 opensearch db config limits chat live rpc
-    sync users accounts sso files groups messages calls moderation previews search notify bots
+    sync users accounts sso files groups messages calls moderation polls previews search notify bots
     admin health keys provision login timers usergroups streams erasure outbox doctor)
   add_subdirectory(${folder})
 endforeach()

@@ -39,11 +39,13 @@
     X(OWNER_OPS)         /* groups/ */     \
     X(JOIN_OPS)          /* groups/ */     \
     X(COMMAND_OPS)       /* bots/ */       \
+    X(ACTION_OPS)        /* bots/ */       \
     X(BOT_OPS)           /* bots/ */       \
     X(THREAD_OPS)        /* messages/ */   \
     X(THREADS_OPS)       /* messages/ */   \
     X(MENTION_OPS)       /* messages/ */   \
     X(PINS_OPS)          /* messages/ */   \
+    X(POLL_OPS)          /* polls/ */      \
     X(MINE_OPS)          /* sync/ */       \
     X(INBOX_OPS)         /* sync/ */       \
     X(ACTIVITY_OPS)      /* sync/ */       \

@@ -5,6 +5,7 @@ target_sources(parley PRIVATE
   bot_list.c
   bot_setup.c
   bot_token.c
+  bot_actions.c
   command_add.c
   hook_add.c
   invite.c

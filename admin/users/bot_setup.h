@@ -18,7 +18,7 @@ struct bot_options {
     bool slack; /* --format slack. */
     /* The value of --app (a Slack app's bot), or empty. NULL if the command has no such option. */
     const char *app;
-    bool mentions;
+    bool mentions, remove;
 };
 /* The --chat option, which may be repeated. */
 int bot_groups_add(void *groups, const char *value, const char **why);

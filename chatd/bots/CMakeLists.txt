@@ -1,9 +1,13 @@
 target_sources(parley_chat PRIVATE
+  action_call.c
+  action_server.c
   app_reply.c
   bot.c
+  click.c
   command.c
   incoming.c
   membership.c
+  op_action.c
   op_bot.c
   op_command.c
   op_hook.c
@@ -12,5 +16,6 @@ target_sources(parley_chat PRIVATE
   response_url.c
   signature.c
   slack_api.c
+  slack_controls.c
   slack_event.c
   slack.c)

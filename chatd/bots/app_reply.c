@@ -1,6 +1,7 @@
 /* chatd/bots/app_reply.c -- see app_reply.h. */
 #include "chatd/bots/app_reply.h"
 
+#include "chatd/bots/action_server.h"
 #include "chatd/db/user_groups.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/secret.h"
@@ -32,8 +33,14 @@ static bool member_name(void *arg, struct slice user, struct buf *name)
 int app_reply_read(struct task *task, struct slice body, struct app_reply *reply)
 {
     reply->message = task_alloc_with(task, sizeof(*reply->message), slack_free);
-    return slack_read_with(body, reply->mentions ? member_name : NULL,
-                           &(struct name_lookup){task, reply->chat}, reply->message);
+    struct action_server server;
+    int err = action_server_read(task, reply->bot, &server);
+    if (err != 0) return err;
+    reply->clickable = server.url.len > 0;
+    const struct slack_reader reader = {.name_of = reply->mentions ? member_name : NULL,
+                                        .arg = &(struct name_lookup){task, reply->chat},
+                                        .clickable = reply->clickable};
+    return slack_read_with(body, &reader, reply->message);
 }
 
 struct slice app_reply_body(struct task *task, const struct app_reply *reply)
@@ -42,8 +49,27 @@ struct slice app_reply_body(struct task *task, const struct app_reply *reply)
     out_object(body);
     body_write_text(body, buf_bytes(&reply->message->text));
     if (reply->message->name.len > 0) out_key_string(body, "as", buf_bytes(&reply->message->name));
+    controls_write(&reply->message->controls, body);
     out_object_end(body);
     return buf_bytes(body);
+}
+
+struct app_refusal app_reply_check(struct task *task, const struct app_reply *reply,
+                                   bool is_private)
+{
+    const struct slack_controls *controls = &reply->message->controls;
+    if (controls->unsupported[0] != '\0')
+        return (struct app_refusal){
+            "invalid_blocks",
+            task_format(task, "Parley does not support %s", controls->unsupported).data};
+    if (controls->actions != NULL && is_private)
+        return (struct app_refusal){
+            "invalid_blocks", "Parley does not support buttons or menus in ephemeral messages"};
+    if (controls->too_large || app_reply_body(task, reply).len > BODY_BYTES_MAX)
+        return (struct app_refusal){
+            "msg_blocks_too_long",
+            "a message can have 100 buttons and menus, and 32 KiB with them"};
+    return (struct app_refusal){0};
 }
 
 /* Write the mentions of users and user groups. Mentions such as @channel are left out, because an
@@ -59,23 +85,22 @@ static void write_mentions(const json_t *mentions, struct buf *out)
     out_array_end(out);
 }
 
-/* A send whose outcome is unknown is retried with the same key, so it is not posted twice. */
-struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
+/* Open the fields of a `send`. */
+static struct buf *begin_send(struct task *task, const struct app_reply *reply, const char *kind)
 {
-    struct buf *fields = task_buf(rpc->task);
+    struct buf *fields = task_buf(task);
     char key[SECRET_BYTES + 1];
     secret_make(key);
     out_object(fields);
     out_key_string(fields, "c", reply->chat);
     out_key_string(fields, "key", slice_str(key));
-    out_key_string(fields, "k", slice_str("msg"));
-    if (reply->thread != 0) out_key_uint(fields, "th", reply->thread);
-    if (reply->thread != 0 && reply->broadcast && client_level(rpc->task->client) >= LEVEL_FILTERS)
-        out_key_bool(fields, "broadcast", true);
-    out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
-    slack_limit_mentions(reply->message, client_level(rpc->task->client));
-    if (reply->mentions && json_array_size(reply->message->mentions) > 0)
-        write_mentions(reply->message->mentions, fields);
+    out_key_string(fields, "k", slice_str(kind));
+    return fields;
+}
+
+/* A send whose outcome is unknown is retried with the same key, so it is not posted twice. */
+static struct reply finish_send(struct rpc *rpc, const struct app_reply *reply, struct buf *fields)
+{
     out_object_end(fields);
     struct reply first = rpc_call(rpc->task, rpc->worker, reply->bot, "send", buf_bytes(fields));
     for (unsigned i = 1; first.status == fault_code(FAULT_UNKNOWN) && i < ATTEMPTS_MAX; i++) {
@@ -84,4 +109,47 @@ struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
         if (next.status == 200) return next;
     }
     return first;
+}
+
+struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
+{
+    struct buf *fields = begin_send(rpc->task, reply, "msg");
+    if (reply->thread != 0) out_key_uint(fields, "th", reply->thread);
+    if (reply->thread != 0 && reply->broadcast && client_level(rpc->task->client) >= LEVEL_FILTERS)
+        out_key_bool(fields, "broadcast", true);
+    out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
+    slack_limit_mentions(reply->message, client_level(rpc->task->client));
+    if (reply->mentions && json_array_size(reply->message->mentions) > 0)
+        write_mentions(reply->message->mentions, fields);
+    return finish_send(rpc, reply, fields);
+}
+
+struct reply app_reply_edit(struct rpc *rpc, const struct app_reply *reply, seq_t seq)
+{
+    struct buf *fields = begin_send(rpc->task, reply, "edit");
+    out_key_uint(fields, "re", seq);
+    out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
+    return finish_send(rpc, reply, fields);
+}
+
+struct reply app_reply_delete(struct rpc *rpc, const struct app_reply *reply, seq_t seq)
+{
+    struct buf *fields = begin_send(rpc->task, reply, "del");
+    out_key_uint(fields, "re", seq);
+    return finish_send(rpc, reply, fields);
+}
+
+struct reply app_reply_private(struct rpc *rpc, const struct app_reply *reply, struct slice user)
+{
+    struct buf *fields = task_buf(rpc->task);
+    out_object(fields);
+    out_key_string(fields, "c", reply->chat);
+    out_key_string(fields, "k", slice_str("command"));
+    out_key(fields, "to");
+    out_object(fields);
+    out_key_string(fields, "u", user);
+    out_object_end(fields);
+    out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
+    out_object_end(fields);
+    return rpc_call(rpc->task, rpc->worker, reply->bot, "note", buf_bytes(fields));
 }

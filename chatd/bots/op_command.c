@@ -175,9 +175,13 @@ static int call_server(struct rpc *rpc, const struct slash_command *command,
     struct slice body = buf_bytes(&request.answer);
     answer->bot = command->bot;
     answer->mentions = is_slack_key(command->key);
-    if (app_reply_read(rpc->task, body, answer) == ERR_CORRUPT)
+    err = app_reply_read(rpc->task, body, answer);
+    if (err == ERR_CORRUPT)
         slack_plain(body, !is_slack_key(command->key), answer->message);
-    return 0;
+    else if (err != 0 && err != ERR_NOT_FOUND)
+        return command_fail(rpc, FAULT_UNKNOWN, "the command's response was lost", "");
+    struct app_refusal refusal = app_reply_check(rpc->task, answer, !answer->message->all);
+    return refusal.error == NULL ? 0 : command_fail(rpc, FAULT_BOT, refusal.message, "");
 }
 
 static int op_command(struct rpc *rpc)

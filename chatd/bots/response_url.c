@@ -9,7 +9,6 @@
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/db/access_rows.h"
-#include "chatd/live/note.h"
 #include "log/base/bytes.h"
 
 #define RESPONSE_PATH "/hooks/commands/"
@@ -45,6 +44,10 @@ static void put_url(struct db_txn *txn, const struct response_url *url)
     buf_slice(value, url->invocation.name);
     buf_slice(value, url->invocation.bot);
     buf_slice(value, url->invocation.user);
+    if (url->invocation.message != 0) {
+        buf_varint(value, url->invocation.message);
+        buf_varint(value, url->invocation.thread);
+    }
     db_set(txn, url->key, buf_bytes(value));
 }
 
@@ -62,25 +65,37 @@ static int get_url(struct task *task, struct response_url *url)
     url->invocation.name = read_slice(&r, COMMAND_NAME_BYTES_MAX);
     url->invocation.bot = read_slice(&r, ID_BYTES_MAX);
     url->invocation.user = read_slice(&r, ID_BYTES_MAX);
+    if (reader_left(&r) > 0) {
+        url->invocation.message = read_varint(&r);
+        url->invocation.thread = read_varint(&r);
+    }
     return r.failed || url->until_ms <= env_wall_ms(task->env) ? ERR_NOT_FOUND : 0;
 }
 
-int response_url_create(struct task *task, const struct invocation *invocation, struct slice *path)
+int responses_sweep(struct db_txn *txn)
 {
-    char secret[SECRET_BYTES + 1];
+    struct task *task = txn->task;
     int64_t now_ms = env_wall_ms(task->env);
     struct item_view swept;
     int err = db_get(task, slice_str(RESPONSES_STREAM), slice_str(RESPONSES_SWEPT), &swept);
     if (err != 0) return err;
     struct reader r = reader_of(swept.value);
-    struct db_txn *txn = db_txn(task, slice_str(RESPONSES_STREAM));
     if (now_ms - (int64_t)read_u64(&r) > SWEEP_MS) {
         txn->txn.forget = swept.version;
         db_set(txn, slice_str(RESPONSES_SWEPT), db_time(task, now_ms));
     }
+    return 0;
+}
+
+int response_url_create(struct task *task, const struct invocation *invocation, struct slice *path)
+{
+    char secret[SECRET_BYTES + 1];
+    struct db_txn *txn = db_txn(task, slice_str(RESPONSES_STREAM));
+    int err = responses_sweep(txn);
+    if (err != 0) return err;
     secret_make(secret);
     put_url(txn, &(struct response_url){.invocation = *invocation,
-                                        .until_ms = now_ms + LIFE_MS,
+                                        .until_ms = env_wall_ms(task->env) + LIFE_MS,
                                         .key = key_of(task, slice_str(secret))});
     *path = db_name(task, RESPONSE_PATH, slice_str(secret));
     return db_commit(txn);
@@ -93,6 +108,8 @@ static int check_command(struct rpc *rpc, const struct invocation *invocation)
     struct permit permit = {.chat = invocation->chat};
     struct item_view item;
     struct slash_command command;
+    if (invocation->message != 0)
+        return permit_await(rpc->task, &permit, rpc->worker, invocation->bot);
     int err = db_get(rpc->task, slice_str(HOOKS_STREAM),
                      command_key(rpc->task, invocation->chat, invocation->name), &item);
     if (err != 0) return err;
@@ -101,7 +118,7 @@ static int check_command(struct rpc *rpc, const struct invocation *invocation)
     return permit_await(rpc->task, &permit, rpc->worker, invocation->bot);
 }
 
-/* Return ERR_PERM if the user who ran the command may no longer write in the group. */
+/* Return ERR_PERM if the user may no longer run commands in the chat, or click. */
 static int check_user(struct rpc *rpc, const struct invocation *invocation)
 {
     struct permit permit = {.chat = invocation->chat};
@@ -110,7 +127,8 @@ static int check_user(struct rpc *rpc, const struct invocation *invocation)
     if (err == 0) err = permit_await(rpc->task, &permit, rpc->worker, invocation->user);
     if (err != 0) return err;
     struct item_view silence = find_item(buf_bytes(&permit.user.rows), slice_str(USER_SILENCE));
-    enum role needed = slice_is(kind.value, KIND_QUIET) ? ROLE_ADMIN : ROLE_MEMBER;
+    enum role needed =
+        slice_is(kind.value, KIND_QUIET) && invocation->message == 0 ? ROLE_ADMIN : ROLE_MEMBER;
     bool silenced = access_row_ms(&silence) > env_wall_ms(rpc->task->env);
     bool archived = slice_is(kind.value, KIND_ARCHIVED);
     return permit.member.role < needed || silenced || archived ? ERR_PERM : 0;
@@ -133,41 +151,51 @@ static int take_use(struct task *task, struct response_url *url)
     return ERR_TOO_BIG;
 }
 
-/* Deliver the response. A private response goes to `user` as a `note`. Notes are not stored, so
- * only connected devices receive them. */
-static int deliver(struct rpc *rpc, struct slice user, const struct app_reply *reply)
+/* A private response goes to the user as a `note`. Notes are not stored, so only connected devices
+ * receive them. */
+static int deliver(struct rpc *rpc, const struct invocation *to, const struct app_reply *reply)
 {
-    if (reply->message->all) {
-        int status = app_reply_post(rpc, reply).status;
-        return status == 200 ? 0 : status == 429 || status >= 500 ? ERR_BUSY : ERR_PERM;
-    }
-    struct buf *packed = task_buf(rpc->task);
-    const struct note note = {.chat = reply->chat,
-                              .user = reply->bot,
-                              .device = slice_str("command"),
-                              .kind = slice_str("command"),
-                              .body = app_reply_body(rpc->task, reply)};
-    if (note.body.len > NOTE_BODY_BYTES_MAX) return ERR_CORRUPT;
-    note_pack(&note, packed);
-    note_post(rpc->worker, user, buf_bytes(packed));
-    return 0;
+    const struct slack_message *message = reply->message;
+    struct reply sent = message->deletes    ? app_reply_delete(rpc, reply, to->message)
+                        : message->replaces ? app_reply_edit(rpc, reply, to->message)
+                        : message->all      ? app_reply_post(rpc, reply)
+                                            : app_reply_private(rpc, reply, to->user);
+    return sent.status == 200 ? 0 : sent.status == 429 || sent.status >= 500 ? ERR_BUSY : ERR_PERM;
 }
 
-static int respond(struct rpc *rpc)
+/* Returns ERR_CORRUPT if the response is refused, and may then set *why. */
+static int read_response(struct rpc *rpc, const struct invocation *to, struct app_reply *reply,
+                         const char **why)
+{
+    budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
+    int err = app_reply_read(rpc->task, rpc->http->body, reply);
+    struct slack_message *message = reply->message;
+    if (to->message == 0) message->replaces = message->deletes = false;
+    if (message->deletes) return 0;
+    if (err != 0) return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
+    struct app_refusal refusal =
+        app_reply_check(rpc->task, reply, !message->all && !message->replaces);
+    if (refusal.error == NULL) return 0;
+    *why = task_format(rpc->task, "%s: %s", refusal.error, refusal.message).data;
+    return ERR_CORRUPT;
+}
+
+static int respond(struct rpc *rpc, const char **why)
 {
     struct slice secret = slice_str(request_path(rpc->request) + strlen(RESPONSE_PATH));
     struct response_url url = {.key = key_of(rpc->task, secret)};
     int err = get_url(rpc->task, &url);
     if (err != 0) return err;
     if (url.uses_count == USES_MAX) return ERR_TOO_BIG;
-    struct app_reply reply = {
-        .bot = url.invocation.bot, .chat = url.invocation.chat, .mentions = true};
-    budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
-    if (app_reply_read(rpc->task, rpc->http->body, &reply) != 0) return ERR_CORRUPT;
-    err = check_command(rpc, &url.invocation);
+    struct app_reply reply = {.bot = url.invocation.bot,
+                              .chat = url.invocation.chat,
+                              .thread = url.invocation.thread,
+                              .mentions = true};
+    err = read_response(rpc, &url.invocation, &reply, why);
+    if (err == 0) err = check_command(rpc, &url.invocation);
     if (err == 0) err = check_user(rpc, &url.invocation);
     if (err == 0) err = take_use(rpc->task, &url);
-    return err != 0 ? err : deliver(rpc, url.invocation.user, &reply);
+    return err != 0 ? err : deliver(rpc, &url.invocation, &reply);
 }
 
 static int route_response(struct rpc *rpc)
@@ -181,12 +209,13 @@ static int route_response(struct rpc *rpc)
                    {ERR_NOT_FOUND, 404, "expired_url"},
                    {ERR_TOO_BIG, 404, "used_url"},
                    {ERR_BUSY, 503, "try_again"}}; /* Also the fallback for all other errors. */
-    int err = respond(rpc);
+    const char *why = NULL;
+    int err = respond(rpc, &why);
     size_t i = 0;
     while (i + 1 < ARRAY_COUNT(ANSWERS) && ANSWERS[i].err != err)
         i++;
     request_reply(rpc_take_request(rpc), ANSWERS[i].status, "text/plain",
-                  slice_str(ANSWERS[i].text));
+                  slice_str(why != NULL ? why : ANSWERS[i].text));
     return 0;
 }
 

@@ -129,15 +129,28 @@ static void expand_markdown_text(json_t *tree)
                             json_pack("[{s:s,s:O}]", "type", "markdown", "text", text));
 }
 
-int slack_read_with(struct slice body, slack_name_fn name_of, void *arg, struct slack_message *out)
+static bool is_set(const json_t *flag)
 {
+    return json_is_true(flag) || json_is_text(flag, "true");
+}
+
+int slack_read_with(struct slice body, const struct slack_reader *reader, struct slack_message *out)
+{
+    struct slack_controls controls = {0};
     bool incomplete = false;
     json_t *tree = payload_parse(body, &incomplete);
     if (tree == NULL) return ERR_CORRUPT;
     parse_quoted_lists(tree, &incomplete);
     expand_markdown_text(tree);
-    struct slack_message message =
-        convert(tree, incomplete, &(struct resolver){.name_of = name_of, .arg = arg});
+    if (reader->clickable) controls_extract(tree, &controls);
+    struct slack_message message = convert(
+        tree, incomplete, &(struct resolver){.name_of = reader->name_of, .arg = reader->arg});
+    controls_place(&controls, &message.text);
+    message.controls = controls;
+    const json_t *replace = json_object_get(tree, "replace_original");
+    message.replaces =
+        replace != NULL ? is_set(replace) : json_object_get(tree, "response_type") == NULL;
+    out->deletes = message.deletes = is_set(json_object_get(tree, "delete_original"));
     json_decref(tree);
     if (message.text.len == 0) {
         slack_free(&message);
@@ -149,7 +162,7 @@ int slack_read_with(struct slice body, slack_name_fn name_of, void *arg, struct 
 
 int slack_read(struct slice body, struct slack_message *out)
 {
-    return slack_read_with(body, NULL, NULL, out);
+    return slack_read_with(body, &(struct slack_reader){0}, out);
 }
 
 void slack_plain(struct slice text, bool markdown, struct slack_message *out)
@@ -180,6 +193,7 @@ void slack_free(void *data)
     struct slack_message *message = data;
     buf_free(&message->text);
     buf_free(&message->name);
+    controls_free(&message->controls);
     json_decref(message->mentions);
     message->mentions = NULL;
 }

@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 
-#include "log/base/codec.h"
+#include "chatd/bots/slack_controls.h"
 
 enum {
     SLACK_TEXT_BYTES_MAX = 16000, /* Fits a 32 KiB body even if JSON escaping doubles it. */
@@ -22,6 +22,10 @@ struct slack_message {
     struct buf name;  /* The sender's name from the `username` field. May be empty. */
     json_t *mentions; /* The `ment` array for `send`, used if mentions are allowed. May be NULL. */
     bool all;         /* `response_type` is "in_channel": show the response to everyone. */
+    /* A response to a click replaces the clicked message, or deletes it. As in Slack, it replaces
+     * the message unless it says otherwise. */
+    bool replaces, deletes;
+    struct slack_controls controls;
 };
 
 /* Parse a message. Returns ERR_CORRUPT if the body is not in Slack's format, and ERR_NOT_FOUND if
@@ -30,9 +34,15 @@ MUST_CHECK int slack_read(struct slice body, struct slack_message *out);
 
 /* Append a user's display name and return true, or return false if there is none. */
 typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
-/* Like slack_read, but replaces <@id> with the user's name. `name_of` is called once for each valid
- * id, up to 62 ids, and may suspend the task. */
-MUST_CHECK int slack_read_with(struct slice body, slack_name_fn name_of, void *arg,
+struct slack_reader {
+    /* Optional: replaces <@id> with the user's name. It is called once for each valid id, up to 62
+     * ids, and may suspend the task. */
+    slack_name_fn name_of;
+    void *arg;
+    bool clickable; /* Buttons and menus become the message's `controls`, not only labels. */
+};
+/* Like slack_read. After ERR_NOT_FOUND, out->deletes is still set. */
+MUST_CHECK int slack_read_with(struct slice body, const struct slack_reader *reader,
                                struct slack_message *out);
 
 /* Convert a body that is plain text. It is parsed as Parley's Markdown if `markdown` is set, and as

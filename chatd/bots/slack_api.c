@@ -1,5 +1,5 @@
-/* chatd/bots/slack_api.c -- the two methods of Slack's Web API that an app needs to start and to
- * reply: POST /hooks/api/auth.test and /hooks/api/chat.postMessage.
+/* chatd/bots/slack_api.c -- the methods of Slack's Web API that an app needs to start, and to post
+ * and change messages: POST /hooks/api/<method>.
  *
  * The caller authenticates with a bot's token. As in Slack, permanent errors use HTTP status 200,
  * because Slack's libraries retry on any other status. Tests: web_bolt_test. */
@@ -35,7 +35,7 @@ static int refuse(struct rpc *rpc, const char *error)
 /* The arguments of a request, in the task's memory. */
 struct api_args {
     struct slice json; /* All the arguments, as a JSON object. */
-    struct slice token, channel, thread_ts;
+    struct slice token, channel, thread_ts, ts, user;
     bool broadcast;
     bool has_two_texts; /* `markdown_text` comes with `text` or `blocks`. */
 };
@@ -96,6 +96,8 @@ static bool read_args(struct task *task, struct slice query, struct api_args *ar
     args->token = task_copy(task, json_member_slice(tree, "token"));
     args->channel = task_copy(task, json_member_slice(tree, "channel"));
     args->thread_ts = task_copy(task, json_member_slice(tree, "thread_ts"));
+    args->ts = task_copy(task, json_member_slice(tree, "ts"));
+    args->user = task_copy(task, json_member_slice(tree, "user"));
     json_decref(tree);
     return true;
 }
@@ -129,13 +131,15 @@ static int resolve_channel(struct task *task, struct slice bot, struct slice *ch
     return bot_find_group(task, bot, slice_starts(name, "#") ? slice_from(name, 1) : name, channel);
 }
 
-/* Set reply->thread to the thread of the message that `ts` names. A `ts` includes the message's
- * time, so that one from Slack or from another chat does not select an unrelated thread. Returns an
- * HTTP status, which is 422 if there is no such message. */
-static int find_thread(struct rpc *rpc, struct slice ts, struct app_reply *reply)
+/* Find the message that `ts` names, and its thread's root, which may be the message itself. A `ts`
+ * includes the message's time, so that one from Slack or from another chat does not select an
+ * unrelated message. Returns an HTTP status: 422 if the `ts` is wrong, and 410 if no event with its
+ * seq can be read. */
+static int find_message(struct rpc *rpc, struct slice ts, const struct app_reply *reply,
+                        seq_t *root)
 {
     unsigned long long seq = slack_ts_seq(ts);
-    struct slice events, time, root;
+    struct slice events, time, thread;
     if (seq == 0) return 422;
     struct buf *fields = task_buf(rpc->task);
     out_object(fields);
@@ -144,50 +148,156 @@ static int find_thread(struct rpc *rpc, struct slice ts, struct app_reply *reply
     out_key_uint(fields, "to", seq);
     out_object_end(fields);
     struct reply page = rpc_call(rpc->task, rpc->worker, reply->bot, "hist", buf_bytes(fields));
-    reply->thread = seq;
-    /* A thread outlives an expired root, so let `send` decide unless the failure is temporary. */
+    *root = seq;
     if (page.status != 200 || !scan_member(page.body, "ev", &events) ||
         !scan_member(slice_from(events, 1), "ts", &time))
-        return page.status == 429 || page.status == 503 ? page.status : 200;
+        return page.status == 429 || page.status == 503 ? page.status : 410;
     if (!slice_equal(ts, slack_ts(rpc->task, slice_integer(time), seq))) return 422;
-    if (scan_member(slice_from(events, 1), "th", &root)) reply->thread = (seq_t)slice_integer(root);
+    if (scan_member(slice_from(events, 1), "th", &thread)) *root = (seq_t)slice_integer(thread);
     return 200;
 }
 
-static int post_message(struct rpc *rpc, struct slice bot, const struct api_args *args)
-{
-    if (args->has_two_texts) return refuse(rpc, "markdown_text_conflict");
-    struct app_reply reply = {
-        .bot = bot, .chat = args->channel, .broadcast = args->broadcast, .mentions = true};
-    int err = resolve_channel(rpc->task, bot, &reply.chat);
-    if (err == ERR_NOT_FOUND) return refuse(rpc, "channel_not_found");
-    if (err == ERR_EXISTS) return refuse(rpc, "ambiguous_channel");
-    if (err == ERR_TOO_BIG) return refuse(rpc, "too_many_channels");
-    if (err != 0) return respond(rpc, 503, 0, "service_unavailable");
-    int status = args->thread_ts.len > 0 ? find_thread(rpc, args->thread_ts, &reply) : 200;
-    if (status == 422) return refuse(rpc, "invalid_thread_ts");
-    if (status == 429) return respond(rpc, 429, RETRY_MS, "ratelimited");
-    if (status != 200) return respond(rpc, 503, 0, "service_unavailable");
-    if (app_reply_read(rpc->task, args->json, &reply) != 0) return refuse(rpc, "no_text");
+/* The functions that return a bool have responded to the request if they return true. */
 
-    struct reply sent = app_reply_post(rpc, &reply);
+static bool refused(struct rpc *rpc, const char *error)
+{
+    return refuse(rpc, error) == 0;
+}
+
+static bool failed_for_now(struct rpc *rpc, int status, uint32_t after_ms)
+{
+    if (status == 429 && after_ms > 0) return respond(rpc, 429, after_ms, "ratelimited") == 0;
+    return status == 503 && respond(rpc, 503, 0, "service_unavailable") == 0;
+}
+
+static bool channel_refused(struct rpc *rpc, struct app_reply *reply)
+{
+    int err = resolve_channel(rpc->task, reply->bot, &reply->chat);
+    if (err == ERR_NOT_FOUND) return refused(rpc, "channel_not_found");
+    if (err == ERR_EXISTS) return refused(rpc, "ambiguous_channel");
+    if (err == ERR_TOO_BIG) return refused(rpc, "too_many_channels");
+    return err != 0 && failed_for_now(rpc, 503, 0);
+}
+
+static bool content_refused(struct rpc *rpc, const struct api_args *args, struct app_reply *reply,
+                            bool is_private)
+{
+    if (args->has_two_texts) return refused(rpc, "markdown_text_conflict");
+    int err = app_reply_read(rpc->task, args->json, reply);
+    if (err == ERR_CORRUPT || err == ERR_NOT_FOUND) return refused(rpc, "no_text");
+    if (err != 0) return failed_for_now(rpc, 503, 0);
+    struct app_refusal refusal = app_reply_check(rpc->task, reply, is_private);
+    if (refusal.error == NULL) return false;
+    request_json(rpc_take_request(rpc), 200, 0,
+                 task_format(rpc->task,
+                             "{\"ok\":false,\"error\":\"%s\",\"response_metadata\":"
+                             "{\"messages\":[\"[ERROR] %s\"]}}",
+                             refusal.error, refusal.message));
+    return true;
+}
+
+static bool target_refused(struct rpc *rpc, const struct api_args *args,
+                           const struct app_reply *reply)
+{
+    int status = find_message(rpc, args->ts, reply, &(seq_t){0});
+    return status != 200 &&
+           (failed_for_now(rpc, status, RETRY_MS) || refused(rpc, "message_not_found"));
+}
+
+/* Respond with the outcome of a send. `denied` is the error if the bot lacks the right. */
+static int respond_sent(struct rpc *rpc, const struct app_reply *reply, struct reply sent,
+                        const char *denied, struct slice ts)
+{
+    if (failed_for_now(rpc, sent.status, sent.after_ms)) return 0;
+    if (sent.status == 404) return refuse(rpc, "channel_not_found");
+    if (sent.status == 409) return refuse(rpc, "message_not_found");
+    if (sent.status != 200) return refuse(rpc, sent.status < 500 ? denied : "internal_error");
+    out_key_bool(rpc->reply, "ok", true);
+    out_key_string(rpc->reply, "channel", reply->chat);
+    out_key_string(rpc->reply, "ts", ts);
+    return 0;
+}
+
+/* Versions up to 0.4 post the labels of such a message, so it is not refused. */
+static void warn_unless_clickable(struct rpc *rpc, const struct api_args *args,
+                                  const struct app_reply *reply)
+{
+    static const char FIELD[] = "\"action_id\"";
+    if (reply->clickable || memmem(args->json.data, args->json.len, FIELD, strlen(FIELD)) == NULL)
+        return;
+    out_key_string(rpc->reply, "warning", slice_str("actions_not_set_up"));
+    out_key_raw(rpc->reply, "response_metadata",
+                slice_str("{\"messages\":[\"[WARN] buttons and menus are shown as text until an "
+                          "operator runs `parley bot actions`\"]}"));
+}
+
+static int post_message(struct rpc *rpc, const struct api_args *args, struct app_reply *reply)
+{
+    int status =
+        args->thread_ts.len > 0 ? find_message(rpc, args->thread_ts, reply, &reply->thread) : 200;
+    /* A thread outlives an expired root, so after 410, let `send` decide. */
+    if (status == 422) return refuse(rpc, "invalid_thread_ts");
+    if (failed_for_now(rpc, status, RETRY_MS) || content_refused(rpc, args, reply, false)) return 0;
+
+    struct reply sent = app_reply_post(rpc, reply);
     struct slice seq = {"", 0}, time = {"", 0};
-    if (sent.status == 429 && sent.after_ms > 0)
-        return respond(rpc, 429, sent.after_ms, "ratelimited");
-    if (sent.status == 503) return respond(rpc, 503, 0, "service_unavailable");
     /* Give the same error for a user who is hidden from the bot as for an unknown user. */
-    bool to_user = id_valid(args->channel) && chat_parse(reply.chat, NULL, NULL) == CHAT_DIRECT;
-    if (sent.status == 404 || (sent.status == 403 && to_user))
-        return refuse(rpc, "channel_not_found");
-    if (sent.status == 422 && reply.thread != 0) return refuse(rpc, "invalid_thread_ts");
-    if (sent.status != 200)
-        return refuse(rpc, sent.status < 500 ? "restricted_action" : "internal_error");
+    bool to_user = id_valid(args->channel) && chat_parse(reply->chat, NULL, NULL) == CHAT_DIRECT;
+    if (sent.status == 403 && to_user) return refuse(rpc, "channel_not_found");
+    if (sent.status == 422 && reply->thread != 0) return refuse(rpc, "invalid_thread_ts");
+    if (sent.status == 409) return refuse(rpc, "restricted_action");
     (void)scan_member(sent.body, "s", &seq);
     (void)scan_member(sent.body, "ts", &time);
-    out_key_bool(rpc->reply, "ok", true);
-    out_key_string(rpc->reply, "channel", reply.chat);
-    out_key_string(rpc->reply, "ts",
-                   slack_ts(rpc->task, slice_integer(time), (seq_t)slice_integer(seq)));
+    warn_unless_clickable(rpc, args, reply);
+    return respond_sent(rpc, reply, sent, "restricted_action",
+                        slack_ts(rpc->task, slice_integer(time), (seq_t)slice_integer(seq)));
+}
+
+static int update_message(struct rpc *rpc, const struct api_args *args, struct app_reply *reply)
+{
+    if (args->broadcast) return refuse(rpc, "cant_broadcast_message");
+    if (target_refused(rpc, args, reply) || content_refused(rpc, args, reply, false)) return 0;
+    warn_unless_clickable(rpc, args, reply);
+    return respond_sent(rpc, reply, app_reply_edit(rpc, reply, slack_ts_seq(args->ts)),
+                        "cant_update_message", args->ts);
+}
+
+static int delete_message(struct rpc *rpc, const struct api_args *args, struct app_reply *reply)
+{
+    if (target_refused(rpc, args, reply)) return 0;
+    return respond_sent(rpc, reply, app_reply_delete(rpc, reply, slack_ts_seq(args->ts)),
+                        "cant_delete_message", args->ts);
+}
+
+static int post_ephemeral(struct rpc *rpc, const struct api_args *args, struct app_reply *reply)
+{
+    if (content_refused(rpc, args, reply, true)) return 0;
+    struct reply sent = app_reply_private(rpc, reply, args->user);
+    struct slice ts = slack_ts(rpc->task, env_wall_ms(rpc->task->env), 0);
+    if (sent.status == 422) return refuse(rpc, "user_not_in_channel");
+    out_key_string(rpc->reply, "message_ts", ts);
+    return respond_sent(rpc, reply, sent, "restricted_action", ts);
+}
+
+static const struct method {
+    const char *name;
+    int (*run)(struct rpc *rpc, const struct api_args *args, struct app_reply *reply);
+} CHAT_METHODS[] = {{"chat.postMessage", post_message},
+                    {"chat.update", update_message},
+                    {"chat.delete", delete_message},
+                    {"chat.postEphemeral", post_ephemeral}};
+
+/* Slack's libraries put only `error` into an exception's message, but log `messages`. */
+static int refuse_method(struct rpc *rpc, const char *name)
+{
+    int len = (int)strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.");
+    request_json(
+        rpc_take_request(rpc), 200, 0,
+        task_format(
+            rpc->task,
+            "{\"ok\":false,\"error\":\"unknown_method\",\"req_method\":\"%.*s\","
+            "\"response_metadata\":{\"messages\":[\"[ERROR] Parley does not support %.*s\"]}}",
+            len, name, len, name));
     return 0;
 }
 
@@ -225,9 +335,14 @@ static int serve(struct rpc *rpc, const struct api_args *args)
     if (err == ERR_PERM) return refuse(rpc, "invalid_auth");
     if (err != 0) return respond(rpc, 503, 0, "service_unavailable");
     if (strcmp(method, "auth.test") == 0) return describe_bot(rpc, bot);
-    if (strcmp(method, "chat.postMessage") != 0) return refuse(rpc, "unknown_method");
+    size_t i = 0;
+    while (i < ARRAY_COUNT(CHAT_METHODS) && strcmp(method, CHAT_METHODS[i].name) != 0)
+        i++;
+    if (i == ARRAY_COUNT(CHAT_METHODS)) return refuse_method(rpc, method);
     if (!rate_hook(rpc->worker, bot, &fault)) return respond(rpc, 429, RETRY_MS, "ratelimited");
-    return post_message(rpc, bot, args);
+    struct app_reply reply = {
+        .bot = bot, .chat = args->channel, .broadcast = args->broadcast, .mentions = true};
+    return channel_refused(rpc, &reply) ? 0 : CHAT_METHODS[i].run(rpc, args, &reply);
 }
 
 static int route_api(struct rpc *rpc)

@@ -33,8 +33,7 @@ static void json_release(void *tree)
     json_decref(tree);
 }
 
-/* Parse the first JSON value in `text`, or return NULL. The task frees the result. */
-static json_t *parse(struct task *task, struct slice text)
+json_t *slack_parse(struct task *task, struct slice text)
 {
     json_t *tree = json_loadb(text.data, text.len,
                               JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, NULL);
@@ -143,17 +142,22 @@ static void write_text(struct slice text, const struct aliases *aliases, struct 
 
 /* ---- events ---- */
 
-/* Read the record at `seq`. If the record is expired, lost or hidden from the bot, succeed with
- * only out->seq set. Returning an error would block the webhook's later events forever. */
-static int read_record(struct task *task, const struct slack_event *event, seq_t seq,
-                       struct record_view *out)
+int slack_read_record(struct task *task, struct slice chat, seq_t seq, struct record_view *out)
 {
-    struct store_query query = query_records(event->chat, seq, 1);
+    struct store_query query = query_records(chat, seq, 1);
     query.limit_bytes = PAYLOAD_BYTES_MAX;
-    int err = seq < event->visible ? 0 : db_query(task, &query);
+    int err = db_query(task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err != 0 || !next_record(&rows, out)) *out = (struct record_view){.seq = seq};
     return err == ERR_RESET || err == ERR_COLD_LOST ? 0 : err;
+}
+
+/* A record that is hidden from the bot is treated like an expired one. */
+static int read_record(struct task *task, const struct slack_event *event, seq_t seq,
+                       struct record_view *out)
+{
+    *out = (struct record_view){.seq = seq};
+    return seq < event->visible ? 0 : slack_read_record(task, event->chat, seq, out);
 }
 
 static void write_ts(struct task *task, const char *key, const struct record_view *record,
@@ -175,7 +179,7 @@ static int write_message(struct task *task, const struct slack_event *event,
     int err = read_aliases(task, message, aliases);
     if (err == 0 && is_reply) err = read_record(task, event, message->ref, &root);
     if (err != 0) return err;
-    const json_t *body = parse(task, event_body(version));
+    const json_t *body = slack_parse(task, event_body(version));
     struct buf *markdown = task_buf(task);
     body_markdown(body, json_member_slice(body, "text"), markdown);
     write_text(buf_bytes(markdown), aliases, text);

@@ -7,6 +7,8 @@
 #ifndef CHATD_BOTS_SLACK_EVENT_H_
 #define CHATD_BOTS_SLACK_EVENT_H_
 
+#include <jansson.h>
+
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/db.h"
 
@@ -25,6 +27,13 @@ MUST_CHECK int slack_event_write(struct task *task, const struct slack_event *ev
                                  struct buf *out);
 /* Whether the record is a message that mentions the bot by name or in a user group. */
 bool slack_event_mentions(const struct record_view *record, struct slice bot);
+
+/* Read the record at `seq`. If it is expired or lost, succeed with only out->seq set. An error
+ * would block a webhook's later events forever. */
+MUST_CHECK int slack_read_record(struct task *task, struct slice chat, seq_t seq,
+                                 struct record_view *out);
+/* Parse the first JSON value in `text`, or return NULL. The task frees the result. */
+json_t *slack_parse(struct task *task, struct slice text);
 
 /* Format a message's Slack `ts`. The result is in the task's memory. */
 struct slice slack_ts(struct task *task, int64_t time_ms, seq_t seq);

@@ -288,3 +288,47 @@ void reactions_write(struct reactions *reactions, seq_t head, struct slice user,
     }
     out_array_end(out);
 }
+
+/* ---- polls ---- */
+
+/* Return 1 to 10 for a keycap emoji, and otherwise 0. */
+static unsigned option_of(const struct reaction *one)
+{
+    struct slice emoji = emoji_of(one);
+    if (slice_is(emoji, "\U0001F51F")) return 10;
+    bool digit = one->text[0] >= '1' && one->text[0] <= '9';
+    return digit && slice_is(slice_from(emoji, 1), "\uFE0F\u20E3") ? (unsigned)(one->text[0] - '0')
+                                                                   : 0;
+}
+
+static int vote_order(const void *a, const void *b)
+{
+    const struct reaction *x = *(struct reaction *const *)a, *y = *(struct reaction *const *)b;
+    int order = slice_compare(user_of(x), user_of(y));
+    return order != 0 ? order : x->seq < y->seq ? -1 : x->seq > y->seq;
+}
+
+void reactions_write_votes(struct reactions *reactions, seq_t head, struct buf *out)
+{
+    unsigned total = reactions == NULL ? 0 : reactions->count, count = 0, option = 0;
+    struct reaction **votes = mem_alloc((total + 1) * sizeof(struct reaction *));
+    for (unsigned i = 0; i < total; i++)
+        if (reactions->all[i]->seq <= head && option_of(reactions->all[i]) != 0)
+            votes[count++] = reactions->all[i];
+    qsort(votes, count, sizeof(struct reaction *), vote_order);
+    out_object(out);
+    for (unsigned i = 0; i < count; i++) {
+        if (votes[i]->on)
+            option = option_of(votes[i]);
+        else if (option == option_of(votes[i]))
+            option = 0;
+        if (i + 1 < count && slice_equal(user_of(votes[i]), user_of(votes[i + 1]))) continue;
+        if (option != 0) {
+            out_name(out, user_of(votes[i]));
+            out_uint(out, option);
+        }
+        option = 0;
+    }
+    out_object_end(out);
+    free(votes);
+}

@@ -520,11 +520,13 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define HOOKS_PROGRESS "w/" /* w/<webhook> holds the lease and the last delivered event. */
 #define HOOKS_COMMAND "k/"  /* k/<chat>/<name> holds a slash command (struct slash_command). */
 #define HOOKS_APP "a/"      /* a/<bot> holds a Slack app's signing secret (LEVEL_SLACK_APPS). */
+#define HOOKS_ACTIONS "i/"  /* i/<bot> holds where to post clicks (struct action_server). */
 
-/* The response URLs of slash commands in Slack's format (chatd/bots/response_url.h). */
+/* Response URLs (chatd/bots/response_url.h), and recent clicks on buttons and menus. */
 #define RESPONSES_STREAM "hooks/responses"
 /* u/<hash of the secret> holds a URL's expiry, use count and struct invocation. */
 #define RESPONSES_URL "u/"
+#define RESPONSES_CLICK "c/"    /* c/<id> holds a struct click (chatd/bots/click.h). */
 #define RESPONSES_SWEPT "swept" /* The u64 time at which expired URLs were last removed. */
 
 /* ---- Notifications (chatd/notify/) ---- */

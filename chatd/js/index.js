@@ -1,6 +1,7 @@
 /* index.js -- the library's exports: the bot API, streams, and the modules that the web client uses. */
 import { Parley } from './parley.js';
 
+export { Action } from './actions.js';
 export { directId, isDirect, isUser, peerOf, randomId, userOfToken } from './base/ids.js';
 export { Cache } from './chats/cache.js';
 export { Chat } from './chats/chat.js';

@@ -9,6 +9,7 @@
  * Pushes only wake the client up and save requests. The inbox reports every chat that changed, so
  * a lost push does no harm. */
 
+import { handleClick } from './actions.js';
 import { directId, randomId } from './base/ids.js';
 import { checkSize, Link, PAUSE_LAST_MS } from './connection/link.js';
 import { Refusal } from './connection/wire.js';
@@ -66,6 +67,8 @@ const RECIPIENTS_MAX = 10000; // Users that were looked up.
  * @property {boolean | import('./encryption/keys.js').Load} [encryption] - whether to take part in
  *     end-to-end encrypted chats. In a browser, pass a function that opens an Engine.
  * @property {string} [recoveryKey] - gives a new store the user's encryption keys; implies `encryption`
+ * @property {(action: import('./actions.js').Action) => unknown} [onAction] - called once for each
+ *     click on a button or menu of this bot's messages
  * @property {(event: ChatEvent) => void} [onUnreadable] - called for each message that messages()
  *     skips because it cannot be decrypted. By default, a warning is logged.
  */
@@ -156,6 +159,7 @@ export class Parley extends Link {
             ) => this.encryption.reply(op, fields, reply),
         });
         this.onUnreadable = options.onUnreadable ?? warn;
+        this.onAction = options.onAction;
         this.positions = this.store.under('at');
         this.unsent = this.store.under('unsent');
         /** This client's user id; '' until online() resolves. */
@@ -491,8 +495,9 @@ export class Parley extends Link {
 
     /** @param {Record<string, any>} push */
     push(push) {
-        const { ev, inbox, closed, exp } = push;
+        const { ev, inbox, closed, exp, note } = push;
         this.encryption.push(push);
+        if (note?.k === 'action' && this.onAction) handleClick(this, note.b, this.onAction);
         if (ev) {
             const line = this.lines.get(ev.c);
             if (line?.last === ev.s - 1 && !line.reading && line.queue.length < QUEUE_MAX) {

@@ -312,7 +312,7 @@ const struct op_row REPORTS_OPS[] = {
          MAYBE("before", "int",
                "if there are more entries: pass this as `before` to read the next page"),
          ALWAYS("more", "bool", "whether there are more")),
-     .example = "{\"limit\":20}",
+     .example = "{\"limit\":50}",
      .answer = "{\"acts\":[{\"id\":2,\"ts\":1790000000456,\"by\":\"alice\",\"from\":\"192.0.2.7\","
                "\"what\":\"user.silence\",\"on\":\"mallory\",\"how\":\"no longer\","
                "\"end\":\"done\"}],\"more\":false}"},

@@ -49,6 +49,7 @@ static const struct line {
     {"bot.add", NULL, "created the bot {how}"},
     {"hook.add", NULL, "created the webhook {how} for {on}"},
     {"command.add", NULL, "created the command /{how} in {on}"},
+    {"bot.actions", NULL, "changed where the clicks of {on} are sent"},
     {"bot.token", NULL, "issued a new token for {on}"},
     {"bot.adopt", NULL, "took ownership of {on}"},
     {"bot.remove", NULL, "removed {on}"},

@@ -44,6 +44,7 @@
     X(503, NOLEADER, true,                                                                      \
       "nothing was changed because the cluster has no leader for this chat: try again")         \
     X(503, COLD, true, "older messages are temporarily unavailable: try again later")           \
+    X(503, BOT, false, "the bot did not respond")                                               \
     X(503, LDAP, false, "the company directory is unavailable: try again later")                \
     X(504, UNKNOWN, true, "the outcome is unknown: send the same request again, unchanged")     \
     X(507, FULL, true, "nothing was changed because the cluster's disks are full")

@@ -48,7 +48,7 @@ from contextlib import ExitStack, closing, suppress
 from typing import Any, BinaryIO, NamedTuple, TypeVar, cast
 from urllib.parse import quote, urlsplit
 
-__all__ = ["Appended", "Closed", "Message", "Parley", "Record", "Refused", "Streams"]
+__all__ = ["Action", "Appended", "Closed", "Message", "Parley", "Record", "Refused", "Streams"]
 
 ANSWER_S = 15  # A front-end answers within 10 s.
 SILENT_S = 60  # It says something every 25 s.
@@ -124,6 +124,10 @@ def _is_restore(refused: Refused) -> bool:
     return refused.err.get("reason") == "restored"
 
 
+def _body_of(what: str | _Json) -> _Json:
+    return {"text": what} if isinstance(what, str) else what
+
+
 class Message:
     """A received message: its chat id `c`, sequence number `s`, sender `u`, `text`, and the complete `event`."""
 
@@ -154,6 +158,30 @@ class Message:
             if refused.t == "REUSED" or _is_restore(refused):
                 return {}  # It was answered before, or another message may have its number now.
             raise
+
+
+class Action:
+    """A click on a button or menu: its chat `c`, message `s` and user `u`, and the `action` id and `value`.
+    If the message is a reply, `th` is the root of its thread. No other process of the bot gets this click."""
+
+    def __init__(self, parley: Parley, click: _Json) -> None:
+        self.c: str = click["c"]
+        self.s: int = click["s"]
+        self.th: int | None = click.get("th")
+        self.u: str = click["u"]
+        self.action: str = click["action"]
+        self.value: str = click["value"]
+        self._parley = parley
+        self._epoch = parley._epoch
+
+    def update(self, what: str | _Json) -> _Json:
+        """Replace the clicked message. Its buttons go away, unless the new body has them too."""
+        return self._parley.request("send", c=self.c, key=uuid.uuid4().hex, k="edit", re=self.s, b=_body_of(what),
+                                    if_epoch=self._epoch)
+
+    def answer_privately(self, what: str | _Json) -> _Json:
+        """Show a text only to the user who clicked. It is not stored."""
+        return self._parley.request("note", c=self.c, k="command", to={"u": self.u}, b=_body_of(what))
 
 
 class _Link:
@@ -329,7 +357,8 @@ class _Link:
 
 class Parley(_Link):
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str],
-                 store: str | os.PathLike[str] = ":memory:", patience: float | None = None) -> None:
+                 store: str | os.PathLike[str] = ":memory:", patience: float | None = None,
+                 on_action: Callable[[Action], object] | None = None) -> None:
         """Create a client.
 
         url: a front-end URL (http://HOST:PORT) or a list of them. messages() and events() discover the other
@@ -337,8 +366,11 @@ class Parley(_Link):
         token: a token, or a function that returns one. The function is called again when the token expires.
         store: the file in which messages() saves its position.
         patience: raise TimeoutError if a request gets no response within this many seconds (default: never).
+        on_action: called once for each click on a button or menu of this bot's messages, while messages() or
+            events() waits. A click fails if the script is busy with something else for 5 seconds.
         """
         super().__init__(url, token, patience)
+        self._on_action = on_action
         self._recipients: set[str] = set()
         self._back_s = 0.5  # Until a hello tells.
         self._me: str | None = None
@@ -371,8 +403,7 @@ class Parley(_Link):
         key: an idempotency key. Sending the same key to the same chat again does not create a second message.
         """
         chat = self._chat_of(to)
-        body = {"text": what} if isinstance(what, str) else what
-        fields = dict(c=chat, key=key or uuid.uuid4().hex, k="msg", b=body, **more)
+        fields = dict(c=chat, key=key or uuid.uuid4().hex, k="msg", b=_body_of(what), **more)
         try:
             return self.request("send", **fields)
         except Refused as refused:
@@ -630,6 +661,10 @@ class Parley(_Link):
     def _hear(self, push: _Json) -> None:
         if "ok" in push:
             self._hello(push["ok"])
+        if self._on_action and push.get("note", {}).get("k") == "action":
+            click = push["note"]["b"]
+            if self.request("action.take", id=click["id"], key=uuid.uuid4().hex)["taken"]:
+                self._on_action(Action(self, click))
         for row in push.get("inbox", {}).get("chats", []):
             chat, head = row["c"], row["head"]
             if self._kept(chat) is None:

@@ -134,18 +134,20 @@ static const struct op_object OBJECTS[] = {
          MAYBE("broadcast", "bool", "`true` for a reply that was also sent to the channel"),
          MAYBE("kept", "bool", "`true`: it stays unread until `mention.mark` lists it in `read`"))},
     {"note", "An ephemeral signal, which is delivered but not stored.",
-     FIELDS(ALWAYS("c", "chat", "the chat"), ALWAYS("u", "user", "the sender"),
-            MAYBE("d", "device",
-                  "the sender's device; present only if the note was addressed to one member"),
-            ALWAYS("k", "string",
-                   "the kind of note. A `typing` indicator lasts 6 s, or until the sender's next "
-                   "message. A `command` note has a slash command's [delayed "
-                   "response](PROTOCOL.md#slacks-format) in `b.text`. For other kinds, see "
-                   "[Calls](PROTOCOL.md#calls)"),
-            MAYBE("re", "seq",
-                  "the `re` that the sender gave; present only if the note was addressed to one "
-                  "member with `to`"),
-            MAYBE("b", "object", "the payload that the sender gave, if any"))},
+     FIELDS(
+         ALWAYS("c", "chat", "the chat"), ALWAYS("u", "user", "the sender"),
+         MAYBE("d", "device",
+               "the sender's device; present only if the note was addressed to one member"),
+         ALWAYS(
+             "k", "string",
+             "the kind of note. A `typing` indicator lasts 6 s, or until the sender's next "
+             "message. A `command` note has a bot's private reply in `b.text`, and an "
+             "`action` note a [click](PROTOCOL.md#buttons-and-menus) in `b`. For other kinds, see "
+             "[Calls](PROTOCOL.md#calls)"),
+         MAYBE("re", "seq",
+               "the `re` that the sender gave; present only if the note was addressed to one "
+               "member with `to`"),
+         MAYBE("b", "object", "the payload that the sender gave, if any"))},
     {"call",
      "The participants of a group's call. Each of these objects contains the call's complete "
      "state, so keep only the object with the highest `ver`.",
@@ -521,6 +523,8 @@ static const struct op_object OBJECTS[] = {
          MAYBE("after_ms", "int", "how long to wait before retrying"),
          MAYBE("until", "time", "the time at which the restriction ends; only for a `MUTED` error"),
          MAYBE("users", "user[]", "for `NOKEYS`: the users who have not set up encryption"),
+         MAYBE("missed", "bool",
+               "for `BOT` from `action`: `true` if the bot certainly did not get the click"),
          MAYBE("used", "bool", "for `send`: whether the send number is used up"),
          MAYBE("n", "int",
                "for `send` and `stream.append`: the last number that is known to be used"),

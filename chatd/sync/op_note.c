@@ -17,10 +17,10 @@
 /* The size limit on the body (`b`) of a note that goes to all of a chat's followers. */
 enum { FOLLOWERS_BYTES_MAX = CLIENT_SIGNAL_BYTES_MAX / 2 };
 
-static const char *const KINDS[] = {"typing", "offer", "answer", "ice", "busy", "end"};
-enum { KIND_TYPING, KIND_OFFER };
+static const char *const KINDS[] = {"typing", "offer", "answer", "ice", "busy", "end", "command"};
+enum { KIND_TYPING, KIND_OFFER, KIND_COMMAND = 6 };
 
-static const struct permission WRITERS = ALLOW_WRITERS;
+static const struct permission WRITERS = ALLOW_WRITERS, MEMBERS = ALLOW_MEMBERS;
 
 static void note_ok(struct call *call)
 {
@@ -39,6 +39,7 @@ struct direct_note {
     char to[ID_BYTES_MAX], to_key[CHAT_KEY_BYTES];
     uint8_t to_len;
     bool is_offer; /* The note is a call offer, which makes the recipient's devices ring. */
+    bool is_reply; /* The note is a bot's private reply. */
     bool listed;   /* The chat is in the sender's chat list; see person_shares. */
     bool refused;
     struct fault fault;
@@ -107,7 +108,13 @@ static void direct_note_loaded(struct room_waiter *waiter, int err)
     }
     bool newcomer =
         room_role(seat->room, user) == ROLE_NONE && !seat->room->about.rules.admins_write;
-    direct->refused = !newcomer && !permission_held(&WRITERS, seat->room, user, &direct->fault);
+    direct->refused = !newcomer && !permission_held(direct->is_reply ? &MEMBERS : &WRITERS,
+                                                    seat->room, user, &direct->fault);
+    if (!direct->refused && direct->is_reply && seat->room->about.roster.since != 0) {
+        direct->refused = true;
+        (void)fault_set(&direct->fault, FAULT_ENCRYPTED,
+                        "private replies do not work in an encrypted chat");
+    }
     if (direct->refused)
         sends_decided(&seat->notes, &direct->sending);
     else
@@ -136,6 +143,7 @@ static void send_to_member(struct session *session, struct op *op, struct args *
     direct->to_len = (uint8_t)to.len;
     note_pack(note, &direct->packed);
     direct->is_offer = is_offer;
+    direct->is_reply = slice_equal(note->kind, slice_str(KINDS[KIND_COMMAND]));
     direct->checks[0] = reading->check;
     direct->checks[1] =
         (struct txn_check){.kind = TXN_IF_PRESENT, .key = KEY_IN(direct->to_key, CHAT_MEMBER, to)};
@@ -217,6 +225,8 @@ static void op_note(struct session *session, struct op *op, struct args *args)
     if (given && (user.len == 0 || (note.to.len == 0 && value_given(device))))
         args_refuse(args, "to",
                     "must name a member in u, and may name one of their devices in dev");
+    if (kind == KIND_COMMAND && !id_is_bot(note.user))
+        args_refuse(args, "k", "can be `command` only for a bot");
     note.kind = slice_str(KINDS[kind]);
     note.re = (seq_t)arg_number(args, "re");
     if (kind == KIND_OFFER && note.re == 0)
@@ -241,8 +251,11 @@ const struct op_row NOTE_OPS[] = {
              "broadcast note from each device every 3 s.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
-         REQUIRED("k", CHOICE, "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`",
-                  CHOICES(KINDS)),
+         REQUIRED(
+             "k", CHOICE,
+             "`typing`; with `to` also `offer`, `answer`, `ice`, `busy`, `end`, and from a bot "
+             "`command`, which shows `b.text` as a [private reply](PROTOCOL.md#buttons-and-menus)",
+             CHOICES(KINDS)),
          OPTIONAL("re", SEQ,
                   "the event that started the call; send that event before the note. Required for "
                   "an `offer`, and optional for other kinds",

@@ -264,7 +264,12 @@ const viewer = {
 };
 
 const screensStyle = await compileModule({ entryPoints: ['app/screens.css'] });
-const define = { ...viewer, SCREENS_STYLE: JSON.stringify(screensStyle) };
+const interactiveStyle = await compileModule({ entryPoints: ['messages/interactive.css'] });
+const define = {
+    ...viewer,
+    SCREENS_STYLE: JSON.stringify(screensStyle),
+    INTERACTIVE_STYLE: JSON.stringify(interactiveStyle),
+};
 
 const apart = await onDemand('main.js', {
     prepare: unindented,

@@ -300,6 +300,9 @@ virtual_test(hooks_test parley_chat
   lib/people.c
   lib/receiver.c)
 target_compile_definitions(hooks_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
+virtual_test(actions_test parley_chat
+  bots/actions_test.c
+  lib/people.c)
 chat_test(preview_test parley_chat
   lib/people.c
   previews/preview_test.c
@@ -545,7 +548,7 @@ virtual_test(timers_test parley_chat
 target_link_options(timers_test PRIVATE LINKER:--wrap=client_query,--wrap=db_commit,--wrap=timers_wake)
 
 # These tests are in JavaScript, and run on real processes.
-web_tests(process sanitized bots/bolt limits/waiting live/permit)
+web_tests(process sanitized bots/approvals bots/bolt limits/waiting live/permit)
 parley_needs(web_bolt_test build:chatd)
 web_test(compression_test browser net/compression sanitized)
 web_test(inbox_test process sync/inbox sanitized)

@@ -298,6 +298,28 @@ const MESSAGES = {
         },
     },
     commands: inBigGroup('commands'),
+    action: {
+        expect: 'RATE',
+        extra: 'command',
+        hangs: true,
+        async run(f) {
+            const { cluster } = f.rig;
+            const c = await f.group();
+            const { user, token } = JSON.parse(
+                await cluster.parley('bot', 'add', 'Away', '--chat', c, '--json'),
+            );
+            const value = PAD.slice(0, 8000);
+            const b = { text: 'Approve?', actions: [{ id: 'a', label: 'A', value }] };
+            const { s } = await cluster
+                .user(user, { token })
+                .ask('send', { c, key: 'k', k: 'msg', b });
+            await f.requests('action', () => ({ c, s, action: 'a', value, key: f.unique() }), {
+                depth: 40,
+            });
+        },
+    },
+    'action.take': repeated('action.take', (f) => ({ id: f.unique().slice(-32), key: 'k' })),
+    'poll.get': inBigGroup('poll.get', (f, lane) => ({ s: pick(f.big.messages, lane) })),
 };
 
 const GROUPS = {

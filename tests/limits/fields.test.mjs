@@ -47,7 +47,7 @@ const MAY_FAIL = [
     / (tok|id|from|position|next|iv|master_key)$/,
     /^(keys\.secret proof|me\.passkey\.drop old|user\.login login|push\.set tz)$/,
     /^keys\.\w+ (device\w*|one_time_keys|secrets|signed|users|type|messages)$/,
-    /^(command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
+    /^(action|command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
     /^org\.set (logo|channels)$/,
     /^usergroup\.set ldap$/,
     /^emoji\.add data$/,

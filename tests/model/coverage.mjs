@@ -39,6 +39,7 @@ const CHANNELS = {
 
 /* Operations that succeed only after certain other steps. */
 const PREPARATIONS = {
+    action: ['parley command add'],
     'bot.adopt': ['hook.new', 'user.silence'],
     'me.passkey.drop': ['me.passkey.new'],
     'invite.end': ['invite.new'],

@@ -3,6 +3,7 @@
  * A step is {weight?, run(t, given), readOnly?, feature?}. t is the Run. `given` fixes choices that
  * are otherwise random. A step with a feature is left out if `feat` of `hello` lacks it. */
 import accounts from './ops/accounts.mjs';
+import actions from './ops/actions.mjs';
 import activity from './ops/activity.mjs';
 import administration from './ops/administration.mjs';
 import audits from './ops/audits.mjs';
@@ -38,6 +39,7 @@ import unread from './ops/unread.mjs';
 
 export const STEPS = {
     ...accounts,
+    ...actions,
     ...activity,
     ...administration,
     ...audits,

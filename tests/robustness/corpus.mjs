@@ -40,6 +40,7 @@ const FORMS = {
     channels: { vary: { b: { channels: [{ c: 'c/general', name: 'general' }], named: ['zed'] } } },
     literal: { vary: { b: { literal: [[0, 3]], boundaries: [4] } } },
     quote: { vary: { b: { quote: { s: 1, ts: 1 } } } },
+    poll: { vary: { b: { text: 'needle\n1️⃣ a\n2️⃣ b', poll: true } } },
     'no text': { vary: { b: { type: 'poll' }, media: [FOREIGN] }, look: 'files' },
     direct: { vary: { media: [{ id: 'not ours' }] }, fixed: () => ({ b: {} }), direct: true },
     picture: {

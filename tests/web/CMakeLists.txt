@@ -108,6 +108,7 @@ web_tests(browser release
   paste/paste threads/threads timers/timers)
 web_tests(browser release notifications/alerts)
 web_tests(browser release composer/drafts)
+web_tests(browser release messages/interactive)
 web_test(web_inbox_page_test browser inbox/inbox release)
 web_test(web_walk_test browser inbox/walk release)
 web_test(web_browser_test browser e2e/two_people release)

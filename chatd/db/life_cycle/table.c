@@ -232,11 +232,11 @@ const struct stream_kind STREAM_KINDS[] = {
     {HOOKS_STREAM, .rows = ROWS(
         {KEYS(HOOKS_TARGET), ORGANIZATION(DELETED_BY("bot.remove"), DO(ACCESS_GRANT))},
         {KEYS(HOOKS_COMMAND), ORGANIZATION(DELETED_BY("bot.remove"), DO(ACCESS_SECRET))},
-        {KEYS(HOOKS_APP), ORGANIZATION(DELETED_BY("bot.remove"), AS_BACKED_UP)},
+        {KEYS(HOOKS_APP, HOOKS_ACTIONS), ORGANIZATION(DELETED_BY("bot.remove"), AS_BACKED_UP)},
         {KEYS(HOOKS_PROGRESS),
          ORGANIZATION(DELETED_BY("bot.remove"), ON_RESTORE("pending events are skipped"))})},
     {RESPONSES_STREAM, .rows = ROWS(
-        {KEYS(RESPONSES_URL, RESPONSES_SWEPT),
+        {KEYS(RESPONSES_URL, RESPONSES_CLICK, RESPONSES_SWEPT),
          ORGANIZATION(DELETED_BY("expiry"), ON_RESTORE("all URLs expire"))})},
 
     /* ---- Logging in ---- */

@@ -19,7 +19,6 @@ import { loadConverter } from '../composer/paste.js';
 import { loadChoices } from '../emoji/picker.js';
 import { ChatTrust } from '../encryption/chat_trust.js';
 import { t } from '../i18n/i18n.js';
-import { sourceOf } from '../markdown/body.js';
 import { addPreview } from '../messages/link_previews.js';
 import { Quotes } from '../messages/quotes.js';
 import { previewOf, textOf } from '../messages/rows.js';
@@ -166,7 +165,7 @@ export class App {
         if (what === 'show') this.go(detail);
         if (what === 'place') this.followLink(detail);
         if (what === 'note' && detail.k === 'command')
-            this.thread.composer.commands.add(detail.c, sourceOf(detail.b));
+            this.thread.composer.commands.addPrivate(detail);
         else if (what === 'note') this.signaled(detail);
         if (what === 'encryption') this.trust.told(detail);
         if (what === 'encryption' && detail.what === 'chat')

@@ -6,3 +6,4 @@ declare const TEXTS: Record<string, Record<string, string> | undefined>;
 declare const VIEWER_FILES: Record<string, string>;
 declare const VIEWER_STYLE: string;
 declare const SCREENS_STYLE: string;
+declare const INTERACTIVE_STYLE: string;

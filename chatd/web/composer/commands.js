@@ -6,16 +6,21 @@ import { html, nothing } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 
 import { t } from '../i18n/i18n.js';
-import { unescaped } from '../markdown/markdown.js';
+import { sourceOf } from '../markdown/body.js';
+import { unescaped, unmarked } from '../markdown/markdown.js';
 import { textNodes } from '../markdown/render.js';
 import { timerDialog } from '../timers/open.js';
 import { REMINDER_BOT } from '../timers/timers.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
+import { lazyDialog } from '../ui/forms.js';
 import { iconAction } from '../ui/kit.js';
 
 const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
-const REMIND = 'remind'; // The page handles it, unless the chat has a command of that name.
+// The page handles these two, unless the chat has a command of that name.
+const REMIND = 'remind';
+const POLL = 'poll';
+const TOAST_LETTERS = 200;
 const RESPONSES_MAX = 20; // In all chats together.
 
 /**
@@ -31,7 +36,7 @@ export class Commands {
     /** @param {import('./composer.js').Composer} composer */
     constructor(composer) {
         this.composer = composer;
-        /** @type {{c: string, text: string}[]} The responses that the user has not closed. */
+        /** @type {{c: string, text: string, bot: string}[]} The responses that the user has not closed. */
         this.responses = [];
         /** @type {{one: unknown, typed: string, why: string, confirmed?: boolean} | null} */
         this.unknown = null; // The text in the field, if it names no command.
@@ -58,6 +63,10 @@ export class Commands {
         return !this.composer.edited && this.composer.app.client.feat.has('timer.remind');
     }
 
+    get polls() {
+        return !this.composer.edited && this.composer.app.client.feat.has('poll.get');
+    }
+
     /** @param {string} wanted @param {import('./autocomplete.js').Show} show */
     async find(wanted, show) {
         /** @type {{name: string, help: string}[]} */
@@ -66,6 +75,8 @@ export class Commands {
             : [];
         if (this.reminds && !found.some(({ name }) => name === REMIND))
             found = [...found, { name: REMIND, help: t('New reminder') }];
+        if (this.polls && !found.some(({ name }) => name === POLL))
+            found = [...found, { name: POLL, help: t('Create poll') }];
         /** @param {{name: string, help: string}} command */
         const line = ({ name, help }) => ({
             text: `/${name}`,
@@ -80,10 +91,22 @@ export class Commands {
      * @param {string} c
      * @param {string} text
      */
-    add(c, text) {
+    add(c, text, bot = '') {
         if (text === '') return;
-        this.responses = [...this.responses, { c, text }].slice(-RESPONSES_MAX);
+        this.responses = [...this.responses, { c, text, bot }].slice(-RESPONSES_MAX);
         this.composer.draw();
+    }
+
+    /** A bot's private reply, which may follow a click in the Inbox or a thread. @param {any} note */
+    async addPrivate({ c, u, b }) {
+        const { one, root, app } = this.composer;
+        if (typeof b?.text !== 'string') return;
+        await app.client.people.load([u]).catch(() => {});
+        const bot = app.client.people.face(u).name;
+        const text = sourceOf(b);
+        this.add(c, text, bot);
+        if (one?.c !== c || root.offsetParent === null)
+            toast(t('{bot}, only to you: {text}', { bot, text: unmarked(text, TOAST_LETTERS) }));
     }
 
     clear() {
@@ -93,8 +116,16 @@ export class Commands {
 
     render() {
         const shown = this.responses.filter(({ c }) => c === this.composer.one?.c);
-        /** @param {{text: string}} response */
-        const line = ({ text }) => html`<div>${guard([text], () => textNodes(text))}</div>`;
+        /** @param {{text: string, bot: string}} response */
+        const line = ({ text, bot }) =>
+            html`<div>
+                ${
+                    bot
+                        ? html`<strong><bdi>${bot}</bdi></strong
+                              ><br />`
+                        : nothing
+                }${guard([text], () => textNodes(text))}
+            </div>`;
         return html`<div class="editing answer" role="status" ?hidden=${shown.length === 0}>
                 <div class="answer-text" dir="auto">${shown.map(line)}</div>
                 ${iconAction('close', t('Close'), () => this.clear())}
@@ -153,6 +184,10 @@ export class Commands {
             if (unknown && name === REMIND && this.reminds)
                 return timerDialog(t('New reminder'), (forms, dialog) =>
                     forms.remindCommand(this.composer, dialog, { c: one.c, th, typed, text }),
+                );
+            if (unknown && name === POLL && this.polls)
+                return lazyDialog(t('Create poll'), import('./poll_form.js'), (forms, dialog) =>
+                    forms.pollForm(this.composer, dialog, { one, th, typed, text }),
                 );
             if (unknown) this.unknown = { one, typed, why };
             this.composer.draw(); // This drops the notice if the user has moved on.

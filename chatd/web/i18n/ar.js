@@ -18,6 +18,8 @@ export default {
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'أنشأ {who} رابطًا لإعادة تعيين كلمة مرور حسابك في {time}. إذا لم تطلب ذلك، فتواصل مع المسؤولين.',
     'A public channel cannot be encrypted.': 'لا يمكن تشفير قناة عامة.',
+    'A question can have 300 characters, and an option 200.':
+        'الحد الأقصى للسؤال 300 حرف وللخيار 200.',
     'A scheduled message could not be sent.': 'تعذّر إرسال رسالة مجدولة.',
     'A scheduled reply can only go to its thread.':
         'لا يمكن إرسال الرد المجدول إلا إلى سلسلة ردوده.',
@@ -226,6 +228,8 @@ export default {
         'دليل الشركة غير متاح. حاول مرة أخرى لاحقًا.',
     'Ask an administrator to link your existing account to your company login.':
         'اطلب من مسؤول ربط حسابك الحالي بحساب الشركة.',
+    'Each person has one vote, and can change it. Everyone sees who voted for what.':
+        'لكل شخص صوت واحد ويمكنه تغييره. يرى الجميع من صوّت لماذا.',
     'Earlier messages are hidden from {names}. Send yours again.':
         'الرسائل السابقة مخفية عن {names}. أرسل رسالتك مرة أخرى.',
     'Editing a message does not notify {names}.': 'تعديل الرسالة لا يرسل إشعارًا إلى {names}.',
@@ -266,12 +270,18 @@ export default {
         'هل تريد حظر {who}؟ لن تتمكنا من تبادل الرسائل المباشرة، ولن يصله إشعار بذلك.',
     'Bold': 'غامق',
     'bot': 'بوت',
+    '{bot} is not available, so your click had no effect.':
+        '{bot} غير متاح، لذا لم يكن لنقرتك أي أثر.',
+    '{bot} did not respond. Check whether it acted before you try again.':
+        'لم يستجب {bot}. تحقق مما إذا نُفّذ الإجراء قبل المحاولة مجددًا.',
+    '{bot}, only to you: {text}': '{bot}، لك فقط: {text}',
     'Bots': 'البوتات',
     'Browse channels': 'تصفح القنوات',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'لا تسمح المتصفحات بالوصول إلى الميكروفون والكاميرا إلا في الصفحات الآمنة. افتح هذه الصفحة عبر HTTPS، أو عبر localhost على الخادم نفسه.',
     'Bulleted list': 'قائمة نقطية',
     'busy': 'مشغول',
+    'Buttons do not work in an encrypted chat.': 'لا تعمل الأزرار في محادثة مشفرة.',
     'by {who}': 'بواسطة {who}',
     'Call': 'مكالمة',
     'Call declined.': 'رُفضت المكالمة.',
@@ -314,6 +324,7 @@ export default {
     'Changed the server setup: {how}': 'غيّر تهيئة الخادم: {how}',
     'Changed their recovery key or an encryption passkey':
         'غيّر مفتاح الاسترداد أو مفتاح مرور للتشفير',
+    'Changed where the clicks of {on} are sent': 'غيّر وجهة إرسال نقرات {on}',
     'Channel': 'قناة',
     '{channel} is archived. You can read it, but not post.':
         'القناة {channel} مؤرشفة. يمكنك قراءتها دون النشر فيها.',
@@ -392,6 +403,7 @@ export default {
     'Create link': 'إنشاء رابط',
     'Create new recovery codes': 'إنشاء رموز استرداد جديدة',
     'Create organization': 'إنشاء المؤسسة',
+    'Create poll': 'إنشاء استطلاع',
     'Created a backup': 'أنشأ نسخة احتياطية',
     'Created a link that resets the password and two-factor authentication of {on}':
         'أنشأ رابطًا لإعادة تعيين كلمة المرور والمصادقة الثنائية لـ {on}',
@@ -490,7 +502,9 @@ export default {
     'Encryption turned on': 'تم تفعيل التشفير',
     'End-to-end encrypted': 'مشفّرة تمامًا بين الطرفين',
     'End-to-end encryption': 'التشفير التام بين الطرفين',
+    'Enter 2 to 10 options.': 'أدخل من 2 إلى 10 خيارات.',
     'Enter a channel name.': 'أدخل اسم القناة.',
+    'Enter a question.': 'أدخل سؤالًا.',
     'Enter at most {n} characters.': 'يجب ألا يزيد عدد الأحرف على {n}.',
     'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
         'أدخل أحد رموز الاسترداد التي حفظتها. إن لم يكن لديك أي منها، فاطلب من أحد المسؤولين إعادة تعيين المصادقة الثنائية.',
@@ -894,6 +908,14 @@ export default {
         many: '{n} مقطع فيديو',
         other: '{n} مقطع فيديو',
     },
+    '{n} votes': {
+        zero: 'لا أصوات',
+        one: 'صوت واحد',
+        two: 'صوتان',
+        few: '{n} أصوات',
+        many: '{n} صوتًا',
+        other: '{n} صوت',
+    },
     '{n}+ members': 'الأعضاء: {n} أو أكثر',
     'Name': 'الاسم',
     '{name} (encrypted chats)': '{name} (المحادثات المشفّرة)',
@@ -1111,6 +1133,7 @@ export default {
     'Open unread thread': 'فتح سلسلة الردود غير المقروءة',
     'operator {who}': 'المشغّل {who}',
     'Optional': 'اختياري',
+    'Options, one per line': 'الخيارات، خيار في كل سطر',
     'or': 'أو',
     'Organization': 'المؤسسة',
     'Organization default ({period})': 'الإعداد الافتراضي للمؤسسة ({period})',
@@ -1154,6 +1177,7 @@ export default {
     'Playback speed': 'سرعة التشغيل',
     'Point the camera at the QR code on the other device.':
         'وجّه الكاميرا نحو رمز QR على الجهاز الآخر.',
+    'Polls do not work in an encrypted chat.': 'لا تعمل الاستطلاعات في محادثة مشفرة.',
     'Posted in {on}': 'نشر في {on}',
     'Previous or next chat': 'المحادثة السابقة أو التالية',
     'Previous or next unread chat': 'المحادثة غير المقروءة السابقة أو التالية',
@@ -1169,6 +1193,7 @@ export default {
     'Public channel': 'قناة عامة',
     'Push notifications show': 'محتوى الإشعارات الفورية',
     'QR code': 'رمز QR',
+    'Question': 'السؤال',
     'Quiet all day on': 'أيام الهدوء',
     'Quiet hours': 'ساعات الهدوء',
     'Quote message': 'اقتباس الرسالة',
@@ -1497,6 +1522,8 @@ export default {
         'لا يمكن تغيير هذه الرسالة هنا. ربما تنتظر الإرسال في علامة تبويب أخرى.',
     'This message cannot be shown': 'يتعذر عرض هذه الرسالة',
     'This message has been deleted.': 'حُذفت هذه الرسالة.',
+    'This message has changed. Check it, and try again.':
+        'تغيّرت هذه الرسالة. راجعها ثم حاول مرة أخرى.',
     'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
         'هذه الرسالة تالفة ولا يمكن فك تشفيرها. اطلب من المرسل إرسالها مجددًا.',
     'This message is hidden because it is a copy of an earlier one.':
@@ -1589,6 +1616,7 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'هل تريد تفعيل التشفير التام بين الطرفين؟ لن يقرأ الرسائل الجديدة إلا الأعضاء. لا يمكن إيقافه لاحقًا. ستتوقف معاينات الروابط وخطافات الويب والأوامر وروابط الدعوة عن العمل في هذه المحادثة.',
     'Turn on notifications': 'تفعيل الإشعارات',
+    'Two options are the same.': 'هناك خياران متطابقان.',
     'Two-factor authentication': 'المصادقة الثنائية',
     'Two-factor authentication is now on.': 'تم تفعيل المصادقة الثنائية.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
@@ -1658,6 +1686,7 @@ export default {
     'Visibility': 'الظهور',
     'Visibility of people': 'ظهور الأشخاص',
     'Voice message': 'رسالة صوتية',
+    'Votes': 'الأصوات',
     'Waiting for connection…': 'في انتظار الاتصال…',
     'Waiting for microphone access…': 'في انتظار إذن الوصول إلى الميكروفون…',
     'Waiting for the other device…': 'في انتظار الجهاز الآخر…',

@@ -20,6 +20,8 @@ export default {
         'Am {time} hat {who} einen Link zum Zurücksetzen deines Passworts erstellt. Wenn du nicht darum gebeten hast, wende dich an deine Administratoren.',
     'A public channel cannot be encrypted.':
         'Ein öffentlicher Channel kann nicht verschlüsselt werden.',
+    'A question can have 300 characters, and an option 200.':
+        'Eine Frage darf 300 Zeichen haben, eine Option 200.',
     'A scheduled message could not be sent.':
         'Eine geplante Nachricht konnte nicht gesendet werden.',
     'A scheduled reply can only go to its thread.':
@@ -239,6 +241,8 @@ export default {
         'Das Firmenverzeichnis ist nicht erreichbar. Versuche es später erneut.',
     'Ask an administrator to link your existing account to your company login.':
         'Bitte einen Administrator, dein bestehendes Konto mit deinem Firmenzugang zu verknüpfen.',
+    'Each person has one vote, and can change it. Everyone sees who voted for what.':
+        'Jede Person hat eine Stimme und kann sie ändern. Alle sehen, wer wofür gestimmt hat.',
     'Earlier messages are hidden from {names}. Send yours again.':
         'Frühere Nachrichten sind für {names} nicht sichtbar. Bitte die Nachricht erneut senden.',
     'Editing a message does not notify {names}.':
@@ -283,12 +287,19 @@ export default {
         '{who} blockieren? Ihr könnt euch dann keine Direktnachrichten mehr senden. Die Person wird nicht benachrichtigt.',
     'Bold': 'Fett',
     'bot': 'Bot',
+    '{bot} is not available, so your click had no effect.':
+        '{bot} ist nicht erreichbar, daher hatte dein Klick keine Wirkung.',
+    '{bot} did not respond. Check whether it acted before you try again.':
+        '{bot} hat nicht geantwortet. Prüfe vor einem neuen Versuch, ob die Aktion ausgeführt wurde.',
+    '{bot}, only to you: {text}': '{bot}, nur an dich: {text}',
     'Bots': 'Bots',
     'Browse channels': 'Channels durchsuchen',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'Browser erlauben den Zugriff auf Mikrofon und Kamera nur auf sicheren Seiten. Öffne diese Seite über HTTPS oder auf dem Server selbst über localhost.',
     'Bulleted list': 'Aufzählung',
     'busy': 'besetzt',
+    'Buttons do not work in an encrypted chat.':
+        'Schaltflächen funktionieren in verschlüsselten Chats nicht.',
     'by {who}': 'von {who}',
     'Call': 'Anruf',
     'Call declined.': 'Anruf abgelehnt.',
@@ -332,6 +343,8 @@ export default {
     'Changed the server setup: {how}': 'Hat die Servereinrichtung geändert: {how}',
     'Changed their recovery key or an encryption passkey':
         'Hat den eigenen Wiederherstellungsschlüssel oder einen Passkey für die Verschlüsselung geändert',
+    'Changed where the clicks of {on} are sent':
+        'Hat geändert, wohin die Klicks für {on} gesendet werden',
     'Channel': 'Channel',
     '{channel} is archived. You can read it, but not post.':
         '{channel} ist archiviert. Du kannst lesen, aber nichts posten.',
@@ -414,6 +427,7 @@ export default {
     'Create link': 'Link erstellen',
     'Create new recovery codes': 'Neue Wiederherstellungscodes erstellen',
     'Create organization': 'Organisation erstellen',
+    'Create poll': 'Umfrage erstellen',
     'Created a backup': 'Hat ein Backup erstellt',
     'Created a link that resets the password and two-factor authentication of {on}':
         'Hat einen Link erstellt, der das Passwort und die Zwei-Faktor-Authentifizierung von {on} zurücksetzt',
@@ -514,7 +528,9 @@ export default {
     'Encryption turned on': 'Verschlüsselung eingeschaltet',
     'End-to-end encrypted': 'Ende-zu-Ende-verschlüsselt',
     'End-to-end encryption': 'Ende-zu-Ende-Verschlüsselung',
+    'Enter 2 to 10 options.': 'Gib 2 bis 10 Optionen ein.',
     'Enter a channel name.': 'Gib einen Channel-Namen ein.',
+    'Enter a question.': 'Gib eine Frage ein.',
     'Enter at most {n} characters.': 'Gib höchstens {n} Zeichen ein.',
     'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
         'Gib einen deiner gespeicherten Wiederherstellungscodes ein. Wenn du keinen hast, bitte einen Administrator, deine Zwei-Faktor-Authentifizierung zurückzusetzen.',
@@ -837,6 +853,7 @@ export default {
     '{n} reported messages': { one: '{n} gemeldete Nachricht', other: '{n} gemeldete Nachrichten' },
     '{n} unread': { one: '{n} ungelesen', other: '{n} ungelesen' },
     '{n} videos': { one: 'Video', other: '{n} Videos' },
+    '{n} votes': { one: '{n} Stimme', other: '{n} Stimmen' },
     '{n}+ members': '{n}+ Mitglieder',
     'Name': 'Name',
     '{name} (encrypted chats)': '{name} (verschlüsselte Chats)',
@@ -1024,6 +1041,7 @@ export default {
     'Open unread thread': 'Ungelesenen Thread öffnen',
     'operator {who}': 'Betreiber {who}',
     'Optional': 'Optional',
+    'Options, one per line': 'Optionen, eine pro Zeile',
     'or': 'oder',
     'Organization': 'Organisation',
     'Organization default ({period})': 'Standard der Organisation ({period})',
@@ -1068,6 +1086,8 @@ export default {
     'Playback speed': 'Wiedergabegeschwindigkeit',
     'Point the camera at the QR code on the other device.':
         'Richte die Kamera auf den QR-Code des anderen Geräts.',
+    'Polls do not work in an encrypted chat.':
+        'Umfragen funktionieren in verschlüsselten Chats nicht.',
     'Posted in {on}': 'Hat in {on} gepostet',
     'Previous or next chat': 'Vorheriger oder nächster Chat',
     'Previous or next unread chat': 'Vorheriger oder nächster ungelesener Chat',
@@ -1084,6 +1104,7 @@ export default {
     'Public channel': 'Öffentlicher Channel',
     'Push notifications show': 'Inhalt von Push-Benachrichtigungen',
     'QR code': 'QR-Code',
+    'Question': 'Frage',
     'Quiet all day on': 'Ganztägig Ruhe am',
     'Quiet hours': 'Ruhezeiten',
     'Quote message': 'Nachricht zitieren',
@@ -1427,6 +1448,8 @@ export default {
         'Diese Nachricht lässt sich hier nicht ändern. Vielleicht wartet sie in einem anderen Tab.',
     'This message cannot be shown': 'Diese Nachricht kann nicht angezeigt werden',
     'This message has been deleted.': 'Diese Nachricht wurde gelöscht.',
+    'This message has changed. Check it, and try again.':
+        'Diese Nachricht wurde geändert. Prüfe sie und versuche es erneut.',
     'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
         'Diese Nachricht ist beschädigt und lässt sich nicht entschlüsseln. Bitte den Absender, sie erneut zu senden.',
     'This message is hidden because it is a copy of an earlier one.':
@@ -1516,6 +1539,7 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'Ende-zu-Ende-Verschlüsselung einschalten? Neue Nachrichten können dann nur die Mitglieder lesen. Sie lässt sich nicht wieder ausschalten. Linkvorschauen, Webhooks, Befehle und Einladungslinks funktionieren in diesem Chat dann nicht mehr.',
     'Turn on notifications': 'Benachrichtigungen aktivieren',
+    'Two options are the same.': 'Zwei Optionen sind gleich.',
     'Two-factor authentication': 'Zwei-Faktor-Authentifizierung',
     'Two-factor authentication is now on.':
         'Die Zwei-Faktor-Authentifizierung ist jetzt aktiviert.',
@@ -1589,6 +1613,7 @@ export default {
     'Visibility': 'Sichtbarkeit',
     'Visibility of people': 'Sichtbarkeit von Personen',
     'Voice message': 'Sprachnachricht',
+    'Votes': 'Stimmen',
     'Waiting for connection…': 'Warten auf Verbindung…',
     'Waiting for microphone access…': 'Warten auf Mikrofonzugriff…',
     'Waiting for the other device…': 'Warten auf das andere Gerät…',

@@ -19,6 +19,8 @@ export default {
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'El {time}, {who} creó un enlace para restablecer la contraseña de tu cuenta. Si no lo pediste, contacta con tus administradores.',
     'A public channel cannot be encrypted.': 'Un canal público no se puede cifrar.',
+    'A question can have 300 characters, and an option 200.':
+        'Una pregunta puede tener 300 caracteres y una opción, 200.',
     'A scheduled message could not be sent.': 'No se pudo enviar un mensaje programado.',
     'A scheduled reply can only go to its thread.':
         'Una respuesta programada solo puede enviarse a su hilo.',
@@ -232,6 +234,8 @@ export default {
         'El directorio de la empresa no está disponible. Inténtalo más tarde.',
     'Ask an administrator to link your existing account to your company login.':
         'Pide a un administrador que vincule tu cuenta actual con tu usuario de la empresa.',
+    'Each person has one vote, and can change it. Everyone sees who voted for what.':
+        'Cada persona tiene un voto y puede cambiarlo. Todos ven quién ha votado qué.',
     'Earlier messages are hidden from {names}. Send yours again.':
         'Los mensajes anteriores están ocultos para {names}. Vuelve a enviar el tuyo.',
     'Editing a message does not notify {names}.': 'Editar un mensaje no notifica a {names}.',
@@ -276,12 +280,18 @@ export default {
         '¿Bloquear a {who}? No podrás enviarle mensajes directos ni recibir los suyos. No se le notificará.',
     'Bold': 'Negrita',
     'bot': 'bot',
+    '{bot} is not available, so your click had no effect.':
+        '{bot} no está disponible, así que tu clic no ha tenido efecto.',
+    '{bot} did not respond. Check whether it acted before you try again.':
+        '{bot} no ha respondido. Comprueba si ha actuado antes de volver a intentarlo.',
+    '{bot}, only to you: {text}': '{bot}, solo para ti: {text}',
     'Bots': 'Bots',
     'Browse channels': 'Explorar canales',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'Los navegadores solo permiten el acceso al micrófono y a la cámara en páginas seguras. Abre esta página con HTTPS, o en localhost desde el propio servidor.',
     'Bulleted list': 'Lista con viñetas',
     'busy': 'ocupado',
+    'Buttons do not work in an encrypted chat.': 'Los botones no funcionan en un chat cifrado.',
     'by {who}': 'de {who}',
     'Call': 'Llamada',
     'Call declined.': 'Llamada rechazada.',
@@ -325,6 +335,7 @@ export default {
     'Changed the server setup: {how}': 'Cambió la instalación del servidor: {how}',
     'Changed their recovery key or an encryption passkey':
         'Cambió su clave de recuperación o una llave de acceso de cifrado',
+    'Changed where the clicks of {on} are sent': 'Cambió adónde se envían los clics de {on}',
     'Channel': 'Canal',
     '{channel} is archived. You can read it, but not post.':
         '{channel} está archivado. Puedes leerlo, pero no publicar.',
@@ -406,6 +417,7 @@ export default {
     'Create link': 'Crear enlace',
     'Create new recovery codes': 'Crear nuevos códigos de recuperación',
     'Create organization': 'Crear organización',
+    'Create poll': 'Crear encuesta',
     'Created a backup': 'Creó una copia de seguridad',
     'Created a link that resets the password and two-factor authentication of {on}':
         'Creó un enlace que restablece la contraseña y la autenticación de dos factores de {on}',
@@ -506,7 +518,9 @@ export default {
     'Encryption turned on': 'Cifrado activado',
     'End-to-end encrypted': 'Cifrado de extremo a extremo',
     'End-to-end encryption': 'Cifrado de extremo a extremo',
+    'Enter 2 to 10 options.': 'Escribe entre 2 y 10 opciones.',
     'Enter a channel name.': 'Introduce un nombre para el canal.',
+    'Enter a question.': 'Escribe una pregunta.',
     'Enter at most {n} characters.': 'Introduce {n} caracteres como máximo.',
     'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
         'Introduce uno de los códigos de recuperación que guardaste. Si no tienes ninguno, pide a un administrador que restablezca tu autenticación de dos factores.',
@@ -829,6 +843,7 @@ export default {
     '{n} reported messages': { one: '{n} mensaje denunciado', other: '{n} mensajes denunciados' },
     '{n} unread': { one: '{n} sin leer', other: '{n} sin leer' },
     '{n} videos': { one: 'Vídeo', other: '{n} vídeos' },
+    '{n} votes': { one: '{n} voto', other: '{n} votos' },
     '{n}+ members': '{n}+ miembros',
     'Name': 'Nombre',
     '{name} (encrypted chats)': '{name} (chats cifrados)',
@@ -1012,6 +1027,7 @@ export default {
     'Open unread thread': 'Abrir el hilo no leído',
     'operator {who}': 'operador {who}',
     'Optional': 'Opcional',
+    'Options, one per line': 'Opciones, una por línea',
     'or': 'o',
     'Organization': 'Organización',
     'Organization default ({period})': 'Valor predeterminado de la organización ({period})',
@@ -1056,6 +1072,7 @@ export default {
     'Playback speed': 'Velocidad de reproducción',
     'Point the camera at the QR code on the other device.':
         'Apunta la cámara al código QR del otro dispositivo.',
+    'Polls do not work in an encrypted chat.': 'Las encuestas no funcionan en un chat cifrado.',
     'Posted in {on}': 'Publicó en {on}',
     'Previous or next chat': 'Chat anterior o siguiente',
     'Previous or next unread chat': 'Chat sin leer anterior o siguiente',
@@ -1072,6 +1089,7 @@ export default {
     'Public channel': 'Canal público',
     'Push notifications show': 'Contenido de las notificaciones push',
     'QR code': 'Código QR',
+    'Question': 'Pregunta',
     'Quiet all day on': 'Días de silencio',
     'Quiet hours': 'Horas de silencio',
     'Quote message': 'Citar mensaje',
@@ -1410,6 +1428,8 @@ export default {
         'Este mensaje no se puede cambiar aquí. Puede que esté en espera en otra pestaña.',
     'This message cannot be shown': 'No se puede mostrar este mensaje',
     'This message has been deleted.': 'Este mensaje se ha eliminado.',
+    'This message has changed. Check it, and try again.':
+        'Este mensaje ha cambiado. Revísalo y vuelve a intentarlo.',
     'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
         'Este mensaje está dañado y no se puede descifrar. Pide que te lo vuelvan a enviar.',
     'This message is hidden because it is a copy of an earlier one.':
@@ -1497,6 +1517,7 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         '¿Activar el cifrado de extremo a extremo? Solo los miembros podrán leer los mensajes nuevos. No se puede desactivar. Las vistas previas de enlaces, los webhooks, los comandos y los enlaces de invitación dejarán de funcionar en este chat.',
     'Turn on notifications': 'Activar las notificaciones',
+    'Two options are the same.': 'Hay dos opciones iguales.',
     'Two-factor authentication': 'Autenticación de dos factores',
     'Two-factor authentication is now on.': 'La autenticación de dos factores ya está activada.',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
@@ -1568,6 +1589,7 @@ export default {
     'Visibility': 'Visibilidad',
     'Visibility of people': 'Visibilidad de las personas',
     'Voice message': 'Mensaje de voz',
+    'Votes': 'Votos',
     'Waiting for connection…': 'Esperando conexión…',
     'Waiting for microphone access…': 'Esperando el acceso al micrófono…',
     'Waiting for the other device…': 'Esperando al otro dispositivo…',

@@ -20,6 +20,8 @@ export default {
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         'Un lien de réinitialisation de votre mot de passe a été créé par {who} le {time}. Si vous ne l’avez pas demandé, contactez vos administrateurs.',
     'A public channel cannot be encrypted.': 'Un canal public ne peut pas être chiffré.',
+    'A question can have 300 characters, and an option 200.':
+        'Une question peut compter 300 caractères, et une option 200.',
     'A scheduled message could not be sent.': 'Un message programmé n’a pas pu être envoyé.',
     'A scheduled reply can only go to its thread.':
         'Une réponse programmée ne peut être envoyée que dans son fil de discussion.',
@@ -237,6 +239,8 @@ export default {
         'L’annuaire de l’entreprise est indisponible. Réessayez plus tard.',
     'Ask an administrator to link your existing account to your company login.':
         'Demandez à un administrateur d’associer votre compte existant à votre identifiant d’entreprise.',
+    'Each person has one vote, and can change it. Everyone sees who voted for what.':
+        'Chaque personne a une voix et peut la modifier. Tout le monde voit qui a voté pour quoi.',
     'Earlier messages are hidden from {names}. Send yours again.':
         'Les messages précédents sont masqués pour {names}. Renvoyez le vôtre.',
     'Editing a message does not notify {names}.': 'Modifier un message ne notifie pas {names}.',
@@ -281,12 +285,19 @@ export default {
         'Bloquer {who}\u00a0? Vous ne pourrez plus échanger de messages directs. Cette personne n’en sera pas informée.',
     'Bold': 'Gras',
     'bot': 'bot',
+    '{bot} is not available, so your click had no effect.':
+        '{bot} n’est pas disponible ; votre clic est donc sans effet.',
+    '{bot} did not respond. Check whether it acted before you try again.':
+        '{bot} n’a pas répondu. Vérifiez si l’action a eu lieu avant de réessayer.',
+    '{bot}, only to you: {text}': '{bot}, pour vous uniquement : {text}',
     'Bots': 'Bots',
     'Browse channels': 'Parcourir les canaux',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'Les navigateurs n’autorisent l’accès au micro et à la caméra que sur les pages sécurisées. Ouvrez cette page en HTTPS, ou via localhost sur le serveur lui-même.',
     'Bulleted list': 'Liste à puces',
     'busy': 'occupé',
+    'Buttons do not work in an encrypted chat.':
+        'Les boutons ne fonctionnent pas dans une discussion chiffrée.',
     'by {who}': 'par {who}',
     'Call': 'Appel',
     'Call declined.': 'Appel refusé.',
@@ -331,6 +342,7 @@ export default {
     'Changed the server setup: {how}': 'A modifié l’installation du serveur\u00a0: {how}',
     'Changed their recovery key or an encryption passkey':
         'A modifié sa clé de récupération ou une clé d’accès de chiffrement',
+    'Changed where the clicks of {on} are sent': 'A modifié la destination des clics de {on}',
     'Channel': 'Canal',
     '{channel} is archived. You can read it, but not post.':
         '{channel} est archivé. Vous pouvez le lire, mais pas y publier.',
@@ -414,6 +426,7 @@ export default {
     'Create link': 'Créer un lien',
     'Create new recovery codes': 'Créer de nouveaux codes de récupération',
     'Create organization': 'Créer l’organisation',
+    'Create poll': 'Créer un sondage',
     'Created a backup': 'A créé une sauvegarde',
     'Created a link that resets the password and two-factor authentication of {on}':
         'A créé un lien qui réinitialise le mot de passe et l’authentification à deux facteurs de {on}',
@@ -515,7 +528,9 @@ export default {
     'Encryption turned on': 'Chiffrement activé',
     'End-to-end encrypted': 'Chiffré de bout en bout',
     'End-to-end encryption': 'Chiffrement de bout en bout',
+    'Enter 2 to 10 options.': 'Saisissez de 2 à 10 options.',
     'Enter a channel name.': 'Saisissez un nom de canal.',
+    'Enter a question.': 'Saisissez une question.',
     'Enter at most {n} characters.': 'Saisissez {n} caractères au maximum.',
     'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
         'Saisissez l’un des codes de récupération que vous avez enregistrés. Si vous n’en avez pas, demandez à un administrateur de réinitialiser votre authentification à deux facteurs.',
@@ -841,6 +856,7 @@ export default {
     '{n} reported messages': { one: '{n} message signalé', other: '{n} messages signalés' },
     '{n} unread': { one: '{n} non lu', other: '{n} non lus' },
     '{n} videos': { one: 'Vidéo', other: '{n} vidéos' },
+    '{n} votes': { one: '{n} vote', other: '{n} votes' },
     '{n}+ members': '{n}+ membres',
     'Name': 'Nom',
     '{name} (encrypted chats)': '{name} (conversations chiffrées)',
@@ -1039,6 +1055,7 @@ export default {
     'Open unread thread': 'Ouvrir le fil de discussion non lu',
     'operator {who}': 'opérateur {who}',
     'Optional': 'Facultatif',
+    'Options, one per line': 'Options, une par ligne',
     'or': 'ou',
     'Organization': 'Organisation',
     'Organization default ({period})': 'Valeur par défaut de l’organisation ({period})',
@@ -1083,6 +1100,8 @@ export default {
     'Playback speed': 'Vitesse de lecture',
     'Point the camera at the QR code on the other device.':
         'Dirigez la caméra vers le code QR de l’autre appareil.',
+    'Polls do not work in an encrypted chat.':
+        'Les sondages ne fonctionnent pas dans une discussion chiffrée.',
     'Posted in {on}': 'A publié dans {on}',
     'Previous or next chat': 'Conversation précédente ou suivante',
     'Previous or next unread chat': 'Conversation non lue précédente ou suivante',
@@ -1099,6 +1118,7 @@ export default {
     'Public channel': 'Canal public',
     'Push notifications show': 'Contenu des notifications push',
     'QR code': 'Code QR',
+    'Question': 'Question',
     'Quiet all day on': 'Jours de silence',
     'Quiet hours': 'Heures de silence',
     'Quote message': 'Citer le message',
@@ -1441,6 +1461,8 @@ export default {
         'Ce message ne peut pas être modifié ici. Il est peut-être en attente dans un autre onglet.',
     'This message cannot be shown': 'Impossible d’afficher ce message',
     'This message has been deleted.': 'Ce message a été supprimé.',
+    'This message has changed. Check it, and try again.':
+        'Ce message a changé. Vérifiez-le, puis réessayez.',
     'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
         'Ce message est endommagé et ne peut pas être déchiffré. Demandez à l’expéditeur de le renvoyer.',
     'This message is hidden because it is a copy of an earlier one.':
@@ -1529,6 +1551,7 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'Activer le chiffrement de bout en bout\u00a0? Seuls les membres pourront lire les nouveaux messages. Il ne pourra pas être désactivé. Les aperçus de liens, les webhooks, les commandes et les liens d’invitation ne fonctionneront plus dans cette conversation.',
     'Turn on notifications': 'Activer les notifications',
+    'Two options are the same.': 'Deux options sont identiques.',
     'Two-factor authentication': 'Authentification à deux facteurs',
     'Two-factor authentication is now on.':
         'L’authentification à deux facteurs est maintenant activée.',
@@ -1602,6 +1625,7 @@ export default {
     'Visibility': 'Visibilité',
     'Visibility of people': 'Visibilité des personnes',
     'Voice message': 'Message vocal',
+    'Votes': 'Votes',
     'Waiting for connection…': 'En attente de connexion…',
     'Waiting for microphone access…': 'En attente de l’accès au micro…',
     'Waiting for the other device…': 'En attente de l’autre appareil…',

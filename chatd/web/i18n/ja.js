@@ -20,6 +20,8 @@ export default {
     'A password reset link for your account was created by {who} on {time}. If you did not ask for it, contact your administrators.':
         '{time}に{who}があなたのアカウントのパスワードリセット用リンクを作成しました。依頼していない場合は管理者に連絡してください。',
     'A public channel cannot be encrypted.': '公開チャンネルは暗号化できません。',
+    'A question can have 300 characters, and an option 200.':
+        '質問は300文字、選択肢は200文字までです。',
     'A scheduled message could not be sent.': '予約したメッセージを送信できませんでした。',
     'A scheduled reply can only go to its thread.': '予約した返信はスレッドにのみ送信できます。',
     'A slash command calls your server when someone types it.':
@@ -232,6 +234,8 @@ export default {
         '会社のディレクトリを利用できません。後でもう一度お試しください。',
     'Ask an administrator to link your existing account to your company login.':
         '既存のアカウントを会社のログインに連携するよう管理者に依頼してください。',
+    'Each person has one vote, and can change it. Everyone sees who voted for what.':
+        '投票は1人1票で、後から変更できます。誰がどれに投票したかは全員に表示されます。',
     'Earlier messages are hidden from {names}. Send yours again.':
         '{names}には以前のメッセージが表示されません。もう一度送信してください。',
     'Editing a message does not notify {names}.':
@@ -276,12 +280,18 @@ export default {
         '{who}さんをブロックしますか？お互いにダイレクトメッセージを送信できなくなります。相手には通知されません。',
     'Bold': '太字',
     'bot': 'ボット',
+    '{bot} is not available, so your click had no effect.':
+        '{bot}は現在利用できないため、操作は実行されませんでした。',
+    '{bot} did not respond. Check whether it acted before you try again.':
+        '{bot}から応答がありません。再試行する前に、実行されたかどうか確認してください。',
+    '{bot}, only to you: {text}': '{bot}からあなただけに: {text}',
     'Bots': 'ボット',
     'Browse channels': 'チャンネル一覧',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'ブラウザは安全なページでのみマイクとカメラへのアクセスを許可します。このページをHTTPSで開くか、サーバー上でlocalhostから開いてください。',
     'Bulleted list': '箇条書き',
     'busy': '通話中',
+    'Buttons do not work in an encrypted chat.': '暗号化されたチャットではボタンを利用できません。',
     'by {who}': '作成：{who}',
     'Call': '通話',
     'Call declined.': '通話は拒否されました。',
@@ -324,6 +334,7 @@ export default {
     'Changed the server setup: {how}': 'サーバー構成を変更しました: {how}',
     'Changed their recovery key or an encryption passkey':
         '復元キーまたは暗号化用のパスキーを変更しました',
+    'Changed where the clicks of {on} are sent': '{on}のクリックの送信先を変更しました',
     'Channel': 'チャンネル',
     '{channel} is archived. You can read it, but not post.':
         '{channel}はアーカイブされています。閲覧はできますが、投稿はできません。',
@@ -405,6 +416,7 @@ export default {
     'Create link': 'リンクを作成',
     'Create new recovery codes': '新しいリカバリーコードを作成',
     'Create organization': '組織を作成',
+    'Create poll': '投票を作成',
     'Created a backup': 'バックアップを作成しました',
     'Created a link that resets the password and two-factor authentication of {on}':
         '{on}のパスワードと2要素認証をリセットするリンクを作成しました',
@@ -505,7 +517,9 @@ export default {
     'Encryption turned on': '暗号化がオンになりました',
     'End-to-end encrypted': 'エンドツーエンドで暗号化済み',
     'End-to-end encryption': 'エンドツーエンド暗号化',
+    'Enter 2 to 10 options.': '選択肢を2～10個入力してください。',
     'Enter a channel name.': 'チャンネル名を入力してください。',
+    'Enter a question.': '質問を入力してください。',
     'Enter at most {n} characters.': '{n}文字以内で入力してください。',
     'Enter one of the recovery codes that you saved. If you have none, ask an administrator to reset your two-factor authentication.':
         '保存したリカバリーコードを1つ入力してください。ない場合は、管理者に2要素認証のリセットを依頼してください。',
@@ -816,6 +830,7 @@ export default {
     '{n} reported messages': { other: '報告されたメッセージ{n}件' },
     '{n} unread': { other: '未読{n}件' },
     '{n} videos': { other: '動画{n}本' },
+    '{n} votes': { other: '{n}票' },
     '{n}+ members': 'メンバー{n}人以上',
     'Name': '名前',
     '{name} (encrypted chats)': '{name}（暗号化チャット）',
@@ -992,6 +1007,7 @@ export default {
     'Open unread thread': '未読のスレッドを開く',
     'operator {who}': '運用者{who}',
     'Optional': '任意',
+    'Options, one per line': '選択肢（1行に1つ）',
     'or': 'または',
     'Organization': '組織',
     'Organization default ({period})': '組織のデフォルト（{period}）',
@@ -1035,6 +1051,7 @@ export default {
     'Playback speed': '再生速度',
     'Point the camera at the QR code on the other device.':
         'もう一方のデバイスのQRコードにカメラを向けてください。',
+    'Polls do not work in an encrypted chat.': '暗号化されたチャットでは投票を利用できません。',
     'Posted in {on}': '{on}に投稿しました',
     'Previous or next chat': '前または次のチャット',
     'Previous or next unread chat': '前または次の未読チャット',
@@ -1051,6 +1068,7 @@ export default {
     'Public channel': 'パブリックチャンネル',
     'Push notifications show': 'プッシュ通知の表示内容',
     'QR code': 'QRコード',
+    'Question': '質問',
     'Quiet all day on': '終日通知しない曜日',
     'Quiet hours': '通知しない時間帯',
     'Quote message': 'メッセージを引用',
@@ -1384,6 +1402,8 @@ export default {
         'このメッセージはここでは変更できません。別のタブで送信待ちの可能性があります。',
     'This message cannot be shown': 'このメッセージは表示できません',
     'This message has been deleted.': 'このメッセージは削除されています。',
+    'This message has changed. Check it, and try again.':
+        'このメッセージは変更されました。確認してからもう一度お試しください。',
     'This message is damaged and cannot be decrypted. Ask the sender to send it again.':
         'このメッセージは破損しているため復号できません。送信者に再送を依頼してください。',
     'This message is hidden because it is a copy of an earlier one.':
@@ -1470,6 +1490,7 @@ export default {
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'エンドツーエンド暗号化をオンにしますか？新しいメッセージはメンバーだけが読めるようになります。後からオフにはできません。このチャットでは、リンクのプレビュー、Webhook、コマンド、招待リンクが使えなくなります。',
     'Turn on notifications': '通知をオンにする',
+    'Two options are the same.': '同じ選択肢が2つあります。',
     'Two-factor authentication': '2要素認証',
     'Two-factor authentication is now on.': '2要素認証がオンになりました。',
     'Two-factor authentication is on. When you log in with your password, you also need a code from your authenticator app.':
@@ -1543,6 +1564,7 @@ export default {
     'Visibility': '公開範囲',
     'Visibility of people': 'メンバーの表示範囲',
     'Voice message': 'ボイスメッセージ',
+    'Votes': '投票者',
     'Waiting for connection…': '接続を待っています…',
     'Waiting for microphone access…': 'マイクへのアクセス許可を待っています…',
     'Waiting for the other device…': 'もう一方のデバイスを待っています…',

@@ -38,7 +38,10 @@ export function unsentActions(one, row, composer) {
         if (why) toast(notTaken(why));
         else if (composer.draft.edits(row)) composer.editEnd();
     };
-    return { edit: one.writes && row.written ? () => composer.edit(row) : null, cancel };
+    return {
+        edit: one.writes && row.written && !row.b?.poll ? () => composer.edit(row) : null,
+        cancel,
+    };
 }
 
 /**
@@ -68,7 +71,8 @@ export function actionsOf(app, one, row, composer) {
     /** @param {string} e @param {boolean} on */
     const react = (e, on) => reacted(e) !== on && send('react', { e, on });
     const edit = () => composer.edit(row.written ? row : { ...row, text: '' });
-    const editable = row.written || (row.media?.length > 0 && row.b && !row.unreadable); // Files can get a caption.
+    const editable =
+        !row.b?.poll && (row.written || (row.media?.length > 0 && row.b && !row.unreadable)); // Files can get a caption.
     const remove = async () => {
         if (await confirmDialog(t('Delete this message for everyone?'), t('Delete'))) send('del');
     };

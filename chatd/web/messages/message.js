@@ -4,6 +4,7 @@ import { html, nothing } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
+import { isBot } from '../../js/base/ids.js';
 import { notSentText, warningText } from '../encryption/chat_text.js';
 import { mediaNode } from '../files/media_view.js';
 import { emojiNode } from '../emoji/custom.js';
@@ -29,6 +30,7 @@ const TICKS = {
 };
 const TALL_LINES = 40; // A longer text is cut, until one wants all of it.
 const TALL_LETTERS = 4000;
+const VOTE = /^([1-9]\ufe0f\u20e3|\u{1f51f})$/u; // A poll shows these reactions itself.
 /** Why a message was refused, by the refusal's name. @type {Record<string, () => string>} */
 const REASONS = {
     NOCHAT: () => t('Not sent: you are not a member of this chat.'),
@@ -81,7 +83,8 @@ export function messageClass(row, { active = false, editing = false } = {}) {
  */
 export function message(row, context) {
     const { actions, active, whole, unfold, thread, unsent, cards } = context;
-    const cut = !whole && isTall(row.text);
+    const interactive = isInteractive(row);
+    const cut = !whole && !interactive && isTall(row.text);
     const hasFiles = row.media?.length > 0 && !row.erased;
     const preview = !row.erased && row.b?.link && previewOf(row.b);
     const parts = [
@@ -90,6 +93,7 @@ export function message(row, context) {
         row.erased ? nothing : note('forwarded', forwardedText(row)),
         row.broadcast ? broadcastNote(row, context) : nothing,
         row.quote ? cards[0] : nothing,
+        interactive ? controls(row, context) : nothing,
         row.written || !hasFiles ? body(row, cut) : nothing,
         row.edited ? html`<span class="meta">${t('(edited)')}</span>` : nothing,
         row.called && !row.erased ? note('unseen', t('Mentions you')) : nothing,
@@ -156,6 +160,17 @@ function broadcastNote({ broadcast, th }, { one, openThread, cards }) {
 function forwardedText({ from, forwarded }) {
     if (from) return t('Forwarded from {who}', { who: from });
     return forwarded && t('Forwarded');
+}
+
+/** A forwarded poll is only text. @param {any} row */
+const isInteractive = ({ b, user, erased, unreadable, from, forwarded }) =>
+    !(erased || unreadable || from || forwarded) && Boolean(b?.poll || (b?.actions && isBot(user)));
+
+/** The element hides the text after it, once its script has loaded. @param {any} row @param {Context} context */
+function controls(row, context) {
+    import('./interactive.js').catch(() => {}); // The next draw tries again.
+    const text = (/** @type {string} */ source) => body({ ...row, text: source }, false);
+    return html`<message-controls .shown=${{ row, context, text }}></message-controls>`;
 }
 
 /** @param {any} row @param {boolean} cut - show only the start of the text */
@@ -225,7 +240,8 @@ function reactions(row, { actions }) {
         >
             <span>${guard([emoji], () => emojiNode(emoji))} ${count}</span>
         </button>`;
-    return html`<div class="reactions">${repeat(row.reactions, ({ emoji }) => emoji, button)}</div>`;
+    const shown = row.reactions.filter(({ emoji }) => !(row.b?.poll && isInteractive(row) && VOTE.test(emoji)));
+    return html`<div class="reactions">${repeat(shown, ({ emoji }) => emoji, button)}</div>`;
 }
 
 /** @param {any} row @param {Context} context */

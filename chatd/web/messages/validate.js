@@ -40,6 +40,7 @@ const count = upTo(Number.MAX_SAFE_INTEGER);
 const time = (value) => (value > TIME_MAX ? TIME_MAX : count(value));
 const link = object({ url: string, title: string, text: string, site: string, image: string });
 
+const choice = { label: string, value: string };
 const body = object({
     text: string,
     literal: listOf(listOf(count)),
@@ -51,6 +52,16 @@ const body = object({
     channels: listOf(object({ c: string, name: string })),
     link: (value) => (value === false ? value : link(value)),
     quote: object({ s: only(Number.isSafeInteger), ts: count }),
+    poll: boolean,
+    actions: listOf(
+        object({
+            ...choice,
+            id: string,
+            confirm: string,
+            line: count,
+            options: listOf(object(choice)),
+        }),
+    ),
     e: string,
     on: boolean,
     forwarded: boolean,

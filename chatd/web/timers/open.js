@@ -1,27 +1,13 @@
 /* open.js -- opens the forms and menus for reminders and scheduled messages, which are loaded on first use. */
 
-import { t } from '../i18n/i18n.js';
 import { loaded } from '../ui/dialogs.js';
-import { status } from '../ui/forms.js';
-import { showDialog } from '../ui/kit.js';
+import { lazyDialog } from '../ui/forms.js';
 
 /** @import { Dialog } from '../ui/kit.js' */
 /** @typedef {typeof import('./timer_forms.js')} Forms */
 
-/**
- * Opens the dialog at once, so that no keystroke reaches the composer.
- * @param {string} title
- * @param {(forms: Forms, dialog: Dialog) => unknown} body - returns the template, once
- */
-export async function timerDialog(title, body) {
-    /** @type {unknown} */
-    let template = status(t('Loading\u2026'));
-    const dialog = showDialog(title, () => template);
-    const forms = await import('./timer_forms.js').catch(() => null);
-    template = forms ? body(forms, dialog) : status(t('The connection was lost.'));
-    dialog.draw();
-    /** @type {HTMLElement | null} */ (dialog.element.querySelector('textarea, select'))?.focus();
-}
+/** @param {string} title @param {(forms: Forms, dialog: Dialog) => unknown} body */
+export const timerDialog = (title, body) => lazyDialog(title, import('./timer_forms.js'), body);
 
 /** @type {Forms['snoozeMenu']} */
 export async function snoozeMenu(client, reminder, event) {

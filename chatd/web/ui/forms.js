@@ -5,6 +5,7 @@ import { keyed } from 'lit-html/directives/keyed.js';
 
 import { t } from '../i18n/i18n.js';
 import { busy, toast } from './dialogs.js';
+import { showDialog } from './kit.js';
 
 /** @typedef {(fields: Record<string, string>) => unknown} Work - throws a refusal or {msg} */
 
@@ -99,4 +100,24 @@ export function copyField(label, value) {
 export function offerCopy(dialog) {
     dialog.draw();
     /** @type {HTMLElement | null} */ (dialog.element.querySelector('.made-link button'))?.focus();
+}
+
+/**
+ * Opens a dialog at once, so that no keystroke reaches the composer, and fills it when its script
+ * has loaded.
+ * @template T
+ * @param {string} title
+ * @param {Promise<T>} loading
+ * @param {(script: T, dialog: import('./kit.js').Dialog) => unknown} body - returns the template, once
+ */
+export async function lazyDialog(title, loading, body) {
+    /** @type {unknown} */
+    let template = status(t('Loading\u2026'));
+    const dialog = showDialog(title, () => template);
+    const script = await loading.catch(() => null);
+    template = script ? body(script, dialog) : status(t('The connection was lost.'));
+    dialog.draw();
+    /** @type {HTMLElement | null} */ (
+        dialog.element.querySelector('textarea, select, [autofocus]')
+    )?.focus();
 }

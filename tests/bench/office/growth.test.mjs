@@ -7,6 +7,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 
+import { KEYCAPS, pollBody } from '../../../chatd/js/chats/polls.js';
 import { Cluster } from '../../lib/cluster.mjs';
 import { until } from '../../lib/until.mjs';
 import {
@@ -174,6 +175,7 @@ async function perform(pages, size, c, measure) {
         );
     });
     await measure('react', () => react(bob, c, s));
+    await measure('count the votes', () => bob.session.request('poll.get', { c, s }));
     await measure('edit', () => send(ann, c, { text: 'Tomorrow.' }, { k: 'edit', re: s }));
     const reply = await measure('reply', () => send(bob, c, BODY, { th: s }));
     await measure('read a thread', () => ann.threads.read(c, s, reply));
@@ -306,4 +308,53 @@ describe('costs grow no faster than the job', { concurrency: true }, () => {
             }
             assert.ok(excesses.length === 0, report());
         });
+});
+
+/** Returns the counts of `voters` people voting and changing their minds while one page watches, and of
+ * then reading the result. */
+async function costOfVotes(voters) {
+    const cluster = await Cluster.create();
+    const store = new StoreMeter();
+    let pages;
+    try {
+        await store.startNode(cluster);
+        await cluster.parley('org', 'encrypt', 'off');
+        await cluster.startFront(
+            1,
+            RATE_LIMITS.flatMap((name) => [`--${name}`, 0]),
+        );
+        pages = new Pages(cluster);
+        const users = userIds(voters);
+        const c = await createChannel(await cluster.user('ann').connect(), 'all', users);
+        const ann = await pages.load('ann');
+        await open(ann, c);
+        const re = await send(ann, c, pollBody('Lunch?', ['Pizza', 'Soup']));
+        const counts = () => ({ ...store.counts, ...pages.counts });
+        await pages.settle(PRESENCE_ROUNDS, counts);
+        const before = counts();
+        await mapLimited(users, async (id) => {
+            const user = cluster.user(id);
+            for (const e of KEYCAPS.slice(0, 2))
+                await user.ask('send', { c, key: e, k: 'react', re, b: { e } });
+            user.close();
+        });
+        const { votes } = await ann.session.request('poll.get', { c, s: re });
+        assert.deepEqual(Object.values(votes), Array(voters).fill(2));
+        await pages.settle(2, counts);
+        return subtract(counts(), before);
+    } finally {
+        pages?.close();
+        await cluster.stop().finally(() => store.close());
+    }
+}
+
+test('the work for 1,000 voters is linear', async (t) => {
+    const [small, large] = await Promise.all([100, 1000].map(costOfVotes));
+    for (const [count, slack] of Object.entries(SLACK)) {
+        const change = `${count} ${small[count]} -> ${large[count]}`;
+        t.diagnostic(change);
+        // Once the poll has left the cache of 256 events, each vote reads it, and the chat's state.
+        const expected = count === 'store_reads' ? 2 * large.transactions : FACTOR * small[count];
+        assert.ok(large[count] <= TOLERANCE * expected + slack, change);
+    }
 });

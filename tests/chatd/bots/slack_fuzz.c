@@ -33,7 +33,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     } else {
         buf_put(&body, rest.data, rest.len);
     }
-    if (slack_read(buf_bytes(&body), &message) == 0) {
+    if (slack_read_with(buf_bytes(&body), &(struct slack_reader){.clickable = bytes & 1},
+                        &message) == 0) {
         CHECK(message.text.len > 0 && message.text.len <= SLACK_TEXT_BYTES_MAX);
         CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);
         CHECK(utf8_valid_bytes(buf_bytes(&message.text)) == message.text.len);

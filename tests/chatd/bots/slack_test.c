@@ -228,7 +228,7 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
     cr_assert_eq(
         slack_read_with(slice_str("{'text':'<@alice> <@alice> <@bob> @here `@all` a@all',"
                                   "'attachments':[{'is_share':true,'text':'<!channel>'}]}"),
-                        name_of, &calls, &message),
+                        &(struct slack_reader){name_of, &calls, false}, &message),
         0);
     char *mentions = json_dumps(message.mentions, JSON_COMPACT);
     cr_expect_str_eq(mentions, "[\"alice\",\"bob\",\"@online\"]");

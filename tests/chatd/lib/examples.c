@@ -172,6 +172,33 @@ static void add_command(void)
     free(out);
 }
 
+/* A bot with a server posts the button that the request names. */
+static void post_button(json_t *args)
+{
+    struct talker approver;
+    char *out = NULL;
+    cr_assert_eq(cluster_parley(&cluster, &out, "bot add Approver --chat %s --json", group), 0,
+                 "%s", out);
+    json_t *added = json_loads(out, 0, NULL);
+    connect_with(&approver, &cluster, json_string_value(json_object_get(added, "token")), 1);
+    json_decref(added);
+    free(out);
+    cr_assert_eq(
+        cluster_parley(&cluster, &out,
+                       "bot actions Approver --to http://127.0.0.1:%u/ --url http://127.0.0.1",
+                       receiver.port),
+        0, "%s", out);
+    free(out);
+    json_t *sent =
+        ask_ok(&approver, "send",
+               json_pack("{s:s, s:s, s:s, s:{s:[{s:O, s:O}]}}", "c", group, "key", "k", "k", "msg",
+                         "b", "actions", "id", json_object_get(args, "action"), "value",
+                         json_object_get(args, "value")));
+    json_object_set(args, "s", json_object_get(sent, "s"));
+    json_decref(sent);
+    ws_close(&approver.ws);
+}
+
 /* Bob makes a bot while he is an administrator, and then stops being one. */
 static void suspend_bot(void)
 {
@@ -290,6 +317,7 @@ void run_examples(example_runner *run)
         if (strcmp(rows[i].name, "report.delete") == 0) report_again(args);
         if (strcmp(rows[i].name, "find") == 0) await_found();
         if (strcmp(rows[i].name, "command") == 0) add_command();
+        if (strcmp(rows[i].name, "action") == 0) post_button(args);
         if (strstr(rows[i].name, "archive") != NULL || strcmp(rows[i].name, "chat.delete") == 0)
             use_spare_group(args);
         json_t *ok = strcmp(rows[i].name, "chat.encrypt") == 0

@@ -91,6 +91,11 @@ static const struct line LINES[] = {
     {"chat.get", "{\"c\":\"<C>\"}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"chat.members", "{\"c\":\"<C>\"}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
     {"report", "{\"c\":\"<C>\",\"s\":<OWN>}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
+    {"poll.get", "{\"c\":\"<C>\",\"s\":<OWN>}", "4444yyyy", "4444yyyy", "4444yyyy", "4y"},
+    /* 422, because the message is not a bot's. */
+    {"action", "{\"c\":\"<C>\",\"s\":<OWN>,\"action\":\"a\",\"key\":\"k\"}", "44443FFF", "44443FFF",
+     "44443FFF", "4F"},
+    {"action.take", "{\"id\":\"x\",\"key\":\"k\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"commands", "{\"c\":\"<C>\"}", "4444yyyy", "4444yyyy", "4444yyyy", "43"},
     {"command", "{\"c\":\"<C>\",\"name\":\"none\"}", "44443FFF", "44443FFF", "444433FF",
      "43"}, /* 422, because the command does not exist. */

@@ -1,0 +1,30 @@
+/* chatd/bots/action_call.h -- describes a click to its bot, in Parley's format or as Slack's
+ * `block_actions`, and posts it to the bot's server.
+ *
+ * Thread: the worker's. Tests: actions_test, web_bolt_test. */
+#ifndef CHATD_BOTS_ACTION_CALL_H_
+#define CHATD_BOTS_ACTION_CALL_H_
+
+#include <jansson.h>
+
+#include "chatd/bots/action_server.h"
+#include "chatd/net/outgoing.h"
+#include "chatd/rpc/rpc.h"
+
+/* What the caller of a request has clicked. Everything is in the task's memory. */
+struct clicked {
+    struct slice id, chat, bot;
+    struct record_view message;
+    json_t *body;   /* The message's current body. */
+    json_t *action; /* An entry of its `actions`. */
+    json_t *choice; /* The chosen option of a menu, or else `action`. */
+};
+
+/* The body of the `action` note, as JSON in the task's memory. */
+struct slice action_json(struct rpc *rpc, const struct clicked *clicked);
+
+/* Build the signed request, with a new response URL. Returns the errors of db.h. */
+MUST_CHECK int action_request(struct rpc *rpc, const struct clicked *clicked,
+                              const struct action_server *server, struct outgoing_request *out);
+
+#endif /* CHATD_BOTS_ACTION_CALL_H_ */

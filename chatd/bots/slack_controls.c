@@ -1,0 +1,215 @@
+/* chatd/bots/slack_controls.c -- see slack_controls.h. */
+#include "chatd/bots/slack_controls.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "chatd/proto/json.h"
+#include "chatd/proto/out.h"
+#include "chatd/proto/secret.h"
+#include "chatd/slack/convert.h"
+
+enum { LABEL_BYTES_MAX = 1200, ID_PART_BYTES_MAX = 255, VALUE_TEXT_BYTES_MAX = 8000 };
+
+struct extraction {
+    struct slack_controls *controls;
+    unsigned blocks_count, lines_count;
+};
+
+static bool is_type(const json_t *object, const char *type)
+{
+    return json_is_text(json_object_get(object, "type"), type);
+}
+
+static void note_unsupported(struct slack_controls *controls, const char *name)
+{
+    if (controls->unsupported[0] != '\0') return;
+    size_t len = strspn(name, "abcdefghijklmnopqrstuvwxyz_");
+    snprintf(controls->unsupported, sizeof(controls->unsupported), "%.*s",
+             len > 0 ? (int)len : INT32_MAX, len > 0 ? name : "unknown");
+}
+
+/* The text of a Block Kit text object, with its emoji and entities decoded. */
+static json_t *label_of(const json_t *text, const char *otherwise)
+{
+    struct buf label = {0};
+    slack_name(json_member_slice(text, "text"), LABEL_BYTES_MAX, &label);
+    json_t *string = label.len > 0 ? json_stringn_nocheck((const char *)label.data, label.len)
+                                   : json_string(otherwise);
+    buf_free(&label);
+    return string;
+}
+
+static json_t *choice_of(struct slack_controls *controls, const json_t *from, const char *label_key)
+{
+    controls->too_large |= json_member_slice(from, "value").len > VALUE_TEXT_BYTES_MAX;
+    return json_pack("{s:o, s:s}", "label", label_of(json_object_get(from, label_key), "\u2026"),
+                     "value", json_member_text(from, "value"));
+}
+
+static void add_options(struct slack_controls *controls, const json_t *menu, json_t *options)
+{
+    size_t i;
+    const json_t *option;
+    json_array_foreach(json_object_get(menu, "options"), i, option)
+    {
+        if (json_object_get(option, "url") != NULL) note_unsupported(controls, "option_url");
+        json_array_append_new(options, choice_of(controls, option, "text"));
+    }
+}
+
+/* Like Slack, make up an id if the app gave none. */
+static const char *ensure_id(struct slack_controls *controls, json_t *object, const char *key,
+                             size_t number)
+{
+    if (json_member_slice(object, key).len == 0)
+        json_object_set_new(object, key, json_sprintf("auto%zu", number));
+    controls->too_large |= json_member_slice(object, key).len > ID_PART_BYTES_MAX;
+    return json_member_text(object, key);
+}
+
+/* Add the element to the actions if it is a control that Parley has. */
+static bool take_control(struct extraction *x, json_t *block, json_t *element)
+{
+    struct slack_controls *controls = x->controls;
+    bool is_menu = is_type(element, "static_select") || is_type(element, "overflow");
+    bool is_link = is_type(element, "button") && json_member_slice(element, "url").len > 0;
+    if (element == NULL || is_link || is_type(element, "image")) return false;
+    if (!is_menu && !is_type(element, "button")) {
+        note_unsupported(controls, json_member_text(element, "type"));
+        return false;
+    }
+    size_t i, count = json_array_size(controls->actions);
+    controls->too_large |= count == ACTIONS_MAX;
+    if (controls->too_large) return false;
+    const char *block_id = ensure_id(controls, block, "block_id", x->blocks_count);
+    const char *action_id = ensure_id(controls, element, "action_id", count);
+    json_t *action = choice_of(controls, element, is_menu ? "placeholder" : "text");
+    json_object_set_new(action, "id", json_sprintf("%s/%s", block_id, action_id));
+    json_object_set_new(action, "slack",
+                        json_pack("{s:s, s:s, s:s}", "type", json_member_text(element, "type"),
+                                  "block_id", block_id, "action_id", action_id));
+    json_object_set_new(action, "line", json_integer(x->lines_count)); /* Until controls_place. */
+    json_object_set(action, "style", json_object_get(element, "style"));
+    const json_t *group, *confirm = json_object_get(element, "confirm");
+    if (confirm != NULL)
+        json_object_set_new(action, "confirm", label_of(json_object_get(confirm, "text"), "?"));
+    if (is_menu) {
+        json_t *options = json_array();
+        add_options(controls, element, options);
+        json_array_foreach(json_object_get(element, "option_groups"), i, group)
+            add_options(controls, group, options);
+        json_object_set_new(action, "options", options);
+    }
+    json_array_append_new(controls->actions, action);
+    return true;
+}
+
+/* Append to `out` a copy of the block without its controls, and then a block with their labels. */
+static void split_block(struct extraction *x, json_t *block, json_t *out)
+{
+    json_t *element, *taken = json_array(), *copy = json_copy(block);
+    size_t i;
+    x->blocks_count++;
+    if (is_type(block, "input") || is_type(block, "context_actions") ||
+        json_object_get(block, "actions") != NULL)
+        note_unsupported(x->controls, json_member_text(block, "type"));
+    if (take_control(x, block, json_object_get(block, "accessory"))) {
+        json_array_append(taken, json_object_get(block, "accessory"));
+        json_object_del(copy, "accessory");
+    }
+    if (is_type(block, "actions")) {
+        json_t *rest = json_array();
+        json_array_foreach(json_object_get(block, "elements"), i, element)
+            json_array_append(take_control(x, block, element) ? taken : rest, element);
+        json_object_set_new(copy, "elements", rest);
+    }
+    json_array_append_new(out, copy);
+    if (json_array_size(taken) > 0) {
+        json_array_insert_new(taken, 0, json_string(x->controls->marker));
+        json_array_append_new(out, json_pack("{s:s, s:O}", "type", "context", "elements", taken));
+        x->lines_count++;
+    }
+    json_decref(taken);
+}
+
+/* `original` keeps the app's blocks, and `copy` gets those to convert. */
+static void split_blocks(struct extraction *x, json_t *original, json_t *copy)
+{
+    size_t i;
+    json_t *block, *blocks = json_array();
+    json_array_foreach(json_object_get(original, "blocks"), i, block) split_block(x, block, blocks);
+    json_object_set_new(copy, "blocks", blocks);
+}
+
+void controls_extract(json_t *message, struct slack_controls *controls)
+{
+    struct extraction x = {.controls = controls};
+    char secret[SECRET_BYTES + 1], hash[SECRET_HASH_BYTES + 1];
+    size_t i;
+    json_t *attachment, *attachments = json_array();
+    secret_make(secret);
+    secret_hash(slice_str(secret), hash);
+    snprintf(controls->marker, sizeof(controls->marker), "x%.15s", hash);
+    controls->actions = json_array();
+    controls->original = json_pack("{s:s, s:O*, s:O*}", "text", json_member_text(message, "text"),
+                                   "blocks", json_object_get(message, "blocks"), "attachments",
+                                   json_object_get(message, "attachments"));
+    split_blocks(&x, controls->original, message);
+    json_array_foreach(json_object_get(controls->original, "attachments"), i, attachment)
+    {
+        json_t *copy = json_copy(attachment);
+        const json_t *legacy = json_array_get(json_object_get(attachment, "actions"), 0);
+        if (legacy != NULL && json_object_get(legacy, "url") == NULL)
+            note_unsupported(controls, "legacy_attachment_actions");
+        if (json_object_get(attachment, "blocks") != NULL) split_blocks(&x, attachment, copy);
+        json_array_append_new(attachments, copy);
+    }
+    json_object_set_new(message, "attachments", attachments);
+    if (json_array_size(controls->actions) == 0) controls_free(controls);
+}
+
+void controls_place(struct slack_controls *controls, struct buf *text)
+{
+    size_t count = json_array_size(controls->actions), placed = 0, kept = 0;
+    size_t marker_bytes = strlen(controls->marker);
+    json_int_t line = 0, markers_count = 0;
+    if (count == 0) return;
+    for (size_t at = 0; at < text->len; at++) {
+        if (!slice_starts(slice_from(buf_bytes(text), at), controls->marker)) {
+            line += text->data[at] == '\n';
+            text->data[kept++] = text->data[at];
+            continue;
+        }
+        at += marker_bytes; /* The loop then skips the space after the marker. */
+        for (; placed < count; placed++) {
+            json_t *number = json_object_get(json_array_get(controls->actions, placed), "line");
+            if (json_integer_value(number) != markers_count) break;
+            json_integer_set(number, line);
+        }
+        markers_count++;
+    }
+    text->len = kept;
+    controls->too_large |= placed < count;
+}
+
+static void write_tree(const char *key, const json_t *tree, struct buf *out)
+{
+    char *text = json_dumps(tree, JSON_COMPACT);
+    if (text != NULL) out_key_raw(out, key, slice_str(text));
+    free(text);
+}
+
+void controls_write(const struct slack_controls *controls, struct buf *out)
+{
+    if (controls->actions == NULL) return;
+    write_tree("actions", controls->actions, out);
+    write_tree("slack", controls->original, out);
+}
+
+void controls_free(struct slack_controls *controls)
+{
+    json_decref(controls->actions);
+    json_decref(controls->original);
+    controls->actions = controls->original = NULL;
+}

@@ -1,0 +1,34 @@
+/* chatd/bots/slack_controls.h -- turns the buttons and menus in a Slack message's blocks into the
+ * `actions` of a message body (chatd/PROTOCOL.md, "Buttons and menus").
+ *
+ *     controls_extract -> slack_convert -> controls_place
+ *
+ * Each block's controls become one line of labels in the text, which older clients, search and
+ * exports show. A random marker identifies those lines in the converted text.
+ * Thread: any; no state. Tests: slack_test, slack_fuzz, web_bolt_test. */
+#ifndef CHATD_BOTS_SLACK_CONTROLS_H_
+#define CHATD_BOTS_SLACK_CONTROLS_H_
+
+#include <jansson.h>
+
+#include "log/base/codec.h"
+
+enum { ACTIONS_MAX = 100 }; /* In one message. */
+
+struct slack_controls {
+    json_t *actions;  /* NULL if there are none. */
+    json_t *original; /* The text, blocks and attachments, which Slack returns with each click. */
+    char unsupported[64]; /* The first kind of control that Parley lacks, or empty. */
+    char marker[17];
+    bool too_large; /* There are too many controls, or some were cut off with the text. */
+};
+
+/* Replace the controls in `message` with lines of labels. `controls` must be zeroed. */
+void controls_extract(json_t *message, struct slack_controls *controls);
+/* Remove the markers from the converted text, and set each action's `line`. */
+void controls_place(struct slack_controls *controls, struct buf *text);
+/* Write the fields `actions` and `slack` into an open body, unless there are no actions. */
+void controls_write(const struct slack_controls *controls, struct buf *out);
+void controls_free(struct slack_controls *controls);
+
+#endif /* CHATD_BOTS_SLACK_CONTROLS_H_ */

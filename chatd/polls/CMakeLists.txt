@@ -1,0 +1,2 @@
+target_sources(parley_chat PRIVATE
+  op_poll.c)

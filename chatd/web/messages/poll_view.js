@@ -1,0 +1,156 @@
+/* poll_view.js -- a poll in a message: its options, their votes, and voting. */
+
+import { html, nothing } from 'lit-html';
+
+import { randomId } from '../../js/base/ids.js';
+import { KEYCAPS, Tally, voteAfter } from '../../js/chats/polls.js';
+import { notTaken } from '../composer/composer.js';
+import { t, tn } from '../i18n/i18n.js';
+import { toast } from '../ui/dialogs.js';
+import { whyNot } from '../ui/errors.js';
+import { memberRow } from '../ui/forms.js';
+import { glyph, portrait, showDialog } from '../ui/kit.js';
+import { Pager } from '../ui/pager.js';
+import { distinctName } from '../users/names.js';
+
+/** @import { Conversation } from '../../js/chats/conversation.js' */
+/** @import { Shown } from './interactive.js' */
+
+const VOTERS_PAGE = 50;
+const OFFLINE_PAUSE_MS = 1000;
+
+export class PollView {
+    /** @type {Tally | null} */
+    tally = null;
+    loading = false;
+    why = ''; // Why the votes could not be loaded.
+
+    /** @param {() => void} draw */
+    constructor(draw) {
+        this.draw = draw;
+    }
+
+    /**
+     * Folded history counts reactions, but does not say whose they are. So the votes are requested
+     * once, and then follow the chat's events.
+     * @param {Conversation} one
+     * @param {any} row
+     * @returns {Map<string, number> | null} null while they are unknown
+     */
+    votes(one, { s, poll: { asOf, hasEarlier, events } }) {
+        if (this.tally?.s !== s || this.tally.head < asOf)
+            this.tally = hasEarlier ? null : new Tally(s, { head: asOf });
+        this.tally?.advance(events);
+        if (!this.tally || this.tally.outdated) this.load(one, s);
+        return this.tally?.votes ?? null;
+    }
+
+    /** @param {Conversation} one @param {number} s */
+    async load(one, s) {
+        if (this.loading || this.why) return;
+        this.loading = true;
+        try {
+            this.tally = new Tally(
+                s,
+                await one.client.session.request('poll.get', { c: one.c, s }),
+            );
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.lost) await new Promise((resolve) => setTimeout(resolve, OFFLINE_PAUSE_MS));
+            else this.why = whyNot(refusal);
+        }
+        this.loading = false;
+        this.draw();
+    }
+
+    /** @param {{question: string, options: string[]}} poll @param {Shown} shown */
+    render({ question, options }, { row, context: { one, actions } }) {
+        const { me } = one.client;
+        const encrypted = one.client.encryption.isEncrypted(one.c);
+        const known = row.poll ? this.votes(one, row) : null;
+        const votes = new Map(known);
+        for (const body of row.poll?.pending ?? [])
+            votes.set(me, voteAfter(votes.get(me) ?? 0, body));
+        /** @type {string[][]} */
+        const voters = options.map(() => []);
+        for (const [user, option] of votes) voters[option - 1]?.push(user);
+        const total = voters.reduce((sum, users) => sum + users.length, 0);
+        /** @param {string} label @param {number} at */
+        const option = (label, at) => {
+            const mine = votes.get(me) === at + 1;
+            return html`<button
+                type="button"
+                class="poll-option"
+                aria-pressed=${mine}
+                ?disabled=${encrypted || !actions?.react}
+                @click=${() => vote(one, row, at, !mine)}
+            >
+                <progress
+                    max=${total || 1}
+                    value=${voters[at].length}
+                    aria-hidden="true"
+                ></progress>
+                <span class="poll-label" dir="auto">${label}</span>${mine ? glyph('one') : nothing}
+                <span class="poll-count">${known ? voters[at].length : nothing}</span>
+            </button>`;
+        };
+        const retry = () => {
+            this.why = '';
+            this.draw();
+        };
+        const [text, onclick] = this.why
+            ? [t('Try again'), retry]
+            : [tn('{n} vote', '{n} votes', total), () => votersDialog(one, options, voters)];
+        return html`<div class="poll" role="group" aria-label=${question}>
+            <strong dir="auto">${question}</strong>
+            ${options.map(option)}
+            <div class="quiet-text">
+                ${encrypted ? t('Polls do not work in an encrypted chat.') : this.why}
+                <button
+                    type="button"
+                    class="link"
+                    ?disabled=${!this.why && total === 0}
+                    @click=${onclick}
+                >
+                    ${text}
+                </button>
+            </div>
+        </div>`;
+    }
+}
+
+/**
+ * Earlier votes are taken back too, because older clients show every reaction.
+ * @param {Conversation} one @param {any} row @param {number} at @param {boolean} on
+ */
+function vote(one, row, at, on) {
+    /** @type {{emoji: string, mine: boolean}[]} */
+    const reactions = row.reactions ?? [];
+    const earlier = reactions.filter(({ emoji, mine }) => mine && KEYCAPS.includes(emoji));
+    const bodies = earlier.map(({ emoji }) => ({ e: emoji, on: false }));
+    if (on || !bodies.some(({ e }) => e === KEYCAPS[at])) bodies.push({ e: KEYCAPS[at], on });
+    for (const body of bodies) {
+        const why = one.send(body, randomId(8), { k: 'react', re: row.s });
+        if (why !== null) return toast(notTaken(why));
+    }
+}
+
+/** @param {Conversation} one @param {string[]} options @param {string[][]} voters */
+function votersDialog({ client }, options, voters) {
+    const all = voters.flatMap((users, at) => users.map((user) => ({ user, label: options[at] })));
+    const load = async (from = 0) => {
+        const items = all.slice(from, from + VOTERS_PAGE);
+        await client.people.load(items.map(({ user }) => user));
+        return { items, next: from + VOTERS_PAGE < all.length ? from + VOTERS_PAGE : undefined };
+    };
+    const pager = new Pager(load, () => dialog.draw());
+    /** @param {{user: string, label: string}} vote */
+    const row = ({ user, label }) =>
+        memberRow(portrait(client.people.face(user)), distinctName(client, user), [label]);
+    const body = () =>
+        html`<ul class="members" aria-label=${t('Votes')}>
+                ${pager.items.map(row)}
+            </ul>
+            ${pager.footer(t('Nothing here yet.'))}`;
+    const dialog = showDialog(t('Votes'), body, () => pager.stop());
+    pager.reload();
+}

@@ -1,0 +1,109 @@
+/* tests/web/messages/interactive.test.mjs -- polls and a bot's buttons, in the browser. */
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { after, before, test } from 'node:test';
+
+import { WebSocket } from '../../../chatd/js/connection/socket.js';
+import { connect } from '../../../chatd/js/node.js';
+import { notYet, until } from '../../lib/until.mjs';
+import { violationsIn } from '../lib/axe.mjs';
+import { inboxCard, jumpTo, messageBox, openInbox, Pages, say } from '../lib/pages.mjs';
+
+globalThis.WebSocket = WebSocket;
+
+let pages, cluster, c, alice, bob;
+
+before(async () => {
+    pages = await Pages.open();
+    cluster = pages.cluster;
+    const users = ['bob', 'carol', 'dan'];
+    ({ c } = await cluster.user('alice').ask('chat.new', { key: 'k', title: 'lunch', users }));
+    [alice, bob] = await Promise.all([pages.visit(1, 'alice'), pages.visit(2, 'bob')]);
+    await (await jumpTo(alice, 'lunch')).first().click();
+});
+
+after(async () => {
+    await pages.close();
+    assert.deepEqual(pages.complaints, []);
+});
+
+const options = (within) => within.locator('.poll-option');
+const shows = (within, expected) =>
+    until(`the poll shows ${expected}`, async () => {
+        const found = await options(within).evaluateAll((buttons) =>
+            buttons.map(
+                (one) =>
+                    one.querySelector('.poll-count').textContent +
+                    (one.ariaPressed === 'true' ? '*' : ''),
+            ),
+        );
+        return `${found}` === expected || notYet(found);
+    });
+
+test('a poll counts one changeable vote per person, live and after a reload', async () => {
+    await say(alice, '/poll \u201cWhere *to*?\u201d "<b>Pizza</b>" "Soup"');
+    const form = alice.getByRole('dialog');
+    assert.equal(await form.getByLabel('Question').inputValue(), 'Where *to*?');
+    await form.getByRole('button', { name: 'Create poll' }).click();
+    await shows(alice, '0,0');
+    assert.equal(await messageBox(alice).inputValue(), '');
+    assert.deepEqual(await alice.locator('.poll-label').allTextContents(), [
+        '<b>Pizza</b>',
+        'Soup',
+    ]);
+    const { s, b } = (await cluster.user('dan').ask('hist', { c, back: true, limit: 1 })).ev[0];
+    assert.equal(b.text, '📊 Where *to*?\n1️⃣ <b>Pizza</b>\n2️⃣ Soup');
+
+    const react = (user, e, on = true) =>
+        cluster.user(user).ask('send', { c, key: randomUUID(), k: 'react', re: s, b: { e, on } });
+    await react('carol', '1️⃣');
+    await options(alice).first().click();
+    await shows(alice, '2*,0');
+    await (await jumpTo(bob, 'lunch')).first().click();
+    await shows(bob, '2,0');
+    await react('carol', '2️⃣'); // An older client does not take the first one back.
+    await react('dan', '1️⃣', false);
+    await shows(bob, '1,1');
+    await options(alice).last().click();
+    await shows(bob, '0,2');
+    await alice.reload();
+    await shows(alice, '0,2*');
+    assert.equal(await alice.locator('.reaction').count(), 0);
+    assert.deepEqual(await violationsIn(alice), []);
+    await options(alice).last().click();
+    await shows(bob, '0,1');
+    await bob.getByRole('button', { name: '1 vote' }).click();
+    await bob.getByRole('dialog').getByText(/carol/i).waitFor();
+    await bob.keyboard.press('Escape');
+});
+
+test("a bot's buttons work in the chat and in the Inbox, and say when the bot is down", async (t) => {
+    const token = (await cluster.parley('bot', 'add', 'Deployer', '--chat', c)).trim();
+    const bot = connect(cluster.url(2), token, {
+        onAction: (click) => click.answerPrivately(`${click.u} chose ${click.value}`),
+    });
+    t.after(() => bot.close());
+    await openInbox(bob);
+    const actions = [
+        { id: 'go', label: '*Go* <i>', value: 'go', confirm: 'Really?', line: 1 },
+        { id: 'where', label: 'Where', options: [{ label: 'Staging', value: 'staging' }] },
+    ];
+    await bot.send(c, { text: 'Deploy?\n[Go]\nThanks', actions });
+
+    await alice.getByRole('button', { name: 'Where', exact: true }).click();
+    await alice.getByRole('menuitem', { name: 'Staging' }).click();
+    await alice.getByText('alice chose staging').waitFor();
+    const shown = await alice.locator('.thread .row.msg').last().innerText();
+    assert.match(shown, /Deploy\?\s+\*Go\* <i>\s+Thanks\s+Where/);
+    assert.doesNotMatch(shown, /\[Go\]/);
+    assert.deepEqual(await violationsIn(alice), []);
+
+    await inboxCard(bob, c).getByRole('button', { name: '*Go* <i>' }).click();
+    await bob.getByRole('dialog').getByRole('button', { name: '*Go* <i>' }).click();
+    await bob.getByText('bob chose go').waitFor();
+
+    await cluster.parley('bot', 'remove', 'Deployer');
+    await alice.getByRole('button', { name: 'Where', exact: true }).click();
+    await alice.getByRole('menuitem', { name: 'Staging' }).click();
+    await alice.getByText('is not available, so your click had no effect').waitFor();
+});
