@@ -16,12 +16,14 @@ target_sources(parley_chat PRIVATE
   passkey.c
   password.c
   password_reset.c
+  qr_request.c
   reauth.c
   reset_link.c
   route_confirm.c
   route_factor.c
   route_join.c
   route_passkey.c
+  route_qr.c
   second_factor.c
   sign_up.c
   text.c

@@ -25,6 +25,9 @@ struct browser_login {
     struct slice otp;  /* The request's OTP_FIELD, if it has one. */
     bool by_passkey;   /* The user has presented a passkey. */
     bool reset_factor; /* Remove the authenticator app instead of asking for its code. */
+    /* When the user proved their identity, or 0 for now. A single sign-on session expires relative
+     * to this time, and reauth.h uses it to decide whether the login is recent. */
+    int64_t since_ms;
 };
 /* Commit `txn` with a new session, set the browser's cookie, and reset the login throttle. Call
  * this only from an HTTP route. An administrator's login is first written to the audit log. The log
