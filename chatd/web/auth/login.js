@@ -22,6 +22,7 @@ export class Login {
         if (link) history.replaceState(history.state, '', location.pathname + location.search);
         if (link?.join) this.takeInvitation(link.join);
         if (link?.reset) this.tab.set('reset', link.reset);
+        if (link?.qr && link.qr !== this.qr?.code) this.tab.set('qr', { code: link.qr, key: randomId() });
         if (link?.confirm) this.tab.set('confirm', link.confirm);
         if (link?.place) this.tab.set('place', link.place);
         return link;
@@ -52,6 +53,15 @@ export class Login {
 
     answerReset() {
         this.tab.delete('reset');
+    }
+
+    /* {code, key} of a scanned QR code, or null. A reload keeps the key, and so continues the login. */
+    get qr() {
+        return this.tab.get('qr');
+    }
+
+    answerQr() {
+        this.tab.delete('qr');
     }
 
     /* The code of a link that confirms a mail address, or null: whoever takes it uses it. */

@@ -152,7 +152,7 @@ export function linkForm(steps) {
         const text = fields.link.trim();
         const hash = text.includes('#') ? text.slice(text.indexOf('#')) : `#token=${text}`;
         const link = readFragment(hash);
-        if (!link?.user && !link?.join && !link?.reset) throw { msg: t('That is not a Parley link.') };
+        if (!link?.user && !link?.join && !link?.reset && !link?.qr) throw { msg: t('That is not a Parley link.') };
         history.replaceState(history.state, '', hash); // The open chat stays open.
         location.reload();
     });

@@ -16,6 +16,7 @@ import { loaded, openDialog } from '../ui/dialogs.js';
 import { hint } from '../ui/forms.js';
 import { glyph, iconAction, isNarrow } from '../ui/kit.js';
 import { languageName, languages } from './language.js';
+import { setUpPhone } from './phone.js';
 import { keysDialog } from './shortcuts_dialog.js';
 import { appearance } from './theme.js';
 
@@ -43,6 +44,12 @@ function partsOf(app) {
         part('globe', languageName(), login !== null, (show) => languages(login, show)),
         part('keyboard', t('Keyboard shortcuts'), matchMedia('(hover: hover)').matches, keysDialog),
         part('screen', t('Devices'), feat.has('me.devices'), (show) => deviceList(client, show)),
+        part('qr', t('Connect a phone'), account.able && feat.has('qr'), async (show) =>
+            (await loaded(import('../auth/qr_desktop.js')))?.connectPhone(client, show),
+        ),
+        part('save', t('Set up this device'), Boolean(login) && feat.has('push.test'), (show) =>
+            setUpPhone(app, show),
+        ),
         part('shield', t('Encryption'), usesEncryption(client), (show) =>
             encryptionSettings(client, show),
         ),
