@@ -55,6 +55,7 @@
     X(USERGROUP_OPS)     /* usergroups/ */ \
     X(PREFS_OPS)         /* notify/ */     \
     X(PUSH_OPS)          /* notify/ */     \
+    X(PUSH_CHECK_OPS)    /* doctor/ */     \
     X(REPORT_OPS)        /* moderation/ */ \
     X(REPORTS_OPS)       /* moderation/ */ \
     X(SILENCE_OPS)       /* moderation/ */ \

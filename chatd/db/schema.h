@@ -291,6 +291,8 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_PROVIDER LOGIN_OIDC   /* login/oidc/<hash> is a login at the identity provider. */
 /* The user has started to link the account to the identity provider (chatd/sso/oidc_link.h). */
 #define USER_LINKING "linking"
+/* The pending login by QR code (chatd/accounts/qr_request.h, LEVEL_QR_LOGIN). */
+#define USER_QR_LOGIN "qr-login"
 
 /* An account that a company directory manages (chatd/provision/managed.h, LEVEL_MANAGED). */
 /* The permanent id of the user's directory entry. Rewritten with every change. */

@@ -9,6 +9,7 @@ target_sources(parley_chat PRIVATE
   check_turn.c
   doctor.c
   probe.c
+  op_push_check.c
   report.c
   route_connection.c
   stun.c

@@ -170,6 +170,11 @@ bool rate_link(struct session *session, struct fault *fault)
     return take_minute(session, 'p', RATE_LINKS_PER_MIN, "preview", "links", fault);
 }
 
+bool rate_push_test(struct session *session, struct fault *fault)
+{
+    return take_minute(session, 'T', RATE_TESTS_PER_MIN, "send", "test notifications", fault);
+}
+
 bool rate_hook(struct worker *worker, struct slice user, struct fault *fault)
 {
     return take(worker, 'h', user, RATE_HOOK_DEFAULT, "too many requests to this webhook", fault);

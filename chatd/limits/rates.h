@@ -20,6 +20,7 @@ enum {
     RATE_REPORTS_PER_MIN = 5, /* Per user. Each per-minute limit is also its burst size. */
     RATE_CALLS_PER_MIN = 30,  /* Group call joins per user. */
     RATE_LINKS_PER_MIN = 30,  /* Link previews per user. */
+    RATE_TESTS_PER_MIN = 5,   /* Test notifications per user. */
     RATE_TRIES = 10,          /* Failed logins allowed in a burst, per login name and address. */
     RATE_TRY_S = 600,         /* Seconds between attempts once RATE_TRIES is used up. */
     /* Failed logins allowed in a burst, per address. A whole office may share one address. */
@@ -45,6 +46,8 @@ MUST_CHECK bool rate_report(struct session *session, struct fault *fault);
 MUST_CHECK bool rate_call(struct session *session, struct fault *fault);
 /* Count a page fetch for a link preview. */
 MUST_CHECK bool rate_link(struct session *session, struct fault *fault);
+/* Count a test notification. */
+MUST_CHECK bool rate_push_test(struct session *session, struct fault *fault);
 /* Count an HTTP request from this address, regardless of the user. */
 MUST_CHECK bool rate_address(struct worker *worker, uint64_t address, struct fault *fault);
 /* Count a login attempt for `name` from this address. */

@@ -1,6 +1,7 @@
 /* chatd/sync/features.c -- see features.h. */
 #include "chatd/sync/features.h"
 
+#include "chatd/accounts/qr_request.h"
 #include "chatd/chat/reactions.h"
 #include "chatd/db/custom_emoji.h"
 #include "chatd/db/timers.h"
@@ -85,6 +86,7 @@ static const struct {
     {"command.add", LEVEL_WORKPLACE, NULL},
     {"del.any", LEVEL_DELETE_ANY, NULL},
     {"factor", LEVEL_WORKPLACE, NULL},
+    {"qr", LEVEL_QR_LOGIN, NULL},
     {"me.photo", LEVEL_WORKPLACE, NULL},
     {"org.get", LEVEL_WORKPLACE, NULL},
     {"org.set", LEVEL_WORKPLACE, NULL},

@@ -22,8 +22,10 @@ import { agentOf } from './auth/user_agent.js';
 import { logOutSteps } from './encryption/log_out.js';
 import { loadLanguage } from './i18n/i18n.js';
 import { validate } from './messages/validate.js';
+import { keepInstallOffer, SETUP_DUE } from './settings/install.js';
+import { resumeSetup } from './settings/phone.js';
 import { applyTheme } from './settings/theme.js';
-import { toast } from './ui/dialogs.js';
+import { loaded, toast } from './ui/dialogs.js';
 
 const login = new Login(storageOf(window, 'localStorage'), storageOf(window, 'sessionStorage'));
 
@@ -70,13 +72,20 @@ async function run(user, chat) {
     client.encryption.start();
     watchPolicy(app);
     fetchAhead(client);
+    resumeSetup(app);
+    offerShare(app).catch(() => {}); // The browser may refuse the cache, and then has no share.
     inherit(client, navigator.locks);
     client.uploads.sweep().catch(() => {}); // There is always another time.
 }
 
+/* Another app may have shared something, also before the login: see app/share_store.js. */
+async function offerShare(app) {
+    if (await caches.has('share')) await (await loaded(import('./app/share.js')))?.offerShare(app);
+}
+
 /* A link pasted into the address of the running page changes its fragment alone. */
 async function linkOpened(client) {
-    if (/^#(join|reset|confirm)=/.test(location.hash)) {
+    if (/^#(join|reset|confirm|qr)=/.test(location.hash)) {
         location.reload(); // As if it had been opened anew.
         return;
     }
@@ -117,7 +126,18 @@ async function comeBack(code) {
     return user !== null;
 }
 
+/* Whether a scanned QR code logged this browser in. */
+async function comeByQr(link) {
+    const user = await (await loaded(import('./auth/qr_phone.js')))?.logInByQr(link, login);
+    login.answerQr();
+    if (!user) return false;
+    login.storeOf(user).set(SETUP_DUE, true);
+    enterAs(user);
+    return true;
+}
+
 async function main() {
+    keepInstallOffer();
     window.onhashchange = () => location.reload(); // A link was pasted into the address.
     applyTheme(login.theme);
     const link = login.takeLink(location, history);
@@ -130,6 +150,7 @@ async function main() {
     }
     if (login.invitation !== null && (await comeIn(login.invitation))) return;
     if (login.reset !== null && (await comeBack(login.reset))) return;
+    if (login.qr !== null && (await comeByQr(login.qr))) return;
     if (login.user === null) {
         await showLogin(link, login.organization, enterAs);
         // They may log in in another tab.

@@ -251,6 +251,11 @@ chat_test(second_factor_test parley_chat
   lib/oathtool.c
   lib/people.c)
 target_link_libraries(second_factor_test PRIVATE PkgConfig::CRYPTO)
+virtual_test(qr_login_test parley_chat
+  accounts/qr_login_test.c
+  lib/browser.c
+  lib/oathtool.c
+  lib/people.c)
 virtual_test(signin_test parley_chat
   lib/browser.c
   lib/people.c

@@ -103,6 +103,7 @@ const fetched = (path, options = {}) => ({
     ...options,
 });
 
+const wrongQrCode = (f) => ({ code: `${f.victim}.${'A'.repeat(43)}` });
 const absentChats = (f, count) => times(count, () => `c/${f.unique()}`);
 const positions = (chats) => Object.fromEntries(chats.map((c) => [c, 0]));
 
@@ -483,6 +484,7 @@ const PEOPLE = {
     }),
     'push.get': repeated('push.get'),
     'push.drop': repeated('push.drop'),
+    'push.test': repeated('push.test', { text: PAD.slice(0, 200) }, { expect: 'RATE' }),
 };
 
 const admin = { as: 'admin' };
@@ -744,6 +746,10 @@ const ROUTES = {
         (f) => ({ user: f.victim, id: WRONG, client: WRONG, data: WRONG, signature: WRONG }),
         { expect: 'FIELD' },
     ),
+    '/v1/qr/new': posted('qr/new', {}, account),
+    '/v1/qr/status': posted('qr/status', wrongQrCode, { ...account, expect: 'RESET' }),
+    '/v1/qr/answer': posted('qr/answer', wrongQrCode, { ...account, expect: 'RESET' }),
+    '/v1/qr/login': posted('qr/login', wrongQrCode, { expect: 'RESET' }),
     '/v1/factor': posted('factor', {}, account),
     '/v1/factor/enable': posted(
         'factor/enable',

@@ -225,6 +225,25 @@ export class Life {
         this.#addBrowser(cookie, 'provider');
     }
 
+    /* The phone needs what a login by the desktop's method needs, and shares that method's fate. */
+    async logInByQrCode() {
+        const desktop = this.#browser();
+        const shown = await this.#change(desktop, 'qr/new', {}, [this.#hasFactor(desktop)]);
+        if (!shown) return;
+        const phone = { ...shown, key: this.#t.name('the-key-of-a-phone-') };
+        const { check } = await this.#send(null, 'qr/login', phone);
+        const seen = await this.#send(desktop, 'qr/status', shown);
+        expectEqual(seen.check, check, 'the two screens show different numbers', this.user.id);
+        await this.#send(desktop, 'qr/answer', { ...shown, check });
+        const isStrong = ['passkey', 'provider'].includes(desktop.method);
+        const otp = isStrong ? undefined : this.#takeCode();
+        const [rules, method] = isStrong
+            ? [[], desktop.method]
+            : [this.#passwordRules(otp), 'password'];
+        if (await this.#enter('qr/login', { ...phone, otp }, rules, method))
+            this.#spentLogins.push(['qr/login', phone, 410]);
+    }
+
     async repeatLogin() {
         const [route, fields, codes] = this.#t.random.pick(this.#spentLogins) ?? [];
         if (route) await this.#enter(route, fields, [refuse(codes, true, 'used before')], route);

@@ -80,7 +80,8 @@ function codeIn(text) {
 }
 
 /* What a link's fragment says: {tok, user, chat}, {join} of an invitation, {reset} of a link that
- * sets a password, {confirm} of one that confirms a mail address, {place} of one to a message, or {signin}: how it went at the company's identity provider; null when it holds
+ * sets a password, {confirm} of one that confirms a mail address, {qr} of a QR code,
+ * {place} of one to a message, or {signin}: how it went at the company's identity provider; null when it holds
  * none of them. */
 export function readFragment(hash) {
     const fields = new URLSearchParams(hash.replace(/^#/, ''));
@@ -92,6 +93,8 @@ export function readFragment(hash) {
     if (reset) return { reset };
     const confirm = codeIn(fields.get('confirm'));
     if (confirm) return { confirm };
+    const qr = codeIn(fields.get('qr'));
+    if (qr) return { qr };
     if (signin) return { signin };
     const user = tok ? userOfToken(tok) : null;
     const named = fields.get('chat');

@@ -9,6 +9,7 @@
 
 import { linkTo } from '../../js/base/ids.js';
 import { showPush } from '../notifications/push_display.js';
+import { takeShare } from './share_sw.js';
 
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const PREFIX = 'page ';
@@ -66,6 +67,7 @@ async function refreshPage() {
 
 worker.addEventListener('install', (event) => event.waitUntil(keep()));
 worker.addEventListener('activate', (event) => event.waitUntil(drop()));
+worker.addEventListener('fetch', takeShare);
 worker.addEventListener('fetch', (event) => {
     const { origin, pathname } = new URL(event.request.url);
     const path = pathname === '/' || pathname === '/index.html' ? FILES[0] : pathname;
@@ -96,6 +98,8 @@ async function tell(data) {
     let decrypting;
     try {
         const push = data?.json();
+        if (push.test)
+            return await worker.registration.showNotification('Parley', { body: push.text });
         if (push.encrypted) {
             decrypting = decrypt(push).catch(() => undefined);
             const late = new Promise((resolve) => setTimeout(resolve, DECRYPT_MS));

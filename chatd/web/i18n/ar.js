@@ -44,6 +44,8 @@ export default {
         'أضف واحدًا والصق عنوانه حيث تطلب أداةٌ Webhook لـ Slack، مثل Grafana وGitLab وJenkins.',
     'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
         'أضف أمرًا مثل /deploy بعنوان خادمك. يظهر ردّه في المحادثة.',
+    'Add Parley to your Home Screen to get notifications.':
+        'أضف Parley إلى الشاشة الرئيسية لتلقي الإشعارات.',
     'Add people': 'إضافة أشخاص',
     'Add people (optional)': 'إضافة أشخاص (اختياري)',
     'Add people by name': 'إضافة أشخاص بالاسم',
@@ -53,6 +55,7 @@ export default {
     'Added a passkey': 'أضاف مفتاح مرور',
     'Added {on} to the cluster': 'أضاف {on} إلى العنقود',
     'Added {time}': 'تاريخ الإضافة: {time}',
+    'Added to your draft. Finish editing to see it.': 'أُضيف إلى مسودتك. أنهِ التعديل لتراه.',
     'Admin': 'الإدارة',
     'admin': 'مشرف',
     'Admin console': 'لوحة الإدارة',
@@ -107,7 +110,11 @@ export default {
     'Appearance': 'المظهر',
     'Apply formatting': 'تطبيق التنسيق',
     'Apply this to {who}?': 'هل تريد تطبيق ذلك على {who}؟',
+    'Approve': 'موافقة',
     'Approve a new device': 'الموافقة على جهاز جديد',
+    'Approve only if the phone is in your hand and shows this number.':
+        'وافق فقط إذا كان الهاتف في يدك ويعرض هذا الرقم.',
+    'Approved. Continue on your phone.': 'تمت الموافقة. تابع على هاتفك.',
     'Archive': 'أرشفة',
     'Archive channel': 'أرشفة القناة',
     'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
@@ -121,6 +128,7 @@ export default {
     'Changed a consumer of {on}': 'غيّر مستهلكًا في {on}',
     'Changed the limits of the namespace {on}': 'غيّر حدود مساحة الأسماء {on}',
     'Clear after': 'المسح تلقائيًا',
+    'Connect a phone': 'ربط هاتف',
     'Connect other tools': 'ربط أدوات أخرى',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
         'أنشئ واحدًا وأعطِ رمزه لبرنامجك. لإرسال تنبيهات من أداة أخرى، استخدم Webhook واردًا.',
@@ -144,6 +152,8 @@ export default {
     'In 30 minutes': 'بعد 30 دقيقة',
     'In 4 hours': 'بعد 4 ساعات',
     'Issued a new token for {on}': 'أصدر رمزًا جديدًا لـ {on}',
+    'Check that your other device shows this number, and approve the login there.':
+        'تأكد من أن جهازك الآخر يعرض هذا الرقم، ووافق على تسجيل الدخول هناك.',
     'Checked and repaired the derived data': 'فحص البيانات المشتقة وأصلحها',
     'Later': 'لاحقًا',
     'Leave unencrypted': 'ترك دون تشفير',
@@ -191,6 +201,8 @@ export default {
     'Selection deleted': 'تم حذف التحديد',
     'Send a first message in this chat before you schedule one.':
         'أرسل رسالة أولى في هذه المحادثة قبل جدولة رسالة.',
+    'Send a test notification': 'إرسال إشعار تجريبي',
+    'Send again': 'إرسال مرة أخرى',
     'Send as a message': 'إرسال كرسالة',
     'Send now': 'إرسال الآن',
     'Set a reminder from a message\u2019s menu.': 'اضبط تذكيرًا من قائمة الرسالة.',
@@ -203,6 +215,7 @@ export default {
     'Status ends': 'انتهاء الحالة',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'أصبحت المحادثة مشفّرة. انسخ النص وأرسله بنفسك.',
+    'The QR code has expired.': 'انتهت صلاحية رمز QR.',
     'The recovery key that was shown will not work until you confirm it.':
         'لن يعمل مفتاح الاسترداد المعروض حتى تؤكده.',
     'This chat is not encrypted. {why}': 'هذه المحادثة غير مشفّرة. {why}',
@@ -345,6 +358,7 @@ export default {
     'Choose a username and password for your next login.':
         'اختر اسم مستخدم وكلمة مرور لتسجيل الدخول في المرة القادمة.',
     'Choose a username, or use your email address': 'اختر اسم مستخدم أو استخدم بريدك الإلكتروني',
+    'Choose Add to Home Screen, and then Add.': 'اختر «إضافة إلى الشاشة الرئيسية» ثم «إضافة».',
     'Choose at most {n} people, or create a channel.':
         'اختر من الأشخاص ما لا يزيد على {n}، أو أنشئ قناة.',
     'Choose one person for a direct message.': 'اختر شخصًا واحدًا للرسالة المباشرة.',
@@ -379,6 +393,8 @@ export default {
     'Continue as {who}': 'المتابعة باسم {who}',
     'Continue only if the other device is yours and in front of you.':
         'تابع فقط إذا كان الجهاز الآخر جهازك وأمامك الآن.',
+    'Continue only if you scanned this code from your own screen.':
+        'تابع فقط إذا مسحت هذا الرمز من شاشتك.',
     'Copied': 'تم النسخ',
     'Copy': 'نسخ',
     'Copy code': 'نسخ الشيفرة',
@@ -392,6 +408,7 @@ export default {
     'Could not join: {why}': 'تعذّر الانضمام: {why}',
     'Could not load emoji. Try again in a minute.':
         'تعذّر تحميل الرموز التعبيرية. حاول مرة أخرى بعد دقيقة.',
+    'Could not log in': 'تعذر تسجيل الدخول',
     'Could not read {name}.': 'تعذّرت قراءة {name}.',
     'Create': 'إنشاء',
     'Create a channel': 'إنشاء قناة',
@@ -444,8 +461,10 @@ export default {
     'Deleted the message in {on}': 'حذف الرسالة الواردة في {on}',
     'Delivered': 'تم التسليم',
     'Delivered, not read yet': 'تم التسليم ولم تُقرأ بعد',
+    'Deny': 'رفض',
     'Description': 'الوصف',
     'Details': 'التفاصيل',
+    '{device} wants to log in to your account.': 'يريد {device} تسجيل الدخول إلى حسابك.',
     'Devices': 'الأجهزة',
     'Direct message': 'رسالة مباشرة',
     'Direct messages': 'الرسائل المباشرة',
@@ -547,6 +566,8 @@ export default {
         many: 'لـ {n} شخصًا، صالحة حتى {time}',
         other: 'لـ {n} شخص، صالحة حتى {time}',
     },
+    'For your security, log in again first. Then return here within 10 minutes.':
+        'لحمايتك، سجّل الدخول مرة أخرى أولًا، ثم عد إلى هنا خلال 10 دقائق.',
     'Forever': 'دائمًا',
     'Forgot your password?': 'هل نسيت كلمة المرور؟',
     'Formatting': 'التنسيق',
@@ -559,6 +580,8 @@ export default {
     'From': 'من',
     'From anyone': 'من أي شخص',
     'From {who}': 'من {who}',
+    'Get notified of messages while Parley is closed.':
+        'تلقَّ إشعارات بالرسائل عندما يكون Parley مغلقًا.',
     'Give up your administrator role? You will lose access to this page.':
         'هل تريد التخلي عن دور المسؤول؟ ستفقد الوصول إلى هذه الصفحة.',
     'Go to #general': 'الانتقال إلى #general',
@@ -590,6 +613,10 @@ export default {
     'identity changed': 'تغيّرت الهوية',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'إذا كان {address} هو البريد الإلكتروني المؤكَّد لأحد الحسابات، فقد أرسلنا إليه رابطًا. تنتهي صلاحية الرابط بعد ساعة.',
+    'If it does not appear, check Do Not Disturb and your device\u2019s notification settings.':
+        'إذا لم يظهر، فتحقق من وضع عدم الإزعاج وإعدادات الإشعارات في جهازك.',
+    'If the app asks you to log in, use your usual login.':
+        'إذا طلب التطبيق تسجيل الدخول، فسجّل الدخول كالمعتاد.',
     'If you have lost a device, report it so that it cannot read new messages.':
         'إذا فقدت جهازًا، فأبلغ عنه كي لا يتمكن من قراءة الرسائل الجديدة.',
     'If you log out a device, you will need a new login link to use it.':
@@ -616,6 +643,10 @@ export default {
     'Incoming webhooks': 'خطافات الويب الواردة',
     'Incorrect username or password.': 'اسم المستخدم أو كلمة المرور غير صحيحة.',
     'Insert an emoji by name': 'إدراج رمز تعبيري باسمه',
+    'Install': 'تثبيت التطبيق',
+    'Install Parley to open it like any other app.': 'ثبّت Parley لتفتحه مثل أي تطبيق آخر.',
+    'Installing and notifications need HTTPS. Contact your administrator.':
+        'يتطلب التثبيت والإشعارات HTTPS. تواصل مع المسؤول.',
     'Integrations': 'عمليات التكامل',
     'Invitations': 'الدعوات',
     'Invite as guests': 'الدعوة كضيوف',
@@ -689,6 +720,7 @@ export default {
     'Loading…': 'جارٍ التحميل…',
     'Local time': 'التوقيت المحلي',
     'Log in': 'تسجيل الدخول',
+    'Log in as {name}?': 'تسجيل الدخول باسم {name}؟',
     'Log in to confirm your email address.': 'سجّل الدخول لتأكيد بريدك الإلكتروني.',
     'Log in to continue.': 'سجّل الدخول للمتابعة.',
     'Log in to {org}': 'تسجيل الدخول إلى {org}',
@@ -973,6 +1005,8 @@ export default {
     'Next photo': 'الصورة التالية',
     'No': 'لا',
     'No active invitations': 'لا توجد دعوات نشطة',
+    'In your browser\u2019s menu, choose Install app or Add to Home screen.':
+        'من قائمة المتصفح، اختر «تثبيت التطبيق» أو «إضافة إلى الشاشة الرئيسية».',
     'Inbox': 'الوارد',
     'Thread in {chat}': 'سلسلة ردود في {chat}',
     'Open to see the rest': 'فتح لعرض الباقي',
@@ -1042,6 +1076,7 @@ export default {
     'Not in this chat': 'ليس في هذه المحادثة',
     'Not in this channel': 'ليس في هذه القناة',
     'Not joined': 'غير منضم',
+    'Not now': 'ليس الآن',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
         'لم يتم الحفظ. أدخل حتى 30 كلمة رئيسية قصيرة مفصولة بفواصل.',
     'Not sent': 'لم تُرسل',
@@ -1076,6 +1111,9 @@ export default {
     'Nothing here yet.': 'لا يوجد شيء هنا بعد.',
     'Notifications': 'الإشعارات',
     'Notifications are not enabled in this browser yet.': 'الإشعارات غير مفعّلة في هذا المتصفح بعد.',
+    'Notifications are working.': 'الإشعارات تعمل.',
+    'Notifications from Parley are blocked. Allow them in your device\u2019s or browser\u2019s settings.':
+        'إشعارات Parley محظورة. اسمح بها في إعدادات جهازك أو متصفحك.',
     'Notifications: do not disturb until {time}': 'الإشعارات: عدم الإزعاج حتى {time}',
     'Notify everyone in this channel': 'إشعار الجميع في هذه القناة',
     'Notify me about…': 'إشعاري بشأن…',
@@ -1128,6 +1166,8 @@ export default {
         'الأعضاء وحدهم يمكنهم قراءة الرسائل والملفات وسماع المكالمات. لا يمكن إيقاف التشفير.',
     'Open': 'فتح',
     'Open in authenticator app': 'فتح في تطبيق المصادقة',
+    'Open Parley from your Home Screen. The setup continues there.':
+        'افتح Parley من الشاشة الرئيسية. يستمر الإعداد هناك.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'افتح Parley على جهاز تستطيع فيه قراءة المحادثات المشفّرة واقبل الطلب هناك.',
     'Open unread thread': 'فتح سلسلة الردود غير المقروءة',
@@ -1135,6 +1175,7 @@ export default {
     'Optional': 'اختياري',
     'Options, one per line': 'الخيارات، خيار في كل سطر',
     'or': 'أو',
+    'Or set a password in the settings.': 'أو عيّن كلمة مرور في الإعدادات.',
     'Organization': 'المؤسسة',
     'Organization default ({period})': 'الإعداد الافتراضي للمؤسسة ({period})',
     'Organization name': 'اسم المؤسسة',
@@ -1294,7 +1335,10 @@ export default {
     'Saved.': 'تم الحفظ.',
     'Saving will log you out of other browsers.':
         'سيؤدي الحفظ إلى تسجيل خروجك من المتصفحات الأخرى.',
+    'Scan a QR code to log in on your phone.': 'امسح رمز QR لتسجيل الدخول على هاتفك.',
     'Scan QR code': 'مسح رمز QR',
+    'Scan this code with your phone\u2019s camera. It works once, for 2 minutes.':
+        'امسح هذا الرمز بكاميرا هاتفك. يعمل مرة واحدة، لمدة دقيقتين.',
     'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
         'امسح رمز QR هذا بتطبيق مصادقة، أو أدخل المفتاح في التطبيق. ثم أدخل الرمز الذي يعرضه التطبيق.',
     'Search': 'بحث',
@@ -1347,12 +1391,14 @@ export default {
     'Set up': 'إعداد',
     'Set up an authenticator app': 'إعداد تطبيق مصادقة',
     'Set up an authenticator app for their account': 'أعدّ تطبيق مصادقة لحسابه',
+    'Set up this device': 'إعداد هذا الجهاز',
     'Set up your organization': 'إعداد مؤسستك',
     'Set who needs two-factor authentication: {how}': 'حدّد من تلزمه المصادقة الثنائية: {how}',
     'Settings': 'الإعدادات',
     'Share earlier messages': 'مشاركة الرسائل السابقة',
     'Share earlier messages with them': 'مشاركة الرسائل السابقة معهم',
     'Share screen': 'مشاركة الشاشة',
+    'Share to a chat': 'مشاركة في محادثة',
     'Sharing your key with the members…': 'جارٍ مشاركة مفتاحك مع الأعضاء…',
     'Show all': 'عرض الكل',
     'Show formatting as you type': 'إظهار التنسيق أثناء الكتابة',
@@ -1362,6 +1408,7 @@ export default {
     'Show my local time ({zone})': 'عرض توقيتي المحلي ({zone})',
     'Show older': 'عرض الأقدم',
     'Show only unread': 'عرض غير المقروء فقط',
+    'Show QR code': 'عرض رمز QR',
     'Showing the latest {n}': 'عرض أحدث {n}',
     'Sign-ups': 'التسجيلات الجديدة',
     'Signed up': 'أنشأ حسابًا',
@@ -1371,6 +1418,7 @@ export default {
     'Single sign-on failed. Contact your administrator.':
         'فشل تسجيل الدخول الموحّد. تواصل مع المسؤول.',
     'Skin tone': 'لون البشرة',
+    'Skip': 'تخطي',
     'Slash commands': 'أوامر الشرطة المائلة',
     'Slow mode': 'الوضع البطيء',
     'Slow mode: you can post again in {time}.': 'الوضع البطيء: يمكنك النشر مجددًا بعد {time}.',
@@ -1395,8 +1443,12 @@ export default {
     'Take ownership': 'تولّي الملكية',
     'Take ownership of {who}? It will run under your account, with a new secret.':
         'هل تريد تولّي ملكية {who}؟ سيعمل ضمن حسابك وبرمز سري جديد.',
+    'Tap Share in the browser\u2019s toolbar or menu.':
+        'اضغط على «مشاركة» في شريط أدوات المتصفح أو قائمته.',
     'Text encoding': 'ترميز النص',
     'That is not a Parley link.': 'هذا ليس رابط Parley.',
+    'That is too much to share at once. The limit is 10 files and 100 MB.':
+        'هذا أكثر مما يمكن مشاركته دفعة واحدة. الحد هو 10 ملفات و100 ميغابايت.',
     'That login attempt has expired or was already used. Log in again.':
         'انتهت صلاحية محاولة تسجيل الدخول هذه أو سبق استخدامها. سجّل الدخول مرة أخرى.',
     'That single sign-on account is already linked to another user.':
@@ -1426,6 +1478,7 @@ export default {
         'يمكن استخدام الرابط مرة واحدة، وهو صالح حتى {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'الرابط الذي فتحته غير صالح. اطلب رابطًا جديدًا.',
+    'The login was denied.': 'تم رفض تسجيل الدخول.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'الرسالة مشفّرة. هذا النص من المُبلِّغ ولا يمكن التحقق منه.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1436,6 +1489,8 @@ export default {
     'The sender’s identity has changed': 'تغيّرت هوية المرسل',
     'The server cannot handle this request right now. Try again in a moment.':
         'لا يستطيع الخادم معالجة هذا الطلب الآن. حاول مرة أخرى بعد قليل.',
+    'The server could not deliver to your push service. Contact your administrator.':
+        'تعذر على الخادم التسليم إلى خدمة الإشعارات. تواصل مع المسؤول.',
     'The server is busy.': 'الخادم مشغول.',
     'The server is not responding. Try again in a moment.':
         'الخادم لا يستجيب. حاول مرة أخرى بعد قليل.',
@@ -1473,6 +1528,8 @@ export default {
     'This browser cannot play this file.': 'لا يستطيع هذا المتصفح تشغيل هذا الملف.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
         'لا يستطيع هذا المتصفح حفظ مفاتيح التشفير. اسمح ببيانات الموقع لـ Parley أو اخرج من التصفح الخاص أو أفرغ مساحة، ثم أعد تحميل الصفحة.',
+    'This browser could not reach its push service. Try again later.':
+        'تعذر على هذا المتصفح الوصول إلى خدمة الإشعارات. حاول لاحقًا.',
     'This browser does not support notifications.': 'لا يدعم هذا المتصفح الإشعارات.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'يحظر هذا المتصفح إشعارات Parley. اسمح بها في إعدادات المتصفح.',
@@ -1484,6 +1541,8 @@ export default {
         'هذا المتصفح قديم جدًا. يتطلب Parley على الأقل Chrome 110 أو Edge 110 أو Firefox 115 أو Safari 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'يُشعرك هذا المتصفح بالرسائل الجديدة عندما لا تنظر إلى Parley.',
+    'This browser\u2019s subscription had expired. Try again to renew it.':
+        'انتهت صلاحية اشتراك هذا المتصفح. حاول مرة أخرى لتجديده.',
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'تمت استعادة بيانات هذا المتصفح أو نسخها، لذلك أُعدّ كجهاز جديد. إن لم تفعل ذلك فراجع أجهزتك.',
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
@@ -1551,8 +1610,12 @@ export default {
         'لا يستطيع مفتاح المرور هذا أو المتصفح حماية مفاتيح التشفير. استخدم مفتاح استرداد بدلًا منه.',
     'This password is too easy to guess. Choose another one.':
         'كلمة المرور هذه سهلة التخمين. اختر كلمة أخرى.',
+    'This QR code was denied, has expired or was already used. Scan a new one.':
+        'رُفض رمز QR هذا أو انتهت صلاحيته أو استُخدم من قبل. امسح رمزًا جديدًا.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
         'مفتاح الاسترداد غير صحيح. تحقّق من الأخطاء المطبعية أو استخدم أحدث مفتاح لديك.',
+    'This replaces the login of {name} in this browser.':
+        'سيحل هذا محل تسجيل دخول {name} في هذا المتصفح.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'سُحب هذا الطلب أو تم الرد عليه من علامة تبويب أخرى أو جهاز آخر.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
@@ -1687,6 +1750,7 @@ export default {
     'Visibility of people': 'ظهور الأشخاص',
     'Voice message': 'رسالة صوتية',
     'Votes': 'الأصوات',
+    'Waiting for approval': 'في انتظار الموافقة',
     'Waiting for connection…': 'في انتظار الاتصال…',
     'Waiting for microphone access…': 'في انتظار إذن الوصول إلى الميكروفون…',
     'Waiting for the other device…': 'في انتظار الجهاز الآخر…',
@@ -1694,6 +1758,7 @@ export default {
     'Warning': 'تحذير',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'أرسلنا رابط تأكيد إلى {to}. تنتهي صلاحيته بعد 24 ساعة.',
+    'We sent you a test notification.': 'أرسلنا إليك إشعارًا تجريبيًا.',
     'We will email you a link to choose a new password.':
         'سنرسل إليك بالبريد الإلكتروني رابطًا لاختيار كلمة مرور جديدة.',
     'Webhook name': 'اسم خطاف الويب',
@@ -1822,6 +1887,7 @@ export default {
     'You can log in with single sign-on.': 'يمكنك استخدام تسجيل الدخول الموحّد.',
     'You can now also log in with single sign-on.': 'يمكنك الآن استخدام تسجيل الدخول الموحّد أيضًا.',
     'You can post again.': 'يمكنك النشر مجددًا.',
+    'You can review it before you send it.': 'يمكنك مراجعته قبل إرساله.',
     'You changed the channel settings': 'غيّرت إعدادات القناة',
     'You changed the role of {names}': 'غيّرت دور {names}',
     'You deleted a message': 'حذفت رسالة',
@@ -1908,6 +1974,8 @@ export default {
     'Your password': 'كلمة مرورك',
     'Your password must be at least {n} characters long.':
         'يجب ألا يقل عدد أحرف كلمة المرور عن {n}.',
+    'Your phone cannot reach {host}. Open Parley by its network name first.':
+        'لا يمكن لهاتفك الوصول إلى {host}. افتح Parley باسمه على الشبكة أولًا.',
     'Your profile': 'ملفك الشخصي',
     'Your recovery key is ready.': 'مفتاح الاسترداد جاهز.',
     'Your recovery key or passkeys were changed on another device. If you did not do that, review your devices and reset encryption in the settings.':

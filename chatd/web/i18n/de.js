@@ -47,6 +47,8 @@ export default {
         'Füge einen hinzu und trage seine URL dort ein, wo ein Tool nach einem Slack-Webhook fragt, etwa in Grafana, GitLab oder Jenkins.',
     'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
         'Füge einen wie /deploy mit der URL deines Servers hinzu. Dessen Antwort erscheint im Chat.',
+    'Add Parley to your Home Screen to get notifications.':
+        'Füge Parley zum Home-Bildschirm hinzu, um Benachrichtigungen zu erhalten.',
     'Add people': 'Personen hinzufügen',
     'Add people (optional)': 'Personen hinzufügen (optional)',
     'Add people by name': 'Personen nach Namen hinzufügen',
@@ -56,6 +58,8 @@ export default {
     'Added a passkey': 'Hat einen Passkey hinzugefügt',
     'Added {on} to the cluster': 'Hat {on} zum Cluster hinzugefügt',
     'Added {time}': 'Hinzugefügt: {time}',
+    'Added to your draft. Finish editing to see it.':
+        'Zu deinem Entwurf hinzugefügt. Beende die Bearbeitung, um ihn zu sehen.',
     'Admin': 'Admin',
     'admin': 'Admin',
     'Admin console': 'Admin-Konsole',
@@ -111,7 +115,11 @@ export default {
     'Appearance': 'Darstellung',
     'Apply formatting': 'Formatierung anwenden',
     'Apply this to {who}?': 'Auf {who} anwenden?',
+    'Approve': 'Bestätigen',
     'Approve a new device': 'Neues Gerät freigeben',
+    'Approve only if the phone is in your hand and shows this number.':
+        'Bestätige nur, wenn du das Smartphone in der Hand hast und es diese Zahl zeigt.',
+    'Approved. Continue on your phone.': 'Bestätigt. Mach auf deinem Smartphone weiter.',
     'Archive': 'Archivieren',
     'Archive channel': 'Channel archivieren',
     'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
@@ -125,6 +133,7 @@ export default {
     'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
     'Clear after': 'Automatisch löschen',
+    'Connect a phone': 'Smartphone verbinden',
     'Connect other tools': 'Andere Tools verbinden',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
         'Erstelle einen und gib sein Token deinem Programm. Für Warnmeldungen aus einem anderen Tool nutze stattdessen einen eingehenden Webhook.',
@@ -148,6 +157,8 @@ export default {
     'In 30 minutes': 'In 30 Minuten',
     'In 4 hours': 'In 4 Stunden',
     'Issued a new token for {on}': 'Hat ein neues Token für {on} ausgestellt',
+    'Check that your other device shows this number, and approve the login there.':
+        'Prüfe, ob dein anderes Gerät diese Zahl zeigt, und bestätige die Anmeldung dort.',
     'Checked and repaired the derived data': 'Hat die abgeleiteten Daten geprüft und repariert',
     'Later': 'Später',
     'Leave unencrypted': 'Unverschlüsselt lassen',
@@ -197,6 +208,8 @@ export default {
     'Selection deleted': 'Auswahl gelöscht',
     'Send a first message in this chat before you schedule one.':
         'Sende zuerst eine Nachricht in diesem Chat, bevor du eine planst.',
+    'Send a test notification': 'Testbenachrichtigung senden',
+    'Send again': 'Erneut senden',
     'Send as a message': 'Als Nachricht senden',
     'Send now': 'Jetzt senden',
     'Set a reminder from a message\u2019s menu.':
@@ -211,6 +224,7 @@ export default {
     'Status ends': 'Status endet',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'Der Chat ist jetzt verschlüsselt. Kopiere den Text und sende ihn selbst.',
+    'The QR code has expired.': 'Der QR-Code ist abgelaufen.',
     'The recovery key that was shown will not work until you confirm it.':
         'Der angezeigte Wiederherstellungsschlüssel funktioniert erst, wenn du ihn bestätigt hast.',
     'This chat is not encrypted. {why}': 'Dieser Chat ist nicht verschlüsselt. {why}',
@@ -366,6 +380,8 @@ export default {
         'Wähle einen Benutzernamen und ein Passwort für deine nächste Anmeldung.',
     'Choose a username, or use your email address':
         'Wähle einen Benutzernamen oder verwende deine E-Mail-Adresse',
+    'Choose Add to Home Screen, and then Add.':
+        'Wähle „Zum Home-Bildschirm“ und dann „Hinzufügen“.',
     'Choose at most {n} people, or create a channel.':
         'Wähle höchstens {n} Personen oder erstelle einen Channel.',
     'Choose one person for a direct message.': 'Wähle für eine Direktnachricht eine Person aus.',
@@ -402,6 +418,8 @@ export default {
     'Continue as {who}': 'Als {who} fortfahren',
     'Continue only if the other device is yours and in front of you.':
         'Fahre nur fort, wenn das andere Gerät dir gehört und vor dir liegt.',
+    'Continue only if you scanned this code from your own screen.':
+        'Fahre nur fort, wenn du diesen Code von deinem eigenen Bildschirm gescannt hast.',
     'Copied': 'Kopiert',
     'Copy': 'Kopieren',
     'Copy code': 'Code kopieren',
@@ -416,6 +434,7 @@ export default {
     'Could not join: {why}': 'Beitritt nicht möglich: {why}',
     'Could not load emoji. Try again in a minute.':
         'Die Emojis konnten nicht geladen werden. Versuche es in einer Minute erneut.',
+    'Could not log in': 'Anmeldung fehlgeschlagen',
     'Could not read {name}.': '{name} konnte nicht gelesen werden.',
     'Create': 'Erstellen',
     'Create a channel': 'Channel erstellen',
@@ -469,8 +488,10 @@ export default {
     'Deleted the message in {on}': 'Hat die Nachricht aus {on} gelöscht',
     'Delivered': 'Zugestellt',
     'Delivered, not read yet': 'Zugestellt, noch nicht gelesen',
+    'Deny': 'Ablehnen',
     'Description': 'Beschreibung',
     'Details': 'Details',
+    '{device} wants to log in to your account.': '{device} möchte sich bei deinem Konto anmelden.',
     'Devices': 'Geräte',
     'Direct message': 'Direktnachricht',
     'Direct messages': 'Direktnachrichten',
@@ -570,6 +591,8 @@ export default {
         one: 'Für {n} Person, gültig bis {time}',
         other: 'Für {n} Personen, gültig bis {time}',
     },
+    'For your security, log in again first. Then return here within 10 minutes.':
+        'Melde dich zur Sicherheit zuerst erneut an. Komm dann innerhalb von 10 Minuten hierher zurück.',
     'Forever': 'Unbegrenzt',
     'Forgot your password?': 'Passwort vergessen?',
     'Formatting': 'Formatierung',
@@ -582,6 +605,8 @@ export default {
     'From': 'Von',
     'From anyone': 'Von allen',
     'From {who}': 'Von {who}',
+    'Get notified of messages while Parley is closed.':
+        'Lass dich über Nachrichten benachrichtigen, während Parley geschlossen ist.',
     'Give up your administrator role? You will lose access to this page.':
         'Deine Administratorrolle abgeben? Du verlierst dann den Zugriff auf diese Seite.',
     'Go to #general': 'Weiter zu #general',
@@ -614,6 +639,10 @@ export default {
     'identity changed': 'Identität geändert',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Wenn {address} die bestätigte E-Mail-Adresse eines Kontos ist, haben wir einen Link dorthin gesendet. Er ist 1 Stunde gültig.',
+    'If it does not appear, check Do Not Disturb and your device\u2019s notification settings.':
+        'Wenn sie nicht erscheint, prüfe „Nicht stören“ und die Benachrichtigungseinstellungen deines Geräts.',
+    'If the app asks you to log in, use your usual login.':
+        'Wenn die App nach einer Anmeldung fragt, melde dich wie gewohnt an.',
     'If you have lost a device, report it so that it cannot read new messages.':
         'Wenn du ein Gerät verloren hast, melde es, damit es keine neuen Nachrichten lesen kann.',
     'If you log out a device, you will need a new login link to use it.':
@@ -640,6 +669,11 @@ export default {
     'Incoming webhooks': 'Eingehende Webhooks',
     'Incorrect username or password.': 'Benutzername oder Passwort ist falsch.',
     'Insert an emoji by name': 'Emoji über seinen Namen einfügen',
+    'Install': 'Installieren',
+    'Install Parley to open it like any other app.':
+        'Installiere Parley, um es wie jede andere App zu öffnen.',
+    'Installing and notifications need HTTPS. Contact your administrator.':
+        'Installation und Benachrichtigungen benötigen HTTPS. Wende dich an deinen Administrator.',
     'Integrations': 'Integrationen',
     'Invitations': 'Einladungen',
     'Invite as guests': 'Als Gäste einladen',
@@ -715,6 +749,7 @@ export default {
     'Loading…': 'Wird geladen…',
     'Local time': 'Ortszeit',
     'Log in': 'Anmelden',
+    'Log in as {name}?': 'Als {name} anmelden?',
     'Log in to confirm your email address.':
         'Melde dich an, um deine E-Mail-Adresse zu bestätigen.',
     'Log in to continue.': 'Melde dich an, um fortzufahren.',
@@ -898,6 +933,8 @@ export default {
     'Next photo': 'Nächstes Foto',
     'No': 'Nein',
     'No active invitations': 'Keine aktiven Einladungen',
+    'In your browser\u2019s menu, choose Install app or Add to Home screen.':
+        'Wähle im Menü deines Browsers „App installieren“ oder „Zum Startbildschirm hinzufügen“.',
     'Inbox': 'Eingang',
     'Thread in {chat}': 'Thread in {chat}',
     'Open to see the rest': 'Öffnen, um den Rest zu sehen',
@@ -961,6 +998,7 @@ export default {
     'Not in this chat': 'Nicht in diesem Chat',
     'Not in this channel': 'Nicht in diesem Channel',
     'Not joined': 'Nicht beigetreten',
+    'Not now': 'Nicht jetzt',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
         'Nicht gespeichert. Gib bis zu 30 kurze Schlüsselwörter ein, durch Kommas getrennt.',
     'Not sent': 'Nicht gesendet',
@@ -1003,6 +1041,9 @@ export default {
     'Notifications': 'Benachrichtigungen',
     'Notifications are not enabled in this browser yet.':
         'Benachrichtigungen sind in diesem Browser noch nicht aktiviert.',
+    'Notifications are working.': 'Benachrichtigungen funktionieren.',
+    'Notifications from Parley are blocked. Allow them in your device\u2019s or browser\u2019s settings.':
+        'Benachrichtigungen von Parley sind blockiert. Erlaube sie in den Einstellungen deines Geräts oder Browsers.',
     'Notifications: do not disturb until {time}': 'Benachrichtigungen: nicht stören bis {time}',
     'Notify everyone in this channel': 'Alle in diesem Channel benachrichtigen',
     'Notify me about…': 'Benachrichtigen über…',
@@ -1036,6 +1077,8 @@ export default {
         'Nur die Mitglieder können Nachrichten und Dateien lesen und Anrufe hören. Die Verschlüsselung lässt sich nicht ausschalten.',
     'Open': 'Öffnen',
     'Open in authenticator app': 'In der Authentifizierungs-App öffnen',
+    'Open Parley from your Home Screen. The setup continues there.':
+        'Öffne Parley vom Home-Bildschirm aus. Dort geht die Einrichtung weiter.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Öffne Parley auf einem Gerät, auf dem du verschlüsselte Chats lesen kannst, und akzeptiere dort die Anfrage.',
     'Open unread thread': 'Ungelesenen Thread öffnen',
@@ -1043,6 +1086,7 @@ export default {
     'Optional': 'Optional',
     'Options, one per line': 'Optionen, eine pro Zeile',
     'or': 'oder',
+    'Or set a password in the settings.': 'Oder lege in den Einstellungen ein Passwort fest.',
     'Organization': 'Organisation',
     'Organization default ({period})': 'Standard der Organisation ({period})',
     'Organization name': 'Name der Organisation',
@@ -1206,7 +1250,11 @@ export default {
     'Saved.': 'Gespeichert.',
     'Saving will log you out of other browsers.':
         'Beim Speichern wirst du in anderen Browsern abgemeldet.',
+    'Scan a QR code to log in on your phone.':
+        'Scanne einen QR-Code, um dich auf deinem Smartphone anzumelden.',
     'Scan QR code': 'QR-Code scannen',
+    'Scan this code with your phone\u2019s camera. It works once, for 2 minutes.':
+        'Scanne diesen Code mit der Kamera deines Smartphones. Er gilt einmal und 2 Minuten lang.',
     'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
         'Scanne diesen QR-Code mit einer Authentifizierungs-App oder gib den Schlüssel in der App ein. Gib dann den Code ein, den die App anzeigt.',
     'Search': 'Suchen',
@@ -1262,6 +1310,7 @@ export default {
     'Set up an authenticator app': 'Authentifizierungs-App einrichten',
     'Set up an authenticator app for their account':
         'Hat eine Authentifizierungs-App für das eigene Konto eingerichtet',
+    'Set up this device': 'Dieses Gerät einrichten',
     'Set up your organization': 'Richte deine Organisation ein',
     'Set who needs two-factor authentication: {how}':
         'Hat festgelegt, wer die Zwei-Faktor-Authentifizierung braucht: {how}',
@@ -1269,6 +1318,7 @@ export default {
     'Share earlier messages': 'Frühere Nachrichten teilen',
     'Share earlier messages with them': 'Frühere Nachrichten mit ihnen teilen',
     'Share screen': 'Bildschirm teilen',
+    'Share to a chat': 'In einem Chat teilen',
     'Sharing your key with the members…': 'Dein Schlüssel wird mit den Mitgliedern geteilt…',
     'Show all': 'Alles anzeigen',
     'Show formatting as you type': 'Formatierung beim Schreiben anzeigen',
@@ -1278,6 +1328,7 @@ export default {
     'Show my local time ({zone})': 'Meine Ortszeit anzeigen ({zone})',
     'Show older': 'Ältere anzeigen',
     'Show only unread': 'Nur Ungelesenes anzeigen',
+    'Show QR code': 'QR-Code anzeigen',
     'Showing the latest {n}': 'Die neuesten {n} werden angezeigt',
     'Sign-ups': 'Registrierungen',
     'Signed up': 'Hat sich registriert',
@@ -1287,6 +1338,7 @@ export default {
     'Single sign-on failed. Contact your administrator.':
         'Die Anmeldung mit SSO ist fehlgeschlagen. Wende dich an deinen Administrator.',
     'Skin tone': 'Hautton',
+    'Skip': 'Überspringen',
     'Slash commands': 'Slash-Befehle',
     'Slow mode': 'Langsamer Modus',
     'Slow mode: you can post again in {time}.':
@@ -1312,8 +1364,12 @@ export default {
     'Take ownership': 'Übernehmen',
     'Take ownership of {who}? It will run under your account, with a new secret.':
         '{who} übernehmen? Der Bot läuft dann unter deinem Konto und erhält ein neues Secret.',
+    'Tap Share in the browser\u2019s toolbar or menu.':
+        'Tippe in der Symbolleiste oder im Menü des Browsers auf „Teilen“.',
     'Text encoding': 'Textcodierung',
     'That is not a Parley link.': 'Das ist kein Parley-Link.',
+    'That is too much to share at once. The limit is 10 files and 100 MB.':
+        'Das ist zu viel auf einmal. Du kannst höchstens 10 Dateien und 100 MB teilen.',
     'That login attempt has expired or was already used. Log in again.':
         'Dieser Anmeldeversuch ist abgelaufen oder wurde bereits verwendet. Melde dich erneut an.',
     'That single sign-on account is already linked to another user.':
@@ -1343,6 +1399,7 @@ export default {
         'Der Link kann einmal verwendet werden und ist bis {time} gültig.',
     'The link you opened is invalid. Ask for a new one.':
         'Der geöffnete Link ist ungültig. Bitte um einen neuen.',
+    'The login was denied.': 'Die Anmeldung wurde abgelehnt.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'Die Nachricht ist verschlüsselt. Dieser Text stammt von der meldenden Person und lässt sich nicht prüfen.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1353,6 +1410,8 @@ export default {
     'The sender’s identity has changed': 'Die Identität des Absenders hat sich geändert',
     'The server cannot handle this request right now. Try again in a moment.':
         'Der Server kann diese Anfrage gerade nicht bearbeiten. Versuche es gleich erneut.',
+    'The server could not deliver to your push service. Contact your administrator.':
+        'Der Server konnte nicht an deinen Push-Dienst zustellen. Wende dich an deinen Administrator.',
     'The server is busy.': 'Der Server ist überlastet.',
     'The server is not responding. Try again in a moment.':
         'Der Server antwortet nicht. Versuche es gleich erneut.',
@@ -1394,6 +1453,8 @@ export default {
     'This browser cannot play this file.': 'Dieser Browser kann diese Datei nicht abspielen.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
         'Dieser Browser kann deine Schlüssel nicht speichern. Erlaube Websitedaten für Parley, beende den privaten Modus oder schaffe Speicherplatz, und lade die Seite dann neu.',
+    'This browser could not reach its push service. Try again later.':
+        'Dieser Browser konnte seinen Push-Dienst nicht erreichen. Versuche es später erneut.',
     'This browser does not support notifications.':
         'Dieser Browser unterstützt keine Benachrichtigungen.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
@@ -1406,6 +1467,8 @@ export default {
         'Dieser Browser ist zu alt. Parley benötigt mindestens Chrome 110, Edge 110, Firefox 115 oder Safari 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Dieser Browser benachrichtigt dich über neue Nachrichten, wenn du Parley gerade nicht ansiehst.',
+    'This browser\u2019s subscription had expired. Try again to renew it.':
+        'Das Abonnement dieses Browsers war abgelaufen. Versuche es erneut, um es zu erneuern.',
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Die Daten dieses Browsers wurden wiederhergestellt oder kopiert, daher wurde er als neues Gerät eingerichtet. Wenn du das nicht warst, prüfe deine Geräte.',
     'This call is full.': 'Dieser Anruf ist voll.',
@@ -1481,8 +1544,12 @@ export default {
         'Dieser Passkey oder Browser kann keine Schlüssel schützen. Verwende stattdessen einen Wiederherstellungsschlüssel.',
     'This password is too easy to guess. Choose another one.':
         'Dieses Passwort ist zu leicht zu erraten. Wähle ein anderes.',
+    'This QR code was denied, has expired or was already used. Scan a new one.':
+        'Dieser QR-Code wurde abgelehnt, ist abgelaufen oder wurde schon verwendet. Scanne einen neuen.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
         'Dieser Wiederherstellungsschlüssel ist falsch. Prüfe ihn auf Tippfehler oder verwende deinen neuesten Schlüssel.',
+    'This replaces the login of {name} in this browser.':
+        'Das ersetzt die Anmeldung von {name} in diesem Browser.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'Diese Anfrage wurde zurückgezogen oder in einem anderen Tab oder auf einem anderen Gerät beantwortet.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
@@ -1614,6 +1681,7 @@ export default {
     'Visibility of people': 'Sichtbarkeit von Personen',
     'Voice message': 'Sprachnachricht',
     'Votes': 'Stimmen',
+    'Waiting for approval': 'Warten auf Bestätigung',
     'Waiting for connection…': 'Warten auf Verbindung…',
     'Waiting for microphone access…': 'Warten auf Mikrofonzugriff…',
     'Waiting for the other device…': 'Warten auf das andere Gerät…',
@@ -1621,6 +1689,7 @@ export default {
     'Warning': 'Warnung',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Wir haben einen Bestätigungslink an {to} gesendet. Er ist 24 Stunden gültig.',
+    'We sent you a test notification.': 'Wir haben dir eine Testbenachrichtigung gesendet.',
     'We will email you a link to choose a new password.':
         'Wir senden dir per E-Mail einen Link, mit dem du ein neues Passwort wählen kannst.',
     'Webhook name': 'Name des Webhooks',
@@ -1752,6 +1821,7 @@ export default {
     'You can log in with single sign-on.': 'Du kannst dich mit SSO anmelden.',
     'You can now also log in with single sign-on.': 'Du kannst dich jetzt auch mit SSO anmelden.',
     'You can post again.': 'Du kannst wieder posten.',
+    'You can review it before you send it.': 'Du kannst es vor dem Senden prüfen.',
     'You changed the channel settings': 'Du hast die Channel-Einstellungen geändert',
     'You changed the role of {names}': 'Du hast die Rolle für {names} geändert',
     'You deleted a message': 'Du hast eine Nachricht gelöscht',
@@ -1842,6 +1912,8 @@ export default {
     'Your password': 'Dein Passwort',
     'Your password must be at least {n} characters long.':
         'Dein Passwort muss mindestens {n} Zeichen lang sein.',
+    'Your phone cannot reach {host}. Open Parley by its network name first.':
+        'Dein Smartphone kann {host} nicht erreichen. Öffne Parley zuerst über seinen Netzwerknamen.',
     'Your profile': 'Dein Profil',
     'Your recovery key is ready.': 'Dein Wiederherstellungsschlüssel ist eingerichtet.',
     'Your recovery key or passkeys were changed on another device. If you did not do that, review your devices and reset encryption in the settings.':

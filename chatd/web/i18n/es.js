@@ -45,6 +45,8 @@ export default {
         'Añade uno y pega su URL donde una herramienta pida un webhook de Slack, como Grafana, GitLab o Jenkins.',
     'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
         'Añade uno, como /deploy, con la URL de tu servidor. Su respuesta aparece en el chat.',
+    'Add Parley to your Home Screen to get notifications.':
+        'Añade Parley a tu pantalla de inicio para recibir notificaciones.',
     'Add people': 'Añadir personas',
     'Add people (optional)': 'Añadir personas (opcional)',
     'Add people by name': 'Añadir personas por nombre',
@@ -54,6 +56,8 @@ export default {
     'Added a passkey': 'Añadió una llave de acceso',
     'Added {on} to the cluster': 'Añadió {on} al clúster',
     'Added {time}': 'Añadida: {time}',
+    'Added to your draft. Finish editing to see it.':
+        'Se añadió a tu borrador. Termina de editar para verlo.',
     'Admin': 'Admin.',
     'admin': 'administrador',
     'Admin console': 'Consola de administración',
@@ -109,7 +113,11 @@ export default {
     'Appearance': 'Apariencia',
     'Apply formatting': 'Aplicar formato',
     'Apply this to {who}?': '¿Aplicar esto a {who}?',
+    'Approve': 'Aprobar',
     'Approve a new device': 'Aprobar un dispositivo nuevo',
+    'Approve only if the phone is in your hand and shows this number.':
+        'Aprueba solo si tienes el teléfono en la mano y muestra este número.',
+    'Approved. Continue on your phone.': 'Aprobado. Continúa en tu teléfono.',
     'Archive': 'Archivar',
     'Archive channel': 'Archivar canal',
     'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
@@ -123,6 +131,7 @@ export default {
     'Changed a consumer of {on}': 'Cambió un consumidor de {on}',
     'Changed the limits of the namespace {on}': 'Cambió los límites del espacio de nombres {on}',
     'Clear after': 'Borrar automáticamente',
+    'Connect a phone': 'Conectar un teléfono',
     'Connect other tools': 'Conectar otras herramientas',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
         'Crea uno y dale su token a tu programa. Para enviar alertas desde otra herramienta, usa un webhook entrante.',
@@ -146,6 +155,8 @@ export default {
     'In 30 minutes': 'En 30 minutos',
     'In 4 hours': 'En 4 horas',
     'Issued a new token for {on}': 'Emitió un nuevo token para {on}',
+    'Check that your other device shows this number, and approve the login there.':
+        'Comprueba que tu otro dispositivo muestra este número y aprueba allí el inicio de sesión.',
     'Checked and repaired the derived data': 'Comprobó y reparó los datos derivados',
     'Later': 'Más tarde',
     'Leave unencrypted': 'Dejar sin cifrar',
@@ -193,6 +204,8 @@ export default {
     'Selection deleted': 'Selección eliminada',
     'Send a first message in this chat before you schedule one.':
         'Envía un primer mensaje en este chat antes de programar uno.',
+    'Send a test notification': 'Enviar una notificación de prueba',
+    'Send again': 'Enviar de nuevo',
     'Send as a message': 'Enviar como mensaje',
     'Send now': 'Enviar ahora',
     'Set a reminder from a message\u2019s menu.':
@@ -206,6 +219,7 @@ export default {
     'Status ends': 'Fin del estado',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'El chat ahora está cifrado. Copia el texto y envíalo tú.',
+    'The QR code has expired.': 'El código QR ha caducado.',
     'The recovery key that was shown will not work until you confirm it.':
         'La clave de recuperación mostrada no funcionará hasta que la confirmes.',
     'This chat is not encrypted. {why}': 'Este chat no está cifrado. {why}',
@@ -357,6 +371,7 @@ export default {
         'Elige un nombre de usuario y una contraseña para tu próximo inicio de sesión.',
     'Choose a username, or use your email address':
         'Elige un nombre de usuario o usa tu dirección de correo',
+    'Choose Add to Home Screen, and then Add.': 'Elige Añadir a pantalla de inicio y luego Añadir.',
     'Choose at most {n} people, or create a channel.':
         'Elige como máximo {n} personas o crea un canal.',
     'Choose one person for a direct message.': 'Elige a una persona para un mensaje directo.',
@@ -393,6 +408,8 @@ export default {
     'Continue as {who}': 'Continuar como {who}',
     'Continue only if the other device is yours and in front of you.':
         'Continúa solo si el otro dispositivo es tuyo y lo tienes delante.',
+    'Continue only if you scanned this code from your own screen.':
+        'Continúa solo si escaneaste este código en tu propia pantalla.',
     'Copied': 'Copiado',
     'Copy': 'Copiar',
     'Copy code': 'Copiar código',
@@ -406,6 +423,7 @@ export default {
     'Could not join: {why}': 'No pudiste unirte: {why}',
     'Could not load emoji. Try again in a minute.':
         'No se pudieron cargar los emojis. Inténtalo de nuevo en un minuto.',
+    'Could not log in': 'No se pudo iniciar sesión',
     'Could not read {name}.': 'No se pudo leer {name}.',
     'Create': 'Crear',
     'Create a channel': 'Crear un canal',
@@ -459,8 +477,10 @@ export default {
     'Deleted the message in {on}': 'Eliminó el mensaje de {on}',
     'Delivered': 'Entregado',
     'Delivered, not read yet': 'Entregado, aún sin leer',
+    'Deny': 'Denegar',
     'Description': 'Descripción',
     'Details': 'Detalles',
+    '{device} wants to log in to your account.': '{device} quiere iniciar sesión en tu cuenta.',
     'Devices': 'Dispositivos',
     'Direct message': 'Mensaje directo',
     'Direct messages': 'Mensajes directos',
@@ -560,6 +580,8 @@ export default {
         one: 'Para {n} persona, válida hasta {time}',
         other: 'Para {n} personas, válida hasta {time}',
     },
+    'For your security, log in again first. Then return here within 10 minutes.':
+        'Por seguridad, vuelve a iniciar sesión primero. Después, regresa aquí en menos de 10 minutos.',
     'Forever': 'Para siempre',
     'Forgot your password?': '¿Olvidaste tu contraseña?',
     'Formatting': 'Formato',
@@ -572,6 +594,8 @@ export default {
     'From': 'Desde',
     'From anyone': 'De cualquiera',
     'From {who}': 'De {who}',
+    'Get notified of messages while Parley is closed.':
+        'Recibe notificaciones de mensajes cuando Parley esté cerrado.',
     'Give up your administrator role? You will lose access to this page.':
         '¿Renunciar a tu rol de administrador? Perderás el acceso a esta página.',
     'Go to #general': 'Ir a #general',
@@ -604,6 +628,10 @@ export default {
     'identity changed': 'identidad cambiada',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Si {address} es la dirección de correo confirmada de una cuenta, le hemos enviado un enlace. El enlace caduca en 1 hora.',
+    'If it does not appear, check Do Not Disturb and your device\u2019s notification settings.':
+        'Si no aparece, revisa No molestar y los ajustes de notificaciones del dispositivo.',
+    'If the app asks you to log in, use your usual login.':
+        'Si la aplicación te pide iniciar sesión, hazlo como siempre.',
     'If you have lost a device, report it so that it cannot read new messages.':
         'Si has perdido un dispositivo, márcalo como perdido para que no pueda leer mensajes nuevos.',
     'If you log out a device, you will need a new login link to use it.':
@@ -630,6 +658,11 @@ export default {
     'Incoming webhooks': 'Webhooks entrantes',
     'Incorrect username or password.': 'El nombre de usuario o la contraseña son incorrectos.',
     'Insert an emoji by name': 'Insertar un emoji por su nombre',
+    'Install': 'Instalar',
+    'Install Parley to open it like any other app.':
+        'Instala Parley para abrirlo como cualquier otra aplicación.',
+    'Installing and notifications need HTTPS. Contact your administrator.':
+        'La instalación y las notificaciones necesitan HTTPS. Contacta con tu administrador.',
     'Integrations': 'Integraciones',
     'Invitations': 'Invitaciones',
     'Invite as guests': 'Invitar con acceso de invitado',
@@ -705,6 +738,7 @@ export default {
     'Loading…': 'Cargando…',
     'Local time': 'Hora local',
     'Log in': 'Iniciar sesión',
+    'Log in as {name}?': '¿Iniciar sesión como {name}?',
     'Log in to confirm your email address.': 'Inicia sesión para confirmar tu dirección de correo.',
     'Log in to continue.': 'Inicia sesión para continuar.',
     'Log in to {org}': 'Inicia sesión en {org}',
@@ -889,6 +923,8 @@ export default {
     'Next photo': 'Foto siguiente',
     'No': 'No',
     'No active invitations': 'No hay invitaciones activas',
+    'In your browser\u2019s menu, choose Install app or Add to Home screen.':
+        'En el menú del navegador, elige Instalar aplicación o Añadir a pantalla de inicio.',
     'Inbox': 'Bandeja',
     'Thread in {chat}': 'Hilo en {chat}',
     'Open to see the rest': 'Abrir para ver el resto',
@@ -952,6 +988,7 @@ export default {
     'Not in this chat': 'No está en este chat',
     'Not in this channel': 'No está en este canal',
     'Not joined': 'No eres miembro',
+    'Not now': 'Ahora no',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
         'No se guardó. Introduce hasta 30 palabras clave cortas, separadas por comas.',
     'Not sent': 'No enviado',
@@ -989,6 +1026,9 @@ export default {
     'Notifications': 'Notificaciones',
     'Notifications are not enabled in this browser yet.':
         'Las notificaciones aún no están activadas en este navegador.',
+    'Notifications are working.': 'Las notificaciones funcionan.',
+    'Notifications from Parley are blocked. Allow them in your device\u2019s or browser\u2019s settings.':
+        'Las notificaciones de Parley están bloqueadas. Permítelas en los ajustes del dispositivo o del navegador.',
     'Notifications: do not disturb until {time}': 'Notificaciones: no molestar hasta {time}',
     'Notify everyone in this channel': 'Notificar a todos en este canal',
     'Notify me about…': 'Notificarme sobre…',
@@ -1022,6 +1062,8 @@ export default {
         'Solo los miembros pueden leer los mensajes y archivos y oír las llamadas. El cifrado no se puede desactivar.',
     'Open': 'Abrir',
     'Open in authenticator app': 'Abrir en la aplicación de autenticación',
+    'Open Parley from your Home Screen. The setup continues there.':
+        'Abre Parley desde tu pantalla de inicio. La configuración continúa allí.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Abre Parley en un dispositivo en el que puedas leer los chats cifrados y acepta allí la solicitud.',
     'Open unread thread': 'Abrir el hilo no leído',
@@ -1029,6 +1071,7 @@ export default {
     'Optional': 'Opcional',
     'Options, one per line': 'Opciones, una por línea',
     'or': 'o',
+    'Or set a password in the settings.': 'O establece una contraseña en los ajustes.',
     'Organization': 'Organización',
     'Organization default ({period})': 'Valor predeterminado de la organización ({period})',
     'Organization name': 'Nombre de la organización',
@@ -1191,7 +1234,11 @@ export default {
     'Saved.': 'Guardado.',
     'Saving will log you out of other browsers.':
         'Al guardar, se cerrará la sesión en los demás navegadores.',
+    'Scan a QR code to log in on your phone.':
+        'Escanea un código QR para iniciar sesión en tu teléfono.',
     'Scan QR code': 'Escanear código QR',
+    'Scan this code with your phone\u2019s camera. It works once, for 2 minutes.':
+        'Escanea este código con la cámara de tu teléfono. Sirve una vez, durante 2 minutos.',
     'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
         'Escanea este código QR con una aplicación de autenticación o introduce la clave en la aplicación. Después, introduce el código que muestre.',
     'Search': 'Buscar',
@@ -1247,6 +1294,7 @@ export default {
     'Set up an authenticator app': 'Configurar una aplicación de autenticación',
     'Set up an authenticator app for their account':
         'Configuró una aplicación de autenticación para su cuenta',
+    'Set up this device': 'Configurar este dispositivo',
     'Set up your organization': 'Configura tu organización',
     'Set who needs two-factor authentication: {how}':
         'Definió quién necesita la autenticación de dos factores: {how}',
@@ -1254,6 +1302,7 @@ export default {
     'Share earlier messages': 'Compartir mensajes anteriores',
     'Share earlier messages with them': 'Compartir los mensajes anteriores',
     'Share screen': 'Compartir pantalla',
+    'Share to a chat': 'Compartir en un chat',
     'Sharing your key with the members…': 'Compartiendo tu clave con los miembros…',
     'Show all': 'Mostrar todo',
     'Show formatting as you type': 'Mostrar el formato al escribir',
@@ -1263,6 +1312,7 @@ export default {
     'Show my local time ({zone})': 'Mostrar mi hora local ({zone})',
     'Show older': 'Mostrar anteriores',
     'Show only unread': 'Mostrar solo no leídos',
+    'Show QR code': 'Mostrar código QR',
     'Showing the latest {n}': 'Se muestran los {n} más recientes',
     'Sign-ups': 'Cuentas nuevas',
     'Signed up': 'Se registró',
@@ -1272,6 +1322,7 @@ export default {
     'Single sign-on failed. Contact your administrator.':
         'Falló el inicio de sesión único. Contacta con tu administrador.',
     'Skin tone': 'Tono de piel',
+    'Skip': 'Omitir',
     'Slash commands': 'Comandos de barra diagonal',
     'Slow mode': 'Modo lento',
     'Slow mode: you can post again in {time}.': 'Modo lento: podrás volver a publicar en {time}.',
@@ -1296,8 +1347,12 @@ export default {
     'Take ownership': 'Asumir la propiedad',
     'Take ownership of {who}? It will run under your account, with a new secret.':
         '¿Asumir la propiedad de {who}? Funcionará con tu cuenta y con un secreto nuevo.',
+    'Tap Share in the browser\u2019s toolbar or menu.':
+        'Toca Compartir en la barra o el menú del navegador.',
     'Text encoding': 'Codificación del texto',
     'That is not a Parley link.': 'Ese no es un enlace de Parley.',
+    'That is too much to share at once. The limit is 10 files and 100 MB.':
+        'Es demasiado para compartir de una vez. El límite es de 10 archivos y 100 MB.',
     'That login attempt has expired or was already used. Log in again.':
         'Ese intento de inicio de sesión ha caducado o ya se ha usado. Vuelve a iniciar sesión.',
     'That single sign-on account is already linked to another user.':
@@ -1327,6 +1382,7 @@ export default {
         'El enlace solo se puede usar una vez y es válido hasta {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'El enlace que abriste no es válido. Pide uno nuevo.',
+    'The login was denied.': 'Se denegó el inicio de sesión.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'El mensaje está cifrado. Este texto procede de quien lo denunció y no se puede comprobar.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1337,6 +1393,8 @@ export default {
     'The sender’s identity has changed': 'La identidad del remitente ha cambiado',
     'The server cannot handle this request right now. Try again in a moment.':
         'El servidor no puede atender esta solicitud ahora. Inténtalo de nuevo en un momento.',
+    'The server could not deliver to your push service. Contact your administrator.':
+        'El servidor no pudo entregarla a tu servicio push. Contacta con tu administrador.',
     'The server is busy.': 'El servidor está ocupado.',
     'The server is not responding. Try again in a moment.':
         'El servidor no responde. Inténtalo de nuevo en un momento.',
@@ -1377,6 +1435,8 @@ export default {
     'This browser cannot play this file.': 'Este navegador no puede reproducir este archivo.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
         'Este navegador no puede guardar tus claves de cifrado. Permite los datos del sitio para Parley, sal de la navegación privada o libera espacio, y vuelve a cargar la página.',
+    'This browser could not reach its push service. Try again later.':
+        'Este navegador no pudo acceder a su servicio push. Inténtalo más tarde.',
     'This browser does not support notifications.': 'Este navegador no admite notificaciones.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'Este navegador bloquea las notificaciones de Parley. Permítelas en los ajustes del navegador.',
@@ -1388,6 +1448,8 @@ export default {
         'Este navegador es demasiado antiguo. Parley requiere como mínimo Chrome 110, Edge 110, Firefox 115 o Safari 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Este navegador te notifica los mensajes nuevos cuando no estás mirando Parley.',
+    'This browser\u2019s subscription had expired. Try again to renew it.':
+        'La suscripción de este navegador había caducado. Inténtalo de nuevo para renovarla.',
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Los datos de este navegador se restauraron o se copiaron, así que se configuró como un dispositivo nuevo. Si no fuiste tú, revisa tus dispositivos.',
     'This call is full.': 'Esta llamada está llena.',
@@ -1459,8 +1521,12 @@ export default {
         'Esta llave de acceso o este navegador no puede proteger claves de cifrado. Usa una clave de recuperación.',
     'This password is too easy to guess. Choose another one.':
         'Esta contraseña es demasiado fácil de adivinar. Elige otra.',
+    'This QR code was denied, has expired or was already used. Scan a new one.':
+        'Este código QR se denegó, ha caducado o ya se usó. Escanea uno nuevo.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
         'Esta clave de recuperación es incorrecta. Comprueba si tiene errores o usa tu clave más reciente.',
+    'This replaces the login of {name} in this browser.':
+        'Esto sustituye la sesión de {name} en este navegador.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'Esta solicitud se retiró, o se respondió en otra pestaña o en otro dispositivo.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
@@ -1590,6 +1656,7 @@ export default {
     'Visibility of people': 'Visibilidad de las personas',
     'Voice message': 'Mensaje de voz',
     'Votes': 'Votos',
+    'Waiting for approval': 'Esperando aprobación',
     'Waiting for connection…': 'Esperando conexión…',
     'Waiting for microphone access…': 'Esperando el acceso al micrófono…',
     'Waiting for the other device…': 'Esperando al otro dispositivo…',
@@ -1597,6 +1664,7 @@ export default {
     'Warning': 'Advertencia',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Enviamos un enlace de confirmación a {to}. Caduca en 24 horas.',
+    'We sent you a test notification.': 'Te hemos enviado una notificación de prueba.',
     'We will email you a link to choose a new password.':
         'Te enviaremos por correo un enlace para elegir una contraseña nueva.',
     'Webhook name': 'Nombre del webhook',
@@ -1729,6 +1797,7 @@ export default {
     'You can now also log in with single sign-on.':
         'Ahora también puedes acceder con el inicio de sesión único.',
     'You can post again.': 'Ya puedes volver a publicar.',
+    'You can review it before you send it.': 'Puedes revisarlo antes de enviarlo.',
     'You changed the channel settings': 'Cambiaste los ajustes del canal',
     'You changed the role of {names}': 'Cambiaste el rol de {names}',
     'You deleted a message': 'Eliminaste un mensaje',
@@ -1818,6 +1887,8 @@ export default {
     'Your password': 'Tu contraseña',
     'Your password must be at least {n} characters long.':
         'La contraseña debe tener al menos {n} caracteres.',
+    'Your phone cannot reach {host}. Open Parley by its network name first.':
+        'Tu teléfono no puede acceder a {host}. Abre primero Parley con su nombre de red.',
     'Your profile': 'Tu perfil',
     'Your recovery key is ready.': 'Tu clave de recuperación está lista.',
     'Your recovery key or passkeys were changed on another device. If you did not do that, review your devices and reset encryption in the settings.':

@@ -46,6 +46,8 @@ export default {
         'Ajoutez-en un et collez son URL là où un outil demande un webhook Slack, comme Grafana, GitLab ou Jenkins.',
     'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
         'Ajoutez-en une, comme /deploy, avec l’URL de votre serveur. Sa réponse apparaît dans la conversation.',
+    'Add Parley to your Home Screen to get notifications.':
+        'Ajoutez Parley à votre écran d’accueil pour recevoir des notifications.',
     'Add people': 'Ajouter des personnes',
     'Add people (optional)': 'Ajouter des personnes (facultatif)',
     'Add people by name': 'Ajouter des personnes par nom',
@@ -55,6 +57,8 @@ export default {
     'Added a passkey': 'A ajouté une clé d’accès',
     'Added {on} to the cluster': 'A ajouté {on} au cluster',
     'Added {time}': 'Ajoutée\u00a0: {time}',
+    'Added to your draft. Finish editing to see it.':
+        'Ajouté à votre brouillon. Terminez la modification pour le voir.',
     'Admin': 'Admin',
     'admin': 'admin',
     'Admin console': 'Console d’administration',
@@ -111,7 +115,11 @@ export default {
     'Appearance': 'Apparence',
     'Apply formatting': 'Appliquer la mise en forme',
     'Apply this to {who}?': 'Appliquer à {who}\u00a0?',
+    'Approve': 'Approuver',
     'Approve a new device': 'Approuver un nouvel appareil',
+    'Approve only if the phone is in your hand and shows this number.':
+        'N’approuvez que si vous avez le téléphone en main et qu’il affiche ce nombre.',
+    'Approved. Continue on your phone.': 'Approuvé. Continuez sur votre téléphone.',
     'Archive': 'Archiver',
     'Archive channel': 'Archiver le canal',
     'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
@@ -126,6 +134,7 @@ export default {
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
     'Clear after': 'Effacer automatiquement',
+    'Connect a phone': 'Connecter un téléphone',
     'Connect other tools': 'Connecter d’autres outils',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
         'Créez-en un et donnez son jeton à votre programme. Pour envoyer des alertes depuis un autre outil, utilisez plutôt un webhook entrant.',
@@ -149,6 +158,8 @@ export default {
     'In 30 minutes': 'Dans 30 minutes',
     'In 4 hours': 'Dans 4 heures',
     'Issued a new token for {on}': 'A émis un nouveau jeton pour {on}',
+    'Check that your other device shows this number, and approve the login there.':
+        'Vérifiez que votre autre appareil affiche ce nombre, et approuvez-y la connexion.',
     'Checked and repaired the derived data': 'A vérifié et réparé les données dérivées',
     'Later': 'Plus tard',
     'Leave unencrypted': 'Laisser non chiffrée',
@@ -197,6 +208,8 @@ export default {
     'Selection deleted': 'Sélection supprimée',
     'Send a first message in this chat before you schedule one.':
         'Envoyez un premier message dans cette conversation avant d’en programmer un.',
+    'Send a test notification': 'Envoyer une notification de test',
+    'Send again': 'Renvoyer',
     'Send as a message': 'Envoyer comme message',
     'Send now': 'Envoyer maintenant',
     'Set a reminder from a message\u2019s menu.': 'Créez un rappel depuis le menu d’un message.',
@@ -209,6 +222,7 @@ export default {
     'Status ends': 'Fin du statut',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'La conversation est désormais chiffrée. Copiez le texte et envoyez-le vous-même.',
+    'The QR code has expired.': 'Le code QR a expiré.',
     'The recovery key that was shown will not work until you confirm it.':
         'La clé de récupération affichée ne fonctionnera pas tant que vous ne l’aurez pas confirmée.',
     'This chat is not encrypted. {why}': 'Cette conversation n’est pas chiffrée. {why}',
@@ -364,6 +378,7 @@ export default {
         'Choisissez un nom d’utilisateur et un mot de passe pour votre prochaine connexion.',
     'Choose a username, or use your email address':
         'Choisissez un nom d’utilisateur ou utilisez votre adresse e-mail',
+    'Choose Add to Home Screen, and then Add.': 'Choisissez Sur l’écran d’accueil, puis Ajouter.',
     'Choose at most {n} people, or create a channel.':
         'Choisissez au plus {n} personnes, ou créez un canal.',
     'Choose one person for a direct message.':
@@ -401,6 +416,8 @@ export default {
     'Continue as {who}': 'Continuer en tant que {who}',
     'Continue only if the other device is yours and in front of you.':
         'Ne continuez que si l’autre appareil est à vous et se trouve devant vous.',
+    'Continue only if you scanned this code from your own screen.':
+        'Ne continuez que si vous avez scanné ce code sur votre propre écran.',
     'Copied': 'Copié',
     'Copy': 'Copier',
     'Copy code': 'Copier le code',
@@ -415,6 +432,7 @@ export default {
     'Could not join: {why}': 'Impossible de rejoindre\u00a0: {why}',
     'Could not load emoji. Try again in a minute.':
         'Impossible de charger les émojis. Réessayez dans une minute.',
+    'Could not log in': 'Connexion impossible',
     'Could not read {name}.': 'Impossible de lire {name}.',
     'Create': 'Créer',
     'Create a channel': 'Créer un canal',
@@ -468,8 +486,10 @@ export default {
     'Deleted the message in {on}': 'A supprimé le message de {on}',
     'Delivered': 'Distribué',
     'Delivered, not read yet': 'Distribué, pas encore lu',
+    'Deny': 'Refuser',
     'Description': 'Description',
     'Details': 'Détails',
+    '{device} wants to log in to your account.': '{device} demande à se connecter à votre compte.',
     'Devices': 'Appareils',
     'Direct message': 'Message direct',
     'Direct messages': 'Messages directs',
@@ -571,6 +591,8 @@ export default {
         one: 'Pour {n} personne, expiration\u00a0: {time}',
         other: 'Pour {n} personnes, expiration\u00a0: {time}',
     },
+    'For your security, log in again first. Then return here within 10 minutes.':
+        'Par sécurité, reconnectez-vous d’abord. Revenez ensuite ici dans les 10 minutes.',
     'Forever': 'Indéfiniment',
     'Forgot your password?': 'Mot de passe oublié\u00a0?',
     'Formatting': 'Mise en forme',
@@ -583,6 +605,8 @@ export default {
     'From': 'De',
     'From anyone': 'De tout le monde',
     'From {who}': 'De {who}',
+    'Get notified of messages while Parley is closed.':
+        'Recevez une notification des messages quand Parley est fermé.',
     'Give up your administrator role? You will lose access to this page.':
         'Renoncer à votre rôle d’administrateur\u00a0? Vous perdrez l’accès à cette page.',
     'Go to #general': 'Accéder à #general',
@@ -615,6 +639,10 @@ export default {
     'identity changed': 'identité modifiée',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         'Si {address} est l’adresse e-mail confirmée d’un compte, nous y avons envoyé un lien. Il expire dans 1 heure.',
+    'If it does not appear, check Do Not Disturb and your device\u2019s notification settings.':
+        'Si elle n’apparaît pas, vérifiez le mode Ne pas déranger et les paramètres de notification de l’appareil.',
+    'If the app asks you to log in, use your usual login.':
+        'Si l’application vous demande de vous connecter, faites-le comme d’habitude.',
     'If you have lost a device, report it so that it cannot read new messages.':
         'Si vous avez perdu un appareil, signalez-le pour qu’il ne puisse pas lire les nouveaux messages.',
     'If you log out a device, you will need a new login link to use it.':
@@ -641,6 +669,11 @@ export default {
     'Incoming webhooks': 'Webhooks entrants',
     'Incorrect username or password.': 'Nom d’utilisateur ou mot de passe incorrect.',
     'Insert an emoji by name': 'Insérer un émoji par son nom',
+    'Install': 'Installer',
+    'Install Parley to open it like any other app.':
+        'Installez Parley pour l’ouvrir comme toute autre application.',
+    'Installing and notifications need HTTPS. Contact your administrator.':
+        'L’installation et les notifications nécessitent HTTPS. Contactez votre administrateur.',
     'Integrations': 'Intégrations',
     'Invitations': 'Invitations',
     'Invite as guests': 'Inviter avec un accès invité',
@@ -717,6 +750,7 @@ export default {
     'Loading…': 'Chargement…',
     'Local time': 'Heure locale',
     'Log in': 'Se connecter',
+    'Log in as {name}?': 'Se connecter en tant que {name} ?',
     'Log in to confirm your email address.': 'Connectez-vous pour confirmer votre adresse e-mail.',
     'Log in to continue.': 'Connectez-vous pour continuer.',
     'Log in to {org}': 'Se connecter à {org}',
@@ -902,6 +936,8 @@ export default {
     'Next photo': 'Photo suivante',
     'No': 'Non',
     'No active invitations': 'Aucune invitation active',
+    'In your browser\u2019s menu, choose Install app or Add to Home screen.':
+        'Dans le menu du navigateur, choisissez Installer l’application ou Ajouter à l’écran d’accueil.',
     'Inbox': 'Réception',
     'Thread in {chat}': 'Fil de discussion dans {chat}',
     'Open to see the rest': 'Ouvrir pour voir le reste',
@@ -968,6 +1004,7 @@ export default {
     'Not in this chat': 'Pas dans cette conversation',
     'Not in this channel': 'Pas dans ce canal',
     'Not joined': 'Non membre',
+    'Not now': 'Pas maintenant',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
         'Non enregistré. Saisissez jusqu’à 30 mots-clés courts, séparés par des virgules.',
     'Not sent': 'Non envoyé',
@@ -1010,6 +1047,9 @@ export default {
     'Notifications': 'Notifications',
     'Notifications are not enabled in this browser yet.':
         'Les notifications ne sont pas encore activées dans ce navigateur.',
+    'Notifications are working.': 'Les notifications fonctionnent.',
+    'Notifications from Parley are blocked. Allow them in your device\u2019s or browser\u2019s settings.':
+        'Les notifications de Parley sont bloquées. Autorisez-les dans les paramètres de l’appareil ou du navigateur.',
     'Notifications: do not disturb until {time}':
         'Notifications\u00a0: ne pas déranger jusqu’à {time}',
     'Notify everyone in this channel': 'Notifier tout le monde dans ce canal',
@@ -1050,6 +1090,8 @@ export default {
         'Seuls les membres peuvent lire les messages et les fichiers et entendre les appels. Le chiffrement ne peut pas être désactivé.',
     'Open': 'Ouvrir',
     'Open in authenticator app': 'Ouvrir dans l’application d’authentification',
+    'Open Parley from your Home Screen. The setup continues there.':
+        'Ouvrez Parley depuis votre écran d’accueil. La configuration s’y poursuit.',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         'Ouvrez Parley sur un appareil où vous pouvez lire les conversations chiffrées, et acceptez-y la demande.',
     'Open unread thread': 'Ouvrir le fil de discussion non lu',
@@ -1057,6 +1099,7 @@ export default {
     'Optional': 'Facultatif',
     'Options, one per line': 'Options, une par ligne',
     'or': 'ou',
+    'Or set a password in the settings.': 'Ou définissez un mot de passe dans les paramètres.',
     'Organization': 'Organisation',
     'Organization default ({period})': 'Valeur par défaut de l’organisation ({period})',
     'Organization name': 'Nom de l’organisation',
@@ -1220,7 +1263,11 @@ export default {
     'Saved.': 'Enregistré.',
     'Saving will log you out of other browsers.':
         'L’enregistrement déconnectera les autres navigateurs.',
+    'Scan a QR code to log in on your phone.':
+        'Scannez un code QR pour vous connecter sur votre téléphone.',
     'Scan QR code': 'Scanner le code QR',
+    'Scan this code with your phone\u2019s camera. It works once, for 2 minutes.':
+        'Scannez ce code avec l’appareil photo de votre téléphone. Il est valable une fois, pendant 2 minutes.',
     'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
         'Scannez ce code QR avec une application d’authentification, ou saisissez-y la clé. Saisissez ensuite le code qu’elle affiche.',
     'Search': 'Rechercher',
@@ -1276,6 +1323,7 @@ export default {
     'Set up an authenticator app': 'Configurer une application d’authentification',
     'Set up an authenticator app for their account':
         'A configuré une application d’authentification pour son compte',
+    'Set up this device': 'Configurer cet appareil',
     'Set up your organization': 'Configurez votre organisation',
     'Set who needs two-factor authentication: {how}':
         'A défini qui doit utiliser l’authentification à deux facteurs\u00a0: {how}',
@@ -1283,6 +1331,7 @@ export default {
     'Share earlier messages': 'Partager les messages précédents',
     'Share earlier messages with them': 'Partager les messages précédents avec ces personnes',
     'Share screen': 'Partager l’écran',
+    'Share to a chat': 'Partager dans une conversation',
     'Sharing your key with the members…': 'Partage de votre clé avec les membres…',
     'Show all': 'Tout afficher',
     'Show formatting as you type': 'Afficher la mise en forme pendant la saisie',
@@ -1292,6 +1341,7 @@ export default {
     'Show my local time ({zone})': 'Afficher mon heure locale ({zone})',
     'Show older': 'Afficher les plus anciens',
     'Show only unread': 'Afficher uniquement les non-lus',
+    'Show QR code': 'Afficher le code QR',
     'Showing the latest {n}': 'Affichage des {n} plus récents',
     'Sign-ups': 'Inscriptions',
     'Signed up': 'A créé son compte',
@@ -1301,6 +1351,7 @@ export default {
     'Single sign-on failed. Contact your administrator.':
         'L’authentification unique a échoué. Contactez votre administrateur.',
     'Skin tone': 'Couleur de peau',
+    'Skip': 'Passer',
     'Slash commands': 'Commandes slash',
     'Slow mode': 'Mode lent',
     'Slow mode: you can post again in {time}.':
@@ -1326,8 +1377,12 @@ export default {
     'Take ownership': 'Devenir propriétaire',
     'Take ownership of {who}? It will run under your account, with a new secret.':
         'Devenir propriétaire de {who}\u00a0? Ce bot fonctionnera sous votre compte, avec un nouveau secret.',
+    'Tap Share in the browser\u2019s toolbar or menu.':
+        'Touchez Partager dans la barre d’outils ou le menu du navigateur.',
     'Text encoding': 'Encodage du texte',
     'That is not a Parley link.': 'Ce n’est pas un lien Parley.',
+    'That is too much to share at once. The limit is 10 files and 100 MB.':
+        'C’est trop pour un seul partage. La limite est de 10 fichiers et 100 Mo.',
     'That login attempt has expired or was already used. Log in again.':
         'Cette tentative de connexion a expiré ou a déjà été utilisée. Reconnectez-vous.',
     'That single sign-on account is already linked to another user.':
@@ -1357,6 +1412,7 @@ export default {
         'Le lien ne peut être utilisé qu’une fois. Expiration\u00a0: {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'Le lien que vous avez ouvert n’est pas valable. Demandez-en un nouveau.',
+    'The login was denied.': 'La connexion a été refusée.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'Le message est chiffré. Ce texte provient de l’auteur du signalement et ne peut pas être vérifié.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1367,6 +1423,8 @@ export default {
     'The sender’s identity has changed': 'L’identité de l’expéditeur a changé',
     'The server cannot handle this request right now. Try again in a moment.':
         'Le serveur ne peut pas traiter cette demande pour le moment. Réessayez dans un instant.',
+    'The server could not deliver to your push service. Contact your administrator.':
+        'Le serveur n’a pas pu la remettre à votre service push. Contactez votre administrateur.',
     'The server is busy.': 'Le serveur est occupé.',
     'The server is not responding. Try again in a moment.':
         'Le serveur ne répond pas. Réessayez dans un instant.',
@@ -1407,6 +1465,8 @@ export default {
     'This browser cannot play this file.': 'Ce navigateur ne peut pas lire ce fichier.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
         'Ce navigateur ne peut pas enregistrer vos clés de chiffrement. Autorisez les données de site pour Parley, quittez la navigation privée ou libérez de l’espace, puis rechargez la page.',
+    'This browser could not reach its push service. Try again later.':
+        'Ce navigateur n’a pas pu joindre son service push. Réessayez plus tard.',
     'This browser does not support notifications.':
         'Ce navigateur ne prend pas en charge les notifications.',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
@@ -1419,6 +1479,8 @@ export default {
         'Ce navigateur est trop ancien. Parley nécessite au minimum Chrome 110, Edge 110, Firefox 115 ou Safari 16.4.',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Ce navigateur vous avertit des nouveaux messages quand vous ne regardez pas Parley.',
+    'This browser\u2019s subscription had expired. Try again to renew it.':
+        'L’abonnement de ce navigateur avait expiré. Réessayez pour le renouveler.',
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Les données de ce navigateur ont été restaurées ou copiées, il a donc été configuré comme un nouvel appareil. Si ce n’était pas vous, vérifiez vos appareils.',
     'This call is full.': 'Cet appel est complet.',
@@ -1493,8 +1555,12 @@ export default {
         'Cette clé d’accès ou ce navigateur ne peut pas protéger de clés de chiffrement. Utilisez plutôt une clé de récupération.',
     'This password is too easy to guess. Choose another one.':
         'Ce mot de passe est trop facile à deviner. Choisissez-en un autre.',
+    'This QR code was denied, has expired or was already used. Scan a new one.':
+        'Ce code QR a été refusé, a expiré ou a déjà servi. Scannez-en un nouveau.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
         'Cette clé de récupération est incorrecte. Vérifiez la saisie, ou utilisez votre clé la plus récente.',
+    'This replaces the login of {name} in this browser.':
+        'Cela remplace la connexion de {name} dans ce navigateur.',
     'This request was withdrawn, or answered in another tab or on another device.':
         'Cette demande a été retirée, ou traitée dans un autre onglet ou sur un autre appareil.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
@@ -1626,6 +1692,7 @@ export default {
     'Visibility of people': 'Visibilité des personnes',
     'Voice message': 'Message vocal',
     'Votes': 'Votes',
+    'Waiting for approval': 'En attente d’approbation',
     'Waiting for connection…': 'En attente de connexion…',
     'Waiting for microphone access…': 'En attente de l’accès au micro…',
     'Waiting for the other device…': 'En attente de l’autre appareil…',
@@ -1633,6 +1700,7 @@ export default {
     'Warning': 'Avertissement',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         'Nous avons envoyé un lien de confirmation à {to}. Il expire dans 24 heures.',
+    'We sent you a test notification.': 'Nous vous avons envoyé une notification de test.',
     'We will email you a link to choose a new password.':
         'Nous vous enverrons par e-mail un lien pour choisir un nouveau mot de passe.',
     'Webhook name': 'Nom du webhook',
@@ -1765,6 +1833,7 @@ export default {
     'You can now also log in with single sign-on.':
         'Vous pouvez désormais aussi vous connecter avec l’authentification unique.',
     'You can post again.': 'Vous pouvez de nouveau publier.',
+    'You can review it before you send it.': 'Vous pourrez le relire avant de l’envoyer.',
     'You changed the channel settings': 'Vous avez modifié les paramètres du canal',
     'You changed the role of {names}': 'Vous avez changé le rôle de {names}',
     'You deleted a message': 'Vous avez supprimé un message',
@@ -1859,6 +1928,8 @@ export default {
     'Your password': 'Votre mot de passe',
     'Your password must be at least {n} characters long.':
         'Votre mot de passe doit contenir au moins {n} caractères.',
+    'Your phone cannot reach {host}. Open Parley by its network name first.':
+        'Votre téléphone ne peut pas joindre {host}. Ouvrez d’abord Parley avec son nom réseau.',
     'Your profile': 'Votre profil',
     'Your recovery key is ready.': 'Votre clé de récupération est prête.',
     'Your recovery key or passkeys were changed on another device. If you did not do that, review your devices and reset encryption in the settings.':

@@ -45,6 +45,8 @@ export default {
         '追加して、Grafana、GitLab、JenkinsなどのSlack Webhookの欄にURLを貼り付けてください。',
     'Add one, such as /deploy, with the URL of your server. Its response appears in the chat.':
         '/deployなどのコマンドを、サーバーのURLを指定して追加してください。応答がチャットに表示されます。',
+    'Add Parley to your Home Screen to get notifications.':
+        '通知を受け取るには、Parley をホーム画面に追加してください。',
     'Add people': 'メンバーを追加',
     'Add people (optional)': 'メンバーを追加（任意）',
     'Add people by name': '名前でメンバーを追加',
@@ -54,6 +56,8 @@ export default {
     'Added a passkey': 'パスキーを追加しました',
     'Added {on} to the cluster': '{on}をクラスターに追加しました',
     'Added {time}': '追加日：{time}',
+    'Added to your draft. Finish editing to see it.':
+        '下書きに追加しました。編集を終えると表示されます。',
     'Admin': '管理',
     'admin': '管理者',
     'Admin console': '管理コンソール',
@@ -108,7 +112,11 @@ export default {
     'Appearance': '外観',
     'Apply formatting': '書式を適用',
     'Apply this to {who}?': '{who}に適用しますか？',
+    'Approve': '承認',
     'Approve a new device': '新しいデバイスを承認',
+    'Approve only if the phone is in your hand and shows this number.':
+        '手元のスマートフォンにこの番号が表示されている場合のみ承認してください。',
+    'Approved. Continue on your phone.': '承認しました。スマートフォンで続けてください。',
     'Archive': 'アーカイブ',
     'Archive channel': 'チャンネルをアーカイブ',
     'Archive {channel}? Its messages stay readable, but no one can post, not even webhooks and bots. You can unarchive it later.':
@@ -122,6 +130,7 @@ export default {
     'Changed a consumer of {on}': '{on}のコンシューマーを変更しました',
     'Changed the limits of the namespace {on}': '名前空間{on}の制限を変更しました',
     'Clear after': '削除するタイミング',
+    'Connect a phone': 'スマートフォンを接続',
     'Connect other tools': '他のツールと連携',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':
         '作成して、トークンをプログラムに設定してください。他のツールからアラートを送るには、受信Webhookを使います。',
@@ -145,6 +154,8 @@ export default {
     'In 30 minutes': '30分後',
     'In 4 hours': '4時間後',
     'Issued a new token for {on}': '{on}の新しいトークンを発行しました',
+    'Check that your other device shows this number, and approve the login there.':
+        'もう一方のデバイスにこの番号が表示されていることを確認し、そちらでログインを承認してください。',
     'Checked and repaired the derived data': '派生データを検査して修復しました',
     'Later': '後で',
     'Leave unencrypted': '暗号化しない',
@@ -193,6 +204,8 @@ export default {
     'Selection deleted': '選択範囲を削除しました',
     'Send a first message in this chat before you schedule one.':
         '予約する前に、このチャットで最初のメッセージを送信してください。',
+    'Send a test notification': 'テスト通知を送信',
+    'Send again': '再送信',
     'Send as a message': 'メッセージとして送信',
     'Send now': '今すぐ送信',
     'Set a reminder from a message\u2019s menu.':
@@ -206,6 +219,7 @@ export default {
     'Status ends': 'ステータスの終了',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'チャットが暗号化されました。テキストをコピーして送信してください。',
+    'The QR code has expired.': 'QRコードの有効期限が切れました。',
     'The recovery key that was shown will not work until you confirm it.':
         '確認が完了するまで、表示された復元キーは使用できません。',
     'This chat is not encrypted. {why}': 'このチャットは暗号化されていません。{why}',
@@ -355,6 +369,8 @@ export default {
     'Choose a username and password for your next login.':
         '次回のログインに使うユーザー名とパスワードを設定してください。',
     'Choose a username, or use your email address': 'ユーザー名を決めるか、メールアドレスを入力',
+    'Choose Add to Home Screen, and then Add.':
+        '「ホーム画面に追加」を選び、「追加」をタップします。',
     'Choose at most {n} people, or create a channel.':
         '{n}人まで選択するか、チャンネルを作成してください。',
     'Choose one person for a direct message.': 'ダイレクトメッセージの相手を1人選択してください。',
@@ -391,6 +407,8 @@ export default {
     'Continue as {who}': '{who}さんとして続ける',
     'Continue only if the other device is yours and in front of you.':
         'もう一方のデバイスが自分のもので、手元にある場合にのみ続けてください。',
+    'Continue only if you scanned this code from your own screen.':
+        '自分の画面でスキャンしたコードの場合のみ続けてください。',
     'Copied': 'コピーしました',
     'Copy': 'コピー',
     'Copy code': 'コードをコピー',
@@ -405,6 +423,7 @@ export default {
     'Could not join: {why}': '参加できませんでした：{why}',
     'Could not load emoji. Try again in a minute.':
         '絵文字を読み込めませんでした。1分後にもう一度お試しください。',
+    'Could not log in': 'ログインできませんでした',
     'Could not read {name}.': '{name}を読み込めませんでした。',
     'Create': '作成',
     'Create a channel': 'チャンネルを作成',
@@ -458,8 +477,11 @@ export default {
     'Deleted the message in {on}': '{on}のメッセージを削除しました',
     'Delivered': '配信済み',
     'Delivered, not read yet': '配信済み、未読',
+    'Deny': '拒否',
     'Description': '説明',
     'Details': '詳細',
+    '{device} wants to log in to your account.':
+        '{device} があなたのアカウントへのログインを求めています。',
     'Devices': 'デバイス',
     'Direct message': 'ダイレクトメッセージ',
     'Direct messages': 'ダイレクトメッセージ',
@@ -555,6 +577,8 @@ export default {
         'ダイレクトメッセージとプライベートチャンネルが対象です。サーバーは暗号化チャットを読めません。',
     'For members who have not chosen their own.': '自分で設定していないメンバーに適用されます。',
     'For {n} people, expires {time}': { other: '{n}人用、有効期限：{time}' },
+    'For your security, log in again first. Then return here within 10 minutes.':
+        '安全のため、もう一度ログインしてから、10分以内にここへ戻ってください。',
     'Forever': '無期限',
     'Forgot your password?': 'パスワードをお忘れですか？',
     'Formatting': '書式設定',
@@ -567,6 +591,8 @@ export default {
     'From': '開始',
     'From anyone': 'すべての送信者',
     'From {who}': '送信者：{who}',
+    'Get notified of messages while Parley is closed.':
+        'Parley を閉じている間もメッセージの通知を受け取れます。',
     'Give up your administrator role? You will lose access to this page.':
         '管理者の権限を手放しますか？このページにアクセスできなくなります。',
     'Go to #general': '#general に移動',
@@ -598,6 +624,10 @@ export default {
     'identity changed': 'ID変更あり',
     'If {address} is the confirmed email address of an account, we have sent it a link. The link expires in 1 hour.':
         '{address}がアカウントの確認済みメールアドレスであれば、リンクを送信しました。有効期限は1時間です。',
+    'If it does not appear, check Do Not Disturb and your device\u2019s notification settings.':
+        '表示されない場合は、おやすみモードとデバイスの通知設定を確認してください。',
+    'If the app asks you to log in, use your usual login.':
+        'アプリでログインを求められたら、いつもの方法でログインしてください。',
     'If you have lost a device, report it so that it cannot read new messages.':
         'デバイスを紛失した場合は、新しいメッセージを読まれないように報告してください。',
     'If you log out a device, you will need a new login link to use it.':
@@ -624,6 +654,11 @@ export default {
     'Incoming webhooks': '着信Webhook',
     'Incorrect username or password.': 'ユーザー名またはパスワードが正しくありません。',
     'Insert an emoji by name': '名前で絵文字を入力',
+    'Install': 'インストール',
+    'Install Parley to open it like any other app.':
+        'Parley をインストールすると、ほかのアプリと同じように開けます。',
+    'Installing and notifications need HTTPS. Contact your administrator.':
+        'インストールと通知には HTTPS が必要です。管理者に連絡してください。',
     'Integrations': 'インテグレーション',
     'Invitations': '招待',
     'Invite as guests': 'ゲストとして招待',
@@ -697,6 +732,7 @@ export default {
     'Loading…': '読み込み中…',
     'Local time': '現地時間',
     'Log in': 'ログイン',
+    'Log in as {name}?': '{name} としてログインしますか？',
     'Log in to confirm your email address.': 'メールアドレスを確認するにはログインしてください。',
     'Log in to continue.': '続けるにはログインしてください。',
     'Log in to {org}': '{org}にログイン',
@@ -870,6 +906,8 @@ export default {
     'Next photo': '次の写真',
     'No': 'いいえ',
     'No active invitations': '有効な招待はありません',
+    'In your browser\u2019s menu, choose Install app or Add to Home screen.':
+        'ブラウザーのメニューで「アプリをインストール」または「ホーム画面に追加」を選んでください。',
     'Inbox': '受信トレイ',
     'Thread in {chat}': '{chat}のスレッド',
     'Open to see the rest': '開いて残りを見る',
@@ -932,6 +970,7 @@ export default {
     'Not in this chat': 'このチャットに未参加',
     'Not in this channel': 'このチャンネルに未参加',
     'Not joined': '未参加',
+    'Not now': '後で',
     'Not saved. Enter up to 30 short keywords, separated by commas.':
         '保存されませんでした。短いキーワードをカンマで区切って30個まで入力してください。',
     'Not sent': '未送信',
@@ -970,6 +1009,9 @@ export default {
     'Notifications': '通知',
     'Notifications are not enabled in this browser yet.':
         'このブラウザではまだ通知が有効になっていません。',
+    'Notifications are working.': '通知は正常に動作しています。',
+    'Notifications from Parley are blocked. Allow them in your device\u2019s or browser\u2019s settings.':
+        'Parley の通知はブロックされています。デバイスまたはブラウザーの設定で許可してください。',
     'Notifications: do not disturb until {time}': '通知：{time}までおやすみモード',
     'Notify everyone in this channel': 'このチャンネルの全員に通知',
     'Notify me about…': '通知する内容…',
@@ -1002,6 +1044,8 @@ export default {
         'メッセージ、ファイル、通話の内容はメンバーだけが確認できます。暗号化はオフにできません。',
     'Open': '開く',
     'Open in authenticator app': '認証アプリで開く',
+    'Open Parley from your Home Screen. The setup continues there.':
+        'ホーム画面から Parley を開きます。設定はそこで続きます。',
     'Open Parley on a device where you can read encrypted chats, and accept the request there.':
         '暗号化チャットを読めるデバイスでParleyを開き、リクエストを承認してください。',
     'Open unread thread': '未読のスレッドを開く',
@@ -1009,6 +1053,7 @@ export default {
     'Optional': '任意',
     'Options, one per line': '選択肢（1行に1つ）',
     'or': 'または',
+    'Or set a password in the settings.': 'または、設定でパスワードを設定してください。',
     'Organization': '組織',
     'Organization default ({period})': '組織のデフォルト（{period}）',
     'Organization name': '組織名',
@@ -1170,7 +1215,11 @@ export default {
     'Saved.': '保存しました。',
     'Saving will log you out of other browsers.':
         '保存すると、ほかのブラウザからはログアウトされます。',
+    'Scan a QR code to log in on your phone.':
+        'QRコードをスキャンして、スマートフォンでログインします。',
     'Scan QR code': 'QRコードをスキャン',
+    'Scan this code with your phone\u2019s camera. It works once, for 2 minutes.':
+        'スマートフォンのカメラでこのコードをスキャンしてください。2分以内に1回だけ使えます。',
     'Scan this QR code with an authenticator app, or enter the key in the app. Then enter the code that the app shows.':
         '認証アプリでこのQRコードをスキャンするか、アプリにキーを入力してください。次に、アプリに表示されるコードを入力します。',
     'Search': '検索',
@@ -1224,12 +1273,14 @@ export default {
     'Set up': '設定',
     'Set up an authenticator app': '認証アプリを設定',
     'Set up an authenticator app for their account': '自分のアカウントに認証アプリを設定しました',
+    'Set up this device': 'このデバイスを設定',
     'Set up your organization': '組織の設定',
     'Set who needs two-factor authentication: {how}': '2要素認証が必須の対象を設定しました：{how}',
     'Settings': '設定',
     'Share earlier messages': '過去のメッセージを共有',
     'Share earlier messages with them': '過去のメッセージも共有する',
     'Share screen': '画面を共有',
+    'Share to a chat': 'チャットに共有',
     'Sharing your key with the members…': 'メンバーと鍵を共有しています…',
     'Show all': 'すべて表示',
     'Show formatting as you type': '入力中に書式を表示する',
@@ -1239,6 +1290,7 @@ export default {
     'Show my local time ({zone})': '現地時間を表示（{zone}）',
     'Show older': '以前のものを表示',
     'Show only unread': '未読のみ表示',
+    'Show QR code': 'QRコードを表示',
     'Showing the latest {n}': '最新の{n}件を表示中',
     'Sign-ups': '新規登録',
     'Signed up': '登録しました',
@@ -1248,6 +1300,7 @@ export default {
     'Single sign-on failed. Contact your administrator.':
         'シングルサインオンに失敗しました。管理者に連絡してください。',
     'Skin tone': '肌の色',
+    'Skip': 'スキップ',
     'Slash commands': 'スラッシュコマンド',
     'Slow mode': '低速モード',
     'Slow mode: you can post again in {time}.': '低速モード：{time}後に再び投稿できます。',
@@ -1272,8 +1325,12 @@ export default {
     'Take ownership': 'オーナーになる',
     'Take ownership of {who}? It will run under your account, with a new secret.':
         '{who}のオーナーになりますか？ボットはあなたのアカウントで動作し、シークレットは新しくなります。',
+    'Tap Share in the browser\u2019s toolbar or menu.':
+        'ブラウザーのツールバーまたはメニューで「共有」をタップします。',
     'Text encoding': '文字コード',
     'That is not a Parley link.': 'Parleyのリンクではありません。',
+    'That is too much to share at once. The limit is 10 files and 100 MB.':
+        '一度に共有できる量を超えています。上限は10ファイル、100 MBです。',
     'That login attempt has expired or was already used. Log in again.':
         'このログイン操作は有効期限が切れているか、すでに使用されています。もう一度ログインしてください。',
     'That single sign-on account is already linked to another user.':
@@ -1303,6 +1360,7 @@ export default {
         'このリンクは1回だけ使えます。有効期限は{time}です。',
     'The link you opened is invalid. Ask for a new one.':
         '開いたリンクは無効です。新しいリンクを依頼してください。',
+    'The login was denied.': 'ログインを拒否しました。',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'このメッセージは暗号化されています。このテキストは報告者が提供したもので、検証できません。',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1313,6 +1371,8 @@ export default {
     'The sender’s identity has changed': '送信者のIDが変更されました',
     'The server cannot handle this request right now. Try again in a moment.':
         'サーバーは現在このリクエストを処理できません。しばらくしてからもう一度お試しください。',
+    'The server could not deliver to your push service. Contact your administrator.':
+        'サーバーからプッシュサービスに送信できませんでした。管理者に連絡してください。',
     'The server is busy.': 'サーバーが混み合っています。',
     'The server is not responding. Try again in a moment.':
         'サーバーが応答しません。しばらくしてからもう一度お試しください。',
@@ -1352,6 +1412,8 @@ export default {
     'This browser cannot play this file.': 'このブラウザではこのファイルを再生できません。',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
         'このブラウザでは暗号鍵を保存できません。Parleyのサイトデータを許可するか、プライベートブラウズを終了するか、空き容量を増やしてから、ページを再読み込みしてください。',
+    'This browser could not reach its push service. Try again later.':
+        'このブラウザーはプッシュサービスに接続できませんでした。後でもう一度お試しください。',
     'This browser does not support notifications.': 'このブラウザは通知に対応していません。',
     'This browser is blocking notifications from Parley. Allow them in your browser settings.':
         'このブラウザはParleyからの通知をブロックしています。ブラウザの設定で許可してください。',
@@ -1363,6 +1425,8 @@ export default {
         'このブラウザは古いため使えません。ParleyにはChrome 110、Edge 110、Firefox 115、Safari 16.4以降が必要です。',
     'This browser notifies you of new messages when you are not looking at Parley.':
         'Parleyを見ていないときは、このブラウザが新しいメッセージを通知します。',
+    'This browser\u2019s subscription had expired. Try again to renew it.':
+        'このブラウザーの通知登録は期限切れでした。もう一度試すと更新されます。',
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'このブラウザのデータが復元またはコピーされたため、新しいデバイスとして設定しました。心当たりがない場合は、デバイスの一覧を確認してください。',
     'This call is full.': '通話の参加者数が上限に達しています。',
@@ -1434,8 +1498,12 @@ export default {
         'このパスキーまたはブラウザでは暗号鍵を保護できません。代わりに復元キーを使ってください。',
     'This password is too easy to guess. Choose another one.':
         'このパスワードは推測されやすいものです。別のものにしてください。',
+    'This QR code was denied, has expired or was already used. Scan a new one.':
+        'このQRコードは拒否されたか、期限切れか、使用済みです。新しいコードをスキャンしてください。',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
         '復元キーが正しくありません。入力ミスがないか確認するか、最新のキーを使ってください。',
+    'This replaces the login of {name} in this browser.':
+        'このブラウザーでの {name} のログインは置き換えられます。',
     'This request was withdrawn, or answered in another tab or on another device.':
         'このリクエストは取り消されたか、別のタブまたはデバイスで応答されました。',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
@@ -1565,6 +1633,7 @@ export default {
     'Visibility of people': 'メンバーの表示範囲',
     'Voice message': 'ボイスメッセージ',
     'Votes': '投票者',
+    'Waiting for approval': '承認を待っています',
     'Waiting for connection…': '接続を待っています…',
     'Waiting for microphone access…': 'マイクへのアクセス許可を待っています…',
     'Waiting for the other device…': 'もう一方のデバイスを待っています…',
@@ -1572,6 +1641,7 @@ export default {
     'Warning': '警告',
     'We sent a confirmation link to {to}. It expires in 24 hours.':
         '{to}に確認用のリンクを送信しました。有効期限は24時間です。',
+    'We sent you a test notification.': 'テスト通知を送信しました。',
     'We will email you a link to choose a new password.':
         '新しいパスワードを設定するためのリンクをメールでお送りします。',
     'Webhook name': 'Webhook名',
@@ -1703,6 +1773,7 @@ export default {
     'You can now also log in with single sign-on.':
         'シングルサインオンでもログインできるようになりました。',
     'You can post again.': '再び投稿できるようになりました。',
+    'You can review it before you send it.': '送信する前に内容を確認できます。',
     'You changed the channel settings': 'あなたがチャンネルの設定を変更しました',
     'You changed the role of {names}': 'あなたが{names}の権限を変更しました',
     'You deleted a message': 'あなたがメッセージを削除しました',
@@ -1784,6 +1855,8 @@ export default {
     'Your password': 'パスワード',
     'Your password must be at least {n} characters long.':
         'パスワードは{n}文字以上にしてください。',
+    'Your phone cannot reach {host}. Open Parley by its network name first.':
+        'スマートフォンから {host} には接続できません。先にネットワーク上の名前で Parley を開いてください。',
     'Your profile': '自分のプロフィール',
     'Your recovery key is ready.': '復元キーを設定しました。',
     'Your recovery key or passkeys were changed on another device. If you did not do that, review your devices and reset encryption in the settings.':

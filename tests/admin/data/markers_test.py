@@ -31,7 +31,7 @@ UNMARKED = {
     "needs another server": r"push.add:token|usergroup.set:ldap",
     "must be a valid signature": r".*:tok|keys.sign:signed|keys.secret:proof",
 }
-NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|command:text"
+NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|(command|push.test):text"
 UNTIL_ERASURE = r"me.set:.*|me.prefs:.*|push.add:.*|keys\..*|hello:ua"
 NOT_ERASED = {
     "the audit log has it": r"(hook.new|bot.add|emoji.add|org.set):name|(webhook|command).add:(name|url)"
@@ -150,6 +150,7 @@ class Markers(unittest.TestCase):
         command = {"c": chat, "name": self.mark("command.add", "name"), "text": self.mark("command", "text")}
         for op, fields in ("command", command), ("link.get", {"url": f"{FRONT}/{self.mark('link.get', 'url')}"}):
             request(f"/v1/{op}", json.dumps(fields).encode(), {"Content-Type": "application/json", **self.zoe.auth})
+        ask("push.test", text="*")
         ask("usergroup.set", handle="*", about="*", users=["alice"])
         self.later("usergroup.delete", handle=self.mark("usergroup.set", "handle"))
         ask("emoji.add", name="*", data=IMAGE)

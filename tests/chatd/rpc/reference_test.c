@@ -137,6 +137,7 @@ static int send_burst(struct talker *who, const struct op_row *row, json_t *args
     struct buf frame = {0};
     int first = asked + 1, ok_count = 0;
     bool has_low_limit = strcmp(row->name, "report") == 0 || strcmp(row->name, "call.join") == 0;
+    has_low_limit |= strcmp(row->name, "push.test") == 0;
     /* Each password check is throttled, and a new password invalidates the concurrent checks. */
     has_low_limit |= args != NULL && starts_with(row->name, "me.pass");
     for (int i = 0; i < BURST_COUNT; i++) {

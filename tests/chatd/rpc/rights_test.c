@@ -59,6 +59,7 @@ static const struct line LINES[] = {
      "\"auth\":\"BTBZMqHH6r4Tts7J_aSIgg\"}}",
      "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"push.drop", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
+    {"push.test", "{}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"push.set", "{\"rule\":\"all\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.block", "{\"user\":\"nobody\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"me.unblock", "{\"user\":\"nobody\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},

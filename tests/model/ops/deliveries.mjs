@@ -5,7 +5,7 @@
 import { validClient } from '../barriers.mjs';
 import { eventually, expect, expectEqual, Finding } from '../findings.mjs';
 import { markersIn } from '../reference.mjs';
-import { FACT } from '../rules.mjs';
+import { FACT, mayRefuse } from '../rules.mjs';
 
 const RESEND_MS = 2500;
 const STEPS_AFTER_KILL = 800;
@@ -89,6 +89,26 @@ export default {
             { client = t.client(t.choose.actor((user) => user.clients.some(isSubscribed))) },
         ) {
             if (await t.request(client, 'push.drop', {})) client.subscription = null;
+        },
+    },
+
+    /* The model's receivers expect only messages, so the device unsubscribes first. */
+    'push.test': {
+        weight: 0.2,
+        async run(t, { user = t.choose.actor() }) {
+            const client = t.client(user);
+            if (client.subscription) await t.do('push.drop', { client });
+            if (client.subscription) return;
+            const ok = await t.request(client, 'push.test', {}, [
+                mayRefuse(429, true, 'tests are limited'),
+            ]);
+            if (ok)
+                expectEqual(
+                    ok.result,
+                    'unsubscribed',
+                    'a test reaches an ended subscription',
+                    user.id,
+                );
         },
     },
 

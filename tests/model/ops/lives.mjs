@@ -13,10 +13,10 @@ const REQUIREMENTS = ['optional', 'admins', 'everyone'];
 const SCRIPTS = [
     // The password of a linked account gets around the requirement in no old or new session.
     `link everyone logIn unlink setUpApp addPasskey resetPassword repeatSignUp logInWithProvider
-     unlink changeWithoutPassword logOutAtProvider deactivate logInWithProvider activate losePhone
+     logInByQrCode unlink changeWithoutPassword logOutAtProvider deactivate logInWithProvider activate losePhone
      setUpApp unlink repeatLogin logOut`,
     `admins promote link setUpApp logInWithoutCode repeatSignUp logIn logInWithSpentCode removeApp
-     renewCodes changeWithoutPassword logInTwiceAtOnce loseOtherDevices resetPassword losePhone
+     renewCodes logInByQrCode changeWithoutPassword logInTwiceAtOnce loseOtherDevices resetPassword losePhone
      repeatSignUp`,
     `everyone addPasskey setUpApp logIn logInWithPasskey repeatLogin removePasskey setUpApp
      removeApp deactivate logInWithPasskey activate optional removePasskey loseAllDevices logIn

@@ -461,6 +461,8 @@ export const SCENES = [
             await page.getByRole('img', { name: 'QR code' }).waitFor();
         },
     },
+    { name: 'settings-connect-phone', alike: true, go: inSettings('Connect a phone') },
+    { name: 'settings-set-up-device', alike: true, go: inSettings('Set up this device') },
     { name: 'settings-passkeys', alike: true, go: inSettings('Passkeys') },
     { name: 'people', go: onPage('People', '.directory li') },
     { name: 'settings-organization', alike: true, go: inMainMenu('Organization') },
