@@ -6,7 +6,8 @@ import { openDialog } from './dialogs.js';
 import { glyph } from './kit.js';
 
 const LOAD_MS = 500; // A menu waits at most this long for the code that positions it.
-const PRESS_MS = 500; // As long as phones take for it.
+const PRESS_MS = 500; // A long press takes this long on phones.
+const SLIP_PX = 10; // A finger that moves further is not pressing.
 
 /**
  * @typedef {object} Item
@@ -116,8 +117,8 @@ function anchorOf({ type, clientX = 0, clientY = 0, currentTarget, target, under
 }
 
 /**
- * Call open(event) for a right click, the menu key, or a finger that stays. Some phones know no
- * `contextmenu`, so the finger is timed here; showMenu() takes the first of the two.
+ * Calls open(event) for a right click, the menu key, or a long press. iOS has no `contextmenu` event,
+ * so the press is timed here. Android then calls it twice, and showMenu() ignores the second call.
  * @param {HTMLElement} element
  * @param {(event: Event) => void} open
  * @param {string} selector - only the descendants that match have a menu
@@ -126,25 +127,34 @@ export function onMenuAsked(element, open, selector = '*') {
     const hasMenu = (/** @type {any} */ { target }) => target.closest(selector) !== null;
     let timer = 0;
     let opened = false;
-    /** @param {PointerEvent} event */
-    const begin = (event) => {
-        opened = false;
-        if (event.pointerType !== 'touch' || !hasMenu(event)) return;
-        const { clientX, clientY, target } = event;
-        timer = setTimeout(() => {
-            opened = true;
-            open(/** @type {any} */ ({ clientX, clientY, target, currentTarget: element }));
-        }, PRESS_MS);
-    };
+    let [x, y] = [0, 0];
     const end = () => clearTimeout(timer);
-    element.addEventListener('pointerdown', begin);
+    /** @param {Event} event */
+    const ask = (event) => {
+        opened = true;
+        open(event);
+    };
+    element.addEventListener('pointerdown', (event) => {
+        end(); // A second finger starts to zoom.
+        opened = false;
+        if (event.pointerType !== 'touch' || !event.isPrimary || !hasMenu(event)) return;
+        ({ clientX: x, clientY: y } = event);
+        const press = { clientX: x, clientY: y, target: event.target, currentTarget: element };
+        timer = setTimeout(ask, PRESS_MS, press);
+    });
+    element.addEventListener('pointermove', ({ clientX, clientY }) => {
+        if (Math.hypot(clientX - x, clientY - y) > SLIP_PX) end();
+    });
     element.addEventListener('pointerup', end);
     element.addEventListener('pointercancel', end); // The finger scrolls.
-    // Lifting the finger would be a click, outside of the menu.
-    element.addEventListener('touchend', (event) => opened && event.preventDefault());
+    // Lifting the finger would be a click: on a link, or outside of the menu.
+    element.addEventListener(
+        'touchend',
+        (event) => opened && event.cancelable && event.preventDefault(),
+    );
     element.addEventListener('contextmenu', (event) => {
         if (!hasMenu(event)) return;
         event.preventDefault();
-        open(event);
+        ask(event);
     });
 }

@@ -14,7 +14,16 @@ const GAP_PX = 4; // From the anchor.
  */
 export function keepBeside(element, box, placed) {
     const anchor = { getBoundingClientRect: () => box };
-    const padding = EDGE_PX;
+    const style = getComputedStyle(document.body);
+    // The body's padding is the safe area. Floating UI itself avoids the keyboard.
+    const hasKeyboard = document.documentElement.classList.contains('has-keyboard');
+    const gap = (/** @type {string} */ inset) => EDGE_PX + parseFloat(inset);
+    const padding = {
+        top: hasKeyboard ? EDGE_PX : gap(style.paddingTop),
+        right: gap(style.paddingRight),
+        bottom: hasKeyboard ? EDGE_PX : gap(style.paddingBottom),
+        left: gap(style.paddingLeft),
+    };
     const middleware = [offset(GAP_PX), flip({ padding }), shift({ padding, crossAxis: true })];
     return autoUpdate(anchor, element, async () => {
         const { x, y } = await computePosition(anchor, element, {
