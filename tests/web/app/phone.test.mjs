@@ -4,7 +4,15 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
-import { has, messageBox, newContext, Pages, showsLine, writeMany } from '../lib/pages.mjs';
+import {
+    has,
+    messageBox,
+    newContext,
+    Pages,
+    PATIENCE_MS,
+    showsLine,
+    writeMany,
+} from '../lib/pages.mjs';
 
 const UPRIGHT = { width: 390, height: 800 };
 const SIDEWAYS = { width: 840, height: 390 };
@@ -120,10 +128,13 @@ before(async () => {
     await start(new URL(await pages.cluster.link(1, 'ann')).hash);
     await page.close();
 });
-afterEach(async () => {
-    await page.close();
-    assert.deepEqual(pages.complaints, []);
-});
+afterEach(
+    async () => {
+        await page.close();
+        assert.deepEqual(pages.complaints, []);
+    },
+    { timeout: PATIENCE_MS },
+); // Closing can hang if Back has wrongly left the app.
 after(() => pages?.close());
 
 test('Back closes one thing at a time, keeps the draft, and then leaves', async () => {
@@ -312,3 +323,11 @@ for (const [name, size, insets] of [
         await page.getByRole('menuitem', { name: 'Copy link' }).tap();
         await check('.toast');
     });
+
+test('logging out from a dialog reloads the page, although the history is going back', async () => {
+    await start();
+    await tap('Settings');
+    await tap('Log out');
+    await page.locator('.cover').waitFor();
+    await page.locator('.app').waitFor({ state: 'detached' });
+});
