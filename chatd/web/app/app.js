@@ -34,6 +34,7 @@ import { arrange, h } from '../ui/dom.js';
 import { whyNot } from '../ui/errors.js';
 import { composes, isField } from '../ui/keyboard.js';
 import { isNarrow } from '../ui/kit.js';
+import { isTouch } from '../ui/overlay.js';
 import { ViewHost } from '../ui/view_host.js';
 import { chatLabel } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
@@ -121,11 +122,12 @@ export class App {
         for (const what of ['dragover', 'drop']) window.addEventListener(what, stay);
         setInterval(() => this.tick(), TICK_MS);
         shareLooks(client.store);
+        if (isTouch()) import('./touch.js').catch(() => {});
 
         /** @type {import('./navigation.js').Route} */
         const route = chat ? { c: chat, th } : (this.navigation?.route ?? {});
         this.landing = Boolean(login) && !route.c && !route.page && !isNarrow();
-        this.navigation?.replace(route);
+        this.navigation?.start(route);
         this.restore(route);
     }
 

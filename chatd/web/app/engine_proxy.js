@@ -22,6 +22,9 @@ const idle = () =>
 /** Starts a worker, and opens the engine in it. @param {any} options - for Engine.open() */
 async function startWorker({ request, notify, ...options }) {
     const worker = new Worker(scriptUrl(ENCRYPTION_WORKER));
+    // WebKit would suspend it in the back/forward cache while it holds the lock that other pages need.
+    // The page reloads when it returns from there, but a frame does not.
+    if (window === window.top) window.addEventListener('pagehide', () => worker.terminate());
     const call = connect(worker, (method, args) =>
         method === 'request' ? request(...args) : notify(...args),
     );

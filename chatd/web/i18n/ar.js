@@ -469,6 +469,7 @@ export default {
     'Direct message': 'رسالة مباشرة',
     'Direct messages': 'الرسائل المباشرة',
     'Discard': 'تجاهل',
+    'Discard what you typed?': 'هل تريد تجاهل ما كتبته؟',
     'Discard your unsaved edit?': 'هل تريد تجاهل التعديل غير المحفوظ؟',
     'Dismiss': 'تجاهل',
     'Do not disturb for 1 hour': 'عدم الإزعاج لمدة ساعة',

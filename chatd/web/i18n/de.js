@@ -496,6 +496,7 @@ export default {
     'Direct message': 'Direktnachricht',
     'Direct messages': 'Direktnachrichten',
     'Discard': 'Verwerfen',
+    'Discard what you typed?': 'Deine Eingabe verwerfen?',
     'Discard your unsaved edit?': 'Deine ungespeicherte Änderung verwerfen?',
     'Dismiss': 'Ausblenden',
     'Do not disturb for 1 hour': 'Nicht stören für 1 Stunde',

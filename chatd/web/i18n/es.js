@@ -485,6 +485,7 @@ export default {
     'Direct message': 'Mensaje directo',
     'Direct messages': 'Mensajes directos',
     'Discard': 'Descartar',
+    'Discard what you typed?': '¿Descartar lo que escribiste?',
     'Discard your unsaved edit?': '¿Descartar la edición sin guardar?',
     'Dismiss': 'Descartar',
     'Do not disturb for 1 hour': 'No molestar durante 1 hora',

@@ -494,6 +494,7 @@ export default {
     'Direct message': 'Message direct',
     'Direct messages': 'Messages directs',
     'Discard': 'Abandonner',
+    'Discard what you typed?': 'Abandonner votre saisie ?',
     'Discard your unsaved edit?': 'Abandonner votre modification non enregistrée\u00a0?',
     'Dismiss': 'Ignorer',
     'Do not disturb for 1 hour': 'Ne pas déranger pendant 1 heure',

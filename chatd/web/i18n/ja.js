@@ -486,6 +486,7 @@ export default {
     'Direct message': 'ダイレクトメッセージ',
     'Direct messages': 'ダイレクトメッセージ',
     'Discard': '破棄',
+    'Discard what you typed?': '入力した内容を破棄しますか？',
     'Discard your unsaved edit?': '保存していない編集を破棄しますか？',
     'Dismiss': '閉じる',
     'Do not disturb for 1 hour': '1時間おやすみモード',
