@@ -151,13 +151,14 @@ static int create_file(struct rpc *rpc, const struct file *file)
     return rpc_fail(rpc, FAULT_QUOTA, "your storage quota is full: delete some files");
 }
 
-/* A file's id can be derived from its SHA-256 in three ways. They are tried in this order. */
+/* A file's id can be derived from its SHA-256 in four ways. They are tried in this order. */
 enum id_scope {
     /* The unsalted id of older versions. It is looked up but never assigned. Anyone can compute
      * this id, so receiving it would tell an uploader that the chat did not have the file yet. */
     SCOPE_PUBLIC,
     SCOPE_CHAT, /* Salted with the cluster's id; the first uploader in the chat gets it. */
     SCOPE_USER, /* Also salted with the user's id, for a user who may not read the chat's copy. */
+    SCOPE_NAME, /* Also salted with the file's name, if the other copies have other names. */
 };
 
 static struct slice scoped_id(struct task *task, const struct file *file, enum id_scope scope)
@@ -165,7 +166,8 @@ static struct slice scoped_id(struct task *task, const struct file *file, enum i
     struct buf *salt = task_buf(task);
     char *id = task_alloc(task, FILE_ID_BYTES + 1);
     if (scope >= SCOPE_CHAT) buf_u64(salt, client_cluster(task->client));
-    if (scope == SCOPE_USER) buf_slice(salt, file->user);
+    if (scope >= SCOPE_USER) buf_slice(salt, file->user);
+    if (scope == SCOPE_NAME) buf_slice(salt, file->name);
     file_id_derive(file, buf_bytes(salt), id);
     return slice_str(id);
 }
@@ -177,6 +179,9 @@ static int find_copy(struct rpc *rpc, struct file *file, bool *readable)
 {
     struct file copy;
     int err = file_read(rpc->task, file->id, &copy);
+    *readable = false;
+    /* Messages show the stored name, so a copy with another name is of no use. */
+    if (err == 0 && file->name.len > 0 && !slice_equal(copy.name, file->name)) return 0;
     *readable = err == 0 && file_owned(&copy, rpc->user);
     if (*readable && copy.use_version == 0) file->until_ms = copy.until_ms;
     if (err != 0 || *readable) return err;
@@ -190,7 +195,7 @@ static int find_copy(struct rpc *rpc, struct file *file, bool *readable)
  * Otherwise create a new file. */
 static int find_or_create(struct rpc *rpc, struct file *file, bool *known)
 {
-    for (enum id_scope scope = SCOPE_PUBLIC; scope <= SCOPE_USER; scope++) {
+    for (enum id_scope scope = SCOPE_PUBLIC; scope <= SCOPE_NAME; scope++) {
         file->id = scoped_id(rpc->task, file, scope);
         int err = ERR_REJECTED;
         /* Look a second time if somebody else has just created a file with this id. */
@@ -360,10 +365,11 @@ const struct op_row FILE_OPS[] = {
              "its media type; default: `application/octet-stream`. Parameters are dropped if they "
              "make it longer than 127 bytes, or contain a slash, a backslash or non-ASCII text",
              .max = GIVEN_BYTES_MAX),
-         OPTIONAL("sha256", STRING,
-                  "the file's SHA-256 hash in hex, which the server verifies. If the user "
-                  "can already read an identical file in this chat, no upload is needed",
-                  .max = (uint64_t)2 * SHA_BYTES)),
+         OPTIONAL(
+             "sha256", STRING,
+             "the file's SHA-256 hash in hex, which the server verifies. If the user "
+             "can already read an identical file with this name in this chat, no upload is needed",
+             .max = (uint64_t)2 * SHA_BYTES)),
      .answers = FIELDS(
          ALWAYS("id", "string", "the file"),
          ALWAYS("until", "time",

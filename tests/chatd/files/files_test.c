@@ -221,6 +221,23 @@ Test(files, a_hash_finds_only_a_file_that_the_user_can_read)
     cr_expect_eq(download(CAROL, same), 200);
 }
 
+Test(files, the_same_bytes_under_another_name_keep_that_name)
+{
+    static const char *const NAMES[] = {"a.txt", "b.txt", "c.txt", "d.txt"};
+    static const char NEW[] =
+        "{\"c\":\"%s\",\"size\":3,\"name\":\"%s\",\"sha256\":\"" ABC_SHA "\"}";
+    char group[64], id[64];
+    make_group(group);
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES); i++) {
+        cr_assert_eq(post(ALICE, "file.new", NEW, group, NAMES[i]), 200);
+        cr_assert_eq(sscanf(body.data, "{\"id\":\"%63[^\"]", id), 1);
+        cr_assert_eq(post(ALICE, "file.get", "{\"id\":\"%s\"}", id), 200);
+        cr_expect_not_null(strstr(body.data, NAMES[i]), "%s", (const char *)body.data);
+        cr_assert_eq(post(ALICE, "file.new", NEW, group, NAMES[i]), 200);
+        cr_expect_not_null(strstr(body.data, id), "a retry finds the same file");
+    }
+}
+
 /* ---- transfers follow the user's current rights ---- */
 
 static void file_new(int who, const char *chat, size_t size, char id[64])
