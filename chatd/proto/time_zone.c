@@ -16,7 +16,6 @@
 #include "log/base/pack.h"
 
 enum {
-    ZONE_BYTES_MAX = 64,
     ZONE_FILE_BYTES_MAX = 16 * 1024, /* The largest TZif file is 4 KB. */
     TYPE_BYTES = 6,
     CACHED_MAX = 256,
@@ -73,7 +72,7 @@ static bool offset_in_file(struct slice file, int64_t time_s, int32_t *offset_s)
 
 static bool offset_from_system(const char *zone, int64_t time_ms, int32_t *offset_s)
 {
-    char path[32 + ZONE_BYTES_MAX], file[ZONE_FILE_BYTES_MAX];
+    char path[32 + TIME_ZONE_BYTES_MAX], file[ZONE_FILE_BYTES_MAX];
     /* The name comes from a user, so reject path traversal, and lowercase files such as
      * "localtime", which are not zones. */
     if (zone[0] < 'A' || zone[0] > 'Z' || strchr(zone, '.') != NULL) return false;
@@ -87,7 +86,7 @@ static bool offset_from_system(const char *zone, int64_t time_ms, int32_t *offse
 
 static bool offset_from_icu(const char *zone, int64_t time_ms, int32_t *offset_s)
 {
-    UChar name[ZONE_BYTES_MAX + 1], canonical[ZONE_BYTES_MAX + 1];
+    UChar name[TIME_ZONE_BYTES_MAX + 1], canonical[TIME_ZONE_BYTES_MAX + 1];
     UErrorCode code = U_ZERO_ERROR;
     u_strFromUTF8(name, ARRAY_COUNT(name), NULL, zone, -1, &code);
     (void)ucal_getCanonicalTimeZoneID(name, -1, canonical, ARRAY_COUNT(canonical), NULL, &code);
@@ -110,7 +109,7 @@ bool time_zone_offset(const char *zone, int64_t time_ms, int32_t *offset_s)
         int32_t offset_s;
     } cache[CACHED_MAX];
     if (zone[0] == '\0') zone = "UTC";
-    if (strlen(zone) > ZONE_BYTES_MAX) return false;
+    if (strlen(zone) > TIME_ZONE_BYTES_MAX) return false;
     uint64_t key = hash64_seed(slice_str(zone), (uint64_t)time_ms / 60000);
     struct cached *entry = &cache[key % CACHED_MAX];
     if (entry->key != key && !offset_from_system(zone, time_ms, &entry->offset_s) &&

@@ -7,6 +7,8 @@
 
 #include "log/base/base.h"
 
+enum { TIME_ZONE_BYTES_MAX = 64 }; /* The longest name of a zone. */
+
 /* Get the UTC offset of `zone` at `time_ms`. `zone` is a name such as "Europe/London", or empty for
  * UTC. Returns false, leaving *offset_s unchanged, if the zone is unknown. */
 bool time_zone_offset(const char *zone, int64_t time_ms, int32_t *offset_s);
