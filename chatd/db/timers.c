@@ -11,6 +11,9 @@
 #include "log/base/pack.h"
 
 enum { HEADER_BYTES_MAX = 512 }; /* The largest TIMER_HEADER attribute, including its key. */
+/* Added to the stored state of a series. Version 0.4 rejects such a state, so it cannot fire the
+ * series once and then remove it. */
+enum { STATE_REPEATS = TIMER_FAILED + 1 };
 
 static struct slice slot_key(struct task *task, const char *prefix, const struct timer *timer,
                              const char *suffix)
@@ -24,7 +27,8 @@ static int decode_header(struct slice value, uint64_t epoch, struct timer *timer
 {
     struct reader r = reader_of(value);
     timer->id = read_slice(&r, ID_BYTES_MAX);
-    timer->state = (enum timer_state)read_bounded(&r, TIMER_FAILED);
+    uint64_t state = read_bounded(&r, STATE_REPEATS + TIMER_FAILED);
+    timer->state = (enum timer_state)(state % STATE_REPEATS);
     timer->at_ms = (int64_t)read_bounded(&r, INT64_MAX / 2);
     timer->failed_ms = (int64_t)read_bounded(&r, INT64_MAX / 2);
     timer->epoch = read_varint(&r);
@@ -32,7 +36,12 @@ static int decode_header(struct slice value, uint64_t epoch, struct timer *timer
     timer->origin = read_u64(&r);
     timer->error = read_slice(&r, ID_BYTES_MAX);
     timer->chat = read_slice(&r, CHAT_BYTES_MAX);
-    if (timer->epoch != epoch && timer->chat.len > 0 && timer->error.len == 0) {
+    if (state >= STATE_REPEATS) {
+        timer->repeat = recurrence_decode(&r);
+        timer->fired_ms = (int64_t)read_bounded(&r, INT64_MAX / 2);
+        timer->posted = read_bounded(&r, 1);
+    }
+    if (timer->epoch != epoch && timer->chat.len > 0 && timer->error.len == 0 && !timer->posted) {
         timer->state = TIMER_REFUSED;
         timer->error = slice_str("RESTORED");
     }
@@ -97,6 +106,10 @@ void timer_write(const struct timer *timer, struct buf *out)
     if (timer->mentions.len > 0) out_key_raw(out, "ment", timer->mentions);
     if (timer->text.len > 0)
         out_key_string(out, timer->chat.len > 0 ? "notice" : "text", timer->text);
+    if (timer_repeats(timer)) {
+        out_key(out, "repeat");
+        recurrence_write(&timer->repeat, out);
+    }
     if (timer->error.len > 0) out_key_string(out, "error", timer->error);
     out_object_end(out);
 }
@@ -115,7 +128,7 @@ bool reminder_belongs_to(const struct record_view *record, struct slice user)
 static void encode_header(const struct timer *timer, struct buf *out)
 {
     buf_slice(out, timer->id);
-    buf_varint(out, timer->state);
+    buf_varint(out, timer->state + (timer_repeats(timer) ? STATE_REPEATS : 0U));
     buf_varint(out, (uint64_t)timer->at_ms);
     buf_varint(out, (uint64_t)timer->failed_ms);
     buf_varint(out, timer->epoch);
@@ -123,6 +136,10 @@ static void encode_header(const struct timer *timer, struct buf *out)
     buf_u64(out, timer->origin);
     buf_slice(out, timer->error);
     buf_slice(out, timer->chat);
+    if (!timer_repeats(timer)) return;
+    recurrence_encode(&timer->repeat, out);
+    buf_varint(out, (uint64_t)timer->fired_ms);
+    buf_varint(out, timer->posted);
 }
 
 struct db_txn *timer_txn(struct task *task, const struct timers *timers, const struct timer *timer,

@@ -7,6 +7,9 @@
  *        ^           `--> REFUSED --the user is told--> FAILED --30 days--> removed
  *        `---------------- the user sets a new time ------'
  *
+ * A repeating timer, or series, goes from FIRING back to WAITING, with the time of its next
+ * occurrence.
+ *
  * The index has one entry for each user with timers: the time at which chatd/timers/job.c must next
  * check that user's timers. When the user changes a timer, the front-end appends a record to the
  * user's timer stream, and then makes the index entry due immediately. If the front-end dies in
@@ -16,13 +19,16 @@
 #define CHATD_DB_TIMERS_H_
 
 #include "chatd/db/outbox/intent.h"
+#include "chatd/proto/recurrence.h"
 #include "log/base/level.h"
 
 extern const struct intent_kind TIMERS_INTENT;
 
 enum {
     LEVEL_TIMERS = LEVEL_FANOUTS,
+    LEVEL_SERIES = LEVEL_OUTBOX,
     TIMERS_MAX = 100,
+    SERIES_MAX = 50,   /* A series never frees its slot, so leave room for other timers. */
     TIMER_SHARDS = 16, /* The number of index streams; part of the storage format. */
 };
 
@@ -47,11 +53,21 @@ struct timer {
     struct slice error; /* Why the message was refused. */
     struct slice chat;  /* Empty for a reminder. */
 
+    /* Only for a series. */
+    struct recurrence repeat;
+    int64_t fired_ms; /* When it last fired, or 0. */
+    bool posted;      /* Whether its present content has been posted. */
+
     /* The content, which timer_read_content fills in. */
     seq_t thread;
     struct slice body, mentions; /* JSON. */
     struct slice text;           /* The reminder's text, or the notice shown if sending fails. */
 };
+
+static inline bool timer_repeats(const struct timer *timer)
+{
+    return timer->repeat.period != PERIOD_NONE;
+}
 
 struct timers {
     struct slice user, stream;
@@ -61,7 +77,7 @@ struct timers {
 
 /* Read all of a user's timers without their content. `user` is borrowed. Scheduled messages that
  * were restored from a backup are returned as refused. The old cluster may have sent or canceled
- * them after the backup. */
+ * them after the backup. A series whose content is already in its chat continues. */
 MUST_CHECK int timers_read(struct task *task, struct slice user, struct timers **out);
 /* Load a timer's content. Returns ERR_REJECTED if the timer has changed since timers_read. */
 MUST_CHECK int timer_read_content(struct task *task, const struct timers *timers,

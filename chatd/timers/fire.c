@@ -17,6 +17,8 @@ enum {
 };
 #define FAILED_KEPT_MS (INT64_C(30) * 24 * 3600 * 1000)
 #define DEFAULT_NOTICE "A scheduled message could not be sent. It is kept for 30 days."
+#define DEFAULT_SERIES_NOTICE \
+    "A repeating message could not be sent, and has stopped. It is kept for 30 days."
 
 struct firing {
     struct task *task;
@@ -40,9 +42,53 @@ static int move(const struct firing *firing, struct timer *timer, enum timer_sta
     return store(firing, timer, TIMER_STATE);
 }
 
+/* An occurrence's key includes `fired_ms`, because a wrong clock may have fired it too early, and
+ * it must then fire again when its time has come. */
 static struct slice key_of(struct task *task, const struct timer *timer)
 {
-    return task_format(task, "timer %016" PRIx64, timer->origin);
+    if (!timer_repeats(timer)) return task_format(task, "timer %016" PRIx64, timer->origin);
+    return task_format(task, "timer %016" PRIx64 " %" PRIx64 " %" PRIx64, timer->origin,
+                       (uint64_t)timer->at_ms, (uint64_t)timer->fired_ms);
+}
+
+/* Remove a timer that has fired, or move a series to its next occurrence. */
+static int finish(const struct firing *firing, struct timer *timer)
+{
+    if (!timer_repeats(timer)) return store(firing, timer, TIMER_REMOVAL);
+    timer->fired_ms = firing->now_ms > timer->at_ms ? firing->now_ms : timer->at_ms;
+    timer->at_ms = recurrence_next(&timer->repeat, timer->fired_ms);
+    timer->posted = true;
+    return move(firing, timer, TIMER_WAITING);
+}
+
+/* Return the time at which a series should fire next, which differs from `at_ms` after the clock
+ * has been wrong. If the series last fired in the future, it goes back to the present. It keeps
+ * `fired_ms`, because the clock may be wrong now rather than then. If the clock returns to
+ * `fired_ms`, the series therefore continues from there, and repeats nothing. `now_ms` is
+ * this machine's time, because the nodes' timestamps never go back. */
+static int64_t corrected_time_ms(const struct timer *timer, int64_t now_ms)
+{
+    if (!timer_repeats(timer) || timer->state != TIMER_WAITING) return timer->at_ms;
+    if (timer->at_ms <= timer->fired_ms && timer->fired_ms <= now_ms)
+        return recurrence_next(&timer->repeat, timer->fired_ms);
+    if (timer->fired_ms - now_ms <= CLOCK_SETBACK_MS) return timer->at_ms;
+    int64_t next_ms = recurrence_next(&timer->repeat, now_ms);
+    return next_ms < timer->at_ms ? next_ms : timer->at_ms;
+}
+
+static int correct_series(const struct firing *firing, struct timers_round *round)
+{
+    for (unsigned slot = 0; slot < TIMERS_MAX; slot++) {
+        struct timer *timer = &firing->timers->slots[slot];
+        int64_t at_ms = corrected_time_ms(timer, env_wall_ms(firing->task->env));
+        round->has_series |= timer_repeats(timer);
+        if (at_ms == timer->at_ms) continue;
+        timer->at_ms = at_ms;
+        int err = store(firing, timer, TIMER_STATE);
+        if (err != 0) return err;
+        timers_announce(firing->task, firing->timers->user);
+    }
+    return 0;
 }
 
 /* ---- scheduled messages ---- */
@@ -56,8 +102,10 @@ static int notify_failure(const struct firing *firing, struct timer *timer)
     /* Ignore the timer's custom notification text after a logout. timers_hold normally removes that
      * text, but an older version of chatd may have left it. */
     bool custom = timer->text.len > 0 && !slice_is(timer->error, "LOGOUT");
-    int err = reminder_post(firing->task, firing->timers->user, key,
-                            custom ? timer->text : slice_str(DEFAULT_NOTICE));
+    struct slice standard =
+        slice_str(timer_repeats(timer) ? DEFAULT_SERIES_NOTICE : DEFAULT_NOTICE);
+    int err =
+        reminder_post(firing->task, firing->timers->user, key, custom ? timer->text : standard);
     timer->failed_ms = firing->now_ms;
     return err != 0 ? err : move(firing, timer, TIMER_FAILED);
 }
@@ -92,14 +140,14 @@ static int fire_message(struct firing *firing, struct timer *timer)
 {
     bool untried = timer->state == TIMER_WAITING;
     struct slice unknown = slice_str(fault_name(FAULT_UNKNOWN));
-    if (firing->now_ms - timer->at_ms > LATE_MS)
+    if (firing->now_ms - timer->at_ms > LATE_MS && !timer_repeats(timer))
         return refuse(firing, timer, untried ? slice_str("LATE") : unknown);
     /* Write TIMER_FIRING on every attempt. That changes the timer's version, so an earlier attempt
      * that is still running can no longer record its outcome. */
     int err = move(firing, timer, TIMER_FIRING);
     if (err != 0) return err;
     struct reply reply = send_as_owner(firing, timer);
-    if (reply.status == 200) return store(firing, timer, TIMER_REMOVAL);
+    if (reply.status == 200) return finish(firing, timer);
     struct slice error, used;
     /* If the reply has no error type (`t`), the worker has stopped. */
     if (!scan_member(reply.body, "t", &error)) return ERR_CANCELED;
@@ -122,9 +170,15 @@ static int fire_message(struct firing *firing, struct timer *timer)
 static int fire_reminder(const struct firing *firing, struct timer *timer)
 {
     struct task *task = firing->task;
+    struct slice user = firing->timers->user;
+    struct item_view deactivated = {0};
     int err = timer->state == TIMER_WAITING ? move(firing, timer, TIMER_FIRING) : 0;
-    if (err == 0) err = reminder_post(task, firing->timers->user, key_of(task, timer), timer->text);
-    return err != 0 ? err : store(firing, timer, TIMER_REMOVAL);
+    /* A series would fill the chat of a deactivated user forever, so it skips its occurrences. */
+    if (err == 0 && timer_repeats(timer))
+        err = db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_OFF), &deactivated);
+    if (err == 0 && deactivated.version == 0)
+        err = reminder_post(task, user, key_of(task, timer), timer->text);
+    return err != 0 ? err : finish(firing, timer);
 }
 
 static int fire(struct firing *firing, struct timer *timer)
@@ -140,6 +194,8 @@ static int64_t due_ms(const struct timer *timer)
 {
     if (timer->version == 0) return TIMER_NEVER;
     if (timer->state == TIMER_REFUSED) return 0;
+    /* The user cannot change a series that is firing, so finish it even if the clock went back. */
+    if (timer->state == TIMER_FIRING && timer_repeats(timer)) return 0;
     return timer->state == TIMER_FAILED ? timer->failed_ms + FAILED_KEPT_MS : timer->at_ms;
 }
 
@@ -162,6 +218,8 @@ static void fire_due(struct firing *firing, struct timers_round *round)
     const struct task_block *mark = task_mark(firing->task);
     for (struct timer *timer = all; timer < all + TIMERS_MAX; timer++) {
         int64_t again_ms = due_ms(timer);
+        bool waits = round->catching_up && timer_repeats(timer);
+        if (waits && again_ms <= firing->now_ms) again_ms = firing->now_ms + round->retry_ms;
         if (again_ms <= firing->now_ms) {
             if (slice_in(timer->chat, stalled, stalled_count)) continue;
             firing->after_ms = 0;
@@ -206,6 +264,7 @@ int timers_fire(struct task *task, struct worker *worker, struct slice user,
 {
     struct firing firing = {.task = task, .worker = worker, .now_ms = round->now_ms};
     int err = timers_read(task, user, &firing.timers);
+    if (err == 0) err = correct_series(&firing, round);
     if (err != 0) return err;
     fire_due(&firing, round);
     return expire_status(&firing, &round->next_ms);

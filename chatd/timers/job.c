@@ -2,7 +2,10 @@
  *
  * A pass fires one user's due timers, and then writes the next due time to the user's entry in the
  * timer index. That write succeeds only if the entry has not changed since the pass began, so a
- * timer that was added meanwhile is never missed. */
+ * timer that was added meanwhile is never missed.
+ *
+ * A clock that is far ahead moves a series far into the future. So the entry of a user with a
+ * series also holds the time of the pass, and is due if the clock is well before that time. */
 #include "chatd/timers/job.h"
 
 #include <stdlib.h>
@@ -23,6 +26,7 @@ enum {
      * leader cannot tie up all PASSES_MAX slots. */
     FIRST_DEADLINE_MS = 2000,
     CLOCK_VALID_MS = 5000,
+    CLOCK_ERROR_MS = 5000, /* A smaller difference between two readings may be only latency. */
 };
 
 struct entry {
@@ -30,6 +34,7 @@ struct entry {
     struct list ready; /* Links the entry into the job's `ready` queue while it is due. */
     struct shard *shard;
     int64_t due_ms;
+    int64_t pass_ms; /* The time of the pass that computed due_ms, or 0 if it does not matter. */
     uint64_t version;
     unsigned failures_count; /* Consecutive passes that failed, or in which a timer did. */
     bool running;
@@ -53,6 +58,8 @@ struct timers_job {
     struct env_timer tick, dispatch;
     int64_t clock_offset_ms; /* The nodes' time minus env_now_ms. */
     uint64_t clock_until_ms; /* When clock_offset_ms expires. */
+    bool catching_up;        /* See struct timers_round. */
+    int64_t scanned_ms;      /* The wall time of the last tick. */
     bool stopped;
 };
 
@@ -78,7 +85,7 @@ static int64_t time_ms(const struct timers_job *job)
 }
 
 /* Measure the offset to the nodes' clock by committing a dummy write. The write's timestamp is the
- * median of the replicas' clocks. */
+ * median of the replicas' clocks. After they have jumped, it catches up over about 20 seconds. */
 static int check_clock(struct task *task, const struct shard *shard)
 {
     struct timers_job *job = shard->job;
@@ -87,7 +94,12 @@ static int check_clock(struct task *task, const struct shard *shard)
     db_set(txn, slice_str(TIMER_INDEX_CLOCK), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err != 0) return err;
-    job->clock_offset_ms = txn->outcome.time_ms - (int64_t)env_now_ms(task->env);
+    int64_t offset_ms = txn->outcome.time_ms - (int64_t)env_now_ms(task->env);
+    bool behind = env_wall_ms(task->env) - txn->outcome.time_ms > CLOCK_ERROR_MS;
+    bool moved = llabs(offset_ms - job->clock_offset_ms) > CLOCK_ERROR_MS;
+    /* Several passes may measure at once, and their readings agree even while the clock moves. */
+    job->catching_up = behind && (moved || (job->catching_up && clock_is_checked(job)));
+    job->clock_offset_ms = offset_ms;
     job->clock_until_ms = env_now_ms(task->env) + CLOCK_VALID_MS;
     return 0;
 }
@@ -113,6 +125,8 @@ static void schedule_entry(struct entry *entry, int64_t now_ms)
 {
     struct shard *shard = entry->shard;
     if (entry->running) return;
+    if (entry->pass_ms - env_wall_ms(shard->job->worker->env) > CLOCK_SETBACK_MS)
+        entry->due_ms = entry->pass_ms = 0;
     if (entry->due_ms > now_ms) {
         list_remove(&entry->ready);
         if (entry->due_ms < shard->next_ms) shard->next_ms = entry->due_ms;
@@ -140,6 +154,7 @@ static void on_item(void *watch, const struct item_view *item)
     }
     struct reader r = reader_of(item->value);
     entry->due_ms = (int64_t)read_u64(&r);
+    entry->pass_ms = reader_left(&r) > 0 ? (int64_t)read_u64(&r) : 0;
     entry->version = item->version;
     schedule_entry(entry, time_ms(shard->job));
 }
@@ -180,12 +195,15 @@ struct pass {
     unsigned failures_count;
 };
 
-static int store_entry(struct task *task, const struct pass *pass, int64_t next_ms)
+static int store_entry(struct task *task, const struct pass *pass, const struct timers_round *round)
 {
     struct slice key = db_name(task, TIMER_INDEX_USER, pass->user);
     struct db_txn *txn = db_txn(task, pass->shard->watch.stream);
+    struct buf *value = task_buf(task);
+    if (round->next_ms != TIMER_NEVER) buf_u64(value, (uint64_t)round->next_ms);
+    if (round->next_ms != TIMER_NEVER && round->has_series) buf_u64(value, (uint64_t)round->now_ms);
     db_if_version(txn, key, pass->version);
-    db_set_or_drop(txn, key, next_ms == TIMER_NEVER ? slice_str("") : db_time(task, next_ms));
+    db_set_or_drop(txn, key, buf_bytes(value));
     return db_commit(txn);
 }
 
@@ -195,9 +213,10 @@ static void run_pass(struct task *task, void *arg)
     struct timers_job *job = pass->shard->job;
     int err = check_clock(task, pass->shard);
     struct timers_round round = {.now_ms = checked_time_ms(job),
+                                 .catching_up = job->catching_up,
                                  .retry_ms = RETRY_MS << pass->failures_count};
     if (err == 0) err = timers_fire(task, job->worker, pass->user, &round);
-    if (err == 0) err = store_entry(task, pass, round.next_ms);
+    if (err == 0) err = store_entry(task, pass, &round);
     job->passes_count--;
     if (!job->stopped) env_timer_start(task->env, &job->dispatch, 0);
     struct entry *entry = find_entry(pass->shard, pass->user);
@@ -245,8 +264,11 @@ static void start_passes(struct env_timer *timer)
 static bool is_assigned(const struct shard *shard)
 {
     const struct worker *worker = shard->job->worker;
-    return !worker->stop.under_way && client_level(worker->client) >= LEVEL_TIMERS &&
-           assignment_role(worker->jobs.assignment, shard->watch.stream, SKILL_TIMERS) ==
+    unsigned level = client_level(worker->client);
+    /* Leave no shard to a front-end of version 0.4 once there may be series. */
+    uint32_t skills = SKILL_TIMERS | (level >= LEVEL_SERIES ? SKILL_SERIES : 0);
+    return !worker->stop.under_way && level >= LEVEL_TIMERS &&
+           assignment_role(worker->jobs.assignment, shard->watch.stream, skills) ==
                ASSIGNED_PRIMARY;
 }
 
@@ -254,9 +276,11 @@ static void tick(struct env_timer *timer)
 {
     struct timers_job *job = CONTAINER_OF(timer, struct timers_job, tick);
     int64_t now_ms = time_ms(job);
+    bool set_back = env_wall_ms(job->worker->env) < job->scanned_ms;
+    job->scanned_ms = env_wall_ms(job->worker->env);
     for (struct shard *shard = job->shards; shard < job->shards + TIMER_SHARDS; shard++) {
         set_watching(shard, is_assigned(shard));
-        if (shard->next_ms > now_ms) continue;
+        if (shard->next_ms > now_ms && !set_back) continue;
         shard->next_ms = TIMER_NEVER;
         for (struct entry *entry = shard->entries; entry != NULL; entry = entry->hh.next)
             schedule_entry(entry, now_ms);

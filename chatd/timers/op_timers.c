@@ -54,10 +54,43 @@ static int commit(struct rpc *rpc, const struct timers *timers, const struct tim
 
 /* ---- reading and validating the request's fields ---- */
 
+static int read_repeat(struct rpc *rpc, struct timer *timer)
+{
+    const struct value *json = arg_value(rpc->args, "repeat");
+    const char *why = json == NULL ? NULL : recurrence_parse(json, &timer->repeat);
+    if (why != NULL) return rpc_bad_field(rpc, "repeat", why);
+    if (!timer_repeats(timer)) return 0;
+    if (arg_number(rpc->args, "at") > RECURRENCE_TIME_MS_MAX)
+        return rpc_bad_field(rpc, "at", "must be before the year 10000 if the timer repeats");
+    return client_level(rpc->task->client) < LEVEL_SERIES ? ERR_LEVEL : 0;
+}
+
+/* `timer` may be one of `timers`. */
+static int check_series_limit(struct rpc *rpc, const struct timers *timers,
+                              const struct timer *timer)
+{
+    unsigned others_count = 0;
+    for (const struct timer *other = timers->slots; other < timers->slots + TIMERS_MAX; other++)
+        others_count += other != timer && timer_repeats(other);
+    if (!timer_repeats(timer) || others_count < SERIES_MAX) return 0;
+    return rpc_fail(rpc, FAULT_QUOTA,
+                    "you have reached the limit of %d repeating reminders and messages",
+                    SERIES_MAX);
+}
+
+static bool sets_rule(struct rpc *rpc, const struct timer *timer)
+{
+    return timer_repeats(timer) && arg_given(rpc->args, "repeat");
+}
+
 static void set_time(struct rpc *rpc, const struct timers *timers, struct timer *timer)
 {
     int64_t at_ms = arg_number(rpc->args, "at");
-    timer->at_ms = at_ms > 0 ? at_ms : env_wall_ms(rpc->task->env);
+    if (at_ms == 0) at_ms = env_wall_ms(rpc->task->env);
+    /* An edit must not skip an occurrence that is due and has not fired yet. */
+    if (!arg_given(rpc->args, "at") && timer->state == TIMER_WAITING && timer->at_ms < at_ms)
+        at_ms = timer->at_ms;
+    timer->at_ms = sets_rule(rpc, timer) ? recurrence_next(&timer->repeat, at_ms - 1) : at_ms;
     timer->epoch = client_epoch(rpc->task->client);
     timer->order = timers->last;
     timer->state = TIMER_WAITING;
@@ -101,11 +134,14 @@ static uint64_t origin_of(struct rpc *rpc, const struct timer *timer)
     buf_u64(all, timer->thread);
     for (size_t i = 0; i < ARRAY_COUNT(texts); i++)
         buf_slice(all, texts[i]);
+    if (timer_repeats(timer)) recurrence_encode(&timer->repeat, all);
     return hash64(buf_bytes(all));
 }
 
 static int add(struct rpc *rpc, struct timers *timers, struct timer *timer)
 {
+    int err = read_repeat(rpc, timer);
+    if (err != 0) return err;
     timer->id = arg_text(rpc->args, "id");
     timer->origin = origin_of(rpc, timer);
     const struct timer *same = find_timer(timers, timer->id);
@@ -117,6 +153,8 @@ static int add(struct rpc *rpc, struct timers *timers, struct timer *timer)
         return rpc_fail(rpc, FAULT_QUOTA,
                         "you have reached the limit of %d reminders and scheduled messages",
                         TIMERS_MAX);
+    err = check_series_limit(rpc, timers, timer);
+    if (err != 0) return err;
     timer->slot = unused->slot;
     set_time(rpc, timers, timer);
     return commit(rpc, timers, timer, TIMER_CONTENT);
@@ -179,9 +217,14 @@ static int try_set(struct rpc *rpc, struct timers *timers)
     if (timer->chat.len == 0 && body.len + mentions.len > 0)
         return rpc_bad_field(rpc, "b", "and ment are only for scheduled messages: use text");
     if (timer->chat.len > 0) err = check_unencrypted(rpc, timer->chat);
+    if (err == 0) err = read_repeat(rpc, timer);
+    if (err == 0) err = check_series_limit(rpc, timers, timer);
     if (err == 0) err = timer_read_content(rpc->task, timers, timer);
     if (err != 0) return err;
-    if (arg_given(rpc->args, "at")) set_time(rpc, timers, timer);
+    if (arg_given(rpc->args, "at") || sets_rule(rpc, timer)) set_time(rpc, timers, timer);
+    /* A series may have continued through a restore. Only a later one holds back this change. */
+    if (timer->posted) timer->epoch = client_epoch(rpc->task->client);
+    if (body.len > 0) timer->posted = false;
     if (body.len > 0) timer->body = body;
     if (mentions.len > 0) timer->mentions = mentions;
     if (text.len > 0) timer->text = text;
@@ -234,6 +277,10 @@ static int op_timers(struct rpc *rpc)
 #define NEW_ID REQUIRED("id", STRING, "a new random id", .max = ID_BYTES_MAX)
 #define KNOWN_ID REQUIRED("id", STRING, "the timer", .max = ID_BYTES_MAX)
 #define FIRE_AT REQUIRED("at", TIME, "when it fires; 0 means now")
+#define REPEAT                                                                                    \
+    OPTIONAL("repeat", CUSTOM("repeat"),                                                          \
+             "[repeat it](PROTOCOL.md#repeating-timers), beginning with the first occurrence at " \
+             "or after `at`. Requires the feature `timer.repeat`")
 #define MENTIONS OPTIONAL("ment", CUSTOM("string[]"), "as for `send`", .max = RECORD_TAGS_MAX)
 
 const struct op_row TIMER_OPS[] = {
@@ -241,10 +288,12 @@ const struct op_row TIMER_OPS[] = {
      .guards = GUARD_ALLOW_MUTED,
      .run = op_timer_remind,
      .does = "Sets a [reminder](PROTOCOL.md#reminders-and-scheduled-messages), which arrives as a "
-             "direct message from `" REMINDER_BOT "`. A user can have 100 timers. Requires "
+             "direct message from `" REMINDER_BOT
+             "`. A user can have 100 timers, of which 50 can repeat. Requires "
              "cluster level 10.",
      .fields = FIELDS(NEW_ID, FIRE_AT,
-                      REQUIRED("text", STRING, "the text of that message", .max = TEXT_BYTES_MAX)),
+                      REQUIRED("text", STRING, "the text of that message", .max = TEXT_BYTES_MAX),
+                      REPEAT),
      .answers = NO_FIELDS,
      .example = "{\"id\":\"tea\",\"at\":4000000000000,\"text\":\"Buy tea\"}",
      .answer = "{}"},
@@ -262,7 +311,8 @@ const struct op_row TIMER_OPS[] = {
                       OPTIONAL("notice", STRING,
                                "the reminder that the user gets if the message cannot be sent; "
                                "the default is in English",
-                               .max = TEXT_BYTES_MAX)),
+                               .max = TEXT_BYTES_MAX),
+                      REPEAT),
      .answers = NO_FIELDS,
      .example = "{\"id\":\"hi\",\"at\":4000000000000,\"c\":\"<CHAT>\",\"b\":{\"text\":\"Hi\"}}",
      .answer = "{}"},
@@ -275,7 +325,10 @@ const struct op_row TIMER_OPS[] = {
      .fields = FIELDS(
          KNOWN_ID, OPTIONAL("at", TIME, "the new time, at which a failed message is tried again"),
          OPTIONAL("text", STRING, "a reminder's text", .max = TEXT_BYTES_MAX),
-         OPTIONAL("b", OBJECT, "a message's body", .max = VALUE_BYTES_MAX), MENTIONS),
+         OPTIONAL("b", OBJECT, "a message's body", .max = VALUE_BYTES_MAX), MENTIONS,
+         OPTIONAL("repeat", CUSTOM("object"),
+                  "a new [rule](PROTOCOL.md#repeating-timers), which also restarts a series that "
+                  "has failed; `{}`: fire only once more. Requires the feature `timer.repeat`")),
      .answers = NO_FIELDS,
      .example = "{\"id\":\"hi\",\"b\":{\"text\":\"Good morning\"}}",
      .answer = "{}"},
