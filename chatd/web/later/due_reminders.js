@@ -28,7 +28,7 @@ const isDue = ({ u, x, b }) => u === REMINDER_BOT && !x && b?.text;
 const singleClick = (act) => (/** @type {MouseEvent} */ event) => event.detail > 1 || act(event);
 
 export class DueReminders {
-    /** @type {Map<number, Due>} They keep their rows until the page is closed, so that Done can be undone. */
+    /** @type {Map<number, Due>} They keep their rows until the page is closed, so that completing can be undone. */
     done = new Map();
     /** @type {Set<number>} Those with a request in progress. */
     locked = new Set();
@@ -122,7 +122,7 @@ export class DueReminders {
         const snooze = singleClick((event) => snoozeMenu(app.client, reminder, event));
         const row = laterRow({
             icon: isDone ? 'one' : 'bell',
-            title: isDone ? t('Done') : t('Due'),
+            title: isDone ? t('Completed') : t('Due'),
             time: listTime(ts, app.client.now()),
             text: isDone ? html`<s>${text}</s>` : text,
             note,
@@ -132,7 +132,7 @@ export class DueReminders {
                     class="secondary"
                     @click=${singleClick(() => attempt(this.toggle(reminder)))}
                 >
-                    ${isDone ? t('Undo') : [glyph('one'), t('Done')]}
+                    ${isDone ? t('Undo') : [glyph('one'), t('Mark as complete')]}
                 </button>
                 <button
                     type="button"

@@ -1,13 +1,16 @@
 /* timer_rows.js -- the rows for what will happen at a set time: reminders, scheduled messages, and the
  * end of a status or Do Not Disturb. */
 
+import { html } from 'lit-html';
+
 import { readFragment } from '../../js/base/ids.js';
 import { t } from '../i18n/i18n.js';
 import { contentOf, excerpt, inSentence, SLOT } from '../messages/excerpt.js';
 import { validate } from '../messages/validate.js';
 import { timerDialog } from '../timers/open.js';
+import { describe } from '../timers/recurrence.js';
 import { LINK_LINE, request } from '../timers/timer_forms.js';
-import { REMINDER_BOT } from '../timers/timers.js';
+import { isReminder, REMINDER_BOT } from '../timers/timers.js';
 import { attempt, confirmDialog } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { form } from '../ui/forms.js';
@@ -55,31 +58,45 @@ export function reminderParts({ client, quotes }, whole, quoted = true) {
 /** @param {App} app @param {Timer} timer @returns {Keyed} */
 export function timerRow(app, timer) {
     const { client } = app;
-    const { id, at, c, th, b, error } = timer;
+    const { id, at, c, th, b, repeat, error } = timer;
     const chat = c ? chatLabel(client, c) : '';
     const place = th ? t('Reply in {chat}', { chat }) : t('Message to {chat}', { chat });
-    const title = c ? place : t('Reminder');
+    const reminder = c ? t('Reminder for {chat}', { chat }) : t('Reminder');
+    const title = isReminder(timer) ? reminder : place;
+    const removal = repeat ? t('End series') : t('Delete');
+    const question = repeat
+        ? t('End this series? What it has already sent is kept.')
+        : t('Delete this scheduled message?');
     const remove = async () => {
-        if (!c || (await confirmDialog(t('Delete this scheduled message?'), t('Delete'))))
+        if (!(c || repeat) || (await confirmDialog(question, removal)))
             await request(client, 'timer.cancel', { id });
     };
     const message = () => validate('push', { ev: { b } }).ev; // Another client may have scheduled any JSON.
+    /** @type {{text: unknown, note?: unknown}} */
     const content = c
         ? { text: excerpt(contentOf(client, c, message())) }
         : reminderParts(app, timer.text ?? '');
     const row = laterRow({
         ...content,
-        icon: error ? 'warning' : c ? 'send' : 'clock',
+        note: repeat
+            ? html`${describe(repeat)}${content.note && html`<br />${content.note}`}`
+            : content.note,
+        icon: error ? 'warning' : repeat ? 'calendar' : isReminder(timer) ? 'clock' : 'send',
         title,
-        time: dateAndTime(at),
-        error: error && failureText(error),
+        time: repeat && !error ? t('Next: {time}', { time: dateAndTime(at) }) : dateAndTime(at),
+        error:
+            error &&
+            [
+                failureText(error),
+                ...(repeat ? [t('The series has stopped. Save it again to resume it.')] : []),
+            ].join(' '),
         open: () =>
             timerDialog(title, (forms, dialog) =>
                 c
                     ? forms.messageForm(app, dialog, timer)
                     : forms.reminderForm(client, dialog, { timer }),
             ),
-        actions: iconAction('bin', t('Delete'), () => attempt(remove())),
+        actions: iconAction('bin', removal, () => attempt(remove())),
     });
     return [`timer ${id}`, row];
 }

@@ -13,11 +13,14 @@ import { showDialog } from '../ui/kit.js';
 import { showMenu } from '../ui/menu.js';
 import { untilTime } from '../ui/time.js';
 import { chosenTime, presets, timeField } from '../ui/time_field.js';
-import { chatLabel } from '../users/chat_label.js';
+import { chatLabel, ownChannels } from '../users/chat_label.js';
+import { nextText } from './recurrence.js';
+import { choice, ScheduleFields } from './schedule_fields.js';
 import { REMINDER_BOT } from './timers.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { App } from '../app/app.js' */
+/** @import { Composer } from '../composer/composer.js' */
 /** @import { Dialog } from '../ui/kit.js' */
 /** @import { Timer } from './timers.js' */
 /** @typedef {{s: number, ts: number, b: {text: string}}} Due - a message from the reminder bot */
@@ -34,6 +37,8 @@ export async function request(client, op, fields) {
         await client.session.request(op, fields);
     } catch (/** @type {any} */ refusal) {
         if (refusal.t === 'GONE') throw { msg: t('This has already been sent or deleted.') };
+        if (refusal.t === 'QUOTA' && refusal.msg?.includes('repeating'))
+            throw { msg: t('You have too many repeating reminders and messages. End one first.') };
         if (refusal.t === 'QUOTA')
             throw {
                 msg: t('You have too many reminders and scheduled messages. Delete one first.'),
@@ -43,29 +48,93 @@ export async function request(client, op, fields) {
     }
 }
 
-/** @param {Client} client @param {Dialog | null} dialog @param {number} at */
-function confirm(client, dialog, at) {
-    dialog?.close();
-    if (at === 0) return;
-    const time = untilTime(at, client.now());
-    toast(t('Scheduled for {time}. You can change it under Later.', { time }));
+/** @param {Client} client @param {Dialog} dialog @param {import('./schedule_fields.js').Schedule} schedule */
+function confirm(client, dialog, { at, repeat }) {
+    dialog.close();
+    const now = client.now();
+    if (repeat && 'every' in repeat)
+        toast(
+            t('Next due on {time}. You can change it under Later.', {
+                time: nextText(repeat, now),
+            }),
+        );
+    else if (at)
+        toast(
+            t('Scheduled for {time}. You can change it under Later.', { time: untilTime(at, now) }),
+        );
 }
 
-/** Others choose the chat's name, so it is code, which has no markup. @param {Client} client @param {string} [c] */
-function defaultNote(client, c) {
-    if (!c) return t('Reminder');
-    return t('Reminder: {chat}', { chat: `\`${chatLabel(client, c).replace(/[`\s]/g, ' ')}\`` });
+/** Others choose the chat's name, so it is code, which has no markup. @param {Client} client @param {string} c */
+const quotedName = (client, c) => `\`${chatLabel(client, c).replace(/[`\s]/g, ' ')}\``;
+
+/** @param {Client} client @param {string} [c] */
+const defaultNote = (client, c) =>
+    c ? t('Reminder: {chat}', { chat: quotedName(client, c) }) : t('Reminder');
+
+/**
+ * The field that chooses between the user and a whole chat.
+ * @param {Composer} composer
+ * @param {{c: string, th?: number}} [about] - the composer's chat; without it, any channel can be chosen
+ */
+function recipientField(composer, about) {
+    const { client } = composer.app;
+    if (!client.feat.has('timer.repeat')) return nothing;
+    const encrypted = hint(
+        t(
+            'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.',
+        ),
+    );
+    const { one } = composer;
+    if (about && composer.encrypted) return encrypted;
+    if (about && (!one?.writes || one.phase !== 'open' || about.c === client.direct(client.me)))
+        return nothing;
+    const chats = about ? [[about.c, chatLabel(client, about.c)]] : ownChannels(client);
+    const choices = chats.map(([c, chat]) => [
+        c,
+        about?.th ? t('Everyone in this thread') : t('Everyone in {chat}', { chat }),
+    ]);
+    /** @param {any} event */
+    const chosen = ({ target: { value, form }, currentTarget }) => {
+        currentTarget.lastElementChild.hidden = !value;
+        form.elements.note.required = Boolean(value) || !about;
+        if (value) composer.mentions.prepare(client.open(value)); // Mentions need its members.
+    };
+    const omitsSome = !about && [...client.inbox.rows.values()].some((row) => row.encrypted);
+    return html`<div class="fields" @change=${chosen}>
+        ${labeled(t('Who to remind'), choice('to', [['', t('Only me')], ...choices], ''))}
+        ${omitsSome ? encrypted : nothing}
+        <p class="quiet-text" hidden>${t('It is posted under your name.')}</p>
+    </div>`;
+}
+
+/** The fields of timer.send for a reminder to a whole chat. @param {Composer} composer @param {string} c @param {string} note */
+function chatReminder(composer, c, note) {
+    const { client } = composer.app;
+    if (client.encryption.isEncrypted(c))
+        throw { msg: t('This is not available in an encrypted chat.') };
+    const { b, ment } = composer.bodyOf(client.open(c), `${t('Reminder')}: ${note}`);
+    const stopped = t('Your reminder for {chat} could not be posted, and has stopped.', {
+        chat: quotedName(client, c),
+    });
+    const notice = `${stopped}\n[${t('View the message')}](${location.origin}/#page=later)`;
+    return { c, b: { ...b, reminder: true }, ment, notice };
 }
 
 /**
  * A reminder links to its message and does not quote it, because that may be deleted or encrypted.
  * @param {Client} client
  * @param {Dialog} dialog
- * @param {{about?: {c: string, s: number, th?: number}, timer?: Timer, given?: string, saved?: () => void}} options
- *     - `given` is the text of a /remind command
+ * @param {object} options
+ * @param {{c: string, s: number, th?: number}} [options.about]
+ * @param {Timer} [options.timer]
+ * @param {string} [options.given] - the text of a /remind command
+ * @param {Composer} [options.composer] - with it, a new reminder can go to a whole chat
+ * @param {() => void} [options.saved]
  */
-export function reminderForm(client, dialog, { about, timer, given, saved }) {
-    const { id = randomId(8), text: old = '' } = timer ?? {};
+export function reminderForm(client, dialog, { about, timer, given, composer, saved }) {
+    const old = timer?.text ?? '';
+    let id = timer?.id ?? randomId(8);
+    let recipient = '';
     const link = about
         ? `[${about.s ? t('View the message') : t('Open the chat')}](${linkTo(location.href, { th: 0, ...about })})`
         : (LINK_LINE.exec(old)?.[0].trim() ?? '');
@@ -78,10 +147,12 @@ export function reminderForm(client, dialog, { about, timer, given, saved }) {
         ?required=${!link}
         value=${given?.replace(/\s*\n\s*/g, ' ') ?? unescaped(note)}
     />`;
+    const when = new ScheduleFields(client, timer);
     const fields = [
-        timeField(t('When'), client.now(), timer?.at),
+        when.element,
         given ? hint(t('Choose the time here. It is not read from your note.')) : nothing,
         labeled(t('Note'), input),
+        composer ? recipientField(composer, about) : nothing,
         about && client.encryption.isEncrypted(about.c)
             ? hint(
                   t(
@@ -91,18 +162,30 @@ export function reminderForm(client, dialog, { about, timer, given, saved }) {
             : nothing,
     ];
     return form(fields, t('Save'), async (values) => {
-        const at = chosenTime(values, client.now());
-        const typed = asSent(cleanText(values.note).trim());
-        const text = `${typed || defaultNote(client, about?.c)}\n${link}`.trim();
-        await request(client, timer ? 'timer.set' : 'timer.remind', { id, at, text });
-        confirm(client, dialog, at);
+        const schedule = when.read(values);
+        const typed = cleanText(values.note).trim();
+        const text = `${asSent(typed) || defaultNote(client, about?.c)}\n${link}`.trim();
+        // A retry changes the timer with the same id, but that cannot change its chat.
+        if (!timer && values.to !== recipient) [id, recipient] = [randomId(8), values.to];
+        if (composer && values.to) {
+            const message = chatReminder(composer, values.to, typed);
+            await request(client, 'timer.send', {
+                id,
+                ...schedule,
+                ...message,
+                th: about?.th || undefined,
+            });
+        } else
+            await request(client, timer ? 'timer.set' : 'timer.remind', { id, ...schedule, text });
+        confirm(client, dialog, schedule);
         saved?.();
     });
 }
 
 /**
  * The form for /remind. The command stays in the composer until the reminder is saved.
- * @param {import('../composer/composer.js').Composer} composer
+ * It opens without waiting for the server, and gives way if the chat has its own /remind.
+ * @param {Composer} composer
  * @param {Dialog} dialog
  * @param {{c: string, th: number, typed: string, text: string}} command
  */
@@ -114,7 +197,15 @@ export function remindCommand(composer, dialog, { c, th, typed, text }) {
         composer.area.value = '';
         composer.changed();
     };
-    return reminderForm(client, dialog, { about, given: text, saved });
+    /** @param {{name: string}[]} commands */
+    const giveWay = (commands) => {
+        if (!dialog.element.open || !commands.some(({ name }) => name === 'remind')) return;
+        dialog.close();
+        saved();
+        composer.commands.ask(typed, { name: 'remind', text });
+    };
+    if (composer.commands.able) client.groups.commands(c).then(giveWay, () => {});
+    return reminderForm(client, dialog, { about, given: text, composer: about && composer, saved });
 }
 
 /** Deletes a reminder that is due. @param {Client} client @param {Due} reminder */
@@ -136,7 +227,8 @@ export function snoozeMenu(client, reminder, event) {
         const id = `snooze-${reminder.s}-${reminder.ts}`; // A retry changes the same timer.
         await request(client, 'timer.remind', { id, at, text: sourceOf(reminder.b) });
         await complete(client, reminder);
-        confirm(client, dialog, at);
+        dialog?.close();
+        toast(t('Reminder snoozed until {time}.', { time: untilTime(at, client.now()) }));
     };
     const custom = () =>
         showDialog(t('Snooze'), (dialog) =>
@@ -153,7 +245,7 @@ export function snoozeMenu(client, reminder, event) {
     ]);
 }
 
-/** Schedules the text in the composer. @param {import('../composer/composer.js').Composer} composer @param {Dialog} dialog */
+/** Schedules the text in the composer. @param {Composer} composer @param {Dialog} dialog */
 export function scheduleForm(composer, dialog) {
     const { app, one, th, text } = composer;
     const { client } = app;
@@ -185,20 +277,21 @@ export function scheduleForm(composer, dialog) {
     const id = randomId(8);
     const list = `${location.origin}/#page=scheduled`;
     const notice = `${t('A scheduled message could not be sent.')}\n[${t('View the message')}](${list})`;
-    return form(timeField(t('When'), client.now()), t('Schedule'), async (values) => {
+    const when = new ScheduleFields(client);
+    return form(when.element, t('Schedule'), async (values) => {
         if (client.encryption.isEncrypted(one.c)) throw { msg: encrypted };
         const { b, ment, missed } = composer.bodyOf(one, text);
-        const at = chosenTime(values, client.now());
+        const schedule = when.read(values);
         await request(client, 'timer.send', {
             id,
-            at,
+            ...schedule,
             c: one.c,
             th: th || undefined,
             b: { ...b, ...composer.draft.extras },
             ment,
             notice,
         });
-        confirm(client, dialog, at);
+        confirm(client, dialog, schedule);
         // The user may have closed the dialog meanwhile, and written something else.
         if (composer.one !== one || composer.th !== th || composer.text !== text) return;
         composer.mentions.sent(one);
@@ -216,6 +309,7 @@ export const textOfTimer = ({ text, b }) => text ?? (typeof b.text === 'string' 
 /** Changes a scheduled message. @param {App} app @param {Dialog} dialog @param {Timer} timer */
 export function messageForm({ client, thread: { composer } }, dialog, timer) {
     const { id, c = '' } = timer;
+    const { quote, reminder } = timer.b;
     const old = textOfTimer(timer);
     const one = client.open(c); // New mentions need its members.
     const mentioned = [timer.b.mentions].flat().filter((user) => typeof user === 'string');
@@ -227,24 +321,22 @@ export function messageForm({ client, thread: { composer } }, dialog, timer) {
         .value=${old}
         @input=${() => composer.mentions.prepare(one)}
     ></textarea>`;
-    const fields = [
-        labeled(t('Message'), area),
-        timeField(t('When'), client.now(), timer.at, [[0, t('Send now')]]),
-    ];
+    const when = new ScheduleFields(client, timer, [[0, t('Send now')]]);
+    const fields = [labeled(t('Message'), area), when.element];
     return form(fields, t('Save'), async (values) => {
         if (client.encryption.isEncrypted(c))
             throw { msg: t('This is not available in an encrypted chat.') };
         const text = cleanText(values.text.replaceAll('\r', ''));
-        const at = chosenTime(values, client.now());
+        const schedule = when.read(values);
         await client.people.load(mentioned);
         for (const user of mentioned)
             composer.mentions.chosenIn(one).set(user, client.people.name(user));
         const { b, ment = [] } = composer.bodyOf(one, text, old);
         await request(client, 'timer.set', {
             id,
-            at,
-            ...(text !== old && isVisible(text) && { b: { ...b, quote: timer.b.quote }, ment }),
+            ...schedule,
+            ...(text !== old && isVisible(text) && { b: { ...b, quote, reminder }, ment }),
         });
-        confirm(client, dialog, at);
+        confirm(client, dialog, schedule);
     });
 }

@@ -3,11 +3,15 @@
 import { Pager } from '../ui/pager.js';
 
 /** @import { App } from '../app/app.js' */
-/** @typedef {{id: string, at: number, text?: string, c?: string, th?: number, b?: any, error?: string}} Timer */
+/** @import { Rule } from './recurrence.js' */
+/** @typedef {{id: string, at: number, text?: string, c?: string, th?: number, b?: any, repeat?: Rule, error?: string}} Timer */
 
 export const REMINDER_BOT = 'bot:reminders';
 const HAS_SCHEDULED = 'has scheduled'; // Most users have none, and are spared a request at each connection.
 const RELOAD_MS = 100; // Timers that fire together cause one reload.
+
+/** A reminder for a whole chat is a scheduled message with `reminder` in its body. @param {Timer} timer */
+export const isReminder = ({ c, b }) => !c || b.reminder === true;
 
 /** @type {WeakMap<App, Pager<Timer>>} */
 const lists = new WeakMap();

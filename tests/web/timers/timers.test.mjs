@@ -1,6 +1,7 @@
 /* tests/web/timers/timers.test.mjs -- reminders, scheduled messages and an expiring status in a
  * browser, by keyboard. It checks each screen with axe, and saves it if SCREENSHOTS names a folder. */
 import assert from 'node:assert/strict';
+import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
 
 import { until } from '../../lib/until.mjs';
@@ -126,6 +127,7 @@ test('a due reminder stays in Later until it is done or snoozed, by keyboard', a
     await focused('Reminder: #launch');
     await keys('Tab', 'Tab', 'Enter');
     await page.getByRole('menuitem', { name: 'In 1 hour' }).press('Enter');
+    await page.locator('.toast', { hasText: 'Reminder snoozed until' }).waitFor();
     await entry('Reminder: #launch').getByText('Due').waitFor({ state: 'detached' });
     await page.locator('.page .entry:focus').waitFor();
     const [{ id, at, text }] = await timers();
@@ -140,7 +142,7 @@ test('a due reminder stays in Later until it is done or snoozed, by keyboard', a
     await press('Snooze');
     await page.getByRole('menuitem', { name: 'Custom time' }).waitFor();
     await keys('Escape');
-    await press('Done');
+    await press('Mark as complete');
     await openLater();
     await page.getByText('Nothing for later').waitFor();
 
@@ -155,7 +157,7 @@ test('a due reminder stays in Later until it is done or snoozed, by keyboard', a
     assert.equal(await entry('Chore').count(), 50);
     await press('Show more');
     await entry('Chore 1.').waitFor();
-    await entry('Chore 1.').getByRole('button', { name: 'Done' }).click();
+    await entry('Chore 1.').getByRole('button', { name: 'Mark as complete' }).click();
     const undo = entry('Chore 1.').getByRole('button', { name: 'Undo' });
     await undo.waitFor();
     const isDeleted = async () =>
@@ -203,7 +205,7 @@ test('a scheduled message that fails is reported, edited and sent', async () => 
     await alice.ask('chat.unarchive', { c });
     await entry('I do.').locator('.entry').press('Enter');
     await dialog().locator('textarea:focus').fill('@alice I did.');
-    await dialog().getByRole('combobox').selectOption('Send now');
+    await dialog().getByLabel('When').selectOption('Send now');
     await check('edit');
     await submit('Save');
     await page.getByText('Nothing is scheduled').waitFor();
@@ -243,7 +245,7 @@ test('a glob keeps its stars in a scheduled message, and in a reminder that is s
     await page.getByRole('menuitem', { name: 'In 1 hour' }).press('Enter');
     await entry(typed.text).getByText('Due').waitFor({ state: 'detached' });
     assert.deepEqual(await fire(inbox), typed);
-    await press('Done', entry(typed.text).filter({ hasText: 'Due' }));
+    await press('Mark as complete', entry(typed.text).filter({ hasText: 'Due' }));
     await entry(typed.text).getByRole('button', { name: 'Undo' }).waitFor();
     await openChat(c, 'Who has the keys?');
 });
@@ -343,8 +345,23 @@ test('/remind and a message to the bot open the form, which keeps the text until
     await area.fill('/rem');
     await page.getByRole('option', { name: /remind.*New reminder/ }).waitFor();
     await area.fill('/remind call Ann');
-    await area.press('Enter');
-    await dialog().locator('select:focus').press('Escape');
+    await page.evaluate(() => {
+        const { send } = WebSocket.prototype;
+        const held = [];
+        WebSocket.prototype.send = function (text) {
+            held.push(() => send.call(this, text));
+        };
+        window.release = () => {
+            WebSocket.prototype.send = send;
+            for (const request of held) request();
+        };
+    });
+    try {
+        await area.press('Enter'); // The form must open although the server hears nothing.
+        await dialog().locator('select:focus').press('Escape', { timeout: 15000 });
+    } finally {
+        await page.evaluate(() => window.release());
+    }
     assert.equal(await area.inputValue(), '/remind call Ann');
     await area.press('Enter');
     await dialog().locator('select:focus').waitFor();
@@ -362,4 +379,93 @@ test('/remind and a message to the bot open the form, which keeps the text until
     assert.equal((await reminder('remind me')).text, 'remind me tomorrow at 9');
     const { ev } = await bob.ask('hist', { c: 'd/bob/bot:reminders', back: true });
     assert.equal(ev.at(-1).b.text, 'Stretch');
+});
+
+test('a channel that has its own /remind keeps it', async (t) => {
+    const server = createServer((_, response) => response.end('{"text":"Noted by the bot"}'));
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    t.after(() => server.close().closeAllConnections());
+    const { c: ops } = await alice.ask('chat.new', { key: 'o', title: 'ops', users: ['bob'] });
+    const url = `http://127.0.0.1:${server.address().port}/`;
+    await pages.cluster.parley('command', 'add', 'remind', '--chat', ops, '--to', url);
+    await alice.say(ops, 'All quiet');
+    await openChat(ops, 'All quiet');
+    await messageBox(page).fill('/remind the team');
+    await messageBox(page).press('Enter');
+    await page.getByText('Noted by the bot').waitFor();
+    assert.deepEqual([await dialog().count(), await messageBox(page).inputValue()], [0, '']);
+});
+
+const series = async () => (await timers()).find(({ repeat }) => repeat);
+
+test('a reminder repeats for a channel, and is changed and ended under Later', async () => {
+    const field = (label) => dialog().getByLabel(label);
+    await openChat(c, 'Who has the keys?');
+    await page.getByTitle('2 members').waitFor(); // Only members can be mentioned.
+    await messageBox(page).fill('/remind Stand-up with @alice');
+    await messageBox(page).press('Enter');
+    await field('Repeat').selectOption('Every week');
+    await field('Start date and time').fill('2090-01-03T09:30');
+    await field('Tuesday').press('Space');
+    await press('Save', dialog());
+    await dialog().getByText('Choose at least one day.').waitFor();
+    for (const day of ['Monday', 'Friday']) await field(day).press('Space');
+    await field('Interval in weeks').fill('2');
+    await field('Who to remind').selectOption('Everyone in #launch');
+    await dialog().getByText('Every 2 weeks on Monday and Friday at 9:30 AM').waitFor();
+    await dialog().getByText('Next: Friday, January 6, 2090 at 9:30 AM').waitFor();
+    await check('repeat');
+    await submit('Save');
+    await page.locator('.toast', { hasText: 'Next due on Friday, January 6, 2090' }).waitFor();
+    const { id, at } = await series();
+    assert.equal(at, Date.UTC(2090, 0, 6, 0, 30));
+    await bob.ask('timer.set', { id, at: 0 });
+    await has(page, 'Reminder: Stand-up with');
+    const { b } = (await alice.ask('hist', { c })).ev.findLast(({ u }) => u === 'bob');
+    assert.deepEqual(b.mentions, ['alice']);
+    await until('it is waiting again', async () => (await series()).at === at);
+
+    await openLater();
+    await press('Reminders');
+    await entry('Reminder for #launch').getByText('Next: Jan 6, 2090, 9:30 AM').waitFor();
+    await check('series');
+    await entry('Every 2 weeks').locator('.entry').press('Enter');
+    await field('Message').fill('Reminder: Invoices');
+    await field('Repeat').selectOption('Every month');
+    await field('Start date and time').fill('2090-01-31T08:00');
+    await field('Time zone').selectOption('Europe/London');
+    await dialog().getByText('it is due on the last day').waitFor();
+    await submit('Save');
+    await entry('Invoices')
+        .getByText('Every 2 months on day 31 at 8:00 AM (Europe/London)')
+        .waitFor();
+    assert.equal((await series()).at, Date.UTC(2090, 0, 31, 8));
+    await press('End series', entry('Reminder for #launch'));
+    await submit('End series');
+    await until('the series has ended', async () => !(await series()));
+});
+
+test('completing or snoozing an occurrence leaves its series alone', async () => {
+    const due = entry('Vitamins').filter({ hasText: 'Due' });
+    await press('New reminder');
+    await dialog().getByLabel('Note').fill('Vitamins');
+    await dialog().getByLabel('Repeat').selectOption('Every day');
+    await dialog().getByLabel('Start date and time').fill('2090-01-03T07:00');
+    await submit('Save');
+    const original = await series();
+    await bob.ask('timer.set', { id: original.id, at: 0 });
+    await press('Snooze', due);
+    await page.getByRole('menuitem', { name: 'In 1 hour' }).press('Enter');
+    await due.waitFor({ state: 'detached' });
+    await bob.ask('timer.set', { id: original.id, at: 0 });
+    await press('Mark as complete', due);
+    await entry('Vitamins').getByText('Completed').waitFor();
+    await until('it is waiting again', async () => (await series()).at === original.at);
+    assert.deepEqual(await series(), original);
+
+    await entry('Every day at 7:00 AM').locator('.entry').press('Enter');
+    await dialog().getByLabel('Repeat').selectOption('Does not repeat');
+    await submit('Save');
+    const once = (await timers()).find(({ id }) => id === original.id);
+    assert.deepEqual([once.at, once.repeat], [original.at, undefined]);
 });
