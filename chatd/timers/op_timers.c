@@ -209,6 +209,8 @@ static int try_set(struct rpc *rpc, struct timers *timers)
     struct slice body = arg_text(rpc->args, "b"), text = arg_text(rpc->args, "text");
     struct slice mentions = {0};
     int err = read_mentions(rpc, &mentions);
+    /* Report an invalid rule even if the timer is gone. */
+    if (err == 0) err = read_repeat(rpc, &(struct timer){0});
     if (err != 0) return err;
     struct timer *timer = find_changeable(rpc, timers);
     if (timer == NULL) return refuse_gone(rpc);
