@@ -28,6 +28,7 @@ add_library(parley_chat STATIC
   proto/normalize.c
   proto/out.c
   proto/position.c
+  proto/recurrence.c
   proto/scan.c
   proto/secret.c
   proto/segment.c

@@ -98,6 +98,7 @@ static const struct {
     {"timer.send", LEVEL_TIMERS, NULL},
     {"timer.set", LEVEL_TIMERS, NULL},
     {"timer.cancel", LEVEL_TIMERS, NULL},
+    {"timer.repeat", LEVEL_SERIES, NULL},
     {"mention.mark", LEVEL_KEPT, NULL},
     {"mention.send", LEVEL_KEPT, NULL},
     {"mark.range", LEVEL_SEEN_RANGES, NULL},

@@ -21,6 +21,8 @@ parley_test(life_cycle_test unit parley_chat
 target_compile_definitions(life_cycle_test PRIVATE PARLEY_SOURCE="${CMAKE_SOURCE_DIR}")
 parley_test(position_test unit parley_chat
   proto/position_test.c)
+parley_test(recurrence_test unit parley_chat
+  proto/recurrence_test.c)
 parley_test(chat_frame_test unit parley_chat
   proto/frame_test.c)
 parley_test(front_config_test unit parley_chat
@@ -551,6 +553,12 @@ virtual_test(timers_test parley_chat
   timing/scene.c
   timing/timers_test.c)
 target_link_options(timers_test PRIVATE LINKER:--wrap=client_query,--wrap=db_commit,--wrap=timers_wake)
+virtual_test(repeating_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/repeating_test.c
+  timing/scene.c)
+target_link_options(repeating_test PRIVATE LINKER:--wrap=client_level,--wrap=db_commit)
 
 # These tests are in JavaScript, and run on real processes.
 web_tests(process sanitized bots/approvals bots/bolt limits/waiting live/permit)

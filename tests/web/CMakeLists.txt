@@ -51,6 +51,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     sdk/words.test.mjs
     search/typed_filters.test.mjs
     sidebar/sections.test.mjs
+    timers/recurrence.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(web_build_test compute NEEDS build:web
   COMMAND ${NODE} ${NODE_18} --test --test-reporter=tap app/build.test.mjs

@@ -347,7 +347,7 @@ const struct stream_kind STREAM_KINDS[] = {
         {KEYS(TIMER_HEADER, TIMER_DETAILS),
          OWNER_STREAM_USER, DELETED_BY("timer.cancel, or firing"),
          IN("timers", TIMERS), DO(ERASURE_TIMERS), NO("a hold covers a message once it is posted"),
-         ON_RESTORE("scheduled messages are held back")},
+         ON_RESTORE("scheduled messages are held back, unless they repeat")},
         {KEYS(STREAM_RECORDS), BOOKKEEPING(DELETED_BY("later changes"))}),
      .erased_first = true},
     {KEYS_STREAM, .rows = KEYS_ROWS, .erased_first = true},

@@ -5,7 +5,7 @@ import { html, nothing } from 'lit-html';
 import { hasConsole } from '../admin/console.js';
 import { firstSteps } from '../admin/first_steps.js';
 import { t } from '../i18n/i18n.js';
-import { timersOf } from '../timers/timers.js';
+import { isReminder, timersOf } from '../timers/timers.js';
 import { busy, toast } from '../ui/dialogs.js';
 import { emptyState, glyph } from '../ui/kit.js';
 import { untilTime } from '../ui/time.js';
@@ -73,7 +73,7 @@ export function channelIntro(app, { c, chat, past, info, members, manages }) {
 
 /** The line above the composer that leads to the chat's scheduled messages. @param {App} app @param {string} c */
 export function scheduledNote(app, c) {
-    const timers = timersOf(app).items.filter((timer) => timer.c === c);
+    const timers = timersOf(app).items.filter((timer) => timer.c === c && !isReminder(timer));
     if (timers.length === 0) return nothing;
     const time = untilTime(timers[0].at, app.client.now());
     const text = timers.some(({ error }) => error)

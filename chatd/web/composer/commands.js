@@ -160,8 +160,18 @@ export class Commands {
         const toBot = one.c === app.client.direct(REMINDER_BOT); // It reads no messages.
         const command =
             commandOf(typed) ?? (toBot ? { name: REMIND, text: unescaped(typed) } : null);
-        if (command) this.ask(typed, command);
+        if (command?.name === REMIND && this.reminds) this.remind(typed, command.text);
+        else if (command) this.ask(typed, command);
         return command !== null;
+    }
+
+    /** @param {string} typed @param {string} text */
+    remind(typed, text) {
+        const { one, th } = this.composer;
+        queueMicrotask(() => this.composer.giveBack(one, typed)); // The composer clears itself first.
+        timerDialog(t('New reminder'), (forms, dialog) =>
+            forms.remindCommand(this.composer, dialog, { c: one.c, th, typed, text }),
+        );
     }
 
     /** @param {string} typed @param {{name: string, text: string}} command */
@@ -181,10 +191,6 @@ export class Commands {
                 ? t('/{name} is not a command in this chat.', { name })
                 : whyNot(refusal);
             this.composer.giveBack(one, typed);
-            if (unknown && name === REMIND && this.reminds)
-                return timerDialog(t('New reminder'), (forms, dialog) =>
-                    forms.remindCommand(this.composer, dialog, { c: one.c, th, typed, text }),
-                );
             if (unknown && name === POLL && this.polls)
                 return lazyDialog(t('Create poll'), import('./poll_form.js'), (forms, dialog) =>
                     forms.pollForm(this.composer, dialog, { one, th, typed, text }),

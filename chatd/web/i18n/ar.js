@@ -80,6 +80,7 @@ export default {
     'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',
     'An encrypted channel can have at most {most} members.':
         'لا يتجاوز عدد أعضاء القناة المشفّرة {most}.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'لا يمكن ضبط تذكير للجميع في محادثة مشفّرة، لأن الخادم لا يستطيع النشر فيها.',
     'An exact phrase': 'عبارة مطابقة تمامًا',
     'An incoming webhook lets another tool post to a channel.':
         'يتيح خطاف الويب الوارد لأداة أخرى النشر في قناة.',
@@ -183,6 +184,8 @@ export default {
     'Recorded which clusters this one replaces': 'سجّل العناقيد التي يحل هذا العنقود محلها',
     'Remind me instead': 'تذكيري بدلًا من ذلك',
     'Remind me…': 'تذكيري…',
+    'Reminder for {chat}': 'تذكير في {chat}',
+    'Reminder snoozed until {time}.': 'تم تأجيل التذكير إلى {time}.',
     'Reminder: {chat}': 'تذكير: {chat}',
     'Reminder': 'تذكير',
     'Reminders': 'التذكيرات',
@@ -318,6 +321,7 @@ export default {
         'ستحتاج هذه القنوات إلى مالك جديد: {names}. اختره لاحقًا من «القنوات» أو من قائمة أعضاء القناة الخاصة.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'لم تُرسل رسالتك لأن ملفاتها لم تكن جاهزة. ما زالت مسودة.',
+    'Your reminder for {chat} could not be posted, and has stopped.': 'تعذّر نشر تذكيرك في {chat}، وقد توقف.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'تظهر هنا تذكيراتك ومسوداتك ورسائلك المجدولة والمحفوظة.',
     'Your voice recording was discarded.': 'تم تجاهل تسجيلك الصوتي.',
@@ -359,6 +363,7 @@ export default {
         'اختر اسم مستخدم وكلمة مرور لتسجيل الدخول في المرة القادمة.',
     'Choose a username, or use your email address': 'اختر اسم مستخدم أو استخدم بريدك الإلكتروني',
     'Choose Add to Home Screen, and then Add.': 'اختر «إضافة إلى الشاشة الرئيسية» ثم «إضافة».',
+    'Choose at least one day.': 'اختر يومًا واحدًا على الأقل.',
     'Choose at most {n} people, or create a channel.':
         'اختر من الأشخاص ما لا يزيد على {n}، أو أنشئ قناة.',
     'Choose one person for a direct message.': 'اختر شخصًا واحدًا للرسالة المباشرة.',
@@ -486,6 +491,7 @@ export default {
         'افعل ذلك فقط إذا فقدت كل أجهزتك ومفتاح الاسترداد. ستحصل على مفاتيح جديدة ولن تتمكن أبدًا من قراءة رسائلك المشفّرة السابقة.',
     'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'افعل ذلك فقط إذا فقدت كل أجهزتك. ستحصل على مفاتيح جديدة ولن تتمكن أبدًا من قراءة رسائلك المشفّرة السابقة.',
+    'Does not repeat': 'لا يتكرر',
     'Does the other device say “Code scanned”?': 'هل يعرض الجهاز الآخر «تم مسح الرمز»؟',
     'Done': 'تم',
     'Download': 'تنزيل',
@@ -520,6 +526,8 @@ export default {
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
         'لم يُعدّ التشفير لدى {names}. اطلب منهم فتح Parley مرة واحدة، ثم حاول مرة أخرى.',
     'Encryption turned on': 'تم تفعيل التشفير',
+    'End series': 'إنهاء التكرار',
+    'End this series? What it has already sent is kept.': 'هل تريد إنهاء هذا التكرار؟ يبقى ما أُرسل من قبل.',
     'End-to-end encrypted': 'مشفّرة تمامًا بين الطرفين',
     'End-to-end encryption': 'التشفير التام بين الطرفين',
     'Enter 2 to 10 options.': 'أدخل من 2 إلى 10 خيارات.',
@@ -537,7 +545,15 @@ export default {
         'أدخل مفتاح الاسترداد لتأكيد أنك حفظته.',
     'Erased {on}': 'محا بيانات {on} نهائيًا',
     'Error': 'خطأ',
+    'Every day': 'كل يوم',
+    'Every month': 'كل شهر',
+    'Every {period}': 'كل {period}',
+    'Every week': 'كل أسبوع',
+    'Every {weeks}': 'كل {weeks}',
+    'Every year': 'كل سنة',
     'Everyone': 'الجميع',
+    'Everyone in {chat}': 'الجميع في {chat}',
+    'Everyone in this thread': 'الجميع في هذه السلسلة',
     'Exclude a word, phrase or filter': 'استبعاد كلمة أو عبارة أو عامل تصفية',
     'Expand': 'تكبير',
     'Export': 'تصدير',
@@ -578,6 +594,10 @@ export default {
     'Forwarded from {who}': 'أُعيد توجيهها من {who}',
     'Forwarded to {chat}.': 'أُعيد التوجيه إلى {chat}.',
     'Forward…': 'إعادة توجيه…',
+    '{frequency} at {time}': '{frequency} في {time}',
+    '{frequency} on {days} at {time}': '{frequency} يوم {days} في {time}',
+    '{frequency} on day {day} at {time}': '{frequency} في اليوم {day} في {time}',
+    '{frequency} on {date} at {time}': '{frequency} يوم {date} في {time}',
     'From': 'من',
     'From anyone': 'من أي شخص',
     'From {who}': 'من {who}',
@@ -631,6 +651,7 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'إذا استخدمت رابط تسجيل الدخول نفسه هنا، فستحتاج إلى رابط جديد بعد ذلك.',
     'Imported an archive of {how}': 'استورد أرشيفًا من {how}',
+    'In a shorter month, it is due on the last day.': 'في الشهر الأقصر، يحين في اليوم الأخير.',
     'In all chats': 'في كل المحادثات',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'في المحادثة المشفّرة لا تقرأ الرسائلَ إلا أجهزةُ الأعضاء. هذه الميزة تجريبية.',
@@ -649,6 +670,10 @@ export default {
     'Installing and notifications need HTTPS. Contact your administrator.':
         'يتطلب التثبيت والإشعارات HTTPS. تواصل مع المسؤول.',
     'Integrations': 'عمليات التكامل',
+    'Interval in days': 'الفاصل بالأيام',
+    'Interval in months': 'الفاصل بالأشهر',
+    'Interval in weeks': 'الفاصل بالأسابيع',
+    'Interval in years': 'الفاصل بالسنوات',
     'Invitations': 'الدعوات',
     'Invite as guests': 'الدعوة كضيوف',
     'Invite people': 'دعوة أشخاص',
@@ -666,6 +691,7 @@ export default {
         'انتهت صلاحيته أو سبق استخدامه. سجّل الدخول بكلمة المرور التي اخترتها، أو اطلب رابطًا جديدًا.',
     'It is damaged, too large, or in an unsupported format.':
         'الملف تالف أو كبير جدًا أو بتنسيق غير مدعوم.',
+    'It is posted under your name.': 'يُنشر باسمك.',
     'It is protected by a password.': 'الملف محمي بكلمة مرور.',
     'Italic': 'مائل',
     'Job title': 'المسمى الوظيفي',
@@ -771,6 +797,7 @@ export default {
     'Make {who} an administrator? Only they or an operator of the server can undo this.':
         'هل تريد تعيين {who} مسؤولًا؟ لا يمكن التراجع عن ذلك إلا من قِبله أو من قِبل مشغّل الخادم.',
     'Mark all as read': 'تمييز الكل كمقروء',
+    'Mark as complete': 'وضع علامة مكتمل',
     'Mark as read': 'تمييز كمقروءة',
     'Mark as unread': 'تمييز كغير مقروءة',
     'marked as unread': 'مميّزة كغير مقروءة',
@@ -1002,8 +1029,10 @@ export default {
     'New password (at least {n} characters)': 'كلمة المرور الجديدة (الحد الأدنى لعدد الأحرف: {n})',
     'Newest': 'الأحدث',
     'Newest verified backup: {time}': 'أحدث نسخة احتياطية تم التحقق منها: {time}',
+    'Next due on {time}. You can change it under Later.': 'الموعد التالي: {time}. يمكنك تغييره من «لاحقًا».',
     'Next page': 'الصفحة التالية',
     'Next photo': 'الصورة التالية',
+    'Next: {time}': 'التالي: {time}',
     'No': 'لا',
     'No active invitations': 'لا توجد دعوات نشطة',
     'In your browser\u2019s menu, choose Install app or Add to Home screen.':
@@ -1131,6 +1160,7 @@ export default {
     'OK': 'حسنًا',
     'Older messages are temporarily unavailable.': 'الرسائل الأقدم غير متاحة مؤقتًا.',
     'On by default': 'مفعّل افتراضيًا',
+    'On these days': 'في هذه الأيام',
     'On vacation': 'في إجازة',
     'Once every {n} hours': {
         zero: 'بلا انتظار',
@@ -1161,6 +1191,7 @@ export default {
     'Only admins can post here.': 'يمكن للمشرفين فقط النشر هنا.',
     'Only admins can use {mention} in a channel this large.':
         'يمكن للمشرفين فقط استخدام {mention} في قناة بهذا الحجم.',
+    'Only me': 'أنا فقط',
     'Only people who are added': 'للأشخاص المضافين فقط',
     'Only the channel’s admins can turn on encryption.': 'يمكن لمشرفي القناة فقط تفعيل التشفير.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
@@ -1283,6 +1314,7 @@ export default {
     'Removed {on} from the cluster': 'أزال {on} من العنقود',
     'Removed their authenticator app': 'أزال تطبيق المصادقة الخاص به',
     'Rename': 'إعادة التسمية',
+    'Repeat': 'التكرار',
     'Replace': 'استبدال',
     'Replace keys': 'استبدال المفاتيح',
     'Replaced {on}': 'استبدل {on}',
@@ -1431,6 +1463,7 @@ export default {
     'Something went wrong: {why}': 'حدث خطأ: {why}',
     'Sort by': 'الترتيب حسب',
     'Start chat': 'بدء المحادثة',
+    'Start date and time': 'تاريخ البدء ووقته',
     'Start video call': 'بدء مكالمة فيديو',
     'Starting encryption…': 'جارٍ بدء التشفير…',
     'Status': 'الحالة',
@@ -1488,6 +1521,7 @@ export default {
         'لن تتغيّر كلمة المرور. إن لم تكن لديه كلمة مرور، فأرسل إليه بعد ذلك رابط إعادة تعيينها.',
     'The request was declined.': 'رُفض الطلب.',
     'The sender’s identity has changed': 'تغيّرت هوية المرسل',
+    'The series has stopped. Save it again to resume it.': 'توقف التكرار. احفظه مرة أخرى لاستئنافه.',
     'The server cannot handle this request right now. Try again in a moment.':
         'لا يستطيع الخادم معالجة هذا الطلب الآن. حاول مرة أخرى بعد قليل.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1628,6 +1662,7 @@ export default {
     '{time} local time': '{time} بالتوقيت المحلي',
     '{time}, by {who}': '{time}، بواسطة {who}',
     '{time}, by {who}: {why}': '{time}، بواسطة {who}: {why}',
+    'Time zone': 'المنطقة الزمنية',
     'To': 'إلى',
     'To (one or more people)': 'إلى (شخص أو أكثر)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
@@ -1860,6 +1895,7 @@ export default {
     '{who} unbanned you': 'ألغى {who} منعك',
     '{who} unpinned a message': 'ألغى {who} تثبيت رسالة',
     '{who}: {text}': '{who}: {text}',
+    'Who to remind': 'من يتلقى التذكير',
     'Why are you reporting it?': 'ما سبب الإبلاغ عنها؟',
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'من دون مفتاح المرور هذا أو مفتاح استرداد ستفقد رسائلك المشفّرة إذا فقدت أجهزتك.',
@@ -1911,6 +1947,7 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'لم تحفظ مفتاح استرداد، لذا تحتاج إلى جهاز يمكنه بالفعل قراءة محادثاتك المشفّرة.',
     'You have read-only access to this chat.': 'لديك صلاحية القراءة فقط في هذه المحادثة.',
+    'You have too many repeating reminders and messages. End one first.': 'لديك عدد كبير جدًا من التذكيرات والرسائل المتكررة. أنهِ أحدها أولًا.',
     'You have verified {name}.': 'تحققت من {name}.',
     'You joined': 'انضممت',
     'You left': 'غادرت',

@@ -85,6 +85,7 @@ export default {
         'Eine Bearbeitung dieser Nachricht lässt sich nicht entschlüsseln',
     'An encrypted channel can have at most {most} members.':
         'Ein verschlüsselter Channel kann höchstens {most} Mitglieder haben.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'In einem verschlüsselten Chat gibt es keine Erinnerung für alle, weil der Server dort nicht schreiben kann.',
     'An exact phrase': 'Eine genaue Wortfolge',
     'An incoming webhook lets another tool post to a channel.':
         'Mit einem eingehenden Webhook kann ein anderes Tool in einem Channel posten.',
@@ -189,6 +190,8 @@ export default {
     'Recorded which clusters this one replaces': 'Hat festgehalten, welche Cluster dieser ersetzt',
     'Remind me instead': 'Stattdessen erinnern',
     'Remind me…': 'Erinnern…',
+    'Reminder for {chat}': 'Erinnerung für {chat}',
+    'Reminder snoozed until {time}.': 'Erinnerung verschoben auf {time}.',
     'Reminder: {chat}': 'Erinnerung: {chat}',
     'Reminder': 'Erinnerung',
     'Reminders': 'Erinnerungen',
@@ -338,6 +341,7 @@ export default {
         'Diese Channels brauchen dann einen neuen Inhaber: {names}. Wähle ihn danach unter „Channels“ oder in der Mitgliederliste eines privaten Channels.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Deine Nachricht wurde nicht gesendet, weil ihre Dateien noch nicht bereit waren. Sie bleibt ein Entwurf.',
+    'Your reminder for {chat} could not be posted, and has stopped.': 'Deine Erinnerung für {chat} konnte nicht gesendet werden und wurde angehalten.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'Hier erscheinen deine Erinnerungen, Entwürfe sowie geplante und gespeicherte Nachrichten.',
     'Your voice recording was discarded.': 'Deine Sprachaufnahme wurde verworfen.',
@@ -382,6 +386,7 @@ export default {
         'Wähle einen Benutzernamen oder verwende deine E-Mail-Adresse',
     'Choose Add to Home Screen, and then Add.':
         'Wähle „Zum Home-Bildschirm“ und dann „Hinzufügen“.',
+    'Choose at least one day.': 'Wähle mindestens einen Tag.',
     'Choose at most {n} people, or create a channel.':
         'Wähle höchstens {n} Personen oder erstelle einen Channel.',
     'Choose one person for a direct message.': 'Wähle für eine Direktnachricht eine Person aus.',
@@ -513,6 +518,7 @@ export default {
         'Tu das nur, wenn du alle Geräte und deinen Wiederherstellungsschlüssel verloren hast. Du bekommst neue Schlüssel und kannst deine bisherigen verschlüsselten Nachrichten nie wieder lesen.',
     'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'Tu das nur, wenn du alle Geräte verloren hast. Du bekommst neue Schlüssel und kannst deine bisherigen verschlüsselten Nachrichten nie wieder lesen.',
+    'Does not repeat': 'Keine Wiederholung',
     'Does the other device say “Code scanned”?': 'Zeigt das andere Gerät „Code gescannt“ an?',
     'Done': 'Fertig',
     'Download': 'Herunterladen',
@@ -548,6 +554,8 @@ export default {
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
         'Für {names} ist keine Verschlüsselung eingerichtet. Bitte darum, Parley einmal zu öffnen, und versuche es dann erneut.',
     'Encryption turned on': 'Verschlüsselung eingeschaltet',
+    'End series': 'Serie beenden',
+    'End this series? What it has already sent is kept.': 'Diese Serie beenden? Was sie schon gesendet hat, bleibt erhalten.',
     'End-to-end encrypted': 'Ende-zu-Ende-verschlüsselt',
     'End-to-end encryption': 'Ende-zu-Ende-Verschlüsselung',
     'Enter 2 to 10 options.': 'Gib 2 bis 10 Optionen ein.',
@@ -566,7 +574,15 @@ export default {
         'Gib deinen Wiederherstellungsschlüssel ein, um zu bestätigen, dass du ihn gespeichert hast.',
     'Erased {on}': 'Hat {on} endgültig gelöscht',
     'Error': 'Fehler',
+    'Every day': 'Jeden Tag',
+    'Every month': 'Jeden Monat',
+    'Every {period}': 'Alle {period}',
+    'Every week': 'Jede Woche',
+    'Every {weeks}': 'Alle {weeks}',
+    'Every year': 'Jedes Jahr',
     'Everyone': 'Alle',
+    'Everyone in {chat}': 'Alle in {chat}',
+    'Everyone in this thread': 'Alle in diesem Thread',
     'Exclude a word, phrase or filter': 'Ein Wort, eine Wortfolge oder einen Filter ausschließen',
     'Expand': 'Vergrößern',
     'Export': 'Exportieren',
@@ -603,6 +619,10 @@ export default {
     'Forwarded from {who}': 'Weitergeleitet von {who}',
     'Forwarded to {chat}.': 'An {chat} weitergeleitet.',
     'Forward…': 'Weiterleiten…',
+    '{frequency} at {time}': '{frequency} um {time}',
+    '{frequency} on {days} at {time}': '{frequency} am {days} um {time}',
+    '{frequency} on day {day} at {time}': '{frequency} am {day}. um {time}',
+    '{frequency} on {date} at {time}': '{frequency} am {date} um {time}',
     'From': 'Von',
     'From anyone': 'Von allen',
     'From {who}': 'Von {who}',
@@ -657,6 +677,7 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'Wenn du hier denselben Anmeldelink verwendet hast, brauchst du danach einen neuen.',
     'Imported an archive of {how}': 'Hat ein Archiv von {how} importiert',
+    'In a shorter month, it is due on the last day.': 'In einem kürzeren Monat gilt der letzte Tag.',
     'In all chats': 'In allen Chats',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'In einem verschlüsselten Chat können nur die Geräte der Mitglieder Nachrichten lesen. Diese Funktion ist eine Vorschau.',
@@ -676,6 +697,10 @@ export default {
     'Installing and notifications need HTTPS. Contact your administrator.':
         'Installation und Benachrichtigungen benötigen HTTPS. Wende dich an deinen Administrator.',
     'Integrations': 'Integrationen',
+    'Interval in days': 'Abstand in Tagen',
+    'Interval in months': 'Abstand in Monaten',
+    'Interval in weeks': 'Abstand in Wochen',
+    'Interval in years': 'Abstand in Jahren',
     'Invitations': 'Einladungen',
     'Invite as guests': 'Als Gäste einladen',
     'Invite people': 'Personen einladen',
@@ -694,6 +719,7 @@ export default {
         'Er ist abgelaufen oder wurde bereits verwendet. Melde dich mit dem gewählten Passwort an oder bitte um einen neuen Link.',
     'It is damaged, too large, or in an unsupported format.':
         'Sie ist beschädigt, zu groß oder hat ein nicht unterstütztes Format.',
+    'It is posted under your name.': 'Sie wird unter deinem Namen gesendet.',
     'It is protected by a password.': 'Sie ist durch ein Passwort geschützt.',
     'Italic': 'Kursiv',
     'Job title': 'Position',
@@ -801,6 +827,7 @@ export default {
     'Make {who} an administrator? Only they or an operator of the server can undo this.':
         '{who} zum Administrator machen? Nur die Person selbst oder ein Betreiber des Servers kann das rückgängig machen.',
     'Mark all as read': 'Alle als gelesen markieren',
+    'Mark as complete': 'Als erledigt markieren',
     'Mark as read': 'Als gelesen markieren',
     'Mark as unread': 'Als ungelesen markieren',
     'marked as unread': 'als ungelesen markiert',
@@ -930,8 +957,10 @@ export default {
     'New password (at least {n} characters)': 'Neues Passwort (mindestens {n} Zeichen)',
     'Newest': 'Neueste',
     'Newest verified backup: {time}': 'Neuestes geprüftes Backup: {time}',
+    'Next due on {time}. You can change it under Later.': 'Nächster Termin: {time}. Du kannst ihn unter „Später“ ändern.',
     'Next page': 'Nächste Seite',
     'Next photo': 'Nächstes Foto',
+    'Next: {time}': 'Nächster Termin: {time}',
     'No': 'Nein',
     'No active invitations': 'Keine aktiven Einladungen',
     'In your browser\u2019s menu, choose Install app or Add to Home screen.':
@@ -1062,6 +1091,7 @@ export default {
     'Older messages are temporarily unavailable.':
         'Ältere Nachrichten sind vorübergehend nicht verfügbar.',
     'On by default': 'Standardmäßig an',
+    'On these days': 'An diesen Tagen',
     'On vacation': 'Im Urlaub',
     'Once every {n} hours': { one: 'Einmal pro Stunde', other: 'Einmal alle {n} Stunden' },
     'Once every {n} minutes': { one: 'Einmal pro Minute', other: 'Einmal alle {n} Minuten' },
@@ -1071,6 +1101,7 @@ export default {
     'Only admins can post here.': 'Hier können nur Admins posten.',
     'Only admins can use {mention} in a channel this large.':
         'In einem so großen Channel können nur Admins {mention} verwenden.',
+    'Only me': 'Nur ich',
     'Only people who are added': 'Nur hinzugefügte Personen',
     'Only the channel’s admins can turn on encryption.':
         'Nur die Admins des Channels können die Verschlüsselung einschalten.',
@@ -1197,6 +1228,7 @@ export default {
     'Removed {on} from the cluster': 'Hat {on} aus dem Cluster entfernt',
     'Removed their authenticator app': 'Hat die eigene Authentifizierungs-App entfernt',
     'Rename': 'Umbenennen',
+    'Repeat': 'Wiederholen',
     'Replace': 'Ersetzen',
     'Replace keys': 'Schlüssel ersetzen',
     'Replaced {on}': 'Hat {on} ersetzt',
@@ -1352,6 +1384,7 @@ export default {
     'Something went wrong: {why}': 'Etwas ist schiefgelaufen: {why}',
     'Sort by': 'Sortieren nach',
     'Start chat': 'Chat starten',
+    'Start date and time': 'Startdatum und Uhrzeit',
     'Start video call': 'Videoanruf starten',
     'Starting encryption…': 'Verschlüsselung wird gestartet…',
     'Status': 'Status',
@@ -1409,6 +1442,7 @@ export default {
         'Das Passwort bleibt gleich. Hat die Person keines, schicke ihr danach einen Link zum Zurücksetzen des Passworts.',
     'The request was declined.': 'Die Anfrage wurde abgelehnt.',
     'The sender’s identity has changed': 'Die Identität des Absenders hat sich geändert',
+    'The series has stopped. Save it again to resume it.': 'Die Serie wurde angehalten. Speichere sie erneut, um sie fortzusetzen.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Der Server kann diese Anfrage gerade nicht bearbeiten. Versuche es gleich erneut.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1562,6 +1596,7 @@ export default {
     '{time} local time': '{time} Ortszeit',
     '{time}, by {who}': '{time}, von {who}',
     '{time}, by {who}: {why}': '{time}, von {who}: {why}',
+    'Time zone': 'Zeitzone',
     'To': 'An',
     'To (one or more people)': 'An (eine oder mehrere Personen)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
@@ -1793,6 +1828,7 @@ export default {
     '{who} unbanned you': '{who} hat deine Sperre aufgehoben',
     '{who} unpinned a message': '{who} hat den Pin einer Nachricht entfernt',
     '{who}: {text}': '{who}: {text}',
+    'Who to remind': 'Wer erinnert wird',
     'Why are you reporting it?': 'Warum meldest du die Nachricht?',
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'Ohne diesen Passkey oder einen Wiederherstellungsschlüssel verlierst du mit deinen Geräten auch deine verschlüsselten Nachrichten.',
@@ -1841,6 +1877,7 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'Du hast keinen Wiederherstellungsschlüssel gespeichert. Deshalb brauchst du ein Gerät, das deine verschlüsselten Chats bereits lesen kann.',
     'You have read-only access to this chat.': 'Du hast in diesem Chat nur Lesezugriff.',
+    'You have too many repeating reminders and messages. End one first.': 'Du hast zu viele wiederkehrende Erinnerungen und Nachrichten. Beende zuerst eine.',
     'You have verified {name}.': 'Du hast {name} verifiziert.',
     'You joined': 'Du bist beigetreten',
     'You left': 'Du hast den Chat verlassen',

@@ -83,6 +83,7 @@ export default {
         'No se puede descifrar una edición de este mensaje',
     'An encrypted channel can have at most {most} members.':
         'Un canal cifrado puede tener como máximo {most} miembros.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'Un chat cifrado no puede tener un recordatorio para todos, porque el servidor no puede publicar allí.',
     'An exact phrase': 'Una frase exacta',
     'An incoming webhook lets another tool post to a channel.':
         'Un webhook entrante permite que otra herramienta publique en un canal.',
@@ -186,6 +187,8 @@ export default {
     'Recorded which clusters this one replaces': 'Registró a qué clústeres reemplaza este',
     'Remind me instead': 'Crear un recordatorio',
     'Remind me…': 'Recordármelo…',
+    'Reminder for {chat}': 'Recordatorio para {chat}',
+    'Reminder snoozed until {time}.': 'Recordatorio pospuesto hasta: {time}.',
     'Reminder: {chat}': 'Recordatorio: {chat}',
     'Reminder': 'Recordatorio',
     'Reminders': 'Recordatorios',
@@ -330,6 +333,7 @@ export default {
         'Estos canales necesitarán un nuevo propietario: {names}. Elígelo después en «Canales» o en la lista de miembros de un canal privado.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Tu mensaje no se envió porque sus archivos no estaban listos. Sigue siendo un borrador.',
+    'Your reminder for {chat} could not be posted, and has stopped.': 'Tu recordatorio para {chat} no se pudo publicar y se ha detenido.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'Aquí aparecen tus recordatorios, borradores, mensajes programados y mensajes guardados.',
     'Your voice recording was discarded.': 'Se descartó tu grabación de voz.',
@@ -372,6 +376,7 @@ export default {
     'Choose a username, or use your email address':
         'Elige un nombre de usuario o usa tu dirección de correo',
     'Choose Add to Home Screen, and then Add.': 'Elige Añadir a pantalla de inicio y luego Añadir.',
+    'Choose at least one day.': 'Elige al menos un día.',
     'Choose at most {n} people, or create a channel.':
         'Elige como máximo {n} personas o crea un canal.',
     'Choose one person for a direct message.': 'Elige a una persona para un mensaje directo.',
@@ -502,6 +507,7 @@ export default {
         'Hazlo solo si has perdido todos tus dispositivos y tu clave de recuperación. Tendrás claves nuevas y nunca podrás volver a leer tus mensajes cifrados anteriores.',
     'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'Hazlo solo si has perdido todos tus dispositivos. Tendrás claves nuevas y nunca podrás volver a leer tus mensajes cifrados anteriores.',
+    'Does not repeat': 'No se repite',
     'Does the other device say “Code scanned”?': '¿El otro dispositivo dice «Código escaneado»?',
     'Done': 'Listo',
     'Download': 'Descargar',
@@ -537,6 +543,8 @@ export default {
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
         'El cifrado no está configurado para {names}. Pide que abran Parley una vez e inténtalo de nuevo.',
     'Encryption turned on': 'Cifrado activado',
+    'End series': 'Finalizar la serie',
+    'End this series? What it has already sent is kept.': '¿Finalizar esta serie? Lo que ya ha enviado se conserva.',
     'End-to-end encrypted': 'Cifrado de extremo a extremo',
     'End-to-end encryption': 'Cifrado de extremo a extremo',
     'Enter 2 to 10 options.': 'Escribe entre 2 y 10 opciones.',
@@ -555,7 +563,15 @@ export default {
         'Introduce tu clave de recuperación para confirmar que la has guardado.',
     'Erased {on}': 'Eliminó definitivamente a {on}',
     'Error': 'Error',
+    'Every day': 'Cada día',
+    'Every month': 'Cada mes',
+    'Every {period}': 'Cada {period}',
+    'Every week': 'Cada semana',
+    'Every {weeks}': 'Cada {weeks}',
+    'Every year': 'Cada año',
     'Everyone': 'Todos',
+    'Everyone in {chat}': 'Todos en {chat}',
+    'Everyone in this thread': 'Todos en este hilo',
     'Exclude a word, phrase or filter': 'Excluir una palabra, una frase o un filtro',
     'Expand': 'Ampliar',
     'Export': 'Exportar',
@@ -592,6 +608,10 @@ export default {
     'Forwarded from {who}': 'Reenviado de {who}',
     'Forwarded to {chat}.': 'Reenviado a {chat}.',
     'Forward…': 'Reenviar…',
+    '{frequency} at {time}': '{frequency} a las {time}',
+    '{frequency} on {days} at {time}': '{frequency}, el {days}, a las {time}',
+    '{frequency} on day {day} at {time}': '{frequency}, el día {day}, a las {time}',
+    '{frequency} on {date} at {time}': '{frequency}, el {date}, a las {time}',
     'From': 'Desde',
     'From anyone': 'De cualquiera',
     'From {who}': 'De {who}',
@@ -646,6 +666,7 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'Si usaste aquí el mismo enlace de inicio de sesión, después necesitarás uno nuevo.',
     'Imported an archive of {how}': 'Importó un archivo de {how}',
+    'In a shorter month, it is due on the last day.': 'En un mes más corto, vence el último día.',
     'In all chats': 'En todos los chats',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'En un chat cifrado, solo los dispositivos de los miembros pueden leer los mensajes. Esta función es una versión preliminar.',
@@ -665,6 +686,10 @@ export default {
     'Installing and notifications need HTTPS. Contact your administrator.':
         'La instalación y las notificaciones necesitan HTTPS. Contacta con tu administrador.',
     'Integrations': 'Integraciones',
+    'Interval in days': 'Intervalo en días',
+    'Interval in months': 'Intervalo en meses',
+    'Interval in weeks': 'Intervalo en semanas',
+    'Interval in years': 'Intervalo en años',
     'Invitations': 'Invitaciones',
     'Invite as guests': 'Invitar con acceso de invitado',
     'Invite people': 'Invitar a personas',
@@ -683,6 +708,7 @@ export default {
         'Ha caducado o ya se ha usado. Inicia sesión con la contraseña que elegiste o pide un enlace nuevo.',
     'It is damaged, too large, or in an unsupported format.':
         'Está dañado, es demasiado grande o tiene un formato no compatible.',
+    'It is posted under your name.': 'Se publica con tu nombre.',
     'It is protected by a password.': 'Está protegido con contraseña.',
     'Italic': 'Cursiva',
     'Job title': 'Cargo',
@@ -791,6 +817,7 @@ export default {
     'Make {who} an administrator? Only they or an operator of the server can undo this.':
         '¿Convertir a {who} en administrador? Solo esa persona o un operador del servidor podrá deshacerlo.',
     'Mark all as read': 'Marcar todo como leído',
+    'Mark as complete': 'Marcar como completado',
     'Mark as read': 'Marcar como leído',
     'Mark as unread': 'Marcar como no leído',
     'marked as unread': 'marcado como no leído',
@@ -920,8 +947,10 @@ export default {
     'New password (at least {n} characters)': 'Contraseña nueva (al menos {n} caracteres)',
     'Newest': 'Más recientes',
     'Newest verified backup: {time}': 'Última copia de seguridad verificada: {time}',
+    'Next due on {time}. You can change it under Later.': 'Próxima vez: {time}. Puedes cambiarlo en «Más tarde».',
     'Next page': 'Página siguiente',
     'Next photo': 'Foto siguiente',
+    'Next: {time}': 'Próxima vez: {time}',
     'No': 'No',
     'No active invitations': 'No hay invitaciones activas',
     'In your browser\u2019s menu, choose Install app or Add to Home screen.':
@@ -1047,6 +1076,7 @@ export default {
     'Older messages are temporarily unavailable.':
         'Los mensajes antiguos no están disponibles temporalmente.',
     'On by default': 'Activado de forma predeterminada',
+    'On these days': 'En estos días',
     'On vacation': 'De vacaciones',
     'Once every {n} hours': { one: 'Una vez por hora', other: 'Una vez cada {n} horas' },
     'Once every {n} minutes': { one: 'Una vez por minuto', other: 'Una vez cada {n} minutos' },
@@ -1056,6 +1086,7 @@ export default {
     'Only admins can post here.': 'Solo los administradores pueden publicar aquí.',
     'Only admins can use {mention} in a channel this large.':
         'Solo los administradores pueden usar {mention} en un canal tan grande.',
+    'Only me': 'Solo yo',
     'Only people who are added': 'Solo las personas añadidas',
     'Only the channel’s admins can turn on encryption.':
         'Solo los administradores del canal pueden activar el cifrado.',
@@ -1181,6 +1212,7 @@ export default {
     'Removed {on} from the cluster': 'Quitó {on} del clúster',
     'Removed their authenticator app': 'Quitó su aplicación de autenticación',
     'Rename': 'Cambiar nombre',
+    'Repeat': 'Repetir',
     'Replace': 'Reemplazar',
     'Replace keys': 'Reemplazar claves',
     'Replaced {on}': 'Reemplazó {on}',
@@ -1335,6 +1367,7 @@ export default {
     'Something went wrong: {why}': 'Se produjo un error: {why}',
     'Sort by': 'Ordenar por',
     'Start chat': 'Iniciar chat',
+    'Start date and time': 'Fecha y hora de inicio',
     'Start video call': 'Iniciar videollamada',
     'Starting encryption…': 'Iniciando el cifrado…',
     'Status': 'Estado',
@@ -1392,6 +1425,7 @@ export default {
         'La contraseña no cambia. Si no tiene ninguna, envíale después un enlace para restablecerla.',
     'The request was declined.': 'Se rechazó la solicitud.',
     'The sender’s identity has changed': 'La identidad del remitente ha cambiado',
+    'The series has stopped. Save it again to resume it.': 'La serie se ha detenido. Guárdala de nuevo para reanudarla.',
     'The server cannot handle this request right now. Try again in a moment.':
         'El servidor no puede atender esta solicitud ahora. Inténtalo de nuevo en un momento.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1539,6 +1573,7 @@ export default {
     '{time} local time': '{time}, hora local',
     '{time}, by {who}': '{time}, por {who}',
     '{time}, by {who}: {why}': '{time}, por {who}: {why}',
+    'Time zone': 'Zona horaria',
     'To': 'Para',
     'To (one or more people)': 'Para (una o varias personas)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
@@ -1767,6 +1802,7 @@ export default {
     '{who} unbanned you': '{who} te readmitió',
     '{who} unpinned a message': '{who} desfijó un mensaje',
     '{who}: {text}': '{who}: {text}',
+    'Who to remind': 'A quién recordárselo',
     'Why are you reporting it?': '¿Por qué lo denuncias?',
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'Sin esta llave de acceso ni una clave de recuperación, perderás tus mensajes cifrados si pierdes tus dispositivos.',
@@ -1817,6 +1853,7 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'No has guardado una clave de recuperación, así que necesitas un dispositivo que ya pueda leer tus chats cifrados.',
     'You have read-only access to this chat.': 'Tienes acceso de solo lectura a este chat.',
+    'You have too many repeating reminders and messages. End one first.': 'Tienes demasiados recordatorios y mensajes periódicos. Finaliza uno primero.',
     'You have verified {name}.': 'Has verificado a {name}.',
     'You joined': 'Te uniste',
     'You left': 'Abandonaste el chat',

@@ -85,6 +85,7 @@ export default {
         'Une modification de ce message ne peut pas être déchiffrée',
     'An encrypted channel can have at most {most} members.':
         'Un canal chiffré peut compter au plus {most} membres.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'Une discussion chiffrée ne peut pas avoir de rappel pour tout le monde, car le serveur ne peut pas y publier.',
     'An exact phrase': 'Une expression exacte',
     'An incoming webhook lets another tool post to a channel.':
         'Un webhook entrant permet à un autre outil de publier dans un canal.',
@@ -190,6 +191,8 @@ export default {
     'Recorded which clusters this one replaces': 'A enregistré les clusters que celui-ci remplace',
     'Remind me instead': 'Créer plutôt un rappel',
     'Remind me…': 'Me le rappeler…',
+    'Reminder for {chat}': 'Rappel pour {chat}',
+    'Reminder snoozed until {time}.': 'Rappel reporté à : {time}.',
     'Reminder: {chat}': 'Rappel : {chat}',
     'Reminder': 'Rappel',
     'Reminders': 'Rappels',
@@ -337,6 +340,7 @@ export default {
         'Ces canaux auront besoin d’un nouveau propriétaire\u00a0: {names}. Choisissez-le ensuite dans Canaux, ou dans la liste des membres d’un canal privé.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Votre message n’a pas été envoyé, car ses fichiers n’étaient pas prêts. Il reste en brouillon.',
+    'Your reminder for {chat} could not be posted, and has stopped.': 'Votre rappel pour {chat} n’a pas pu être publié et a été arrêté.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'Vos rappels, brouillons, messages programmés et messages enregistrés apparaissent ici.',
     'Your voice recording was discarded.': 'Votre enregistrement vocal a été supprimé.',
@@ -379,6 +383,7 @@ export default {
     'Choose a username, or use your email address':
         'Choisissez un nom d’utilisateur ou utilisez votre adresse e-mail',
     'Choose Add to Home Screen, and then Add.': 'Choisissez Sur l’écran d’accueil, puis Ajouter.',
+    'Choose at least one day.': 'Choisissez au moins un jour.',
     'Choose at most {n} people, or create a channel.':
         'Choisissez au plus {n} personnes, ou créez un canal.',
     'Choose one person for a direct message.':
@@ -511,6 +516,7 @@ export default {
         'Ne le faites que si vous avez perdu tous vos appareils et votre clé de récupération. Vous aurez de nouvelles clés et ne pourrez plus jamais lire vos anciens messages chiffrés.',
     'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'Ne le faites que si vous avez perdu tous vos appareils. Vous aurez de nouvelles clés et ne pourrez plus jamais lire vos anciens messages chiffrés.',
+    'Does not repeat': 'Ne se répète pas',
     'Does the other device say “Code scanned”?':
         'L’autre appareil affiche-t-il «\u00a0Code scanné\u00a0»\u00a0?',
     'Done': 'Terminé',
@@ -547,6 +553,8 @@ export default {
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
         'Le chiffrement n’est pas configuré pour {names}. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
     'Encryption turned on': 'Chiffrement activé',
+    'End series': 'Arrêter la série',
+    'End this series? What it has already sent is kept.': 'Arrêter cette série ? Ce qu’elle a déjà envoyé est conservé.',
     'End-to-end encrypted': 'Chiffré de bout en bout',
     'End-to-end encryption': 'Chiffrement de bout en bout',
     'Enter 2 to 10 options.': 'Saisissez de 2 à 10 options.',
@@ -565,7 +573,15 @@ export default {
         'Saisissez votre clé de récupération pour confirmer que vous l’avez enregistrée.',
     'Erased {on}': 'A supprimé définitivement {on}',
     'Error': 'Erreur',
+    'Every day': 'Tous les jours',
+    'Every month': 'Tous les mois',
+    'Every {period}': 'Tous les {period}',
+    'Every week': 'Toutes les semaines',
+    'Every {weeks}': 'Toutes les {weeks}',
+    'Every year': 'Tous les ans',
     'Everyone': 'Tout le monde',
+    'Everyone in {chat}': 'Tout le monde dans {chat}',
+    'Everyone in this thread': 'Tout le monde dans ce fil',
     'Exclude a word, phrase or filter': 'Exclure un mot, une expression ou un filtre',
     'Expand': 'Agrandir',
     'Export': 'Exporter',
@@ -603,6 +619,10 @@ export default {
     'Forwarded from {who}': 'Message de {who} transféré',
     'Forwarded to {chat}.': 'Transféré à {chat}.',
     'Forward…': 'Transférer…',
+    '{frequency} at {time}': '{frequency} à {time}',
+    '{frequency} on {days} at {time}': '{frequency}, le {days}, à {time}',
+    '{frequency} on day {day} at {time}': '{frequency}, le {day}, à {time}',
+    '{frequency} on {date} at {time}': '{frequency}, le {date}, à {time}',
     'From': 'De',
     'From anyone': 'De tout le monde',
     'From {who}': 'De {who}',
@@ -657,6 +677,7 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'Si vous avez utilisé le même lien de connexion ici, il vous en faudra ensuite un nouveau.',
     'Imported an archive of {how}': 'A importé une archive de {how}',
+    'In a shorter month, it is due on the last day.': 'Si le mois est plus court, l’échéance tombe le dernier jour.',
     'In all chats': 'Dans toutes les conversations',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'Dans une conversation chiffrée, seuls les appareils des membres peuvent lire les messages. Cette fonction est en préversion.',
@@ -676,6 +697,10 @@ export default {
     'Installing and notifications need HTTPS. Contact your administrator.':
         'L’installation et les notifications nécessitent HTTPS. Contactez votre administrateur.',
     'Integrations': 'Intégrations',
+    'Interval in days': 'Intervalle en jours',
+    'Interval in months': 'Intervalle en mois',
+    'Interval in weeks': 'Intervalle en semaines',
+    'Interval in years': 'Intervalle en années',
     'Invitations': 'Invitations',
     'Invite as guests': 'Inviter avec un accès invité',
     'Invite people': 'Inviter des personnes',
@@ -694,6 +719,7 @@ export default {
         'Il a expiré ou a déjà été utilisé. Connectez-vous avec le mot de passe que vous avez choisi, ou demandez un nouveau lien.',
     'It is damaged, too large, or in an unsupported format.':
         'Il est endommagé, trop volumineux ou dans un format non pris en charge.',
+    'It is posted under your name.': 'Il est publié en votre nom.',
     'It is protected by a password.': 'Il est protégé par un mot de passe.',
     'Italic': 'Italique',
     'Job title': 'Fonction',
@@ -802,6 +828,7 @@ export default {
     'Make {who} an administrator? Only they or an operator of the server can undo this.':
         'Nommer {who} administrateur\u00a0? Seule cette personne ou un opérateur du serveur pourra revenir en arrière.',
     'Mark all as read': 'Tout marquer comme lu',
+    'Mark as complete': 'Marquer comme terminé',
     'Mark as read': 'Marquer comme lu',
     'Mark as unread': 'Marquer comme non lu',
     'marked as unread': 'marqué comme non lu',
@@ -933,8 +960,10 @@ export default {
     'New password (at least {n} characters)': 'Nouveau mot de passe (au moins {n} caractères)',
     'Newest': 'Plus récents',
     'Newest verified backup: {time}': 'Dernière sauvegarde vérifiée : {time}',
+    'Next due on {time}. You can change it under Later.': 'Prochaine fois : {time}. Vous pouvez le modifier dans « Plus tard ».',
     'Next page': 'Page suivante',
     'Next photo': 'Photo suivante',
+    'Next: {time}': 'Prochaine fois : {time}',
     'No': 'Non',
     'No active invitations': 'Aucune invitation active',
     'In your browser\u2019s menu, choose Install app or Add to Home screen.':
@@ -1069,6 +1098,7 @@ export default {
     'Older messages are temporarily unavailable.':
         'Les anciens messages sont temporairement indisponibles.',
     'On by default': 'Activé par défaut',
+    'On these days': 'Ces jours-là',
     'On vacation': 'En vacances',
     'Once every {n} hours': { one: 'Une fois par heure', other: 'Une fois toutes les {n} heures' },
     'Once every {n} minutes': {
@@ -1084,6 +1114,7 @@ export default {
     'Only admins can post here.': 'Seuls les administrateurs peuvent publier ici.',
     'Only admins can use {mention} in a channel this large.':
         'Seuls les administrateurs peuvent utiliser {mention} dans un canal de cette taille.',
+    'Only me': 'Moi uniquement',
     'Only people who are added': 'Seules les personnes ajoutées',
     'Only the channel’s admins can turn on encryption.':
         'Seuls les administrateurs du canal peuvent activer le chiffrement.',
@@ -1210,6 +1241,7 @@ export default {
     'Removed {on} from the cluster': 'A retiré {on} du cluster',
     'Removed their authenticator app': 'A supprimé son application d’authentification',
     'Rename': 'Renommer',
+    'Repeat': 'Répéter',
     'Replace': 'Remplacer',
     'Replace keys': 'Remplacer les clés',
     'Replaced {on}': 'A remplacé {on}',
@@ -1365,6 +1397,7 @@ export default {
     'Something went wrong: {why}': 'Une erreur s’est produite\u00a0: {why}',
     'Sort by': 'Trier par',
     'Start chat': 'Démarrer la conversation',
+    'Start date and time': 'Date et heure de début',
     'Start video call': 'Démarrer un appel vidéo',
     'Starting encryption…': 'Démarrage du chiffrement…',
     'Status': 'Statut',
@@ -1422,6 +1455,7 @@ export default {
         'Le mot de passe ne change pas. Si la personne n’en a pas, envoyez-lui ensuite un lien de réinitialisation.',
     'The request was declined.': 'La demande a été refusée.',
     'The sender’s identity has changed': 'L’identité de l’expéditeur a changé',
+    'The series has stopped. Save it again to resume it.': 'La série est arrêtée. Enregistrez-la de nouveau pour la reprendre.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Le serveur ne peut pas traiter cette demande pour le moment. Réessayez dans un instant.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1573,6 +1607,7 @@ export default {
     '{time} local time': '{time}, heure locale',
     '{time}, by {who}': '{time}, par {who}',
     '{time}, by {who}: {why}': '{time}, par {who}\u00a0: {why}',
+    'Time zone': 'Fuseau horaire',
     'To': 'À',
     'To (one or more people)': 'À (une ou plusieurs personnes)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
@@ -1803,6 +1838,7 @@ export default {
     '{who} unbanned you': '{who} a levé votre bannissement',
     '{who} unpinned a message': '{who} a désépinglé un message',
     '{who}: {text}': '{who}\u00a0: {text}',
+    'Who to remind': 'Destinataire du rappel',
     'Why are you reporting it?': 'Pourquoi le signalez-vous\u00a0?',
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'Sans cette clé d’accès ni clé de récupération, vous perdrez vos messages chiffrés si vous perdez vos appareils.',
@@ -1855,6 +1891,7 @@ export default {
         'Vous n’avez pas enregistré de clé de récupération. Il vous faut donc un appareil qui peut déjà lire vos conversations chiffrées.',
     'You have read-only access to this chat.':
         'Vous avez un accès en lecture seule à cette conversation.',
+    'You have too many repeating reminders and messages. End one first.': 'Vous avez trop de rappels et de messages récurrents. Arrêtez-en un d’abord.',
     'You have verified {name}.': 'Vous avez vérifié l’identité de {name}.',
     'You joined': 'Vous avez rejoint la conversation',
     'You left': 'Vous avez quitté la conversation',

@@ -82,6 +82,7 @@ export default {
     'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',
     'An encrypted channel can have at most {most} members.':
         '暗号化されたチャンネルのメンバーは{most}人までです。',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': '暗号化されたチャットにはサーバーが投稿できないため、全員へのリマインダーは設定できません。',
     'An exact phrase': '完全に一致するフレーズ',
     'An incoming webhook lets another tool post to a channel.':
         '着信Webhookを使うと、他のツールからチャンネルに投稿できます。',
@@ -186,6 +187,8 @@ export default {
         'このクラスターが置き換えるクラスターを記録しました',
     'Remind me instead': '代わりにリマインド',
     'Remind me…': 'リマインド…',
+    'Reminder for {chat}': '{chat}へのリマインダー',
+    'Reminder snoozed until {time}.': 'リマインダーを{time}までスヌーズしました。',
     'Reminder: {chat}': 'リマインダー：{chat}',
     'Reminder': 'リマインダー',
     'Reminders': 'リマインダー',
@@ -329,6 +332,7 @@ export default {
         '次のチャンネルには新しいオーナーが必要です：{names}。後で「チャンネル」またはプライベートチャンネルのメンバー一覧から選択してください。',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'ファイルの準備ができていなかったため、メッセージは送信されませんでした。下書きとして残っています。',
+    'Your reminder for {chat} could not be posted, and has stopped.': '{chat}へのリマインダーを投稿できなかったため、停止しました。',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'リマインダー、下書き、予約したメッセージ、保存したメッセージがここに表示されます。',
     'Your voice recording was discarded.': '録音は破棄されました。',
@@ -371,6 +375,7 @@ export default {
     'Choose a username, or use your email address': 'ユーザー名を決めるか、メールアドレスを入力',
     'Choose Add to Home Screen, and then Add.':
         '「ホーム画面に追加」を選び、「追加」をタップします。',
+    'Choose at least one day.': '曜日を1つ以上選んでください。',
     'Choose at most {n} people, or create a channel.':
         '{n}人まで選択するか、チャンネルを作成してください。',
     'Choose one person for a direct message.': 'ダイレクトメッセージの相手を1人選択してください。',
@@ -503,6 +508,7 @@ export default {
         'すべてのデバイスと復元キーをなくした場合にのみ実行してください。新しい鍵が作成され、これまでの暗号化されたメッセージは二度と読めなくなります。',
     'Do this only if you have lost all your devices. You will get new keys, and you will never be able to read your earlier encrypted messages again.':
         'すべてのデバイスをなくした場合にのみ実行してください。新しい鍵が作成され、これまでの暗号化されたメッセージは二度と読めなくなります。',
+    'Does not repeat': '繰り返さない',
     'Does the other device say “Code scanned”?':
         'もう一方のデバイスに「スキャン完了」と表示されていますか？',
     'Done': '完了',
@@ -538,6 +544,8 @@ export default {
     'Encryption is not set up for {names}. Ask them to open Parley once, then try again.':
         '{names}は暗号化が未設定です。一度Parleyを開いてもらってから、もう一度お試しください。',
     'Encryption turned on': '暗号化がオンになりました',
+    'End series': '繰り返しを終了',
+    'End this series? What it has already sent is kept.': 'この繰り返しを終了しますか？送信済みのものは残ります。',
     'End-to-end encrypted': 'エンドツーエンドで暗号化済み',
     'End-to-end encryption': 'エンドツーエンド暗号化',
     'Enter 2 to 10 options.': '選択肢を2～10個入力してください。',
@@ -555,7 +563,15 @@ export default {
         '保存できたことを確認するため、復元キーを入力してください。',
     'Erased {on}': '{on}を完全に消去しました',
     'Error': 'エラー',
+    'Every day': '毎日',
+    'Every month': '毎月',
+    'Every {period}': '{period}ごと',
+    'Every week': '毎週',
+    'Every {weeks}': '{weeks}ごと',
+    'Every year': '毎年',
     'Everyone': '全員',
+    'Everyone in {chat}': '{chat}の全員',
+    'Everyone in this thread': 'このスレッドの全員',
     'Exclude a word, phrase or filter': '単語、フレーズ、フィルターを除外',
     'Expand': '拡大',
     'Export': 'エクスポート',
@@ -589,6 +605,10 @@ export default {
     'Forwarded from {who}': '{who}さんから転送',
     'Forwarded to {chat}.': '{chat}に転送しました。',
     'Forward…': '転送…',
+    '{frequency} at {time}': '{frequency} {time}',
+    '{frequency} on {days} at {time}': '{frequency} {days} {time}',
+    '{frequency} on day {day} at {time}': '{frequency} {day}日 {time}',
+    '{frequency} on {date} at {time}': '{frequency} {date} {time}',
     'From': '開始',
     'From anyone': 'すべての送信者',
     'From {who}': '送信者：{who}',
@@ -642,6 +662,7 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'このデバイスでも同じログインリンクを使った場合は、この後に新しいリンクが必要になります。',
     'Imported an archive of {how}': '{how}のアーカイブをインポートしました',
+    'In a shorter month, it is due on the last day.': 'その日がない月は、末日になります。',
     'In all chats': 'すべてのチャット',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         '暗号化チャットのメッセージは、メンバーのデバイスでのみ読めます。この機能はプレビュー版です。',
@@ -661,6 +682,10 @@ export default {
     'Installing and notifications need HTTPS. Contact your administrator.':
         'インストールと通知には HTTPS が必要です。管理者に連絡してください。',
     'Integrations': 'インテグレーション',
+    'Interval in days': '間隔（日）',
+    'Interval in months': '間隔（月）',
+    'Interval in weeks': '間隔（週）',
+    'Interval in years': '間隔（年）',
     'Invitations': '招待',
     'Invite as guests': 'ゲストとして招待',
     'Invite people': 'メンバーを招待',
@@ -678,6 +703,7 @@ export default {
         '有効期限が切れているか、すでに使用されています。設定したパスワードでログインするか、新しいリンクを依頼してください。',
     'It is damaged, too large, or in an unsupported format.':
         '破損しているか、大きすぎるか、対応していない形式です。',
+    'It is posted under your name.': 'あなたの名前で投稿されます。',
     'It is protected by a password.': 'パスワードで保護されています。',
     'Italic': '斜体',
     'Job title': '役職',
@@ -783,6 +809,7 @@ export default {
     'Make {who} an administrator? Only they or an operator of the server can undo this.':
         '{who}さんを管理者にしますか？取り消せるのは本人またはサーバーの運用者だけです。',
     'Mark all as read': 'すべて既読にする',
+    'Mark as complete': '完了にする',
     'Mark as read': '既読にする',
     'Mark as unread': '未読にする',
     'marked as unread': '未読としてマーク済み',
@@ -903,8 +930,10 @@ export default {
     'New password (at least {n} characters)': '新しいパスワード（{n}文字以上）',
     'Newest': '新しい順',
     'Newest verified backup: {time}': '検証済みの最新バックアップ: {time}',
+    'Next due on {time}. You can change it under Later.': '次回は{time}です。「後で」から変更できます。',
     'Next page': '次のページ',
     'Next photo': '次の写真',
+    'Next: {time}': '次回：{time}',
     'No': 'いいえ',
     'No active invitations': '有効な招待はありません',
     'In your browser\u2019s menu, choose Install app or Add to Home screen.':
@@ -1029,6 +1058,7 @@ export default {
     'OK': 'OK',
     'Older messages are temporarily unavailable.': '古いメッセージは一時的に利用できません。',
     'On by default': 'デフォルトでオン',
+    'On these days': '曜日',
     'On vacation': '休暇中',
     'Once every {n} hours': { other: '{n}時間に1回' },
     'Once every {n} minutes': { other: '{n}分に1回' },
@@ -1038,6 +1068,7 @@ export default {
     'Only admins can post here.': 'ここに投稿できるのは管理者だけです。',
     'Only admins can use {mention} in a channel this large.':
         'この規模のチャンネルで {mention} を使えるのは管理者だけです。',
+    'Only me': '自分のみ',
     'Only people who are added': '追加されたメンバーのみ',
     'Only the channel’s admins can turn on encryption.':
         '暗号化をオンにできるのはチャンネルの管理者だけです。',
@@ -1162,6 +1193,7 @@ export default {
     'Removed {on} from the cluster': '{on}をクラスターから削除しました',
     'Removed their authenticator app': '自分の認証アプリを削除しました',
     'Rename': '名前を変更',
+    'Repeat': '繰り返し',
     'Replace': '再発行',
     'Replace keys': '鍵を交換',
     'Replaced {on}': '{on}を置き換えました',
@@ -1313,6 +1345,7 @@ export default {
     'Something went wrong: {why}': '問題が発生しました：{why}',
     'Sort by': '並べ替え',
     'Start chat': 'チャットを開始',
+    'Start date and time': '開始日時',
     'Start video call': 'ビデオ通話を開始',
     'Starting encryption…': '暗号化を開始しています…',
     'Status': 'ステータス',
@@ -1370,6 +1403,7 @@ export default {
         'パスワードは変わりません。未設定の場合は、変更後にパスワード再設定リンクを送ってください。',
     'The request was declined.': 'リクエストは拒否されました。',
     'The sender’s identity has changed': '送信者のIDが変更されました',
+    'The series has stopped. Save it again to resume it.': '繰り返しは停止しています。再開するには、もう一度保存してください。',
     'The server cannot handle this request right now. Try again in a moment.':
         'サーバーは現在このリクエストを処理できません。しばらくしてからもう一度お試しください。',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1516,6 +1550,7 @@ export default {
     '{time} local time': '現地時間{time}',
     '{time}, by {who}': '{time}、報告者：{who}',
     '{time}, by {who}: {why}': '{time}、報告者：{who}、理由：{why}',
+    'Time zone': 'タイムゾーン',
     'To': '宛先',
     'To (one or more people)': '宛先（複数可）',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
@@ -1744,6 +1779,7 @@ export default {
     '{who} unbanned you': '{who}さんがあなたの参加禁止を解除しました',
     '{who} unpinned a message': '{who}さんがメッセージのピン留めを解除しました',
     '{who}: {text}': '{who}：{text}',
+    'Who to remind': 'リマインドする相手',
     'Why are you reporting it?': '報告する理由を教えてください',
     'Without this passkey or a recovery key, you will lose your encrypted messages if you lose your devices.':
         'このパスキーも復元キーもない状態でデバイスをなくすと、暗号化されたメッセージは失われます。',
@@ -1790,6 +1826,7 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         '復元キーを保存していないため、暗号化チャットをすでに読めるデバイスが必要です。',
     'You have read-only access to this chat.': 'このチャットは閲覧のみ可能です。',
+    'You have too many repeating reminders and messages. End one first.': '繰り返しのリマインダーとメッセージが多すぎます。先に1つ終了してください。',
     'You have verified {name}.': '{name}さんの本人確認が完了しました。',
     'You joined': '参加しました',
     'You left': '退出しました',

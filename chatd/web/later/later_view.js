@@ -7,7 +7,7 @@ import { itemText } from '../chat/item_text.js';
 import { messageEntry } from '../chat/message_entry.js';
 import { t } from '../i18n/i18n.js';
 import { timerDialog } from '../timers/open.js';
-import { timersOf } from '../timers/timers.js';
+import { isReminder, timersOf } from '../timers/timers.js';
 import { attempt } from '../ui/dialogs.js';
 import { status } from '../ui/forms.js';
 import { emptyState, glyph, iconAction, tabs } from '../ui/kit.js';
@@ -56,7 +56,7 @@ export class LaterView {
         const { client } = this.app;
         const add = () =>
             timerDialog(t('New reminder'), (forms, dialog) =>
-                forms.reminderForm(client, dialog, {}),
+                forms.reminderForm(client, dialog, { composer: this.app.thread.composer }),
             );
         if (!client.feat.has('timer.remind')) return nothing;
         return html`<button type="button" class="secondary" @click=${add}>
@@ -86,7 +86,7 @@ export class LaterView {
         /** @param {boolean} messages */
         const pending = (messages) =>
             timers.items
-                .filter(({ c }) => Boolean(c) === messages)
+                .filter((timer) => isReminder(timer) !== messages)
                 .map((timer) => timerRow(app, timer));
         return {
             reminders: {

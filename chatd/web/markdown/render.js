@@ -64,7 +64,7 @@ function nodeOf({ tag, pieces, href, value, done, language, align }, linker) {
     switch (tag) {
         case 'a': {
             const title = inner.length === 1 && inner[0] === href ? null : href;
-            const here = ['chat=', 'page=scheduled'].some((place) =>
+            const here = ['chat=', 'page=scheduled', 'page=later'].some((place) =>
                 href?.startsWith(`${location.origin}${location.pathname}#${place}`),
             );
             const away = here ? {} : { target: '_blank', rel: 'noopener noreferrer' };

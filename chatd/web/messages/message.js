@@ -131,7 +131,7 @@ const savedMark = () => html`<div class="saved-mark">${glyph('bookmark')}${t('Sa
 
 const reminderButtons = ({ done, snooze }) =>
     html`<div class="reactions">
-        <button type="button" class="secondary" @click=${done}>${glyph('one')}${t('Done')}</button>
+        <button type="button" class="secondary" @click=${done}>${glyph('one')}${t('Mark as complete')}</button>
         <button type="button" class="secondary" aria-haspopup="menu" @click=${snooze}>${glyph('clock')}${t('Snooze')}</button>
     </div>`;
 

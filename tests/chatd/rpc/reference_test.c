@@ -719,6 +719,9 @@ static void hear_timers(void)
     json_decref(ask_ok(&tina, "hist", json_pack("{s:s}", "c", "d/tina/tina")));
     json_decref(ask_ok(&tina, "me.set", fill("{\"status\":\"x\",\"status_until\":4000000000000}")));
     json_decref(ask_ok(&tina, "me.get", json_object()));
+    json_decref(ask_ok(&tina, "timer.remind",
+                       fill("{\"id\":\"weekly\",\"at\":0,\"text\":\"x\",\"repeat\":{\"every\":"
+                            "\"week\",\"start\":\"2096-01-01T09:00\",\"tz\":\"UTC\"}}")));
     for (json_int_t i = 0; i <= 10; i++)
         json_decref(ask_ok(&tina, "timer.send",
                            json_pack("{s:o, s:I, s:s, s:{}, s:i, s:[], s:s}", "id",

@@ -69,6 +69,12 @@ void scene_keep(const char *field)
     CHECK(snprintf(kept, sizeof(kept), "%s", said(&response, field)) > 0);
 }
 
+void scene_move_clock(int64_t ms)
+{
+    cluster_set_clock_forward((uint64_t)ms);
+    json_object_clear(tokens);
+}
+
 static const char *token_of(const char *user)
 {
     if (json_object_get(tokens, user) == NULL) {

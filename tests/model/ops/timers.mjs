@@ -6,7 +6,9 @@ import { addTokenUser } from './connections.mjs';
 import { mayPost } from './messages.mjs';
 
 const FAR = 4e12; // A time in 2096.
+const SERIES_AT = Date.UTC(2096, 0, 1, 9);
 const TIMERS_MAX = 100;
+const SERIES_MAX = 50;
 const HALF_DAY_MS = 12 * 3600000;
 
 const anyUser = (t) => t.choose.actorIn(t.choose.chat());
@@ -100,6 +102,14 @@ export default {
             for (const scheduled of all) await checkFired(t, scheduled);
         },
     },
+
+    'timer.remind repeating': step('timer.repeat', async (t) => {
+        const user = anyUser(t);
+        const start = new Date(SERIES_AT).toISOString().slice(0, 16);
+        const repeat = { every: t.random.pick(['day', 'year']), interval: 1, start, tz: 'UTC' };
+        if ([...user.timers.values()].filter((timer) => timer.repeat).length < SERIES_MAX)
+            await add(t, user, 'timer.remind', { at: SERIES_AT, text: t.name('note'), repeat }, []);
+    }),
 
     'timer.remind': step('timer.remind', (t) =>
         add(t, anyUser(t), 'timer.remind', { text: t.name('note') }, []),

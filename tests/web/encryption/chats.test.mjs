@@ -475,6 +475,9 @@ test('a new group is encrypted, and hides what it cannot do', async () => {
     await shows(alice, 'Scheduled for');
     const [{ text: reminder }] = (await post('alice', 'timers', {})).timers;
     assert.ok(reminder.includes(`#chat=${group}`), reminder);
+    await say(alice, `/remind ${MARKER}`);
+    await dialog(alice).getByText('cannot have a reminder for everyone').waitFor();
+    await press(dialog(alice), 'Close');
     await draft.fill('');
 
     await press(alice, 'Members');
