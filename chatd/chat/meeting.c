@@ -10,6 +10,7 @@
 
 #include "chatd/chat/room.h"
 #include "chatd/proto/out.h"
+#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
@@ -23,11 +24,16 @@ enum {
      * once. The jitter usually keeps them from all writing the eviction. */
     SWEEP_MS = 300,
     SWEEP_SPREAD_MS = 1000,
+    LEVEL_CALL_USERS = LEVEL_OUTBOX,
+    /* The size limit of the list of users who have been in the call: enough for 31 of them. A
+     * longer list is dropped. */
+    USERS_BYTES_MAX = 2048,
 };
 
 struct meeting {
     struct room *room;
     struct attendance stored; /* The call's state, decoded from the MEETING_KEY attribute. */
+    struct buf users;         /* The attribute's list of all who have been in the call. */
     uint64_t version;         /* The attribute's version, or 0 if it is absent. */
     struct buf text;          /* The last state sent to clients: "s":..,"in":[..] */
     uint64_t sent_version;    /* The stream's version when `text` last changed. */
@@ -64,19 +70,22 @@ static void attendee_decode(struct slice bytes, struct attendee *out)
 }
 
 /* Decode the call attribute. If it is corrupt, or a later version stored more than MEETING_MAX
- * participants, keep the participants that can be read. */
-static void attendance_decode(struct slice value, struct attendance *out)
+ * participants, keep the participants that can be read. Returns the list of users. */
+static struct slice attendance_decode(struct slice value, struct attendance *out)
 {
     struct reader r = reader_of(value);
     *out = (struct attendance){.seq = read_u64(&r)};
     out->ordinal = read_u64(&r);
     out->began_ms = (int64_t)read_varint(&r);
-    while (reader_left(&r) > 0 && out->count < MEETING_MAX) {
+    while (reader_left(&r) > 0) {
         struct slice one = read_slice(&r, value.len);
-        if (r.failed || one.len == 0) break;
+        if (r.failed) break;
+        if (one.len == 0) return read_bytes(&r, reader_left(&r));
+        if (out->count == MEETING_MAX) continue;
         attendee_decode(one, &out->all[out->count]);
         if (out->all[out->count].user_len > 0) out->count++;
     }
+    return slice_str("");
 }
 
 static void attendance_encode(const struct attendance *attendance, struct buf *out)
@@ -91,6 +100,25 @@ static void attendance_encode(const struct attendance *attendance, struct buf *o
         buf_slice(out, buf_bytes(&one));
     }
     buf_free(&one);
+}
+
+static bool users_contain(struct slice users, struct slice user)
+{
+    for (struct reader r = reader_of(users); reader_left(&r) > 0 && !r.failed;)
+        if (slice_equal(read_slice(&r, ID_BYTES_MAX), user)) return true;
+    return false;
+}
+
+/* Append the list of users who have been in the call: the `earlier` ones, and those in it `now`. */
+static void users_encode(struct slice earlier, const struct attendance *now, struct buf *out)
+{
+    size_t start = out->len;
+    buf_slice(out, slice_str(""));
+    buf_put(out, earlier.data, earlier.len);
+    for (unsigned i = 0; i < now->count; i++)
+        if (!users_contain(earlier, attendee_user(&now->all[i])))
+            buf_slice(out, attendee_user(&now->all[i]));
+    if (out->len - start > USERS_BYTES_MAX) out->len = start;
 }
 
 /* ---- participants ---- */
@@ -153,14 +181,29 @@ static void begin_write(struct meeting_step *out, struct slice actor)
         .kind = EVENT_CALL, .flags = RECORD_COUNTED, .payload = buf_bytes(&out->payload)};
 }
 
+/* Whether a new call lists its users. Calls in channels do not ring, so nobody misses them. */
+static bool lists_users(const struct room *room)
+{
+    bool untitled = room->about.title == NULL || room->about.title[0] == '\0';
+    return untitled && room->about.rules.members_add &&
+           client_level(room->rooms->client) >= LEVEL_CALL_USERS;
+}
+
 static void end_write(struct meeting_step *out, const struct attendance *last, struct slice actor,
-                      int64_t now_ms)
+                      struct slice users, int64_t now_ms)
 {
     struct buf body = {0};
     /* This can be negative, because another front-end's clock may have set `began_ms`. */
     int64_t ms = now_ms - last->began_ms;
     out_object(&body);
     out_key_uint(&body, "ms", ms > 0 ? (uint64_t)ms : 1);
+    if (users.len > 0) {
+        out_key(&body, "users");
+        out_array(&body);
+        for (struct reader r = reader_of(users); reader_left(&r) > 0 && !r.failed;)
+            out_string(&body, read_slice(&r, ID_BYTES_MAX));
+        out_array_end(&body);
+    }
     out_object_end(&body);
     notice_encode(&out->payload, actor, buf_bytes(&body));
     buf_free(&body);
@@ -184,7 +227,11 @@ void meeting_step(struct room *room, const struct attendance *next, struct slice
         buf_u64(&out->value, after.ordinal);
     }
     attendance_encode(&after, &out->value);
-    if (after.count == 0) end_write(out, next, actor, now_ms);
+    struct slice users = begins || meeting == NULL ? slice_str("") : buf_bytes(&meeting->users);
+    if (after.count == 0)
+        end_write(out, next, actor, users, now_ms);
+    else if (begins ? lists_users(room) : users.len > 0)
+        users_encode(users, &after, &out->value);
     out->set = (struct txn_set){.key = slice_str(MEETING_KEY),
                                 .value = buf_bytes(&out->value),
                                 .flags = begins ? TXN_SET_STAMP : 0};
@@ -311,7 +358,8 @@ void meeting_item(struct room *room, const struct item_view *item)
 {
     struct meeting *meeting = meeting_get_or_create(room);
     struct attendance before = meeting->stored, *stored = &meeting->stored;
-    attendance_decode(item->dropped ? (struct slice){NULL, 0} : item->value, stored);
+    struct slice value = item->dropped ? (struct slice){NULL, 0} : item->value;
+    buf_keep(&meeting->users, attendance_decode(value, stored));
     meeting->version = item->dropped ? 0 : item->version;
     for (unsigned i = 0; i < stored->count; i++) {
         struct attendee *now = &stored->all[i];
@@ -381,6 +429,7 @@ void meeting_reload(struct room *room)
     room->settled = false;
     if (room->meeting == NULL) return;
     room->meeting->stored = (struct attendance){.seq = 0};
+    room->meeting->users.len = 0;
     room->meeting->version = 0;
     room->meeting->claims_count = 0;
 }
@@ -390,6 +439,7 @@ void meeting_free(struct room *room)
     if (room->meeting == NULL) return;
     env_timer_stop(room->rooms->env, &room->meeting->timer);
     buf_free(&room->meeting->text);
+    buf_free(&room->meeting->users);
     free(room->meeting);
     room->meeting = NULL;
 }

@@ -23,6 +23,7 @@ target_sources(parley_chat PRIVATE
   recipient.c
   resume.c
   retries.c
+  rings.c
   rules.c
   service.c
   subscribers.c

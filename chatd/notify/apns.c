@@ -42,10 +42,11 @@ static void token_make(struct apns *apns, const struct front_apns *config, int64
 }
 
 /* Build a UUID from the topic and the seq, so that it is stable across front-ends and retries. The
- * top bit of the seq marks a withdrawal. */
+ * top bit of the seq marks a withdrawal, and the next three hold the state of a call. */
 static struct slice id_of(const struct notice *notice, char out[UUID_BYTES + 1])
 {
-    unsigned long long seq = notice->news->seq | (uint64_t)notice->news->withdrawal << 63;
+    unsigned long long seq = notice->news->seq | (uint64_t)notice->news->withdrawal << 63 |
+                             (uint64_t)notice->news->call << 60;
     snprintf(out, UUID_BYTES + 1, "%.8s-%.4s-%.4s-%04llx-%012llx", notice->topic, notice->topic + 8,
              notice->topic + 12, seq >> 48, seq & 0xffffffffffff);
     return slice_str(out);
@@ -55,6 +56,10 @@ static struct slice id_of(const struct notice *notice, char out[UUID_BYTES + 1])
  * shows the key itself. */
 static void alert_write(const struct news *news, struct buf *out)
 {
+    static const char *const PHRASES[] = {[NEWS_CALL_NONE] = "New message",
+                                          [NEWS_CALL_STARTED] = "Call started",
+                                          [NEWS_CALL_RINGING] = "Incoming call",
+                                          [NEWS_CALL_MISSED] = "Missed call"};
     out_key(out, "alert");
     out_object(out);
     if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
@@ -63,9 +68,9 @@ static void alert_write(const struct news *news, struct buf *out)
     if (news->text.len > 0)
         out_key_string(out, "body", buf_bytes(&news->text));
     else
-        out_key_string(out, "loc-key", slice_str("New message"));
+        out_key_string(out, "loc-key", slice_str(PHRASES[news->call]));
     out_object_end(out);
-    out_key_string(out, "sound", slice_str("default"));
+    if (news->call != NEWS_CALL_MISSED) out_key_string(out, "sound", slice_str("default"));
     out_key_string(out, "thread-id", news_chat(news));
 }
 
@@ -78,13 +83,14 @@ static void body_write(const struct notice *notice, struct buf *out)
     out_key(out, "aps");
     out_object(out);
     out_key_uint(out, "badge", notice->badge);
-    if (news->withdrawal)
+    if (news_is_silent(news))
         out_key_uint(out, "content-available", 1);
     else
         alert_write(news, out);
     out_object_end(out);
     out_key_string(out, "c", news_chat(news));
-    out_key_uint(out, news->withdrawal ? "read" : "s", news->message);
+    out_key_uint(out, news_seq_field(news), news->message);
+    if (news->call != NEWS_CALL_NONE) out_key_string(out, "call", news_call_name(news));
     if (news_is_late_mention(news)) out_key_uint(out, "told", news->seq);
     if (news->thread != 0) out_key_uint(out, "th", news->thread);
     if (!news->withdrawal) out_key_uint(out, "ts", (uint64_t)news->time_ms);
@@ -103,9 +109,9 @@ void apns_write(struct apns *apns, const struct front_apns *config, const struct
     notice_header(out, "authorization: bearer ", buf_bytes(&apns->token));
     notice_header(out, "apns-topic: ", slice_str(config->topic));
     notice_header(out, "apns-push-type: ", slice_str("alert"));
-    notice_header(out, "apns-priority: ", slice_str(notice->news->withdrawal ? "5" : "10"));
+    notice_header(out, "apns-priority: ", slice_str(news_is_silent(notice->news) ? "5" : "10"));
     notice_header(out, "apns-expiration: ",
-                  number_text((uint64_t)notice->now_ms / 1000 + NOTICE_TTL_S, 10, until));
+                  number_text((uint64_t)notice->now_ms / 1000 + notice_ttl_s(notice), 10, until));
     notice_header(out, "apns-collapse-id: ", slice_str(notice->topic));
     notice_header(out, "apns-id: ", id_of(notice, id));
     notice_header(out, "content-type: ", slice_str("application/json"));

@@ -113,6 +113,7 @@ static void backlog_remove(struct delivery *delivery, unsigned at)
 static void note_latest(struct delivery *delivery, bool save)
 {
     const struct news *news = delivery->backlog[delivery->count - 1].news;
+    if (news->call != NEWS_CALL_NONE) return;
     int64_t now_ms = env_wall_ms(delivery->deliveries->worker->env);
     const struct retry retry = {
         .topic = delivery->topic,
@@ -244,13 +245,14 @@ static void attempt_ended(struct delivery *delivery, enum notification_result en
                           uint64_t min_delay_ms)
 {
     struct deliveries *deliveries = delivery->deliveries;
-    int64_t took_ms = env_wall_ms(deliveries->worker->env) - delivery->backlog[0].news->time_ms;
+    const struct news *news = delivery->backlog[0].news;
+    int64_t took_ms = env_wall_ms(deliveries->worker->env) - news->time_ms;
     delivery->share->in_flight_count--;
     service_ended(&deliveries->services, &delivery->place, end != NOTICE_UNREACHABLE,
                   now_of(deliveries));
     schedule_attempts(deliveries);
     stats_of(deliveries, delivery->way)->ends[end]++;
-    if (end == NOTICE_SENT && !delivery->backlog[0].news->withdrawal)
+    if (end == NOTICE_SENT && !news->withdrawal && news->call < NEWS_CALL_MISSED)
         histogram_add(&deliveries->worker->stats.notices.delays,
                       took_ms > 0 ? (uint64_t)took_ms * 1000 : 0, 1);
     if (end == NOTICE_GONE && !deliveries->stopped) forget_device(delivery);
@@ -375,6 +377,14 @@ static bool token_revoked(const struct delivery *delivery)
            revoked.version > delivery->version;
 }
 
+/* Whether the next notification announces a call that no longer rings. */
+static bool is_stale_ring(const struct delivery *delivery)
+{
+    const struct news *news = delivery->backlog[0].news;
+    int64_t now_ms = env_wall_ms(delivery->deliveries->worker->env);
+    return news_is_urgent(news) && (delivery->count > 1 || news_ring_left_ms(news, now_ms) == 0);
+}
+
 static void permit_decided(struct permit *permit, int err)
 {
     struct delivery *delivery = CONTAINER_OF(permit, struct delivery, permit);
@@ -384,7 +394,7 @@ static void permit_decided(struct permit *permit, int err)
         err = ERR_PERM;
     }
     permit_end(permit);
-    if (err == 0 && !deliveries->stopped) {
+    if (err == 0 && !deliveries->stopped && !is_stale_ring(delivery)) {
         send_request(delivery);
         return;
     }
@@ -396,7 +406,7 @@ static void permit_decided(struct permit *permit, int err)
     if (ended && !deliveries->stopped) forget_device(delivery);
     if (ended || deliveries->stopped)
         delivery_free(delivery);
-    else if (err == ERR_PERM)
+    else if (err == 0 || err == ERR_PERM)
         delivery_next(delivery);
     else
         back_off(delivery, 0);
@@ -489,6 +499,7 @@ static uint64_t topic_of(const struct push_target *device, const struct subscrip
     buf_slice(&text, device->user);
     buf_slice(&text, device->device);
     buf_slice(&text, news_chat(news));
+    if (news->call != NEWS_CALL_NONE) buf_str(&text, "call"); /* A message must not replace it. */
     uint64_t topic = hash64(buf_bytes(&text));
     buf_free(&text);
     return topic;

@@ -11,6 +11,7 @@
  * device needs only the latest notification of a chat, so a new notification replaces a paused one,
  * both here and at the provider (see `topic` in struct notice). If delivery is slow, the latest
  * notification is saved, so that another front-end can take it over (retries.h).
+ * The notifications of a chat's calls have a delivery of their own, which is never saved.
  * Thread: the worker's.
  * Bounds: DELIVERIES_MAX deliveries, half of that for services that are down, and
  *         DELIVERIES_USER_MAX for one user. Any more are dropped and counted. */

@@ -185,19 +185,23 @@ struct slice excerpt_sender(struct task *task, const struct news *news, struct s
                        guest ? "guest" : "bot");
 }
 
-static int write_notification(struct task *task, struct excerpt *excerpt)
+int excerpt_write_names(struct task *task, struct news *news, enum org_notices shown)
 {
     struct item_view title, name, guest;
-    struct slice sender = db_name(task, USER_STREAM, news_sender(excerpt->news));
-    int err = excerpt_apply_edit(task, excerpt->news);
-    if (err == 0) err = db_get(task, excerpt->chat, slice_str(CHAT_TITLE), &title);
+    struct slice sender = db_name(task, USER_STREAM, news_sender(news));
+    int err = db_get(task, news_chat(news), slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, sender, slice_str(USER_NAME), &name);
     if (err == 0) err = db_get(task, sender, slice_str(USER_GUEST), &guest);
     if (err == 0)
-        news_write(excerpt->news, excerpt->shown,
-                   excerpt_sender(task, excerpt->news, name.value, guest.version != 0),
+        news_write(news, shown, excerpt_sender(task, news, name.value, guest.version != 0),
                    title.value);
     return err;
+}
+
+static int write_notification(struct task *task, struct excerpt *excerpt)
+{
+    int err = excerpt_apply_edit(task, excerpt->news);
+    return err != 0 ? err : excerpt_write_names(task, excerpt->news, excerpt->shown);
 }
 
 int excerpt_read(struct task *task, struct excerpt *excerpt)

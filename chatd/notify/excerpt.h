@@ -28,6 +28,8 @@ MUST_CHECK int excerpt_news(struct task *task, struct slice chat, const struct r
 /* The sender's name, followed by "(bot)" or "(guest)" where that applies. */
 struct slice excerpt_sender(struct task *task, const struct news *news, struct slice name,
                             bool guest);
+/* Read the sender's name and the chat's title, and pass them to news_write. */
+MUST_CHECK int excerpt_write_names(struct task *task, struct news *news, enum org_notices shown);
 /* Replace the text of `news` with the message's latest edit, if there is one. */
 MUST_CHECK int excerpt_apply_edit(struct task *task, struct news *news);
 

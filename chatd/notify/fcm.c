@@ -21,7 +21,8 @@ static void data_write(const struct notice *notice, struct buf *out)
     out_object(out);
     out_key_string(out, "c", news_chat(news));
     put_number(out, "badge", notice->badge);
-    put_number(out, news->withdrawal ? "read" : "s", news->message);
+    put_number(out, news_seq_field(news), news->message);
+    if (news->call != NEWS_CALL_NONE) out_key_string(out, "call", news_call_name(news));
     if (news_is_late_mention(news)) put_number(out, "told", news->seq);
     if (news->thread != 0) put_number(out, "th", news->thread);
     if (!news->withdrawal) put_number(out, "ts", (uint64_t)news->time_ms);
@@ -36,11 +37,11 @@ static void data_write(const struct notice *notice, struct buf *out)
 static void android_write(const struct notice *notice, struct buf *out)
 {
     char ttl[NUMBER_BYTES_MAX];
-    snprintf(ttl, sizeof(ttl), "%ds", NOTICE_TTL_S);
+    snprintf(ttl, sizeof(ttl), "%us", (unsigned)notice_ttl_s(notice));
     out_key(out, "android");
     out_object(out);
     out_key_string(out, "collapse_key", slice_str(notice->topic));
-    out_key_string(out, "priority", slice_str(notice->news->withdrawal ? "NORMAL" : "HIGH"));
+    out_key_string(out, "priority", slice_str(news_is_silent(notice->news) ? "NORMAL" : "HIGH"));
     out_key_string(out, "ttl", slice_str(ttl));
     out_object_end(out);
 }

@@ -77,17 +77,21 @@ static void read_text(struct news *news, const struct record_view *record)
     json_decref(files);
 }
 
-bool news_is_message(const struct record_view *record)
+static bool is_erased_or_imported(const struct record_view *record)
 {
     struct slice imported_at;
-    return record->kind == EVENT_MSG && (record->flags & RECORD_ERASED) == 0 &&
-           !event_beside(record, "at", &imported_at);
+    return (record->flags & RECORD_ERASED) != 0 || event_beside(record, "at", &imported_at);
 }
 
-struct news *news_make(struct slice chat, const struct record_view *record)
+bool news_is_message(const struct record_view *record)
+{
+    return record->kind == EVENT_MSG && !is_erased_or_imported(record);
+}
+
+static struct news *news_of_record(struct slice chat, const struct record_view *record)
 {
     struct slice by = event_user(record);
-    if (!news_is_message(record) || !id_valid(by) || chat.len > CHAT_BYTES_MAX) return NULL;
+    if (!id_valid(by) || chat.len > CHAT_BYTES_MAX) return NULL;
     struct news *news = mem_zero(sizeof(*news));
     news->uses = 1;
     news->seq = news->message = record->seq;
@@ -96,6 +100,13 @@ struct news *news_make(struct slice chat, const struct record_view *record)
     news->time_ms = record->time_ms;
     memcpy(news->chat, chat.data, chat.len);
     memcpy(news->by, by.data, by.len);
+    return news;
+}
+
+struct news *news_make(struct slice chat, const struct record_view *record)
+{
+    struct news *news = news_is_message(record) ? news_of_record(chat, record) : NULL;
+    if (news == NULL) return NULL;
     buf_put(&news->tags, record->tags.data, record->tags.len);
     read_text(news, record);
     return news;
@@ -114,6 +125,39 @@ struct news *news_withdrawal(struct slice chat, seq_t seq)
     *news = (struct news){.uses = 1, .withdrawal = true, .seq = seq, .message = seq};
     memcpy(news->chat, chat.data, chat.len);
     return news;
+}
+
+struct news *news_call(struct slice chat, const struct record_view *record)
+{
+    struct news *news = is_erased_or_imported(record) ? NULL : news_of_record(chat, record);
+    if (news != NULL) news->call = NEWS_CALL_RINGING;
+    return news;
+}
+
+struct news *news_call_outcome(const struct news *ring, enum news_call outcome)
+{
+    struct news *news = mem_alloc(sizeof(*news));
+    *news = (struct news){.uses = 1,
+                          .call = outcome,
+                          .seq = ring->seq,
+                          .message = ring->seq,
+                          .time_ms = ring->time_ms};
+    memcpy(news->chat, ring->chat, sizeof(news->chat));
+    memcpy(news->by, ring->by, sizeof(news->by));
+    news_write(news, ring->shown, buf_bytes(&ring->name), buf_bytes(&ring->title));
+    return news;
+}
+
+struct slice news_call_name(const struct news *news)
+{
+    static const char *const NAMES[] = {"", "started", "ringing", "missed", "answered", "declined"};
+    return slice_str(NAMES[news->call]);
+}
+
+uint64_t news_ring_left_ms(const struct news *news, int64_t now_ms)
+{
+    int64_t age_ms = now_ms > news->time_ms ? now_ms - news->time_ms : 0;
+    return age_ms < NEWS_RING_MS ? (uint64_t)(NEWS_RING_MS - age_ms) : 0;
 }
 
 void news_release(struct news *news)
@@ -184,7 +228,9 @@ static void write_notice(struct news *news, enum org_notices shown)
     if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
     /* The `encrypted` flag makes a device fetch the text, so send it only if text may be shown. */
     if (shown == NOTICES_WHOLE && news->encrypted) out_key_bool(out, "encrypted", true);
-    if (shown == NOTICES_WHOLE && !news->encrypted)
+    if (news->call != NEWS_CALL_NONE)
+        out_key_string(out, "call", news_call_name(news));
+    else if (shown == NOTICES_WHOLE && !news->encrypted)
         out_key_string(out, "text", buf_bytes(&news->text));
     out_object_end(out);
 }

@@ -15,6 +15,17 @@ struct client;
 enum {
     NEWS_TEXT_BYTES_MAX = 1000, /* Devices show less than this. */
     NEWS_NAME_BYTES_MAX = 256,  /* The limit for a sender's name or a group's title. */
+    NEWS_RING_MS = 45000,       /* How long a call rings, as in the web client. */
+};
+
+/* What a notification says about a call (rings.h). */
+enum news_call {
+    NEWS_CALL_NONE,    /* It is about a message. */
+    NEWS_CALL_STARTED, /* The call is in a channel, where it does not ring. */
+    NEWS_CALL_RINGING,
+    NEWS_CALL_MISSED,
+    NEWS_CALL_ANSWERED,
+    NEWS_CALL_DECLINED,
 };
 
 /* A reference count of the unfinished work for a set of messages. The set is a batch from the feed,
@@ -51,6 +62,7 @@ struct news {
      * tags. */
     bool legacy_tags;
     enum org_notices shown;
+    enum news_call call; /* A notification about a call has no `batch` and no text. */
     seq_t seq;     /* The event that caused the notification. It orders a chat's notifications. */
     seq_t message; /* The message to show. It differs from `seq` only if news_is_late_mention. */
     seq_t thread;  /* The thread's root, if the message is a reply. */
@@ -85,6 +97,27 @@ static inline bool news_is_late_mention(const struct news *news)
     return news->message != news->seq;
 }
 
+/* Whether native apps should show nothing, and only remove an earlier notification. */
+static inline bool news_is_silent(const struct news *news)
+{
+    return news->withdrawal || news->call >= NEWS_CALL_ANSWERED;
+}
+/* The name of the field in which native apps get `message`. An app that does not know of calls must
+ * not mistake the end of a ring for a message or for a read position. */
+static inline const char *news_seq_field(const struct news *news)
+{
+    return news->withdrawal ? "read" : news_is_silent(news) ? "ended" : "s";
+}
+/* The value of the field `call`, which is empty for a message. */
+struct slice news_call_name(const struct news *news);
+/* The time until a call that began at news->time_ms stops ringing, from 0 to NEWS_RING_MS. */
+uint64_t news_ring_left_ms(const struct news *news, int64_t now_ms);
+/* Whether this announces a call, so that it is worthless once news_ring_left_ms is 0. */
+static inline bool news_is_urgent(const struct news *news)
+{
+    return news->call == NEWS_CALL_STARTED || news->call == NEWS_CALL_RINGING;
+}
+
 /* Whether the record is a message that was neither erased nor imported. */
 bool news_is_message(const struct record_view *record);
 /* Create a `struct news` with one reference. Returns NULL unless news_is_message accepts the
@@ -93,6 +126,10 @@ struct news *news_make(struct slice chat, const struct record_view *record);
 /* Replace the text with that of an edit. Call it before news_write. */
 void news_edit(struct news *news, const struct record_view *edit);
 struct news *news_withdrawal(struct slice chat, seq_t seq);
+/* Like news_make, for the event that starts a call. Returns NULL if it was erased or imported. */
+struct news *news_call(struct slice chat, const struct record_view *record);
+/* Create the notification that replaces `ring`, for which news_write has been called. */
+struct news *news_call_outcome(const struct news *ring, enum news_call outcome);
 static inline void news_retain(struct news *news)
 {
     news->uses++;

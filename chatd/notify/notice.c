@@ -5,6 +5,12 @@
 
 #include "log/base/bytes.h"
 
+uint64_t notice_ttl_s(const struct notice *notice)
+{
+    if (!news_is_urgent(notice->news)) return NOTICE_TTL_S;
+    return news_ring_left_ms(notice->news, notice->now_ms) / 1000;
+}
+
 void notice_url(struct notice_request *request, const struct slice parts[])
 {
     for (; parts->len > 0; parts++)

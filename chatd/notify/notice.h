@@ -25,6 +25,9 @@ struct notice {
     int64_t now_ms; /* The current Unix time. */
 };
 
+/* How long the provider may keep the notification for a device that is offline. */
+uint64_t notice_ttl_s(const struct notice *notice);
+
 /* An HTTP request to a provider. It owns its fields; free them with notice_request_free. */
 struct notice_request {
     struct buf url;                        /* Zero-terminated. */

@@ -324,22 +324,24 @@ const struct op_row PUSH_OPS[] = {
     {.name = "push.add",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_push_add,
-     .does = "Subscribes this device to notifications. The subscription lasts until the client "
-             "calls `push.drop`, or until the device is removed or logged out. Repeat the request "
-             "whenever a page or an app starts. A browser passes the fields of its "
-             "`PushSubscription`. A native app passes `provider` and `token`. A notification is an "
-             "object that identifies the message by `c`, `s` and `ts`, and a reply's thread by "
-             "`th`. After `mention.send`, it has `told`, a later seq to use in place of `s` when "
-             "comparing it with other notifications or the read mark. It also has the sender's "
-             "`name`, the group's `title`, and the start of the message's `text`. The organization "
-             "may hide `name`, `title` and `text`. For an end-to-end encrypted message, browsers "
-             "get `encrypted` instead of `text`, and may fetch the event. With FCM, the fields "
-             "arrive as strings in a "
-             "data message. With APNs, `name`, `title` and `text` form the alert, and the other "
-             "fields are next to `aps`. The same notification may arrive twice. Apps also get "
-             "`badge`, the number of chats with an unread notification (at most 99). When the user "
-             "reads such a chat on any device, apps get an update with the fields `c`, `badge` and "
-             "`read`. An app should then remove that chat's notifications up to the seq in `read`.",
+     .does =
+         "Subscribes this device to notifications. The subscription lasts until the client "
+         "calls `push.drop`, or until the device is removed or logged out. Repeat the request "
+         "whenever a page or an app starts. A browser passes the fields of its "
+         "`PushSubscription`. A native app passes `provider` and `token`. A notification is an "
+         "object that identifies the message by `c`, `s` and `ts`, and a reply's thread by "
+         "`th`. After `mention.send`, it has `told`, a later seq to use in place of `s` when "
+         "comparing it with other notifications or the read mark. It also has the sender's "
+         "`name`, the group's `title`, and the start of the message's `text`. The organization "
+         "may hide `name`, `title` and `text`. For an end-to-end encrypted message, browsers "
+         "get `encrypted` instead of `text`, and may fetch the event. With FCM, the fields "
+         "arrive as strings in a "
+         "data message. With APNs, `name`, `title` and `text` form the alert, and the other "
+         "fields are next to `aps`. Calls have [notifications of their "
+         "own](PROTOCOL.md#calls-by-push). The same notification may arrive twice. Apps also get "
+         "`badge`, the number of chats with an unread notification (at most 99). When the user "
+         "reads such a chat on any device, apps get an update with the fields `c`, `badge` and "
+         "`read`. An app should then remove that chat's notifications up to the seq in `read`.",
      .fields = FIELDS(
          OPTIONAL("provider", CHOICE, "`webpush` (default), `apns` or `fcm`",
                   .choices = NOTICE_CHANNEL_NAMES, .choices_count = NOTICE_FCM + 1),

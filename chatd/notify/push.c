@@ -12,6 +12,7 @@
 #include "chatd/notify/fanout.h"
 #include "chatd/notify/reads.h"
 #include "chatd/notify/resume.h"
+#include "chatd/notify/rings.h"
 #include "log/base/pack.h"
 #include "raft/client/assignment.h"
 
@@ -57,6 +58,7 @@ struct push {
     struct retries retries;
     struct resumer resumer;
     struct fanouts fanouts;
+    struct rings rings;
     unsigned parts_count;
     struct push_part *parts;
 };
@@ -103,7 +105,9 @@ static void part_record(void *arg, struct slice stream, const struct record_view
     struct push_part *part = arg;
     struct push *push = part->push;
     if (!is_unseen(part, stream, record->seq)) return;
-    if (record->kind >= EVENT_JOIN && record->kind != EVENT_TOLD)
+    if (record->kind == EVENT_CALL)
+        rings_record(&push->rings, stream, record);
+    else if (record->kind >= EVENT_JOIN && record->kind != EVENT_TOLD)
         audience_changed(&push->audiences, stream);
     if (record->kind == EVENT_EDIT || record->kind == EVENT_DEL)
         fanout_message_changed(&push->fanouts, stream, record->ref);
@@ -245,6 +249,8 @@ static void *push_begin(struct worker *worker)
     push->recipients.deliveries = &push->deliveries;
     push->recipients.rules.subscribers = &push->subscribers;
     fanouts_open(&push->fanouts, &push->audiences, &push->recipients);
+    push->rings = (struct rings){
+        .worker = worker, .audiences = &push->audiences, .recipients = &push->recipients};
     digests_open(&push->digests, worker, &push->recipients);
     reads_open(&push->reads, &worker->scheduler, &push->subscribers, &push->recipients);
     env_timer_init(&push->ready, open_feeds);
@@ -263,6 +269,7 @@ static void push_stop(void *state)
     }
     retries_stop(&push->retries);
     fanouts_stop(&push->fanouts);
+    rings_stop(&push->rings);
     digests_stop(&push->digests);
     reads_stop(&push->reads);
     recipients_stop(&push->recipients);

@@ -10,6 +10,7 @@
 #include "chatd/notify/keywords.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
+#include "log/base/pack.h"
 
 /* How long to wait for the list of a user's sessions, which shows whether they are active. A new
  * partition leader takes 15 s to confirm that the list is complete. A shorter wait is enough,
@@ -53,6 +54,7 @@ struct recipient {
     int64_t active_ms;  /* When the user was last active. */
     int64_t quiet_ms;   /* Notifications are paused until this time. */
     struct waiting *waiting;
+    struct recipient_watch *watches;
     bool settled;      /* The initial load has finished. */
     uint64_t version;  /* The version of the user's stream. */
     struct slice user; /* Points into `stream`. */
@@ -230,6 +232,13 @@ static void settle(struct env_task *task)
         notify(recipient, recipient->waiting->mailing, recipient->waiting->joined);
         waiting_free(recipient, recipient->waiting);
     }
+    struct recipient_watch *watch, *next;
+    DL_FOREACH_SAFE(recipient->watches, watch, next)
+    {
+        if (watch->is_loaded) continue;
+        watch->is_loaded = true;
+        watch->loaded(watch);
+    }
 }
 
 /* ---- watching the user's stream ---- */
@@ -303,6 +312,34 @@ static void recipient_session(void *watch, struct slice key, struct slice payloa
     list_set(&recipient->sessions, key, payload, 0, present);
 }
 
+/* Decode the first fragment of a note, as note_pack and note_post write it. */
+static bool read_note(struct slice fragment, struct note *note)
+{
+    struct reader r = reader_of(fragment);
+    (void)read_u64(&r); /* The note's id. */
+    uint64_t total = read_varint(&r), offset = read_varint(&r);
+    if (offset != 0) return false;
+    bool whole = reader_left(&r) == total;
+    *note = (struct note){.re = read_varint(&r)};
+    note->chat = read_slice(&r, fragment.len);
+    note->user = read_slice(&r, fragment.len);
+    note->device = read_slice(&r, fragment.len);
+    note->to = read_slice(&r, fragment.len);
+    note->kind = read_slice(&r, fragment.len);
+    if (whole) note->body = read_slice(&r, fragment.len);
+    return !r.failed;
+}
+
+static void recipient_signal(void *db_watch, struct slice fragment)
+{
+    struct recipient *recipient = CONTAINER_OF(db_watch, struct recipient, watch);
+    struct recipient_watch *watch, *next;
+    struct note note;
+    /* Stopping a watch could free a recipient that is not loaded. */
+    if (!recipient->loaded || recipient->watches == NULL || !read_note(fragment, &note)) return;
+    DL_FOREACH_SAFE(recipient->watches, watch, next) watch->note(watch, &note);
+}
+
 static void sessions_loaded(struct recipient *recipient)
 {
     recipient->sessions_known = true;
@@ -337,6 +374,7 @@ static void recipient_ended(void *watch, int err)
 static void recipient_free(struct recipient *recipient)
 {
     struct env *env = recipient->watch.env;
+    CHECK(recipient->watches == NULL);
     while (recipient->waiting != NULL)
         waiting_free(recipient, recipient->waiting);
     db_watch_stop(&recipient->watch);
@@ -355,6 +393,7 @@ static struct recipient *recipient_create(struct recipients *all, struct slice u
     static const struct tail_handlers TAIL = {.started = recipient_started,
                                               .head = recipient_head,
                                               .item = recipient_item,
+                                              .signal = recipient_signal,
                                               .session = recipient_session,
                                               .session_reset = recipient_reset,
                                               .ended = recipient_ended};
@@ -387,13 +426,27 @@ static struct recipient *recipient_find(struct recipients *all, struct slice use
     return recipient;
 }
 
+static bool is_awaited(const struct recipient *recipient)
+{
+    return recipient->waiting != NULL || recipient->watches != NULL;
+}
+
+/* Free a recipient that is still loading, unless something waits for it. Eviction would never free
+ * it. */
+static void abandon_load(struct recipient *recipient)
+{
+    if (recipient->settled || recipient->loaded || is_awaited(recipient)) return;
+    recipient->all->loading_count--;
+    recipient_free(recipient);
+}
+
 static bool make_room(struct recipients *all)
 {
     if (all->stopped) return false;
     for (unsigned i = 0; HASH_COUNT(all->by_user) >= RECIPIENTS_MAX; i++) {
         if (i == EVICTION_TRIES) return false;
         struct recipient *oldest = recipient_find(all, all->by_user->user);
-        if (!oldest->settled || oldest->waiting != NULL || unread_is_busy(oldest->unread)) continue;
+        if (!oldest->settled || is_awaited(oldest) || unread_is_busy(oldest->unread)) continue;
         const struct rules rules = rules_of(oldest);
         if (oldest->loaded)
             rules_remember(&all->rules, &rules, &oldest->prefs_cache, oldest->version);
@@ -499,16 +552,12 @@ uint64_t mailing_waiting_since_ms(const struct mailing *mailing)
     return first_waiting(mailing)->since_ms;
 }
 
-/* If the recipient is still loading and nothing else waits for it, free it too. Eviction would
- * never free it. */
 void mailing_drop_first(struct mailing *mailing)
 {
     struct waiting *waiting = first_waiting(mailing);
     struct recipient *recipient = waiting->recipient;
     waiting_free(recipient, waiting);
-    if (recipient->settled || recipient->loaded || recipient->waiting != NULL) return;
-    recipient->all->loading_count--;
-    recipient_free(recipient);
+    abandon_load(recipient);
 }
 
 void recipients_stop(struct recipients *all)
@@ -516,4 +565,61 @@ void recipients_stop(struct recipients *all)
     struct recipient *recipient, *next;
     all->stopped = true;
     HASH_ITER(hh, all->by_user, recipient, next) recipient_free(recipient);
+}
+
+/* ---- for calls ---- */
+
+bool recipient_watch_start(struct recipients *all, struct slice user, struct recipient_watch *watch)
+{
+    struct recipient *recipient = recipient_find(all, user);
+    if (recipient == NULL && !make_room(all)) return false;
+    if (recipient == NULL) recipient = recipient_create(all, user);
+    watch->recipient = recipient;
+    watch->user = recipient->user;
+    DL_APPEND(recipient->watches, watch);
+    env_defer(recipient->watch.env, &recipient->settle);
+    return true;
+}
+
+void recipient_watch_stop(struct recipient_watch *watch)
+{
+    DL_DELETE(watch->recipient->watches, watch);
+    abandon_load(watch->recipient);
+}
+
+bool recipient_wants(const struct recipient_watch *watch, struct news *news)
+{
+    struct recipient *recipient = watch->recipient;
+    struct rules rules = rules_of(recipient);
+    rules.mine = chat_prefs_find(&recipient->prefs_cache, news_chat(news));
+    int64_t now_ms = env_wall_ms(recipient->watch.env);
+    return recipient->subscriptions != NULL &&
+           rules_match(&rules, news, &recipient->all->deliveries->worker->org, now_ms) &&
+           !prefs_paused(&recipient->prefs, recipient->quiet_ms, now_ms);
+}
+
+void recipient_send_idle(const struct recipient_watch *watch, struct news *news,
+                         struct buf *devices)
+{
+    struct recipient *recipient = watch->recipient;
+    for (const struct device_entry *entry = recipient->subscriptions; entry != NULL;
+         entry = entry->next) {
+        const struct device_entry *session =
+            *list_find(&recipient->sessions, buf_bytes(&entry->key));
+        if (session != NULL && claim_looked(buf_bytes(&session->value)) != LOOKED_AWAY) continue;
+        buf_u64(devices, hash64(buf_bytes(&entry->key)));
+        send_one(recipient, entry, news);
+    }
+}
+
+void recipient_send_again(const struct recipient_watch *watch, struct news *news,
+                          struct slice devices, struct slice except)
+{
+    for (const struct device_entry *entry = watch->recipient->subscriptions; entry != NULL;
+         entry = entry->next) {
+        if (slice_equal(buf_bytes(&entry->key), except)) continue;
+        uint64_t hash = hash64(buf_bytes(&entry->key));
+        for (struct reader r = reader_of(devices); reader_left(&r) > 0;)
+            if (read_u64(&r) == hash) send_one(watch->recipient, entry, news);
+    }
 }

@@ -11,6 +11,7 @@
 
 #include <uthash.h>
 
+#include "chatd/live/note.h"
 #include "chatd/notify/delivery.h"
 #include "chatd/notify/digest_queue.h"
 #include "chatd/notify/rules.h"
@@ -67,5 +68,34 @@ bool recipient_read(struct recipients *recipients, struct slice user, struct sli
  * current activity is not known yet. */
 bool recipient_last_active(struct recipients *recipients, struct slice user, int64_t *active_ms);
 void recipients_stop(struct recipients *recipients); /* Call before client_destroy. */
+
+/* ---- for calls (rings.h) ---- */
+
+/* Keeps a user in the cache, and reports their notes. The caller embeds it, and sets the callbacks.
+ * These never run before recipient_watch_start has returned. Each may stop its own watch only. */
+struct recipient_watch {
+    void (*loaded)(struct recipient_watch *watch); /* Called once. */
+    /* A note was sent to the user. A long body is left out. Borrowed until return. */
+    void (*note)(struct recipient_watch *watch, const struct note *note);
+    struct slice user; /* Valid until the watch stops. */
+
+    /* Private. */
+    struct recipient_watch *prev, *next;
+    struct recipient *recipient;
+    bool is_loaded;
+};
+/* Returns false if the cache is full. */
+MUST_CHECK bool recipient_watch_start(struct recipients *recipients, struct slice user,
+                                      struct recipient_watch *watch);
+void recipient_watch_stop(struct recipient_watch *watch);
+/* The following functions may be called once `loaded` has been. */
+/* Whether the user has a subscription, and their settings allow the notification now. */
+bool recipient_wants(const struct recipient_watch *watch, struct news *news);
+/* Send `news` to each device that is not in active use, and append a hash of it to `devices`. */
+void recipient_send_idle(const struct recipient_watch *watch, struct news *news,
+                         struct buf *devices);
+/* Send `news` to those devices, except the one whose id is `except`. */
+void recipient_send_again(const struct recipient_watch *watch, struct news *news,
+                          struct slice devices, struct slice except);
 
 #endif /* CHATD_NOTIFY_RECIPIENT_H_ */

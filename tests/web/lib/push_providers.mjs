@@ -202,7 +202,7 @@ export class Fcm extends Provider {
             assert.equal(typeof value, 'string');
         }
         assert.ok(Buffer.byteLength(Object.entries(data).flat().join('')) <= PAYLOAD_BYTES_MAX);
-        assert.equal(android.priority, 'read' in data ? 'NORMAL' : 'HIGH');
+        assert.equal(android.priority, 'read' in data || 'ended' in data ? 'NORMAL' : 'HIGH');
         assert.match(android.ttl, /^\d+s$/);
         const one = {
             token,

@@ -86,6 +86,26 @@ describe('an app', { concurrency: true }, () => {
         await counted('sent', 'provider="apns"');
     });
 
+    test('is rung by a call, and told silently when it is answered', LIMIT, async () => {
+        const [caller, callee] = people('caller', 'callee');
+        const [phone, tablet] = [await apns.register(callee), await fcm.register(callee, 'tablet')];
+        const c = 'd/callee/caller';
+        await caller.say(c, 'May I call?');
+        await Promise.all([apns.next(phone), fcm.next(tablet)]);
+        const { s, ts } = await caller.ask('send', { c, key: 'call', k: 'call' });
+        const [apple, google] = [await apns.next(phone), await fcm.next(tablet)];
+        assert.deepEqual(apple.data, { c, s, ts, call: 'ringing' });
+        assert.deepEqual(apple.aps.alert, { title: 'caller', 'loc-key': 'Incoming call' });
+        assert.deepEqual([google.data.call, google.priority], ['ringing', 'HIGH']);
+        const note = { c, k: 'end', re: s, to: { u: 'callee' }, b: { why: 'answered' } };
+        await callee.ask('note', note, 'laptop');
+        const stop = await apns.next(phone);
+        assert.deepEqual(stop.data, { c, ended: s, ts, call: 'answered' });
+        assert.deepEqual([stop.aps.alert, stop.topic], [undefined, apple.topic]);
+        const { data, priority } = await fcm.next(tablet);
+        assert.deepEqual([data.ended, data.s, priority], [`${s}`, undefined, 'NORMAL']);
+    });
+
     test('hears the messages of a chat in their order', LIMIT, async () => {
         const [cleo, ...others] = people('cleo', 'c1', 'c2', 'c3', 'c4', 'c5');
         const phone = await apns.register(cleo);
