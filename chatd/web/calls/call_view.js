@@ -13,7 +13,7 @@ import { showMenu } from '../ui/menu.js';
 import { withLabel } from '../users/names.js';
 import { CallScreen } from './call_screen.js';
 import { canCall } from './peer.js';
-import { Ring } from './ringtone.js';
+import { callers, mayRing, Ring } from './ringtone.js';
 
 /** @import { Call } from './calls.js' */
 
@@ -105,9 +105,12 @@ export class CallView {
     enter(call) {
         const name = withLabel(this.app.client.people.face(call.user));
         const called = call.phase === 'called';
-        if (called) this.announce(call, name);
+        const heard = called
+            ? !this.app.quiet(call.c) && mayRing(call.user)
+            : call.phase === 'ringing';
+        if (call.phase === 'joining') callers.delete(call.user);
+        if (called) this.announce(call, name, heard);
         else this.notice?.close();
-        const heard = called ? !this.app.quiet(call.c) : call.phase === 'ringing';
         this.ring.set(heard, called);
         if (!this.root.contains(document.activeElement)) return;
         if (call.phase === 'over') this.app.thread.focus();
@@ -122,12 +125,13 @@ export class CallView {
         return call.video ? t('Incoming video call') : t('Incoming call');
     }
 
-    /** @param {Call} call @param {string} name */
-    announce(call, name) {
+    /** @param {Call} call @param {string} name @param {boolean} loud */
+    announce(call, name, loud) {
         const { app } = this;
         app.say(t('{who} is calling. Press F6 to answer.', { who: name }));
-        if (app.quiet(call.c)) return;
-        this.notice = notify(call.c, name, t('Incoming call'), app.client.store, () =>
+        if (!loud) return;
+        // A push for this call has the same tag.
+        this.notice = notify(`call ${call.c}`, name, t('Incoming call'), app.client.store, () =>
             app.go(call.c),
         );
     }
@@ -137,8 +141,9 @@ export class CallView {
  * How to call the others of a chat.
  * @param {Event} event
  * @param {(video: boolean) => void} start
+ * @param {(() => void) | null} [sendLink] - if the organization has a meeting service
  */
-export function callMenu(event, start) {
+export function callMenu(event, start, sendLink) {
     if (!canCall()) {
         toast(insecurePageText());
         return;
@@ -146,5 +151,6 @@ export function callMenu(event, start) {
     showMenu(t('Call'), event, [
         { label: t('Call'), act: () => start(false) },
         { label: t('Start video call'), act: () => start(true) },
+        sendLink && { label: t('Send a meeting link'), act: sendLink },
     ]);
 }

@@ -106,7 +106,7 @@ export class Calls {
         const { call } = this;
         if (call?.phase !== 'called') return;
         call.enter('joining');
-        this.tellMine(call);
+        this.tellMine(call, 'answered');
         // The call counts as unread. Marking it as read must not skip earlier messages.
         const row = this.client.inbox.rows.get(call.c);
         if (row?.unread === 1 && row.head === call.re)
@@ -125,8 +125,9 @@ export class Calls {
     hangUp() {
         const { call } = this;
         if (!call || !this.busy) return;
+        // This goes first, or the caller's reaction could make the call look missed.
+        if (call.phase === 'called') this.tellMine(call, 'declined');
         this.tell(call, 'end');
-        if (call.phase === 'called') this.tellMine(call);
         if (call.onAt > 0) this.record(call, { ms: lengthOf(call) });
         this.over(call, call.phase === 'called' ? 'declined' : 'ended');
     }
@@ -145,7 +146,7 @@ export class Calls {
         const same = this.busy && call !== null && call.c === c && call.re === re;
         if (u === this.client.me) {
             if (d !== this.client.dev && k === 'end' && same && call.phase === 'called')
-                this.over(call, 'elsewhere');
+                this.over(call, b?.why === 'declined' ? b.why : 'elsewhere');
         } else if (k === 'offer') {
             if (same) this.offeredAgain(call, d, b);
             else this.offered(note);
@@ -373,13 +374,17 @@ export class Calls {
      * Stops the ringing on the user's other devices. The reply is also how a silenced user finds out
      * that they cannot answer, since the other notes get none.
      * @param {Call} call
+     * @param {'answered' | 'declined'} why
      */
-    tellMine(call) {
+    tellMine(call, why) {
         const { c, re } = call;
+        this.client.emit('responded', c);
         const to = { u: this.client.me };
-        this.client.session.request('note', { c, k: 'end', re, to, b: {} }).catch((refusal) => {
-            if (refusal.t === 'MUTED') this.over(call, whyOf(refusal));
-        });
+        this.client.session
+            .request('note', { c, k: 'end', re, to, b: { why } })
+            .catch((refusal) => {
+                if (refusal.t === 'MUTED') this.over(call, whyOf(refusal));
+            });
     }
 
     /** How it ended, for the chat. @param {Call} call @param {object} b */

@@ -6,14 +6,14 @@ import { labeledName } from '../users/names.js';
 import { CallScreen } from './call_screen.js';
 import { incomingActions } from './call_view.js';
 import { RING_MS } from './calls.js';
-import { Ring } from './ringtone.js';
+import { callers, mayRing, Ring } from './ringtone.js';
 
 const HANDLED = 'handled calls'; // Those that the user has joined or declined, in any tab.
 const HANDLED_MAX = 20;
 
 export class GroupRing {
     ring = new Ring();
-    /** @type {Map<string, {s: number, until: number}>} Each chat's call, and how long it may ring. */
+    /** @type {Map<string, {s: number, until: number, loud?: boolean}>} Each chat's call, and how long it may ring. */
     known = new Map();
     /** @type {string | undefined} The chat whose call is shown. */
     shown;
@@ -43,8 +43,14 @@ export class GroupRing {
         }
         if (client.store.get(HANDLED, []).includes(`${c} ${call.s}`)) return false;
         const joined = meet.there(c).some(({ u }) => u === client.me);
-        if (joined) this.silence(c);
-        return !joined && performance.now() < known.until && !client.blocks.users.has(call.in[0].u);
+        const [{ u }] = call.in;
+        if (joined) {
+            callers.delete(u);
+            this.silence(c);
+        }
+        const rings = !joined && performance.now() < known.until && !client.blocks.users.has(u);
+        if (rings) known.loud ??= mayRing(u);
+        return rings;
     }
 
     /** @param {string} c */
@@ -56,12 +62,18 @@ export class GroupRing {
         store.set(HANDLED, [...store.get(HANDLED, []), `${c} ${known.s}`].slice(-HANDLED_MAX));
     }
 
+    /** Stops the ringing if the user has responded on another device. @param {any} note */
+    heard({ c, u, k, re }) {
+        if (u === this.app.client.me && k === 'end' && this.known.get(c)?.s === re) this.silence(c);
+    }
+
     draw() {
         const { app } = this;
         const { client, meet } = app;
         const c = [...client.inbox.rows.values()].filter((row) => this.check(row))[0]?.c;
         if (!c && !this.shown) return;
-        const loud = Boolean(c) && client.prefs.notifies({ c }) && !app.calls.busy && !meet.meeting;
+        const wanted = Boolean(this.known.get(c)?.loud) && client.prefs.notifies({ c });
+        const loud = wanted && !app.calls.busy && !meet.meeting;
         if (loud !== this.loud) this.ring.set(loud, true);
         if (c && c !== this.shown) {
             const who = labeledName(client, meet.there(c)[0].u);
@@ -85,6 +97,14 @@ export class GroupRing {
             this.silence(c);
             this.draw();
         };
+        const decline = () => {
+            const { client } = app;
+            const re = this.known.get(c)?.s;
+            const note = { c, k: 'end', re, to: { u: client.me }, b: { why: 'declined' } };
+            client.session.tell('note', note);
+            client.emit('responded', c);
+            stop();
+        };
         /** @param {boolean} video */
         const answer = (video) => {
             stop();
@@ -98,7 +118,7 @@ export class GroupRing {
             since: 0,
             devices: null,
             others: [],
-            actions: incomingActions(answer, stop),
+            actions: incomingActions(answer, decline),
         };
     }
 }

@@ -42,6 +42,7 @@ export class Meeting {
         /** @type {'asking' | 'joining' | 'on' | 'over'} */
         this.phase = 'asking';
         this.why = '';
+        this.full = false; // It is over because the call had no room.
         this.re = 0; // The event with which it began.
         this.ver = 0; // What was last told of it,
         this.inSince = 0; // and from which on I am in it.
@@ -76,7 +77,8 @@ export class Meeting {
             this.changed();
             this.timer = setInterval(() => this.beat(), BEAT_MS);
             await this.enter();
-        } catch (error) {
+        } catch (/** @type {any} */ error) {
+            this.full = error.t === 'CROWDED';
             this.end(this.whyOf(error));
         }
     }
@@ -94,11 +96,20 @@ export class Meeting {
             const { seq, ver } = await this.ask('call.join', this.client.mentions.sendFields);
             if (this.over) return;
             this.re = seq;
+            if (this.inSince === 0) this.stopRinging();
             this.inSince = ver;
             this.told(this.latest);
         } finally {
             this.entering = false;
         }
+    }
+
+    /** Stops the ringing on the user's devices that were reached by push. */
+    stopRinging() {
+        const { client, c, re } = this;
+        const note = { c, k: 'end', re, to: { u: client.me }, b: { why: 'answered' } };
+        client.session.tell('note', note);
+        client.emit('responded', c);
     }
 
     /** @param {string} op */

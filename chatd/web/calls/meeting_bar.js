@@ -10,7 +10,7 @@ import { randomId } from '../../js/base/ids.js';
 import { whyClosed } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { notify } from '../notifications/desktop.js';
-import { toast } from '../ui/dialogs.js';
+import { loaded, toast } from '../ui/dialogs.js';
 import { insecurePageText, whyNot } from '../ui/errors.js';
 import { glyph, iconAction } from '../ui/kit.js';
 import { chatIcon } from '../users/chat_label.js';
@@ -78,6 +78,14 @@ export class Meet {
         this.view.join(c, video);
     }
 
+    /** The action that sends a meeting link, if the organization has a template. @param {string} c */
+    linkSender(c) {
+        const { client } = this.app;
+        if (!client.org.meetingLink) return null;
+        return async (/** @type {unknown} */ why) =>
+            (await loaded(import('./meeting_link.js')))?.sendMeetingLink(client, c, why === 'full');
+    }
+
     leave() {
         this.meeting?.leave();
     }
@@ -86,6 +94,7 @@ export class Meet {
     told(what, detail) {
         const { client } = this.app;
         const { meeting } = this;
+        if (what === 'note') this.incoming.heard(detail);
         if (what === 'meeting') this.incoming.check(client.inbox.rows.get(detail.c), true);
         if (what === 'meeting' && meeting && detail.c === meeting.c) meeting.told(detail);
         else if (what === 'meeting') this.announce(detail);
@@ -123,8 +132,8 @@ export class Meet {
         if (known || u === client.me || client.blocks.users.has(u)) return;
         const text = t('{who} called', { who: withLabel(client.people.face(u)) });
         if (c === app.active?.c) app.say(text);
-        if (client.prefs.notifies({ c }))
-            notify(c, client.title(c) ?? '', text, client.store, () => app.go(c));
+        if (client.prefs.notifies({ c }) && this.incoming.known.get(c)?.loud !== false)
+            notify(`call ${c}`, client.title(c) ?? '', text, client.store, () => app.go(c));
     }
 
     /* Nobody may have seen how a call ended: that is noticed when the chat is looked at. One in which

@@ -9,6 +9,7 @@ import { Meeting } from './meeting.js';
 /** @import { Link } from './link.js' */
 
 const SPEAKS_MS = 70; // How often it is looked at who speaks: a syllable is longer.
+const OTHERS_MAX = 5; // The server's limit.
 const OVER_MS = 4000; // To read why it is over.
 
 /**
@@ -82,6 +83,7 @@ export class MeetingView {
         if (meeting.why === 'ended') close();
         else setTimeout(close, OVER_MS);
         if (focused && this.app.active) this.app.thread.focus();
+        if (meeting.full) this.app.meet.linkSender(meeting.c)?.('full');
     }
 
     draw() {
@@ -96,6 +98,8 @@ export class MeetingView {
         const { t, chatIcon, iconAction } = this.kit;
         const { client } = this.app;
         const leave = iconAction('hangup', t('Leave call'), () => this.leave(), 'call-end');
+        const send = others.length >= OTHERS_MAX && this.app.meet.linkSender(meeting.c);
+        const link = send ? iconAction('link', t('Send a meeting link'), send) : null;
         return {
             icon: chatIcon(client, meeting.c),
             title: client.title(meeting.c) ?? '\u2026',
@@ -103,7 +107,7 @@ export class MeetingView {
             since: meeting.phase === 'on' && others.length > 0 ? meeting.onAt : 0,
             devices: meeting.stream && !meeting.over ? meeting : null,
             others: others.map((link) => this.participant(link)),
-            actions: meeting.over ? null : leave,
+            actions: meeting.over ? null : [link, leave],
         };
     }
 

@@ -6,6 +6,21 @@ const EVERY_MS = 3000;
 const TONES_HZ = [660, 880];
 const TONE_S = 0.35;
 
+// The limit for one caller's unanswered calls, as for push (chatd/notify/rings.h).
+const BURST = 5;
+const INTERVAL_MS = 5 * 60000;
+
+/** By caller, when they may ring BURST times again. Answering deletes it. @type {Map<string, number>} */
+export const callers = new Map();
+
+/** Counts a new call, and returns whether it may make a sound. @param {string} user */
+export function mayRing(user) {
+    const now = performance.now();
+    for (const [other, until] of callers) if (until < now) callers.delete(other);
+    const until = (callers.get(user) ?? now) + INTERVAL_MS;
+    return until <= now + BURST * INTERVAL_MS && Boolean(callers.set(user, until));
+}
+
 export class Ring {
     constructor() {
         this.timer = 0;

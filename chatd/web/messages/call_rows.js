@@ -3,13 +3,15 @@
 import { duration } from '../../js/base/duration.js';
 import { t } from '../i18n/i18n.js';
 
+/** @typedef {{ms?: number, why?: string, users?: string[]}} End - users: all who were in a call that rang a group */
+
 /** @returns {Record<string, string>} */
 const hows = () => ({ refused: t('declined'), busy: t('busy'), lost: t('no connection') });
 
 /**
  * How calls ended, by the event that they began with. Both sides may tell it: the length counts.
  * @param {any[]} events
- * @returns {Map<number, {ms?: number, why?: string}>}
+ * @returns {Map<number, End>}
  */
 export function endsOf(events) {
     const ends = new Map();
@@ -20,7 +22,7 @@ export function endsOf(events) {
 
 /**
  * @param {{u: string, b?: {video?: boolean, group?: boolean}}} event - with which it began
- * @param {{ms?: number, why?: string} | undefined} end
+ * @param {End | undefined} end
  * @param {{me: string, live: boolean}} options - live: it goes on, here or on another device of mine
  * @returns {{text: string, missed: boolean}}
  */
@@ -28,6 +30,8 @@ export function callText({ u, b }, end, { me, live }) {
     const film = b?.video === true;
     const group = b?.group === true;
     const lasted = Number(end?.ms) > 0;
+    if (group && end?.users?.includes(me) === false)
+        return { text: t('Missed group call'), missed: true };
     const missed = !group && u !== me && !lasted && !live && end?.why !== 'refused';
     if (missed) return { text: film ? t('Missed video call') : t('Missed call'), missed };
     const call = group ? t('Group call') : film ? t('Video call') : t('Call');

@@ -20,6 +20,8 @@ const worker = () => navigator.serviceWorker?.getRegistration();
 export class Push {
     /** @type {ServiceWorkerRegistration | null} Once this browser has a subscription. */
     registration = null;
+    /** @type {import('./push_page.js').PushPage | undefined} */
+    page;
     asked = false;
     unread = -1;
 
@@ -64,6 +66,8 @@ export class Push {
         const { endpoint, keys } = subscription.toJSON();
         await session.request('push.add', { endpoint, keys, site: location.origin });
         this.registration = registration;
+        const { PushPage } = await import('./push_page.js');
+        this.page ??= new PushPage(this.client, registration);
     }
 
     /** What was read needs no notice any more, wherever that was.
@@ -80,8 +84,10 @@ export class Push {
     }
 
     /** Tell of a message as app/sw.js would. @param {any} ev @param {string} title @param {string} text */
-    show({ c, s, th, ts }, title, text) {
-        return showNotice(this.registration, { c, s, th, ts, title, text });
+    show(ev, title, text) {
+        const { c, s, th, ts } = ev;
+        const actions = this.page?.actionsOf(ev, text);
+        return showNotice(this.registration, { c, s, th, ts, title, text, actions });
     }
 }
 

@@ -7,7 +7,7 @@
  * @property {string} storeName - of the user's encryption keys
  */
 
-const CACHE = 'push account';
+export const CACHE = 'push account';
 const ACCOUNT = '/push-account'; // Version 0.3 stored its only account here.
 const SUBSCRIBER = '/push-subscriber';
 
@@ -15,13 +15,13 @@ const SUBSCRIBER = '/push-subscriber';
 const keyOf = (user) => `${ACCOUNT}?${encodeURIComponent(user)}`;
 
 /** @param {string} key @param {unknown} value */
-async function save(key, value) {
+export async function save(key, value) {
     const cache = await caches.open(CACHE);
     await cache.put(key, new Response(JSON.stringify(value)));
 }
 
 /** @param {string} key */
-const load = async (key) => (await caches.match(key, { cacheName: CACHE }))?.json();
+export const load = async (key) => (await caches.match(key, { cacheName: CACHE }))?.json();
 
 /** @param {string} user - who has this browser's push subscription */
 export const saveSubscriber = (user) => save(SUBSCRIBER, user);

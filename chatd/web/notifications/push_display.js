@@ -2,11 +2,11 @@
  * worker was woken, so that of one message there is one notice. Pure. */
 
 /**
- * @param {{c: string, s: number, th?: number, told?: number, ts?: number, name?: string, title?: string, text?: string}} push -
- * as the server tells browsers; the organisation may leave out the last three
+ * @param {{c: string, s: number, th?: number, told?: number, ts?: number, name?: string, title?: string, text?: string, actions?: object[]}} push -
+ * as the server tells browsers, plus the buttons; the organization may hide `name`, `title` and `text`
  * @returns {{title: string, options: NotificationOptions}}
  */
-export function noticeOf({ c, s, th, told, ts, name = '', title = '', text = '' }) {
+export function noticeOf({ c, s, th, told, ts, name = '', title = '', text = '', actions }) {
     const body = [title && name, text].filter(Boolean).join(': ');
     const options = {
         body,
@@ -14,6 +14,7 @@ export function noticeOf({ c, s, th, told, ts, name = '', title = '', text = '' 
         data: { c, s, ...(th && { th }), ...(told && { told }) },
         timestamp: ts,
         renotify: true,
+        actions,
     };
     return { title: title || name || 'Parley', options };
 }
@@ -53,10 +54,8 @@ export async function showPush(registration, told, quiet) {
     const { title, options } = noticeOf(told);
     const shown = await alreadyShown(registration, told);
     if (shown) {
-        const { body, data, timestamp } = /** @type {Notification & {timestamp?: number}} */ (
-            shown
-        );
-        Object.assign(options, { body, data, timestamp });
+        const { body, data, timestamp, actions } = /** @type {any} */ (shown);
+        Object.assign(options, { body, data, timestamp, actions });
     }
     if (shown || quiet) Object.assign(options, { renotify: false, silent: true });
     await registration.showNotification(shown?.title ?? title, options);

@@ -150,6 +150,28 @@ test('of every three notes of a device two are lost: it is taken all the same', 
     assert.deepEqual(phases(alice, bob), ['on', 'on']);
 });
 
+test("the user's other devices learn whether a call was answered or declined", async () => {
+    const [alice, phone, laptop] = [device('alice', 'a'), device('bob', 'p'), device('bob', 'l')];
+    const reasons = [];
+    phone.client.feat.clear(); // It requests no relays.
+    phone.client.session.request = async (op, note) => {
+        if (op === 'note') reasons.push(note.b.why);
+        return phone.client.session.tell(op, note);
+    };
+    for (const [respond, phase] of [
+        ['hangUp', 'declined'],
+        ['take', 'elsewhere'],
+    ]) {
+        alice.start(C, 'bob', false);
+        await pass(100);
+        phone[respond](false);
+        await pass(100);
+        assert.deepEqual(phases(laptop), [phase]);
+        await pass(5000);
+    }
+    assert.deepEqual(reasons, ['declined', 'answered']);
+});
+
 test('who declines, or talks already, is left alone; nobody who answers is a missed call', async () => {
     const [alice, bob, carol] = ['alice', 'bob', 'carol'].map((me) => device(me, `${me}'s`));
     alice.start(C, 'bob', false);

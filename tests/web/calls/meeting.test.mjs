@@ -17,6 +17,7 @@ let lose; // Whether a note is lost.
 let noteMs; // How long a note takes to arrive.
 let unavailable; // Whether the server refuses all requests for now.
 let ids;
+let ownNotes; // Those that users have sent to their own devices.
 
 beforeEach(() => {
     takeClock();
@@ -26,6 +27,7 @@ beforeEach(() => {
     noteMs = 5;
     unavailable = false;
     ids = 0;
+    ownNotes = [];
 });
 afterEach(() => {
     for (const { meeting } of devices) clearInterval(meeting.timer);
@@ -81,6 +83,7 @@ function request(me, op) {
 /* Somebody opens a page and joins. */
 async function join(u, d = 'phone') {
     const tell = (op, { k, re, to, b }) => {
+        if (to.u === u) ownNotes.push([u, k, re, b.why]);
         if (lose(u)) return;
         for (const one of devices.filter((other) => other.u === to.u && other.d === to.dev))
             setTimeout(() => one.meeting.heard({ c: C, u, d, k, re, b }), noteMs);
@@ -95,6 +98,7 @@ async function join(u, d = 'phone') {
     };
     const client = { me: u, dev: d, session, feat: new Set(), blocks: { users: new Set() } };
     client.mentions = { sendFields: {} };
+    client.emit = () => {};
     const meeting = new Meeting(client, kit, C, () => {});
     devices.push({ u, d, meeting });
     meeting.told(call); // The list has it.
@@ -103,6 +107,12 @@ async function join(u, d = 'phone') {
 }
 
 const sees = ({ links }) => [...links.values()].map(({ user, phase }) => `${user} ${phase}`).sort();
+
+test("joining stops the ringing on the user's other devices, and rejoining does not repeat that", async () => {
+    const ann = await join('ann');
+    await ann.enter();
+    assert.deepEqual(ownNotes, [['ann', 'end', 7, 'answered']]);
+});
 
 test('each is connected with each; who leaves is gone for all', async () => {
     const [ann, ben, cat] = [await join('ann'), await join('ben'), await join('cat')];

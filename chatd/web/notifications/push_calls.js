@@ -1,0 +1,48 @@
+/* push_calls.js -- the notification of a call. Its ring and its outcome replace each other.
+ *
+ * The push that stops a ring must show something too, or the browser cancels the subscription. It
+ * silently shows the outcome, and an open page removes the outcomes that are no news. */
+
+/** @typedef {{c: string, s: number, call: string, ts?: number, name?: string, title?: string}} CallPush */
+
+/** For a browser whose page has not saved its labels yet. @type {Record<string, string>} */
+const ENGLISH = {
+    started: 'Call started',
+    ringing: 'Incoming call',
+    missed: 'Missed call',
+    answered: 'Call answered',
+    declined: 'Call declined',
+};
+const VIBRATION_MS = [600, 400, 600, 400, 600, 400, 600];
+
+/** Whether the user has already responded to this notification's call. @param {Notification} notice */
+export const isHandled = ({ data }) => ['answered', 'declined'].includes(data?.call);
+
+/** Orders the pushes of a chat's calls. @param {CallPush} push */
+const orderOf = ({ s, call }) => 2 * s + (call === 'ringing' ? 0 : 1);
+
+/**
+ * @param {ServiceWorkerRegistration} registration
+ * @param {CallPush} push
+ * @param {Record<string, string> | undefined} labels
+ * @param {boolean} quiet - whether to show even a new ring without a sound
+ */
+export async function showCall(registration, push, labels, quiet) {
+    const tag = `call ${push.c}`;
+    const shown = (await registration.getNotifications({ tag })).at(-1)?.data;
+    const isRepeat = Boolean(shown) && orderOf(shown) >= orderOf(push);
+    const { c, s, call, ts, name = '', title = '' } = isRepeat ? shown : push;
+    const rings = call === 'ringing';
+    const alerts = (rings || call === 'started') && !isRepeat && !quiet;
+    const options = {
+        body: [title && name, labels?.[call] ?? ENGLISH[call]].filter(Boolean).join(': '),
+        tag,
+        data: { c, s, call, ts, name, title },
+        timestamp: ts,
+        renotify: alerts,
+        requireInteraction: rings,
+        actions: rings && labels ? [{ action: 'decline', title: labels.decline }] : [],
+        ...(alerts ? rings && { vibrate: VIBRATION_MS } : { silent: true }),
+    };
+    await registration.showNotification(title || name || 'Parley', options);
+}

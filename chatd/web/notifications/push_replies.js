@@ -1,0 +1,99 @@
+/* push_replies.js -- replies that were typed into notifications. Each is saved until it is sent, by
+ * the service worker or a page. Its idempotency key lets both try at once. */
+
+import { CACHE, load, save } from './push_account.js';
+
+/** @import { Request } from './push_request.js' */
+
+/**
+ * @typedef {object} Reply
+ * @property {string} key
+ * @property {string} user
+ * @property {string} c
+ * @property {number} s - the message that the notification was for
+ * @property {number} [th]
+ * @property {boolean} read - whether to mark that message as read
+ * @property {string} text
+ */
+
+const PATH = '/push-reply?';
+const REPLIES_MAX = 100;
+
+/** The tag of the notification that says that a reply is waiting. @param {Reply} reply */
+export const tagOf = ({ key }) => `reply ${key}`;
+
+/** Oldest first. */
+async function savedKeys() {
+    const keys = await (await caches.open(CACHE)).keys();
+    return keys.map(({ url }) => url).filter((url) => url.includes(PATH));
+}
+
+/** @param {string} user @returns {Promise<Reply[]>} */
+export async function savedReplies(user) {
+    const replies = await Promise.all((await savedKeys()).map(load));
+    return replies.filter((reply) => reply?.user === user);
+}
+
+/** Rejects if there is no room. @param {Reply} reply */
+export async function saveReply(reply) {
+    if ((await savedKeys()).length >= REPLIES_MAX) throw new Error('too many replies are waiting');
+    await save(PATH + reply.key, reply);
+}
+
+/** Resolves to true for only one of several callers. @param {Reply} reply */
+export const removeReply = async ({ key }) => (await caches.open(CACHE)).delete(PATH + key);
+
+/**
+ * Marks one message as read, and none before it.
+ * @param {Request} request
+ * @param {{c: string, s: number, th?: number}} place
+ */
+export async function markRead(request, { c, s, th }) {
+    await request('mark.range', { c, from: s, to: s, ...(th && { th }) });
+    await request('mention.mark', { c, read: [s] });
+}
+
+/** Whether a request may succeed later. A page can renew an expired token. @param {any} error */
+export const isTemporary = ({ code, lost, retry }) =>
+    Boolean(lost || retry) || code === 401 || !(code < 500);
+
+/**
+ * Sends a reply as plain text. 'held' means that only a page can go on, because the chat is
+ * encrypted or the server has rejected the reply.
+ * @param {Request} request
+ * @param {Reply} reply
+ * @param {string[]} encrypted - the chats that this browser knows to be encrypted
+ * @returns {Promise<'sent' | 'waiting' | 'held'>}
+ */
+export async function sendReply(request, reply, encrypted) {
+    const { key, c, th, text } = reply;
+    try {
+        // The server rejects plain text in an encrypted chat, but by then it has seen the text.
+        if (encrypted.includes(c) || (await request('chat.get', { c })).encrypted) return 'held';
+        const message = { c, key, k: 'msg', b: { text }, keep_unread: true };
+        await request('send', { ...message, ...(th && { th }) });
+    } catch (error) {
+        return isTemporary(error) ? 'waiting' : 'held';
+    }
+    if (reply.read) await markRead(request, reply).catch(() => {}); // It stays unread.
+    return 'sent';
+}
+
+/**
+ * Tries to send a user's saved replies, in order. Returns whether any is worth another try.
+ * @param {Request} request
+ * @param {{user: string, encrypted: string[]}} context
+ * @param {ServiceWorkerRegistration} registration
+ * @param {(reply: Reply) => Promise<boolean>} [takeOver] - gets a held reply, and returns whether it has removed it
+ */
+export async function sendSaved(request, { user, encrypted }, registration, takeOver) {
+    for (const reply of await savedReplies(user)) {
+        const outcome = await sendReply(request, reply, encrypted);
+        if (outcome === 'waiting') return true;
+        if (outcome === 'sent') await removeReply(reply);
+        else if (!(await takeOver?.(reply))) continue;
+        for (const notice of await registration.getNotifications({ tag: tagOf(reply) }))
+            notice.close();
+    }
+    return false;
+}
