@@ -3,10 +3,10 @@ target_sources(parley_chat PRIVATE
   audience.c
   browser.c
   delivery.c
-  digest.c
-  digest_due.c
-  digest_queue.c
-  digest_text.c
+  email/digest.c
+  email/digest_due.c
+  email/digest_queue.c
+  email/digest_text.c
   excerpt.c
   fanout.c
   fcm.c

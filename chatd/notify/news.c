@@ -71,8 +71,8 @@ static void read_text(struct news *news, const struct record_view *record)
     if (text != NULL) put_text(&news->text, slice_str(text), NEWS_TEXT_BYTES_MAX, true);
     if (text != NULL)
         put_text(&news->searched.raw, slice_str(text), KEYWORDS_TEXT_BYTES_MAX, false);
-    body_source(tree, buf_bytes(&news->text), &news->markdown);
-    news->cut = news->searched.raw.len > news->text.len;
+    body_source(tree, buf_bytes(&news->text), &news->source.markdown);
+    news->source.cut = news->searched.raw.len > news->text.len;
     json_decref(tree);
     json_decref(files);
 }
@@ -114,7 +114,7 @@ struct news *news_make(struct slice chat, const struct record_view *record)
 
 void news_edit(struct news *news, const struct record_view *edit)
 {
-    news->text.len = news->markdown.len = 0;
+    news->text.len = news->source.markdown.len = 0;
     keyword_text_free(&news->searched);
     read_text(news, edit);
 }
@@ -168,7 +168,7 @@ void news_release(struct news *news)
     buf_free(&news->name);
     buf_free(&news->title);
     buf_free(&news->text);
-    buf_free(&news->markdown);
+    buf_free(&news->source.markdown);
     keyword_text_free(&news->searched);
     buf_free(&news->notice);
     free(news);
@@ -217,7 +217,7 @@ static void write_notice(struct news *news, enum org_notices shown)
     out->len = 0;
     news->shown = shown;
     if (shown == NOTICES_BARE) news->name.len = news->title.len = 0;
-    if (shown != NOTICES_WHOLE) news->text.len = news->markdown.len = 0;
+    if (shown != NOTICES_WHOLE) news->text.len = news->source.markdown.len = 0;
     out_object(out);
     out_key_string(out, "c", news_chat(news));
     out_key_uint(out, "s", news->message);

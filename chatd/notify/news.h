@@ -48,6 +48,12 @@ void batch_release(struct batch *batch);
 void batch_write(struct batch *batch, struct client *client, struct slice stream,
                  const struct txn_check *check, struct txn_set set);
 
+/* What an email shows of a message. */
+struct news_source {
+    struct buf markdown; /* The text with its escapes and boundaries, for plain_text. */
+    bool cut;            /* It is only the start of the message. */
+};
+
 struct news {
     unsigned uses;
     struct batch *batch;
@@ -73,10 +79,9 @@ struct news {
     struct buf followers;
     /* The sender's name, the group's title and the message's text. Each is empty if hidden. */
     struct buf name, title, text;
-    struct buf markdown; /* `text` with its escapes and boundaries, for plain_text. */
+    struct news_source source;
     /* A longer excerpt for keyword matching, kept even if the text is hidden. */
     struct keyword_text searched;
-    bool cut;          /* `text` is only the start of the message. */
     struct buf notice; /* The JSON that browsers get. */
     char chat[CHAT_BYTES_MAX + 1], by[ID_BYTES_MAX + 1];
 };

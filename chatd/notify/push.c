@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "chatd/messages/late_mention.h"
-#include "chatd/notify/digest.h"
+#include "chatd/notify/email/digest.h"
 #include "chatd/notify/fanout.h"
 #include "chatd/notify/reads.h"
 #include "chatd/notify/resume.h"

@@ -4,7 +4,7 @@
  * subscription (fanout.h, audience.h). It checks whether each member wants a notification now
  * (recipient.h), and then sends one to the member's push providers (delivery.h). Native apps show
  * the number of unread chats (unread.h), and remove notifications for messages that were read on
- * another device (reads.h). Messages that stay unread may be emailed (digest.h). Calls take a
+ * another device (reads.h). Messages that stay unread may be emailed (email/digest.h). Calls take a
  * path of their own (rings.h).
  *
  * The partitions are divided among the front-ends (raft/client/assignment.h). If a front-end dies,

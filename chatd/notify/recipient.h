@@ -13,7 +13,7 @@
 
 #include "chatd/live/note.h"
 #include "chatd/notify/delivery.h"
-#include "chatd/notify/digest_queue.h"
+#include "chatd/notify/email/digest_queue.h"
 #include "chatd/notify/rules.h"
 
 enum {

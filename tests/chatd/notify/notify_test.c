@@ -10,8 +10,8 @@
 
 #include "chatd/notify/apns.h"
 #include "chatd/notify/browser.h"
-#include "chatd/notify/digest_due.h"
-#include "chatd/notify/digest_text.h"
+#include "chatd/notify/email/digest_due.h"
+#include "chatd/notify/email/digest_text.h"
 #include "chatd/notify/plain_text.h"
 #include "chatd/notify/rules.h"
 #include "chatd/notify/service.h"

@@ -1,5 +1,5 @@
-/* chatd/notify/digest_queue.c -- see digest_queue.h. */
-#include "chatd/notify/digest_queue.h"
+/* chatd/notify/email/digest_queue.c -- see digest_queue.h. */
+#include "chatd/notify/email/digest_queue.h"
 
 #include <stdlib.h>
 #include <uthash.h>

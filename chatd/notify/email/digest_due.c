@@ -1,5 +1,5 @@
-/* chatd/notify/digest_due.c -- see digest_due.h. */
-#include "chatd/notify/digest_due.h"
+/* chatd/notify/email/digest_due.c -- see digest_due.h. */
+#include "chatd/notify/email/digest_due.h"
 
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"

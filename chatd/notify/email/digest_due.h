@@ -1,12 +1,12 @@
-/* chatd/notify/digest_due.h -- decides whether a user's email digest is due, and when.
+/* chatd/notify/email/digest_due.h -- decides whether a user's email digest is due, and when.
  *
  * A digest is due when a chat has been unread (unread.h) for a while, and the user was away all
  * that time. It covers the chats whose unread attribute was written since the previous digest. No
  * further digest is sent until the user has been back.
  * Format: USER_DIGEST_SENT holds four varints: `version`, `sent_ms`, `claimed_ms` and `tries`.
  * Readers ignore any bytes after them. */
-#ifndef CHATD_NOTIFY_DIGEST_DUE_H_
-#define CHATD_NOTIFY_DIGEST_DUE_H_
+#ifndef CHATD_NOTIFY_EMAIL_DIGEST_DUE_H_
+#define CHATD_NOTIFY_EMAIL_DIGEST_DUE_H_
 
 #include "chatd/db/db.h"
 #include "chatd/notify/preferences.h"
@@ -49,4 +49,4 @@ MUST_CHECK int digest_state_read(struct task *task, struct slice user, struct di
  * `after_ms` is how long the user must have been away. */
 int64_t digest_due_ms(const struct digest_state *state, int64_t after_ms, int64_t now_ms);
 
-#endif /* CHATD_NOTIFY_DIGEST_DUE_H_ */
+#endif /* CHATD_NOTIFY_EMAIL_DIGEST_DUE_H_ */

@@ -1,5 +1,5 @@
-/* chatd/notify/digest_text.c -- see digest_text.h. */
-#include "chatd/notify/digest_text.h"
+/* chatd/notify/email/digest_text.c -- see digest_text.h. */
+#include "chatd/notify/email/digest_text.h"
 
 #include "chatd/notify/plain_text.h"
 #include "log/base/bytes.h"
@@ -13,8 +13,8 @@ static void put(struct buf *out, const char *before, struct slice text)
 static void put_quoted(struct buf *out, const struct news *news)
 {
     struct buf text = {0};
-    plain_text(buf_bytes(&news->markdown), &text);
-    if (news->cut && text.len > 0) buf_str(&text, "\u2026");
+    plain_text(buf_bytes(&news->source.markdown), &text);
+    if (news->source.cut && text.len > 0) buf_str(&text, "\u2026");
     for (size_t i = 0; i < text.len; i++) {
         if (i == 0 || text.data[i] == '\n') buf_str(out, "\n> ");
         if (text.data[i] != '\n') buf_u8(out, text.data[i]);

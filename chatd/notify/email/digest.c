@@ -1,13 +1,13 @@
-/* chatd/notify/digest.c -- see digest.h.
+/* chatd/notify/email/digest.c -- see digest.h.
  *
  * Invariant: every user in the queue has a running timer, has a running task, or is parked. A task
  * restarts the user's timer when it ends. A user is parked if other front-ends are responsible for
  * their digest. */
-#include "chatd/notify/digest.h"
+#include "chatd/notify/email/digest.h"
 
 #include "chatd/accounts/email.h"
-#include "chatd/notify/digest_due.h"
-#include "chatd/notify/digest_text.h"
+#include "chatd/notify/email/digest_due.h"
+#include "chatd/notify/email/digest_text.h"
 #include "chatd/notify/excerpt.h"
 #include "chatd/notify/unsubscribe.h"
 #include "chatd/worker.h"

@@ -1,12 +1,12 @@
-/* chatd/notify/digest_queue.h -- the list of users for whom an email digest may become due. It is
- * stored in WAITERS_STREAM. Every front-end watches it, and keeps a timer for each user that it is
- * responsible for.
+/* chatd/notify/email/digest_queue.h -- the list of users for whom an email digest may become due.
+ * It is stored in WAITERS_STREAM. Every front-end watches it, and keeps a timer for each user that
+ * it is responsible for.
  *
  * The list only says whom to check; digest_due.h decides whether to send. It is therefore harmless
  * if several front-ends check a user, or if one checks too early.
  * Thread: the worker's. Bounds: 250 bytes for each user who wants digests and has unread chats. */
-#ifndef CHATD_NOTIFY_DIGEST_QUEUE_H_
-#define CHATD_NOTIFY_DIGEST_QUEUE_H_
+#ifndef CHATD_NOTIFY_EMAIL_DIGEST_QUEUE_H_
+#define CHATD_NOTIFY_EMAIL_DIGEST_QUEUE_H_
 
 #include "chatd/db/watch.h"
 #include "chatd/notify/news.h"
@@ -50,4 +50,4 @@ void digest_queue_unpark(struct digest_queue *queue);
  * is none. */
 bool digest_queue_next(struct digest_queue *queue, char user[ID_BYTES_MAX + 1], uint64_t *version);
 
-#endif /* CHATD_NOTIFY_DIGEST_QUEUE_H_ */
+#endif /* CHATD_NOTIFY_EMAIL_DIGEST_QUEUE_H_ */

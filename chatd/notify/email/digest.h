@@ -1,5 +1,5 @@
-/* chatd/notify/digest.h -- email digests. A user who has opted in and has been away for a while
- * gets one email that summarizes their unread messages.
+/* chatd/notify/email/digest.h -- email digests. A user who has opted in and has been away for a
+ * while gets one email that summarizes their unread messages.
  *
  * Each user in the queue (digest_queue.h) has a timer on two front-ends, a primary and a standby
  * (raft/client/assignment.h). Both try to store a lease (a "claim" in the code). The winner sends
@@ -7,8 +7,8 @@
  * mail server rejects the email, the lease expires and the digest is retried. An email that was
  * accepted just before a crash is sent twice, with the same Message-ID.
  * Borrows: the worker and the recipients. Thread: the worker's. Bounds: two tasks at a time. */
-#ifndef CHATD_NOTIFY_DIGEST_H_
-#define CHATD_NOTIFY_DIGEST_H_
+#ifndef CHATD_NOTIFY_EMAIL_DIGEST_H_
+#define CHATD_NOTIFY_EMAIL_DIGEST_H_
 
 #include "chatd/notify/recipient.h"
 #include "raft/client/assignment.h"
@@ -28,4 +28,4 @@ void digests_open(struct digests *digests, struct worker *worker, struct recipie
  * ends the remaining tasks. */
 void digests_stop(struct digests *digests);
 
-#endif /* CHATD_NOTIFY_DIGEST_H_ */
+#endif /* CHATD_NOTIFY_EMAIL_DIGEST_H_ */
