@@ -151,6 +151,6 @@ export function callMenu(event, start, sendLink) {
     showMenu(t('Call'), event, [
         { label: t('Call'), act: () => start(false) },
         { label: t('Start video call'), act: () => start(true) },
-        sendLink && { label: t('Send a meeting link'), act: sendLink },
+        sendLink && { label: t('Send a meeting link'), act: () => sendLink() },
     ]);
 }

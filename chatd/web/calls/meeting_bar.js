@@ -82,8 +82,8 @@ export class Meet {
     linkSender(c) {
         const { client } = this.app;
         if (!client.org.meetingLink) return null;
-        return async (/** @type {unknown} */ why) =>
-            (await loaded(import('./meeting_link.js')))?.sendMeetingLink(client, c, why === 'full');
+        return async (full = false) =>
+            (await loaded(import('./meeting_link.js')))?.sendMeetingLink(client, c, full);
     }
 
     leave() {

@@ -83,7 +83,7 @@ export class MeetingView {
         if (meeting.why === 'ended') close();
         else setTimeout(close, OVER_MS);
         if (focused && this.app.active) this.app.thread.focus();
-        if (meeting.full) this.app.meet.linkSender(meeting.c)?.('full');
+        if (meeting.full) this.app.meet.linkSender(meeting.c)?.(true);
     }
 
     draw() {
@@ -99,7 +99,7 @@ export class MeetingView {
         const { client } = this.app;
         const leave = iconAction('hangup', t('Leave call'), () => this.leave(), 'call-end');
         const send = others.length >= OTHERS_MAX && this.app.meet.linkSender(meeting.c);
-        const link = send ? iconAction('link', t('Send a meeting link'), send) : null;
+        const link = send ? iconAction('link', t('Send a meeting link'), () => send()) : null;
         return {
             icon: chatIcon(client, meeting.c),
             title: client.title(meeting.c) ?? '\u2026',

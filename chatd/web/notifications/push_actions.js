@@ -10,7 +10,7 @@ import { requestFor } from './push_request.js';
 
 /** @import { Context } from './push_context.js' */
 /** @typedef {ServiceWorkerRegistration & {sync?: {register(tag: string): Promise<void>}}} Registration */
-/** @typedef {{action: string, reply?: string | null, notification: Notification & {actions?: any[]}}} Click */
+/** @typedef {{action: string, reply?: string | null, notification: Notification & {actions?: readonly any[]}}} Click */
 
 /** @param {Registration} registration @param {any} push @param {boolean} quiet */
 export async function showWithActions(registration, push, quiet) {

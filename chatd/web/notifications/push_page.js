@@ -37,7 +37,7 @@ export class PushPage {
         this.client = client;
         this.registration = registration;
         this.context = this.currentContext();
-        client.subscribe((what, detail) => this.told(what, detail));
+        client.subscribe(this.told.bind(this));
         navigator.serviceWorker.addEventListener('message', () => this.tidy());
         document.addEventListener('visibilitychange', () => this.tidy());
         this.told('state');
