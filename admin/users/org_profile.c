@@ -11,7 +11,7 @@
 #include "log/base/level.h"
 
 struct profile_options {
-    const char *name, *logo, *channels;
+    const char *name, *logo, *channels, *meeting_link;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -21,6 +21,10 @@ static const struct command_option OPTIONS[] = {
     {"channels", "CHAT,...",
      "Set the public channels that new members join, by id or title, or clear them with `none`",
      OPTION_NONEMPTY(profile_options, channels)},
+    {"meeting-link", "URL",
+     "Set the template for meeting links, such as https://meet.example.org/{room}, or remove it "
+     "with `none`",
+     OPTION_NONEMPTY(profile_options, meeting_link)},
     {0},
 };
 
@@ -61,10 +65,13 @@ static int change_profile(struct cli *cli, struct org_change *change)
     if (change->name.len > ORG_NAME_BYTES_MAX || utf8_valid_bytes(change->name) != change->name.len)
         return cli_fail(EXIT_USAGE, "--name: expected at most %d bytes of UTF-8",
                         ORG_NAME_BYTES_MAX);
+    if (change->meeting_link.len > 0 && !meeting_link_valid(change->meeting_link))
+        return cli_fail(EXIT_USAGE, "--meeting-link: expected " MEETING_LINK_FORMAT);
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
-    if (client_level(task->client) < LEVEL_WORKPLACE)
+    if (client_level(task->client) < LEVEL_WORKPLACE ||
+        (change->has_meeting_link && client_level(task->client) < LEVEL_MEETING_LINK))
         return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     if (change->has_logo) rv = read_logo(task, options->logo, &change->logo);
     if (rv == 0 && change->has_channels) rv = read_channels(cli->link, options->channels, change);
@@ -91,9 +98,14 @@ static int show_profile(struct task *task)
         json_array_append_new(channels, json_of_text(org.channels[i]));
         output_text(" %.*s", (int)org.channels[i].len, (const char *)org.channels[i].data);
     }
-    return output_result(json_pack("{s:o, s:o, s:o}", "name", json_of_text(org.name), "logo",
-                                   json_of_text(org.logo), "channels", channels),
-                         "\n");
+    json_t *result = json_pack("{s:o, s:o, s:o}", "name", json_of_text(org.name), "logo",
+                               json_of_text(org.logo), "channels", channels);
+    if (org.meeting_link.len > 0) {
+        json_object_set_new(result, "meeting_link", json_of_text(org.meeting_link));
+        output_text("\nmeeting link:     ");
+        output_escaped(org.meeting_link);
+    }
+    return output_result(result, "\n");
 }
 
 static int run(struct cli *cli)
@@ -102,8 +114,12 @@ static int run(struct cli *cli)
     struct org_change change = {.has_name = options->name[0] != '\0',
                                 .has_logo = options->logo[0] != '\0',
                                 .has_channels = options->channels[0] != '\0',
+                                .has_meeting_link = options->meeting_link[0] != '\0',
                                 .name = slice_str(options->name)};
-    bool changes = change.has_name || change.has_logo || change.has_channels;
+    if (strcmp(options->meeting_link, "none") != 0)
+        change.meeting_link = slice_str(options->meeting_link);
+    bool changes =
+        change.has_name || change.has_logo || change.has_channels || change.has_meeting_link;
     int rv = changes ? change_profile(cli, &change) : cli_connect(cli);
     return rv != 0 ? rv : show_profile(cli->link->task);
 }

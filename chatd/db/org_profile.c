@@ -21,6 +21,7 @@ int org_profile_read(struct task *task, struct org_profile *out)
     *out = (struct org_profile){.name = find_item(rows, slice_str(ORG_NAME)).value,
                                 .logo = find_item(rows, slice_str(ORG_LOGO)).value,
                                 .emoji = find_item(rows, slice_str(ORG_EMOJI)).value,
+                                .meeting_link = find_item(rows, slice_str(ORG_MEETING_LINK)).value,
                                 .sample_ms = sample.len > 0 ? slice_integer(sample) : 0};
     while (channels.len > 0 && out->channels_count < ORG_CHANNELS_MAX)
         out->channels[out->channels_count++] = slice_split(&channels, ' ');
@@ -62,6 +63,10 @@ struct slice org_change_text(struct task *task, const struct org_change *change)
     if (change->has_channels)
         buf_printf(text, ", %u default channel%s", change->channels_count,
                    change->channels_count == 1 ? "" : "s");
+    if (change->has_meeting_link) {
+        buf_str(text, change->meeting_link.len > 0 ? ", meeting link " : ", no meeting link");
+        buf_append(text, change->meeting_link);
+    }
     return text->len > 0 ? slice_from(buf_bytes(text), strlen(", ")) : slice_str("");
 }
 
@@ -77,9 +82,29 @@ int org_change_apply(struct task *task, const struct org_change *change)
     }
     if (change->has_name) db_set_or_drop(txn, slice_str(ORG_NAME), change->name);
     if (change->has_channels) db_set_or_drop(txn, slice_str(ORG_CHANNELS), buf_bytes(channels));
+    if (change->has_meeting_link)
+        db_set_or_drop(txn, slice_str(ORG_MEETING_LINK), change->meeting_link);
     int err = txn->txn.sets_count > 0 ? db_commit(txn) : 0;
     /* ERR_NO_STREAM means that the change only removed fields, and none were set. */
     if (err == ERR_NO_STREAM) err = 0;
     if (err != 0 || !change->has_logo) return err;
     return photo_store(task, slice_str(ORG_STREAM), change->logo, &path, &version);
+}
+
+#define ROOM "{room}"
+#define HOST_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.:"
+#define PATH_CHARS HOST_CHARS "_~/?#@!$&+,;=%"
+
+bool meeting_link_valid(struct slice link)
+{
+    char text[MEETING_LINK_BYTES_MAX + 1] = "";
+    struct slice rest;
+    if (link.len > MEETING_LINK_BYTES_MAX || !slice_after(link, "https://", &rest)) return false;
+    memcpy(text, rest.data, rest.len);
+    const char *path = text + strspn(text, HOST_CHARS);
+    if (path == text || text[0] == ':' || *path != '/') return false;
+    const char *room = path + strspn(path, PATH_CHARS);
+    if (!starts_with(room, ROOM)) return false;
+    const char *end = room + strlen(ROOM);
+    return end + strspn(end, PATH_CHARS) == text + rest.len;
 }

@@ -5,6 +5,7 @@
 #define CHATD_DB_ORG_PROFILE_H_
 
 #include "chatd/db/db.h"
+#include "log/base/level.h"
 
 enum {
     ORG_NAME_BYTES_MAX = 256,
@@ -13,10 +14,20 @@ enum {
     ORG_CHANNELS_MAX = 20,
 };
 
+/* The template from which clients make links to an outside meeting service. */
+enum { LEVEL_MEETING_LINK = LEVEL_OUTBOX, MEETING_LINK_BYTES_MAX = 256 };
+
+#define MEETING_LINK_FORMAT \
+    "an https URL with {room} after the host, such as https://meet.example.org/{room}"
+
+/* Whether `link` has that format. It may have only characters that need no escaping in a URL. */
+bool meeting_link_valid(struct slice link);
+
 struct org_profile {
     struct slice name;
-    struct slice logo;  /* A URL path (chatd/db/photo.h). */
-    struct slice emoji; /* A hash of the list of custom emoji (ORG_EMOJI). */
+    struct slice logo;         /* A URL path (chatd/db/photo.h). */
+    struct slice emoji;        /* A hash of the list of custom emoji (ORG_EMOJI). */
+    struct slice meeting_link; /* A template, see meeting_link_valid. */
     struct slice channels[ORG_CHANNELS_MAX];
     unsigned channels_count;
     int64_t sample_ms; /* When sample data was added, or 0. */
@@ -26,8 +37,8 @@ MUST_CHECK int org_profile_read(struct task *task, struct org_profile *out);
 /* A change to the profile. A field is changed only if its `has_` flag is set, and an empty value
  * removes the field. */
 struct org_change {
-    bool has_name, has_logo, has_channels;
-    struct slice name;
+    bool has_name, has_logo, has_channels, has_meeting_link;
+    struct slice name, meeting_link;
     struct slice logo; /* The image data. */
     struct slice channels[ORG_CHANNELS_MAX];
     unsigned channels_count;

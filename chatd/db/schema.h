@@ -319,7 +319,7 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 #define USER_PUSH "push"          /* The preferences for all devices. */
 #define USER_PUSH_DEVICE "push/"  /* push/<device> holds the device's push subscription. */
 #define USER_DIGEST "push.mail"   /* The unsubscribe secret; present if digests are on. */
-#define USER_DIGEST_SENT "mailed" /* The state of the last digest (chatd/notify/digest_due.h). */
+#define USER_DIGEST_SENT "mailed" /* The state of the last digest (notify/email/digest_due.h). */
 /* n/<chat> holds the chat's first unread message (chatd/notify/unread.h). */
 #define USER_UNREAD "n/"
 
@@ -577,6 +577,8 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE };
 #define ORG_CHANNELS "p/channels" /* The groups that new members join, separated by spaces. */
 #define ORG_EMOJI "p/emoji"       /* A hash of the list of custom emoji, if there are any. */
 #define ORG_SAMPLE "p/sample"     /* When `parley dev --demo` added sample data, in decimal. */
+/* The template for meeting links (LEVEL_MEETING_LINK). */
+#define ORG_MEETING_LINK "p/meeting"
 
 /* The notification rule of users who have not chosen one (LEVEL_WORKPLACE). */
 #define ORG_NOTIFY_RULE "notify"

@@ -71,23 +71,27 @@ static void read_text(struct news *news, const struct record_view *record)
     if (text != NULL) put_text(&news->text, slice_str(text), NEWS_TEXT_BYTES_MAX, true);
     if (text != NULL)
         put_text(&news->searched.raw, slice_str(text), KEYWORDS_TEXT_BYTES_MAX, false);
-    body_source(tree, buf_bytes(&news->text), &news->markdown);
-    news->cut = news->searched.raw.len > news->text.len;
+    body_source(tree, buf_bytes(&news->text), &news->source.markdown);
+    news->source.cut = news->searched.raw.len > news->text.len;
     json_decref(tree);
     json_decref(files);
 }
 
-bool news_is_message(const struct record_view *record)
+static bool is_erased_or_imported(const struct record_view *record)
 {
     struct slice imported_at;
-    return record->kind == EVENT_MSG && (record->flags & RECORD_ERASED) == 0 &&
-           !event_beside(record, "at", &imported_at);
+    return (record->flags & RECORD_ERASED) != 0 || event_beside(record, "at", &imported_at);
 }
 
-struct news *news_make(struct slice chat, const struct record_view *record)
+bool news_is_message(const struct record_view *record)
+{
+    return record->kind == EVENT_MSG && !is_erased_or_imported(record);
+}
+
+static struct news *news_of_record(struct slice chat, const struct record_view *record)
 {
     struct slice by = event_user(record);
-    if (!news_is_message(record) || !id_valid(by) || chat.len > CHAT_BYTES_MAX) return NULL;
+    if (!id_valid(by) || chat.len > CHAT_BYTES_MAX) return NULL;
     struct news *news = mem_zero(sizeof(*news));
     news->uses = 1;
     news->seq = news->message = record->seq;
@@ -96,6 +100,13 @@ struct news *news_make(struct slice chat, const struct record_view *record)
     news->time_ms = record->time_ms;
     memcpy(news->chat, chat.data, chat.len);
     memcpy(news->by, by.data, by.len);
+    return news;
+}
+
+struct news *news_make(struct slice chat, const struct record_view *record)
+{
+    struct news *news = news_is_message(record) ? news_of_record(chat, record) : NULL;
+    if (news == NULL) return NULL;
     buf_put(&news->tags, record->tags.data, record->tags.len);
     read_text(news, record);
     return news;
@@ -103,7 +114,7 @@ struct news *news_make(struct slice chat, const struct record_view *record)
 
 void news_edit(struct news *news, const struct record_view *edit)
 {
-    news->text.len = news->markdown.len = 0;
+    news->text.len = news->source.markdown.len = 0;
     keyword_text_free(&news->searched);
     read_text(news, edit);
 }
@@ -116,6 +127,39 @@ struct news *news_withdrawal(struct slice chat, seq_t seq)
     return news;
 }
 
+struct news *news_call(struct slice chat, const struct record_view *record)
+{
+    struct news *news = is_erased_or_imported(record) ? NULL : news_of_record(chat, record);
+    if (news != NULL) news->call = NEWS_CALL_RINGING;
+    return news;
+}
+
+struct news *news_call_outcome(const struct news *ring, enum news_call outcome)
+{
+    struct news *news = mem_alloc(sizeof(*news));
+    *news = (struct news){.uses = 1,
+                          .call = outcome,
+                          .seq = ring->seq,
+                          .message = ring->seq,
+                          .time_ms = ring->time_ms};
+    memcpy(news->chat, ring->chat, sizeof(news->chat));
+    memcpy(news->by, ring->by, sizeof(news->by));
+    news_write(news, ring->shown, buf_bytes(&ring->name), buf_bytes(&ring->title));
+    return news;
+}
+
+struct slice news_call_name(const struct news *news)
+{
+    static const char *const NAMES[] = {"", "started", "ringing", "missed", "answered", "declined"};
+    return slice_str(NAMES[news->call]);
+}
+
+uint64_t news_ring_left_ms(const struct news *news, int64_t now_ms)
+{
+    int64_t age_ms = now_ms > news->time_ms ? now_ms - news->time_ms : 0;
+    return age_ms < NEWS_RING_MS ? (uint64_t)(NEWS_RING_MS - age_ms) : 0;
+}
+
 void news_release(struct news *news)
 {
     if (--news->uses > 0) return;
@@ -124,7 +168,7 @@ void news_release(struct news *news)
     buf_free(&news->name);
     buf_free(&news->title);
     buf_free(&news->text);
-    buf_free(&news->markdown);
+    buf_free(&news->source.markdown);
     keyword_text_free(&news->searched);
     buf_free(&news->notice);
     free(news);
@@ -173,7 +217,7 @@ static void write_notice(struct news *news, enum org_notices shown)
     out->len = 0;
     news->shown = shown;
     if (shown == NOTICES_BARE) news->name.len = news->title.len = 0;
-    if (shown != NOTICES_WHOLE) news->text.len = news->markdown.len = 0;
+    if (shown != NOTICES_WHOLE) news->text.len = news->source.markdown.len = 0;
     out_object(out);
     out_key_string(out, "c", news_chat(news));
     out_key_uint(out, "s", news->message);
@@ -184,7 +228,9 @@ static void write_notice(struct news *news, enum org_notices shown)
     if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));
     /* The `encrypted` flag makes a device fetch the text, so send it only if text may be shown. */
     if (shown == NOTICES_WHOLE && news->encrypted) out_key_bool(out, "encrypted", true);
-    if (shown == NOTICES_WHOLE && !news->encrypted)
+    if (news->call != NEWS_CALL_NONE)
+        out_key_string(out, "call", news_call_name(news));
+    else if (shown == NOTICES_WHOLE && !news->encrypted)
         out_key_string(out, "text", buf_bytes(&news->text));
     out_object_end(out);
 }

@@ -4,6 +4,7 @@
 #include "chatd/accounts/qr_request.h"
 #include "chatd/chat/reactions.h"
 #include "chatd/db/custom_emoji.h"
+#include "chatd/db/org_profile.h"
 #include "chatd/db/timers.h"
 #include "chatd/db/user_groups.h"
 #include "chatd/proto/out.h"
@@ -90,6 +91,7 @@ static const struct {
     {"me.photo", LEVEL_WORKPLACE, NULL},
     {"org.get", LEVEL_WORKPLACE, NULL},
     {"org.set", LEVEL_WORKPLACE, NULL},
+    {"meeting_link", LEVEL_MEETING_LINK, NULL},
     {"chat.archive", LEVEL_WORKPLACE, NULL},
     {"chat.unarchive", LEVEL_WORKPLACE, NULL},
     {"chat.delete", LEVEL_WORKPLACE, NULL},

@@ -13,6 +13,7 @@ static int reply_org(struct rpc *rpc, bool with_channels)
     if (org.name.len > 0) out_key_string(out, "name", org.name);
     if (org.logo.len > 0) out_key_string(out, "logo", org.logo);
     if (org.emoji.len > 0) out_key_string(out, "emoji", org.emoji);
+    if (org.meeting_link.len > 0) out_key_string(out, "meeting_link", org.meeting_link);
     out_key(out, "channels");
     out_array(out);
     for (unsigned i = 0; with_channels && i < org.channels_count; i++)
@@ -41,9 +42,17 @@ static int read_change(struct rpc *rpc, struct org_change *change)
     *change = (struct org_change){.has_name = arg_given(rpc->args, "name"),
                                   .has_logo = arg_given(rpc->args, "logo"),
                                   .has_channels = arg_given(rpc->args, "channels"),
-                                  .name = arg_text(rpc->args, "name")};
-    if (!change->has_name && !change->has_logo && !change->has_channels)
+                                  .has_meeting_link = arg_given(rpc->args, "meeting_link"),
+                                  .name = arg_text(rpc->args, "name"),
+                                  .meeting_link = arg_text(rpc->args, "meeting_link")};
+    if (!change->has_name && !change->has_logo && !change->has_channels &&
+        !change->has_meeting_link)
         return rpc_bad_field(rpc, "name", "or another field must be given");
+    if (change->has_meeting_link && client_level(rpc->task->client) < LEVEL_MEETING_LINK)
+        return rpc_bad_field(rpc, "meeting_link",
+                             "is not available until the upgrade is finalized");
+    if (change->meeting_link.len > 0 && !meeting_link_valid(change->meeting_link))
+        return rpc_bad_field(rpc, "meeting_link", "must be " MEETING_LINK_FORMAT);
     if (!photo_decode(rpc->task, arg_text(rpc->args, "logo"), &change->logo))
         return rpc_bad_field(rpc, "logo", "must be " PHOTO_FORMATS ", in base64");
     if (change->has_channels && !read_channels(arg_value(rpc->args, "channels"), change))
@@ -74,6 +83,7 @@ static const struct field ORG_FIELDS[] = {
     MAYBE("name", "string", "the organization's name"),
     MAYBE("logo", "string", "the URL path of its logo"),
     MAYBE("emoji", "string", "the version of its custom emoji, if it has any"),
+    MAYBE("meeting_link", "string", "the template for [meeting links](PROTOCOL.md#meeting-links)"),
     ALWAYS("channels", "chat[]", "the groups that new members join; a guest gets none"),
     MAYBE("sample", "bool", "`true` if `parley dev --demo` filled the cluster with sample data"),
     {0}};
@@ -82,7 +92,8 @@ const struct op_row ORG_OPS[] = {
     {.name = "org.set",
      .run = op_org_set,
      .flags = OP_ORG_ADMIN,
-     .does = "Changes the organization's name, logo or default channels, and returns the result. "
+     .does = "Changes the organization's name, logo, default channels or meeting link, and returns "
+             "the result. "
              "At least one field must be given, and an empty value clears a field. Only for "
              "administrators of the organization.",
      .fields = FIELDS(
@@ -90,7 +101,9 @@ const struct op_row ORG_OPS[] = {
          OPTIONAL("logo", STRING, PHOTO_FORMATS ", in base64", .max = PHOTO_BASE64_BYTES_MAX),
          OPTIONAL("channels", CUSTOM("chat[]"),
                   "the open groups that new members join. Existing members are not added",
-                  .max = ORG_CHANNELS_MAX)),
+                  .max = ORG_CHANNELS_MAX),
+         OPTIONAL("meeting_link", STRING, MEETING_LINK_FORMAT ". Requires cluster level 14",
+                  .max = MEETING_LINK_BYTES_MAX)),
      .answers = ORG_FIELDS,
      .example = "{\"name\":\"Acme\",\"channels\":[]}",
      .answer = "{\"name\":\"Acme\",\"channels\":[]}"},

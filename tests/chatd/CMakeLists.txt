@@ -498,6 +498,13 @@ virtual_test(propagation_test parley_chat
   lib/people.c
   timing/propagation_test.c
   timing/scene.c)
+virtual_test(push_call_test parley_chat
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c
+  timing/push_call_test.c
+  timing/scene.c)
+target_link_options(push_call_test PRIVATE LINKER:--wrap=webpush_encrypt)
 virtual_test(push_retry_test parley_chat
   lib/browser.c
   lib/people.c

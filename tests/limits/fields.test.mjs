@@ -22,6 +22,7 @@ const VALUES = {
     url: (size, _, site) => text(size, site),
     avatar: (size) => text(size, 'https://localhost/'),
     endpoint: (size, _, site) => text(size, site),
+    meeting_link: (size) => text(size, 'https://localhost/{room}'),
     site: (size) => text(size, 'https://'),
     to: (size) => padded(size, { u: 'bob' }),
     mime: (size) => text(size, 'text/plain; a='),

@@ -30,6 +30,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     markdown/commonmark.test.mjs
     markdown/markdown.test.mjs
     messages/join_runs.test.mjs
+    notifications/actions.test.mjs
     notifications/notices.test.mjs
     notifications/sound.test.mjs
     paste/convert.test.mjs
@@ -119,6 +120,7 @@ web_test(web_attention_test browser activity/attention release)
 web_test(web_viewer_test browser files/viewer release)
 web_test(web_editor_test browser editor/editor release)
 web_test(web_call_recovery_test browser calls/recovery release)
+web_test(web_push_actions_test browser notifications/push_actions release)
 web_test(web_push_browser_test browser notifications/push_browser release)
 web_test(web_encrypted_chats_test browser encryption/chats release)
 # Only the whole browser installs pages.

@@ -10,6 +10,7 @@ export class Organization {
         this.name = '';
         this.logo = ''; // A URL path.
         this.emoji = ''; // The version of the custom emoji, if there are any.
+        this.meetingLink = ''; // The template for links to a meeting service, with {room} in it.
         this.sample = false; // The cluster has the sample data of `parley dev --demo`.
         /** @type {string[]} The groups that new members join. */
         this.channels = [];
@@ -28,7 +29,7 @@ export class Organization {
 
     /**
      * Changes the given fields. `logo` is a small PNG, JPEG or WebP image in base64.
-     * @param {{name?: string, logo?: string, channels?: string[]}} fields
+     * @param {{name?: string, logo?: string, channels?: string[], meeting_link?: string}} fields
      */
     async set(fields) {
         this.learn(await this.client.session.request('org.set', fields));
@@ -44,15 +45,16 @@ export class Organization {
 
     /** @param {string} emoji - the new version, from a push */
     emojiChanged(emoji) {
-        const { name, logo, sample, channels } = this;
-        this.learn({ name, logo, sample, channels, emoji });
+        const { name, logo, sample, channels, meetingLink } = this;
+        this.learn({ name, logo, sample, channels, emoji, meeting_link: meetingLink });
     }
 
     /** @param {Record<string, any>} profile */
-    take({ name, logo, sample, channels, emoji = '' }) {
+    take({ name, logo, sample, channels, emoji = '', meeting_link = '' }) {
         this.name = oneLine(name);
         this.logo = photoPath(logo);
         this.emoji = emoji;
+        this.meetingLink = String(meeting_link);
         this.sample = sample === true;
         this.channels = Array.isArray(channels) ? channels : [];
     }

@@ -8,6 +8,7 @@ import { showDialog, t, toast } from './console_kit.js';
 /** @typedef {{c: string, title: string}} Channel */
 
 const CHANNELS_MAX = 20; // The server's limit.
+const MEETING_EXAMPLE = 'https://meet.example.org/{room}';
 const PAGE = 10;
 const SEARCH_DELAY_MS = 200;
 
@@ -35,6 +36,7 @@ class OrganizationForm {
         this.client = client;
         this.close = close;
         this.name = client.org.name;
+        this.meetingLink = client.org.meetingLink;
         this.chosen = new Set(defaults.map(({ c }) => c));
         this.pinned = defaults; // These are listed first, whatever the search finds.
         /** @type {import('../ui/pager.js').Pager<Channel>} */
@@ -69,10 +71,32 @@ class OrganizationForm {
                 <input name="name" value=${this.name} @input=${checkBytes(NAME_BYTES_MAX)} />
             </label>
             ${this.channels()}
+            ${this.client.feat.has('meeting_link') ? this.meetingField() : nothing}
             <p class="why" role="alert">${this.error}</p>
             <div class="buttons"><button class="primary" type="submit">${t('Save')}</button></div>
         </form>`;
         render(form, this.root);
+    }
+
+    meetingField() {
+        const help = t(
+            'For calls with more than six people. {room} is replaced by a random name.',
+            { room: '{room}' },
+        );
+        return html`<label class="field">
+                <span>${t('Meeting link')}</span>
+                <input
+                    name="meeting"
+                    dir="ltr"
+                    inputmode="url"
+                    maxlength="256"
+                    pattern="https://[^\\/]+/.*\\{room\\}.*"
+                    placeholder=${MEETING_EXAMPLE}
+                    title=${MEETING_EXAMPLE}
+                    value=${this.meetingLink}
+                />
+            </label>
+            <p class="quiet-text">${help}</p>`;
     }
 
     channels() {
@@ -135,8 +159,10 @@ class OrganizationForm {
         event.preventDefault();
         const form = /** @type {HTMLFormElement} */ (event.target);
         const name = String(new FormData(form).get('name')).trim();
+        const link = String(new FormData(form).get('meeting') ?? this.meetingLink).trim();
+        const changed = link === this.meetingLink ? {} : { meeting_link: link };
         const save = async () => {
-            await this.client.org.set({ name, channels: [...this.chosen] });
+            await this.client.org.set({ name, channels: [...this.chosen], ...changed });
             this.close();
             toast(t('Saved.'));
         };

@@ -6,26 +6,10 @@
 import { truncate } from '../../js/base/truncate.js';
 import { Engine } from '../../js/encryption/engine/engine.js';
 import { loadAccount } from '../notifications/push_account.js';
+import { requestAs } from '../notifications/push_request.js';
 import { decryptPushes } from './sw.js';
 
-const REQUEST_MS = 10000;
 const TEXT_MAX = 300;
-
-/** Calls an operation over HTTP, and rejects like Session.request(). @param {string} tok - empty for a cookie */
-const requestAs = (tok) => async (/** @type {string} */ op, /** @type {object} */ fields) => {
-    const reply = await fetch(`/v1/${op}`, {
-        method: 'POST',
-        headers: {
-            'content-type': 'application/json',
-            ...(tok && { authorization: `Bearer ${tok}` }),
-        },
-        body: JSON.stringify(fields),
-        signal: AbortSignal.timeout(REQUEST_MS),
-    }).catch(() => null);
-    const body = await reply?.json().catch(() => null);
-    if (reply?.ok && body) return body;
-    throw Object.assign(new Error(`${op} failed`), body ?? { code: 0, lost: true });
-};
 
 /** @param {{c: string, s: number}} push @returns {Promise<string | undefined>} */
 async function decrypt({ c, s }) {

@@ -8,8 +8,9 @@
  * Of messages it tells while nobody looks at a page of ours: notifications/push.js says so to the server. */
 
 import { linkTo } from '../../js/base/ids.js';
-import { showPush } from '../notifications/push_display.js';
 import { takeShare } from './share_sw.js';
+import { act, isAction, retryReplies, showWithActions } from '../notifications/push_actions.js';
+import { isHandled } from '../notifications/push_calls.js';
 
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const PREFIX = 'page ';
@@ -105,12 +106,13 @@ async function tell(data) {
             const late = new Promise((resolve) => setTimeout(resolve, DECRYPT_MS));
             push.text = await Promise.race([decrypting, late]);
         }
-        await inTurn(() => showPush(worker.registration, push, quiet));
+        await inTurn(() => showWithActions(worker.registration, push, quiet));
     } catch {
         await worker.registration.showNotification('Parley', { tag: 'parley' });
     }
     const notices = await inTurn(() => worker.registration.getNotifications());
-    await worker.navigator.setAppBadge?.(notices.length).catch(() => {}); // There is no icon to have one.
+    const count = notices.filter((notice) => !isHandled(notice)).length;
+    await worker.navigator.setAppBadge?.(count).catch(() => {}); // There is no icon to have one.
     // If the message has been read already, an open page removes its notification.
     for (const page of windows) page.postMessage({ pushed: true });
     await decrypting; // The browser should not stop the engine while it writes.
@@ -129,5 +131,10 @@ async function open(place) {
 worker.addEventListener('push', (event) => event.waitUntil(tell(event.data)));
 worker.addEventListener('notificationclick', (event) => {
     event.notification.close();
-    event.waitUntil(open(event.notification.data));
+    event.waitUntil(
+        isAction(event) ? act(worker.registration, event) : open(event.notification.data),
+    );
 });
+worker.addEventListener('sync', (/** @type {any} */ event) =>
+    event.waitUntil(retryReplies(worker.registration)),
+);

@@ -45,7 +45,7 @@ function callButton({ calls, client, meet, trust }, one) {
     if (!able || !open || calls.busy || client.session.trouble) return nothing;
     /** @param {boolean} video */
     const call = (video) => (direct ? calls.start(c, peer, video) : meet.join(c, video));
-    return iconAction('phone', t('Call'), (event) => callMenu(event, call));
+    return iconAction('phone', t('Call'), (event) => callMenu(event, call, meet.linkSender(c)));
 }
 
 /** @param {App} app @param {Conversation} one */

@@ -300,6 +300,8 @@ export default {
     'Buttons do not work in an encrypted chat.': 'لا تعمل الأزرار في محادثة مشفرة.',
     'by {who}': 'بواسطة {who}',
     'Call': 'مكالمة',
+    'Call answered': 'تم الرد على المكالمة',
+    'Call declined': 'رُفضت المكالمة',
     'Call declined.': 'رُفضت المكالمة.',
     'Call ended.': 'انتهت المكالمة.',
     'Change owner': 'تغيير المالك',
@@ -326,6 +328,7 @@ export default {
         'تظهر هنا تذكيراتك ومسوداتك ورسائلك المجدولة والمحفوظة.',
     'Your voice recording was discarded.': 'تم تجاهل تسجيلك الصوتي.',
     '{call}, {how}': '{call}، {how}',
+    'Call started': 'بدأت مكالمة',
     'Camera': 'الكاميرا',
     'Can read encrypted chats': 'يمكنه قراءة المحادثات المشفّرة',
     'Cancel': 'إلغاء',
@@ -572,6 +575,7 @@ export default {
     'Food and drink': 'طعام وشراب',
     'For 1 hour': 'لمدة ساعة',
     'For 8 hours': 'لمدة 8 ساعات',
+    'For calls with more than six people. {room} is replaced by a random name.': 'للمكالمات التي تضم أكثر من ستة أشخاص. يُستبدل {room} باسم عشوائي.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'للرسائل المباشرة والقنوات الخاصة. لا يستطيع الخادم قراءة المحادثات المشفّرة.',
     'For members who have not chosen their own.': 'للأعضاء الذين لم يختاروا إعداداتهم.',
@@ -699,6 +703,7 @@ export default {
     'Join channel': 'الانضمام إلى القناة',
     'Join {group}': 'الانضمام إلى {group}',
     'Join {org}': 'الانضمام إلى {org}',
+    'Join the meeting:': 'انضم إلى الاجتماع:',
     'Joined': 'منضم',
     'Jump': 'انتقال',
     'Jump to date': 'الانتقال إلى تاريخ',
@@ -801,6 +806,7 @@ export default {
     'Mark as read': 'تمييز كمقروءة',
     'Mark as unread': 'تمييز كغير مقروءة',
     'marked as unread': 'مميّزة كغير مقروءة',
+    'Meeting link': 'رابط الاجتماع',
     'Member': 'عضو',
     'Members': 'الأعضاء',
     'Members and settings': 'الأعضاء والإعدادات',
@@ -849,6 +855,7 @@ export default {
     'Microphone level': 'مستوى صوت الميكروفون',
     'Missed call': 'مكالمة فائتة',
     'Missed call.': 'مكالمة فائتة.',
+    'Missed group call': 'مكالمة جماعية فائتة',
     'Missed video call': 'مكالمة فيديو فائتة',
     'More': 'المزيد',
     'More actions for {who}': 'مزيد من الإجراءات لـ {who}',
@@ -1322,6 +1329,8 @@ export default {
     'Replies in threads': 'الردود في سلاسل الردود',
     'Reply': 'رد',
     'Reply in thread': 'الرد في سلسلة ردود',
+    'Reply not sent': 'لم يُرسَل الرد',
+    'Reply not sent yet. Open Parley to send it.': 'لم يُرسَل الرد بعد. افتح Parley لإرساله.',
     'Reply…': 'اكتب ردًا…',
     'Report': 'إبلاغ',
     'Report as lost or stolen': 'الإبلاغ عن فقدانه أو سرقته',
@@ -1398,6 +1407,7 @@ export default {
     'Semicolon': 'فاصلة منقوطة',
     'Send': 'إرسال',
     'Send a direct message': 'إرسال رسالة مباشرة',
+    'Send a meeting link': 'إرسال رابط اجتماع',
     'Send a message': 'إرسال رسالة',
     'Send photos at full size': 'إرسال الصور بالحجم الكامل',
     'Send reset link': 'إرسال رابط إعادة التعيين',
@@ -1513,6 +1523,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'الرابط الذي فتحته غير صالح. اطلب رابطًا جديدًا.',
     'The login was denied.': 'تم رفض تسجيل الدخول.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.': 'يُعقد الاجتماع على خدمة أخرى، خارج نطاق التشفير التام بين الطرفين لهذه المحادثة.',
+    'The meeting link could not be sent.': 'تعذّر إرسال رابط الاجتماع.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'الرسالة مشفّرة. هذا النص من المُبلِّغ ولا يمكن التحقق منه.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1581,6 +1593,7 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'تمت استعادة بيانات هذا المتصفح أو نسخها، لذلك أُعدّ كجهاز جديد. إن لم تفعل ذلك فراجع أجهزتك.',
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'هذه المكالمة ممتلئة. هل تريد إرسال رابط اجتماع أكبر إلى الجميع في هذه المحادثة؟',
     'This chat has unread messages for you. Mark them as read?':
         'في هذه المحادثة رسائل غير مقروءة موجهة إليك. هل تريد تحديدها كمقروءة؟',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':

@@ -319,6 +319,8 @@ export default {
         'Schaltflächen funktionieren in verschlüsselten Chats nicht.',
     'by {who}': 'von {who}',
     'Call': 'Anruf',
+    'Call answered': 'Anruf angenommen',
+    'Call declined': 'Anruf abgelehnt',
     'Call declined.': 'Anruf abgelehnt.',
     'Call ended.': 'Anruf beendet.',
     'Change owner': 'Inhaber ändern',
@@ -346,6 +348,7 @@ export default {
         'Hier erscheinen deine Erinnerungen, Entwürfe sowie geplante und gespeicherte Nachrichten.',
     'Your voice recording was discarded.': 'Deine Sprachaufnahme wurde verworfen.',
     '{call}, {how}': '{call}, {how}',
+    'Call started': 'Anruf gestartet',
     'Camera': 'Kamera',
     'Can read encrypted chats': 'Kann verschlüsselte Chats lesen',
     'Cancel': 'Abbrechen',
@@ -601,6 +604,7 @@ export default {
     'Food and drink': 'Essen und Trinken',
     'For 1 hour': 'Für 1 Stunde',
     'For 8 hours': 'Für 8 Stunden',
+    'For calls with more than six people. {room} is replaced by a random name.': 'Für Anrufe mit mehr als sechs Personen. {room} wird durch einen zufälligen Namen ersetzt.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'Für Direktnachrichten und private Channels. Der Server kann verschlüsselte Chats nicht lesen.',
     'For members who have not chosen their own.': 'Für Mitglieder ohne eigene Einstellung.',
@@ -727,6 +731,7 @@ export default {
     'Join channel': 'Channel beitreten',
     'Join {group}': '{group} beitreten',
     'Join {org}': '{org} beitreten',
+    'Join the meeting:': 'Am Meeting teilnehmen:',
     'Joined': 'Beigetreten',
     'Jump': 'Springen',
     'Jump to date': 'Zu Datum springen',
@@ -831,6 +836,7 @@ export default {
     'Mark as read': 'Als gelesen markieren',
     'Mark as unread': 'Als ungelesen markieren',
     'marked as unread': 'als ungelesen markiert',
+    'Meeting link': 'Meeting-Link',
     'Member': 'Mitglied',
     'Members': 'Mitglieder',
     'Members and settings': 'Mitglieder und Einstellungen',
@@ -878,6 +884,7 @@ export default {
     'Microphone level': 'Mikrofonpegel',
     'Missed call': 'Verpasster Anruf',
     'Missed call.': 'Verpasster Anruf.',
+    'Missed group call': 'Verpasster Gruppenanruf',
     'Missed video call': 'Verpasster Videoanruf',
     'More': 'Mehr',
     'More actions for {who}': 'Weitere Aktionen für {who}',
@@ -1236,6 +1243,8 @@ export default {
     'Replies in threads': 'Antworten in Threads',
     'Reply': 'Antworten',
     'Reply in thread': 'Im Thread antworten',
+    'Reply not sent': 'Antwort nicht gesendet',
+    'Reply not sent yet. Open Parley to send it.': 'Antwort noch nicht gesendet. Zum Senden Parley öffnen.',
     'Reply…': 'Antworten…',
     'Report': 'Melden',
     'Report as lost or stolen': 'Als verloren oder gestohlen melden',
@@ -1314,6 +1323,7 @@ export default {
     'Semicolon': 'Semikolon',
     'Send': 'Senden',
     'Send a direct message': 'Direktnachricht senden',
+    'Send a meeting link': 'Meeting-Link senden',
     'Send a message': 'Nachricht senden',
     'Send photos at full size': 'Fotos in Originalgröße senden',
     'Send reset link': 'Link zum Zurücksetzen senden',
@@ -1434,6 +1444,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'Der geöffnete Link ist ungültig. Bitte um einen neuen.',
     'The login was denied.': 'Die Anmeldung wurde abgelehnt.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.': 'Das Meeting findet bei einem anderen Dienst statt, außerhalb der Ende-zu-Ende-Verschlüsselung dieses Chats.',
+    'The meeting link could not be sent.': 'Der Meeting-Link konnte nicht gesendet werden.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'Die Nachricht ist verschlüsselt. Dieser Text stammt von der meldenden Person und lässt sich nicht prüfen.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1507,6 +1519,7 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Die Daten dieses Browsers wurden wiederhergestellt oder kopiert, daher wurde er als neues Gerät eingerichtet. Wenn du das nicht warst, prüfe deine Geräte.',
     'This call is full.': 'Dieser Anruf ist voll.',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'Dieser Anruf ist voll. Allen in diesem Chat einen Link zu einem größeren Meeting senden?',
     'This chat has unread messages for you. Mark them as read?':
         'Dieser Chat enthält ungelesene Nachrichten für dich. Als gelesen markieren?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':

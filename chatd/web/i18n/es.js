@@ -311,6 +311,8 @@ export default {
     'Buttons do not work in an encrypted chat.': 'Los botones no funcionan en un chat cifrado.',
     'by {who}': 'de {who}',
     'Call': 'Llamada',
+    'Call answered': 'Llamada contestada',
+    'Call declined': 'Llamada rechazada',
     'Call declined.': 'Llamada rechazada.',
     'Call ended.': 'Llamada finalizada.',
     'Change owner': 'Cambiar propietario',
@@ -338,6 +340,7 @@ export default {
         'Aquí aparecen tus recordatorios, borradores, mensajes programados y mensajes guardados.',
     'Your voice recording was discarded.': 'Se descartó tu grabación de voz.',
     '{call}, {how}': '{call}, {how}',
+    'Call started': 'Llamada iniciada',
     'Camera': 'Cámara',
     'Can read encrypted chats': 'Puede leer los chats cifrados',
     'Cancel': 'Cancelar',
@@ -590,6 +593,7 @@ export default {
     'Food and drink': 'Comida y bebida',
     'For 1 hour': 'Durante 1 hora',
     'For 8 hours': 'Durante 8 horas',
+    'For calls with more than six people. {room} is replaced by a random name.': 'Para llamadas de más de seis personas. {room} se sustituye por un nombre aleatorio.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'Para mensajes directos y canales privados. El servidor no puede leer los chats cifrados.',
     'For members who have not chosen their own.': 'Para los miembros que no han elegido las suyas.',
@@ -716,6 +720,7 @@ export default {
     'Join channel': 'Unirse al canal',
     'Join {group}': 'Unirse a {group}',
     'Join {org}': 'Únete a {org}',
+    'Join the meeting:': 'Únete a la reunión:',
     'Joined': 'Eres miembro',
     'Jump': 'Ir',
     'Jump to date': 'Ir a una fecha',
@@ -821,6 +826,7 @@ export default {
     'Mark as read': 'Marcar como leído',
     'Mark as unread': 'Marcar como no leído',
     'marked as unread': 'marcado como no leído',
+    'Meeting link': 'Enlace de reunión',
     'Member': 'Miembro',
     'Members': 'Miembros',
     'Members and settings': 'Miembros y ajustes',
@@ -866,6 +872,7 @@ export default {
     'Microphone level': 'Nivel del micrófono',
     'Missed call': 'Llamada perdida',
     'Missed call.': 'Llamada perdida.',
+    'Missed group call': 'Llamada de grupo perdida',
     'Missed video call': 'Videollamada perdida',
     'More': 'Más',
     'More actions for {who}': 'Más acciones para {who}',
@@ -1220,6 +1227,8 @@ export default {
     'Replies in threads': 'Respuestas en hilos',
     'Reply': 'Responder',
     'Reply in thread': 'Responder en el hilo',
+    'Reply not sent': 'Respuesta no enviada',
+    'Reply not sent yet. Open Parley to send it.': 'La respuesta aún no se ha enviado. Abre Parley para enviarla.',
     'Reply…': 'Responder…',
     'Report': 'Denunciar',
     'Report as lost or stolen': 'Marcar como perdido o robado',
@@ -1298,6 +1307,7 @@ export default {
     'Semicolon': 'Punto y coma',
     'Send': 'Enviar',
     'Send a direct message': 'Enviar un mensaje directo',
+    'Send a meeting link': 'Enviar un enlace de reunión',
     'Send a message': 'Enviar un mensaje',
     'Send photos at full size': 'Enviar las fotos en tamaño original',
     'Send reset link': 'Enviar enlace de restablecimiento',
@@ -1417,6 +1427,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'El enlace que abriste no es válido. Pide uno nuevo.',
     'The login was denied.': 'Se denegó el inicio de sesión.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.': 'La reunión es en otro servicio, fuera del cifrado de extremo a extremo de este chat.',
+    'The meeting link could not be sent.': 'No se pudo enviar el enlace de reunión.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'El mensaje está cifrado. Este texto procede de quien lo denunció y no se puede comprobar.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1488,6 +1500,7 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Los datos de este navegador se restauraron o se copiaron, así que se configuró como un dispositivo nuevo. Si no fuiste tú, revisa tus dispositivos.',
     'This call is full.': 'Esta llamada está llena.',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'Esta llamada está llena. ¿Enviar a todos en este chat un enlace a una reunión más grande?',
     'This chat has unread messages for you. Mark them as read?':
         'Este chat tiene mensajes sin leer para ti. ¿Marcarlos como leídos?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':

@@ -317,6 +317,8 @@ export default {
         'Les boutons ne fonctionnent pas dans une discussion chiffrée.',
     'by {who}': 'par {who}',
     'Call': 'Appel',
+    'Call answered': 'Appel pris',
+    'Call declined': 'Appel refusé',
     'Call declined.': 'Appel refusé.',
     'Call ended.': 'Appel terminé.',
     'Change owner': 'Changer de propriétaire',
@@ -345,6 +347,7 @@ export default {
         'Vos rappels, brouillons, messages programmés et messages enregistrés apparaissent ici.',
     'Your voice recording was discarded.': 'Votre enregistrement vocal a été supprimé.',
     '{call}, {how}': '{call}, {how}',
+    'Call started': 'Appel démarré',
     'Camera': 'Caméra',
     'Can read encrypted chats': 'Peut lire les conversations chiffrées',
     'Cancel': 'Annuler',
@@ -600,6 +603,7 @@ export default {
     'Food and drink': 'Nourriture et boissons',
     'For 1 hour': 'Pendant 1 heure',
     'For 8 hours': 'Pendant 8 heures',
+    'For calls with more than six people. {room} is replaced by a random name.': 'Pour les appels de plus de six personnes. {room} est remplacé par un nom aléatoire.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'Pour les messages directs et les canaux privés. Le serveur ne peut pas lire les conversations chiffrées.',
     'For members who have not chosen their own.':
@@ -727,6 +731,7 @@ export default {
     'Join channel': 'Rejoindre le canal',
     'Join {group}': 'Rejoindre {group}',
     'Join {org}': 'Rejoindre {org}',
+    'Join the meeting:': 'Rejoindre la réunion :',
     'Joined': 'Membre',
     'Jump': 'Aller',
     'Jump to date': 'Aller à une date',
@@ -832,6 +837,7 @@ export default {
     'Mark as read': 'Marquer comme lu',
     'Mark as unread': 'Marquer comme non lu',
     'marked as unread': 'marqué comme non lu',
+    'Meeting link': 'Lien de réunion',
     'Member': 'Membre',
     'Members': 'Membres',
     'Members and settings': 'Membres et paramètres',
@@ -879,6 +885,7 @@ export default {
     'Microphone level': 'Niveau du micro',
     'Missed call': 'Appel manqué',
     'Missed call.': 'Appel manqué.',
+    'Missed group call': 'Appel de groupe manqué',
     'Missed video call': 'Appel vidéo manqué',
     'More': 'Plus',
     'More actions for {who}': 'Plus d’actions pour {who}',
@@ -1249,6 +1256,8 @@ export default {
     'Replies in threads': 'Réponses dans les fils de discussion',
     'Reply': 'Répondre',
     'Reply in thread': 'Répondre dans un fil de discussion',
+    'Reply not sent': 'Réponse non envoyée',
+    'Reply not sent yet. Open Parley to send it.': 'Réponse pas encore envoyée. Ouvrez Parley pour l’envoyer.',
     'Reply…': 'Répondre…',
     'Report': 'Signaler',
     'Report as lost or stolen': 'Signaler comme perdu ou volé',
@@ -1327,6 +1336,7 @@ export default {
     'Semicolon': 'Point-virgule',
     'Send': 'Envoyer',
     'Send a direct message': 'Envoyer un message direct',
+    'Send a meeting link': 'Envoyer un lien de réunion',
     'Send a message': 'Envoyer un message',
     'Send photos at full size': 'Envoyer les photos en taille d’origine',
     'Send reset link': 'Envoyer le lien de réinitialisation',
@@ -1447,6 +1457,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'Le lien que vous avez ouvert n’est pas valable. Demandez-en un nouveau.',
     'The login was denied.': 'La connexion a été refusée.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.': 'La réunion a lieu sur un autre service, hors du chiffrement de bout en bout de cette conversation.',
+    'The meeting link could not be sent.': 'Le lien de réunion n’a pas pu être envoyé.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'Le message est chiffré. Ce texte provient de l’auteur du signalement et ne peut pas être vérifié.',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1519,6 +1531,7 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Les données de ce navigateur ont été restaurées ou copiées, il a donc été configuré comme un nouvel appareil. Si ce n’était pas vous, vérifiez vos appareils.',
     'This call is full.': 'Cet appel est complet.',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'Cet appel est complet. Envoyer à tous les membres de cette conversation un lien vers une réunion plus grande ?',
     'This chat has unread messages for you. Mark them as read?':
         'Cette conversation contient des messages non lus pour vous. Les marquer comme lus\u00a0?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':

@@ -311,6 +311,8 @@ export default {
     'Buttons do not work in an encrypted chat.': '暗号化されたチャットではボタンを利用できません。',
     'by {who}': '作成：{who}',
     'Call': '通話',
+    'Call answered': '通話に応答しました',
+    'Call declined': '通話を拒否しました',
     'Call declined.': '通話は拒否されました。',
     'Call ended.': '通話が終了しました。',
     'Change owner': 'オーナーを変更',
@@ -337,6 +339,7 @@ export default {
         'リマインダー、下書き、予約したメッセージ、保存したメッセージがここに表示されます。',
     'Your voice recording was discarded.': '録音は破棄されました。',
     '{call}, {how}': '{call}、{how}',
+    'Call started': '通話が開始されました',
     'Camera': 'カメラ',
     'Can read encrypted chats': '暗号化チャットを読めます',
     'Cancel': 'キャンセル',
@@ -590,6 +593,7 @@ export default {
     'Food and drink': '食べ物と飲み物',
     'For 1 hour': '1時間',
     'For 8 hours': '8時間',
+    'For calls with more than six people. {room} is replaced by a random name.': '7 人以上の通話に使います。{room} はランダムな名前に置き換えられます。',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'ダイレクトメッセージとプライベートチャンネルが対象です。サーバーは暗号化チャットを読めません。',
     'For members who have not chosen their own.': '自分で設定していないメンバーに適用されます。',
@@ -711,6 +715,7 @@ export default {
     'Join channel': 'チャンネルに参加',
     'Join {group}': '{group}に参加',
     'Join {org}': '{org}に参加',
+    'Join the meeting:': 'ミーティングに参加：',
     'Joined': '参加中',
     'Jump': '移動',
     'Jump to date': '日付に移動',
@@ -813,6 +818,7 @@ export default {
     'Mark as read': '既読にする',
     'Mark as unread': '未読にする',
     'marked as unread': '未読としてマーク済み',
+    'Meeting link': 'ミーティングのリンク',
     'Member': 'メンバー',
     'Members': 'メンバー',
     'Members and settings': 'メンバーと設定',
@@ -857,6 +863,7 @@ export default {
     'Microphone level': 'マイクの音量',
     'Missed call': '不在着信',
     'Missed call.': '不在着信がありました。',
+    'Missed group call': 'グループ通話の不在着信',
     'Missed video call': 'ビデオ通話の不在着信',
     'More': 'その他',
     'More actions for {who}': '{who}さんに対するその他の操作',
@@ -1201,6 +1208,8 @@ export default {
     'Replies in threads': 'スレッド内の返信',
     'Reply': '返信',
     'Reply in thread': 'スレッドで返信',
+    'Reply not sent': '返信は送信されませんでした',
+    'Reply not sent yet. Open Parley to send it.': '返信はまだ送信されていません。送信するには Parley を開いてください。',
     'Reply…': '返信する…',
     'Report': '報告',
     'Report as lost or stolen': '紛失・盗難として報告',
@@ -1279,6 +1288,7 @@ export default {
     'Semicolon': 'セミコロン',
     'Send': '送信',
     'Send a direct message': 'ダイレクトメッセージを送信',
+    'Send a meeting link': 'ミーティングのリンクを送信',
     'Send a message': 'メッセージを送信',
     'Send photos at full size': '写真を元のサイズで送信',
     'Send reset link': 'リセット用リンクを送信',
@@ -1395,6 +1405,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         '開いたリンクは無効です。新しいリンクを依頼してください。',
     'The login was denied.': 'ログインを拒否しました。',
+    'The meeting is on another service, without the end-to-end encryption of this chat.': 'ミーティングは別のサービスで行われ、このチャットのエンドツーエンド暗号化の対象外です。',
+    'The meeting link could not be sent.': 'ミーティングのリンクを送信できませんでした。',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'このメッセージは暗号化されています。このテキストは報告者が提供したもので、検証できません。',
     'The new secret is shown only once. Copy it into the program that uses it.':
@@ -1465,6 +1477,7 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'このブラウザのデータが復元またはコピーされたため、新しいデバイスとして設定しました。心当たりがない場合は、デバイスの一覧を確認してください。',
     'This call is full.': '通話の参加者数が上限に達しています。',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'この通話は満員です。このチャットの全員に、より大きなミーティングのリンクを送信しますか？',
     'This chat has unread messages for you. Mark them as read?':
         'このチャットにはあなた宛ての未読メッセージがあります。既読にしますか？',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':

@@ -35,7 +35,7 @@ NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|(command|push.test)
 UNTIL_ERASURE = r"me.set:.*|me.prefs:.*|push.add:.*|keys\..*|hello:ua"
 NOT_ERASED = {
     "the audit log has it": r"(hook.new|bot.add|emoji.add|org.set):name|(webhook|command).add:(name|url)"
-                            r"|usergroup.set:handle|chat.set:title",
+                            r"|usergroup.set:handle|chat.set:title|org.set:meeting_link",
     "an old value of the organization stays until the next compaction": r"emoji.add:data|command.add:help",
 }
 NOT_EXPORTED = r"keys\.(?!upload:name).*|push.add:endpoint"  # Keys and ciphertext.
@@ -155,8 +155,8 @@ class Markers(unittest.TestCase):
         self.later("usergroup.delete", handle=self.mark("usergroup.set", "handle"))
         ask("emoji.add", name="*", data=IMAGE)
         self.later("emoji.remove", name=self.mark("emoji.add", "name"))
-        ask("org.set", name="*", logo=IMAGE)
-        self.later("org.set", name="", logo="")
+        ask("org.set", name="*", logo=IMAGE, meeting_link="https://localhost/*/{room}")
+        self.later("org.set", name="", logo="", meeting_link="")
         ask("invite.new", note="*")
         self.later("invite.end", id=next(one["id"] for one in ask("invites")["invites"] if one.get("note")))
 

@@ -357,6 +357,8 @@ static void hear_profiles(void)
     json_decref(ask_ok(&alice, "user.get", json_pack("{s:s}", "user", "gone")));
     json_decref(ask_ok(&alice, "me.set", json_pack("{s:s}", "title", "Engineer")));
     json_decref(ask_ok(&alice, "me.get", json_object()));
+    json_decref(ask_ok(&alice, "org.set",
+                       json_pack("{s:s}", "meeting_link", "https://meet.example.org/{room}")));
     json_decref(
         ask_ok(&alice, "org.set", json_pack("{s:O}", "logo", json_object_get(photo, "data"))));
     json_decref(photo);
