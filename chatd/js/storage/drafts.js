@@ -1,7 +1,8 @@
 /* drafts.js -- what is written but not sent, per chat and thread.
  *
  * Kept in the user's store at each letter: it outlives the page, however that ends, and all tabs
- * have it. What finds no room there lives as long as the page. */
+ * have it. What finds no room there lives as long as the page. draft_sync.js shares the text with
+ * the user's other devices. */
 
 const KEPT_MAX = 100;
 const ONE_MAX = 100_000; // Characters of one; a longer one cannot be sent anyway.
@@ -40,12 +41,15 @@ export const fileKeys = (files) =>
 const isEmpty = ({ text, files, quote, edit }) => !text && files.length === 0 && !quote && !edit;
 
 /** @param {string} c @param {number} th */
-const keyOf = (c, th) => (th > 0 ? `${c} ${th}` : c);
+export const keyOf = (c, th) => (th > 0 ? `${c} ${th}` : c);
 
 export class Drafts {
     /** @param {import('./store.js').Store} store - the user's */
     constructor(store) {
         this.store = store.under('draft');
+        this.bases = store.under('draft base');
+        /** @type {import('./draft_sync.js').DraftSync | undefined} */
+        this.sync = undefined;
         /** @type {Map<string, Draft>} What found no room. */
         this.unkept = new Map();
     }
@@ -81,8 +85,10 @@ export class Drafts {
         const before = this.read(c, th);
         const draft = { ...before, ...fields, at: Date.now() };
         this.unkept.delete(key);
+        if (before.text || draft.text) this.sync?.changed(c, !draft.text);
         if (isEmpty(draft)) return this.store.delete(key);
-        if (isEmpty(before)) this.makeRoom();
+        if (isEmpty(before))
+            for (const old of this.excess()) this.store.delete(keyOf(old.c, old.th));
         // The last version that did fit stays in the store.
         if (sizeOf(draft) > ONE_MAX || !this.store.set(key, draft)) this.unkept.set(key, draft);
     }
@@ -114,14 +120,13 @@ export class Drafts {
             .sort((a, b) => b.at - a.at);
     }
 
-    /* For one more; the oldest go first. */
-    makeRoom() {
+    /** Returns the oldest drafts, which a new one would evict. */
+    excess() {
         let chars = 0;
-        for (const [place, draft] of this.list().entries()) {
+        return this.list().filter((draft, place) => {
             chars += Math.min(sizeOf(draft), ONE_MAX);
-            if (place + 1 >= KEPT_MAX || chars > ALL_MAX)
-                this.store.delete(keyOf(draft.c, draft.th));
-        }
+            return place + 1 >= KEPT_MAX || chars > ALL_MAX;
+        });
     }
 }
 

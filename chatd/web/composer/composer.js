@@ -122,6 +122,7 @@ export class Composer {
         window.addEventListener('storage', ({ key }) => {
             if (key?.startsWith(app.client.drafts.store.prefix) && !document.hasFocus()) this.takeDraft();
         });
+        app.client.subscribe((what) => what === 'draft' && app.draftSync?.refresh(this));
     }
 
     /* The edit in progress, or null. */
@@ -269,6 +270,7 @@ export class Composer {
             edited ? html`<div class="editing"><span>${t('Editing message')}</span>${cancel}</div>` : nothing,
             wait && !edited && !closed ? html`<div class="editing" role="timer">${wait}</div>` : nothing,
             this.draft.isSaved ? nothing : html`<div class="editing" role="alert">${unsaved}</div>`,
+            this.app.draftSync?.notice(this),
             quote && !edited ? this.quoteBar(quote) : nothing,
             one && !edited && !closed ? this.mentions.offer(one) : nothing,
             tray.root,

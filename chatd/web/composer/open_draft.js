@@ -3,13 +3,15 @@
  * Every change goes to the store at once (chatd/js/storage/drafts.js), which all tabs share. */
 
 import { randomId } from '../../js/base/ids.js';
-import { fileKeys } from '../../js/storage/drafts.js';
+import { fileKeys, keyOf } from '../../js/storage/drafts.js';
 
 /** @import { Draft, DraftFile, Edit } from '../../js/storage/drafts.js' */
 
 export class OpenDraft {
     /** The edit whose text is in the box. Only load() adopts another tab's. @type {Edit | null} */
     edit = null;
+    /** The draft's text as this composer last loaded or saved it. @type {string | undefined} */
+    text;
 
     /** @param {import('../../js/client.js').Client} client @param {string} c - empty if no chat is open */
     constructor(client, c = '', th = 0) {
@@ -28,12 +30,25 @@ export class OpenDraft {
 
     /** @param {Partial<Draft>} fields */
     update(fields) {
-        if (this.c) this.client.drafts.update(this.c, this.th, fields);
+        const { drafts } = this.client;
+        if (!this.c) return;
+        if (fields.text !== undefined) {
+            // This replaces a text that the user has not seen. Without a base, the next sync merges it.
+            if (this.isOutdated) drafts.bases.delete(keyOf(this.c, this.th));
+            this.text = fields.text;
+        }
+        drafts.update(this.c, this.th, fields);
+    }
+
+    /** Whether another tab or device has changed the text since load(). */
+    get isOutdated() {
+        return this.text !== undefined && this.text !== this.saved.text;
     }
 
     /** Returns the text for the box. */
     load() {
         const { edit = null, text } = this.saved;
+        this.text = text;
         const same = edit && this.edit && edit.s === this.edit.s && edit.id === this.edit.id;
         this.edit = same ? Object.assign(this.edit ?? {}, edit) : edit; // A paste may be waiting for this edit.
         return edit?.text ?? text;
@@ -72,6 +87,7 @@ export class OpenDraft {
     /** The user leaves the chat. An edit without a change is not worth returning to. */
     close() {
         if (this.edit && !this.saved.edit?.changed) this.endEdit();
+        this.client.drafts.sync?.flush([this]);
     }
 
     /** Whether this message is being edited. @param {{s?: number, id?: string}} row */

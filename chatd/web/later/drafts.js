@@ -1,4 +1,4 @@
-/* drafts.js -- the rows for what the user has started to write in this browser. They need no connection. */
+/* drafts.js -- the rows for what the user has started to write. They need no connection. */
 
 import { OpenDraft } from '../composer/open_draft.js';
 import { copyText } from '../composer/text_editing.js';
@@ -27,12 +27,17 @@ function draftRow(app, { c, th, at, text, files, edit }) {
         else draft.clear();
         app.schedule();
     };
+    const names = files.map(({ media }) => media.name).join(', ');
+    const isLocal = client.drafts.sync?.status(c, th) === 'local';
+    const note = isLocal
+        ? [t('Only on this device'), names].filter(Boolean).join(' \u00b7 ')
+        : names && t('{files} (only on this device)', { files: names });
     const row = laterRow({
         icon: 'pen',
         title: th ? t('Reply in {chat}', { chat }) : t('Message to {chat}', { chat }),
         time: listTime(at, client.now()),
         text: excerpt(contentOf(client, c, { b: { text: asSent(text) } })),
-        note: edit ? t('Editing message') : files.map(({ media }) => media.name).join(', '),
+        note: edit ? t('Editing message') : note,
         open: () => app.goTo({ c, th, s: 0 }),
         actions: [
             text && iconAction('copy', t('Copy text'), copy),
