@@ -12,19 +12,19 @@ static int skip(struct import *import, const char *reason, const char *name)
 static const char *read_image(struct import *import, const char *path, struct slice *image)
 {
     if (!archive_has(&import->archive, path)) return SKIP_EMOJI;
-    uint8_t *bytes = task_alloc(import->task, PHOTO_BYTES_MAX + 1);
+    uint8_t *bytes = task_alloc(import->task, CUSTOM_EMOJI_BYTES_MAX + 1);
     struct archived entry;
     size_t len = 0;
     int64_t count = archived_open(&import->archive, path, &entry) == 0 ? 1 : ERR_IO;
-    while (count > 0 && len <= PHOTO_BYTES_MAX) {
-        count = archived_read(&entry, bytes + len, PHOTO_BYTES_MAX + 1 - len);
+    while (count > 0 && len <= CUSTOM_EMOJI_BYTES_MAX) {
+        count = archived_read(&entry, bytes + len, CUSTOM_EMOJI_BYTES_MAX + 1 - len);
         if (count > 0) len += (size_t)count;
     }
     archived_close(&entry);
     *image = (struct slice){bytes, len};
     import->archive.damaged += count < 0;
     if (count < 0) return "custom emoji that are damaged or cannot be read";
-    if (len > PHOTO_BYTES_MAX) return "custom emoji of more than 45,000 bytes";
+    if (len > CUSTOM_EMOJI_BYTES_MAX) return "custom emoji of more than 128 KiB";
     return custom_emoji_type(*image) ? NULL : "custom emoji that are not PNG, JPEG, GIF or WebP";
 }
 
@@ -34,7 +34,7 @@ static int write_one(struct import *import, const struct store_query *list, cons
 {
     struct task *task = import->task;
     struct tally *tally = &import->tally[STAGED_OTHER];
-    struct slice name = slice_str(text), image = {0};
+    struct slice name = custom_emoji_name_fold(task, slice_str(text)), image = {0};
     struct item_view earlier;
     const char *reason = read_image(import, path, &image);
     if (reason != NULL) return skip(import, reason, text);
@@ -42,6 +42,8 @@ static int write_one(struct import *import, const struct store_query *list, cons
         return skip(import, "custom emoji, which need cluster level 10", text);
     if (!custom_emoji_name_valid(name))
         return skip(import, "custom emoji with invalid names", text);
+    if (client_level(task->client) < custom_emoji_level(name, image.len))
+        return skip(import, "custom emoji whose size or name needs cluster level 14", text);
     int err =
         db_get(task, slice_str(CUSTOM_EMOJI_STREAM), KEY(CUSTOM_EMOJI_IMPORTED, name), &earlier);
     if (err != 0) return err;

@@ -1,24 +1,71 @@
 /* chatd/db/custom_emoji.c -- see custom_emoji.h. */
 #include "chatd/db/custom_emoji.h"
 
+#include <stdlib.h>
+#include <unicase.h>
+#include <unictype.h>
+#include <uninorm.h>
+#include <unistr.h>
+
 #include "chatd/db/conflicts.h"
 #include "chatd/proto/secret.h"
 #include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
 
 enum {
-    PARTS = (PHOTO_BYTES_MAX + VALUE_BYTES_MAX - 1) / VALUE_BYTES_MAX,
+    PARTS = CUSTOM_EMOJI_BYTES_MAX / VALUE_BYTES_MAX,
+    SIGNATURE_BYTES = 12, /* What photo_format needs to detect a format. */
 };
+_Static_assert(PARTS <= 10, "a part's number is one digit");
+_Static_assert(CUSTOM_EMOJI_BYTES_MAX % VALUE_BYTES_MAX == 0, "the parts hold the largest image");
+
+/* Append the folded name. Bytes that are not UTF-8 become U+FFFD. */
+static void fold(struct slice name, struct buf *out)
+{
+    size_t len = 0;
+    /* Normalize first too, because some characters have a case only afterward. */
+    uint8_t *normal = u8_normalize(UNINORM_NFKC, name.data, name.len, NULL, &len);
+    CHECK(normal != NULL);
+    uint8_t *lower = u8_tolower(normal, len, NULL, UNINORM_NFKC, NULL, &len);
+    CHECK(lower != NULL);
+    buf_append(out, (struct slice){lower, len});
+    free(lower);
+    free(normal);
+}
+
+struct slice custom_emoji_name_fold(struct task *task, struct slice name)
+{
+    struct buf *folded = task_buf(task);
+    fold(name, folded);
+    return task_copy(task, buf_bytes(folded));
+}
 
 bool custom_emoji_name_valid(struct slice name)
 {
-    const char *text = name.data;
-    for (size_t i = 0; i < name.len; i++) {
-        char c = text[i];
-        bool joins = i > 0 && (c == '_' || c == '-' || c == '+');
-        if (!joins && !(c >= 'a' && c <= 'z') && !(c >= '0' && c <= '9')) return false;
+    if (name.len == 0 || name.len > CUSTOM_EMOJI_NAME_BYTES_MAX) return false;
+    for (size_t at = 0; at < name.len;) {
+        ucs4_t c;
+        uint32_t allowed = UC_CATEGORY_MASK_L | UC_CATEGORY_MASK_N;
+        if (at > 0) allowed |= UC_CATEGORY_MASK_M;
+        int bytes = u8_mbtouc(&c, (const uint8_t *)name.data + at, name.len - at);
+        bool joins = at > 0 && (c == '_' || c == '-' || c == '+');
+        if (!joins && !uc_is_general_category_withtable(c, allowed)) return false;
+        /* Two names must not differ only in what cannot be seen. */
+        if (uc_is_property_default_ignorable_code_point(c)) return false;
+        at += (size_t)bytes;
     }
-    return name.len > 0 && name.len <= CUSTOM_EMOJI_NAME_BYTES_MAX;
+    struct buf folded = {0};
+    fold(name, &folded);
+    bool is_folded = slice_equal(buf_bytes(&folded), name);
+    buf_free(&folded);
+    return is_folded;
+}
+
+unsigned custom_emoji_level(struct slice name, size_t image_bytes)
+{
+    for (size_t i = 0; i < name.len; i++)
+        if (((const uint8_t *)name.data)[i] >= 0x80) return LEVEL_LARGE_EMOJI;
+    return image_bytes > PHOTO_BYTES_MAX ? LEVEL_LARGE_EMOJI : LEVEL_CUSTOM_EMOJI;
 }
 
 bool custom_emoji_name_reserved(struct slice name)
@@ -33,10 +80,12 @@ bool custom_emoji_name_reserved(struct slice name)
 
 const char *custom_emoji_type(struct slice image)
 {
-    const struct photo_format *format = photo_format(image);
+    if (image.len > CUSTOM_EMOJI_BYTES_MAX) return NULL;
+    const struct photo_format *format =
+        image.len < SIGNATURE_BYTES ? NULL : photo_format(slice_range(image, 0, SIGNATURE_BYTES));
     if (format != NULL) return format->type;
     bool gif = slice_starts(image, "GIF87a") || slice_starts(image, "GIF89a");
-    return gif && image.len <= PHOTO_BYTES_MAX ? "image/gif" : NULL;
+    return gif ? "image/gif" : NULL;
 }
 
 struct slice custom_emoji_hash(struct task *task, struct slice image)
@@ -60,27 +109,59 @@ int custom_emoji_list(struct task *task, struct store_query *list)
     return err == ERR_NO_STREAM ? 0 : err;
 }
 
-int custom_emoji_read(struct task *task, struct slice name, struct slice *image)
+static int read_parts(struct task *task, const char *prefix, struct slice *image)
 {
-    struct slice rows, prefix = slice_str(parts_prefix(task, name));
-    int err = db_list(task, slice_str(CUSTOM_EMOJI_STREAM), prefix, PARTS, &rows);
+    struct slice rows;
+    int err = db_list(task, slice_str(CUSTOM_EMOJI_STREAM), slice_str(prefix), PARTS + 1, &rows);
     if (err != 0) return err;
     struct buf *bytes = task_buf(task);
     for (struct item_view part; next_item(&rows, &part);)
         buf_append(bytes, part.value);
     *image = buf_bytes(bytes);
+    return 0;
+}
+
+int custom_emoji_read(struct task *task, struct slice name, struct slice *image)
+{
+    int err = read_parts(task, parts_prefix(task, name), image);
+    if (err != 0) return err;
     return image->len == 0 || custom_emoji_type(*image) != NULL ? 0 : ERR_CORRUPT;
 }
 
 /* Store the image, split across several attributes. An empty image deletes them all. */
-static void set_parts(struct db_txn *txn, struct slice name, struct slice image)
+static void set_parts(struct db_txn *txn, const char *prefix, struct slice image)
 {
-    const char *prefix = parts_prefix(txn->task, name);
     for (unsigned i = 0; i < PARTS; i++) {
         size_t len = image.len < VALUE_BYTES_MAX ? image.len : VALUE_BYTES_MAX;
         db_set_or_drop(txn, task_format(txn->task, "%s%u", prefix, i), slice_range(image, 0, len));
         image = slice_from(image, len);
     }
+}
+
+/* The last part of an upload is the hash of its owner. */
+static void set_upload(struct db_txn *txn, struct slice owner_hash, struct slice image)
+{
+    set_parts(txn, CUSTOM_EMOJI_UPLOAD, image);
+    db_set_or_drop(txn, task_format(txn->task, CUSTOM_EMOJI_UPLOAD "%d", PARTS), owner_hash);
+}
+
+int custom_emoji_upload_write(struct task *task, struct slice owner, struct slice image)
+{
+    CHECK(image.len <= CUSTOM_EMOJI_BYTES_MAX);
+    struct db_txn *txn = db_txn(task, slice_str(CUSTOM_EMOJI_STREAM));
+    set_upload(txn, custom_emoji_hash(task, owner), image);
+    return db_commit(txn);
+}
+
+int custom_emoji_upload_read(struct task *task, struct slice owner, struct slice *image)
+{
+    struct slice stored, hash = custom_emoji_hash(task, owner);
+    int err = read_parts(task, CUSTOM_EMOJI_UPLOAD, &stored);
+    if (err != 0) return err;
+    bool owned =
+        stored.len > hash.len && slice_equal(slice_from(stored, stored.len - hash.len), hash);
+    *image = owned ? slice_range(stored, 0, stored.len - hash.len) : slice_str("");
+    return 0;
 }
 
 static int try_add(struct task *task, struct slice name, struct slice image, bool imported)
@@ -100,7 +181,8 @@ static int try_add(struct task *task, struct slice name, struct slice image, boo
     db_if_version(txn, slice_str(CUSTOM_EMOJI_FENCE), fence.version);
     db_set(txn, slice_str(CUSTOM_EMOJI_FENCE), slice_str(VALUE_SET));
     db_set(txn, key, hash);
-    set_parts(txn, name, image);
+    set_parts(txn, parts_prefix(task, name), image);
+    if (image.len > PHOTO_BYTES_MAX) set_upload(txn, slice_str(""), slice_str(""));
     if (imported) db_set(txn, db_name(task, CUSTOM_EMOJI_IMPORTED, name), hash);
     intent_record(txn, (struct intent){.kind = &EMOJI_INTENT});
     return db_commit(txn);
@@ -119,7 +201,7 @@ int custom_emoji_remove(struct task *task, struct slice name)
     struct slice key = db_name(task, CUSTOM_EMOJI_NAME, name);
     db_if_present(txn, key);
     db_drop(txn, key);
-    set_parts(txn, name, slice_str(""));
+    set_parts(txn, parts_prefix(task, name), slice_str(""));
     intent_record(txn, (struct intent){.kind = &EMOJI_INTENT});
     int err = db_commit(txn);
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;

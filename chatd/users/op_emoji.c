@@ -4,15 +4,16 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-#define NAME_RULE "a lowercase ASCII letter or digit, followed by more of them or by _, - or +"
+#define NAME_RULE "letters and digits in lowercase and NFKC, and after the first also _, - or +"
 #define EXAMPLE_IMAGE "UklGRhoAAABXRUJQVlA4TA0AAAAvAAAAEAcQERGIiP4HAA=="
 #define EXAMPLE_HASH "86be52bdb7547413cafb3ed175a806a7"
 
 /* Concurrent emoji changes conflict, so reuse a pool that runs one request per user at a time. */
 #define POOL_EMOJI POOL_BLOCKS
 
-/* Images per emoji.get request. This keeps the response below CONN_QUEUE_BYTES_HIGH. */
-enum { IMAGES_MAX = 8 };
+/* The limits of one emoji.get request. They keep the response below CONN_QUEUE_BYTES_HIGH. */
+enum { IMAGES_MAX = 8, IMAGES_BYTES_MAX = IMAGES_MAX * PHOTO_BYTES_MAX };
+_Static_assert((int)CUSTOM_EMOJI_BYTES_MAX <= IMAGES_BYTES_MAX, "every response has an image");
 
 static int check_change(struct rpc *rpc, struct slice name)
 {
@@ -22,17 +23,49 @@ static int check_change(struct rpc *rpc, struct slice name)
     return custom_emoji_name_valid(name) ? 0 : rpc_bad_field(rpc, "name", "must be " NAME_RULE);
 }
 
+/* Put the first `offset` bytes of the upload into `image`, and then this request's data. */
+static int read_image(struct rpc *rpc, struct slice owner, struct buf *image)
+{
+    size_t offset = (size_t)arg_number(rpc->args, "offset");
+    struct buf *data = task_buf(rpc->task);
+    struct slice earlier = slice_str("");
+    bool decoded = base64_decode(BASE64, arg_text(rpc->args, "data"), data);
+    int err = offset > 0 ? custom_emoji_upload_read(rpc->task, owner, &earlier) : 0;
+    if (err != 0) return err;
+    if (earlier.len < offset)
+        return rpc_fail(rpc, FAULT_VER,
+                        "the earlier parts are not stored: start again at offset 0");
+    buf_append(image, slice_range(earlier, 0, offset));
+    buf_append(image, buf_bytes(data));
+    if (!decoded || custom_emoji_type(buf_bytes(image)) == NULL)
+        return rpc_bad_field(rpc, "data", "must be " CUSTOM_EMOJI_FORMATS ", in base64");
+    return 0;
+}
+
 static int op_add(struct rpc *rpc)
 {
     struct slice name = arg_text(rpc->args, "name");
+    /* Neither an id nor a name has a space. */
+    struct slice owner =
+        task_format(rpc->task, "%.*s %.*s", (int)rpc->user.len, (const char *)rpc->user.data,
+                    (int)name.len, (const char *)name.data);
     struct buf *image = task_buf(rpc->task);
+    bool more = arg_flag(rpc->args, "more");
     int err = check_change(rpc, name);
     if (err != 0) return err;
     if (custom_emoji_name_reserved(name))
         return rpc_fail(rpc, FAULT_TAKEN, "a standard emoji has this name: choose another");
-    if (!base64_decode(BASE64, arg_text(rpc->args, "data"), image) ||
-        custom_emoji_type(buf_bytes(image)) == NULL)
-        return rpc_bad_field(rpc, "data", "must be " CUSTOM_EMOJI_FORMATS ", in base64");
+    err = read_image(rpc, owner, image);
+    if (err != 0) return err;
+    if (client_level(rpc->task->client) <
+        (more ? LEVEL_LARGE_EMOJI : custom_emoji_level(name, image->len)))
+        return rpc_fail(rpc, FAULT_OP,
+                        "until the upgrade is finalized, a custom emoji needs an ASCII name and "
+                        "an image of at most 45,000 bytes");
+    if (more) {
+        rpc_audit_waive(rpc);
+        return custom_emoji_upload_write(rpc->task, owner, buf_bytes(image));
+    }
     err = rpc_audit(rpc, slice_str(""), name);
     if (err != 0) return err;
     err = custom_emoji_add(rpc->task, name, buf_bytes(image), false);
@@ -95,6 +128,32 @@ static void write_image(struct rpc *rpc, struct slice name, struct slice image)
     buf_free(&data);
 }
 
+/* Write the images that fit into a response, and the names of the others. Small images always fit,
+ * because the clients of version 0.4 ignore `omitted`, and ask again only after a reload. */
+static void write_images(struct rpc *rpc, const struct slice names[], const struct slice images[],
+                         size_t count)
+{
+    struct buf *omitted = task_buf(rpc->task);
+    size_t left_bytes = IMAGES_BYTES_MAX;
+    for (size_t i = 0; i < count; i++)
+        if (images[i].len <= PHOTO_BYTES_MAX) left_bytes -= images[i].len;
+    out_key(rpc->reply, "emoji");
+    out_array(rpc->reply);
+    out_array(omitted);
+    for (size_t i = 0; i < count; i++) {
+        size_t bytes = images[i].len > PHOTO_BYTES_MAX ? images[i].len : 0;
+        if (bytes > left_bytes) {
+            out_string(omitted, names[i]);
+        } else if (images[i].len > 0) {
+            left_bytes -= bytes;
+            write_image(rpc, names[i], images[i]);
+        }
+    }
+    out_array_end(omitted);
+    out_array_end(rpc->reply);
+    out_key_raw(rpc->reply, "omitted", buf_bytes(omitted));
+}
+
 static int op_get(struct rpc *rpc)
 {
     struct slice names[IMAGES_MAX], images[IMAGES_MAX] = {0};
@@ -111,11 +170,7 @@ static int op_get(struct rpc *rpc)
      * buffer while the images were read. */
     if (err == 0) err = rpc_await_reader(rpc, &waited);
     if (err != 0) return err;
-    out_key(rpc->reply, "emoji");
-    out_array(rpc->reply);
-    for (size_t i = 0; i < count; i++)
-        if (images[i].len > 0) write_image(rpc, names[i], images[i]);
-    out_array_end(rpc->reply);
+    write_images(rpc, names, images, count);
     return 0;
 }
 
@@ -126,12 +181,22 @@ const struct op_row EMOJI_OPS[] = {
      .run = op_add,
      .flags = OP_ORG_ADMIN,
      .pool = POOL_EMOJI,
+     .audit_when = "without `more`",
      .does =
          "Adds a [custom emoji](PROTOCOL.md#custom-emoji). Fails with 409 `TAKEN` if a standard "
          "emoji or another image has the name, and with 429 `QUOTA` if there are 500 already. "
-         "Only for administrators of the organization. Requires cluster level 10.",
-     .fields = FIELDS(NAME, REQUIRED("data", STRING, CUSTOM_EMOJI_FORMATS ", in base64",
-                                     .max = PHOTO_BASE64_BYTES_MAX)),
+         "Only for administrators of the organization. Requires cluster level 10, or level 14 for "
+         "`more` and for a name that is not ASCII.",
+     .fields = FIELDS(
+         NAME,
+         REQUIRED("data", STRING,
+                  CUSTOM_EMOJI_FORMATS ", in base64. Send one of more than 45,000 bytes in parts",
+                  .max = PHOTO_BASE64_BYTES_MAX),
+         OPTIONAL("more", BOOL, "`true`: another part follows"),
+         OPTIONAL("offset", INT,
+                  "the bytes in the earlier parts. Fails with 409 `VER` if the server no longer "
+                  "has them: start again",
+                  .max = CUSTOM_EMOJI_BYTES_MAX)),
      .answers = NO_FIELDS,
      .example = "{\"name\":\"ship-it\",\"data\":\"" EXAMPLE_IMAGE "\"}",
      .answer = "{}"},
@@ -152,10 +217,12 @@ const struct op_row EMOJI_OPS[] = {
      .flags = OP_LARGE,
      .does = "Returns custom emoji with their images.",
      .fields = FIELDS(REQUIRED("names", CUSTOM("string[]"), "their names", .max = IMAGES_MAX)),
-     .answers = FIELDS(ALWAYS("emoji", "emoji[]", "those that exist")),
+     .answers = FIELDS(ALWAYS("emoji", "emoji[]", "those that exist and fit into the response"),
+                       ALWAYS("omitted", "string[]",
+                              "the names of large images that did not fit: request them again")),
      .example = "{\"names\":[\"ship-it\"]}",
      .answer = "{\"emoji\":[{\"name\":\"ship-it\",\"hash\":\"" EXAMPLE_HASH
-               "\",\"mime\":\"image/webp\",\"data\":\"" EXAMPLE_IMAGE "\"}]}"},
+               "\",\"mime\":\"image/webp\",\"data\":\"" EXAMPLE_IMAGE "\"}],\"omitted\":[]}"},
 
     {.name = "emoji.remove",
      .run = op_remove,

@@ -2,8 +2,8 @@
 
 import { guard } from 'lit-html/directives/guard.js';
 
-import { plain } from '../../js/base/words.js';
 import { shortcodeNode } from '../emoji/custom.js';
+import { foldName } from '../emoji/emoji.js';
 import { shrink } from '../users/photo_picker.js';
 import {
     confirmDialog,
@@ -20,21 +20,39 @@ import { attempt, entry, formDialog, List, named } from './console_parts.js';
 /** @import { Client } from '../../js/client.js' */
 
 const COUNT_MAX = 500; // The server's limits.
-const BYTES_MAX = 45000;
-const NAME = /^[a-z\d][a-z\d_+-]{0,59}$/;
+const BYTES_MAX = 128 * 1024;
+const PART_BYTES = 45000; // Per request. It is the limit of a whole image until an upgrade is finalized.
+const NAME_BYTES_MAX = 60;
+const NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}_+-]*$/u;
 const SIDE_PX = 96; // Even an uncompressed PNG of this size fits, so transparency is never lost.
 
-/** Returns the image in base64. A small GIF stays as it is, since it may be animated. @param {Blob} file */
-async function prepare(file) {
+/**
+ * Returns the image's parts in base64. A GIF that fits stays as it is, since it may be animated.
+ * @param {Blob} file @param {number} bytesMax
+ */
+async function prepare(file, bytesMax) {
     const scaled = await shrink(file, false, SIDE_PX); // This also refuses what is not an image.
-    if (file.size > BYTES_MAX || (await file.slice(0, 3).text()) !== 'GIF') return scaled;
-    return btoa(String.fromCharCode(...new Uint8Array(await file.arrayBuffer())));
+    if (file.size > bytesMax || (await file.slice(0, 3).text()) !== 'GIF') return [scaled];
+    const bytes = new Uint8Array(await file.arrayBuffer());
+    const parts = [];
+    for (let at = 0; at < bytes.length; at += PART_BYTES)
+        parts.push(btoa(String.fromCharCode(...bytes.subarray(at, at + PART_BYTES))));
+    return parts;
+}
+
+/** @param {Client} client @param {string} name @param {Blob} file */
+async function upload({ feat, session }, name, file) {
+    const parts = await prepare(file, feat.has('emoji.large') ? BYTES_MAX : PART_BYTES);
+    for (const [i, data] of parts.entries()) {
+        const more = i < parts.length - 1;
+        await session.request('emoji.add', { name, data, offset: i * PART_BYTES, more });
+    }
 }
 
 /** Fills an empty name from the file's. @param {any} event */
 function suggestName({ target: { files, form } }) {
-    const words = plain(files[0]?.name.replace(/\.\w+$/, '') ?? '').match(/[a-z\d_]+/g) ?? [];
-    form.elements.code.value ||= words.join('-');
+    const name = foldName(files[0]?.name.replace(/\.\w+$/, '') ?? '');
+    form.elements.code.value ||= (name.match(/[\p{L}\p{M}\p{N}_]+/gu) ?? []).join('-');
 }
 
 /** @param {Client} client @param {() => void} added */
@@ -50,13 +68,13 @@ function addDialog(client, added) {
                 @change=${suggestName}
             />`,
         ),
-        hint(t('Large images are scaled down. Only GIFs of up to 45 kB stay animated.')),
+        hint(t('Large images are scaled down. Only GIFs of up to 128 KiB stay animated.')),
         labeled(
             t('Name'),
             html`<input
                 type="text"
                 name="code"
-                dir="ltr"
+                dir="auto"
                 placeholder="ship-it"
                 autocomplete="off"
                 autocapitalize="off"
@@ -65,13 +83,14 @@ function addDialog(client, added) {
         ),
     ];
     formDialog(t('Add emoji'), fields, t('Save'), async (/** @type {any} */ { code, image }) => {
-        const name = code.trim().toLowerCase().replace(/^:|:$/g, '');
+        const name = foldName(code.trim()).replace(/^:|:$/g, '');
         if (!NAME.test(name))
-            throw new Error(
-                t('Use up to 60 letters (a-z) and digits, with hyphens instead of spaces.'),
-            );
-        const data = await prepare(image);
-        await client.session.request('emoji.add', { name, data }).catch((refusal) => {
+            throw new Error(t('Use only letters and digits, with hyphens instead of spaces.'));
+        if (new TextEncoder().encode(name).length > NAME_BYTES_MAX)
+            throw new Error(t('This name is empty or too long. Choose another one.'));
+        await upload(client, name, image).catch((refusal) => {
+            if (refusal.t === 'VER')
+                throw new Error(t('Someone else is uploading an emoji. Try again.'));
             if (refusal.t !== 'QUOTA') throw refusal;
             throw new Error(
                 t('There can be at most {n} custom emoji. Remove one first.', { n: COUNT_MAX }),

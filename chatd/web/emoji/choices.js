@@ -8,7 +8,7 @@ import { t } from '../i18n/i18n.js';
 import { h, setText } from '../ui/dom.js';
 import { composes } from '../ui/keyboard.js';
 import { customEmoji, emojiNode } from './custom.js';
-import { loadEmoji, TONES_COUNT, withTone } from './emoji.js';
+import { foldName, loadEmoji, TONES_COUNT, withTone } from './emoji.js';
 import { findEmoji } from './search.js';
 
 /** @import { Emoji } from './emoji.js' */
@@ -86,7 +86,8 @@ export async function suggest(store, wanted, show) {
     };
     const groups = await loadEmoji().catch(() => []); // The next letter asks again.
     const code = wanted.replace(/:$/, '');
-    if (wanted.length < 2 || customEmoji.has(`:${wanted}`)) {
+    const isShort = wanted.length < 2 && !/[\u3040-\ud7a3]/.test(wanted); // There, one character is a word.
+    if (isShort || customEmoji.has(`:${foldName(wanted)}`)) {
         show([]); // It may be a face, :D. A custom emoji stays as it is typed.
         return;
     }

@@ -1,6 +1,7 @@
 /* custom.js -- the organization's custom emoji, and the elements that show them. */
 
 import { h } from '../ui/dom.js';
+import { foldName } from './emoji.js';
 
 /** @type {Map<string, import('./emoji.js').Emoji & {src: string, hash: string}>} By `:name:`. */
 export const customEmoji = new Map();
@@ -15,7 +16,12 @@ export function paint(node) {
 
 /** Returns an element for `:name:`, which custom_sync.js keeps up to date. @param {string} code */
 export const shortcodeNode = (code) =>
-    paint(h('bdi', { 'data-emoji': code.replace(/(?<=:):skin-tone-\d:$/, ''), 'data-text': code }));
+    paint(
+        h('bdi', {
+            'data-emoji': foldName(code).replace(/(?<=:):skin-tone-\d:$/, ''),
+            'data-text': code,
+        }),
+    );
 
 /** @param {string} emoji - a Unicode emoji, or `:name:` */
 export const emojiNode = (emoji) => (emoji[0] === ':' ? shortcodeNode(emoji) : emoji);

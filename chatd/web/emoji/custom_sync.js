@@ -95,11 +95,16 @@ class Sync {
         for (const { name } of kept) missing.delete(name);
         if (kept.length < this.images.length) await show((this.images = kept));
         let savedAt = performance.now();
+        let count = IMAGES_PER_REQUEST;
         for (const rest = [...missing.keys()]; rest.length > 0;) {
-            const names = rest.splice(0, IMAGES_PER_REQUEST);
+            const names = rest.splice(0, count);
             const startedAt = performance.now();
-            /** @type {{emoji: {name: string, hash: string, data: string}[]}} */
-            const { emoji } = await session.request('emoji.get', { names });
+            /** @type {{emoji: {name: string, hash: string, data: string}[], omitted?: string[]}} */
+            const { emoji, omitted = [] } = await session.request('emoji.get', { names });
+            // The server also reads the images that do not fit, so ask for fewer.
+            count = omitted.length > 0 ? emoji.length : Math.min(count + 1, IMAGES_PER_REQUEST);
+            if (count === 0) throw new Error('the server has omitted every image');
+            rest.unshift(...omitted);
             const added = emoji.map(({ name, hash, data }) => ({
                 name,
                 hash,

@@ -70,9 +70,13 @@ export function withTone({ emoji, toned }, tone) {
     return first + TONES[tone] + rest.join('').replace(/^\ufe0f/, '');
 }
 
-/** Matches `:tada:` and `:wave::skin-tone-3:`, but not the middle of 10:100:30. */
+/** Returns the form in which the server stores a custom emoji's name. @param {string} name */
+export const foldName = (name) => name.normalize('NFKC').toLowerCase().normalize('NFKC');
+
+/** Matches `:tada:` and `:wave::skin-tone-3:`, but not the middle of 10:100:30. Japanese and Chinese
+ * have no spaces, so a name in those scripts may touch the words around it. */
 export const SHORTCODE =
-    /(?<![\p{L}\p{N}]):([a-z\d_+-]{1,60}):(?::skin-tone-([2-6]):)?(?![\p{L}\p{N}])/gu;
+    /(?:(?<![\p{L}\p{N}])|(?=:[\u3040-\u9fff])):([\p{L}\p{M}\p{N}_+-]{1,60}):(?::skin-tone-([2-6]):)?(?:(?![\p{L}\p{N}])|(?<=[\u3040-\u9fff]:))/gu;
 
 /** @type {WeakMap<Emoji[][], Map<string, Emoji>>} */
 const byCode = new WeakMap();

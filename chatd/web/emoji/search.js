@@ -1,6 +1,6 @@
 /* search.js -- finds emoji by their names. Pure. */
 
-import { partsOf } from './emoji.js';
+import { foldName, partsOf } from './emoji.js';
 
 /** @import { Emoji } from './emoji.js' */
 
@@ -11,7 +11,7 @@ import { partsOf } from './emoji.js';
  * @param {number} most
  */
 export function findEmoji(groups, text, most) {
-    const code = text.trim().toLowerCase();
+    const code = foldName(text.trim());
     const parts = partsOf(text);
     const ranks = /** @type {Emoji[][]} */ ([[], [], []]);
     if (parts.length === 0 && code === '') return [];

@@ -15,6 +15,17 @@ let cluster, boss, ann;
 const gif = (size = 100) => Buffer.concat([Buffer.from('GIF89a'), randomBytes(size - 6)]);
 const add = (name, image = gif(), user = boss) =>
     user.ask('emoji.add', { name, data: image.toString('base64') });
+const PART_BYTES = 45000;
+const addPart = (name, image, offset, user = boss) =>
+    user.ask('emoji.add', {
+        name,
+        data: image.subarray(offset, offset + PART_BYTES).toString('base64'),
+        offset,
+        more: offset + PART_BYTES < image.length,
+    });
+async function addInParts(name, image) {
+    for (let at = 0; at < image.length; at += PART_BYTES) await addPart(name, image, at);
+}
 const names = async () => (await ann.ask('emoji.list')).emoji.map(({ name }) => name);
 
 async function imageOf(name) {
@@ -51,12 +62,61 @@ test('another front-end pushes each change, and serves the whole image', async (
 });
 
 test('bad names, other content and ordinary members are refused', async () => {
-    for (const name of ['Ship', 'a b', 'a/0', ':a:', '_a', '\u00e4'])
+    for (const name of [
+        'Ship',
+        'a b',
+        'a/0',
+        ':a:',
+        '_a',
+        '\u00c4',
+        'a\u0308',
+        '\uff41',
+        '\u0301a',
+        'a\ufe0f',
+        '\u2603',
+    ])
         await assert.rejects(add(name), { t: 'FIELD' });
     await assert.rejects(add('smile'), { t: 'TAKEN' });
     await assert.rejects(add('vector', SVG), { t: 'FIELD' });
     await assert.rejects(add('mine', gif(), ann), { t: 'DENIED' });
     assert.deepEqual(await names(), []);
+});
+
+test('names may be in any script', async () => {
+    const all = ['grüezi', 'λόγος', 'تمام', 'नमस्ते', '承知', '확인'];
+    for (const name of all) await add(name);
+    assert.deepEqual(await names(), all);
+    assert.ok(await imageOf('承知'));
+    for (const name of all) await boss.ask('emoji.remove', { name });
+});
+
+test('a large image comes in parts, which cannot mix with those of another upload', async () => {
+    const image = gif(128 * 1024);
+    await assert.rejects(addInParts('huge', gif(image.length + 1)), { t: 'FIELD' });
+    await addPart('large', image, 0);
+    await assert.rejects(addPart('large', image, 2 * PART_BYTES), { t: 'VER' });
+    await addPart('other', gif(50000), 0);
+    await assert.rejects(addPart('large', image, PART_BYTES), { t: 'VER' });
+    assert.deepEqual(await names(), []);
+    for (const part of [0, 1, 1, 2]) await addPart('large', image, part * PART_BYTES);
+    assert.deepEqual(await imageOf('large'), image);
+    await assert.rejects(addPart('large', image, PART_BYTES), { t: 'VER' }); // The parts are gone.
+    await boss.ask('emoji.remove', { name: 'large' });
+    assert.equal(await imageOf('large'), undefined);
+});
+
+test('a response has every small image, and names the large ones that do not fit', async () => {
+    const all = ['l1', 'l2', 'l3', 'l4', 'l5', 'l6', 's1', 's2'];
+    for (const name of all) await addInParts(name, gif(name < 's' ? 128 * 1024 : 45000));
+    const connection = await ann.connect();
+    const { emoji, omitted } = await connection.ask('emoji.get', { names: all });
+    assert.deepEqual(
+        emoji.map(({ name }) => name),
+        ['l1', 'l2', 's1', 's2'],
+    );
+    assert.deepEqual(omitted, ['l3', 'l4', 'l5', 'l6']);
+    connection.close();
+    for (const name of all) await boss.ask('emoji.remove', { name });
 });
 
 test('a script can add and remove many at once', async () => {
@@ -79,10 +139,12 @@ test('only one of several concurrent images gets a name', async () => {
 
 test('an import adds the images that fit, reports the rest, and respects a removal', async () => {
     const images = {
-        logo: gif(45000),
+        logo: gif(128 * 1024),
+        ShipIt2: gif(),
+        'GRU\u0308EZI': gif(),
         rude: gif(),
         ours: gif(),
-        huge: gif(45001),
+        huge: gif(128 * 1024 + 1),
         vector: SVG,
         'a b': gif(),
     };
@@ -102,7 +164,7 @@ test('an import adds the images that fit, reports the rest, and respects a remov
             await cluster.parley('import', folder, '--json', '--report', `${folder}.csv`, ...more),
         );
 
-    const first = { read: 8, imported: 2, present: 0, skipped: 6 };
+    const first = { read: 10, imported: 4, present: 0, skipped: 6 };
     const { emoji: version } = await ann.ask('org.get');
     assert.deepEqual((await run('--dry-run')).records.other, first);
     assert.deepEqual(await names(), ['ours']);
@@ -120,8 +182,8 @@ test('an import adds the images that fit, reports the rest, and respects a remov
     assert.notEqual((await ann.ask('org.get')).emoji, version);
 
     await boss.ask('emoji.remove', { name: 'rude' });
-    assert.deepEqual((await run()).records.other, { ...first, imported: 0, present: 2 });
-    assert.deepEqual(await names(), ['logo', 'ours']);
+    assert.deepEqual((await run()).records.other, { ...first, imported: 0, present: 4 });
+    assert.deepEqual(await names(), ['grüezi', 'logo', 'ours', 'shipit2']);
 });
 
 test('a restore brings back the emoji of the backup', async () => {

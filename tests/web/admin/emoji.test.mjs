@@ -138,6 +138,41 @@ test('a page downloads each image once, before any message has it', async () => 
     assert.deepEqual(downloads(), ['team-logo', 'unused', 'last']);
 });
 
+test('large GIFs stay as they are, and names work in any script and case', async () => {
+    const buffer = Buffer.concat([Buffer.from(GIF, 'base64')], 128 * 1024);
+    await openConsole();
+    for (const name of ['承知', 'Gru\u0308ezi_Wohl', 'ShipIt2']) {
+        await press('Add emoji');
+        await page
+            .locator('dialog [type=file]')
+            .setInputFiles({ name: `${name}.gif`, mimeType: 'image/gif', buffer });
+        await page.locator('dialog [type=submit]:enabled').press('Enter');
+        await page.locator('dialog').waitFor({ state: 'detached' });
+    }
+    const { emoji } = await alice.ask('emoji.get', { names: ['承知'] });
+    assert.equal(emoji[0].data, buffer.toString('base64'));
+
+    await openChat(page);
+    await messageBox(page).fill(':GRÜ');
+    await image(page, '.completion', 'grüezi_wohl').waitFor();
+    await messageBox(page).fill(':承');
+    await image(page, '.completion', '承知').waitFor();
+    await messageBox(page).fill('はい:承知:です :Grüezi_Wohl: :ShipIt2: :Ünknown: a:shipit2:');
+    await messageBox(page).press('Enter');
+    const fresh = await pages.visit(2, 'bob'); // One response cannot hold the three images.
+    await openChat(fresh);
+    for (const name of ['承知', 'grüezi_wohl', 'shipit2'])
+        assert.ok(await widthOf(image(fresh, '.text', name)));
+    await has(fresh, ':Ünknown: a:shipit2:');
+    const message = fresh.locator('.thread .msg', { hasText: 'はい' });
+    await message.locator('.text').hover();
+    await press('React with another emoji', message);
+    await fresh.getByRole('group', { name: 'Custom emoji' }).waitFor();
+    await fresh.getByLabel('Search emoji').fill('承知');
+    await fresh.getByLabel('Search emoji').press('Enter');
+    await image(page, '.reaction', '承知').waitFor();
+});
+
 test('a removed emoji shows its name again', async () => {
     await openConsole();
     await press('Remove :team-logo:');
