@@ -295,8 +295,10 @@ test('other devices learn that files are attached, which stay when the text goes
     const files = [{ media: { key: 'photo' } }];
     phone.drafts.update(C, 0, { files });
     await phone.leave('look');
+    phone.session.online = false;
     await desk.leave('look here');
     assert.deepEqual([phone.sync.status(C), desk.sync.status(C)], ['', 'files']);
+    await phone.connect();
     phone.drafts.update(C, 0, { files: [] });
     await pass(PAUSE_MS);
     assert.equal(desk.sync.status(C), '');
