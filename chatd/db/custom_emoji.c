@@ -1,13 +1,8 @@
 /* chatd/db/custom_emoji.c -- see custom_emoji.h. */
 #include "chatd/db/custom_emoji.h"
 
-#include <stdlib.h>
-#include <unicase.h>
-#include <unictype.h>
-#include <uninorm.h>
-#include <unistr.h>
-
 #include "chatd/db/conflicts.h"
+#include "chatd/proto/normalize.h"
 #include "chatd/proto/secret.h"
 #include "chatd/slack/emoji.h"
 #include "log/base/bytes.h"
@@ -19,43 +14,19 @@ enum {
 _Static_assert(PARTS <= 10, "a part's number is one digit");
 _Static_assert(CUSTOM_EMOJI_BYTES_MAX % VALUE_BYTES_MAX == 0, "the parts hold the largest image");
 
-/* Append the folded name. Bytes that are not UTF-8 become U+FFFD. */
-static void fold(struct slice name, struct buf *out)
-{
-    size_t len = 0;
-    /* Normalize first too, because some characters have a case only afterward. */
-    uint8_t *normal = u8_normalize(UNINORM_NFKC, name.data, name.len, NULL, &len);
-    CHECK(normal != NULL);
-    uint8_t *lower = u8_tolower(normal, len, NULL, UNINORM_NFKC, NULL, &len);
-    CHECK(lower != NULL);
-    buf_append(out, (struct slice){lower, len});
-    free(lower);
-    free(normal);
-}
-
 struct slice custom_emoji_name_fold(struct task *task, struct slice name)
 {
     struct buf *folded = task_buf(task);
-    fold(name, folded);
+    normalize_case(name, folded);
     return task_copy(task, buf_bytes(folded));
 }
 
 bool custom_emoji_name_valid(struct slice name)
 {
     if (name.len == 0 || name.len > CUSTOM_EMOJI_NAME_BYTES_MAX) return false;
-    for (size_t at = 0; at < name.len;) {
-        ucs4_t c;
-        uint32_t allowed = UC_CATEGORY_MASK_L | UC_CATEGORY_MASK_N;
-        if (at > 0) allowed |= UC_CATEGORY_MASK_M;
-        int bytes = u8_mbtouc(&c, (const uint8_t *)name.data + at, name.len - at);
-        bool joins = at > 0 && (c == '_' || c == '-' || c == '+');
-        if (!joins && !uc_is_general_category_withtable(c, allowed)) return false;
-        /* Two names must not differ only in what cannot be seen. */
-        if (uc_is_property_default_ignorable_code_point(c)) return false;
-        at += (size_t)bytes;
-    }
+    if (!normalize_is_word(name, "_-+")) return false;
     struct buf folded = {0};
-    fold(name, &folded);
+    normalize_case(name, &folded);
     bool is_folded = slice_equal(buf_bytes(&folded), name);
     buf_free(&folded);
     return is_folded;

@@ -147,6 +147,7 @@ test('an import adds the images that fit, reports the rest, and respects a remov
         huge: gif(128 * 1024 + 1),
         vector: SVG,
         'a b': gif(),
+        '': gif(),
     };
     const folder = cluster.path('export');
     await mkdir(`${folder}/data/emoji`, { recursive: true });
@@ -164,7 +165,7 @@ test('an import adds the images that fit, reports the rest, and respects a remov
             await cluster.parley('import', folder, '--json', '--report', `${folder}.csv`, ...more),
         );
 
-    const first = { read: 10, imported: 4, present: 0, skipped: 6 };
+    const first = { read: 11, imported: 4, present: 0, skipped: 7 };
     const { emoji: version } = await ann.ask('org.get');
     assert.deepEqual((await run('--dry-run')).records.other, first);
     assert.deepEqual(await names(), ['ours']);
