@@ -51,6 +51,7 @@
     X(ACTIVITY_OPS)      /* sync/ */       \
     X(HIST_BATCH_OPS)    /* sync/ */       \
     X(SAVED_OPS)         /* sync/ */       \
+    X(DRAFT_OPS)         /* sync/ */       \
     X(TIMER_OPS)         /* timers/ */     \
     X(USERGROUP_OPS)     /* usergroups/ */ \
     X(PREFS_OPS)         /* notify/ */     \

@@ -87,6 +87,11 @@ static void write_value(struct buf *out, const struct attribute *at)
     out_string(out, at->item.value);
 }
 
+static void write_json(struct buf *out, const struct attribute *at)
+{
+    out_raw(out, at->item.value);
+}
+
 static void write_device(struct buf *out, const struct attribute *at)
 {
     struct device_value device;
@@ -291,6 +296,8 @@ static int write_row(struct buf *out, const struct source *source)
             return write_each(out, source, write_key);
         case EXPORT_VALUE:
             return write_each(out, source, write_value);
+        case EXPORT_JSON:
+            return write_each(out, source, write_json);
         case EXPORT_DEVICE:
             return write_each(out, source, write_device);
         case EXPORT_AUTHENTICATOR:

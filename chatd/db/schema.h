@@ -350,6 +350,15 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
  * limit. */
 #define SAVED_FENCE "fence"
 
+/* ---- A user's drafts (chatd/sync/op_drafts.c, LEVEL_DRAFTS) ---- */
+
+#define DRAFTS_STREAM "drafts/" /* drafts/<user> */
+#define DRAFT_SLOT "d/"         /* d/<two-digit slot> holds a draft, as JSON. */
+/* The idempotency keys of the latest changes. It is rewritten with each, so that they conflict. */
+#define DRAFTS_CHANGES "changes"
+/* An attribute of USER_STREAM that is rewritten after each change, to notify the user's devices. */
+#define USER_DRAFTS "drafts"
+
 /* ---- A user's reminders and scheduled messages (chatd/db/timers.h, LEVEL_TIMERS) ---- */
 
 #define TIMERS_STREAM "timers/" /* timers/<user> */
@@ -604,6 +613,8 @@ enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE }
 #define CUSTOM_EMOJI_STREAM "sys/emoji"
 #define CUSTOM_EMOJI_NAME "n/" /* n/<name> holds the hash of the emoji's image. */
 #define CUSTOM_EMOJI_PART "p/" /* p/<name>/<digit> holds a part of the image. */
+/* u/<digit> holds a part of the one unfinished upload (LEVEL_LARGE_EMOJI). */
+#define CUSTOM_EMOJI_UPLOAD "u/"
 /* i/<name> holds the hash of an imported image. It is kept even after the emoji is removed. */
 #define CUSTOM_EMOJI_IMPORTED "i/"
 /* Rewritten with every new emoji, so that concurrent additions conflict and cannot exceed the

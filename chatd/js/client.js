@@ -439,7 +439,7 @@ export class Client {
         if (me.block || me.unblock) this.blocks.heard(me);
         else if (me.changed === 'me.prefs') this.prefs.load();
         else if (me.changed === 'saved') this.saved.invalidate();
-        else if (me.changed === 'timers') this.emit('timers');
+        else if (me.changed === 'timers' || me.changed === 'drafts') this.emit(me.changed);
         else if (me.reports) this.reports.load();
         else this.people.changedMine();
     }

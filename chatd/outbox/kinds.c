@@ -25,6 +25,7 @@
 #include "chatd/moderation/op_reports.h"
 #include "chatd/notify/subscribers.h"
 #include "chatd/proto/json.h"
+#include "chatd/sync/op_drafts.h"
 #include "chatd/sync/op_saved.h"
 #include "log/base/bytes.h"
 
@@ -111,6 +112,7 @@ static const struct intent_kind *const KINDS[] = {
     &DEVICE_EXPIRY_INTENT,  /* From an ended login to its encryption devices. */
     &DEVICE_REMOVAL_INTENT, /* The same after an explicit logout. */
     &DIRECTORY_INTENT,      /* From a group or profile to its directory. */
+    &DRAFTS_INTENT,         /* To the user's devices. */
     &EMOJI_INTENT,          /* To the organization's profile. */
     &ERASURE_INTENT,        /* To all of the user's data. */
     &FENCE_INTENT,          /* From a user's devices to the rosters of encrypted chats. */
@@ -135,7 +137,7 @@ bool stream_has_intents(struct slice stream)
 {
     static const char *const PREFIXES[] = {USER_STREAM,  THREADS_STREAM, PHOTO_STREAM,
                                            RULE_STREAMS, INVITES_STREAM, CUSTOM_EMOJI_STREAM,
-                                           SAVED_STREAM, FILE_STREAM};
+                                           SAVED_STREAM, FILE_STREAM,    DRAFTS_STREAM};
     for (size_t i = 0; i < ARRAY_COUNT(PREFIXES); i++)
         if (slice_starts(stream, PREFIXES[i])) return true;
     return false;

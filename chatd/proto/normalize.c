@@ -6,6 +6,7 @@
  * Korean syllables, and kana with voicing marks. */
 #include "chatd/proto/normalize.h"
 
+#include <stdlib.h>
 #include <unicase.h>
 #include <unictype.h>
 #include <uninorm.h>
@@ -222,6 +223,34 @@ void normalize(struct slice text, struct buf *out)
     char bytes[4];
     for (uint32_t c; (c = normalize_next(&normalizer)) != NORMALIZE_END;)
         buf_put(out, bytes, char_encode(c, bytes));
+}
+
+void normalize_case(struct slice text, struct buf *out)
+{
+    size_t len = 0;
+    /* Normalize first too, because some characters have a case only afterward. */
+    uint8_t *normal = u8_normalize(UNINORM_NFKC, text.data, text.len, NULL, &len);
+    CHECK(normal != NULL);
+    uint8_t *lower = u8_tolower(normal, len, NULL, UNINORM_NFKC, NULL, &len);
+    CHECK(lower != NULL);
+    buf_append(out, (struct slice){lower, len});
+    free(lower);
+    free(normal);
+}
+
+bool normalize_is_word(struct slice text, const char *joiners)
+{
+    for (size_t at = 0; at < text.len;) {
+        ucs4_t c;
+        uint32_t allowed = UC_CATEGORY_MASK_L | UC_CATEGORY_MASK_N;
+        if (at > 0) allowed |= UC_CATEGORY_MASK_M;
+        int bytes = u8_mbtouc(&c, (const uint8_t *)text.data + at, text.len - at);
+        bool joins = at > 0 && c > 0 && c < 0x80 && strchr(joiners, (int)c) != NULL;
+        if (!joins && !uc_is_general_category_withtable(c, allowed)) return false;
+        if (uc_is_property_default_ignorable_code_point(c)) return false;
+        at += (size_t)bytes;
+    }
+    return true;
 }
 
 /* Compute a checksum of the accents of `c`, ignoring their order. Each combination of Vietnamese

@@ -51,6 +51,14 @@ void normalize(struct slice text, struct buf *out);
  * byte of `out`: a hash of the accents removed from that character, or 0 if it had none. */
 void normalize_phrase(struct slice text, struct buf *out, struct buf *accents);
 
+/* Append the text in NFKC and lowercase, with its accents. Bytes that are not UTF-8 become U+FFFD.
+ */
+void normalize_case(struct slice text, struct buf *out);
+
+/* Whether the text has only letters and digits, and after the first also combining marks and the
+ * ASCII characters of `joiners`. Invisible letters and marks do not count. */
+bool normalize_is_word(struct slice text, const char *joiners);
+
 /* Remove and return the first visible character of *text, or return NORMALIZE_END. For the query
  * parser's sake, Unicode spaces, double quotes, digits and full-width forms are converted to ASCII.
  * Case is kept. */

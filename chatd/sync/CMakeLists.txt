@@ -1,6 +1,7 @@
 target_sources(parley_chat PRIVATE
   features.c
   op_activity.c
+  op_drafts.c
   op_follow.c
   op_hello.c
   op_hist_batch.c

@@ -8,6 +8,7 @@
 #include "chatd/db/timers.h"
 #include "chatd/db/user_groups.h"
 #include "chatd/proto/out.h"
+#include "chatd/sync/op_drafts.h"
 #include "chatd/worker.h"
 #include "log/base/level.h"
 
@@ -114,6 +115,9 @@ static const struct {
     {"emoji.list", LEVEL_CUSTOM_EMOJI, NULL},
     {"emoji.get", LEVEL_CUSTOM_EMOJI, NULL},
     {"emoji.remove", LEVEL_CUSTOM_EMOJI, NULL},
+    {"emoji.large", LEVEL_LARGE_EMOJI, NULL},
+    {"drafts", LEVEL_DRAFTS, NULL},
+    {"draft.set", LEVEL_DRAFTS, NULL},
     {"file.put", 0, has_bucket},
     {"link.get", 0, has_previews},
     {"oidc.link", 0, has_sso},

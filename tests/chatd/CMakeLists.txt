@@ -571,6 +571,7 @@ target_link_options(repeating_test PRIVATE LINKER:--wrap=client_level,--wrap=db_
 web_tests(process sanitized bots/approvals bots/bolt limits/waiting live/permit)
 parley_needs(web_bolt_test build:chatd)
 web_test(compression_test browser net/compression sanitized)
+web_test(drafts_test process sync/drafts sanitized)
 web_test(inbox_test process sync/inbox sanitized)
 web_test(lean_test process sync/lean sanitized)
 web_test(lean_soak soak sync/lean sanitized)

@@ -48,6 +48,15 @@ const withTimers = (op, fields) => ({
     },
 });
 
+/* Returns a chat that has this many of the largest drafts. Eight fill the quota. */
+async function withDrafts(f, count) {
+    const { c } = f.big;
+    await f.user.ask('chat.join', { c });
+    for (let th = 0; th < count; th++)
+        await f.user.ask('draft.set', { c, th, key: f.unique(), text: 'x'.repeat(15998) });
+    return c;
+}
+
 /* The steps in turn, as the owner of a group. Each step is [op, fields], and `fields` may be a
  * function of the flood and the 500 other members. */
 const inOwnGroup = (steps, options = {}) => ({
@@ -234,6 +243,20 @@ const MESSAGES = {
             await f.requests('saved', { limit: 1000 });
         },
     },
+    'draft.set': {
+        async run(f) {
+            const c = await withDrafts(f, 7);
+            const connection = await f.user.connect();
+            const versions = [];
+            f.repeat(16, async (lane) => {
+                const draft = { c, th: 100 + lane, ver: versions[lane], text: 'x'.repeat(900) };
+                versions[lane] = (
+                    await connection.ask('draft.set', { ...draft, key: f.unique() })
+                ).ver;
+            });
+        },
+    },
+    drafts: { run: (f) => withDrafts(f, 8).then(() => f.requests('drafts', {})) },
     'timer.remind': repeated('timer.remind', (f) => ({
         id: f.unique(),
         at: 0,

@@ -51,7 +51,8 @@ const MAY_FAIL = [
     /^(action|command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
     /^org\.set (logo|channels)$/,
     /^usergroup\.set ldap$/,
-    /^emoji\.add data$/,
+    /^emoji\.add (data|offset)$/,
+    /^draft\.set text$/, // Its quotes count too.
 ];
 
 function* boundedFields(reference) {

@@ -40,6 +40,11 @@ const QUOTAS = {
         add: async ({ me, c }) => me.ask('saved.set', { c, s: await send(me, c), saved: true }),
         list: async ({ me }) => (await me.ask('saved', { limit: 1000 })).items,
     },
+    drafts: {
+        max: 100,
+        add: ({ me, c }, i) => me.ask('draft.set', { c, th: i, key: `${i}`, text: 'x' }),
+        list: async ({ me }) => (await me.ask('drafts')).drafts,
+    },
     timers: {
         max: 100,
         add: ({ me, c }, i) =>

@@ -13,6 +13,7 @@ import deliveries from './ops/deliveries.mjs';
 import devices from './ops/devices.mjs';
 import encryption from './ops/encryption.mjs';
 import exports from './ops/exports.mjs';
+import drafts from './ops/drafts.mjs';
 import emoji from './ops/emoji.mjs';
 import files from './ops/files.mjs';
 import groupDms from './ops/group_dms.mjs';
@@ -70,6 +71,7 @@ export const STEPS = {
     ...streams,
     ...timers,
     ...usergroups,
+    ...drafts,
     ...emoji,
     ...unread,
 };

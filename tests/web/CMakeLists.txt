@@ -37,6 +37,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     sdk/cache.test.mjs
     sdk/chat.test.mjs
     sdk/client.test.mjs
+    sdk/draft_sync.test.mjs
     sdk/encrypted_outbox.test.mjs
     sdk/fold.test.mjs
     sdk/history.test.mjs
@@ -109,10 +110,10 @@ web_tests(browser release
   e2e/status e2e/team encryption/keys files/files messages/cold messages/messages sdk/library
   paste/paste threads/threads timers/timers)
 web_tests(browser release notifications/alerts)
-web_tests(browser release composer/drafts)
 web_tests(browser release messages/interactive)
 web_tests(browser release app/share auth/phone_setup)
 web_tests(browser release app/phone e2e/webkit)
+web_tests(browser release composer/drafts composer/draft_sync)
 web_test(web_inbox_page_test browser inbox/inbox release)
 web_test(web_walk_test browser inbox/walk release)
 web_test(web_browser_test browser e2e/two_people release)

@@ -45,6 +45,7 @@ enum export_action {
     /* These add elements to an array. */
     EXPORT_KEY,
     EXPORT_VALUE,
+    EXPORT_JSON,
     EXPORT_DEVICE,
     EXPORT_AUTHENTICATOR,
     EXPORT_PASSKEY,

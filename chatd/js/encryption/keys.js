@@ -92,7 +92,10 @@ export class Keys {
     /** Throws instead of letting plain text leave for an encrypted chat. @param {string} op @param {any} fields */
     check(op, fields) {
         const plain = op === 'send' && isEncryptedKind(fields.k) && fields.roster === undefined;
-        if ((plain || op === 'command') && this.from(fields.c) > 0)
+        if (
+            (plain || op === 'command' || (op === 'draft.set' && fields.text)) &&
+            this.from(fields.c) > 0
+        )
             throw new Refusal({ code: 403, t: 'ENCRYPTED', msg: 'this chat is encrypted' });
     }
 

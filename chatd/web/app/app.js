@@ -79,6 +79,8 @@ export class App {
         this.linked = null; // The place of a link that may lead to a reply, until the server can be asked.
         this.details = undefined; // The view that showDetails() opened last.
         this.preloaded = false;
+        /** @type {import('../composer/draft_sync.js').PageDraftSync | undefined} */
+        this.draftSync = undefined;
         this.opener = null; // The element that had the focus before the panel opened.
         // A frame shares its history with the page around it.
         this.navigation = login && new Navigation(client.me, (route) => this.restore(route));
@@ -143,10 +145,18 @@ export class App {
     preload() {
         this.preloaded = true;
         this.followEmoji();
+        this.followDrafts();
         loadScreens();
         loadConverter();
         loadChoices().catch(() => {}); // Its first use tries again.
         if (!this.client.store.get(PLAIN_BOX)) loadEditor();
+    }
+
+    followDrafts() {
+        this.draftsLoading ??= import('../composer/draft_sync.js').then(
+            ({ PageDraftSync }) => (this.draftSync = new PageDraftSync(this.client)),
+            () => (this.draftsLoading = null), // The next connection tries again.
+        );
     }
 
     followEmoji() {
@@ -164,6 +174,7 @@ export class App {
             this.thread.changed = this.replies.changed = true;
         if (what === 'people') this.thread.changed = this.replies.changed = true;
         if (what === 'org') this.followEmoji();
+        if (what === 'state' && this.preloaded) this.followDrafts();
         if (what === 'show') this.go(detail);
         if (what === 'place') this.followLink(detail);
         if (what === 'note' && detail.k === 'command')

@@ -2,7 +2,7 @@
 
 import { byName, referencesIn } from '../../js/base/mentions.js';
 import { customEmoji } from '../emoji/custom.js';
-import { expandShortcodes, loadEmoji, SHORTCODE } from '../emoji/emoji.js';
+import { expandShortcodes, foldName, loadEmoji, SHORTCODE } from '../emoji/emoji.js';
 
 /** @import { Span } from './spans.js' */
 
@@ -84,7 +84,7 @@ export class References {
         if (matches.length > 0 && this.emoji.length === 0) this.loadTable().catch(() => {}); // The next edit tries again.
         return matches.flatMap(({ 0: code, 1: name, index: from }) => {
             const label = expandShortcodes(this.emoji, code);
-            if (label === code && !customEmoji.has(`:${name}:`)) return [];
+            if (label === code && !customEmoji.has(`:${foldName(name)}:`)) return [];
             return { kind: 'syntax', from, to: from + code.length, label, code };
         });
     }

@@ -234,6 +234,8 @@ export default {
     'The server was unavailable for more than a day.': 'كان الخادم غير متاح لأكثر من يوم.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'تعذّر حفظ هذه المسودة في المتصفح. أبقِ هذه الصفحة مفتوحة حتى ترسلها.',
+    'This draft has files on another device. They are not sent from here.': 'لهذه المسودة ملفات على جهاز آخر. لن تُرسل من هنا.',
+    'This draft was also changed on another device. Both versions are here.': 'عُدّلت هذه المسودة على جهاز آخر أيضًا. النسختان موجودتان هنا.',
     'This file cannot be shown': 'يتعذر عرض هذا الملف',
     'This has already been sent or deleted.': 'سبق إرسال هذا العنصر أو حذفه.',
     'This may have been sent. Check the chat.': 'ربما أُرسلت هذه الرسالة. تحقّق من المحادثة.',
@@ -567,6 +569,7 @@ export default {
     'Exported {on}': 'صدّر {on}',
     'File unavailable': 'الملف غير متاح',
     'Files': 'الملفات',
+    '{files} (only on this device)': '{files} (على هذا الجهاز فقط)',
     'Filter': 'تصفية',
     'Finalized an upgrade': 'أتمّ ترقية',
     'Finishing…': 'جارٍ الإنهاء…',
@@ -1199,6 +1202,7 @@ export default {
     'Only admins can use {mention} in a channel this large.':
         'يمكن للمشرفين فقط استخدام {mention} في قناة بهذا الحجم.',
     'Only me': 'أنا فقط',
+    'Only on this device': 'على هذا الجهاز فقط',
     'Only people who are added': 'للأشخاص المضافين فقط',
     'Only the channel’s admins can turn on encryption.': 'يمكن لمشرفي القناة فقط تفعيل التشفير.',
     'Only the members can read the messages and files, and hear the calls. Encryption cannot be turned off.':
@@ -1470,6 +1474,7 @@ export default {
         'قد لا تظهر بعض الرسائل لأن الفهرسة لم تكتمل بعد.',
     'someone': 'أحد الأشخاص',
     'someone else': 'شخص آخر',
+    'Someone else is uploading an emoji. Try again.': 'يرفع شخص آخر رمزًا تعبيريًا الآن. حاول مرة أخرى.',
     'Something went wrong: {why}': 'حدث خطأ: {why}',
     'Sort by': 'الترتيب حسب',
     'Start chat': 'بدء المحادثة',
@@ -1772,6 +1777,7 @@ export default {
     'Use another device': 'استخدام جهاز آخر',
     'Use my default': 'استخدام إعدادي الافتراضي',
     'Use my time zone ({zone})': 'استخدام منطقتي الزمنية ({zone})',
+    'Use only letters and digits, with hyphens instead of spaces.': 'استخدم الحروف والأرقام فقط، مع شرطات بدل المسافات.',
     'Use Parley here': 'استخدام Parley هنا',
     'Use single sign-on': 'استخدام تسجيل الدخول الموحّد',
     'Use these to log in on another phone or computer.':
@@ -1846,10 +1852,7 @@ export default {
     'Custom emoji': 'رموز تعبيرية مخصّصة',
     'Add emoji': 'إضافة رمز تعبيري',
     'Image': 'الصورة',
-    'Large images are scaled down. Only GIFs of up to 45 kB stay animated.':
-        'تُصغَّر الصور الكبيرة. تبقى الحركة فقط في ملفات GIF التي لا تتجاوز 45 كيلوبايت.',
-    'Use up to 60 letters (a-z) and digits, with hyphens instead of spaces.':
-        'استخدم حتى 60 حرفًا (a-z) ورقمًا، مع شرطات بدل المسافات.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'تُصغَّر الصور الكبيرة. تبقى الحركة فقط في ملفات GIF التي لا تتجاوز 128 كيلوبايت.',
     'There can be at most {n} custom emoji. Remove one first.':
         'الحد الأقصى للرموز التعبيرية المخصّصة هو {n}. أزل أحدها أولًا.',
     'Remove {name}? Messages and reactions will show its name instead.':

@@ -247,6 +247,8 @@ export default {
         'Der Server war länger als einen Tag nicht verfügbar.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'Dieser Entwurf konnte nicht im Browser gespeichert werden. Lass diese Seite offen, bis du ihn sendest.',
+    'This draft has files on another device. They are not sent from here.': 'Dieser Entwurf hat Dateien auf einem anderen Gerät. Sie werden von hier nicht gesendet.',
+    'This draft was also changed on another device. Both versions are here.': 'Dieser Entwurf wurde auch auf einem anderen Gerät geändert. Hier stehen beide Fassungen.',
     'This file cannot be shown': 'Diese Datei kann nicht angezeigt werden',
     'This has already been sent or deleted.': 'Das wurde bereits gesendet oder gelöscht.',
     'This may have been sent. Check the chat.':
@@ -596,6 +598,7 @@ export default {
     'Exported {on}': 'Hat {on} exportiert',
     'File unavailable': 'Datei nicht verfügbar',
     'Files': 'Dateien',
+    '{files} (only on this device)': '{files} (nur auf diesem Gerät)',
     'Filter': 'Filter',
     'Finalized an upgrade': 'Hat ein Upgrade abgeschlossen',
     'Finishing…': 'Wird abgeschlossen…',
@@ -1109,6 +1112,7 @@ export default {
     'Only admins can use {mention} in a channel this large.':
         'In einem so großen Channel können nur Admins {mention} verwenden.',
     'Only me': 'Nur ich',
+    'Only on this device': 'Nur auf diesem Gerät',
     'Only people who are added': 'Nur hinzugefügte Personen',
     'Only the channel’s admins can turn on encryption.':
         'Nur die Admins des Channels können die Verschlüsselung einschalten.',
@@ -1391,6 +1395,7 @@ export default {
         'Möglicherweise fehlen Nachrichten, weil die Indexierung noch nicht abgeschlossen ist.',
     'someone': 'jemanden',
     'someone else': 'jemand anderes',
+    'Someone else is uploading an emoji. Try again.': 'Jemand anderes lädt gerade ein Emoji hoch. Versuche es noch einmal.',
     'Something went wrong: {why}': 'Etwas ist schiefgelaufen: {why}',
     'Sort by': 'Sortieren nach',
     'Start chat': 'Chat starten',
@@ -1702,6 +1707,7 @@ export default {
     'Use another device': 'Anderes Gerät verwenden',
     'Use my default': 'Meine Standardeinstellung verwenden',
     'Use my time zone ({zone})': 'Meine Zeitzone verwenden ({zone})',
+    'Use only letters and digits, with hyphens instead of spaces.': 'Verwende nur Buchstaben und Ziffern, mit Bindestrichen statt Leerzeichen.',
     'Use Parley here': 'Parley hier verwenden',
     'Use single sign-on': 'Mit SSO anmelden',
     'Use these to log in on another phone or computer.':
@@ -1777,10 +1783,7 @@ export default {
     'Custom emoji': 'Eigene Emojis',
     'Add emoji': 'Emoji hinzufügen',
     'Image': 'Bild',
-    'Large images are scaled down. Only GIFs of up to 45 kB stay animated.':
-        'Große Bilder werden verkleinert. Nur GIFs bis 45 kB bleiben animiert.',
-    'Use up to 60 letters (a-z) and digits, with hyphens instead of spaces.':
-        'Verwende bis zu 60 Buchstaben (a-z) und Ziffern, mit Bindestrichen statt Leerzeichen.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'Große Bilder werden verkleinert. Nur GIFs bis 128 KiB bleiben animiert.',
     'There can be at most {n} custom emoji. Remove one first.':
         'Es sind höchstens {n} eigene Emojis möglich. Entferne zuerst eines.',
     'Remove {name}? Messages and reactions will show its name instead.':

@@ -241,6 +241,8 @@ export default {
         'El servidor no estuvo disponible durante más de un día.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'No se pudo guardar este borrador en el navegador. Mantén esta página abierta hasta que lo envíes.',
+    'This draft has files on another device. They are not sent from here.': 'Este borrador tiene archivos en otro dispositivo. No se envían desde aquí.',
+    'This draft was also changed on another device. Both versions are here.': 'Este borrador también se modificó en otro dispositivo. Aquí están las dos versiones.',
     'This file cannot be shown': 'No se puede mostrar este archivo',
     'This has already been sent or deleted.': 'Ya se ha enviado o eliminado.',
     'This may have been sent. Check the chat.': 'Puede que se haya enviado. Revisa el chat.',
@@ -585,6 +587,7 @@ export default {
     'Exported {on}': 'Exportó {on}',
     'File unavailable': 'Archivo no disponible',
     'Files': 'Archivos',
+    '{files} (only on this device)': '{files} (solo en este dispositivo)',
     'Filter': 'Filtro',
     'Finalized an upgrade': 'Finalizó una actualización',
     'Finishing…': 'Terminando…',
@@ -1094,6 +1097,7 @@ export default {
     'Only admins can use {mention} in a channel this large.':
         'Solo los administradores pueden usar {mention} en un canal tan grande.',
     'Only me': 'Solo yo',
+    'Only on this device': 'Solo en este dispositivo',
     'Only people who are added': 'Solo las personas añadidas',
     'Only the channel’s admins can turn on encryption.':
         'Solo los administradores del canal pueden activar el cifrado.',
@@ -1374,6 +1378,7 @@ export default {
         'Puede que falten mensajes porque la indexación aún no ha terminado.',
     'someone': 'alguien',
     'someone else': 'otra persona',
+    'Someone else is uploading an emoji. Try again.': 'Otra persona está subiendo un emoji. Inténtalo de nuevo.',
     'Something went wrong: {why}': 'Se produjo un error: {why}',
     'Sort by': 'Ordenar por',
     'Start chat': 'Iniciar chat',
@@ -1678,6 +1683,7 @@ export default {
     'Use another device': 'Usar otro dispositivo',
     'Use my default': 'Usar mi ajuste predeterminado',
     'Use my time zone ({zone})': 'Usar mi zona horaria ({zone})',
+    'Use only letters and digits, with hyphens instead of spaces.': 'Usa solo letras y dígitos, con guiones en lugar de espacios.',
     'Use Parley here': 'Usar Parley aquí',
     'Use single sign-on': 'Usar inicio de sesión único',
     'Use these to log in on another phone or computer.':
@@ -1752,10 +1758,7 @@ export default {
     'Custom emoji': 'Emojis personalizados',
     'Add emoji': 'Añadir emoji',
     'Image': 'Imagen',
-    'Large images are scaled down. Only GIFs of up to 45 kB stay animated.':
-        'Las imágenes grandes se reducen. Solo los GIF de hasta 45 kB conservan la animación.',
-    'Use up to 60 letters (a-z) and digits, with hyphens instead of spaces.':
-        'Usa hasta 60 letras (a-z) y dígitos, con guiones en lugar de espacios.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'Las imágenes grandes se reducen. Solo los GIF de hasta 128 KiB conservan la animación.',
     'There can be at most {n} custom emoji. Remove one first.':
         'Puede haber como máximo {n} emojis personalizados. Quita uno primero.',
     'Remove {name}? Messages and reactions will show its name instead.':

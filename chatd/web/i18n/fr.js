@@ -245,6 +245,8 @@ export default {
         'Le serveur a été indisponible pendant plus d’un jour.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'Ce brouillon n’a pas pu être enregistré dans le navigateur. Gardez cette page ouverte jusqu’à son envoi.',
+    'This draft has files on another device. They are not sent from here.': 'Ce brouillon a des fichiers sur un autre appareil. Ils ne sont pas envoyés d’ici.',
+    'This draft was also changed on another device. Both versions are here.': 'Ce brouillon a aussi été modifié sur un autre appareil. Les deux versions sont ici.',
     'This file cannot be shown': 'Impossible d’afficher ce fichier',
     'This has already been sent or deleted.': 'Cet élément a déjà été envoyé ou supprimé.',
     'This may have been sent. Check the chat.':
@@ -595,6 +597,7 @@ export default {
     'Exported {on}': 'A exporté {on}',
     'File unavailable': 'Fichier indisponible',
     'Files': 'Fichiers',
+    '{files} (only on this device)': '{files} (uniquement sur cet appareil)',
     'Filter': 'Filtre',
     'Finalized an upgrade': 'A finalisé une mise à niveau',
     'Finishing…': 'Finalisation…',
@@ -1122,6 +1125,7 @@ export default {
     'Only admins can use {mention} in a channel this large.':
         'Seuls les administrateurs peuvent utiliser {mention} dans un canal de cette taille.',
     'Only me': 'Moi uniquement',
+    'Only on this device': 'Uniquement sur cet appareil',
     'Only people who are added': 'Seules les personnes ajoutées',
     'Only the channel’s admins can turn on encryption.':
         'Seuls les administrateurs du canal peuvent activer le chiffrement.',
@@ -1404,6 +1408,7 @@ export default {
         'Il peut manquer des messages, car l’indexation n’est pas encore terminée.',
     'someone': 'quelqu’un',
     'someone else': 'quelqu’un d’autre',
+    'Someone else is uploading an emoji. Try again.': 'Quelqu’un d’autre est en train d’importer un emoji. Réessayez.',
     'Something went wrong: {why}': 'Une erreur s’est produite\u00a0: {why}',
     'Sort by': 'Trier par',
     'Start chat': 'Démarrer la conversation',
@@ -1713,6 +1718,7 @@ export default {
     'Use another device': 'Utiliser un autre appareil',
     'Use my default': 'Utiliser mon paramètre par défaut',
     'Use my time zone ({zone})': 'Utiliser mon fuseau horaire ({zone})',
+    'Use only letters and digits, with hyphens instead of spaces.': 'Utilisez uniquement des lettres et des chiffres, avec des tirets à la place des espaces.',
     'Use Parley here': 'Utiliser Parley ici',
     'Use single sign-on': 'Utiliser l’authentification unique',
     'Use these to log in on another phone or computer.':
@@ -1788,10 +1794,7 @@ export default {
     'Custom emoji': 'Émojis personnalisés',
     'Add emoji': 'Ajouter un émoji',
     'Image': 'Image',
-    'Large images are scaled down. Only GIFs of up to 45 kB stay animated.':
-        'Les grandes images sont réduites. Seuls les GIF de 45 ko au plus restent animés.',
-    'Use up to 60 letters (a-z) and digits, with hyphens instead of spaces.':
-        'Utilisez jusqu’à 60 lettres (a-z) et chiffres, avec des tirets à la place des espaces.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'Les grandes images sont réduites. Seuls les GIF de 128 Kio au plus restent animés.',
     'There can be at most {n} custom emoji. Remove one first.':
         'Il peut y avoir au plus {n} émojis personnalisés. Retirez-en un d’abord.',
     'Remove {name}? Messages and reactions will show its name instead.':

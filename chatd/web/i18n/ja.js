@@ -240,6 +240,8 @@ export default {
     'The server was unavailable for more than a day.': 'サーバーが1日以上利用できませんでした。',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'この下書きをブラウザに保存できませんでした。送信するまでこのページを開いたままにしてください。',
+    'This draft has files on another device. They are not sent from here.': 'この下書きのファイルは別のデバイスにあります。ここからは送信されません。',
+    'This draft was also changed on another device. Both versions are here.': 'この下書きは別のデバイスでも変更されました。両方の内容を残しています。',
     'This file cannot be shown': 'このファイルは表示できません',
     'This has already been sent or deleted.': 'すでに送信または削除されています。',
     'This may have been sent. Check the chat.':
@@ -585,6 +587,7 @@ export default {
     'Exported {on}': '{on}をエクスポートしました',
     'File unavailable': 'ファイルを利用できません',
     'Files': 'ファイル',
+    '{files} (only on this device)': '{files}（このデバイスのみ）',
     'Filter': 'フィルター',
     'Finalized an upgrade': 'アップグレードを確定しました',
     'Finishing…': '完了処理中…',
@@ -1076,6 +1079,7 @@ export default {
     'Only admins can use {mention} in a channel this large.':
         'この規模のチャンネルで {mention} を使えるのは管理者だけです。',
     'Only me': '自分のみ',
+    'Only on this device': 'このデバイスのみ',
     'Only people who are added': '追加されたメンバーのみ',
     'Only the channel’s admins can turn on encryption.':
         '暗号化をオンにできるのはチャンネルの管理者だけです。',
@@ -1352,6 +1356,7 @@ export default {
         'インデックスの作成が完了していないため、一部のメッセージが表示されない場合があります。',
     'someone': '不明なユーザー',
     'someone else': '別の人',
+    'Someone else is uploading an emoji. Try again.': 'ほかの人が絵文字をアップロード中です。もう一度お試しください。',
     'Something went wrong: {why}': '問題が発生しました：{why}',
     'Sort by': '並べ替え',
     'Start chat': 'チャットを開始',
@@ -1654,6 +1659,7 @@ export default {
     'Use another device': '別のデバイスを使う',
     'Use my default': '自分のデフォルト設定を使う',
     'Use my time zone ({zone})': '自分のタイムゾーン（{zone}）を使用',
+    'Use only letters and digits, with hyphens instead of spaces.': '文字と数字だけを使い、スペースの代わりにハイフンを使ってください。',
     'Use Parley here': 'ここでParleyを使う',
     'Use single sign-on': 'シングルサインオンを使う',
     'Use these to log in on another phone or computer.':
@@ -1729,10 +1735,7 @@ export default {
     'Custom emoji': 'カスタム絵文字',
     'Add emoji': '絵文字を追加',
     'Image': '画像',
-    'Large images are scaled down. Only GIFs of up to 45 kB stay animated.':
-        '大きな画像は縮小されます。アニメーションが残るのは45 kB以下のGIFのみです。',
-    'Use up to 60 letters (a-z) and digits, with hyphens instead of spaces.':
-        '英字（a-z）と数字を60文字以内で使い、スペースの代わりにハイフンを使ってください。',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': '大きな画像は縮小されます。アニメーションが残るのは128 KiB以下のGIFのみです。',
     'There can be at most {n} custom emoji. Remove one first.':
         'カスタム絵文字は{n}個までです。先にどれかを削除してください。',
     'Remove {name}? Messages and reactions will show its name instead.':

@@ -78,6 +78,7 @@ class Markers(unittest.TestCase):
             ask("send", c=chat, key=kind, k=kind, re=seq, b={"e" if kind == "react" else "text": "*"})
         self.message = seq
         ask("saved.set", c=chat, s=seq, saved=True)
+        self.later("draft.set", c=chat, key="gone", ver=ask("draft.set", c=chat, key="*", text="*")["ver"])
         ask("report", c=chat, s=seq, why="*")
         ask("note", c=chat, k="typing", b={"text": "*"})
         ask("timer.send", id="a", at=FAR, c=chat, b={"text": "*"}, notice="*")
@@ -173,7 +174,7 @@ class Markers(unittest.TestCase):
         return {field for field, marker in self.markers.items() if marker in str(text)}
 
     def in_responses(self, user: User) -> set[str]:
-        plain = "inbox activity threads saved timers reports invites usergroups emoji.list org.get me.get me.prefs"
+        plain = "inbox activity threads saved drafts timers reports invites usergroups emoji.list org.get me.get me.prefs"
         answers = [user.ask(op) for op in (*plain.split(), "me.files", "admin.users")]
         answers += [user.ask(op, q="zqmark") for op in ("find", "chat.find")]
         answers += [user.ask(op, c=self.chat) for op in ("hist", "pins", "chat.get", "chat.members")]
@@ -215,7 +216,7 @@ class Markers(unittest.TestCase):
         helper("user", "export", "u/zoe", WORK / "zoe")
         exported = self.fields_in([path.read_bytes() for path in WORK.glob("zoe/**/*.*")])
         secret = matching(marked, NOT_EXPORTED)
-        own = personal | matching(stored, r"(send|timer|me|invite).*|report:why")
+        own = personal | matching(stored, r"(send|draft|timer|me|invite).*|report:why")
         self.assertEqual((own - secret - exported, secret & exported), (set(), set()))
         until(lambda: index_rows("message WHERE text LIKE '%zqmark%'"))
         helper("backup", WORK / "backups")

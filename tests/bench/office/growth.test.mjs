@@ -201,6 +201,10 @@ async function perform(pages, size, c, measure) {
         await ann.session.request('emoji.list', {});
         await ann.session.request('emoji.get', { names: ['shipit'] });
     });
+    await measure('share a draft', async () => {
+        await ann.session.request('draft.set', { c, key: 'draft', text: 'later' });
+        await ann.session.request('drafts', {});
+    });
     const last = await measure('mention all', () => send(ann, c, BODY, { ment: ['@all'] }));
     await measure('pin', () => send(ann, c, { on: true }, { k: 'pin', re: s }));
     await measure('delete', () => send(ann, c, {}, { k: 'del', re: last }));

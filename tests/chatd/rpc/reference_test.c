@@ -541,6 +541,10 @@ static void hear_activity(void)
     json_decref(ask_ok(&alice, "push.get", json_object()));
     json_decref(ask_ok(&alice, "me.prefs", json_object()));
     json_decref(ask_ok(&alice, "saved", json_pack("{s:i}", "limit", 1)));
+    json_decref(ask_ok(&alice, "draft.set",
+                       json_pack("{s:s, s:i, s:s, s:s, s:b}", "c", CHAT, "th", 1, "key", "reply",
+                                 "text", "x", "files", 1)));
+    json_decref(ask_ok(&alice, "drafts", json_object()));
     json_decref(ask_ok(
         &alice, "chat.mine",
         json_pack("{s:s, s:b, s:i, s:i}", "c", CHAT, "unseen", 1, "unread_from", 1, "section", 1)));

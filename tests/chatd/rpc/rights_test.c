@@ -122,6 +122,8 @@ static const struct line LINES[] = {
      "444433yy", "4y"},
     {"saved.set", "{\"c\":\"<C>\",\"s\":<OWN>,\"saved\":true}", "4444yyyy", "4444yyyy", "4444yyyy",
      "4y"},
+    {"draft.set", "{\"c\":\"<C>\",\"th\":<N>,\"key\":\"<C><N>\",\"text\":\"x\"}", "4444yyyy",
+     "4444yyyy", "4444yyyy", "4y"},
     {"send del", "{\"c\":\"<C>\",\"n\":<N>,\"k\":\"del\",\"re\":<OWN>}", "4444yyyy", "4444yyyy",
      "4444yyyy", "4y"},
     {"send void", "{\"c\":\"<C>\",\"n\":<N>,\"k\":\"void\"}", "4444yyyy", "4444yyyy", "4444yyyy",

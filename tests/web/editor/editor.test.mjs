@@ -70,6 +70,9 @@ test('on a phone, the editor waits for the end of a composition, and Enter break
     await page.keyboard.type('- a');
     await press('Enter');
     await holds('お茶\n- a\n- ');
+    await box.fill(''); // The draft would follow Ann to the next browser.
+    const ann = pages.cluster.user('ann');
+    await until('no draft is shared', async () => (await ann.ask('drafts')).drafts.length === 0);
 });
 
 test('the editor takes over the text, the selection and the focus', async () => {
