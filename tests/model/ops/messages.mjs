@@ -165,7 +165,7 @@ async function sendMessage(t, { chat, user, root = null, file = null, plain = fa
     );
     if (event && root) updateThread(t, event);
     // A kill may leave the author's own message unread, until their client shows it.
-    if (event && keepUnread) await t.do('mark.range', { chat, user, s: event.s });
+    if (event && keepUnread) await t.script(() => t.do('mark.range', { chat, user, s: event.s }));
     if (event && file) file.wasSent = true;
     return event;
 }
