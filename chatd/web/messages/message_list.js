@@ -49,11 +49,10 @@ const AHEAD_PX = 1500; // Nearer to where the reader's rows end others are asked
  */
 
 /**
- * Whether a chat that is catching up, as from its cached copy, has yet to receive event s.
+ * Whether a chat that is catching up, as from its cached copy, is about to receive event s.
  * @param {Reader['one']} one @param {number} s
  */
 const isOnItsWay = ({ chat, client, phase }, s) =>
-    s > chat.last &&
     client.session.online &&
     (phase === 'open' ? s <= chat.head : phase === 'closed' || phase === 'opening');
 
@@ -84,6 +83,7 @@ export class MessagesView {
         this.growsFrom = 0; // The time at which rows beyond the screen may be added.
         this.going = false; // To a place that the reader has not got yet.
         this.called = 0; // The message to which one goes: it is pointed out.
+        this.waits = false; // That message is newer than the cached copy, whose end is shown meanwhile.
         /** @type {Map<string, {element: HTMLElement, row: object, text: string, state: string}>} Those in the page, by key. */
         this.elements = new Map();
         /** @type {Set<string>} Long messages of which all is shown, by key. */
@@ -134,6 +134,7 @@ export class MessagesView {
         this.unfolded.clear();
         this.pointed = this.focused = '';
         this.called = 0;
+        this.waits = false;
         this.rows.replaceChildren();
     }
 
@@ -143,6 +144,7 @@ export class MessagesView {
 
     /** @param {any[]} rows - all that the reader has */
     draw(rows = this.all) {
+        if (this.waits && this.atEnd) this.place = { s: this.called, top: ABOVE_PX };
         const { place, reader } = this;
         cancelAnimationFrame(this.frame);
         this.frame = 0;
@@ -150,7 +152,10 @@ export class MessagesView {
         this.newest = this.all.findLast(({ ts }) => ts !== undefined)?.ts;
         this.all = rows;
         this.going = place !== null && !reader.covers(place.s) && reader.around(place.s);
-        this.going ||= place?.s === this.called && isOnItsWay(reader.one, this.called);
+        const isAhead = place?.s === this.called && this.called > reader.one.chat.last;
+        this.going ||= isAhead && isOnItsWay(reader.one, this.called);
+        this.waits = isAhead && !this.going && !reader.one.client.session.online;
+        if (this.waits) this.place = null;
         this.cold.draw(reader.unavailable);
         if (this.going) return;
         if (reader.unavailable?.around) this.called = 0; // Another message would be pointed out.
@@ -478,6 +483,7 @@ export class MessagesView {
 
     /** Go to a message, or to the latest. @param {number} s - 0: to that */
     go(s) {
+        this.waits = false;
         this.place = s > 0 ? { s, top: ABOVE_PX } : null;
         this.draw();
     }
