@@ -44,6 +44,8 @@ export class Cache {
         this.written = ''; // The list.
         /** @type {Set<string>} Chats that are to be kept as they are now. */
         this.changed = new Set();
+        /** @type {Set<IDBValidKey> | null} The chats that had a record at the last merge. */
+        this.kept = null;
         this.timer = 0;
         /** @type {Promise<{soon(): void}> | null} */
         this.sweep = null;
@@ -92,6 +94,11 @@ export class Cache {
     /** Returns a chat's cached latest events (see endOf()), or null. @param {string} c */
     chat(c) {
         return this.read('chats', c);
+    }
+
+    /** Whether chat() is worth waiting for. @param {string} c */
+    mayHave(c) {
+        return this.kept?.has(c) ?? true;
     }
 
     /** @param {string} store @param {string} key */
@@ -180,7 +187,8 @@ export class Cache {
         };
         const moved = list
             .getAllKeys()
-            .then((keys) => Promise.all(keys.filter(Array.isArray).map(move)));
+            .then((keys) => Promise.all(keys.filter(Array.isArray).map(move)))
+            .then(async () => (this.kept = new Set(await chats.getAllKeys())));
         await Promise.all([moved, tx.done]);
     }
 

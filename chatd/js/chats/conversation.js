@@ -149,8 +149,9 @@ export class Conversation {
     }
 
     async open() {
-        const { session } = this.client;
-        if (this.recalling) await this.client.soon(this.recalling);
+        const { session, cache } = this.client;
+        // The cache answers only after the page has drawn, which would delay the request.
+        if (this.recalling && (!session.online || cache.mayHave(this.c))) await this.client.soon(this.recalling);
         if (!session.online || this.phase === 'opening' || this.phase === 'open') return;
         this.phase = 'opening';
         this.client.changed(this.c);
