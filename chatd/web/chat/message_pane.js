@@ -42,6 +42,8 @@ export class MessagePane {
     typingText = '';
     dayTimer = 0;
     movedTimer = 0;
+    scrollTimer = 0;
+    wasUncovered = false; // A hit test has found that since the page was last drawn or resized.
 
     /**
      * @param {import('../app/app.js').App} app
@@ -58,7 +60,7 @@ export class MessagePane {
         const moved = () => this.moved();
         this.messages = new MessagesView(app, { label, composer, moved }, this.note);
         this.day = h('div.floating-day', { 'aria-hidden': 'true' }, h('span'));
-        this.messages.root.addEventListener('scroll', () => this.showDay());
+        this.messages.root.addEventListener('scroll', () => this.scrolled());
         this.count = h('span.badge');
         this.jump = h(
             'button.jump',
@@ -96,7 +98,10 @@ export class MessagePane {
         );
         pane.append(this.head, this.unreadBar, box, this.typing, composer.root, this.footer);
         composer.tray.listen(pane, () => composer.takesFiles);
-        new ResizeObserver(() => composer.area.grow()).observe(this.messages.root);
+        new ResizeObserver(() => {
+            this.wasUncovered = false;
+            composer.area.grow();
+        }).observe(this.messages.root);
     }
 
     /** Shows a chat or thread where the user left it. @param {Reader | null} reader */
@@ -111,8 +116,9 @@ export class MessagePane {
         this.one = reader?.one ?? null;
         this.th = th;
         this.changed = this.unreadBar.hidden = true;
-        this.seenTo = this.unreadFrom = 0;
-        this.follows = false;
+        clearTimeout(this.scrollTimer);
+        this.seenTo = this.unreadFrom = this.scrollTimer = 0;
+        this.follows = this.wasUncovered = false;
         this.watchedTo = Infinity;
         messages.show(reader, this.left[0]);
         this.composer.show(this.one, th);
@@ -142,6 +148,7 @@ export class MessagePane {
 
     /** @param {Conversation} one */
     drawBody(one) {
+        this.wasUncovered = false;
         const notice = footerNotice(this.app, one);
         render(notice, this.footer);
         this.footer.hidden = notice === null;
@@ -165,7 +172,10 @@ export class MessagePane {
     }
 
     get watched() {
-        return isLookedAt() && !this.app.attention.away && !this.app.jumping && this.uncovered;
+        if (!isLookedAt() || this.app.attention.away || this.app.jumping) return false;
+        // Hit tests are too slow for each step of scrolling. Only a dialog opens without a draw.
+        if (this.wasUncovered && !document.activeElement?.closest('dialog')) return true;
+        return (this.wasUncovered = this.uncovered);
     }
 
     /** Puts "New messages" above what arrives while the user is not watching. @param {Conversation} one */
@@ -284,10 +294,10 @@ export class MessagePane {
         const reads = shows && this.watched && trust.readable && !client.inboxStale;
         if (reads) this.report();
         this.follows = reads && this.atEnd;
-        this.jump.hidden = this.atEnd;
+        this.jump.toggleAttribute('hidden', this.atEnd); // Unlike an assignment, this may do nothing.
         const below = this.atEnd ? 0 : this.below();
         setText(this.count, below > 99 ? '99+' : String(below));
-        this.count.hidden = below === 0;
+        this.count.toggleAttribute('hidden', below === 0);
     }
 
     /** Marks the messages on the screen as read. */
@@ -326,9 +336,25 @@ export class MessagePane {
         this.typing.replaceChildren(...(text ? [dots, h('span', {}, text)] : []));
     }
 
-    /* While the user scrolls, the rest of the page is drawn only now and then. */
+    /* Whether the user is scrolling above the end. The chat list waits meanwhile. */
+    get scrolling() {
+        return this.scrollTimer !== 0;
+    }
+
+    scrolled() {
+        this.showDay();
+        if (this.atEnd) return;
+        clearTimeout(this.scrollTimer);
+        this.scrollTimer = setTimeout(() => {
+            this.scrollTimer = 0;
+            this.app.schedule();
+        }, MOVED_MS);
+    }
+
+    /* The rest of the page follows a little later, or when scrolling has stopped. */
     moved() {
         this.drawEnd();
+        if (this.scrolling) return;
         this.movedTimer ||= setTimeout(() => {
             this.movedTimer = 0;
             this.app.schedule();
@@ -365,6 +391,7 @@ export class MessagePane {
     toEnd() {
         this.toUnread = false;
         this.messages.place = null;
+        this.messages.waits = false;
         this.changed = true;
         this.app.schedule();
     }

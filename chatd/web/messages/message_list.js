@@ -23,6 +23,7 @@ const MARGIN = 40; // The page has this many rows above the screen, and as many 
 const STEP = 4; // Scrolling replaces this many rows at a time.
 const FRAME_ROWS = 8; // A frame adds at most this many rows at each end, if the screen is filled.
 const FIRST_PAINT_MS = 100; // For this long, a chat has only the rows that fill the screen.
+const BARS_PX = 120; // A chat's title bar and message box.
 const NEAR_END_PX = 60;
 const ABOVE_PX = 90; // Seen of what stands above a message to which one goes.
 const POINTED_OUT_MS = 2000;
@@ -56,6 +57,15 @@ const isOnItsWay = ({ chat, client, phase }, s) =>
     client.session.online &&
     (phase === 'open' ? s <= chat.head : phase === 'closed' || phase === 'opening');
 
+/**
+ * Guesses a row's height. A guess that is too low costs less than one that is too high.
+ * @param {{first?: boolean, text?: string}} row @param {number} width
+ */
+function guessHeight({ first, text = '' }, width) {
+    const lines = text.split('\n', 40).map((line) => Math.ceil((8 * line.length) / width));
+    return (first ? 26 : 4) + 20 * lines.reduce((sum, count) => sum + count, 0);
+}
+
 export class MessagesView {
     /**
      * @param {import('../app/app.js').App} app
@@ -76,11 +86,13 @@ export class MessagesView {
         this.endTop = 0; // The position at which the list was last scrolled to its end.
         /** @type {any[]} */
         this.all = []; // The reader's rows.
+        this.rowsTo = 0; // The chat's last seq when they were made.
         this.from = 0; // The first of them that is in the page.
         /** @type {any[]} */
         this.shown = []; // Those in the page, as the children of this.rows.
         this.frame = 0; // In which more rows are drawn.
-        this.growsFrom = 0; // The time at which rows beyond the screen may be added.
+        this.firstPaintTimer = 0; // No rows beyond the screen are added while it runs.
+        this.size = { width: screen.width, height: screen.height }; // Reading the real one needs a layout.
         this.going = false; // To a place that the reader has not got yet.
         this.called = 0; // The message to which one goes: it is pointed out.
         this.waits = false; // That message is newer than the cached copy, whose end is shown meanwhile.
@@ -118,6 +130,7 @@ export class MessagesView {
         composer.editLast = () => this.editLast();
         composer.editChanged = () => this.shown.forEach((row) => this.element(row));
         new ResizeObserver(() => {
+            this.size = { width: this.root.clientWidth || this.size.width, height: innerHeight };
             this.restore();
             this.move();
         }).observe(this.root);
@@ -129,7 +142,7 @@ export class MessagesView {
         this.reader = reader;
         this.place = place;
         this.all = this.shown = [];
-        this.from = 0;
+        this.from = this.rowsTo = 0;
         this.elements.clear();
         this.unfolded.clear();
         this.pointed = this.focused = '';
@@ -142,19 +155,27 @@ export class MessagesView {
         return this.place === null;
     }
 
-    /** @param {any[]} rows - all that the reader has */
-    draw(rows = this.all) {
+    /**
+     * @param {any[]} rows - all that the reader has
+     * @param {boolean} onlyMoved - the rows that are in the page have not changed
+     */
+    draw(rows = this.all, onlyMoved = false) {
         if (this.waits && this.atEnd) this.place = { s: this.called, top: ABOVE_PX };
         const { place, reader } = this;
         cancelAnimationFrame(this.frame);
         this.frame = 0;
         if (!reader) return;
         this.newest = this.all.findLast(({ ts }) => ts !== undefined)?.ts;
+        if (rows !== this.all) this.rowsTo = reader.one.chat.last;
         this.all = rows;
+        const { chat, client } = reader.one;
+        const isLink = place?.s === this.called;
+        const isAhead = isLink && this.called > this.rowsTo;
+        // If the message were drawn as the last one, the list would follow those that come after it.
+        const catchesUp = isLink && (this.going || this.waits) && this.rowsTo < chat.head;
         this.going = place !== null && !reader.covers(place.s) && reader.around(place.s);
-        const isAhead = place?.s === this.called && this.called > reader.one.chat.last;
-        this.going ||= isAhead && isOnItsWay(reader.one, this.called);
-        this.waits = isAhead && !this.going && !reader.one.client.session.online;
+        this.going ||= (isAhead || catchesUp) && isOnItsWay(reader.one, this.called);
+        this.waits = isAhead && !this.going && !client.session.online;
         if (this.waits) this.place = null;
         this.cold.draw(reader.unavailable);
         if (this.going) return;
@@ -163,9 +184,9 @@ export class MessagesView {
         const index = this.indexOf(this.shown[anchor]);
         if (index >= 0) this.from = index - anchor; // Rows may have come or gone above it.
         const focused = this.rows.contains(document.activeElement);
-        if (this.shown.length === 0) this.growsFrom = performance.now() + FIRST_PAINT_MS;
-        this.drawRange(...this.nextRange(performance.now() < this.growsFrom ? 0 : FRAME_ROWS));
-        while (this.showsEdge && !this.complete) this.drawRange(...this.nextRange());
+        if (this.shown.length === 0 && rows.length > 0) this.awaitFirstPaint();
+        this.drawRange(this.nextRange(this.firstPaintTimer ? 0 : FRAME_ROWS), onlyMoved);
+        while (this.showsEdge && !this.complete) this.drawRange(this.nextRange(), true);
         if (focused && !this.rows.contains(document.activeElement))
             this.root.focus({ preventScroll: true });
         this.pointOut();
@@ -173,14 +194,33 @@ export class MessagesView {
         this.move();
     }
 
-    /** @param {number} from @param {number} to - indexes into this.all */
-    drawRange(from, to) {
+    /* On a slow device, the time may have passed before the first frame. */
+    awaitFirstPaint() {
+        const grow = () => {
+            this.firstPaintTimer = 0;
+            this.move();
+        };
+        clearTimeout(this.firstPaintTimer);
+        this.firstPaintTimer = setTimeout(() => requestAnimationFrame(grow), FIRST_PAINT_MS);
+    }
+
+    /** @param {[number, number]} range - indexes into this.all @param {boolean} onlyMoved */
+    drawRange([from, to], onlyMoved) {
         this.from = from;
         this.shown = this.all.slice(from, to);
-        arrange(
-            this.rows,
-            this.shown.map((row) => this.element(row)),
+        const elements = this.shown.map(
+            (row) => (onlyMoved && this.elements.get(row.key)?.element) || this.element(row),
         );
+        // With `:has(+ .mine)` in the style sheet, adding a row would restyle all the others.
+        for (const [at, element] of elements.entries()) {
+            const [row, next] = [this.all[from + at], this.all[from + at + 1]];
+            if (row.mine)
+                element.toggleAttribute(
+                    'data-before-mine',
+                    next?.kind === 'msg' && Boolean(next.mine),
+                );
+        }
+        arrange(this.rows, elements);
         const keys = new Set(this.shown.map(({ key }) => key));
         for (const key of this.elements.keys()) if (!keys.has(key)) this.elements.delete(key);
         this.restore();
@@ -197,14 +237,26 @@ export class MessagesView {
         const read = this.indexOf(this.place);
         const top = read < 0 ? all.length : read;
         const from = shown.length > 0 ? this.from : top;
-        const screen = ceil(innerHeight / LOWEST_ROW_PX);
-        const least = screen >> 1;
+        const screen = ceil(this.size.height / LOWEST_ROW_PX);
+        const [last, next] =
+            more > 0
+                ? [screen >> 1, screen >> 1]
+                : [this.screenful(all.length - 1, -1), this.screenful(top, 1)];
         const lowest = ceil((min(top, all.length - screen) - MARGIN) / STEP) * STEP;
         const highest = min(all.length, lowest + screen + 2 * MARGIN);
         return [
-            max(0, lowest, min(from - more, top, all.length - least)),
-            min(highest, max(from + shown.length + more, top + least)),
+            max(0, lowest, min(from - more, top, all.length - last)),
+            min(highest, max(from + shown.length + more, top + next)),
         ];
+    }
+
+    /** How many rows probably fill the screen. @param {number} at - the first @param {1 | -1} step */
+    screenful(at, step) {
+        const { width, height } = this.size;
+        let count = 0;
+        for (let px = BARS_PX; px < height && this.all[at + count * step]; count++)
+            px += guessHeight(this.all[at + count * step], width);
+        return count;
     }
 
     /** @param {{s: number} | null | undefined} event */
@@ -236,8 +288,8 @@ export class MessagesView {
 
     /* The next step, if there is one. */
     move() {
-        if (this.frame || this.complete) return;
-        this.frame = requestAnimationFrame(() => this.draw());
+        if (this.frame || this.complete || (this.firstPaintTimer && !this.showsEdge)) return;
+        this.frame = requestAnimationFrame(() => this.draw(this.all, true));
     }
 
     /**
