@@ -126,7 +126,10 @@ async function writePages(names) {
         page = page.replaceAll(`"/${from}"`, `"/${to}"`);
     await write('index.html', page);
     await write('frame.html', page.replace(/<link rel="(apple-touch-icon|manifest)".*\n/g, ''));
-    const kept = page.replace(/src="\/boot.js" data-main="(.+?)" defer/, 'type="module" src="$1"');
+    // Chromium compiles all of a classic script when the service worker caches it, but not a module.
+    const kept = page
+        .replace(/<link rel="modulepreload".*\n/, '')
+        .replace(/src="\/boot.js" data-main=/, 'src=');
     const name = hashed('page.html', kept);
     await write(name, kept);
     return name;
@@ -312,7 +315,8 @@ const worker = await bundleWithLibrary({
 const names = await bundle({
     entryPoints: ['main.js', 'main.css'],
     entryNames: '[name]-[hash]',
-    format: 'esm',
+    format: 'iife', // It runs both as a module and as a classic script: see writePages().
+    banner: { js: "'use strict';" },
     define: { ENCRYPTION_WORKER: JSON.stringify(`/${worker}`) },
     plugins: [emoji, replaced, apart],
     sourcemap: true,
