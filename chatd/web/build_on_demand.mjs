@@ -15,6 +15,7 @@ import { build } from 'esbuild';
 const DYNAMIC_IMPORT = /\/\*\*[^]*?\*\/|\bimport\('(\.[\w./]+\.js)'\)(?!\.[A-Z])/g; // Skips JSDoc types.
 const SHARED_IMPORT = /import(?:\{([^}]*)\}from)?"page:([^"]+)";/g;
 const EXPORTS = /export\{([^}]*)\};\n/;
+const COPIED = /\/thumbhash\.js$/; // It has no state, and the page needs only its other half.
 const NESTED = Symbol('resolved by esbuild');
 
 /** Returns the files that a script imports statically. @param {string} entry */
@@ -37,7 +38,7 @@ async function modulesOf(entry) {
         write: false,
         plugins: [staticOnly],
     });
-    return new Set(Object.keys(metafile.inputs));
+    return new Set(Object.keys(metafile.inputs).filter((file) => !COPIED.test(file)));
 }
 
 /** Leaves the page's modules out of a script. @param {Set<string>} modules @returns {Plugin} */

@@ -14,16 +14,18 @@ import { watchPolicy } from './app/stale_policy.js';
 import { confirmAddress } from './auth/confirm_email.js';
 import { askAnother, join, userOfCookie } from './auth/join.js';
 import { Login } from './auth/login.js';
-import { showLogin } from './auth/login_methods.js';
-import { setPassword } from './auth/password_reset.js';
 import { leaving } from './auth/sign_out.js';
 import { askSwitch, signInText } from './auth/signin.js';
 import { agentOf } from './auth/user_agent.js';
 import { logOutSteps } from './encryption/log_out.js';
-import { loadLanguage } from './i18n/i18n.js';
+import { loadLanguage, t } from './i18n/i18n.js';
 import { validate } from './messages/validate.js';
 import { applyTheme } from './settings/theme.js';
-import { toast } from './ui/dialogs.js';
+import { loaded, toast } from './ui/dialogs.js';
+import { h } from './ui/dom.js';
+
+const LOGIN_TRIES = 8;
+const LOGIN_PAUSE_MS = 200;
 
 const login = new Login(storageOf(window, 'localStorage'), storageOf(window, 'sessionStorage'));
 
@@ -60,13 +62,12 @@ async function run(user, chat) {
     window.onhashchange = () => linkOpened(client);
     window.addEventListener('pagehide', () => cache.save(client));
     window.addEventListener('pageshow', (event) => event.persisted && location.reload());
-    await client.ready(); // The first drawing has it.
+    await client.start(); // The first drawing has the cached list, and the handshake runs meanwhile.
     const signOut = leaving(client, login, tab, logOutSteps(client, storeName));
     const place = login.takePlace();
     const first = chat ? { chat } : { chat: place?.c, th: place?.th };
     const app = new App(client, { ...first, login, signOut });
     if (place) app.followLink(place);
-    client.start();
     client.encryption.start();
     watchPolicy(app);
     fetchAhead(client);
@@ -98,6 +99,16 @@ function enterAs(user) {
     location.reload();
 }
 
+/* During an upgrade, a front-end may lack the script, but the next one may have it. */
+async function loadLoginPage() {
+    for (let tries = 0; tries < LOGIN_TRIES; tries++) {
+        const page = await import('./auth/login_methods.js').catch(() => null);
+        if (page) return page;
+        await new Promise((resolve) => setTimeout(resolve, LOGIN_PAUSE_MS));
+    }
+    return null;
+}
+
 /* Whether an invitation made an account. */
 async function comeIn(invitation) {
     const wanted = login.user === null || (await askAnother());
@@ -111,7 +122,9 @@ async function comeIn(invitation) {
 async function comeBack(code) {
     const allowed = (user, name) =>
         [null, user].includes(login.user) || askSwitch(login.nameOf(login.user), name);
-    const user = await setPassword(code, allowed);
+    const screen = await loaded(import('./auth/password_reset.js'));
+    if (!screen) return false; // The tab keeps the code, so a reload tries again.
+    const user = await screen.setPassword(code, allowed);
     login.answerReset();
     if (user !== null) enterAs(user);
     return user !== null;
@@ -124,6 +137,7 @@ async function main() {
     await loadLanguage(login.language);
     const chat = link?.user ? await enterLink(link) : null;
     if (link?.user) login.answerInvitation();
+    const loginPage = login.user === null && !link ? loadLoginPage() : null; // Beside the next request.
     if (login.user === null && !link?.tok && (!login.left || link?.signin === 'in')) {
         const user = await userOfCookie(login);
         if (user !== null) login.enter(user, '');
@@ -131,7 +145,9 @@ async function main() {
     if (login.invitation !== null && (await comeIn(login.invitation))) return;
     if (login.reset !== null && (await comeBack(login.reset))) return;
     if (login.user === null) {
-        await showLogin(link, login.organization, enterAs);
+        const page = await (loginPage ?? loadLoginPage());
+        if (page) await page.showLogin(link, login.organization, enterAs);
+        else document.body.append(h('p.said', { id: 'start' }, t('Parley could not be loaded. Try again in a minute.')));
         // They may log in in another tab.
         window.addEventListener('storage', () => login.user !== null && location.reload());
         return;

@@ -13,6 +13,7 @@ export { LaterView } from '../later/later_view.js';
 export { bellMenu } from '../notifications/bell_menu.js';
 export { BrowseView } from '../search/browse_view.js';
 export { SearchView } from '../search/search_view.js';
+export { openSwitcher } from '../search/switcher.js';
 export { preferencesDialog } from '../settings/preferences.js';
 export { keysDialog } from '../settings/shortcuts_dialog.js';
 export { channelsMenu, mainMenu, sectionMenu } from '../sidebar/list_menus.js';
