@@ -9,7 +9,6 @@ import { App } from './app/app.js';
 import { useWorker } from './app/engine_proxy.js';
 import { showFramed } from './app/frame.js';
 import { decryptPushesFor, registerServiceWorker } from './app/offline.js';
-import { fetchAhead } from './app/prefetch.js';
 import { watchPolicy } from './app/stale_policy.js';
 import { confirmAddress } from './auth/confirm_email.js';
 import { askAnother, join, userOfCookie } from './auth/join.js';
@@ -70,7 +69,7 @@ async function run(user, chat) {
     if (place) app.followLink(place);
     client.encryption.start();
     watchPolicy(app);
-    fetchAhead(client);
+    import('./app/prefetch.js').then(({ fetchAhead }) => fetchAhead(client)).catch(() => {}); // It is optional.
     inherit(client, navigator.locks);
     client.uploads.sweep().catch(() => {}); // There is always another time.
 }

@@ -35,9 +35,9 @@ export function fetchAhead(client) {
         }
         timer = row ? setTimeout(fetch, PAUSE_MS) : 0;
     };
-    client.subscribe((/** @type {string} */ what) => {
-        if (what === 'inbox') timer ||= setTimeout(fetch, WAIT_MS * (1 + Math.random()));
-    });
+    const fetchSoon = () => (timer ||= setTimeout(fetch, WAIT_MS * (1 + Math.random())));
+    client.subscribe((/** @type {string} */ what) => what === 'inbox' && fetchSoon());
+    if (client.inboxLoaded) fetchSoon();
 }
 
 /** @param {Client} client @param {InboxRow} row @param {InboxRow['last']} event - the last one */
