@@ -3,6 +3,7 @@
 import { html, render } from 'lit-html';
 
 import { keptIn, mentionsOf, outsideThreads } from '../../js/chats/inbox.js';
+import { PLAIN_BOX } from '../composer/message_box.js';
 import { t } from '../i18n/i18n.js';
 import { h, setText } from '../ui/dom.js';
 import { chatHeader } from './chat_header.js';
@@ -56,6 +57,8 @@ export class ThreadView extends MessagePane {
         this.empty.hidden = this.one !== null;
         if (!this.one) {
             render(welcome(this.app), this.empty);
+            // Creating the editor now takes that work out of opening the first chat.
+            if (this.app.preloaded) this.composer.area.choose(!this.app.client.store.get(PLAIN_BOX));
             return;
         }
         if (this.awaitsInbox && !this.app.client.inboxStale) {

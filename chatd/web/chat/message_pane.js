@@ -323,11 +323,12 @@ export class MessagePane {
         const typists = one.chat
             .typists(performance.now(), this.th)
             .map((user) => withLabel(people.face(user)));
-        const names = listNames(typists);
         let text = '';
         if (typists.length > 0 && one.direct) text = t('typing');
         else if (typists.length > 0)
-            text = tn('{names} is typing', '{names} are typing', typists.length, { names });
+            text = tn('{names} is typing', '{names} are typing', typists.length, {
+                names: listNames(typists),
+            });
         if (this.typingText === text) return;
         this.typingText = text;
         const dots = text

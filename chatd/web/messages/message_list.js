@@ -185,13 +185,18 @@ export class MessagesView {
         if (index >= 0) this.from = index - anchor; // Rows may have come or gone above it.
         const focused = this.rows.contains(document.activeElement);
         if (this.shown.length === 0 && rows.length > 0) this.awaitFirstPaint();
-        this.drawRange(this.nextRange(this.firstPaintTimer ? 0 : FRAME_ROWS), onlyMoved);
+        this.drawRange(this.nextRange(this.grows ? FRAME_ROWS : 0), onlyMoved);
         while (this.showsEdge && !this.complete) this.drawRange(this.nextRange(), true);
         if (focused && !this.rows.contains(document.activeElement))
             this.root.focus({ preventScroll: true });
         this.pointOut();
         this.located();
         this.move();
+    }
+
+    /* Whether rows beyond the screen may be added now. */
+    get grows() {
+        return !this.firstPaintTimer && !(this.waits && this.atEnd);
     }
 
     /* On a slow device, the time may have passed before the first frame. */
@@ -288,7 +293,7 @@ export class MessagesView {
 
     /* The next step, if there is one. */
     move() {
-        if (this.frame || this.complete || (this.firstPaintTimer && !this.showsEdge)) return;
+        if (this.frame || this.complete || !(this.grows || this.showsEdge)) return;
         this.frame = requestAnimationFrame(() => this.draw(this.all, true));
     }
 
