@@ -88,7 +88,7 @@ export class Chromium extends EventEmitter {
     }
 
     async close() {
-        this.child.kill();
+        this.requests.end(); // Chromium then shuts down in order, and stops writing to its profile.
         await this.exited;
     }
 }

@@ -26,6 +26,7 @@ export class SlowLink {
     /** @param {net.Socket} browser */
     connect(browser) {
         const server = net.connect({ port: this.serverPort, host: '127.0.0.1', noDelay: true });
+        const { received } = this; // A new list gets only the traffic of new connections.
         const openAt = Date.now() + HANDSHAKES * this.rttMs;
         let [sent, delivered] = [HANDSHAKES, 0];
         this.forward(browser, server, openAt, () => {
@@ -34,7 +35,7 @@ export class SlowLink {
         });
         this.forward(server, browser, openAt, (bytes) => {
             const trips = sent;
-            return () => this.received.push({ at: Date.now(), bytes, trips: (delivered = trips) });
+            return () => received.push({ at: Date.now(), bytes, trips: (delivered = trips) });
         });
     }
 
@@ -62,7 +63,10 @@ export class SlowLink {
     /** The bytes and the sequential round trips in a period. @param {number} from @param {number} to */
     traffic(from, to) {
         const chunks = this.received.filter(({ at }) => at >= from && at <= to);
-        const before = this.received.findLast(({ at }) => at < from)?.trips ?? 0;
+        const before = Math.max(
+            0,
+            ...this.received.filter(({ at }) => at < from).map(({ trips }) => trips),
+        );
         return {
             bytes: chunks.reduce((sum, { bytes }) => sum + bytes, 0),
             trips: Math.max(before, ...chunks.map(({ trips }) => trips)) - before,
