@@ -166,7 +166,7 @@ export class MessagesView {
         this.frame = 0;
         if (!reader) return;
         this.newest = this.all.findLast(({ ts }) => ts !== undefined)?.ts;
-        if (rows !== this.all) this.rowsTo = reader.one.chat.last;
+        if (rows !== this.all) this.rowsTo = reader.one.chat?.last ?? 0; // An Inbox card has none.
         this.all = rows;
         const { chat, client } = reader.one;
         const isLink = place?.s === this.called;
