@@ -151,6 +151,7 @@ web_tests(browser sanitized auth/oidc notifications/push notifications/push_mail
 web_tests(process sanitized files/tus notifications/push_apps notifications/push_failover)
 web_tests(process sanitized auth/identity)
 web_tests(process release notifications/push_large)
+web_test(web_slow_phone_test browser app/slow_phone release)
 web_test(web_user_groups_test browser admin/user_groups release)
 web_test(web_custom_emoji_test browser admin/emoji release)
 web_test(attention_test process activity/guarantee release)

@@ -18,6 +18,7 @@ import { loadEditor, PLAIN_BOX } from '../composer/message_box.js';
 import { loadConverter } from '../composer/paste.js';
 import { loadChoices } from '../emoji/picker.js';
 import { ChatTrust } from '../encryption/chat_trust.js';
+import { loadPreparation } from '../files/attach.js';
 import { t } from '../i18n/i18n.js';
 import { addPreview } from '../messages/link_previews.js';
 import { Quotes } from '../messages/quotes.js';
@@ -148,6 +149,7 @@ export class App {
         this.followDrafts();
         loadScreens();
         loadConverter();
+        loadPreparation().catch(() => {}); // Its first use tries again.
         loadChoices().catch(() => {}); // Its first use tries again.
         if (!this.client.store.get(PLAIN_BOX)) loadEditor();
     }
@@ -292,7 +294,7 @@ export class App {
         this.clearUnreadMark();
         if (this.active) this.active.reading = !this.thread.atEnd;
         this.shown?.seen.report(); // Now, so that the list has no badge for what is on the screen.
-        this.list.draw();
+        if (!this.thread.scrolling) this.list.draw();
         this.page.draw();
         if (this.client.inboxLoaded && !this.preloaded) this.preload();
         this.banner.draw();

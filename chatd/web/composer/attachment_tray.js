@@ -2,7 +2,7 @@
  * goes with them, each with an x. They are part of the draft. */
 
 import { fileKeys } from '../../js/storage/drafts.js';
-import { attach } from '../files/attachment.js';
+import { attach } from '../files/attach.js';
 import { endingOf, FILES_MAX, kindOf, sizeText } from '../files/media.js';
 import { blurOf } from '../files/media_view.js';
 import { t } from '../i18n/i18n.js';

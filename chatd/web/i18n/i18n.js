@@ -23,6 +23,13 @@ export const RTL_LETTER = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufeff]/;
 
 let page = inLanguage('en', 'en', {});
 
+/** Formatters are slow to create, so that waits for their first use. @template T @param {() => T} create */
+function once(create) {
+    /** @type {T | undefined} */
+    let value;
+    return () => (value ??= create());
+}
+
 /** @param {string} code @param {string} locale @param {Catalogue} catalogue */
 function inLanguage(code, locale, catalogue) {
     // Arabic has digits of its own, which do not fit those in names, versions and durations.
@@ -32,10 +39,10 @@ function inLanguage(code, locale, catalogue) {
         locale: written,
         catalogue,
         dir: RTL.has(code) ? 'rtl' : 'ltr',
-        plurals: new Intl.PluralRules(code),
-        numbers: new Intl.NumberFormat(written),
+        plurals: once(() => new Intl.PluralRules(code)),
+        numbers: once(() => new Intl.NumberFormat(written)),
         // British lists have no comma before "and".
-        lists: new Intl.ListFormat(code === 'en' ? 'en-GB' : code),
+        lists: once(() => new Intl.ListFormat(code === 'en' ? 'en-GB' : code)),
     };
 }
 
@@ -93,7 +100,7 @@ export const locale = () => page.locale;
 export function fill(text, values) {
     return text.replace(/\{(\w+)\}/g, (whole, name) => {
         const value = values[name];
-        if (typeof value === 'number') return page.numbers.format(value);
+        if (typeof value === 'number') return page.numbers().format(value);
         return value === undefined ? whole : isolate(value);
     });
 }
@@ -117,10 +124,10 @@ export function tn(one, many, n, values = {}) {
     const forms = /** @type {Record<string, string>} */ (
         page.catalogue[many] ?? { one, other: many }
     );
-    return fill(forms[page.plurals.select(n)] ?? forms.other, { n, ...values });
+    return fill(forms[page.plurals().select(n)] ?? forms.other, { n, ...values });
 }
 
 /** "Anna", "Anna and Ben", "Anna, Ben and Cy". @param {string[]} names */
 export function list(names) {
-    return page.lists.format(names.map(isolate));
+    return page.lists().format(names.map(isolate));
 }

@@ -10,7 +10,6 @@ import { troubleLine } from '../chat/connection_status.js';
 import { KeyNotices } from '../encryption/key_notices.js';
 import { t, tn } from '../i18n/i18n.js';
 import { Bell, pushOffer } from '../notifications/bell.js';
-import { openSwitcher } from '../search/switcher.js';
 import { attempt, confirmDialog } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { MAC } from '../ui/keyboard.js';
@@ -21,7 +20,7 @@ import { rail } from './rail.js';
 import { directSection, isUnread, sectionsOf } from './sections.js';
 
 const DIRECT_PAGE = 25; // Direct messages listed before "Show more".
-const FIRST_ROWS = 40; // The first frame draws this many per section, which fills a screen.
+const FIRST_ROWS = { wide: 40, narrow: 20 }; // The first frame draws this many, which fills a screen.
 const COLLAPSED = 'collapsed sections';
 
 const chatOf = (element) => element.closest?.('.chat')?.dataset.chat;
@@ -42,7 +41,7 @@ export class ListView {
         this.unreadOnly = false;
         this.directOnly = false; // The phone's DMs tab is chosen.
         this.directMax = DIRECT_PAGE;
-        this.rowsMax = FIRST_ROWS;
+        this.rowsMax = isNarrow() ? FIRST_ROWS.narrow : FIRST_ROWS.wide;
         this.rows = []; // As they are listed.
         this.scrolledTo = undefined; // The open chat, once its row was brought into view.
         this.root = h('section.list', { 'aria-label': t('Chats') });
@@ -51,7 +50,7 @@ export class ListView {
     }
 
     openSwitcher() {
-        openSwitcher(this.app);
+        this.app.withScreens(({ openSwitcher }) => openSwitcher(this.app));
     }
 
     /* Resolves to whether the user confirmed it. */
@@ -75,6 +74,7 @@ export class ListView {
     /* Open the chat above or below the open one. @param {number} step @param {boolean} unread */
     step(step, unread) {
         const { client, active } = this.app;
+        this.draw(true);
         const rows = this.rows.filter((row) => row.c === active?.c || !unread || isUnread(client, row));
         const at = rows.findIndex(({ c }) => c === active?.c);
         const next = rows.at(at < 0 && step < 0 ? -1 : (at + step) % rows.length);
@@ -86,6 +86,10 @@ export class ListView {
     }
 
     focus(c) {
+        if (!this.buttonOf(c) && this.rows.length > this.rowsMax) {
+            this.rowsMax = Infinity;
+            this.draw();
+        }
         this.buttonOf(c)?.focus();
     }
 
@@ -100,13 +104,15 @@ export class ListView {
         this.draw();
     }
 
-    draw() {
+    /* On a phone the open chat hides the list, which then waits unless `always` is set. */
+    draw(always = false) {
         const { app, collapsed, unreadOnly, directMax } = this;
         const open = app.active?.c;
         this.keyNotices.draw();
         const role = isNarrow() && !open && !app.pageRoute ? 'main' : 'complementary';
         if (this.root.getAttribute('role') !== role) this.root.setAttribute('role', role);
         this.directOnly &&= isNarrow();
+        if (open && isNarrow() && !always) return;
         const choices = { open, collapsed, unreadOnly, directMax };
         const sections = this.directOnly ? [directSection(app.client, choices)] : sectionsOf(app.client, choices);
         this.rows = sections.flatMap(({ rows }) => rows);
@@ -125,7 +131,7 @@ export class ListView {
             this.root,
         );
         if (focused && document.activeElement === document.body) this.focus(focused); // Its row moved.
-        if (this.rowsMax === FIRST_ROWS && this.rows.length > FIRST_ROWS) this.drawRestSoon();
+        if (this.rows.length > this.rowsMax) this.drawRestSoon();
         else if (open !== this.scrolledTo) this.reveal(open);
     }
 
@@ -218,6 +224,7 @@ export class ListView {
         const { name, collapsed, rows } = section;
         const tabStop = active?.c ?? this.rows[0]?.c;
         const drafts = new Set([...client.drafts.keys()].map((key) => key.split(' ')[0]));
+        const first = rows.slice(0, Math.max(0, this.rowsMax - this.rows.indexOf(rows[0])));
         const line = (row) =>
             chatRow(client, row, {
                 current: row.c === active?.c,
@@ -233,7 +240,7 @@ export class ListView {
                 ${this.directOnly ? html`<h2 class="section-name">${name}</h2>` : toggle}
                 ${this.sectionAction(section)}
             </div>
-            <ul class="chats" aria-label=${name}>${repeat(rows.slice(0, this.rowsMax), ({ c }) => c, line)}</ul>
+            <ul class="chats" aria-label=${name}>${repeat(first, ({ c }) => c, line)}</ul>
             ${collapsed || this.unreadOnly ? nothing : this.shortcuts(section)}
         </div>`;
     }

@@ -89,6 +89,19 @@ test('without a network there are the list and its messages; what came since is 
     assert.deepEqual([texts(), asked], [['one', 'two', 'three'], [2]]);
 });
 
+test('a chat that is not cached is requested without waiting for the cache', async () => {
+    say('one');
+    client = new Client(...bob(), new Cache('bob'));
+    client.start();
+    await settle(1000);
+    assert.equal(client.open(CHAT).phase, 'opening');
+    await settle(3000);
+    assert.deepEqual(texts(), ['one']);
+
+    client.conversations.delete(CHAT);
+    assert.equal(client.open(CHAT).phase, 'closed'); // Now it starts from the cached copy.
+});
+
 test('a cached preview keeps its literal signs and boundaries', async () => {
     const text = `rm build/*.o dist/*.map ${'a'.repeat(300)}`;
     say(text, { b: { text, literal: [[9, 19], null, [250, 260]], boundaries: [3, 'a', 250] } });
