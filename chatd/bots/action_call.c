@@ -162,6 +162,8 @@ int action_request(struct rpc *rpc, const struct clicked *clicked,
                                      .url = task_copy(task, server->url).data,
                                      .headers = headers->lines,
                                      .limit_ms = ANSWER_MS,
+                                     /* libcurl would send it again if a reused connection broke. */
+                                     .own_connection = true,
                                      .bytes_max = SLACK_REQUEST_BYTES_MAX};
     if (!is_slack_key(server->key)) {
         out->body = parley_body(rpc, clicked, url);

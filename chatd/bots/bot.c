@@ -7,6 +7,7 @@
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/roster.h"
 
+#include "chatd/bots/action_server.h"
 #include "chatd/bots/membership.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/rank.h"
@@ -101,6 +102,16 @@ int bot_adopt(struct task *task, struct bot *bot)
     return commit_and_revoke_tokens(txn);
 }
 
+static int drop_action_server(struct task *task, struct slice id)
+{
+    struct action_server server;
+    int err = action_server_read(task, id, &server);
+    if (err != 0 || server.url.len == 0) return err;
+    struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
+    action_server_put(txn, id, &(struct action_server){0});
+    return db_commit(txn);
+}
+
 /* The value is the user who removed the bot. The bot stays in its direct chats. */
 static int finish_removal(struct task *task, const struct intent *intent)
 {
@@ -108,6 +119,7 @@ static int finish_removal(struct task *task, const struct intent *intent)
     bool removed = true;
     int err = intent->late ? rank_is_deactivated(task, id, &removed) : 0;
     if (err == 0 && removed) err = bot_leave_groups(task, id, intent->value);
+    if (err == 0 && removed) err = drop_action_server(task, id);
     if (err == 0) err = roster_fence_account(task, id);
     return err != 0 ? err : DIRECTORY_INTENT.run(task, intent);
 }

@@ -4,6 +4,7 @@
  *     WAITING --one of the bot's connections takes it--> DELIVERED
  *     WAITING --nobody takes it in time----------------> MISSED
  *     CALLING --the bot's server returns 2xx-----------> DELIVERED
+ *     CALLING --that server cannot be reached----------> MISSED
  *     CALLING --any other outcome----------------------> UNCONFIRMED
  *
  * Every write is conditional on the version that was read. A click is removed with the response

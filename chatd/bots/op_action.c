@@ -110,9 +110,9 @@ static int respond(struct rpc *rpc, enum click_state state, const char *detail)
 {
     if (state == CLICK_DELIVERED) return 0;
     out_key_bool(rpc->refusal, "missed", state == CLICK_MISSED);
-    if (state == CLICK_MISSED)
-        return rpc_fail(rpc, FAULT_BOT, "the bot is not available, and did not get the click");
-    return rpc_fail(rpc, FAULT_BOT, "the bot's server did not confirm the click%s%s",
+    return rpc_fail(rpc, FAULT_BOT, "%s%s%s",
+                    state == CLICK_MISSED ? "the bot is not available, and did not get the click"
+                                          : "the bot's server did not confirm the click",
                     detail[0] != '\0' ? ": " : "", detail);
 }
 
@@ -150,7 +150,9 @@ static int call_server(struct rpc *rpc, struct outgoing_request *request, struct
 {
     int err = outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, request);
     bool confirmed = err == 0 && request->status >= 200 && request->status <= 299;
-    click->state = confirmed ? CLICK_DELIVERED : CLICK_UNCONFIRMED;
+    click->state = confirmed              ? CLICK_DELIVERED
+                   : request->unconnected ? CLICK_MISSED
+                                          : CLICK_UNCONFIRMED;
     (void)!click_write(rpc->task, click); /* Only a retry would miss it. */
     return respond(rpc, click->state,
                    err != 0              ? "its URL is invalid"

@@ -180,8 +180,7 @@ static int call_server(struct rpc *rpc, const struct slash_command *command,
         slack_plain(body, !is_slack_key(command->key), answer->message);
     else if (err != 0 && err != ERR_NOT_FOUND)
         return command_fail(rpc, FAULT_UNKNOWN, "the command's response was lost", "");
-    struct app_refusal refusal = app_reply_check(rpc->task, answer, !answer->message->all);
-    return refusal.error == NULL ? 0 : command_fail(rpc, FAULT_BOT, refusal.message, "");
+    return 0;
 }
 
 static int op_command(struct rpc *rpc)
@@ -192,10 +191,15 @@ static int op_command(struct rpc *rpc)
     if (err == 0) err = find_command(rpc, answer.chat, &command);
     if (err == 0) err = call_server(rpc, &command, &answer);
     if (err != 0 || answer.message->text.len == 0) return err;
-    if (!answer.message->all) {
-        out_key_string(rpc->reply, "text", buf_bytes(&answer.message->text));
-        return 0;
+    /* The command has run, so show its text even if its buttons would not work. */
+    struct app_refusal refusal = app_reply_check(rpc->task, &answer, !answer.message->all);
+    struct buf *private_text = answer.message->all ? task_buf(rpc->task) : &answer.message->text;
+    if (refusal.error != NULL) {
+        controls_free(&answer.message->controls);
+        buf_printf(private_text, "%s(%s.)", private_text->len > 0 ? "\n\n" : "", refusal.message);
     }
+    if (private_text->len > 0) out_key_string(rpc->reply, "text", buf_bytes(private_text));
+    if (!answer.message->all) return 0;
     if (app_reply_post(rpc, &answer).status == 200) return 0;
     return command_fail(rpc, FAULT_UNKNOWN,
                         "the command's response could not be posted to the chat", "");

@@ -156,10 +156,12 @@ static int take_use(struct task *task, struct response_url *url)
 static int deliver(struct rpc *rpc, const struct invocation *to, const struct app_reply *reply)
 {
     const struct slack_message *message = reply->message;
-    struct reply sent = message->deletes    ? app_reply_delete(rpc, reply, to->message)
-                        : message->replaces ? app_reply_edit(rpc, reply, to->message)
-                        : message->all      ? app_reply_post(rpc, reply)
-                                            : app_reply_private(rpc, reply, to->user);
+    struct reply sent = {.status = 200};
+    if (message->text.len > 0)
+        sent = message->replaces ? app_reply_edit(rpc, reply, to->message)
+               : message->all    ? app_reply_post(rpc, reply)
+                                 : app_reply_private(rpc, reply, to->user);
+    if (message->deletes && sent.status == 200) sent = app_reply_delete(rpc, reply, to->message);
     return sent.status == 200 ? 0 : sent.status == 429 || sent.status >= 500 ? ERR_BUSY : ERR_PERM;
 }
 
@@ -170,8 +172,11 @@ static int read_response(struct rpc *rpc, const struct invocation *to, struct ap
     budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
     int err = app_reply_read(rpc->task, rpc->http->body, reply);
     struct slack_message *message = reply->message;
-    if (to->message == 0) message->replaces = message->deletes = false;
-    if (message->deletes) return 0;
+    if (to->message == 0 && message->deletes && err == ERR_NOT_FOUND)
+        *why = "invalid_payload: Parley supports delete_original only after a click";
+    message->deletes &= to->message != 0;
+    message->replaces &= to->message != 0 && !message->deletes;
+    if (message->deletes && err == ERR_NOT_FOUND) return 0;
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
     struct app_refusal refusal =
         app_reply_check(rpc->task, reply, !message->all && !message->replaces);

@@ -74,7 +74,7 @@ static bool take_control(struct extraction *x, json_t *block, json_t *element)
     struct slack_controls *controls = x->controls;
     bool is_menu = is_type(element, "static_select") || is_type(element, "overflow");
     bool is_link = is_type(element, "button") && json_member_slice(element, "url").len > 0;
-    if (element == NULL || is_link || is_type(element, "image")) return false;
+    if (!json_is_object(element) || is_link || is_type(element, "image")) return false;
     if (!is_menu && !is_type(element, "button")) {
         note_unsupported(controls, json_member_text(element, "type"));
         return false;
@@ -92,7 +92,7 @@ static bool take_control(struct extraction *x, json_t *block, json_t *element)
     json_object_set_new(action, "line", json_integer(x->lines_count)); /* Until controls_place. */
     json_object_set(action, "style", json_object_get(element, "style"));
     const json_t *group, *confirm = json_object_get(element, "confirm");
-    if (confirm != NULL)
+    if (json_is_object(confirm))
         json_object_set_new(action, "confirm", label_of(json_object_get(confirm, "text"), "?"));
     if (is_menu) {
         json_t *options = json_array();
@@ -105,32 +105,48 @@ static bool take_control(struct extraction *x, json_t *block, json_t *element)
     return true;
 }
 
+/* A block that shows the marker, and the labels of the actions from index `from` on. */
+static json_t *label_block(const struct slack_controls *controls, size_t from)
+{
+    struct buf line = {0};
+    buf_str(&line, controls->marker);
+    for (size_t i = from; i < json_array_size(controls->actions); i++) {
+        const json_t *action = json_array_get(controls->actions, i);
+        const json_t *options = json_object_get(action, "options");
+        buf_printf(&line, " [%s", json_member_text(action, "label"));
+        for (size_t k = 0; k < json_array_size(options); k++)
+            buf_printf(&line, " / %s", json_member_text(json_array_get(options, k), "label"));
+        buf_u8(&line, ']');
+    }
+    json_t *block = json_pack("{s:s, s:{s:s, s:s%}}", "type", "section", "text", "type",
+                              "plain_text", "text", line.data, line.len);
+    buf_free(&line);
+    return block;
+}
+
 /* Append to `out` a copy of the block without its controls, and then a block with their labels. */
 static void split_block(struct extraction *x, json_t *block, json_t *out)
 {
-    json_t *element, *taken = json_array(), *copy = json_copy(block);
-    size_t i;
+    json_t *element, *copy = json_copy(block);
+    size_t i, before = json_array_size(x->controls->actions);
     x->blocks_count++;
     if (is_type(block, "input") || is_type(block, "context_actions") ||
         json_object_get(block, "actions") != NULL)
         note_unsupported(x->controls, json_member_text(block, "type"));
-    if (take_control(x, block, json_object_get(block, "accessory"))) {
-        json_array_append(taken, json_object_get(block, "accessory"));
+    if (take_control(x, block, json_object_get(block, "accessory")))
         json_object_del(copy, "accessory");
-    }
     if (is_type(block, "actions")) {
         json_t *rest = json_array();
         json_array_foreach(json_object_get(block, "elements"), i, element)
-            json_array_append(take_control(x, block, element) ? taken : rest, element);
+        {
+            if (!take_control(x, block, element)) json_array_append(rest, element);
+        }
         json_object_set_new(copy, "elements", rest);
     }
     json_array_append_new(out, copy);
-    if (json_array_size(taken) > 0) {
-        json_array_insert_new(taken, 0, json_string(x->controls->marker));
-        json_array_append_new(out, json_pack("{s:s, s:O}", "type", "context", "elements", taken));
-        x->lines_count++;
-    }
-    json_decref(taken);
+    if (json_array_size(x->controls->actions) == before) return;
+    json_array_append_new(out, label_block(x->controls, before));
+    x->lines_count++;
 }
 
 /* `original` keeps the app's blocks, and `copy` gets those to convert. */
@@ -159,9 +175,10 @@ void controls_extract(json_t *message, struct slack_controls *controls)
     json_array_foreach(json_object_get(controls->original, "attachments"), i, attachment)
     {
         json_t *copy = json_copy(attachment);
-        const json_t *legacy = json_array_get(json_object_get(attachment, "actions"), 0);
-        if (legacy != NULL && json_object_get(legacy, "url") == NULL)
-            note_unsupported(controls, "legacy_attachment_actions");
+        const json_t *legacy = json_object_get(attachment, "actions");
+        for (size_t k = 0; k < json_array_size(legacy); k++)
+            if (json_object_get(json_array_get(legacy, k), "url") == NULL)
+                note_unsupported(controls, "legacy_attachment_actions");
         if (json_object_get(attachment, "blocks") != NULL) split_blocks(&x, attachment, copy);
         json_array_append_new(attachments, copy);
     }

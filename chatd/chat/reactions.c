@@ -308,13 +308,16 @@ static int vote_order(const void *a, const void *b)
     return order != 0 ? order : x->seq < y->seq ? -1 : x->seq > y->seq;
 }
 
-void reactions_write_votes(struct reactions *reactions, seq_t head, struct buf *out)
+void reactions_write_votes(struct reactions *reactions, seq_t head, unsigned options_count,
+                           struct buf *out)
 {
     unsigned total = reactions == NULL ? 0 : reactions->count, count = 0, option = 0;
     struct reaction **votes = mem_alloc((total + 1) * sizeof(struct reaction *));
-    for (unsigned i = 0; i < total; i++)
-        if (reactions->all[i]->seq <= head && option_of(reactions->all[i]) != 0)
+    for (unsigned i = 0; i < total; i++) {
+        unsigned number = option_of(reactions->all[i]);
+        if (reactions->all[i]->seq <= head && number != 0 && number <= options_count)
             votes[count++] = reactions->all[i];
+    }
     qsort(votes, count, sizeof(struct reaction *), vote_order);
     out_object(out);
     for (unsigned i = 0; i < count; i++) {

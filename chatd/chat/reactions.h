@@ -59,8 +59,9 @@ seq_t reactions_find(struct reactions *reactions, const struct record_view *reco
  * is [[emoji, number of users, whether `user` is one of them], ...], most frequent first. */
 void reactions_write(struct reactions *reactions, seq_t head, struct slice user, struct buf *out);
 /* Append an object that maps each voter to the number of their option, as of seq `head`. A vote is
- * a reaction with a keycap emoji from 1 to 10. Only the one that a user added last counts, unless
- * they have taken it back. `reactions` may be NULL. */
-void reactions_write_votes(struct reactions *reactions, seq_t head, struct buf *out);
+ * a reaction with a keycap emoji from 1 to `options_count`. Only the one that a user added last
+ * counts, unless they have taken it back. `reactions` may be NULL. */
+void reactions_write_votes(struct reactions *reactions, seq_t head, unsigned options_count,
+                           struct buf *out);
 
 #endif /* CHATD_CHAT_REACTIONS_H_ */

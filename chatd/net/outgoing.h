@@ -74,6 +74,7 @@ struct outgoing_request {
     uint64_t retry_after_ms;        /* From Retry-After; 0 if absent. */
     struct buf answer;              /* The start of the response body. The caller frees it. */
     bool truncated;                 /* The response was not read to its end. */
+    bool unconnected;               /* No connection could be made. */
     uint32_t elapsed_ms;            /* The duration of the transfer, excluding time in the queue. */
     char type[OUTGOING_TYPE_BYTES]; /* The Content-Type; set before `on_body` is called. */
     struct buf *redirect_url;       /* If set, receives a redirect's URL, NUL-terminated. */

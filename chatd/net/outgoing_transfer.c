@@ -312,6 +312,8 @@ static void transfer_finish(struct transfer_pool *pool, struct transfer *transfe
     curl_easy_getinfo(transfer->curl, CURLINFO_RETRY_AFTER, &wait_s);
     curl_easy_getinfo(transfer->curl, CURLINFO_TOTAL_TIME_T, &took_us);
     request->elapsed_ms = (uint32_t)(took_us / 1000);
+    request->unconnected =
+        transfer->refused || code == CURLE_COULDNT_CONNECT || code == CURLE_COULDNT_RESOLVE_HOST;
     request->truncated = code == CURLE_WRITE_ERROR;
     bool answered = code == CURLE_OK || (code == CURLE_WRITE_ERROR && status > 0);
     if (transfer->route == ROUTE_PROXY &&

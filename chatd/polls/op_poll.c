@@ -3,7 +3,6 @@
  * A vote is an ordinary reaction, so voting needs no operation of its own. The rule of one vote per
  * person applies when they are counted (chatd/chat/reactions.h). Tests: actions_test. */
 #include "chatd/db/changes.h"
-#include "chatd/messages/fetch.h"
 #include "chatd/messages/reaction_reads.h"
 
 static int read_chat(void *rpc, struct store_query *query)
@@ -12,32 +11,46 @@ static int read_chat(void *rpc, struct store_query *query)
     return rpc_read_chat(rpc, query);
 }
 
+/* Refuse the request unless the user can read the message. */
+static int check_message(struct rpc *rpc, seq_t seq)
+{
+    struct store_query query = query_records(slice_str(""), seq, 1);
+    struct record_view message = {0};
+    struct room *room;
+    query.limit_bytes = PAYLOAD_BYTES_MAX;
+    int err = read_chat(rpc, &query);
+    if (err == 0 || err == ERR_RESET) err = rpc_await_room(rpc, query.head.version, &room);
+    if (err != 0) return err;
+    struct slice rows = buf_bytes(&query.rows);
+    (void)next_record(&rows, &message);
+    if (seq < rpc_first_visible(rpc, room))
+        return rpc_fail(rpc, FAULT_NOCHAT, "s refers to an event that you cannot read");
+    if (seq < query.head.first || (message.flags & RECORD_ERASED))
+        return rpc_refuse(rpc, (struct fault){.kind = FAULT_GONE});
+    if (message.kind != EVENT_MSG) return rpc_bad_field(rpc, "s", "must be the seq of a message");
+    if (!event_encrypted(&message)) return 0;
+    return rpc_fail(rpc, FAULT_ENCRYPTED, "polls do not work in an encrypted chat");
+}
+
 static int op_poll_get(struct rpc *rpc)
 {
-    struct message_fetch fetch = {.call = rpc->call,
-                                  .chat = arg_text(rpc->args, "c"),
-                                  .user = rpc->user,
-                                  .seq = (seq_t)arg_number(rpc->args, "s"),
-                                  .field = "s"};
+    struct slice chat = arg_text(rpc->args, "c");
+    seq_t seq = (seq_t)arg_number(rpc->args, "s");
     struct reaction_reader reader = {.task = rpc->task, .read = read_chat, .arg = rpc};
-    struct fault fault = {0};
-    int err = rpc_enter_chat(rpc, fetch.chat);
-    if (err != 0) return err;
-    if (!message_fetch(rpc->task, &fetch, &fault)) return rpc_refuse(rpc, fault);
-    if (event_encrypted(&fetch.message))
-        return rpc_fail(rpc, FAULT_ENCRYPTED, "polls do not work in an encrypted chat");
-
-    struct store_query query = query_latest_changes(rpc->task, fetch.chat, fetch.seq);
-    err = read_chat(rpc, &query);
+    struct store_query query = query_latest_changes(rpc->task, chat, seq);
+    int err = rpc_enter_chat(rpc, chat);
+    if (err == 0) err = rpc_try_preview(rpc, chat);
+    if (err == 0) err = check_message(rpc, seq);
+    if (err == 0) err = read_chat(rpc, &query);
     if (err == 0) err = rpc_await_room(rpc, query.head.version, &reader.room);
     if (err != 0) return err;
-    struct message_reactions votes = {.message = fetch.seq,
-                                      .last = latest_change(&query, EVENT_REACT)};
+    struct message_reactions votes = {.message = seq, .last = latest_change(&query, EVENT_REACT)};
     err = reactions_read(&reader, (struct message_reactions *[]){&votes}, 1, 1);
     if (err != 0) return err;
     if (!reactions_complete(&votes)) return ERR_BUSY;
     out_key(rpc->reply, "votes");
-    reactions_write_votes(votes.list, query.head.last, rpc->reply);
+    reactions_write_votes(votes.list, query.head.last, (unsigned)arg_number(rpc->args, "options"),
+                          rpc->reply);
     out_key_uint(rpc->reply, "head", query.head.last);
     return 0;
 }
@@ -49,7 +62,11 @@ const struct op_row POLL_OPS[] = {
      .flags = OP_LARGE,
      .allow = ALLOW_MEMBERS,
      .does = "Lists the votes in a [poll](PROTOCOL.md#polls).",
-     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the poll", .min = 1)),
+     .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the poll", .min = 1),
+                      OPTIONAL("options", INT,
+                               "how many options it has; higher keycaps are not votes. Default 10",
+                               .min = 1, .max = 10, .absent = 10),
+                      PREVIEW_FIELD),
      .answers = FIELDS(
          ALWAYS("votes", "object", "for each voter's id, the number of their option, from 1 to 10"),
          ALWAYS("head", "seq", "the last event that the result includes")),

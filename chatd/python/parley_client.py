@@ -664,7 +664,12 @@ class Parley(_Link):
         if self._on_action and push.get("note", {}).get("k") == "action":
             click = push["note"]["b"]
             if self.request("action.take", id=click["id"], key=uuid.uuid4().hex)["taken"]:
-                self._on_action(Action(self, click))
+                try:
+                    self._on_action(Action(self, click))
+                except Refused as refused:  # For example, the message has just been deleted.
+                    if refused.code == 401 or _is_restore(refused):
+                        raise
+                    warnings.warn(f"a click in {click['c']} was not handled: {refused}", stacklevel=2)
         for row in push.get("inbox", {}).get("chats", []):
             chat, head = row["c"], row["head"]
             if self._kept(chat) is None:

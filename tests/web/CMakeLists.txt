@@ -40,6 +40,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     sdk/draft_sync.test.mjs
     sdk/encrypted_outbox.test.mjs
     sdk/fold.test.mjs
+    sdk/polls.test.mjs
     sdk/history.test.mjs
     sdk/inbox.test.mjs
     sdk/keywords.test.mjs

@@ -33,27 +33,29 @@ export function pollOf(body) {
     };
 }
 
-/**
- * Returns a user's option after one of their reactions to the poll. 0 means that they have no vote.
- * @param {number} option - before the reaction
- * @param {any} body - of the reaction
- */
-export function voteAfter(option, body) {
-    const number = KEYCAPS.indexOf(body?.e) + 1;
-    if (number === 0) return option;
-    if (body.on !== false) return number;
-    return option === number ? 0 : option;
-}
-
 /** The votes in one poll as of the event `head`. */
 export class Tally {
-    /** @param {number} s - the poll @param {{votes?: Record<string, number>, head: number}} result - of `poll.get` */
-    constructor(s, { votes = {}, head }) {
+    /**
+     * @param {number} s - the poll
+     * @param {number} options - how many it has
+     * @param {{votes?: Record<string, number>, head: number}} result - of `poll.get`
+     */
+    constructor(s, options, { votes = {}, head }) {
         this.s = s;
+        this.options = options;
         this.head = head;
+        /** Each voter's option, from 1. */
         this.votes = new Map(Object.entries(votes));
         /** A moderator has deleted a reaction, so only the server knows the votes. */
         this.outdated = false;
+    }
+
+    /** Applies a reaction to the poll. @param {string} user @param {any} body */
+    react(user, body, votes = this.votes) {
+        const option = KEYCAPS.indexOf(body?.e) + 1;
+        if (option === 0 || option > this.options) return;
+        if (body.on !== false) votes.set(user, option);
+        else if (votes.get(user) === option) votes.delete(user);
     }
 
     /** Applies the events after `head`, and looks at no others. @param {any[]} events - in order */
@@ -63,10 +65,16 @@ export class Tally {
         for (const { s, k, re, u, b } of events.slice(from)) {
             this.head = s;
             if (k === 'del' && b?.of === this.s) this.outdated = true;
-            if (k !== 'react' || re !== this.s) continue;
-            const option = voteAfter(this.votes.get(u) ?? 0, b);
-            if (option > 0) this.votes.set(u, option);
-            else this.votes.delete(u);
+            if (k === 'react' && re === this.s) this.react(u, b);
         }
     }
+}
+
+/**
+ * Returns the seq after which a chat's window has every reaction. Folded pages leave them out.
+ * @param {{lo: number, events: {asOf?: number}[]}} chat
+ */
+export function completeAfter({ lo, events }) {
+    const first = events.reduce((least, { asOf = Infinity }) => Math.min(least, asOf), Infinity);
+    return Math.max(lo - 1, first === Infinity ? 0 : first);
 }

@@ -28,8 +28,22 @@ class MessageControls extends HTMLElement {
         this.draw();
     }
 
+    /** A vote need not change the message's row, so a poll also follows its chat. */
     connectedCallback() {
         this.draw();
+        const { row, context } = this.latest ?? {};
+        let frame = 0;
+        /** @param {string} what @param {unknown} c */
+        const changed = (what, c) => {
+            if (what !== 'chat' || c !== context?.one.c) return;
+            cancelAnimationFrame(frame);
+            frame = requestAnimationFrame(() => this.draw());
+        };
+        this.unsubscribe = row?.b.poll ? context?.one.client.subscribe(changed) : undefined;
+    }
+
+    disconnectedCallback() {
+        this.unsubscribe?.();
     }
 
     draw() {

@@ -30,7 +30,6 @@ const TICKS = {
 };
 const TALL_LINES = 40; // A longer text is cut, until one wants all of it.
 const TALL_LETTERS = 4000;
-const VOTE = /^([1-9]\ufe0f\u20e3|\u{1f51f})$/u; // A poll shows these reactions itself.
 /** Why a message was refused, by the refusal's name. @type {Record<string, () => string>} */
 const REASONS = {
     NOCHAT: () => t('Not sent: you are not a member of this chat.'),
@@ -240,7 +239,9 @@ function reactions(row, { actions }) {
         >
             <span>${guard([emoji], () => emojiNode(emoji))} ${count}</span>
         </button>`;
-    const shown = row.reactions.filter(({ emoji }) => !(row.b?.poll && isInteractive(row) && VOTE.test(emoji)));
+    // A poll shows the reactions that are votes itself.
+    const options = row.b?.poll && isInteractive(row) ? (row.b.text ?? '') : '';
+    const shown = row.reactions.filter(({ emoji }) => !options.includes(`\n${emoji} `));
     return html`<div class="reactions">${repeat(shown, ({ emoji }) => emoji, button)}</div>`;
 }
 

@@ -3,7 +3,7 @@
 import { html, nothing } from 'lit-html';
 
 import { randomId } from '../../js/base/ids.js';
-import { KEYCAPS, Tally, voteAfter } from '../../js/chats/polls.js';
+import { completeAfter, KEYCAPS, Tally } from '../../js/chats/polls.js';
 import { notTaken } from '../composer/composer.js';
 import { t, tn } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
@@ -17,7 +17,7 @@ import { distinctName } from '../users/names.js';
 /** @import { Shown } from './interactive.js' */
 
 const VOTERS_PAGE = 50;
-const OFFLINE_PAUSE_MS = 1000;
+const RELOAD_MS = 3000; // The shortest time between two requests for the votes.
 
 export class PollView {
     /** @type {Tally | null} */
@@ -32,32 +32,43 @@ export class PollView {
 
     /**
      * Folded history counts reactions, but does not say whose they are. So the votes are requested
-     * once, and then follow the chat's events.
+     * once, and then follow the events of the open chat, also while the user reads far above them.
      * @param {Conversation} one
      * @param {any} row
-     * @returns {Map<string, number> | null} null while they are unknown
+     * @param {number} options
+     * @returns {Map<string, number> | null} with the user's unsent votes; null while they are unknown
      */
-    votes(one, { s, poll: { asOf, hasEarlier, events } }) {
-        if (this.tally?.s !== s || this.tally.head < asOf)
-            this.tally = hasEarlier ? null : new Tally(s, { head: asOf });
-        this.tally?.advance(events);
-        if (!this.tally || this.tally.outdated) this.load(one, s);
-        return this.tally?.votes ?? null;
+    votes(one, { s, poll: { asOf, hasVotes } }, options) {
+        if (this.tally?.s !== s || this.tally.options !== options)
+            this.tally = hasVotes ? null : new Tally(s, options, { head: asOf });
+        const { tally } = this;
+        const isLive = one.phase === 'open';
+        const isCurrent = tally && tally.head >= (isLive ? completeAfter(one.chat) : asOf);
+        if (isCurrent && isLive) tally.advance(one.chat.events);
+        if (!isCurrent || tally.outdated) this.load(one, s, options);
+        if (!tally) return null;
+        const votes = new Map(tally.votes);
+        for (const { k, re, b } of one.outbox ? [...one.outbox.sent, ...one.outbox.items] : [])
+            if (k === 'react' && re === s) tally.react(one.client.me, b, votes);
+        return votes;
     }
 
-    /** @param {Conversation} one @param {number} s */
-    async load(one, s) {
+    /** @param {Conversation} one @param {number} s @param {number} options */
+    async load(one, s, options) {
         if (this.loading || this.why) return;
         this.loading = true;
         try {
+            const fields = { c: one.c, ...one.readFields, s, options };
             this.tally = new Tally(
                 s,
-                await one.client.session.request('poll.get', { c: one.c, s }),
+                options,
+                await one.client.session.request('poll.get', fields),
             );
         } catch (/** @type {any} */ refusal) {
-            if (refusal.lost) await new Promise((resolve) => setTimeout(resolve, OFFLINE_PAUSE_MS));
-            else this.why = whyNot(refusal);
+            if (!refusal.lost) this.why = whyNot(refusal);
         }
+        this.draw();
+        await new Promise((resolve) => setTimeout(resolve, RELOAD_MS));
         this.loading = false;
         this.draw();
     }
@@ -66,10 +77,8 @@ export class PollView {
     render({ question, options }, { row, context: { one, actions } }) {
         const { me } = one.client;
         const encrypted = one.client.encryption.isEncrypted(one.c);
-        const known = row.poll ? this.votes(one, row) : null;
-        const votes = new Map(known);
-        for (const body of row.poll?.pending ?? [])
-            votes.set(me, voteAfter(votes.get(me) ?? 0, body));
+        const known = row.poll ? this.votes(one, row, options.length) : null;
+        const votes = known ?? new Map();
         /** @type {string[][]} */
         const voters = options.map(() => []);
         for (const [user, option] of votes) voters[option - 1]?.push(user);
@@ -82,7 +91,7 @@ export class PollView {
                 class="poll-option"
                 aria-pressed=${mine}
                 ?disabled=${encrypted || !actions?.react}
-                @click=${() => vote(one, row, at, !mine)}
+                @click=${() => vote(one, row.s, votes.get(me) ?? 0, mine ? 0 : at + 1)}
             >
                 <progress
                     max=${total || 1}
@@ -108,6 +117,7 @@ export class PollView {
                 <button
                     type="button"
                     class="link"
+                    ?hidden=${!this.why && !known}
                     ?disabled=${!this.why && total === 0}
                     @click=${onclick}
                 >
@@ -119,17 +129,13 @@ export class PollView {
 }
 
 /**
- * Earlier votes are taken back too, because older clients show every reaction.
- * @param {Conversation} one @param {any} row @param {number} at @param {boolean} on
+ * The earlier vote is taken back too, because older clients show every reaction.
+ * @param {Conversation} one @param {number} s @param {number} before @param {number} after - 0 for no option
  */
-function vote(one, row, at, on) {
-    /** @type {{emoji: string, mine: boolean}[]} */
-    const reactions = row.reactions ?? [];
-    const earlier = reactions.filter(({ emoji, mine }) => mine && KEYCAPS.includes(emoji));
-    const bodies = earlier.map(({ emoji }) => ({ e: emoji, on: false }));
-    if (on || !bodies.some(({ e }) => e === KEYCAPS[at])) bodies.push({ e: KEYCAPS[at], on });
-    for (const body of bodies) {
-        const why = one.send(body, randomId(8), { k: 'react', re: row.s });
+function vote(one, s, before, after) {
+    for (const option of [after, before].filter(Boolean)) {
+        const body = { e: KEYCAPS[option - 1], on: option === after };
+        const why = one.send(body, randomId(8), { k: 'react', re: s });
         if (why !== null) return toast(notTaken(why));
     }
 }

@@ -69,7 +69,7 @@ export function rowsOf(one, options) {
             if (built?.kind === 'msg' && state) fold(built, state, { me, faceOf });
             if (built?.kind === 'msg') addReferences(built, ev, { me, members, faceOf });
             if (built?.kind === 'msg' && !ev.fwd && !ev.orig) addQuote(built);
-            if (built?.b?.poll) built.poll = votingOn(ev, one.chat.events, own);
+            if (built?.b?.poll) built.poll = { asOf: ev.asOf ?? ev.s, hasVotes: ev.r?.length > 0 };
             if (built?.replies && ev.t) built.repliedAt = ev.t[1];
             return built;
         };
@@ -156,13 +156,6 @@ class Threads {
             row.text = t('{names} replied to an earlier message', { names: listNames(names) });
         }
     }
-}
-
-/* What the window knows of a poll's votes: whether folded history had any, and the events since. */
-function votingOn({ s, asOf = s, r }, events, own) {
-    const isAbout = ({ k, re, b }) => (k === 'react' ? re : k === 'del' && b?.of) === s;
-    const pending = own.filter(isAbout).map(({ b }) => b);
-    return { asOf, hasEarlier: r?.length > 0, events: events.filter(isAbout), pending };
 }
 
 function addReferences(row, ev, context) {

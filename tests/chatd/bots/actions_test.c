@@ -131,6 +131,23 @@ Test(actions, one_process_of_the_bot_gets_a_click_once)
     expect_click(&bot, "alice", ""); /* Not Bob's retry. */
 }
 
+Test(actions, of_two_simultaneous_takes_one_succeeds)
+{
+    static const char TAKE[] = "{\"i\":%d,\"action.take\":{\"id\":\"%s\",\"key\":\"%d\"}}";
+    struct talker *both[] = {&bot, &twin};
+    int taken_count = 0;
+    press(&bob, "ok", "41", "k");
+    expect_click(&bot, "bob", "41");
+    for (int i = 0; i < 2; i++)
+        say(both[i], TAKE, 6, click, i);
+    for (int i = 0; i < 2; i++) {
+        json_t *tree = answer(both[i], 6);
+        taken_count += json_is_true(json_object_get(json_object_get(tree, "ok"), "taken"));
+        json_decref(tree);
+    }
+    cr_expect_eq(taken_count, 1);
+}
+
 Test(actions, a_click_that_nobody_takes_in_time_fails_for_good)
 {
     press(&bob, "env", "a", "k");

@@ -32,7 +32,7 @@ const request = [
         type: 'actions',
         block_id: 'decision',
         elements: [
-            button('approve', { value: '41', style: 'primary', text: plain(':+1: *Yes* <b>') }),
+            button('approve', { value: '41', style: 'primary', text: plain(':+1: *Yes*\n<b>') }),
             button('docs', { url: 'https://example.org/docs' }),
             button('dismiss'),
             {
@@ -43,7 +43,7 @@ const request = [
             },
         ],
     },
-    section('Thanks'),
+    section('Thanks', { accessory: null }),
 ];
 
 /* The message as it is now. */
@@ -88,6 +88,7 @@ before(async () => {
     const clientOptions = { slackApiUrl: settings.SLACK_API_URL, retryConfig: { retries: 0 } };
     app = new bolt.App({ receiver, token, clientOptions });
     appServer.server.on('request', receiver.requestListener);
+    app.command('/ask', ({ ack }) => ack({ blocks: request }));
     app.action(/.*/, async ({ ack, action, body, client, respond }) => {
         clicks.push(body);
         await ack();
@@ -101,7 +102,8 @@ before(async () => {
                 text: 'Noted',
             });
         }
-        if (action.action_id === 'dismiss') await respond({ delete_original: true });
+        if (action.action_id === 'dismiss')
+            await respond({ delete_original: true, text: 'Dismissed' });
         if (action.action_id === 'where') await respond(`To ${action.selected_option.text.text}`);
         if (action.action_id !== 'details') return;
         await respond({ response_type: 'ephemeral', text: 'Only you' });
@@ -160,6 +162,7 @@ test('a response_url replies in the thread, replaces the message, and deletes it
     await click(s, 'decision/where', 's');
     await becomes(s, 'To Staging');
     await click(seqOf(root), 'decision/dismiss');
+    await privately('Dismissed');
     await until('it is deleted', async () => (await shown(seqOf(root))) === null);
 });
 
@@ -197,10 +200,26 @@ test('the Web API changes only the message that is named, and refuses by name wh
     await refused(chat.update({ channel: c, ts, text: 'x' }), 'message_not_found');
 });
 
+test("a command's private response keeps its text, and says that its buttons do not work", async () => {
+    const flags = ['--chat', c, '--to', appServer.url, '--url', cluster.origin(2)];
+    await cluster.parley(
+        'command',
+        'add',
+        'ask',
+        '--app',
+        'Approvals',
+        '--format',
+        'slack',
+        ...flags,
+    );
+    const { text } = await bob.ask('command', { c, name: 'ask' });
+    assert.match(text, /Deploy[^]*Thanks\n\n.*does not support buttons or menus in ephemeral/);
+});
+
 test('a click fails while the app is down, and without a server, its buttons are only text', async () => {
     const s = seqOf(await post());
     appServer.stop();
-    await assert.rejects(click(s, 'decision/dismiss'), { t: 'BOT', missed: false });
+    await assert.rejects(click(s, 'decision/dismiss'), { t: 'BOT', missed: true });
     await cluster.parley('bot', 'actions', 'Approvals', '--remove');
     const { ts, warning } = await app.client.chat.postMessage({
         channel: c,

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 
+import { pollBody } from '../../../chatd/js/chats/polls.js';
 import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { connect } from '../../../chatd/js/node.js';
 import { notYet, until } from '../../lib/until.mjs';
 import { violationsIn } from '../lib/axe.mjs';
-import { inboxCard, jumpTo, messageBox, openInbox, Pages, say } from '../lib/pages.mjs';
+import { inboxCard, jumpTo, messageBox, openInbox, Pages, say, writeMany } from '../lib/pages.mjs';
 
 globalThis.WebSocket = WebSocket;
 
@@ -75,6 +76,40 @@ test('a poll counts one changeable vote per person, live and after a reload', as
     await bob.getByRole('button', { name: '1 vote' }).click();
     await bob.getByRole('dialog').getByText(/carol/i).waitFor();
     await bob.keyboard.press('Escape');
+});
+
+test('an old poll shows its votes in a preview, and follows them far above the latest message', async () => {
+    const carol = cluster.user('carol');
+    const settings = { join: 'open', history: 'all', preview: 'open' };
+    const { c: old } = await carol.ask('chat.new', {
+        key: 'old',
+        title: 'old',
+        settings,
+        users: ['alice'],
+    });
+    const { s } = await carol.ask('send', {
+        c: old,
+        key: 'p',
+        k: 'msg',
+        b: pollBody('Q', ['A', 'B']),
+    });
+    const vote = (e) => carol.ask('send', { c: old, key: e, k: 'react', re: s, b: { e } });
+    await vote('1️⃣');
+    await bob.evaluate((hash) => (location.hash = hash), `chat=${old}`);
+    await shows(bob, '1,0');
+
+    await writeMany(
+        carol,
+        old,
+        Array.from({ length: 300 }, (_, i) => `line ${i}`),
+    );
+    await alice.goto('about:blank');
+    await alice.goto(`${cluster.url(1)}#chat=${old}&s=${s}`);
+    await shows(alice, '1,0');
+    await options(alice).first().click();
+    await vote('2️⃣');
+    await shows(alice, '1*,1');
+    await (await jumpTo(alice, 'lunch')).first().click();
 });
 
 test("a bot's buttons work in the chat and in the Inbox, and say when the bot is down", async (t) => {
