@@ -69,9 +69,11 @@ static int connected(LDAP *ldap, Sockbuf *stream, LDAPURLDesc *url, struct socka
     struct ldap_link *link = callbacks->lc_arg;
     ber_len_t limit = MESSAGE_BYTES_MAX;
     int socket = -1;
-    (void)ldap;
     (void)url;
     (void)address;
+    /* With a network timeout, libldap makes the socket non-blocking for the TLS handshake, and then
+     * retries in a busy loop. From here on, ldap_link_tick enforces the timeout. */
+    (void)ldap_set_option(ldap, LDAP_OPT_NETWORK_TIMEOUT, &(struct timeval){.tv_sec = -1});
     (void)ber_sockbuf_ctrl(stream, LBER_SB_OPT_SET_MAX_INCOMING, &limit);
     (void)ber_sockbuf_ctrl(stream, LBER_SB_OPT_GET_FD, &socket);
     set_socket(link, fcntl(socket, F_DUPFD_CLOEXEC, 0));
