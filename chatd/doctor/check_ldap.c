@@ -20,10 +20,11 @@ static const struct problem PROBLEMS[] = {
             "Raise the server's size and time limits for the service account. In OpenLDAP, set "
             "size.prtotal=unlimited in olcLimits."),
     PROBLEM(ATTRIBUTE, "attribute", "The server hides something that Parley needs.",
-            "Let the service account read it."),
-    PROBLEM(
-        GROUP, "group", "The entry is not a group, or it is empty, or its members are hidden.",
-        "Name a group that has a member, and let the service account read its member attribute."),
+            "Let the service account read it. A Global Catalog has accountExpires only if you add "
+            "it to the partial attribute set."),
+    PROBLEM(GROUP, "group", "The entry is not a group, or some of its members cannot be read.",
+            "Name a group that lists its members. Let the service account read, search and compare "
+            "the member attributes of the group and its subgroups."),
     PROBLEM(NO_GROUP, "no-group", "The service account finds no entry with this DN.",
             "Check the DN for typos, and that the service account may read the group."),
 };
@@ -38,10 +39,35 @@ static void check_group(struct doctor *doctor, const char *setting, const char *
            .warning = true);
 }
 
+static void check_missing(struct doctor *doctor, const char *setting, size_t count)
+{
+    if (count == 0) return;
+    REPORT(doctor, NULL, "missing-member",
+           TEXT(doctor, "Members of %s that name no visible entry: %zu.", setting, count),
+           "Remove deleted entries from the group, and correct renamed ones. If one is a subgroup, "
+           "let the service account read it.",
+           .warning = true);
+}
+
+static void note_ignored(struct doctor *doctor, const struct ldap_ignored *ignored, size_t nameless)
+{
+    const struct {
+        const char *what;
+        size_t count;
+    } rows[] = {{"disabled, expired or locked people", ignored->disabled},
+                {"lockouts after wrong passwords", ignored->lockouts},
+                {"people without a permanent id", ignored->unidentified},
+                {"people without a login", nameless},
+                {"referrals to other servers", ignored->referrals},
+                {"role group members who cannot log in", ignored->members}};
+    for (size_t i = 0; i < ARRAY_COUNT(rows); i++)
+        if (rows[i].count > 0) report_note(doctor, "Ignored %s: %zu", rows[i].what, rows[i].count);
+}
+
 void check_ldap(struct doctor *doctor)
 {
     struct ldap_settings settings = doctor->config->ldap;
-    struct ldap_request request = {.settings = &settings};
+    struct ldap_request request = {.settings = &settings, .count_missing = true};
     size_t admins = 0, guests = 0, nameless = 0;
     for (size_t i = 0; i < settings.urls_count; i++)
         if (strcmp(settings.urls[i], doctor->target) == 0) settings.urls[0] = settings.urls[i];
@@ -59,12 +85,18 @@ void check_ldap(struct doctor *doctor)
     report_summary(doctor, "%speople: %zu, administrators: %zu, guests: %zu",
                    request.active_directory ? "Active Directory, " : "", request.people_count,
                    admins, guests);
+    for (size_t i = 0; i < DOUBTS; i++)
+        if (request.doubts[i].problem != PROBLEM_NONE)
+            report_problem(doctor, &PROBLEMS[request.doubts[i].problem], request.doubts[i].why);
     if (nameless == request.people_count) {
         REPORT(doctor, NULL, "nobody", "The search finds nobody who has a login.",
                "Check ldap-base and ldap-users, and what the service account may read.");
-    } else {
+    } else if (ldap_first_doubt(&request) == NULL) {
         check_group(doctor, "ldap-admins", settings.admins, admins);
         check_group(doctor, "ldap-guests", settings.guests, guests);
     }
+    check_missing(doctor, "ldap-admins", request.ignored.missing[DOUBT_ADMINS]);
+    check_missing(doctor, "ldap-guests", request.ignored.missing[DOUBT_GUESTS]);
+    note_ignored(doctor, &request.ignored, nameless);
     report_note(doctor, "To see what the next sync will change, run `parley ldap sync --dry-run`");
 }

@@ -1,7 +1,7 @@
 /* chatd/ldap/request.c -- see request.h. */
 #include "chatd/ldap/request.h"
 
-#include "chatd/ldap/search.h"
+#include "chatd/ldap/groups.h"
 
 struct pending {
     struct ldap_link link;
@@ -30,10 +30,14 @@ static void ask_server(void *arg)
     struct pending *pending = arg;
     struct ldap_link *link = &pending->link;
     if (ldap_link_open(link)) {
+        struct search_state state = {.link = link,
+                                     .request = link->request,
+                                     .now_ms = pending->now_ms,
+                                     .people = pending->people};
         if (link->request->question == ASK_PASSWORD)
             check_password(link);
-        else
-            ldap_people_read(link, pending->now_ms, pending->people);
+        else if (ldap_people_read(&state) && link->request->question != ASK_BY_ID)
+            ldap_groups_read(&state);
     }
     ldap_link_close(link);
 }
@@ -43,6 +47,13 @@ static void tick(struct env_timer *timer)
     struct pending *pending = CONTAINER_OF(timer, struct pending, timer);
     ldap_link_tick(&pending->link);
     env_timer_start(pending->env, timer, LINK_TICK_MS);
+}
+
+const char *ldap_first_doubt(const struct ldap_request *request)
+{
+    for (size_t i = 0; i < DOUBTS; i++)
+        if (request->doubts[i].problem != PROBLEM_NONE) return request->doubts[i].why;
+    return NULL;
 }
 
 bool ldap_ask(struct task *task, struct ldap_request *request)
@@ -57,6 +68,8 @@ bool ldap_ask(struct task *task, struct ldap_request *request)
                                   .now_ms = env_wall_ms(task->env)};
         request->server = (first + i) % count;
         request->problem = PROBLEM_NONE;
+        request->ignored = (struct ldap_ignored){0};
+        memset(request->doubts, 0, sizeof(request->doubts));
         env_timer_init(&pending.timer, tick);
         env_timer_start(task->env, &pending.timer, LINK_TICK_MS);
         task_offload(task, NULL, ENV_CLASS_REMOTE, ask_server, &pending);

@@ -1,22 +1,22 @@
 /* chatd/ldap/search.c -- see search.h.
  *
  * Logins and the periodic LDAP sync run the same searches, so they cannot disagree about who has
- * access. Only one term of the filter differs. A login makes one more check, in
- * check_hidden_guest. */
+ * access. Only one term of the filter differs. */
 #include "chatd/ldap/search.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
+#include <time.h>
 #include <unicase.h>
 
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
 #define AD_CAPABILITY "1.2.840.113556.1.4.800"
-#define AD_NESTED_MEMBER "memberOf:1.2.840.113556.1.4.1941:"
-#define AD_CONTAINS "member:1.2.840.113556.1.4.1941:"
 #define AD_EPOCH_MS INT64_C(-11644473600000) /* AD times are 100 ns units since 1601. */
-enum { AD_TICKS_PER_MS = 10000, AD_DISABLED = 2, PAGE_ENTRIES = 500 };
+#define PERMANENT_LOCK "000001010000Z"       /* A value of pwdAccountLockedTime. */
+enum { AD_TICKS_PER_MS = 10000, AD_DISABLED = 2, PAGE_ENTRIES = 500, DAY_S = 24 * 3600 };
 
 enum attribute {
     ID,
@@ -25,48 +25,34 @@ enum attribute {
     PRINCIPAL,
     DISPLAY_NAME,
     COMMON_NAME,
+    PRIMARY_GROUP,
+    /* Each dialect has its own attributes from here on. */
     FLAGS,
     EXPIRY,
+    SID,
+    CLASS = FLAGS,
+    LOCKED_TIME,
+    LOCK,
+    SHADOW_EXPIRY,
+    END_TIME,
+    KERBEROS_EXPIRY,
     ATTRIBUTES
 };
 
 static const struct dialect {
     const char *people;
     const char *attributes[ATTRIBUTES + 1];
-} STANDARD = {"(objectClass=person)", {"entryUUID", "uid", "mail", "mail", "displayName", "cn"}},
+} STANDARD = {"(|(objectClass=person)(objectClass=nsPerson))",
+              {"entryUUID", "uid", "mail", "mail", "displayName", "cn", "gidNumber", "objectClass",
+               "pwdAccountLockedTime", "nsAccountLock", "shadowExpire", "pwdEndTime",
+               "krbPrincipalExpiration"}},
   /* Filter on objectCategory as well, because computer accounts also have objectClass=user. */
-    ACTIVE_DIRECTORY = {"(objectCategory=person)(objectClass=user)",
-                        {"objectGUID", "sAMAccountName", "mail", "userPrincipalName", "displayName",
-                         "cn", "userAccountControl", "accountExpires"}};
-
-struct search_state {
-    struct ldap_link *link;
-    struct ldap_request *request;
-    const struct dialect *dialect;
-    int64_t now_ms;
-    struct buf *people;
-    bool is_guest_group;      /* The group that is being read is ldap-guests. */
-    bool group_found;         /* The entry is an Active Directory group, not a container. */
-    struct buf members;       /* The group's members, as an array of owned, normalized DNs. */
-    struct ldap_group *group; /* The group being read; NULL for ldap-admins and ldap-guests. */
-    struct named_person {
-        char *dn; /* Normalized and owned. It must be the first field, for compare_texts. */
-        struct ldap_person *person;
-    } * by_dn; /* All people, sorted by DN. Built when the first group's members are matched. */
-};
+    ACTIVE_DIRECTORY = {
+        "(objectCategory=person)(objectClass=user)",
+        {"objectGUID", "sAMAccountName", "mail", "userPrincipalName", "displayName", "cn",
+         "primaryGroupID", "userAccountControl", "accountExpires", "objectSid"}};
 
 /* ---- searching ---- */
-
-struct search {
-    const char *base;
-    int scope;
-    const char *filter; /* Optional. */
-    const char *const *attributes;
-    /* Called for each entry. On failure, it sets the request's problem and returns false. */
-    bool (*each)(struct search_state *state, LDAPMessage *entry);
-    enum ldap_problem problem;
-    const char *failure;
-};
 
 /* Report a failed search. The message names the DN, because a typo in it is the most likely
  * cause. */
@@ -99,14 +85,17 @@ static bool read_page(struct search_state *state, const struct search *search,
     LDAP *ldap = state->link->ldap;
     LDAPControl *controls[2] = {NULL};
     LDAPMessage *page = NULL;
-    bool subtree = search->scope == LDAP_SCOPE_SUBTREE;
-    int code = subtree ? ldap_create_page_control(ldap, PAGE_ENTRIES, cookie, 0, controls) : 0;
+    bool paged = search->scope != LDAP_SCOPE_BASE;
+    int code = paged ? ldap_create_page_control(ldap, PAGE_ENTRIES, cookie, 0, controls) : 0;
     if (code == LDAP_SUCCESS)
         code = ldap_search_ext_s(ldap, search->base, search->scope, search->filter,
                                  (char **)(uintptr_t)search->attributes, 0, controls, NULL, NULL,
                                  LDAP_PEOPLE_MAX, &page);
     if (code == LDAP_SUCCESS) code = next_cookie(ldap, page, cookie);
+    state->code = code;
     bool ok = code == LDAP_SUCCESS || fail_search(state, search, code);
+    if (ok && state->request->people_count == 0)
+        state->request->ignored.referrals += (size_t)ldap_count_references(ldap, page);
     for (LDAPMessage *entry = ok ? ldap_first_entry(ldap, page) : NULL; ok && entry != NULL;
          entry = ldap_next_entry(ldap, entry))
         ok = search->each(state, entry);
@@ -115,8 +104,7 @@ static bool read_page(struct search_state *state, const struct search *search,
     return ok;
 }
 
-/* Read all pages of a search. The loop is bounded by the connection's timeout. */
-static bool run_search(struct search_state *state, struct search search)
+bool ldap_run_search(struct search_state *state, struct search search)
 {
     struct berval cookie = {0};
     bool ok;
@@ -127,9 +115,7 @@ static bool run_search(struct search_state *state, struct search search)
     return ok;
 }
 
-/* Append an equality term to the filter, escaping every byte of the value (RFC 4515, section 3).
- * All values must go through this function. */
-static void put_term(struct buf *filter, const char *attribute, struct slice value)
+void ldap_put_term(struct buf *filter, const char *attribute, struct slice value)
 {
     buf_printf(filter, "(%s=", attribute);
     for (size_t i = 0; i < value.len; i++)
@@ -137,29 +123,57 @@ static void put_term(struct buf *filter, const char *attribute, struct slice val
     buf_u8(filter, ')');
 }
 
-/* Search for the people that the request names. If `group` is not NULL, only its members match. */
-static bool search_people(struct search_state *state, const char *group,
-                          bool (*each)(struct search_state *state, LDAPMessage *entry))
+bool ldap_search_people(struct search_state *state, const char *group,
+                        bool (*each)(struct search_state *state, LDAPMessage *entry))
 {
     const struct ldap_request *request = state->request;
     const char *const *names = state->dialect->attributes, *users = request->settings->users;
     struct buf filter = {0};
     buf_str(&filter, "(&");
-    if (request->question == ASK_BY_ID) put_term(&filter, names[ID], request->value);
+    if (request->question == ASK_BY_ID) ldap_put_term(&filter, names[ID], request->value);
     if (request->question == ASK_BY_LOGIN) {
         buf_str(&filter, "(|");
         for (enum attribute i = LOGIN; i <= PRINCIPAL; i++)
-            put_term(&filter, names[i], request->value);
+            ldap_put_term(&filter, names[i], request->value);
         buf_u8(&filter, ')');
     }
     buf_printf(&filter, "%s%s", state->dialect->people, users != NULL ? users : "");
-    if (group != NULL) put_term(&filter, AD_NESTED_MEMBER, slice_str(group));
+    if (group != NULL) ldap_put_term(&filter, AD_NESTED_MEMBER, slice_str(group));
     buf_put(&filter, ")", sizeof(")"));
-    bool ok = run_search(state, (struct search){request->settings->base, LDAP_SCOPE_SUBTREE,
-                                                (const char *)filter.data, names, each,
-                                                PROBLEM_SEARCH, "cannot search ldap-base"});
+    bool ok = ldap_run_search(state, (struct search){request->settings->base, LDAP_SCOPE_SUBTREE,
+                                                     (const char *)filter.data, names, each,
+                                                     PROBLEM_SEARCH, "cannot search ldap-base"});
     buf_free(&filter);
     return ok;
+}
+
+void ldap_doubt(struct ldap_request *request, struct ldap_doubt *doubt)
+{
+    if (doubt->problem == PROBLEM_NONE && request->problem != PROBLEM_NONE) {
+        doubt->problem = request->problem;
+        memcpy(doubt->why, request->why, sizeof(doubt->why));
+    }
+    request->problem = PROBLEM_NONE;
+}
+
+bool ldap_entry_has(const struct search_state *state, LDAPMessage *entry, const char *attribute,
+                    const char *value)
+{
+    struct berval **values = ldap_get_values_len(state->link->ldap, entry, attribute);
+    bool found = false;
+    for (size_t i = 0; values != NULL && values[i] != NULL; i++)
+        found |= values[i]->bv_len == strlen(value) && strcasecmp(values[i]->bv_val, value) == 0;
+    ldap_value_free_len(values);
+    return found;
+}
+
+char *ldap_fold(const char *text)
+{
+    size_t bytes;
+    uint8_t *lower =
+        u8_tolower((const uint8_t *)text, strlen(text) + 1, NULL, UNINORM_NFKC, NULL, &bytes);
+    CHECK(lower != NULL);
+    return (char *)lower;
 }
 
 /* ---- people ---- */
@@ -180,26 +194,45 @@ static struct slice value_of(const struct search_state *state, LDAPMessage *entr
     if (value.len > LDAP_TEXT_BYTES_MAX) value.len = LDAP_TEXT_BYTES_MAX;
     if (value.len > 0) memcpy(out, values[0]->bv_val, value.len);
     ldap_value_free_len(values);
-    if (attribute == ID) return value;
+    if (attribute == ID || (state->request->active_directory && attribute == SID)) return value;
     value.len = utf8_valid_bytes(value);
     for (size_t i = 0; i < value.len; i++)
         if ((uint8_t)out[i] < ' ' || out[i] == '\x7f') out[i] = ' ';
     return value;
 }
 
-/* Whether the account is disabled or expired; Active Directory still lists such accounts. An expiry
- * of 0 or INT64_MAX means "never". */
-static bool is_disabled(const struct search_state *state, const struct slice values[ATTRIBUTES])
+/* Whether a GeneralizedTime has passed. Servers write these in UTC. */
+static bool has_passed(const struct search_state *state, struct slice time)
 {
-    int64_t expiry = slice_integer(values[EXPIRY]);
-    return (slice_integer(values[FLAGS]) & AD_DISABLED) != 0 ||
-           (expiry > 0 && AD_EPOCH_MS + expiry / AD_TICKS_PER_MS <= state->now_ms);
+    char now[32];
+    struct tm parts;
+    size_t bytes = strftime(now, sizeof(now), "%Y%m%d%H%M%S",
+                            gmtime_r(&(time_t){state->now_ms / 1000}, &parts));
+    return time.len > 0 && memcmp(time.data, now, time.len < bytes ? time.len : bytes) <= 0;
 }
 
-static void list_aliases(const struct search_state *state, LDAPMessage *entry, struct buf *out)
+/* Whether the account is disabled, expired or permanently locked. A lockout after wrong passwords
+ * does not count, because anyone can cause one. An expiry of 0 or less means "never". */
+static bool is_disabled(const struct search_state *state, const struct slice values[ATTRIBUTES])
+{
+    if (state->request->active_directory) {
+        int64_t expiry = slice_integer(values[EXPIRY]);
+        return (slice_integer(values[FLAGS]) & AD_DISABLED) != 0 ||
+               (expiry > 0 && AD_EPOCH_MS + expiry / AD_TICKS_PER_MS <= state->now_ms);
+    }
+    int64_t day = slice_integer(values[SHADOW_EXPIRY]);
+    return slice_is(values[LOCKED_TIME], PERMANENT_LOCK) ||
+           slice_starts_nocase(values[LOCK], "true") ||
+           (day > 0 && day <= state->now_ms / 1000 / DAY_S) ||
+           has_passed(state, values[END_TIME]) || has_passed(state, values[KERBEROS_EXPIRY]);
+}
+
+/* Return the length of the part of `out` that comes from the login attribute. */
+static size_t list_aliases(const struct search_state *state, LDAPMessage *entry, struct buf *out)
 {
     enum { VALUES_MAX = 16 }; /* For each attribute. */
     const char *const *names = state->dialect->attributes;
+    size_t logins_bytes = 0;
     buf_reserve(out, 1);
     for (enum attribute i = LOGIN; i <= PRINCIPAL && strcmp(names[i], names[i - 1]) != 0; i++) {
         struct berval **values = ldap_get_values_len(state->link->ldap, entry, names[i]);
@@ -212,13 +245,15 @@ static void list_aliases(const struct search_state *state, LDAPMessage *entry, s
             buf_u8(out, '\n');
         }
         ldap_value_free_len(values);
+        if (i == LOGIN) logins_bytes = out->len;
     }
+    return logins_bytes;
 }
 
 static void append_person(struct buf *people, struct ldap_person person, const char *dn)
 {
-    struct slice *parts[] = {&person.id, &person.login, &person.name, &person.email,
-                             &person.aliases};
+    struct slice *parts[] = {&person.id,      &person.login, &person.name,         &person.email,
+                             &person.aliases, &person.uids,  &person.primary_group};
     size_t at = strlen(dn) + 1, bytes = at;
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         bytes += parts[i]->len;
@@ -228,29 +263,60 @@ static void append_person(struct buf *people, struct ldap_person person, const c
     buf_put(people, &person, sizeof(person));
 }
 
+/* Every Active Directory user has the attributes that this reads, so a missing one is hidden. A
+ * Global Catalog lacks accountExpires by default. */
+static void read_ad_state(struct search_state *state, const struct slice values[ATTRIBUTES],
+                          char sid[LDAP_TEXT_BYTES_MAX], struct ldap_person *person)
+{
+    /* The primary group's SID is the user's SID with another last component, in little-endian. */
+    uint32_t group = (uint32_t)slice_integer(values[PRIMARY_GROUP]);
+    size_t bytes = values[SID].len;
+    person->primary_group_hidden = group == 0 || bytes < sizeof(group);
+    person->primary_group = (struct slice){sid, person->primary_group_hidden ? 0 : bytes};
+    for (size_t i = 0; i < sizeof(group) && !person->primary_group_hidden; i++)
+        sid[bytes - sizeof(group) + i] = (char)(group >> 8 * i);
+
+    person->maybe_disabled = values[FLAGS].len == 0 || values[EXPIRY].len == 0;
+    if (!person->maybe_disabled) return;
+    (void)ldap_link_fail(state->link, PROBLEM_ATTRIBUTE,
+                         values[FLAGS].len == 0
+                             ? "cannot read userAccountControl, so disabled people stay active"
+                             : "cannot read accountExpires, so expired people stay active",
+                         0);
+    ldap_doubt(state->request, &state->request->doubts[DOUBT_DISABLED]);
+}
+
 static bool add_person(struct search_state *state, LDAPMessage *entry)
 {
     char memory[ATTRIBUTES][LDAP_TEXT_BYTES_MAX];
     struct slice values[ATTRIBUTES];
-    bool ad = state->request->active_directory;
+    struct ldap_ignored *ignored = &state->request->ignored;
     for (enum attribute i = 0; i < ATTRIBUTES; i++)
         values[i] = value_of(state, entry, i, memory[i]);
-    if (values[ID].len == 0 || (ad && values[FLAGS].len == 0))
-        return ldap_link_fail(state->link, PROBLEM_ATTRIBUTE,
-                              ad ? "cannot read a person's objectGUID or userAccountControl"
-                                 : "cannot read a person's entryUUID",
-                              0);
-    if (ad && is_disabled(state, values)) return true;
+    bool disabled = is_disabled(state, values);
+    if (disabled || values[ID].len == 0) {
+        ++*(disabled ? &ignored->disabled : &ignored->unidentified);
+        return true;
+    }
     if (state->people->len == LDAP_PEOPLE_MAX * sizeof(struct ldap_person))
         return ldap_link_fail(state->link, PROBLEM_SEARCH, "too many people match ldap-users", 0);
     struct buf aliases = {0};
-    list_aliases(state, entry, &aliases);
-    const struct ldap_person person = {
+    size_t uids_bytes = list_aliases(state, entry, &aliases);
+    struct ldap_person person = {
         .id = values[ID],
         .login = values[values[LOGIN].len > 0 ? LOGIN : EMAIL],
         .name = values[values[DISPLAY_NAME].len > 0 ? DISPLAY_NAME : COMMON_NAME],
         .email = values[EMAIL],
-        .aliases = buf_bytes(&aliases)};
+        .aliases = buf_bytes(&aliases),
+        .uids = {aliases.data, uids_bytes},
+        .primary_group = values[PRIMARY_GROUP]};
+    if (state->request->active_directory) {
+        read_ad_state(state, values, memory[SID], &person);
+    } else {
+        ignored->lockouts += values[LOCKED_TIME].len > 0;
+        person.primary_group_hidden = values[PRIMARY_GROUP].len == 0 &&
+                                      ldap_entry_has(state, entry, "objectClass", "posixAccount");
+    }
     char *dn = ldap_get_dn(state->link->ldap, entry);
     append_person(state->people, person, dn != NULL ? dn : "");
     buf_free(&aliases);
@@ -279,160 +345,10 @@ void ldap_people_free(void *people)
     buf_free(array);
 }
 
-/* ---- groups ---- */
-
-static void add_to_group(const struct search_state *state, struct ldap_person *person)
-{
-    if (person == NULL) return;
-    size_t at = (size_t)(person - state->request->people);
-    if (state->group != NULL)
-        state->group->members->data[at / 8] |= (uint8_t)(1U << at % 8);
-    else
-        *(state->is_guest_group ? &person->guest : &person->admin) = true;
-}
-
-bool ldap_group_has(const struct ldap_request *request, const struct ldap_group *group,
-                    const struct ldap_person *person)
-{
-    size_t at = (size_t)(person - request->people);
-    return group->complete && (group->members->data[at / 8] & 1U << at % 8) != 0;
-}
-
-static bool add_nested_member(struct search_state *state, LDAPMessage *entry)
+struct ldap_person *ldap_person_of(const struct search_state *state, LDAPMessage *entry)
 {
     char id[LDAP_TEXT_BYTES_MAX];
-    add_to_group(state, ldap_person_find(state->request, value_of(state, entry, ID, id)));
-    return true;
-}
-
-/* Return a copy of the DN with normalized case, spacing and escaping. The caller frees it. */
-static char *normalize_dn(const char *dn)
-{
-    char *plain = NULL;
-    size_t bytes;
-    (void)ldap_dn_normalize(dn, LDAP_DN_FORMAT_LDAP, &plain,
-                            LDAP_DN_FORMAT_LDAPV3 | LDAP_DN_PRETTY);
-    if (plain != NULL) dn = plain;
-    uint8_t *lower =
-        u8_tolower((const uint8_t *)dn, strlen(dn) + 1, NULL, UNINORM_NFKC, NULL, &bytes);
-    CHECK(lower != NULL);
-    ldap_memfree(plain);
-    return (char *)lower;
-}
-
-static const char *const MEMBER_ATTRIBUTES[] = {"member", "uniqueMember", NULL};
-
-static bool add_members(struct search_state *state, LDAPMessage *group)
-{
-    struct berval **type = ldap_get_values_len(state->link->ldap, group, "groupType");
-    state->group_found = type != NULL;
-    ldap_value_free_len(type);
-    for (const char *const *name = MEMBER_ATTRIBUTES; *name != NULL; name++) {
-        struct berval **values = ldap_get_values_len(state->link->ldap, group, *name);
-        for (size_t i = 0; values != NULL && values[i] != NULL; i++) {
-            char *dn = normalize_dn(values[i]->bv_len > 0 ? values[i]->bv_val : "");
-            buf_put(&state->members, &dn, sizeof(dn));
-        }
-        ldap_value_free_len(values);
-    }
-    return true;
-}
-
-static int compare_texts(const void *one, const void *other)
-{
-    return strcmp(*(char *const *)one, *(char *const *)other);
-}
-
-static void match_members(struct search_state *state, char **members, size_t count)
-{
-    struct ldap_person *people = state->request->people;
-    size_t people_count = state->request->people_count, bytes = sizeof(*state->by_dn);
-    if (people_count == 0) return;
-    if (state->by_dn == NULL) {
-        state->by_dn = mem_alloc(people_count * bytes);
-        for (size_t i = 0; i < people_count; i++)
-            state->by_dn[i] = (struct named_person){normalize_dn(people[i].dn), &people[i]};
-        qsort(state->by_dn, people_count, bytes, compare_texts);
-    }
-    const struct named_person *first = state->by_dn, *end = first + people_count;
-    for (size_t i = 0; i < count; i++) {
-        const struct named_person *at =
-            bsearch(&members[i], first, people_count, bytes, compare_texts);
-        if (at == NULL) continue;
-        /* Add every match, because distinct DNs may normalize to the same string. */
-        while (at > first && strcmp(at[-1].dn, members[i]) == 0)
-            at--;
-        for (; at < end && strcmp(at->dn, members[i]) == 0; at++)
-            add_to_group(state, at->person);
-    }
-}
-
-/* Read a group's members. Fail if the group is missing or hidden, because treating ldap-guests as
- * empty would turn all guests into full members. A standard LDAP group always has a member, so a
- * group that looks empty must be hidden. */
-static bool read_group(struct search_state *state, const char *dn, bool is_guest_group)
-{
-    static const char *const WANTED[] = {"member", "uniqueMember", "groupType", NULL};
-    const char *failure = is_guest_group ? "cannot read the members of ldap-guests"
-                                         : "cannot read the members of ldap-admins";
-    bool ad = state->request->active_directory;
-    if (dn == NULL) return true;
-    state->is_guest_group = is_guest_group;
-    state->group_found = false;
-    const struct search search = {dn,          LDAP_SCOPE_BASE, NULL,   WANTED,
-                                  add_members, PROBLEM_GROUP,   failure};
-    bool ok = run_search(state, search);
-    char **members = (char **)state->members.data;
-    size_t count = state->members.len / sizeof(*members);
-    if (ok && count > 0) match_members(state, members, count);
-    if (ok && ad && state->group_found)
-        ok = search_people(state, dn, add_nested_member);
-    else if (ok && count == 0)
-        ok = fail_search(state, &search, LDAP_SUCCESS);
-    for (size_t i = 0; i < count; i++)
-        free(members[i]);
-    buf_free(&state->members);
-    return ok;
-}
-
-static void read_extra_groups(struct search_state *state)
-{
-    struct ldap_request *request = state->request;
-    size_t bytes = request->people_count / 8 + 1;
-    for (size_t i = 0; i < request->groups_count; i++) {
-        struct ldap_group *group = state->group = &request->groups[i];
-        group->members->len = 0;
-        memset(buf_grow(group->members, bytes), 0, bytes);
-        group->complete = !state->link->timed_out && read_group(state, group->dn, false);
-        request->problem = PROBLEM_NONE;
-    }
-}
-
-static bool mark_guest(struct search_state *state, LDAPMessage *group)
-{
-    (void)group;
-    state->request->people[0].guest = true;
-    return true;
-}
-
-/* Ask the server directly whether ldap-guests contains the person, in case `read_group` missed
- * them. Active Directory can hide a member in two ways. It treats an unreadable memberOf attribute
- * as empty, and it returns only part of a large group's member list. Logins make this check because
- * they may create an account. The periodic sync skips it, because it would cost one search per
- * person. */
-static void check_hidden_guest(struct search_state *state)
-{
-    static const char *const NONE[] = {LDAP_NO_ATTRS, NULL};
-    const struct ldap_request *request = state->request;
-    struct buf filter = {0};
-    if (!request->active_directory || request->settings->guests == NULL) return;
-    if (request->people_count != 1 || request->people[0].guest) return;
-    put_term(&filter, AD_CONTAINS, slice_str(request->people[0].dn));
-    buf_u8(&filter, 0);
-    (void)run_search(state, (struct search){request->settings->guests, LDAP_SCOPE_BASE,
-                                            (const char *)filter.data, NONE, mark_guest,
-                                            PROBLEM_GROUP, "cannot search ldap-guests"});
-    buf_free(&filter);
+    return ldap_person_find(state->request, value_of(state, entry, ID, id));
 }
 
 /* ---- running a request ---- */
@@ -441,39 +357,37 @@ static const char *const CAPABILITIES[] = {"supportedCapabilities", NULL};
 
 static bool choose_dialect(struct search_state *state, LDAPMessage *root)
 {
-    struct berval **values = ldap_get_values_len(state->link->ldap, root, CAPABILITIES[0]);
-    for (size_t i = 0; values != NULL && values[i] != NULL; i++)
-        if (slice_is(slice_of(values[i]), AD_CAPABILITY)) state->dialect = &ACTIVE_DIRECTORY;
-    ldap_value_free_len(values);
+    if (ldap_entry_has(state, root, CAPABILITIES[0], AD_CAPABILITY))
+        state->dialect = &ACTIVE_DIRECTORY;
     return true;
 }
 
-void ldap_people_read(struct ldap_link *link, int64_t now_ms, struct buf *people)
+bool ldap_people_read(struct search_state *state)
 {
-    struct ldap_request *request = link->request;
+    struct ldap_link *link = state->link;
+    struct ldap_request *request = state->request;
     const struct ldap_settings *settings = request->settings;
-    struct search_state state = {
-        .link = link, .request = request, .dialect = &STANDARD, .now_ms = now_ms, .people = people};
+    bool everyone = request->question == ASK_EVERYONE;
     int code = ldap_link_bind(link, settings->bind_dn, slice_str(settings->password));
-    if (code != LDAP_SUCCESS) {
-        (void)ldap_link_fail(link, PROBLEM_SERVICE_ACCOUNT, "cannot bind as ldap-bind-dn", code);
-        return;
-    }
-    if (!run_search(&state, (struct search){"", LDAP_SCOPE_BASE, NULL, CAPABILITIES, choose_dialect,
-                                            PROBLEM_ATTRIBUTE, "cannot read the root DSE"}))
-        return;
-    request->active_directory = state.dialect == &ACTIVE_DIRECTORY;
-    link->left_ms = request->question == ASK_EVERYONE ? LINK_LONG_MS : LINK_SHORT_MS;
-    if (!search_people(&state, NULL, add_person)) return;
-    request->people = (struct ldap_person *)people->data;
-    request->people_count = people->len / sizeof(*request->people);
+    if (code != LDAP_SUCCESS)
+        return ldap_link_fail(link, PROBLEM_SERVICE_ACCOUNT, "cannot bind as ldap-bind-dn", code);
+    state->dialect = &STANDARD;
+    if (!ldap_run_search(state,
+                         (struct search){"", LDAP_SCOPE_BASE, NULL, CAPABILITIES, choose_dialect,
+                                         PROBLEM_ATTRIBUTE, "cannot read the root DSE"}))
+        return false;
+    request->active_directory = state->dialect == &ACTIVE_DIRECTORY;
+    link->left_ms = everyone ? LINK_LONG_MS : LINK_SHORT_MS;
+    if (!ldap_search_people(state, NULL, add_person)) return false;
+    /* A few entries without an id must not stop the sync. They are treated as hidden entries. */
+    if (request->ignored.unidentified > 0 && (!everyone || state->people->len == 0))
+        return ldap_link_fail(link, PROBLEM_ATTRIBUTE,
+                              request->active_directory ? "cannot read a person's objectGUID"
+                                                        : "cannot read a person's entryUUID",
+                              0);
+    request->people = (struct ldap_person *)state->people->data;
+    request->people_count = state->people->len / sizeof(*request->people);
     if (request->people_count > 0)
         qsort(request->people, request->people_count, sizeof(*request->people), compare_ids);
-    if (read_group(&state, settings->admins, false) && read_group(&state, settings->guests, true) &&
-        request->question == ASK_BY_LOGIN)
-        check_hidden_guest(&state);
-    if (request->problem == PROBLEM_NONE) read_extra_groups(&state);
-    for (size_t i = 0; state.by_dn != NULL && i < request->people_count; i++)
-        free(state.by_dn[i].dn);
-    free(state.by_dn);
+    return true;
 }

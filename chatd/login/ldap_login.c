@@ -10,6 +10,13 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
+static int refuse_without_role(struct rpc *rpc)
+{
+    return rpc_fail(rpc, FAULT_LDAP,
+                    "a first login is not possible while the guest group cannot be read; an "
+                    "operator can run `parley doctor ldap`");
+}
+
 /* Create an account for an LDAP user, but refuse if a local account has the same login or email
  * address. That account may belong to the same person, and a second account would not have their
  * chats. An operator must decide whether to link the two. */
@@ -20,6 +27,7 @@ static int create(struct rpc *rpc, const struct managed_entry *entry,
     int err = managed_find_local(rpc->task, entry->login, account, &confirmed);
     if (err == ERR_NOT_FOUND)
         err = managed_find_local(rpc->task, entry->email, account, &confirmed);
+    if (err == ERR_NOT_FOUND && entry->maybe_guest) return refuse_without_role(rpc);
     if (err == ERR_NOT_FOUND) return managed_create(rpc->task, entry, MANAGED_BY_LDAP, account);
     return err != 0 ? err : rpc_refuse(rpc, (struct fault){.kind = FAULT_UNLINKED});
 }
@@ -36,6 +44,7 @@ static int try_provision(struct rpc *rpc, const struct managed_entry *entry,
         *created = err == 0;
     }
     if (err != 0) return err;
+    if (!account->off && managed_awaits_role(account, entry)) return refuse_without_role(rpc);
     return account->off ? ERR_NOT_FOUND
                         : managed_update(rpc->task, account, entry, MANAGED_BY_LDAP);
 }

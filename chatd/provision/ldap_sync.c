@@ -30,6 +30,9 @@ struct managed_entry sync_entry(const struct ldap_settings *settings,
                                   .aliases = person->aliases,
                                   .admin = person->admin,
                                   .guest = person->guest,
+                                  .maybe_admin = person->maybe_admin,
+                                  .maybe_guest = person->maybe_guest,
+                                  .maybe_disabled = person->maybe_disabled,
                                   .assigns_admins = settings->admins != NULL,
                                   .assigns_guests = settings->guests != NULL};
 }
@@ -37,6 +40,12 @@ struct managed_entry sync_entry(const struct ldap_settings *settings,
 static int pause_or_cancel(struct task *task, const struct sync_run *run)
 {
     return run->stop != NULL && *run->stop ? ERR_CANCELED : task_sleep(task, PAUSE_MS);
+}
+
+/* Put a reason in front of the earlier ones. */
+static void add_reason(struct task *task, struct sync_run *run, const char *why)
+{
+    run->why = run->why == NULL ? why : task_format(task, "%s. Also, %s", why, run->why).data;
 }
 
 /* ---- planning the changes ---- */
@@ -145,9 +154,9 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
     return 0;
 }
 
-static const char *server_failure(struct task *task, const struct ldap_request *request)
+static const char *server_failure(struct task *task, const char *why)
 {
-    return task_format(task, "%s. Run `parley doctor ldap`", request->why).data;
+    return task_format(task, "%s. Run `parley doctor ldap`", why).data;
 }
 
 bool sync_plan(struct task *task, struct sync_run *run)
@@ -156,17 +165,29 @@ bool sync_plan(struct task *task, struct sync_run *run)
     int err = client_level(task->client) < LEVEL_MANAGED ? ERR_LEVEL : read_accounts(task, run);
     if (err == 0) err = group_sync_begin(task, &run->groups, &everyone);
     if (err == 0 && !ldap_ask(task, &everyone)) {
-        run->why = server_failure(task, &everyone);
+        run->why = server_failure(task, everyone.why);
         return false;
     }
     run->people_count = everyone.people_count;
     run->server = everyone.server;
     if (err == 0) err = compare(task, run, &everyone);
+    if (ldap_first_doubt(&everyone) != NULL) {
+        const char *held = run->why;
+        run->why = server_failure(task, ldap_first_doubt(&everyone));
+        if (held != NULL) add_reason(task, run, held);
+    }
     if (err != 0) run->why = task_format(task, "cannot read the accounts: %s", err_text(err)).data;
     return err == 0;
 }
 
 /* ---- applying the plan ---- */
+
+/* Only the first failure is reported. */
+static void fail_apply(struct task *task, struct sync_run *run, const char *why)
+{
+    if (!run->apply_failed) add_reason(task, run, why);
+    run->apply_failed = true;
+}
 
 /* Apply one step. A paged LDAP search can miss an entry that moves during the search. So look up a
  * missing user again before deactivating them or logging them out. */
@@ -181,7 +202,7 @@ static int apply_step(struct task *task, struct sync_run *run, struct sync_step 
                                  .stop = run->stop,
                                  .server = run->server};
     if ((step->changes & CHANGES_OF_LEAVER) && !ldap_ask(task, &again)) {
-        run->why = server_failure(task, &again);
+        fail_apply(task, run, server_failure(task, again.why));
         return ERR_IO;
     }
     int err = again.people_count > 0
@@ -190,9 +211,10 @@ static int apply_step(struct task *task, struct sync_run *run, struct sync_step 
     task_free_since(task, mark);
     step->done = err == 0;
     /* Record a failure but continue, so that the other departed users are still deactivated. */
-    if (err != 0 && err != ERR_REJECTED && run->why == NULL)
-        run->why =
-            task_format(task, "cannot update %s: %s", step->account.user, err_text(err)).data;
+    if (err != 0 && err != ERR_REJECTED && !run->apply_failed)
+        fail_apply(
+            task, run,
+            task_format(task, "cannot update %s: %s", step->account.user, err_text(err)).data);
     return 0;
 }
 
@@ -218,9 +240,10 @@ void sync_apply(struct task *task, struct sync_run *run)
         err = group_sync_apply(task, &run->groups, MANAGED_BY_LDAP);
     else
         run->groups.count = 0;
-    if (err != 0 && run->why == NULL)
-        run->why =
-            err == ERR_BUSY ? "another sync is running: try again in a minute" : err_text(err);
+    if (err != 0)
+        fail_apply(
+            task, run,
+            err == ERR_BUSY ? "another sync is running: try again in a minute" : err_text(err));
 }
 
 int sync_report(struct task *task, const struct sync_run *run)

@@ -39,7 +39,8 @@ struct sync_run {
     bool held;
     /* The number of active guests who would be promoted if `promote_guests` were set. */
     size_t guests_kept;
-    const char *why; /* The reason for a failure or for `held`; otherwise NULL. */
+    const char *why;   /* The reason for a failure, a doubt or `held`; otherwise NULL. */
+    bool apply_failed; /* Private. */
 };
 
 /* Plan the changes, without writing anything. Returns false and sets run->why on failure. */

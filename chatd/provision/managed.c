@@ -165,9 +165,24 @@ enum managed_role managed_role_of(const struct managed_account *account,
 {
     if (entry->guest || (account->role == MANAGED_GUEST && !entry->may_promote))
         return MANAGED_GUEST;
+    if (account->role == MANAGED_ADMIN && (entry->admin || entry->maybe_admin))
+        return MANAGED_ADMIN;
+    if (entry->maybe_guest && account->role != MANAGED_ADMIN) return account->role;
     if (entry->admin) return MANAGED_ADMIN;
     bool assigned = account->role == MANAGED_ADMIN ? entry->assigns_admins : entry->assigns_guests;
     return assigned ? MANAGED_MEMBER : account->role;
+}
+
+bool managed_awaits_role(const struct managed_account *account, const struct managed_entry *entry)
+{
+    return entry->maybe_guest && account->profile == 0 && account->role != MANAGED_GUEST;
+}
+
+/* A person who returns may have another role than before, so wait until it is certain. */
+static bool may_reactivate(const struct managed_entry *entry, enum managed_role role)
+{
+    return !entry->maybe_disabled && (role == MANAGED_GUEST || !entry->maybe_guest) &&
+           (role != MANAGED_ADMIN || !entry->maybe_admin);
 }
 
 unsigned managed_changes(const struct managed_account *account, const struct managed_entry *entry)
@@ -176,8 +191,10 @@ unsigned managed_changes(const struct managed_account *account, const struct man
     if (account->erased) return 0;
     if (entry->id.len == 0 && !account->off) return CHANGE_DEACTIVATE;
     if (entry->id.len == 0) return account->logged_out ? changes : changes | CHANGE_LOG_OUT;
-    if (account->left) changes |= CHANGE_ACTIVATE;
-    if (managed_role_of(account, entry) != account->role) changes |= CHANGE_ROLE;
+    enum managed_role role = managed_role_of(account, entry);
+    if (account->left && may_reactivate(entry, role)) changes |= CHANGE_ACTIVATE;
+    if (role != account->role) changes |= CHANGE_ROLE;
+    if (managed_awaits_role(account, entry)) return changes;
     if (profile_hash(entry) != account->profile ||
         account->has_email != mail_address_valid(entry->email))
         changes |= CHANGE_PROFILE;

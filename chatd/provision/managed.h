@@ -26,6 +26,9 @@ struct managed_entry {
     struct slice id, login, name, email;
     struct slice aliases; /* The names and addresses that log in, each ending in a newline. */
     bool admin, guest;
+    /* What the directory could not tell. The account then keeps the access that it has, and gains
+     * none that depends on the answer. */
+    bool maybe_admin, maybe_guest, maybe_disabled;
     /* Whether the directory controls each of these roles. If not, administrators assign it
      * manually. */
     bool assigns_admins, assigns_guests;
@@ -71,6 +74,10 @@ enum managed_change {
 unsigned managed_changes(const struct managed_account *account, const struct managed_entry *entry);
 enum managed_role managed_role_of(const struct managed_account *account,
                                   const struct managed_entry *entry);
+
+/* Whether the account must not be used yet, because it has never been given its role and the person
+ * might be a guest. */
+bool managed_awaits_role(const struct managed_account *account, const struct managed_entry *entry);
 
 /* The next four functions return ERR_REJECTED if the account has changed since it was read. */
 

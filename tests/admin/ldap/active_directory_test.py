@@ -49,5 +49,18 @@ class ActiveDirectory(LdapCase):
         self.assertIn("Active Directory, people: 4,", named["summary"])
         self.assertEqual(self.doctor(ldap_guests=directory.dn("Users"))["problems"][0]["code"], "group")
 
+    def test_a_primary_group_counts_although_it_lists_no_members(self):
+        directory = Samba(self.cluster)
+        directory.add("anna", "ben")
+        directory.modify(ldif(directory.dn("agency"), objectClass="group", member=directory.dn("anna")))
+        directory.set("guests", member=directory.dn("agency"))
+        directory.set("anna", primaryGroupID=directory.read("agency", "primaryGroupToken"))
+        self.start(directory)
+        self.assertEqual(self.roles(log_in("anna"), log_in("ben")), ["guest", "member"])
+        self.assertEqual(self.sync("--promote-guests"), [])
+        self.assertIn("guests: 1", self.doctor(ldap_guests=directory.dn("agency"))["summary"])
+        catalog = self.doctor(ldap_url="ldaps://127.0.0.1:3269")
+        self.assertIn("guests: 1", catalog["summary"])
+
 
 main()

@@ -115,5 +115,15 @@ class LdapCase(ClusterCase):
         self.assertNotIn(PASSWORD, done.out)
         return done.json["checks"][0]
 
+    def roles(self, *browsers):
+        return [self.show(one.id).get("rank", "member") for one in browsers]
+
+    def failing_sync(self, reason, *flags):
+        """Return the changes of a sync that reports a problem."""
+        done = self.ldap("sync", "--json", *flags)
+        done.want("the sync reports the problem", 1, reason)
+        result = json.JSONDecoder().raw_decode(done.stdout)[0]
+        return sorted((row["change"], row["name"]) for row in result["changes"])
+
     def show(self, user):
         return cli("user", "show", user, "--json").ok().json

@@ -254,7 +254,9 @@ class OpenLdap(LdapCase):
             directory.restart(rule)
             self.assertEqual(self.doctor()["problems"][0]["code"], code)
             self.ldap("sync", *([] if code == "nobody" else ["--force"])).want(rule, 1)
-            if code != "truncated":
+            if code == "group":
+                self.assertEqual([attempt(logins[0]), attempt(logins[-1])], ["LDAP", "ok"])
+            elif code != "truncated":
                 self.assertNotEqual(attempt(logins[-1]), "ok")
         directory.restart("limits users size=1 size.prtotal=1")
         directory.add("twin", uid=logins[0])
@@ -458,8 +460,15 @@ class OpenLdap(LdapCase):
         with socket.create_server(("127.0.0.1", PORT + 9)):
             directory = self.begin("anna", ldap_url=f"ldaps://{at(9)} {Slapd.tls_url}")
         self.assertEqual([metric(1101, "chatd_ldap_sync_failures_total"), attempt("anna")], [0, "ok"])
+
+        def cpu_seconds():
+            with open(f"/proc/{self.front.pid}/stat") as file:
+                return sum(map(int, file.read().split(") ")[1].split()[11:13])) / os.sysconf("SC_CLK_TCK")
+
+        before = cpu_seconds()
         with paused(directory.process.pid):
             self.assertEqual(attempt("anna"), "LDAP")
+        self.assertLess(cpu_seconds() - before, 1, "waiting for the TLS handshake is not a busy loop")
 
     def test_the_doctor_names_the_wrong_setting(self):
         self.directory = Slapd(self.cluster, ["anna", "ben"])
