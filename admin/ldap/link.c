@@ -163,6 +163,9 @@ static int run_link(struct cli *cli)
     struct buf *matches = task_buf(task);
     if (!ldap_ask(task, &found))
         return cli_fail(EXIT_FAILED, "%s. Run `parley doctor ldap`", found.why);
+    if (found.doubts[DOUBT_GUESTS].problem != PROBLEM_NONE)
+        return cli_fail(EXIT_FAILED, "%s. Run `parley doctor ldap`",
+                        found.doubts[DOUBT_GUESTS].why);
     rv =
         flags->by_email ? match_by_email(task, &found, matches) : match_named(cli, &found, matches);
     return rv != 0 ? rv : link_all(cli, found.settings, matches);

@@ -110,5 +110,10 @@ int ldap_check_login(struct rpc *rpc, struct db_txn *txn)
     int err = db_get(rpc->task, txn->txn.stream, slice_str(USER_MANAGED), &id);
     if (err != 0) return err;
     db_if_version(txn, slice_str(USER_MANAGED), id.version);
-    return id.version == 0 ? 0 : ldap_check_person(rpc, ASK_BY_ID, id.value, &person);
+    if (id.version == 0) return 0;
+    err = ldap_check_person(rpc, ASK_BY_ID, id.value, &person);
+    /* Without a password, the directory has no chance to refuse an expired account itself. */
+    return err == 0 && person->maybe_disabled
+               ? refuse(rpc, "cannot read accountExpires or userAccountControl")
+               : err;
 }
