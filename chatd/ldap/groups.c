@@ -316,7 +316,8 @@ static bool add_listed(struct search_state *state, LDAPMessage *entry)
 static bool list_groups(struct walk *walk, const char *parent)
 {
     struct buf filter = {0};
-    buf_str(&filter, "(|");
+    buf_str(&filter,
+            "(|(member=*)(uniqueMember=*)(memberUid=*)"); /* A site may have its own classes. */
     for (size_t i = 0; i < ARRAY_COUNT(CLASSES); i++)
         buf_printf(&filter, "(objectClass=%s)", CLASSES[i].name);
     buf_put(&filter, ")", sizeof(")"));

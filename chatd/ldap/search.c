@@ -201,9 +201,11 @@ static struct slice value_of(const struct search_state *state, LDAPMessage *entr
     return value;
 }
 
-/* Whether a GeneralizedTime has passed. Servers write these in UTC. */
+/* Whether a GeneralizedTime has passed. Servers write these in UTC. MIT Kerberos writes "never" as
+ * the start of 1970. */
 static bool has_passed(const struct search_state *state, struct slice time)
 {
+    if (slice_starts(time, "19700101000000")) return false;
     char now[32];
     struct tm parts;
     size_t bytes = strftime(now, sizeof(now), "%Y%m%d%H%M%S",

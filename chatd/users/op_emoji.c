@@ -4,7 +4,9 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-#define NAME_RULE "letters and digits in lowercase and NFKC, and after the first also _, - or +"
+#define NAME_RULE                                                                                  \
+    "letters and digits in lowercase and NFKC, and after the first also combining marks, _, - or " \
+    "+"
 #define EXAMPLE_IMAGE "UklGRhoAAABXRUJQVlA4TA0AAAAvAAAAEAcQERGIiP4HAA=="
 #define EXAMPLE_HASH "86be52bdb7547413cafb3ed175a806a7"
 

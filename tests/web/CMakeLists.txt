@@ -30,6 +30,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     markdown/commonmark.test.mjs
     markdown/markdown.test.mjs
     messages/join_runs.test.mjs
+    messages/polls.test.mjs
     notifications/actions.test.mjs
     notifications/notices.test.mjs
     notifications/sound.test.mjs
@@ -40,7 +41,6 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     sdk/draft_sync.test.mjs
     sdk/encrypted_outbox.test.mjs
     sdk/fold.test.mjs
-    sdk/polls.test.mjs
     sdk/history.test.mjs
     sdk/inbox.test.mjs
     sdk/keywords.test.mjs

@@ -18,6 +18,7 @@ export default [
                 VIEWER_FILES: 'readonly',
                 VIEWER_STYLE: 'readonly',
                 SCREENS_STYLE: 'readonly',
+                INTERACTIVE_STYLE: 'readonly',
             },
         },
         rules: {

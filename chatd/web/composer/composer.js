@@ -30,6 +30,7 @@ import { formatBar } from './format_bar.js';
 import { Mentions } from './mentions.js';
 import { MessageBox, PLAIN_BOX } from './message_box.js';
 import { Paste } from './paste.js';
+import { notTaken } from './not_taken.js';
 import { OpenDraft } from './open_draft.js';
 import { canRecord, Recorder } from './recorder.js';
 import { freeAt } from './slow_mode.js';
@@ -39,14 +40,6 @@ const SEND_KEYS = MAC ? '\u2318 Enter' : 'Ctrl+Enter';
 
 /* Enter breaks a line on a phone's keyboard, which has no Shift+Enter. */
 const byTouch = () => matchMedia('(hover: none) and (pointer: coarse)').matches;
-
-/** Why the outbox did not take a message. @param {string} why */
-export function notTaken(why) {
-    if (why === 'gone') return t('This message cannot be changed here. It may be waiting in another tab.');
-    return why === 'full'
-        ? t('Too many messages are waiting to be sent. Try again once you are connected.')
-        : t('There is not enough browser storage to save this message until it is sent.');
-}
 
 /* Why one cannot write in a conversation; '' when one can. */
 export function whyClosed(one) {

@@ -6,7 +6,7 @@ import { randomId } from '../../js/base/ids.js';
 import { KEYCAPS, pollBody } from '../../js/chats/polls.js';
 import { t } from '../i18n/i18n.js';
 import { form, hint, labeled } from '../ui/forms.js';
-import { notTaken } from './composer.js';
+import { notTaken } from './not_taken.js';
 
 const QUESTION_MAX = 300;
 const OPTION_MAX = 200;
@@ -44,8 +44,7 @@ function problemOf(question, options) {
  * @param {{one: any, th?: number, typed: string, text: string}} command - where and what the user typed
  */
 export function pollForm(composer, dialog, { one, th, typed, text }) {
-    if (one.client.encryption.isEncrypted(one.c))
-        return hint(t('Polls do not work in an encrypted chat.'));
+    if (composer.confidential) return hint(t('Polls do not work in an encrypted chat.'));
     const [question = '', ...options] = partsOf(text);
     /** @param {Record<string, string>} fields */
     const create = (fields) => {

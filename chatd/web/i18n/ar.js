@@ -80,7 +80,8 @@ export default {
     'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',
     'An encrypted channel can have at most {most} members.':
         'لا يتجاوز عدد أعضاء القناة المشفّرة {most}.',
-    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'لا يمكن ضبط تذكير للجميع في محادثة مشفّرة، لأن الخادم لا يستطيع النشر فيها.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.':
+        'لا يمكن ضبط تذكير للجميع في محادثة مشفّرة، لأن الخادم لا يستطيع النشر فيها.',
     'An exact phrase': 'عبارة مطابقة تمامًا',
     'An incoming webhook lets another tool post to a channel.':
         'يتيح خطاف الويب الوارد لأداة أخرى النشر في قناة.',
@@ -234,8 +235,10 @@ export default {
     'The server was unavailable for more than a day.': 'كان الخادم غير متاح لأكثر من يوم.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'تعذّر حفظ هذه المسودة في المتصفح. أبقِ هذه الصفحة مفتوحة حتى ترسلها.',
-    'This draft has files on another device. They are not sent from here.': 'لهذه المسودة ملفات على جهاز آخر. لن تُرسل من هنا.',
-    'This draft was also changed on another device. Both versions are here.': 'عُدّلت هذه المسودة على جهاز آخر أيضًا. النسختان موجودتان هنا.',
+    'This draft has files on another device. They are not sent from here.':
+        'لهذه المسودة ملفات على جهاز آخر. لن تُرسل من هنا.',
+    'This draft was also changed on another device. Both versions are here.':
+        'عُدّلت هذه المسودة على جهاز آخر أيضًا. النسختان موجودتان هنا.',
     'This file cannot be shown': 'يتعذر عرض هذا الملف',
     'This has already been sent or deleted.': 'سبق إرسال هذا العنصر أو حذفه.',
     'This may have been sent. Check the chat.': 'ربما أُرسلت هذه الرسالة. تحقّق من المحادثة.',
@@ -325,7 +328,8 @@ export default {
         'ستحتاج هذه القنوات إلى مالك جديد: {names}. اختره لاحقًا من «القنوات» أو من قائمة أعضاء القناة الخاصة.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'لم تُرسل رسالتك لأن ملفاتها لم تكن جاهزة. ما زالت مسودة.',
-    'Your reminder for {chat} could not be posted, and has stopped.': 'تعذّر نشر تذكيرك في {chat}، وقد توقف.',
+    'Your reminder for {chat} could not be posted, and has stopped.':
+        'تعذّر نشر تذكيرك في {chat}، وقد توقف.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'تظهر هنا تذكيراتك ومسوداتك ورسائلك المجدولة والمحفوظة.',
     'Your voice recording was discarded.': 'تم تجاهل تسجيلك الصوتي.',
@@ -532,7 +536,8 @@ export default {
         'لم يُعدّ التشفير لدى {names}. اطلب منهم فتح Parley مرة واحدة، ثم حاول مرة أخرى.',
     'Encryption turned on': 'تم تفعيل التشفير',
     'End series': 'إنهاء التكرار',
-    'End this series? What it has already sent is kept.': 'هل تريد إنهاء هذا التكرار؟ يبقى ما أُرسل من قبل.',
+    'End this series? What it has already sent is kept.':
+        'هل تريد إنهاء هذا التكرار؟ يبقى ما أُرسل من قبل.',
     'End-to-end encrypted': 'مشفّرة تمامًا بين الطرفين',
     'End-to-end encryption': 'التشفير التام بين الطرفين',
     'Enter 2 to 10 options.': 'أدخل من 2 إلى 10 خيارات.',
@@ -578,7 +583,8 @@ export default {
     'Food and drink': 'طعام وشراب',
     'For 1 hour': 'لمدة ساعة',
     'For 8 hours': 'لمدة 8 ساعات',
-    'For calls with more than six people. {room} is replaced by a random name.': 'للمكالمات التي تضم أكثر من ستة أشخاص. يُستبدل {room} باسم عشوائي.',
+    'For calls with more than six people. {room} is replaced by a random name.':
+        'للمكالمات التي تضم أكثر من ستة أشخاص. يُستبدل {room} باسم عشوائي.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'للرسائل المباشرة والقنوات الخاصة. لا يستطيع الخادم قراءة المحادثات المشفّرة.',
     'For members who have not chosen their own.': 'للأعضاء الذين لم يختاروا إعداداتهم.',
@@ -1039,7 +1045,8 @@ export default {
     'New password (at least {n} characters)': 'كلمة المرور الجديدة (الحد الأدنى لعدد الأحرف: {n})',
     'Newest': 'الأحدث',
     'Newest verified backup: {time}': 'أحدث نسخة احتياطية تم التحقق منها: {time}',
-    'Next due on {time}. You can change it under Later.': 'الموعد التالي: {time}. يمكنك تغييره من «لاحقًا».',
+    'Next due on {time}. You can change it under Later.':
+        'الموعد التالي: {time}. يمكنك تغييره من «لاحقًا».',
     'Next page': 'الصفحة التالية',
     'Next photo': 'الصورة التالية',
     'Next: {time}': 'التالي: {time}',
@@ -1474,7 +1481,8 @@ export default {
         'قد لا تظهر بعض الرسائل لأن الفهرسة لم تكتمل بعد.',
     'someone': 'أحد الأشخاص',
     'someone else': 'شخص آخر',
-    'Someone else is uploading an emoji. Try again.': 'يرفع شخص آخر رمزًا تعبيريًا الآن. حاول مرة أخرى.',
+    'Someone else is uploading an emoji. Try again.':
+        'يرفع شخص آخر رمزًا تعبيريًا الآن. حاول مرة أخرى.',
     'Something went wrong: {why}': 'حدث خطأ: {why}',
     'Sort by': 'الترتيب حسب',
     'Start chat': 'بدء المحادثة',
@@ -1528,7 +1536,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'الرابط الذي فتحته غير صالح. اطلب رابطًا جديدًا.',
     'The login was denied.': 'تم رفض تسجيل الدخول.',
-    'The meeting is on another service, without the end-to-end encryption of this chat.': 'يُعقد الاجتماع على خدمة أخرى، خارج نطاق التشفير التام بين الطرفين لهذه المحادثة.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.':
+        'يُعقد الاجتماع على خدمة أخرى، خارج نطاق التشفير التام بين الطرفين لهذه المحادثة.',
     'The meeting link could not be sent.': 'تعذّر إرسال رابط الاجتماع.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'الرسالة مشفّرة. هذا النص من المُبلِّغ ولا يمكن التحقق منه.',
@@ -1538,7 +1547,8 @@ export default {
         'لن تتغيّر كلمة المرور. إن لم تكن لديه كلمة مرور، فأرسل إليه بعد ذلك رابط إعادة تعيينها.',
     'The request was declined.': 'رُفض الطلب.',
     'The sender’s identity has changed': 'تغيّرت هوية المرسل',
-    'The series has stopped. Save it again to resume it.': 'توقف التكرار. احفظه مرة أخرى لاستئنافه.',
+    'The series has stopped. Save it again to resume it.':
+        'توقف التكرار. احفظه مرة أخرى لاستئنافه.',
     'The server cannot handle this request right now. Try again in a moment.':
         'لا يستطيع الخادم معالجة هذا الطلب الآن. حاول مرة أخرى بعد قليل.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1598,7 +1608,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'تمت استعادة بيانات هذا المتصفح أو نسخها، لذلك أُعدّ كجهاز جديد. إن لم تفعل ذلك فراجع أجهزتك.',
     'This call is full.': 'بلغت المكالمة الحد الأقصى لعدد المشاركين.',
-    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'هذه المكالمة ممتلئة. هل تريد إرسال رابط اجتماع أكبر إلى الجميع في هذه المحادثة؟',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?':
+        'هذه المكالمة ممتلئة. هل تريد إرسال رابط اجتماع أكبر إلى الجميع في هذه المحادثة؟',
     'This chat has unread messages for you. Mark them as read?':
         'في هذه المحادثة رسائل غير مقروءة موجهة إليك. هل تريد تحديدها كمقروءة؟',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
@@ -1777,7 +1788,8 @@ export default {
     'Use another device': 'استخدام جهاز آخر',
     'Use my default': 'استخدام إعدادي الافتراضي',
     'Use my time zone ({zone})': 'استخدام منطقتي الزمنية ({zone})',
-    'Use only letters and digits, with hyphens instead of spaces.': 'استخدم الحروف والأرقام فقط، مع شرطات بدل المسافات.',
+    'Use only letters and digits, with hyphens instead of spaces.':
+        'استخدم الحروف والأرقام فقط، مع شرطات بدل المسافات.',
     'Use Parley here': 'استخدام Parley هنا',
     'Use single sign-on': 'استخدام تسجيل الدخول الموحّد',
     'Use these to log in on another phone or computer.':
@@ -1852,7 +1864,8 @@ export default {
     'Custom emoji': 'رموز تعبيرية مخصّصة',
     'Add emoji': 'إضافة رمز تعبيري',
     'Image': 'الصورة',
-    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'تُصغَّر الصور الكبيرة. تبقى الحركة فقط في ملفات GIF التي لا تتجاوز 128 كيلوبايت.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.':
+        'تُصغَّر الصور الكبيرة. تبقى الحركة فقط في ملفات GIF التي لا تتجاوز 128 كيلوبايت.',
     'There can be at most {n} custom emoji. Remove one first.':
         'الحد الأقصى للرموز التعبيرية المخصّصة هو {n}. أزل أحدها أولًا.',
     'Remove {name}? Messages and reactions will show its name instead.':
@@ -1963,7 +1976,8 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'لم تحفظ مفتاح استرداد، لذا تحتاج إلى جهاز يمكنه بالفعل قراءة محادثاتك المشفّرة.',
     'You have read-only access to this chat.': 'لديك صلاحية القراءة فقط في هذه المحادثة.',
-    'You have too many repeating reminders and messages. End one first.': 'لديك عدد كبير جدًا من التذكيرات والرسائل المتكررة. أنهِ أحدها أولًا.',
+    'You have too many repeating reminders and messages. End one first.':
+        'لديك عدد كبير جدًا من التذكيرات والرسائل المتكررة. أنهِ أحدها أولًا.',
     'You have verified {name}.': 'تحققت من {name}.',
     'You joined': 'انضممت',
     'You left': 'غادرت',

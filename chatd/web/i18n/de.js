@@ -85,7 +85,8 @@ export default {
         'Eine Bearbeitung dieser Nachricht lässt sich nicht entschlüsseln',
     'An encrypted channel can have at most {most} members.':
         'Ein verschlüsselter Channel kann höchstens {most} Mitglieder haben.',
-    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'In einem verschlüsselten Chat gibt es keine Erinnerung für alle, weil der Server dort nicht schreiben kann.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.':
+        'In einem verschlüsselten Chat gibt es keine Erinnerung für alle, weil der Server dort nicht schreiben kann.',
     'An exact phrase': 'Eine genaue Wortfolge',
     'An incoming webhook lets another tool post to a channel.':
         'Mit einem eingehenden Webhook kann ein anderes Tool in einem Channel posten.',
@@ -247,8 +248,10 @@ export default {
         'Der Server war länger als einen Tag nicht verfügbar.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'Dieser Entwurf konnte nicht im Browser gespeichert werden. Lass diese Seite offen, bis du ihn sendest.',
-    'This draft has files on another device. They are not sent from here.': 'Dieser Entwurf hat Dateien auf einem anderen Gerät. Sie werden von hier nicht gesendet.',
-    'This draft was also changed on another device. Both versions are here.': 'Dieser Entwurf wurde auch auf einem anderen Gerät geändert. Hier stehen beide Fassungen.',
+    'This draft has files on another device. They are not sent from here.':
+        'Dieser Entwurf hat Dateien auf einem anderen Gerät. Sie werden von hier nicht gesendet.',
+    'This draft was also changed on another device. Both versions are here.':
+        'Dieser Entwurf wurde auch auf einem anderen Gerät geändert. Hier stehen beide Fassungen.',
     'This file cannot be shown': 'Diese Datei kann nicht angezeigt werden',
     'This has already been sent or deleted.': 'Das wurde bereits gesendet oder gelöscht.',
     'This may have been sent. Check the chat.':
@@ -345,7 +348,8 @@ export default {
         'Diese Channels brauchen dann einen neuen Inhaber: {names}. Wähle ihn danach unter „Channels“ oder in der Mitgliederliste eines privaten Channels.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Deine Nachricht wurde nicht gesendet, weil ihre Dateien noch nicht bereit waren. Sie bleibt ein Entwurf.',
-    'Your reminder for {chat} could not be posted, and has stopped.': 'Deine Erinnerung für {chat} konnte nicht gesendet werden und wurde angehalten.',
+    'Your reminder for {chat} could not be posted, and has stopped.':
+        'Deine Erinnerung für {chat} konnte nicht gesendet werden und wurde angehalten.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'Hier erscheinen deine Erinnerungen, Entwürfe sowie geplante und gespeicherte Nachrichten.',
     'Your voice recording was discarded.': 'Deine Sprachaufnahme wurde verworfen.',
@@ -560,7 +564,8 @@ export default {
         'Für {names} ist keine Verschlüsselung eingerichtet. Bitte darum, Parley einmal zu öffnen, und versuche es dann erneut.',
     'Encryption turned on': 'Verschlüsselung eingeschaltet',
     'End series': 'Serie beenden',
-    'End this series? What it has already sent is kept.': 'Diese Serie beenden? Was sie schon gesendet hat, bleibt erhalten.',
+    'End this series? What it has already sent is kept.':
+        'Diese Serie beenden? Was sie schon gesendet hat, bleibt erhalten.',
     'End-to-end encrypted': 'Ende-zu-Ende-verschlüsselt',
     'End-to-end encryption': 'Ende-zu-Ende-Verschlüsselung',
     'Enter 2 to 10 options.': 'Gib 2 bis 10 Optionen ein.',
@@ -607,7 +612,8 @@ export default {
     'Food and drink': 'Essen und Trinken',
     'For 1 hour': 'Für 1 Stunde',
     'For 8 hours': 'Für 8 Stunden',
-    'For calls with more than six people. {room} is replaced by a random name.': 'Für Anrufe mit mehr als sechs Personen. {room} wird durch einen zufälligen Namen ersetzt.',
+    'For calls with more than six people. {room} is replaced by a random name.':
+        'Für Anrufe mit mehr als sechs Personen. {room} wird durch einen zufälligen Namen ersetzt.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'Für Direktnachrichten und private Channels. Der Server kann verschlüsselte Chats nicht lesen.',
     'For members who have not chosen their own.': 'Für Mitglieder ohne eigene Einstellung.',
@@ -684,7 +690,8 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'Wenn du hier denselben Anmeldelink verwendet hast, brauchst du danach einen neuen.',
     'Imported an archive of {how}': 'Hat ein Archiv von {how} importiert',
-    'In a shorter month, it is due on the last day.': 'In einem kürzeren Monat gilt der letzte Tag.',
+    'In a shorter month, it is due on the last day.':
+        'In einem kürzeren Monat gilt der letzte Tag.',
     'In all chats': 'In allen Chats',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'In einem verschlüsselten Chat können nur die Geräte der Mitglieder Nachrichten lesen. Diese Funktion ist eine Vorschau.',
@@ -967,7 +974,8 @@ export default {
     'New password (at least {n} characters)': 'Neues Passwort (mindestens {n} Zeichen)',
     'Newest': 'Neueste',
     'Newest verified backup: {time}': 'Neuestes geprüftes Backup: {time}',
-    'Next due on {time}. You can change it under Later.': 'Nächster Termin: {time}. Du kannst ihn unter „Später“ ändern.',
+    'Next due on {time}. You can change it under Later.':
+        'Nächster Termin: {time}. Du kannst ihn unter „Später“ ändern.',
     'Next page': 'Nächste Seite',
     'Next photo': 'Nächstes Foto',
     'Next: {time}': 'Nächster Termin: {time}',
@@ -1248,7 +1256,8 @@ export default {
     'Reply': 'Antworten',
     'Reply in thread': 'Im Thread antworten',
     'Reply not sent': 'Antwort nicht gesendet',
-    'Reply not sent yet. Open Parley to send it.': 'Antwort noch nicht gesendet. Zum Senden Parley öffnen.',
+    'Reply not sent yet. Open Parley to send it.':
+        'Antwort noch nicht gesendet. Zum Senden Parley öffnen.',
     'Reply…': 'Antworten…',
     'Report': 'Melden',
     'Report as lost or stolen': 'Als verloren oder gestohlen melden',
@@ -1395,7 +1404,8 @@ export default {
         'Möglicherweise fehlen Nachrichten, weil die Indexierung noch nicht abgeschlossen ist.',
     'someone': 'jemanden',
     'someone else': 'jemand anderes',
-    'Someone else is uploading an emoji. Try again.': 'Jemand anderes lädt gerade ein Emoji hoch. Versuche es noch einmal.',
+    'Someone else is uploading an emoji. Try again.':
+        'Jemand anderes lädt gerade ein Emoji hoch. Versuche es noch einmal.',
     'Something went wrong: {why}': 'Etwas ist schiefgelaufen: {why}',
     'Sort by': 'Sortieren nach',
     'Start chat': 'Chat starten',
@@ -1449,7 +1459,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'Der geöffnete Link ist ungültig. Bitte um einen neuen.',
     'The login was denied.': 'Die Anmeldung wurde abgelehnt.',
-    'The meeting is on another service, without the end-to-end encryption of this chat.': 'Das Meeting findet bei einem anderen Dienst statt, außerhalb der Ende-zu-Ende-Verschlüsselung dieses Chats.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.':
+        'Das Meeting findet bei einem anderen Dienst statt, außerhalb der Ende-zu-Ende-Verschlüsselung dieses Chats.',
     'The meeting link could not be sent.': 'Der Meeting-Link konnte nicht gesendet werden.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'Die Nachricht ist verschlüsselt. Dieser Text stammt von der meldenden Person und lässt sich nicht prüfen.',
@@ -1459,7 +1470,8 @@ export default {
         'Das Passwort bleibt gleich. Hat die Person keines, schicke ihr danach einen Link zum Zurücksetzen des Passworts.',
     'The request was declined.': 'Die Anfrage wurde abgelehnt.',
     'The sender’s identity has changed': 'Die Identität des Absenders hat sich geändert',
-    'The series has stopped. Save it again to resume it.': 'Die Serie wurde angehalten. Speichere sie erneut, um sie fortzusetzen.',
+    'The series has stopped. Save it again to resume it.':
+        'Die Serie wurde angehalten. Speichere sie erneut, um sie fortzusetzen.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Der Server kann diese Anfrage gerade nicht bearbeiten. Versuche es gleich erneut.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1524,7 +1536,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Die Daten dieses Browsers wurden wiederhergestellt oder kopiert, daher wurde er als neues Gerät eingerichtet. Wenn du das nicht warst, prüfe deine Geräte.',
     'This call is full.': 'Dieser Anruf ist voll.',
-    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'Dieser Anruf ist voll. Allen in diesem Chat einen Link zu einem größeren Meeting senden?',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?':
+        'Dieser Anruf ist voll. Allen in diesem Chat einen Link zu einem größeren Meeting senden?',
     'This chat has unread messages for you. Mark them as read?':
         'Dieser Chat enthält ungelesene Nachrichten für dich. Als gelesen markieren?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
@@ -1707,7 +1720,8 @@ export default {
     'Use another device': 'Anderes Gerät verwenden',
     'Use my default': 'Meine Standardeinstellung verwenden',
     'Use my time zone ({zone})': 'Meine Zeitzone verwenden ({zone})',
-    'Use only letters and digits, with hyphens instead of spaces.': 'Verwende nur Buchstaben und Ziffern, mit Bindestrichen statt Leerzeichen.',
+    'Use only letters and digits, with hyphens instead of spaces.':
+        'Verwende nur Buchstaben und Ziffern, mit Bindestrichen statt Leerzeichen.',
     'Use Parley here': 'Parley hier verwenden',
     'Use single sign-on': 'Mit SSO anmelden',
     'Use these to log in on another phone or computer.':
@@ -1783,7 +1797,8 @@ export default {
     'Custom emoji': 'Eigene Emojis',
     'Add emoji': 'Emoji hinzufügen',
     'Image': 'Bild',
-    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'Große Bilder werden verkleinert. Nur GIFs bis 128 KiB bleiben animiert.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.':
+        'Große Bilder werden verkleinert. Nur GIFs bis 128 KiB bleiben animiert.',
     'There can be at most {n} custom emoji. Remove one first.':
         'Es sind höchstens {n} eigene Emojis möglich. Entferne zuerst eines.',
     'Remove {name}? Messages and reactions will show its name instead.':
@@ -1893,7 +1908,8 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'Du hast keinen Wiederherstellungsschlüssel gespeichert. Deshalb brauchst du ein Gerät, das deine verschlüsselten Chats bereits lesen kann.',
     'You have read-only access to this chat.': 'Du hast in diesem Chat nur Lesezugriff.',
-    'You have too many repeating reminders and messages. End one first.': 'Du hast zu viele wiederkehrende Erinnerungen und Nachrichten. Beende zuerst eine.',
+    'You have too many repeating reminders and messages. End one first.':
+        'Du hast zu viele wiederkehrende Erinnerungen und Nachrichten. Beende zuerst eine.',
     'You have verified {name}.': 'Du hast {name} verifiziert.',
     'You joined': 'Du bist beigetreten',
     'You left': 'Du hast den Chat verlassen',

@@ -83,7 +83,8 @@ export default {
         'No se puede descifrar una edición de este mensaje',
     'An encrypted channel can have at most {most} members.':
         'Un canal cifrado puede tener como máximo {most} miembros.',
-    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'Un chat cifrado no puede tener un recordatorio para todos, porque el servidor no puede publicar allí.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.':
+        'Un chat cifrado no puede tener un recordatorio para todos, porque el servidor no puede publicar allí.',
     'An exact phrase': 'Una frase exacta',
     'An incoming webhook lets another tool post to a channel.':
         'Un webhook entrante permite que otra herramienta publique en un canal.',
@@ -241,8 +242,10 @@ export default {
         'El servidor no estuvo disponible durante más de un día.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'No se pudo guardar este borrador en el navegador. Mantén esta página abierta hasta que lo envíes.',
-    'This draft has files on another device. They are not sent from here.': 'Este borrador tiene archivos en otro dispositivo. No se envían desde aquí.',
-    'This draft was also changed on another device. Both versions are here.': 'Este borrador también se modificó en otro dispositivo. Aquí están las dos versiones.',
+    'This draft has files on another device. They are not sent from here.':
+        'Este borrador tiene archivos en otro dispositivo. No se envían desde aquí.',
+    'This draft was also changed on another device. Both versions are here.':
+        'Este borrador también se modificó en otro dispositivo. Aquí están las dos versiones.',
     'This file cannot be shown': 'No se puede mostrar este archivo',
     'This has already been sent or deleted.': 'Ya se ha enviado o eliminado.',
     'This may have been sent. Check the chat.': 'Puede que se haya enviado. Revisa el chat.',
@@ -337,7 +340,8 @@ export default {
         'Estos canales necesitarán un nuevo propietario: {names}. Elígelo después en «Canales» o en la lista de miembros de un canal privado.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Tu mensaje no se envió porque sus archivos no estaban listos. Sigue siendo un borrador.',
-    'Your reminder for {chat} could not be posted, and has stopped.': 'Tu recordatorio para {chat} no se pudo publicar y se ha detenido.',
+    'Your reminder for {chat} could not be posted, and has stopped.':
+        'Tu recordatorio para {chat} no se pudo publicar y se ha detenido.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'Aquí aparecen tus recordatorios, borradores, mensajes programados y mensajes guardados.',
     'Your voice recording was discarded.': 'Se descartó tu grabación de voz.',
@@ -549,7 +553,8 @@ export default {
         'El cifrado no está configurado para {names}. Pide que abran Parley una vez e inténtalo de nuevo.',
     'Encryption turned on': 'Cifrado activado',
     'End series': 'Finalizar la serie',
-    'End this series? What it has already sent is kept.': '¿Finalizar esta serie? Lo que ya ha enviado se conserva.',
+    'End this series? What it has already sent is kept.':
+        '¿Finalizar esta serie? Lo que ya ha enviado se conserva.',
     'End-to-end encrypted': 'Cifrado de extremo a extremo',
     'End-to-end encryption': 'Cifrado de extremo a extremo',
     'Enter 2 to 10 options.': 'Escribe entre 2 y 10 opciones.',
@@ -596,7 +601,8 @@ export default {
     'Food and drink': 'Comida y bebida',
     'For 1 hour': 'Durante 1 hora',
     'For 8 hours': 'Durante 8 horas',
-    'For calls with more than six people. {room} is replaced by a random name.': 'Para llamadas de más de seis personas. {room} se sustituye por un nombre aleatorio.',
+    'For calls with more than six people. {room} is replaced by a random name.':
+        'Para llamadas de más de seis personas. {room} se sustituye por un nombre aleatorio.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'Para mensajes directos y canales privados. El servidor no puede leer los chats cifrados.',
     'For members who have not chosen their own.': 'Para los miembros que no han elegido las suyas.',
@@ -957,7 +963,8 @@ export default {
     'New password (at least {n} characters)': 'Contraseña nueva (al menos {n} caracteres)',
     'Newest': 'Más recientes',
     'Newest verified backup: {time}': 'Última copia de seguridad verificada: {time}',
-    'Next due on {time}. You can change it under Later.': 'Próxima vez: {time}. Puedes cambiarlo en «Más tarde».',
+    'Next due on {time}. You can change it under Later.':
+        'Próxima vez: {time}. Puedes cambiarlo en «Más tarde».',
     'Next page': 'Página siguiente',
     'Next photo': 'Foto siguiente',
     'Next: {time}': 'Próxima vez: {time}',
@@ -1232,7 +1239,8 @@ export default {
     'Reply': 'Responder',
     'Reply in thread': 'Responder en el hilo',
     'Reply not sent': 'Respuesta no enviada',
-    'Reply not sent yet. Open Parley to send it.': 'La respuesta aún no se ha enviado. Abre Parley para enviarla.',
+    'Reply not sent yet. Open Parley to send it.':
+        'La respuesta aún no se ha enviado. Abre Parley para enviarla.',
     'Reply…': 'Responder…',
     'Report': 'Denunciar',
     'Report as lost or stolen': 'Marcar como perdido o robado',
@@ -1378,7 +1386,8 @@ export default {
         'Puede que falten mensajes porque la indexación aún no ha terminado.',
     'someone': 'alguien',
     'someone else': 'otra persona',
-    'Someone else is uploading an emoji. Try again.': 'Otra persona está subiendo un emoji. Inténtalo de nuevo.',
+    'Someone else is uploading an emoji. Try again.':
+        'Otra persona está subiendo un emoji. Inténtalo de nuevo.',
     'Something went wrong: {why}': 'Se produjo un error: {why}',
     'Sort by': 'Ordenar por',
     'Start chat': 'Iniciar chat',
@@ -1432,7 +1441,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'El enlace que abriste no es válido. Pide uno nuevo.',
     'The login was denied.': 'Se denegó el inicio de sesión.',
-    'The meeting is on another service, without the end-to-end encryption of this chat.': 'La reunión es en otro servicio, fuera del cifrado de extremo a extremo de este chat.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.':
+        'La reunión es en otro servicio, fuera del cifrado de extremo a extremo de este chat.',
     'The meeting link could not be sent.': 'No se pudo enviar el enlace de reunión.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'El mensaje está cifrado. Este texto procede de quien lo denunció y no se puede comprobar.',
@@ -1442,7 +1452,8 @@ export default {
         'La contraseña no cambia. Si no tiene ninguna, envíale después un enlace para restablecerla.',
     'The request was declined.': 'Se rechazó la solicitud.',
     'The sender’s identity has changed': 'La identidad del remitente ha cambiado',
-    'The series has stopped. Save it again to resume it.': 'La serie se ha detenido. Guárdala de nuevo para reanudarla.',
+    'The series has stopped. Save it again to resume it.':
+        'La serie se ha detenido. Guárdala de nuevo para reanudarla.',
     'The server cannot handle this request right now. Try again in a moment.':
         'El servidor no puede atender esta solicitud ahora. Inténtalo de nuevo en un momento.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1505,7 +1516,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Los datos de este navegador se restauraron o se copiaron, así que se configuró como un dispositivo nuevo. Si no fuiste tú, revisa tus dispositivos.',
     'This call is full.': 'Esta llamada está llena.',
-    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'Esta llamada está llena. ¿Enviar a todos en este chat un enlace a una reunión más grande?',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?':
+        'Esta llamada está llena. ¿Enviar a todos en este chat un enlace a una reunión más grande?',
     'This chat has unread messages for you. Mark them as read?':
         'Este chat tiene mensajes sin leer para ti. ¿Marcarlos como leídos?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
@@ -1683,7 +1695,8 @@ export default {
     'Use another device': 'Usar otro dispositivo',
     'Use my default': 'Usar mi ajuste predeterminado',
     'Use my time zone ({zone})': 'Usar mi zona horaria ({zone})',
-    'Use only letters and digits, with hyphens instead of spaces.': 'Usa solo letras y dígitos, con guiones en lugar de espacios.',
+    'Use only letters and digits, with hyphens instead of spaces.':
+        'Usa solo letras y dígitos, con guiones en lugar de espacios.',
     'Use Parley here': 'Usar Parley aquí',
     'Use single sign-on': 'Usar inicio de sesión único',
     'Use these to log in on another phone or computer.':
@@ -1758,7 +1771,8 @@ export default {
     'Custom emoji': 'Emojis personalizados',
     'Add emoji': 'Añadir emoji',
     'Image': 'Imagen',
-    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'Las imágenes grandes se reducen. Solo los GIF de hasta 128 KiB conservan la animación.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.':
+        'Las imágenes grandes se reducen. Solo los GIF de hasta 128 KiB conservan la animación.',
     'There can be at most {n} custom emoji. Remove one first.':
         'Puede haber como máximo {n} emojis personalizados. Quita uno primero.',
     'Remove {name}? Messages and reactions will show its name instead.':
@@ -1869,7 +1883,8 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         'No has guardado una clave de recuperación, así que necesitas un dispositivo que ya pueda leer tus chats cifrados.',
     'You have read-only access to this chat.': 'Tienes acceso de solo lectura a este chat.',
-    'You have too many repeating reminders and messages. End one first.': 'Tienes demasiados recordatorios y mensajes periódicos. Finaliza uno primero.',
+    'You have too many repeating reminders and messages. End one first.':
+        'Tienes demasiados recordatorios y mensajes periódicos. Finaliza uno primero.',
     'You have verified {name}.': 'Has verificado a {name}.',
     'You joined': 'Te uniste',
     'You left': 'Abandonaste el chat',

@@ -85,7 +85,8 @@ export default {
         'Une modification de ce message ne peut pas être déchiffrée',
     'An encrypted channel can have at most {most} members.':
         'Un canal chiffré peut compter au plus {most} membres.',
-    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': 'Une discussion chiffrée ne peut pas avoir de rappel pour tout le monde, car le serveur ne peut pas y publier.',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.':
+        'Une discussion chiffrée ne peut pas avoir de rappel pour tout le monde, car le serveur ne peut pas y publier.',
     'An exact phrase': 'Une expression exacte',
     'An incoming webhook lets another tool post to a channel.':
         'Un webhook entrant permet à un autre outil de publier dans un canal.',
@@ -245,8 +246,10 @@ export default {
         'Le serveur a été indisponible pendant plus d’un jour.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'Ce brouillon n’a pas pu être enregistré dans le navigateur. Gardez cette page ouverte jusqu’à son envoi.',
-    'This draft has files on another device. They are not sent from here.': 'Ce brouillon a des fichiers sur un autre appareil. Ils ne sont pas envoyés d’ici.',
-    'This draft was also changed on another device. Both versions are here.': 'Ce brouillon a aussi été modifié sur un autre appareil. Les deux versions sont ici.',
+    'This draft has files on another device. They are not sent from here.':
+        'Ce brouillon a des fichiers sur un autre appareil. Ils ne sont pas envoyés d’ici.',
+    'This draft was also changed on another device. Both versions are here.':
+        'Ce brouillon a aussi été modifié sur un autre appareil. Les deux versions sont ici.',
     'This file cannot be shown': 'Impossible d’afficher ce fichier',
     'This has already been sent or deleted.': 'Cet élément a déjà été envoyé ou supprimé.',
     'This may have been sent. Check the chat.':
@@ -344,7 +347,8 @@ export default {
         'Ces canaux auront besoin d’un nouveau propriétaire\u00a0: {names}. Choisissez-le ensuite dans Canaux, ou dans la liste des membres d’un canal privé.',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'Votre message n’a pas été envoyé, car ses fichiers n’étaient pas prêts. Il reste en brouillon.',
-    'Your reminder for {chat} could not be posted, and has stopped.': 'Votre rappel pour {chat} n’a pas pu être publié et a été arrêté.',
+    'Your reminder for {chat} could not be posted, and has stopped.':
+        'Votre rappel pour {chat} n’a pas pu être publié et a été arrêté.',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'Vos rappels, brouillons, messages programmés et messages enregistrés apparaissent ici.',
     'Your voice recording was discarded.': 'Votre enregistrement vocal a été supprimé.',
@@ -559,7 +563,8 @@ export default {
         'Le chiffrement n’est pas configuré pour {names}. Demandez-leur d’ouvrir Parley une fois, puis réessayez.',
     'Encryption turned on': 'Chiffrement activé',
     'End series': 'Arrêter la série',
-    'End this series? What it has already sent is kept.': 'Arrêter cette série ? Ce qu’elle a déjà envoyé est conservé.',
+    'End this series? What it has already sent is kept.':
+        'Arrêter cette série ? Ce qu’elle a déjà envoyé est conservé.',
     'End-to-end encrypted': 'Chiffré de bout en bout',
     'End-to-end encryption': 'Chiffrement de bout en bout',
     'Enter 2 to 10 options.': 'Saisissez de 2 à 10 options.',
@@ -606,7 +611,8 @@ export default {
     'Food and drink': 'Nourriture et boissons',
     'For 1 hour': 'Pendant 1 heure',
     'For 8 hours': 'Pendant 8 heures',
-    'For calls with more than six people. {room} is replaced by a random name.': 'Pour les appels de plus de six personnes. {room} est remplacé par un nom aléatoire.',
+    'For calls with more than six people. {room} is replaced by a random name.':
+        'Pour les appels de plus de six personnes. {room} est remplacé par un nom aléatoire.',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'Pour les messages directs et les canaux privés. Le serveur ne peut pas lire les conversations chiffrées.',
     'For members who have not chosen their own.':
@@ -684,7 +690,8 @@ export default {
     'If you used the same login link here, you will need a new link afterward.':
         'Si vous avez utilisé le même lien de connexion ici, il vous en faudra ensuite un nouveau.',
     'Imported an archive of {how}': 'A importé une archive de {how}',
-    'In a shorter month, it is due on the last day.': 'Si le mois est plus court, l’échéance tombe le dernier jour.',
+    'In a shorter month, it is due on the last day.':
+        'Si le mois est plus court, l’échéance tombe le dernier jour.',
     'In all chats': 'Dans toutes les conversations',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'Dans une conversation chiffrée, seuls les appareils des membres peuvent lire les messages. Cette fonction est en préversion.',
@@ -970,7 +977,8 @@ export default {
     'New password (at least {n} characters)': 'Nouveau mot de passe (au moins {n} caractères)',
     'Newest': 'Plus récents',
     'Newest verified backup: {time}': 'Dernière sauvegarde vérifiée : {time}',
-    'Next due on {time}. You can change it under Later.': 'Prochaine fois : {time}. Vous pouvez le modifier dans « Plus tard ».',
+    'Next due on {time}. You can change it under Later.':
+        'Prochaine fois : {time}. Vous pouvez le modifier dans « Plus tard ».',
     'Next page': 'Page suivante',
     'Next photo': 'Photo suivante',
     'Next: {time}': 'Prochaine fois : {time}',
@@ -1261,7 +1269,8 @@ export default {
     'Reply': 'Répondre',
     'Reply in thread': 'Répondre dans un fil de discussion',
     'Reply not sent': 'Réponse non envoyée',
-    'Reply not sent yet. Open Parley to send it.': 'Réponse pas encore envoyée. Ouvrez Parley pour l’envoyer.',
+    'Reply not sent yet. Open Parley to send it.':
+        'Réponse pas encore envoyée. Ouvrez Parley pour l’envoyer.',
     'Reply…': 'Répondre…',
     'Report': 'Signaler',
     'Report as lost or stolen': 'Signaler comme perdu ou volé',
@@ -1408,7 +1417,8 @@ export default {
         'Il peut manquer des messages, car l’indexation n’est pas encore terminée.',
     'someone': 'quelqu’un',
     'someone else': 'quelqu’un d’autre',
-    'Someone else is uploading an emoji. Try again.': 'Quelqu’un d’autre est en train d’importer un emoji. Réessayez.',
+    'Someone else is uploading an emoji. Try again.':
+        'Quelqu’un d’autre est en train d’importer un emoji. Réessayez.',
     'Something went wrong: {why}': 'Une erreur s’est produite\u00a0: {why}',
     'Sort by': 'Trier par',
     'Start chat': 'Démarrer la conversation',
@@ -1462,7 +1472,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         'Le lien que vous avez ouvert n’est pas valable. Demandez-en un nouveau.',
     'The login was denied.': 'La connexion a été refusée.',
-    'The meeting is on another service, without the end-to-end encryption of this chat.': 'La réunion a lieu sur un autre service, hors du chiffrement de bout en bout de cette conversation.',
+    'The meeting is on another service, without the end-to-end encryption of this chat.':
+        'La réunion a lieu sur un autre service, hors du chiffrement de bout en bout de cette conversation.',
     'The meeting link could not be sent.': 'Le lien de réunion n’a pas pu être envoyé.',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'Le message est chiffré. Ce texte provient de l’auteur du signalement et ne peut pas être vérifié.',
@@ -1472,7 +1483,8 @@ export default {
         'Le mot de passe ne change pas. Si la personne n’en a pas, envoyez-lui ensuite un lien de réinitialisation.',
     'The request was declined.': 'La demande a été refusée.',
     'The sender’s identity has changed': 'L’identité de l’expéditeur a changé',
-    'The series has stopped. Save it again to resume it.': 'La série est arrêtée. Enregistrez-la de nouveau pour la reprendre.',
+    'The series has stopped. Save it again to resume it.':
+        'La série est arrêtée. Enregistrez-la de nouveau pour la reprendre.',
     'The server cannot handle this request right now. Try again in a moment.':
         'Le serveur ne peut pas traiter cette demande pour le moment. Réessayez dans un instant.',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1536,7 +1548,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'Les données de ce navigateur ont été restaurées ou copiées, il a donc été configuré comme un nouvel appareil. Si ce n’était pas vous, vérifiez vos appareils.',
     'This call is full.': 'Cet appel est complet.',
-    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'Cet appel est complet. Envoyer à tous les membres de cette conversation un lien vers une réunion plus grande ?',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?':
+        'Cet appel est complet. Envoyer à tous les membres de cette conversation un lien vers une réunion plus grande ?',
     'This chat has unread messages for you. Mark them as read?':
         'Cette conversation contient des messages non lus pour vous. Les marquer comme lus\u00a0?',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
@@ -1718,7 +1731,8 @@ export default {
     'Use another device': 'Utiliser un autre appareil',
     'Use my default': 'Utiliser mon paramètre par défaut',
     'Use my time zone ({zone})': 'Utiliser mon fuseau horaire ({zone})',
-    'Use only letters and digits, with hyphens instead of spaces.': 'Utilisez uniquement des lettres et des chiffres, avec des tirets à la place des espaces.',
+    'Use only letters and digits, with hyphens instead of spaces.':
+        'Utilisez uniquement des lettres et des chiffres, avec des tirets à la place des espaces.',
     'Use Parley here': 'Utiliser Parley ici',
     'Use single sign-on': 'Utiliser l’authentification unique',
     'Use these to log in on another phone or computer.':
@@ -1794,7 +1808,8 @@ export default {
     'Custom emoji': 'Émojis personnalisés',
     'Add emoji': 'Ajouter un émoji',
     'Image': 'Image',
-    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': 'Les grandes images sont réduites. Seuls les GIF de 128 Kio au plus restent animés.',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.':
+        'Les grandes images sont réduites. Seuls les GIF de 128 Kio au plus restent animés.',
     'There can be at most {n} custom emoji. Remove one first.':
         'Il peut y avoir au plus {n} émojis personnalisés. Retirez-en un d’abord.',
     'Remove {name}? Messages and reactions will show its name instead.':
@@ -1907,7 +1922,8 @@ export default {
         'Vous n’avez pas enregistré de clé de récupération. Il vous faut donc un appareil qui peut déjà lire vos conversations chiffrées.',
     'You have read-only access to this chat.':
         'Vous avez un accès en lecture seule à cette conversation.',
-    'You have too many repeating reminders and messages. End one first.': 'Vous avez trop de rappels et de messages récurrents. Arrêtez-en un d’abord.',
+    'You have too many repeating reminders and messages. End one first.':
+        'Vous avez trop de rappels et de messages récurrents. Arrêtez-en un d’abord.',
     'You have verified {name}.': 'Vous avez vérifié l’identité de {name}.',
     'You joined': 'Vous avez rejoint la conversation',
     'You left': 'Vous avez quitté la conversation',

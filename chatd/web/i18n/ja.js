@@ -82,7 +82,8 @@ export default {
     'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',
     'An encrypted channel can have at most {most} members.':
         '暗号化されたチャンネルのメンバーは{most}人までです。',
-    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.': '暗号化されたチャットにはサーバーが投稿できないため、全員へのリマインダーは設定できません。',
+    'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.':
+        '暗号化されたチャットにはサーバーが投稿できないため、全員へのリマインダーは設定できません。',
     'An exact phrase': '完全に一致するフレーズ',
     'An incoming webhook lets another tool post to a channel.':
         '着信Webhookを使うと、他のツールからチャンネルに投稿できます。',
@@ -240,8 +241,10 @@ export default {
     'The server was unavailable for more than a day.': 'サーバーが1日以上利用できませんでした。',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
         'この下書きをブラウザに保存できませんでした。送信するまでこのページを開いたままにしてください。',
-    'This draft has files on another device. They are not sent from here.': 'この下書きのファイルは別のデバイスにあります。ここからは送信されません。',
-    'This draft was also changed on another device. Both versions are here.': 'この下書きは別のデバイスでも変更されました。両方の内容を残しています。',
+    'This draft has files on another device. They are not sent from here.':
+        'この下書きのファイルは別のデバイスにあります。ここからは送信されません。',
+    'This draft was also changed on another device. Both versions are here.':
+        'この下書きは別のデバイスでも変更されました。両方の内容を残しています。',
     'This file cannot be shown': 'このファイルは表示できません',
     'This has already been sent or deleted.': 'すでに送信または削除されています。',
     'This may have been sent. Check the chat.':
@@ -336,7 +339,8 @@ export default {
         '次のチャンネルには新しいオーナーが必要です：{names}。後で「チャンネル」またはプライベートチャンネルのメンバー一覧から選択してください。',
     'Your message was not sent, because its files were not ready. It is still a draft.':
         'ファイルの準備ができていなかったため、メッセージは送信されませんでした。下書きとして残っています。',
-    'Your reminder for {chat} could not be posted, and has stopped.': '{chat}へのリマインダーを投稿できなかったため、停止しました。',
+    'Your reminder for {chat} could not be posted, and has stopped.':
+        '{chat}へのリマインダーを投稿できなかったため、停止しました。',
     'Your reminders, drafts, scheduled messages and saved messages appear here.':
         'リマインダー、下書き、予約したメッセージ、保存したメッセージがここに表示されます。',
     'Your voice recording was discarded.': '録音は破棄されました。',
@@ -550,7 +554,8 @@ export default {
         '{names}は暗号化が未設定です。一度Parleyを開いてもらってから、もう一度お試しください。',
     'Encryption turned on': '暗号化がオンになりました',
     'End series': '繰り返しを終了',
-    'End this series? What it has already sent is kept.': 'この繰り返しを終了しますか？送信済みのものは残ります。',
+    'End this series? What it has already sent is kept.':
+        'この繰り返しを終了しますか？送信済みのものは残ります。',
     'End-to-end encrypted': 'エンドツーエンドで暗号化済み',
     'End-to-end encryption': 'エンドツーエンド暗号化',
     'Enter 2 to 10 options.': '選択肢を2～10個入力してください。',
@@ -596,7 +601,8 @@ export default {
     'Food and drink': '食べ物と飲み物',
     'For 1 hour': '1時間',
     'For 8 hours': '8時間',
-    'For calls with more than six people. {room} is replaced by a random name.': '7 人以上の通話に使います。{room} はランダムな名前に置き換えられます。',
+    'For calls with more than six people. {room} is replaced by a random name.':
+        '7 人以上の通話に使います。{room} はランダムな名前に置き換えられます。',
     'For direct messages and private channels. The server cannot read encrypted chats.':
         'ダイレクトメッセージとプライベートチャンネルが対象です。サーバーは暗号化チャットを読めません。',
     'For members who have not chosen their own.': '自分で設定していないメンバーに適用されます。',
@@ -940,7 +946,8 @@ export default {
     'New password (at least {n} characters)': '新しいパスワード（{n}文字以上）',
     'Newest': '新しい順',
     'Newest verified backup: {time}': '検証済みの最新バックアップ: {time}',
-    'Next due on {time}. You can change it under Later.': '次回は{time}です。「後で」から変更できます。',
+    'Next due on {time}. You can change it under Later.':
+        '次回は{time}です。「後で」から変更できます。',
     'Next page': '次のページ',
     'Next photo': '次の写真',
     'Next: {time}': '次回：{time}',
@@ -1213,7 +1220,8 @@ export default {
     'Reply': '返信',
     'Reply in thread': 'スレッドで返信',
     'Reply not sent': '返信は送信されませんでした',
-    'Reply not sent yet. Open Parley to send it.': '返信はまだ送信されていません。送信するには Parley を開いてください。',
+    'Reply not sent yet. Open Parley to send it.':
+        '返信はまだ送信されていません。送信するには Parley を開いてください。',
     'Reply…': '返信する…',
     'Report': '報告',
     'Report as lost or stolen': '紛失・盗難として報告',
@@ -1356,7 +1364,8 @@ export default {
         'インデックスの作成が完了していないため、一部のメッセージが表示されない場合があります。',
     'someone': '不明なユーザー',
     'someone else': '別の人',
-    'Someone else is uploading an emoji. Try again.': 'ほかの人が絵文字をアップロード中です。もう一度お試しください。',
+    'Someone else is uploading an emoji. Try again.':
+        'ほかの人が絵文字をアップロード中です。もう一度お試しください。',
     'Something went wrong: {why}': '問題が発生しました：{why}',
     'Sort by': '並べ替え',
     'Start chat': 'チャットを開始',
@@ -1410,7 +1419,8 @@ export default {
     'The link you opened is invalid. Ask for a new one.':
         '開いたリンクは無効です。新しいリンクを依頼してください。',
     'The login was denied.': 'ログインを拒否しました。',
-    'The meeting is on another service, without the end-to-end encryption of this chat.': 'ミーティングは別のサービスで行われ、このチャットのエンドツーエンド暗号化の対象外です。',
+    'The meeting is on another service, without the end-to-end encryption of this chat.':
+        'ミーティングは別のサービスで行われ、このチャットのエンドツーエンド暗号化の対象外です。',
     'The meeting link could not be sent.': 'ミーティングのリンクを送信できませんでした。',
     'The message is encrypted. This text comes from the reporter and cannot be verified.':
         'このメッセージは暗号化されています。このテキストは報告者が提供したもので、検証できません。',
@@ -1420,7 +1430,8 @@ export default {
         'パスワードは変わりません。未設定の場合は、変更後にパスワード再設定リンクを送ってください。',
     'The request was declined.': 'リクエストは拒否されました。',
     'The sender’s identity has changed': '送信者のIDが変更されました',
-    'The series has stopped. Save it again to resume it.': '繰り返しは停止しています。再開するには、もう一度保存してください。',
+    'The series has stopped. Save it again to resume it.':
+        '繰り返しは停止しています。再開するには、もう一度保存してください。',
     'The server cannot handle this request right now. Try again in a moment.':
         'サーバーは現在このリクエストを処理できません。しばらくしてからもう一度お試しください。',
     'The server could not deliver to your push service. Contact your administrator.':
@@ -1482,7 +1493,8 @@ export default {
     'This browser’s data was restored or copied, so it was set up as a new device. If you did not do that, review your devices.':
         'このブラウザのデータが復元またはコピーされたため、新しいデバイスとして設定しました。心当たりがない場合は、デバイスの一覧を確認してください。',
     'This call is full.': '通話の参加者数が上限に達しています。',
-    'This call is full. Send a link to a larger meeting to everyone in this chat?': 'この通話は満員です。このチャットの全員に、より大きなミーティングのリンクを送信しますか？',
+    'This call is full. Send a link to a larger meeting to everyone in this chat?':
+        'この通話は満員です。このチャットの全員に、より大きなミーティングのリンクを送信しますか？',
     'This chat has unread messages for you. Mark them as read?':
         'このチャットにはあなた宛ての未読メッセージがあります。既読にしますか？',
     'This chat is encrypted. The report includes the text of this message, but no other messages and no files.':
@@ -1659,7 +1671,8 @@ export default {
     'Use another device': '別のデバイスを使う',
     'Use my default': '自分のデフォルト設定を使う',
     'Use my time zone ({zone})': '自分のタイムゾーン（{zone}）を使用',
-    'Use only letters and digits, with hyphens instead of spaces.': '文字と数字だけを使い、スペースの代わりにハイフンを使ってください。',
+    'Use only letters and digits, with hyphens instead of spaces.':
+        '文字と数字だけを使い、スペースの代わりにハイフンを使ってください。',
     'Use Parley here': 'ここでParleyを使う',
     'Use single sign-on': 'シングルサインオンを使う',
     'Use these to log in on another phone or computer.':
@@ -1735,7 +1748,8 @@ export default {
     'Custom emoji': 'カスタム絵文字',
     'Add emoji': '絵文字を追加',
     'Image': '画像',
-    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.': '大きな画像は縮小されます。アニメーションが残るのは128 KiB以下のGIFのみです。',
+    'Large images are scaled down. Only GIFs of up to 128 KiB stay animated.':
+        '大きな画像は縮小されます。アニメーションが残るのは128 KiB以下のGIFのみです。',
     'There can be at most {n} custom emoji. Remove one first.':
         'カスタム絵文字は{n}個までです。先にどれかを削除してください。',
     'Remove {name}? Messages and reactions will show its name instead.':
@@ -1842,7 +1856,8 @@ export default {
     'You have not saved a recovery key, so you need a device that can already read your encrypted chats.':
         '復元キーを保存していないため、暗号化チャットをすでに読めるデバイスが必要です。',
     'You have read-only access to this chat.': 'このチャットは閲覧のみ可能です。',
-    'You have too many repeating reminders and messages. End one first.': '繰り返しのリマインダーとメッセージが多すぎます。先に1つ終了してください。',
+    'You have too many repeating reminders and messages. End one first.':
+        '繰り返しのリマインダーとメッセージが多すぎます。先に1つ終了してください。',
     'You have verified {name}.': '{name}さんの本人確認が完了しました。',
     'You joined': '参加しました',
     'You left': '退出しました',

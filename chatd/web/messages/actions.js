@@ -1,7 +1,7 @@
 /* actions.js -- what I may do with a message: the table in PROTOCOL.md, Groups. */
 
 import { randomId } from '../../js/base/ids.js';
-import { notTaken } from '../composer/composer.js';
+import { notTaken } from '../composer/not_taken.js';
 import { pickEmoji } from '../emoji/picker.js';
 import { t } from '../i18n/i18n.js';
 import { snoozeMenu } from '../timers/open.js';

@@ -7,7 +7,7 @@ import { repeat } from 'lit-html/directives/repeat.js';
 
 import { cleanText, isDirect, isVisible, peerOf, randomId } from '../../js/base/ids.js';
 import { namedLike, plain } from '../../js/base/words.js';
-import { notTaken } from '../composer/composer.js';
+import { notTaken } from '../composer/not_taken.js';
 import { lockMark } from '../encryption/lock_mark.js';
 import { mediaText } from '../files/media.js';
 import { t } from '../i18n/i18n.js';

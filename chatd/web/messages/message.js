@@ -82,7 +82,7 @@ export function messageClass(row, { active = false, editing = false } = {}) {
  */
 export function message(row, context) {
     const { actions, active, whole, unfold, thread, unsent, cards } = context;
-    const interactive = isInteractive(row);
+    const interactive = isInteractive(row, context);
     const cut = !whole && !interactive && isTall(row.text);
     const hasFiles = row.media?.length > 0 && !row.erased;
     const preview = !row.erased && row.b?.link && previewOf(row.b);
@@ -161,9 +161,9 @@ function forwardedText({ from, forwarded }) {
     return forwarded && t('Forwarded');
 }
 
-/** A forwarded poll is only text. @param {any} row */
-const isInteractive = ({ b, user, erased, unreadable, from, forwarded }) =>
-    !(erased || unreadable || from || forwarded) && Boolean(b?.poll || (b?.actions && isBot(user)));
+/** A forwarded poll is only text, as is a row outside a chat. @param {any} row @param {Context} context */
+const isInteractive = ({ b, user, erased, unreadable, from, forwarded }, { one }) =>
+    Boolean(one) && !(erased || unreadable || from || forwarded) && Boolean(b?.poll || (b?.actions && isBot(user)));
 
 /** The element hides the text after it, once its script has loaded. @param {any} row @param {Context} context */
 function controls(row, context) {
@@ -226,7 +226,8 @@ function tick({ state, readBy }, { showReaders, active }) {
  * One button for each emoji, which is pressed if the user has reacted with it.
  * @param {any} row @param {Context} context
  */
-function reactions(row, { actions }) {
+function reactions(row, context) {
+    const { actions } = context;
     const button = ({ emoji, count, mine, names }) =>
         html`<button
             type="button"
@@ -240,7 +241,7 @@ function reactions(row, { actions }) {
             <span>${guard([emoji], () => emojiNode(emoji))} ${count}</span>
         </button>`;
     // A poll shows the reactions that are votes itself.
-    const options = row.b?.poll && isInteractive(row) ? (row.b.text ?? '') : '';
+    const options = row.b?.poll && isInteractive(row, context) ? (row.b.text ?? '') : '';
     const shown = row.reactions.filter(({ emoji }) => !options.includes(`\n${emoji} `));
     return html`<div class="reactions">${repeat(shown, ({ emoji }) => emoji, button)}</div>`;
 }

@@ -1,7 +1,7 @@
 /* moderate.js -- reporting and deleting events other than messages: calls, reactions and pins. */
 
 import { randomId } from '../../js/base/ids.js';
-import { notTaken } from '../composer/composer.js';
+import { notTaken } from '../composer/not_taken.js';
 import { t } from '../i18n/i18n.js';
 import { confirmDialog, toast } from '../ui/dialogs.js';
 import { showMenu } from '../ui/menu.js';

@@ -4,7 +4,7 @@ import { html, nothing } from 'lit-html';
 
 import { randomId } from '../../js/base/ids.js';
 import { completeAfter, KEYCAPS, Tally } from '../../js/chats/polls.js';
-import { notTaken } from '../composer/composer.js';
+import { notTaken } from '../composer/not_taken.js';
 import { t, tn } from '../i18n/i18n.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
@@ -39,12 +39,13 @@ export class PollView {
      * @returns {Map<string, number> | null} with the user's unsent votes; null while they are unknown
      */
     votes(one, { s, poll: { asOf, hasVotes } }, options) {
-        if (this.tally?.s !== s || this.tally.options !== options)
+        if (!this.tally || this.tally.s !== s || this.tally.options !== options)
             this.tally = hasVotes ? null : new Tally(s, options, { head: asOf });
         const { tally } = this;
-        const isLive = one.phase === 'open';
-        const isCurrent = tally && tally.head >= (isLive ? completeAfter(one.chat) : asOf);
-        if (isCurrent && isLive) tally.advance(one.chat.events);
+        // An Inbox card has no chat, and a closed chat may have its events from the cache.
+        const follows = tally && one.chat && tally.head >= completeAfter(one.chat);
+        if (follows) tally.advance(one.chat.events);
+        const isCurrent = tally && (one.phase === 'open' ? follows : tally.head >= asOf);
         if (!isCurrent || tally.outdated) this.load(one, s, options);
         if (!tally) return null;
         const votes = new Map(tally.votes);
@@ -58,7 +59,7 @@ export class PollView {
         if (this.loading || this.why) return;
         this.loading = true;
         try {
-            const fields = { c: one.c, ...one.readFields, s, options };
+            const fields = { ...(one.readFields ?? { c: one.c }), s, options };
             this.tally = new Tally(
                 s,
                 options,

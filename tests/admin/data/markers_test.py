@@ -174,7 +174,8 @@ class Markers(unittest.TestCase):
         return {field for field, marker in self.markers.items() if marker in str(text)}
 
     def in_responses(self, user: User) -> set[str]:
-        plain = "inbox activity threads saved drafts timers reports invites usergroups emoji.list org.get me.get me.prefs"
+        plain = ("inbox activity threads saved drafts timers reports invites usergroups emoji.list org.get me.get "
+                 "me.prefs")
         answers = [user.ask(op) for op in (*plain.split(), "me.files", "admin.users")]
         answers += [user.ask(op, q="zqmark") for op in ("find", "chat.find")]
         answers += [user.ask(op, c=self.chat) for op in ("hist", "pins", "chat.get", "chat.members")]

@@ -23,13 +23,18 @@ def codes(result):
     return [problem["code"] for problem in result["problems"]]
 
 
+class WithKerberos(Slapd):
+    schema = "attributetype ( 2.999.1.1 NAME 'krbPrincipalExpiration' SYNTAX 1.3.6.1.4.1.1466.115.121.1.24 )"
+
+
 class Untidy(LdapCase):
     def test_every_kind_of_group_gives_its_role(self):
         crowd = [f"temp{number}" for number in range(20)]
         directory = Slapd(self.cluster, ["anna", "ben", "cara", "dan", "gus", *crowd], [
             posix_person("eve", 500), posix_person("finn", 100, uid=["finn", "fberg"]),
             group("external", "ben", "agency", "deleted", "parley", *crowd),
-            group("agency", "cara", "external", "interns", "vendors", "unused"),
+            ldif(dn("agency"), objectClass=["device", "extensibleObject"], cn="agency",  # A class of the site's own.
+                 member=list(map(dn, ["cara", "external", "interns", "vendors", "unused"]))),
             ldif(dn("interns"), objectClass="groupOfUniqueNames", cn="interns", uniqueMember=dn("dan") + "#'0101'B"),
             posix_group("vendors", 500, "FBerg"), posix_group("unused", 501),
             posix_group("wheel", 10, "anna", "root", "gus@example.test"),
@@ -74,6 +79,15 @@ class Untidy(LdapCase):
         directory.restart(f"access to dn.base={dn('dan')} attrs=entryUUID by * none")
         self.assertEqual(self.sync(), [("deactivate", "Dan"), ("reactivate", "Anna")])
         self.assertIn("Ignored people without a permanent id: 1", self.doctor()["notes"])
+
+    def test_a_kerberos_expiry_of_zero_means_never(self):
+        classes = ["inetOrgPerson", "extensibleObject"]
+        directory = WithKerberos(self.cluster, more=[Slapd.person(one, objectClass=classes) for one in ("anna", "ben")])
+        self.start(directory)
+        for name, expiry in ("anna", "19700101000000Z"), ("ben", "20120101000000Z"):
+            log_in(name)
+            directory.set(name, krbPrincipalExpiration=expiry)
+        self.assertEqual(self.sync(), [("deactivate", "Ben")])
 
     def test_an_unreadable_role_group_grants_nothing_and_holds_up_no_leaver(self):
         directory = Slapd(self.cluster, ["anna", "ben", "cara", "dan", "eve", "new"], [group("agency", "cara")])

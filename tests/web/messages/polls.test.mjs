@@ -1,4 +1,4 @@
-/* tests/web/sdk/polls.test.mjs -- the format of a poll, and the rule of one vote per person. */
+/* tests/web/messages/polls.test.mjs -- the format of a poll, and the rule of one vote per person. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
