@@ -199,6 +199,25 @@ static void post_button(json_t *args)
     ws_close(&approver.ws);
 }
 
+void miss_click(void)
+{
+    char *out = NULL;
+    json_t *args = fill(op_row_find("action")->example);
+    json_t *page = ask_ok(&alice, "hist", json_pack("{s:s, s:i}", "c", group, "from", 1));
+    size_t i;
+    json_t *event;
+    json_array_foreach(json_object_get(page, "ev"), i, event)
+    {
+        if (json_object_get(json_object_get(event, "b"), "actions") != NULL)
+            json_object_set(args, "s", json_object_get(event, "s"));
+    }
+    json_object_set_new(args, "key", json_string("missed"));
+    cr_assert_eq(cluster_parley(&cluster, &out, "bot remove Approver"), 0, "%s", out);
+    json_decref(ask(&alice, "action", args));
+    json_decref(page);
+    free(out);
+}
+
 /* Bob makes a bot while he is an administrator, and then stops being one. */
 static void suspend_bot(void)
 {

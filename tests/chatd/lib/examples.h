@@ -30,5 +30,7 @@ example_runner ask, ask_ok;
 /* Prepare each example, in the order of the table, and pass it to `run`. That works like ask_ok,
  * but may return NULL except for chat.new, bot.add and file.new. */
 void run_examples(example_runner *run);
+/* After run_examples: remove the bot that posted a button, and click it again. */
+void miss_click(void);
 
 #endif /* TESTS_CHATD_LIB_EXAMPLES_H_ */

@@ -52,6 +52,9 @@ static const struct exemption {
     {"keys.send", "e2ee/keys/ a/s/", .early = true},
     /* The thread stays unread for the sender, who may have marked it so since. */
     {"send", "c/ p/", .optional = true},
+    /* An unused response URL expires, and a click without a stored outcome counts as unconfirmed.
+     */
+    {"action", "hooks/ c/", .optional = true},
     /* Nobody would receive the cookie. */
     {"join", "u/ a/s/", .optional = true},
 };

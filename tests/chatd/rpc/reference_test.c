@@ -818,6 +818,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
 {
     size_t count;
     run_examples(ask_ok);
+    miss_click();
     hear_streams();
     while (!field_heard(field_of("me", "unblock")))
         json_decref(hear(&alice, "me"));
