@@ -81,7 +81,7 @@ export class Session {
             const valid = this.on.validate?.(op, reply) ?? reply;
             return this.on.reply?.(op, fields, valid, options) ?? valid;
         } catch (refusal) {
-            if (!refusal.lost && refusal.t !== 'COLD') this.refused = STORE_AWAY.has(refusal.code);
+            if (!refusal.lost && !['COLD', 'BOT'].includes(refusal.t)) this.refused = STORE_AWAY.has(refusal.code);
             throw refusal;
         }
     }

@@ -64,9 +64,9 @@ export class Wire {
                 reject(new Refusal({ msg: 'not connected' }));
                 return;
             }
-            const mayBeCold = op === 'pins' || (op === 'hist' && !fields.hot);
+            const mayBeSlow = op === 'pins' || op === 'action' || (op === 'hist' && !fields.hot);
             const asked = performance.now() + (op === 'mark' ? MARK_BATCH_MS : 0);
-            this.waiting.set(i, { resolve, reject, arrived, asked, mayBeCold });
+            this.waiting.set(i, { resolve, reject, arrived, asked, mayBeSlow });
         });
     }
 
@@ -115,9 +115,9 @@ export class Wire {
         waiter.arrived?.(ok);
     }
 
-    /* How long the oldest question has waited. Slow cold history says nothing about the servers. */
+    /* How long the oldest question has waited. Slow cold history or a slow bot says nothing about the servers. */
     get unansweredMs() {
-        const oldest = [...this.waiting.values()].find(({ mayBeCold }) => !mayBeCold);
+        const oldest = [...this.waiting.values()].find(({ mayBeSlow }) => !mayBeSlow);
         return oldest ? performance.now() - oldest.asked : 0;
     }
 

@@ -117,15 +117,14 @@ export class Commands {
     render() {
         const shown = this.responses.filter(({ c }) => c === this.composer.one?.c);
         /** @param {{text: string, bot: string}} response */
-        const line = ({ text, bot }) =>
-            html`<div>
-                ${
-                    bot
-                        ? html`<strong><bdi>${bot}</bdi></strong
-                              ><br />`
-                        : nothing
-                }${guard([text], () => textNodes(text))}
-            </div>`;
+        const line = ({ text, bot }) => [
+            bot
+                ? html`<div class="quiet-text">
+                      ${t('From {bot}, only visible to you', { bot })}
+                  </div>`
+                : nothing,
+            html`<div>${guard([text], () => textNodes(text))}</div>`,
+        ];
         return html`<div class="editing answer" role="status" ?hidden=${shown.length === 0}>
                 <div class="answer-text" dir="auto">${shown.map(line)}</div>
                 ${iconAction('close', t('Close'), () => this.clear())}

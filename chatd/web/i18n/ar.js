@@ -147,6 +147,7 @@ export default {
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'صدّر مساحة عملك، وانسخ الأرشيف إلى الخادم، ثم شغّل هذا الأمر هناك. أضف --dry-run لترى أولًا ما سيُستورد.',
     'First steps': 'الخطوات الأولى',
+    'From {bot}, only visible to you': 'من {bot}، ظاهر لك فقط',
     'from the command line': 'من سطر الأوامر',
     'Import command': 'أمر الاستيراد',
     'Import from Slack or Mattermost': 'استيراد من Slack أو Mattermost',

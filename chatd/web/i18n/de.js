@@ -152,6 +152,7 @@ export default {
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportiere deinen Workspace, kopiere das Archiv auf den Server und führe dort diesen Befehl aus. Mit --dry-run siehst du vorab, was importiert würde.',
     'First steps': 'Erste Schritte',
+    'From {bot}, only visible to you': 'Von {bot}, nur für dich sichtbar',
     'from the command line': 'über die Kommandozeile',
     'Import command': 'Importbefehl',
     'Import from Slack or Mattermost': 'Aus Slack oder Mattermost importieren',

@@ -150,6 +150,7 @@ export default {
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exporta tu espacio de trabajo, copia el archivo al servidor y ejecuta allí este comando. Añade --dry-run para ver antes qué se importaría.',
     'First steps': 'Primeros pasos',
+    'From {bot}, only visible to you': 'De {bot}, solo visible para ti',
     'from the command line': 'desde la línea de comandos',
     'Import command': 'Comando de importación',
     'Import from Slack or Mattermost': 'Importar desde Slack o Mattermost',

@@ -153,6 +153,7 @@ export default {
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportez votre espace de travail, copiez l’archive sur le serveur et exécutez-y cette commande. Ajoutez --dry-run pour voir d’abord ce qui serait importé.',
     'First steps': 'Premiers pas',
+    'From {bot}, only visible to you': 'De {bot}, visible uniquement par vous',
     'from the command line': 'depuis la ligne de commande',
     'Import command': 'Commande d’importation',
     'Import from Slack or Mattermost': 'Importer depuis Slack ou Mattermost',

@@ -149,6 +149,7 @@ export default {
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'ワークスペースをエクスポートし、アーカイブをサーバーにコピーして、このコマンドを実行してください。--dry-runを付けると、インポートされる内容を事前に確認できます。',
     'First steps': 'はじめに',
+    'From {bot}, only visible to you': '{bot}から（あなただけに表示）',
     'from the command line': 'コマンドラインで作成',
     'Import command': 'インポートコマンド',
     'Import from Slack or Mattermost': 'SlackまたはMattermostからインポート',

@@ -20,6 +20,12 @@ class MessageControls extends HTMLElement {
         /** @type {Shown | undefined} */
         this.latest = Object.getOwnPropertyDescriptor(this, 'shown')?.value;
         Reflect.deleteProperty(this, 'shown');
+        // The list must keep its place when this replaces the text, or grows by itself later.
+        let isKnown = !this.latest;
+        this.resizes = new ResizeObserver(() => {
+            if (!isKnown) this.dispatchEvent(new Event('reshaped', { bubbles: true }));
+            isKnown = false;
+        });
     }
 
     /** @param {Shown} shown */
@@ -31,6 +37,7 @@ class MessageControls extends HTMLElement {
     /** A vote need not change the message's row, so a poll also follows its chat. */
     connectedCallback() {
         this.draw();
+        this.resizes.observe(this);
         const { row, context } = this.latest ?? {};
         let frame = 0;
         /** @param {string} what @param {unknown} c */
@@ -43,6 +50,7 @@ class MessageControls extends HTMLElement {
     }
 
     disconnectedCallback() {
+        this.resizes.disconnect();
         this.unsubscribe?.();
     }
 

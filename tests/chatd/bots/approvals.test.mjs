@@ -274,6 +274,7 @@ for (const [language, command, flags] of [
         };
         const bot = spawn(command, [...flags, script], { env, stdio: 'inherit' });
         t.after(() => bot.kill());
+        await bob.ask('me.set', { name: 'Bob B' });
         await alice.say(c, `deploy ${language}`);
         const { s } = await until('the question', async () =>
             (await alice.ask('hist', { c, back: true, limit: 5 })).ev.find(
@@ -284,5 +285,5 @@ for (const [language, command, flags] of [
         await until('the bot takes the click', () => click(s, 'details', language).catch(notYet));
         await privately(`Nobody has approved ${language} yet.`);
         await click(s, 'approve', language);
-        await becomes(s, `bob approved ${language}.`);
+        await becomes(s, `Bob B approved ${language}.`);
     });

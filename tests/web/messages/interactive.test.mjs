@@ -137,8 +137,18 @@ test("a bot's buttons work in the chat and in the Inbox, and say when the bot is
     await bob.getByRole('dialog').getByRole('button', { name: '*Go* <i>' }).click();
     await bob.getByText('bob chose go').waitFor();
 
-    await cluster.parley('bot', 'remove', 'Deployer');
-    await alice.getByRole('button', { name: 'Where', exact: true }).click();
-    await alice.getByRole('menuitem', { name: 'Staging' }).click();
-    await alice.getByText('is not available, so your click had no effect').waitFor();
+    const lines = Array.from({ length: 40 }, (_, i) => `line ${i}`);
+    await writeMany(cluster.user('carol'), c, lines);
+    await bot.send(c, { text: 'Again?', actions: [{ id: 'again', label: 'Again' }] });
+    bot.close();
+    await alice.getByRole('button', { name: 'Again', exact: true }).click();
+    const failure = alice.getByText('is not available, so your click had no effect');
+    await failure.waitFor();
+    await until('the error is in view', async () => {
+        const [line, list] = await Promise.all(
+            [failure, alice.locator('.thread .messages')].map((one) => one.boundingBox()),
+        );
+        return line.y + line.height <= list.y + list.height;
+    });
+    assert.equal(await alice.getByText('The server is busy.').count(), 0);
 });
