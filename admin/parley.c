@@ -1,6 +1,7 @@
 /* admin/parley.c -- the operator's command: the list of its subcommands. Each one is declared at
  * the end of its own file (admin/README.md). */
 #include "admin/cli/cli.h"
+#include "chatd/libraries.h"
 #include "raft/program/front_page.h"
 
 extern const struct command COMMAND_DEV, COMMAND_SETUP, COMMAND_CLUSTER_INIT, COMMAND_CA_INIT,
@@ -150,6 +151,7 @@ int main(int argc, char **argv)
         .words = cli.words,
         .options = &cli.options,
     };
+    libraries_init();
     int rv = commands_run_with_page(&parley, &(struct front_page){DAILY, GROUPS}, argc, argv);
     cli_disconnect(&cli);
     return rv;

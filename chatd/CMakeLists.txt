@@ -17,6 +17,7 @@ target_link_libraries(parley_chat_client PUBLIC
 
 add_library(parley_chat STATIC
   front.c
+  libraries.c
   metrics.c
   operations.c
   routes.c

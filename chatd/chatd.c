@@ -8,14 +8,13 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
-#include "chatd/accounts/password.h"
 #include "chatd/config/cert_keeper.h"
 #include "chatd/front.h"
+#include "chatd/libraries.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/metrics.h"
 #include "chatd/net/http_redirect.h"
 #include "chatd/operations.h"
-#include "chatd/previews/page.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/index.h"
 #include "chatd/sso/oidc.h"
@@ -188,8 +187,6 @@ static int open_front(struct daemon *d)
     cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
     d->conns_max = limit_files(config);
     d->group.transports = (unsigned)config->workers_count;
-    page_prepare();
-    password_prepare();
     CHECK(uv_sem_init(&d->hashing, memory_plan(config).hashes) == 0);
     d->ledger = ledger_create();
     front_make(d, d->settings);
@@ -356,6 +353,7 @@ int main(int argc, char **argv)
 {
     struct daemon d = {.argc = argc, .argv = argv};
     char why[OPTIONS_WHY_BYTES];
+    libraries_init();
     if (settings_open(&d, why) != 0) return refuse(why);
     if (print_requested(&d.settings->config)) {
         settings_free(d.settings);

@@ -41,7 +41,6 @@ int vault_open(struct vault *vault, struct task *task, const char *key_path)
     if (secret.len < VAULT_KEY_BYTES)
         return cli_fail(EXIT_FAILED, "%s: the key must be at least %d bytes long", key_path,
                         VAULT_KEY_BYTES);
-    CHECK(sodium_init() >= 0);
     crypto_generichash(vault->key, VAULT_KEY_BYTES, secret.data, secret.len, PURPOSE,
                        sizeof(PURPOSE) - 1);
     return 0;

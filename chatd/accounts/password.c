@@ -63,11 +63,6 @@ const char *password_validate(struct slice password, struct slice login)
 
 /* ---- hashing ---- */
 
-void password_prepare(void)
-{
-    CHECK(sodium_init() >= 0);
-}
-
 struct hash_job {
     uv_sem_t *hashing;
     struct buf *password;

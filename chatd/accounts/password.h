@@ -25,9 +25,6 @@ enum {
     PASSWORD_PAYER_JOBS_MAX = 32,
 };
 
-/* Call this before starting the workers. Until then, libsodium is not thread-safe and does not use
- * the processor's vector instructions. */
-void password_prepare(void);
 /* Return the reason why the password is too easy to guess for this login, or NULL if it is fine. */
 const char *password_validate(struct slice password, struct slice login);
 /* Hash the password. *hash is in the task's memory. */

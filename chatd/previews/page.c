@@ -206,11 +206,6 @@ void page_read(struct slice html, const char *type, struct page *out)
     buf_free(&tags);
 }
 
-void page_prepare(void)
-{
-    xmlInitParser();
-}
-
 void page_free(struct page *page)
 {
     for (size_t i = 0; i < PAGE_FIELDS; i++)

@@ -16,9 +16,6 @@ struct page {
     struct buf fields[PAGE_FIELDS];
 };
 
-/* Initialize libxml2. Call this once, before any other thread calls page_read. */
-void page_prepare(void);
-
 /* Extract the metadata from `html`, which may be truncated. `type` is the page's Content-Type. */
 void page_read(struct slice html, const char *type, struct page *out);
 void page_free(struct page *page);
