@@ -34,7 +34,8 @@ function(debian_package component name)
   install(CODE "
     include([[${PROJECT_BINARY_DIR}/version.cmake]])
     execute_process(COMMAND [[${CMAKE_CURRENT_SOURCE_DIR}/notices]] ${name} \${CPACK_PACKAGE_VERSION}
-      [[${PARLEY_MAINTAINER}]] [[${folder}]] COMMAND_ERROR_IS_FATAL ANY)" COMPONENT ${component})
+      [[${PARLEY_MAINTAINER}]] [[${CMAKE_BINARY_DIR}]] [[${folder}]] COMMAND_ERROR_IS_FATAL ANY)"
+    COMPONENT ${component})
   install(FILES ${folder}/copyright ${folder}/changelog.gz DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name}
     COMPONENT ${component})
 endfunction()

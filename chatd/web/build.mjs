@@ -3,8 +3,8 @@
  * it without a network.
  *
  * The names of built files hold a hash of what is in them. Beside each stand the same bytes packed,
- * for front-ends to send. FOLDER.d tells ninja which files were read. Old files of FOLDER go last,
- * so that a page always finds its own.
+ * for front-ends to send. FOLDER.d tells ninja which files were read, and FOLDER.licenses has their
+ * licenses, for the Debian package. Old files of FOLDER go last, so that a page always finds its own.
  *
  * The output depends only on the sources and the lock files, not on any folder's name: see verify.mjs.
  *
@@ -20,6 +20,7 @@ import { brotliCompress, constants, gzip } from 'node:zlib';
 import { Resvg } from '@resvg/resvg-js';
 import { build } from 'esbuild';
 
+import { licensesOf } from '../js/pack/licenses.mjs';
 import { emojiOf } from './build_emoji.mjs';
 import { writeGuide } from './build_guide.mjs';
 import { writeModules } from './build_modules.mjs';
@@ -259,6 +260,7 @@ await mkdir(folder, { recursive: true });
 const viewerFiles = await writeViewer(
     (entry) => compileModule({ entryPoints: [entry] }),
     writeHashed,
+    source,
 );
 const viewerStyle = await compileModule({ entryPoints: ['files/document_viewer.css'] });
 const viewer = {
@@ -376,3 +378,11 @@ for (const name of await readdir(folder)) {
 const escaped = (name) => path.resolve(name).replaceAll(' ', '\\ ');
 const target = escaped(path.join(folder, 'index.html'));
 await writeFile(`${folder}.d`, `${target}: ${[...read].map(escaped).join(' ')}\n`);
+
+/** Debian packages refer to the system's copy of the Apache license. @param {string} text */
+const withoutApache = (text) =>
+    text.replace(
+        /^\s*Apache License\s+Version 2\.0, January 2004.*/ms,
+        'See /usr/share/common-licenses/Apache-2.0.\n',
+    );
+await writeFile(`${folder}.licenses`, await licensesOf(read, withoutApache));

@@ -26,14 +26,15 @@ async function pdfData() {
  * Returns the URL of each library.
  * @param {(entry: string) => Promise<string>} compile
  * @param {(name: string, code: string) => Promise<string>} save - returns the built file's name
+ * @param {(file: string) => Promise<string>} source - reads a file as an input of the build
  */
-export async function writeViewer(compile, save) {
+export async function writeViewer(compile, save, source) {
     /** @type {Record<string, string>} */
     const urls = {};
     /** @param {string} key @param {string} code */
     const add = async (key, code) => (urls[key] = `/${await save(`viewer_${key}.mjs`, code)}`);
     /** @param {string} file */
-    const read = (file) => readFile(`${PDFJS}/${file}`, 'utf8');
+    const read = (file) => source(`${PDFJS}/${file}`);
     const polyfills = await compile('files/pdf_polyfills.js');
 
     // The Content Security Policy allows no WebAssembly here, so scans need these image decoders.

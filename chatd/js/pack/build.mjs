@@ -10,6 +10,8 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import openapiTS, { astToString } from 'openapi-typescript';
 
+import { licensesOf } from './licenses.mjs';
+
 const run = promisify(execFile);
 const folder = path.resolve(process.argv[2]);
 const packed = path.join(folder, 'package');
@@ -21,9 +23,12 @@ const PEERS = ['@matrix-org/matrix-sdk-crypto-wasm', 'fake-indexeddb'];
 about.peerDependencies = Object.fromEntries(PEERS.map((name) => [name, devDependencies[name]]));
 about.peerDependenciesMeta = Object.fromEntries(PEERS.map((name) => [name, { optional: true }]));
 
+/** @type {string[]} */
+const bundled = [];
+
 /** @param {string} entry @param {string} name @param {import('esbuild').BuildOptions} options */
-const bundle = (entry, name, options) =>
-    build({
+async function bundle(entry, name, options) {
+    const { metafile } = await build({
         absWorkingDir: process.cwd(),
         entryPoints: [entry],
         outfile: path.join(packed, name),
@@ -33,7 +38,10 @@ const bundle = (entry, name, options) =>
         legalComments: 'inline',
         logLevel: 'warning',
         ...options,
+        metafile: true,
     });
+    bundled.push(...Object.keys(metafile.inputs));
+}
 
 /** The package has no dependencies: types of others are left out. @param {string} types */
 async function writeTypes(types) {
@@ -72,5 +80,6 @@ await bundle('encryption/node_engine.js', 'encryption/node_engine.js', {
 await writeTypes(path.join(packed, 'types'));
 await writeFile(path.join(packed, 'package.json'), `${JSON.stringify(about, null, 2)}\n`);
 await copyFile('README.md', path.join(packed, 'README.md'));
-await copyFile('../../LICENSE', path.join(packed, 'LICENSE'));
+const license = (await readFile('../../LICENSE', 'utf8')) + (await licensesOf(bundled));
+await writeFile(path.join(packed, 'LICENSE'), license);
 await run('npm', ['pack', '--silent', '--pack-destination', folder], { cwd: packed });

@@ -162,7 +162,7 @@ class Compose(Case):
         self.assertFalse((IMAGE.root / "usr/bin/parley-server").exists(), "it needs systemd and Python")
 
     def test_the_image_has_the_licenses_of_bundled_libraries(self):
-        self.assertIn("The web client may include", (IMAGE.root / "usr/share/doc/parley-chatd/copyright").read_text())
+        self.assertIn("Includes lit-html", (IMAGE.root / "usr/share/doc/parley-chatd/copyright").read_text())
         self.assertIn("LGPL", (IMAGE.root / "usr/share/doc/libraft/copyright").read_text())
 
     def test_secrets_are_created_once(self):

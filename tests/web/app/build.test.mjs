@@ -61,6 +61,15 @@ test('only files are named as what it is made of, so that a build without a chan
     for (const name of names.trim().split(/(?<!\\) /)) await stat(name.replaceAll('\\ ', ' '));
 });
 
+test('the licenses are those of the libraries that the client ships', async () => {
+    const text = await readFile(`${RELEASE}.licenses`, 'utf8');
+    const names = [...text.matchAll(/^---- Includes (\S+)/gm)].map(([, name]) => name);
+    const shipped = ['@matrix-org/matrix-sdk-crypto-wasm', 'idb', 'tus-js-client', 'pdfjs-dist'];
+    for (const name of shipped) assert.ok(names.includes(name), name);
+    for (const name of ['esbuild', 'ws', 'linkify-it']) assert.ok(!names.includes(name), name);
+    assert.match(text, /Includes idb .*\n\nISC License/);
+});
+
 test('the member guide refers only to files and headings that the server has', async () => {
     const pages = new Set(['member-guide.html']);
     for (const page of pages) {

@@ -132,6 +132,12 @@ test('packing the library first fetches the packages that it bundles', async () 
     assert.doesNotMatch(stdout, /chatd\/web/);
 });
 
+test('the package has the licenses of what it bundles', async () => {
+    const text = await readFile(path.join(folder, 'node_modules/parley-client/LICENSE'), 'utf8');
+    for (const name of ['ws', 'idb', 'tus-js-client'])
+        assert.ok(text.includes(`Includes ${name} `), name);
+});
+
 test('building the web client does not fetch the packing tools', async () => {
     const { stdout } = await run('ninja', ['-C', path.dirname(PARLEY), '-t', 'commands', 'chatd']);
     assert.match(stdout, /chatd\/js && .*npm ci/);
