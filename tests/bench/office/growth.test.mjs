@@ -41,6 +41,7 @@ const SLACK = {
 };
 /* A stall can move traffic from one action to the next. Real growth shows in every measurement. */
 const MEASUREMENTS_MAX = 3;
+const CACHED_EVENTS = 256;
 const PRESENCE_ROUNDS = 4; // Presence is pushed up to a second after a connection changes.
 
 /* The channel has members who are `offline`, members who are `online` elsewhere, and members who are
@@ -333,6 +334,8 @@ async function costOfVotes(voters) {
         const ann = await pages.load('ann');
         await open(ann, c);
         const re = await send(ann, c, pollBody('Lunch?', ['Pizza', 'Soup']));
+        // A vote costs more once the poll has left the front-end's cache, so both sizes start there.
+        for (let i = 0; i < CACHED_EVENTS; i++) await send(ann, c, BODY);
         const counts = () => ({ ...store.counts, ...pages.counts });
         await pages.settle(PRESENCE_ROUNDS, counts);
         const before = counts();
@@ -357,8 +360,6 @@ test('the work for 1,000 voters is linear', async (t) => {
     for (const [count, slack] of Object.entries(SLACK)) {
         const change = `${count} ${small[count]} -> ${large[count]}`;
         t.diagnostic(change);
-        // Once the poll has left the cache of 256 events, each vote reads it, and the chat's state.
-        const expected = count === 'store_reads' ? 2 * large.transactions : FACTOR * small[count];
-        assert.ok(large[count] <= TOLERANCE * expected + slack, change);
+        assert.ok(large[count] <= TOLERANCE * FACTOR * small[count] + slack, change);
     }
 });
