@@ -408,10 +408,10 @@ test('who looks elsewhere is told of news by the system, once a message', async 
     await context.close();
 });
 
-/* The README's code block that contains the text, adapted to this test's cluster. */
-async function readmeBlock(text) {
-    const readme = await readFile(path.join(TOP, 'README.md'), 'utf8');
-    return [...readme.matchAll(/^```\w+\n([^]*?)^```/gm)]
+/* The tutorial's code block that contains the text, adapted to this test's cluster. */
+async function tutorialBlock(text) {
+    const page = await readFile(path.join(TOP, 'admin/docs/first-bot.md'), 'utf8');
+    return [...page.matchAll(/^```\w+\n([^]*?)^```/gm)]
         .map(([, code]) => code)
         .find((code) => code.includes(text))
         .replace('http://127.0.0.1:8001', cluster.url(1).slice(0, -1))
@@ -419,8 +419,8 @@ async function readmeBlock(text) {
         .replace('chatd/python', path.join(TOP, 'chatd/python'));
 }
 
-test("the README's curl command sends one message when it runs twice", async () => {
-    const command = await readmeBlock('curl');
+test("the tutorial's curl command sends one message when it runs twice", async () => {
+    const command = await tutorialBlock('curl');
     for (const dup of [undefined, true]) {
         const { stdout } = await promisify(execFile)('sh', ['-c', command]);
         const response = JSON.parse(stdout);
@@ -429,9 +429,9 @@ test("the README's curl command sends one message when it runs twice", async () 
     await alice.locator('.chat', { hasText: 'Hello, Alice!' }).locator('.badge').waitFor();
 });
 
-test("the README's bot can be found by name, and replies", async (t) => {
-    await writeFile(cluster.path('bot.py'), await readmeBlock('parley.messages()'));
-    const bot = spawn('sh', ['-c', await readmeBlock('bot add')], {
+test("the tutorial's bot can be found by name, and replies", async (t) => {
+    await writeFile(cluster.path('bot.py'), await tutorialBlock('parley.messages()'));
+    const bot = spawn('sh', ['-c', await tutorialBlock('bot add')], {
         cwd: cluster.dir,
         env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
         stdio: ['ignore', 'ignore', 'inherit'],
