@@ -6,7 +6,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from kit import FRONT, HERE, PORT, WORK, User, cli, dev, helper, main, request, serve, until
+from kit import FRONT, PORT, WORK, User, dev, helper, main, request, serve, until
 
 MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
 ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
@@ -36,14 +36,13 @@ class Webhook:
 
 
 class LeakedUrl(unittest.TestCase):
-    def test_bot_token_says_how_to_revoke_it(self):
+    def test_bot_token_replaces_it(self) -> None:
         hook = Webhook("leaked")
         post = """curl URL -d '{"text":"hello"}'"""
-        advice = re.search("URL is unchanged.*`parley (.*)`", cli("bot", "token", "leaked", *HERE).ok().stderr)
-        self.assertIsNotNone(advice)
-        self.assertEqual(hook.shell(post), "ok")
-        helper(*advice[1].split())
-        self.assertNotEqual(hook.shell(post), "ok")
+        url = helper("bot", "token", "leaked", "--url", FRONT).strip()
+        self.assertEqual(hook.shell(post), "no_service")
+        hook.url = url
+        self.assertEqual((hook.shell(post), hook.texts()), ("ok", ["hello"]))
 
 
 class Curl(unittest.TestCase):
