@@ -96,7 +96,8 @@ int bot_leave_groups(struct task *task, struct slice id, struct slice by)
 }
 
 /* An ambiguous name fails with ERR_EXISTS. Anyone can add the bot to another group with the same
- * name, so picking one of the groups could leak the bot's messages. */
+ * name, so picking one of the groups could leak the bot's messages. For the same reason, a private
+ * group does not inherit the name of an archived group that the bot had joined earlier. */
 int bot_find_group(struct task *task, struct slice id, struct slice title, struct slice *chat)
 {
     struct slice wanted = group_title_normalized(task, title), group;
@@ -105,6 +106,7 @@ int bot_find_group(struct task *task, struct slice id, struct slice title, struc
         db_scan(task, query_attributes(stream, slice_str(USER_GROUPS), PAGE_GROUPS));
     struct buf *found = task_buf(task);
     unsigned searched = 0;
+    uint64_t first_archived = UINT64_MAX, private_match = 0; /* Versions in the bot's chat list. */
     if (wanted.len == 0) return ERR_NOT_FOUND;
     const struct task_block *mark = task_mark(task);
     for (struct item_view item, name; db_next_item(scan, &item); task_free_since(task, mark)) {
@@ -117,10 +119,14 @@ int bot_find_group(struct task *task, struct slice id, struct slice title, struc
         if (err == 0 && !slice_equal(group_title_normalized(task, name.value), wanted)) continue;
         if (err == 0) err = group_state_read(task, group, &state);
         if (err != 0 && err != ERR_NO_STREAM) return err;
+        if (err == 0 && state.archived && item.version < first_archived)
+            first_archived = item.version;
         if (err != 0 || state.archived) continue;
         if (found->len > 0) return ERR_EXISTS;
         buf_append(found, group);
+        if (!state.rules.open) private_match = item.version;
     }
+    if (first_archived < private_match) return ERR_EXISTS;
     *chat = buf_bytes(found);
     return scan->err == 0 && found->len == 0 ? ERR_NOT_FOUND : scan->err;
 }

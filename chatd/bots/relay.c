@@ -267,25 +267,28 @@ static void delete_webhook(struct task *task, struct relay *relay)
     relay_idle(relay, db_commit(txn) == 0 ? BACKOFF_MAX_MS : RETRY_MS);
 }
 
-/* Delete a webhook that keeps failing. First post a message to the group, so that the webhook's
- * creator finds out. An error in posting is ignored, since the bot may have been removed. */
-static void give_up(struct task *task, void *arg)
+/* Delete a webhook, after posting the reason to its group. An error in posting is ignored, since
+ * the bot may have been removed. */
+static void disable(struct task *task, struct relay *relay, struct slice reason)
 {
-    struct relay *relay = arg;
-    const struct outgoing_request *last = &relay->request;
     struct buf *fields = task_buf(task);
-    struct slice text =
-        last->status > 0
-            ? task_format(task, "This webhook was disabled because its server returned HTTP %d.",
-                          last->status)
-            : task_format(task,
-                          "This webhook was disabled because its server could not be reached (%s).",
-                          last->why);
+    struct slice text = task_format(task, "This webhook was disabled because %.*s.",
+                                    (int)reason.len, (const char *)reason.data);
     const char *key = is_slack_key(relay->to.secret) ? relay->id : "ended";
     hook_send_fields(fields, relay->to.chat, key, text, slice_str(""));
     if (!relay->all->stopped)
         (void)rpc_call(task, relay->worker, relay->to.bot, "send", buf_bytes(fields));
     delete_webhook(task, relay);
+}
+
+static void give_up(struct task *task, void *arg)
+{
+    struct relay *relay = arg;
+    const struct outgoing_request *last = &relay->request;
+    disable(task, relay,
+            last->status > 0
+                ? task_format(task, "its server returned HTTP %d", last->status)
+                : task_format(task, "its server could not be reached (%s)", last->why));
 }
 
 /* ---- posting an event ---- */
@@ -463,7 +466,8 @@ static void post_next(struct relay *relay)
 /* ---- reading events ---- */
 
 /* Read the next page of events. Returns ERR_REJECTED or ERR_NO_STREAM if the bot was removed from
- * the group, or the group is encrypted. */
+ * the group, or the group is encrypted. Returns ERR_NOT_FOUND if the group is private and the bot's
+ * owner is not a member, because the owner could otherwise keep reading it. */
 static int read_page(struct task *task, struct relay *relay)
 {
     struct slice bot = relay->to.bot, chat = relay->to.chat;
@@ -483,17 +487,22 @@ static int read_page(struct task *task, struct relay *relay)
     struct item_view settings;
     err = db_get(task, chat, slice_str(CHAT_SETTINGS), &settings);
     if (err != 0) return err;
-    bool history_all = chat_rules_of(task_copy(task, settings.value).data).history_all;
-    relay->visible = history_all ? 1 : permit.member.joined;
+    struct chat_rules rules = chat_rules_of(task_copy(task, settings.value).data);
+    relay->visible = rules.history_all ? 1 : permit.member.joined;
     /* A bot that was removed and added again must not see the events in between. */
     if (relay->lease.done + 1 < relay->visible) relay->lease.done = relay->visible - 1;
 
     struct store_query events = query_records(chat, relay->lease.done + 1, PAGE_EVENTS);
     events.limit_bytes = PAGE_BYTES;
-    const struct txn_check checks[] = {member, {TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)}};
+    enum { CHECK_MEMBER, CHECK_NOT_ENCRYPTED, CHECK_OWNER };
+    struct slice owner = slice_str(permit.owner.id);
+    const struct txn_check checks[] = {member,
+                                       {TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)},
+                                       {TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, owner)}};
     events.checks = checks;
-    events.checks_count = ARRAY_COUNT(checks);
+    events.checks_count = owner.len > 0 && !rules.open ? CHECK_OWNER + 1 : CHECK_OWNER;
     err = db_query(task, &events);
+    if (err == ERR_REJECTED && events.failed == CHECK_OWNER) return ERR_NOT_FOUND;
     if (err == ERR_RESET) relay->lease.done = events.head.first - 1; /* Skip expired events. */
     if (err != 0) return err;
     buf_keep(&relay->page, buf_bytes(&events.rows));
@@ -507,6 +516,8 @@ static void read_events(struct task *task, void *arg)
     int err = read_page(task, arg);
     if (err == ERR_REJECTED || err == ERR_NO_STREAM)
         delete_webhook(task, arg);
+    else if (err == ERR_NOT_FOUND)
+        disable(task, arg, slice_str("its creator is not in this private channel anymore"));
     else
         relay_idle(arg, err == 0 || err == ERR_RESET ? 0 : RETRY_MS);
 }

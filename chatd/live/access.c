@@ -6,6 +6,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/proto/secret.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 }; /* The precision of a device's last-seen time. */
 /* Pruning the device list gives up after this many conflicts. It is tried again when the user's
@@ -39,7 +40,9 @@ static void check_done(struct permit *permit, int err)
     struct admission *admission = CONTAINER_OF(permit, struct admission, permit);
     admission->access.version = permit->user.version;
     admission->access.factor = permit->user.factor;
-    admission->checked(admission, err, err == ERR_PERM ? refusal_text(permit->refusal) : NULL);
+    struct slice user = slice_from(admission_stream(admission), strlen(USER_STREAM));
+    admission->checked(admission, err,
+                       err == ERR_PERM ? refusal_text_for(permit->refusal, user) : NULL);
 }
 
 bool access_cookie(struct slice cookie, struct auth_claims *out)
@@ -359,7 +362,7 @@ static void close_if_revoked(struct session *session, const struct item_view *it
     const struct access *access = &session->access;
     enum refusal refusal = permit_revokes(item, &access->credential, access->version);
     if (refusal != REFUSAL_NONE)
-        conn_close(session->conn, CLOSE_TOKEN, refusal_text(refusal));
+        conn_close(session->conn, CLOSE_TOKEN, refusal_text_for(refusal, session_user(session)));
     else if (slice_equal(item->key, slice_str(USER_BOT)) && item->version > access->version)
         conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
 }

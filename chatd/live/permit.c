@@ -25,6 +25,12 @@ const char *refusal_text(enum refusal refusal)
     return REFUSALS[refusal].text;
 }
 
+const char *refusal_text_for(enum refusal refusal, struct slice user)
+{
+    if (refusal != REFUSAL_ENDED || !id_is_bot(user)) return refusal_text(refusal);
+    return "this bot token was replaced or is incorrect: `parley bot token` creates a new one";
+}
+
 bool refusal_final(enum refusal refusal)
 {
     return REFUSALS[refusal].final;

@@ -64,6 +64,8 @@ enum refusal {
  * credential is permanently invalid. */
 const char *refusal_text(enum refusal refusal);
 bool refusal_final(enum refusal refusal);
+/* Like refusal_text, in words that fit `user`: a bot's token is stored like a browser session. */
+const char *refusal_text_for(enum refusal refusal, struct slice user);
 
 /* The inputs to the organization's second-factor policy. A zeroed struct passes every policy. */
 struct factor_state {

@@ -265,6 +265,13 @@ test('chat.postMessage takes the name of a channel or the id of a user', async (
     await until('there are two', async () => (await post('#alerts')) === 'ambiguous_channel');
     await bob.ask('chat.archive', { c: second });
     assert.equal(await post('#alerts'), alerts);
+
+    // Archiving a channel must not hand its messages to a private one that came later.
+    await bob.ask('chat.unarchive', { c: second });
+    await alice.ask('chat.archive', { c: alerts });
+    assert.equal(await post('#alerts'), 'ambiguous_channel');
+    await bob.ask('chat.set', { c: second, settings: { join: 'open' } });
+    assert.equal(await post('#alerts'), second);
 });
 
 test("chat.postMessage takes Slack's other ways to give a text and a thread", async () => {

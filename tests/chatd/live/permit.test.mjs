@@ -303,7 +303,9 @@ test('a bot is disconnected when its owner loses access', LIMIT, async () => {
     await cluster.parley('user', 'role', 'heir', 'member');
     assert.equal(await adopted.closed, 4501);
     const renewed = await cluster.parley('bot', 'token', bot.u);
-    assert.ok((await visit(renewed.trim(), 'd')).ok, 'the operator owns it now');
+    const last = await connect(renewed.trim(), 'd'); // The operator owns it now.
+    assert.match((await visit(token, 'd')).err.msg, /bot token was replaced/);
+    last.close();
 });
 
 test('a ban takes the bots of the banned user out of the group', LIMIT, async () => {
@@ -338,6 +340,37 @@ test('an outgoing webhook gets no edit of a message from before it joined', LIMI
         events.map(({ b }) => b?.text),
         [undefined, 'new'],
     );
+});
+
+test('an outgoing webhook stops once its creator cannot read the channel', LIMIT, async (t) => {
+    const texts = { '/invite': [], '/open': [] };
+    const server = http.createServer(async (request, reply) => {
+        texts[request.url].push(JSON.parse(Buffer.concat(await request.toArray())).data.b.text);
+        reply.end();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    const [stayer, leaver] = [cluster.user('stayer'), cluster.user('leaver')];
+    await cluster.parley('user', 'role', 'leaver', 'admin');
+    for (const [path, received] of Object.entries(texts)) {
+        const { c } = await stayer.ask('chat.new', {
+            key: path,
+            title: `Hooked ${path}`,
+            users: ['leaver'],
+            settings: path === '/open' ? { join: 'open' } : {},
+        });
+        await stayer.ask('chat.role', { c, users: ['leaver'], role: 'admin' });
+        const url = `http://127.0.0.1:${server.address().port}${path}`;
+        await leaver.ask('webhook.add', { c, name: 'Archive', url });
+        await stayer.say(c, 'before');
+        await until('the webhook works', () => received.includes('before'));
+        await stayer.ask('chat.kick', { c, users: ['leaver'] });
+        await stayer.say(c, 'after');
+        const announced = async () =>
+            JSON.stringify(await stayer.ask('hist', { c })).includes('webhook was disabled');
+        await until('an outcome', async () => received.includes('after') || announced());
+        assert.equal(received.includes('after'), path === '/open', path);
+    }
 });
 
 test('blocking a stranger grants neither presence nor notes', LIMIT, async () => {
