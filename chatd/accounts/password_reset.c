@@ -13,6 +13,7 @@
 #include "chatd/accounts/reset_link.h"
 #include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
+#include "chatd/admin/identity.h"
 #include "chatd/limits/rates.h"
 #include "chatd/mail/mail.h"
 #include "chatd/rpc/rpc.h"
@@ -203,9 +204,13 @@ static int route_reset(struct rpc *rpc)
     if (err == 0) err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_NAMES), 1, &rows);
     (void)next_item(&rows, &login);
     if (err == 0) err = db_get(rpc->task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
-    if (err == 0 && arg_text(rpc->args, "password").len > 0)
-        err = managed.version != 0 ? use_company_password(rpc, txn, &link)
-                                   : set_password(rpc, txn, &link, &login.value);
+    if (err == 0 && arg_text(rpc->args, "password").len > 0) {
+        err = identity_record_recovery(txn, link.user);
+        if (err == 0)
+            err = managed.version != 0 ? use_company_password(rpc, txn, &link)
+                                       : set_password(rpc, txn, &link, &login.value);
+        if (err == 0) err = identity_finish_recovery(txn);
+    }
     if (err == ERR_NOT_FOUND && txn != NULL && txn->outcome.failed == no_new_passkey)
         return rpc_fail(rpc, FAULT_RATE, "a passkey was added at the same time: try again");
     if (err == ERR_NOT_FOUND) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET});

@@ -92,20 +92,47 @@ static int drop_credentials(struct db_txn *txn)
     return 0;
 }
 
+static int logout_intent(struct task *task, struct slice user, struct intent *intent)
+{
+    struct stream_head timers;
+    int err = db_head(task, KEY(TIMERS_STREAM, user), &timers);
+    if (err != 0) return err;
+    struct buf *value = task_buf(task);
+    buf_varint(value, timers.last);
+    *intent = (struct intent){&LOGOUT_INTENT, .value = buf_bytes(value)};
+    return 0;
+}
+
 static int try_log_out(struct task *task, const struct identity_logout *request)
 {
     struct db_txn *txn = account_txn(task, request->user);
-    struct stream_head timers;
+    struct intent intent;
     struct slice rows;
     int err = require_target(txn, request->by);
     if (err == 0 && request->password) err = drop_credentials(txn);
     if (err == 0) err = access_rows_get(task, txn->txn.stream, &rows, NULL);
-    if (err == 0) err = db_head(task, KEY(TIMERS_STREAM, request->user), &timers);
+    if (err == 0) err = logout_intent(task, request->user, &intent);
     if (err != 0) return err;
-    struct buf *value = task_buf(task);
-    buf_varint(value, timers.last);
     sessions_revoke_all(txn, rows);
-    return intent_commit(txn, (struct intent){&LOGOUT_INTENT, .value = buf_bytes(value)});
+    return intent_commit(txn, intent);
+}
+
+int identity_record_recovery(struct db_txn *txn, struct slice user)
+{
+    struct intent intent;
+    int err = logout_intent(txn->task, user, &intent);
+    if (err == 0) intent_record(txn, intent);
+    return err;
+}
+
+/* Run the handler as a late one, which spares the session that `txn` has created. That session has
+ * not scheduled anything yet, so all messages are held. */
+int identity_finish_recovery(const struct db_txn *txn)
+{
+    struct buf *all = task_buf(txn->task);
+    buf_varint(all, UINT64_MAX);
+    return intent_finish(txn,
+                         (struct intent){&LOGOUT_INTENT, .value = buf_bytes(all), .late = true});
 }
 
 /* Remove the user's encryption devices. Mark them as expired, because an expired device keeps its

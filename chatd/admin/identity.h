@@ -49,6 +49,10 @@ MUST_CHECK int identity_logout_details(struct task *task, struct identity_logout
 /* Revoke all of the user's sessions, tokens and reset links, which closes their connections. Also
  * remove their encryption devices, and put their scheduled messages on hold. */
 MUST_CHECK int identity_log_out(struct task *task, struct identity_logout request);
+/* Put the user's scheduled messages on hold when `txn` redeems a reset link, because an intruder
+ * may have written them. Call the first function before the commit, and the second one after it. */
+MUST_CHECK int identity_record_recovery(struct db_txn *txn, struct slice user);
+MUST_CHECK int identity_finish_recovery(const struct db_txn *txn);
 
 struct key_login;
 /* Whether `login` has been revoked. It is the session or token of an encryption device. `rows`

@@ -12,6 +12,8 @@ const MAX_SSO_USERS = 3;
 
 export const hasAccount = (user) => user.kind === 'account' || user.kind === 'sso';
 export const browsers = (user) => user.clients.filter((client) => client.cookie);
+/* A logout or a reset holds back scheduled messages, and the model has no chat for the notices. */
+export const schedulesNothing = ({ timers }) => ![...timers.values()].some(({ c }) => c);
 const isAccount = (user) => user.kind === 'account';
 const validCount = (user) => user.clients.filter((client) => !client.revoked).length;
 export const cookieOf = (headers) => headers['set-cookie'].at(-1).split(';')[0];
@@ -227,7 +229,7 @@ export default {
             if (!link) return;
             const { user, code } = link;
             const rules = linkRules(link);
-            if (look || !isAccount(user) || t.random.chance(0.8)) {
+            if (look || !isAccount(user) || !schedulesNothing(user) || t.random.chance(0.8)) {
                 await t.request(null, 'reset', { code }, rules);
                 return;
             }

@@ -2,7 +2,7 @@
 import { revocationsApply, revoke } from '../barriers.mjs';
 import { expectEqual } from '../findings.mjs';
 import { needsOrgAdmin, notAmongEquals, refuse } from '../rules.mjs';
-import { assignLogin, endLinks, hasAccount } from './accounts.mjs';
+import { assignLogin, endLinks, hasAccount, schedulesNothing } from './accounts.mjs';
 import { settingApplies } from './people.mjs';
 
 const CENTURY_DAYS = 36500; // Nothing expires during a run.
@@ -34,9 +34,6 @@ const activation = (op, deactivated, weight) => ({
 
 const groupRules = (user, chat) =>
     needsOrgAdmin(user, refuse(404, !chat.isOpen && !chat.members.has(user), 'a private group'));
-
-/* A logout holds back scheduled messages, and the model has no chat for the notices about that. */
-const schedulesNothing = ({ timers }) => ![...timers.values()].some(({ c }) => c);
 
 export default {
     'admin.users': {

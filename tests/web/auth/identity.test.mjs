@@ -150,6 +150,18 @@ test('a logout holds back scheduled messages until their owner sends them', asyn
     await until('it is sent', () => has(boss, 'hist', { c }, 'Pay me'));
 });
 
+test('a reset link holds back scheduled messages, but not those written afterward', async () => {
+    const intruder = await join('recovered@example.org');
+    const { c } = await intruder.ask('chat.new', { key: 'recovered', title: 'Pay' });
+    const fields = { at: 4e12, c, b: { text: 'Pay me' } };
+    await intruder.ask('timer.send', { id: 'before', ...fields });
+    const { code } = await boss.ask('user.reset', { user: intruder.id });
+    const owner = await cluster.visitor().signIn('reset', { code, password });
+    await owner.ask('timer.send', { id: 'after', ...fields });
+    const errors = (await owner.ask('timers')).timers.map(({ id, error }) => [id, error]);
+    assert.deepEqual(Object.fromEntries(errors), { before: 'LOGOUT', after: undefined });
+});
+
 test('only an operator can attach an address that gets reset links', async () => {
     const [ben, cem] = [await addUser('Ben'), await addUser('Cem')];
     await boss.ask('user.login', { user: ben, login: 'ben@example.org' });
