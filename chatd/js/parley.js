@@ -545,11 +545,21 @@ export class Parley extends Link {
         const c = directId(to, this.me);
         if (to === this.me || this.recipients.has(to)) return c;
         const { ver, name } = await this.call('user.get', { user: to }, signal);
-        // This is no error, because an application's user needs no profile to get messages.
-        if (ver === 0 && !name)
+        if (ver === 0 && !name) {
+            const { groups = [] } = await this.call('chat.find', { q: to, limit: 100 }, signal);
+            const channel = groups.find(
+                (/** @type {{title: string}} */ { title }) =>
+                    title.toLowerCase() === to.toLowerCase(),
+            );
+            if (channel) {
+                const msg = `"${to}" is the name of a channel, not the id of a user: pass "${channel.c}"`;
+                throw new Refusal({ code: 422, t: 'FIELD', msg });
+            }
+            // This is no error, because an application's user needs no profile to get messages.
             console.warn(
                 `parley: no known user has the id "${to}". For a channel, pass its id (c/...). If the user exists, pass "${c}" to avoid this warning.`,
             );
+        }
         if (this.recipients.size >= RECIPIENTS_MAX) this.recipients.clear();
         this.recipients.add(to);
         return c;

@@ -398,7 +398,8 @@ class Parley(_Link):
     def send(self, to: str, what: str | _Json, key: str | None = None, **more: Any) -> _Json:
         """Send a message exactly once, and return when a majority of nodes have it on disk.
 
-        to: a chat id (c/... or d/.../...) or a user id. An unknown user causes a warning.
+        to: a chat id (c/... or d/.../...) or a user id. A public channel's name is refused, and
+            any other unknown id causes a warning.
         what: the text, or a complete message body.
         key: an idempotency key. Sending the same key to the same chat again does not create a second message.
         """
@@ -529,8 +530,12 @@ class Parley(_Link):
         chat = "d/" + "/".join(sorted([to, self.me]))
         if to != self.me and to not in self._recipients:
             profile = self.request("user.get", user=to)
-            # This is no error, because an application's user needs no profile to get messages.
             if profile.get("ver") == 0 and "name" not in profile:
+                for channel in self.request("chat.find", q=to, limit=100).get("groups", []):
+                    if channel["title"].lower() == to.lower():
+                        why = f'"{to}" is the name of a channel, not the id of a user: pass "{channel["c"]}"'
+                        raise Refused({"code": 422, "t": "FIELD", "msg": why})
+                # This is no error, because an application's user needs no profile to get messages.
                 warnings.warn(f'no known user has the id "{to}". For a channel, pass its id (c/...). '
                               f'If the user exists, pass "{chat}" to avoid this warning.', stacklevel=3)
             if len(self._recipients) >= REMEMBERED_MAX:

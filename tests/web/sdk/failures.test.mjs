@@ -214,6 +214,14 @@ bothChats('an unknown recipient causes one warning', async (scene) => {
     assert.match(scene.driver.warnings[0], /no known user has the id "general"/);
 });
 
+bothChats("a public channel's name is refused as a recipient", async (scene) => {
+    const title = `Lobby-${scene.name}`;
+    const fields = { key: title, title, settings: { join: 'open' } };
+    const { c } = await cluster.user('known').ask('chat.new', fields);
+    await scene.open();
+    await scene.fails(scene.write('x', title.toLowerCase()), { t: 'FIELD', message: RegExp(c) });
+});
+
 bothChats('file transfers survive outages', async (scene) => {
     const { driver, name } = scene;
     const c = `d/${name}/${name}`;
