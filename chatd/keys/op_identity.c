@@ -9,6 +9,7 @@
 #include "chatd/keys/device.h"
 #include "chatd/keys/op_backup.h"
 #include "chatd/keys/signatures.h"
+#include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
@@ -17,8 +18,31 @@ enum {
     SIGNATURE_CHARS = 86,
     SECRET_BYTES_MAX = 4096,
     /* A secret's name may contain a passkey id, which can be 1,364 bytes long. */
-    SECRET_NAME_BYTES_MAX = 1536
+    SECRET_NAME_BYTES_MAX = 1536,
+    RESET_WAIT_DAYS = 7,
+    DAY_MS = 24 * 3600 * 1000,
 };
+
+/* An administrator can log in as a user with a reset link, and could then destroy the keys to the
+ * user's history. So for a while after such a link, refuse a change that the master key has not
+ * signed. That gives the user time to notice. An operator's link replaces the notice, and so ends
+ * the wait. */
+static int check_not_taken_over(struct rpc *rpc, const struct user_keys *keys)
+{
+    struct item_view notice;
+    struct slice by, time, chats;
+    int err = db_get(rpc->task, rpc->user_stream, slice_str(USER_RESET_NOTICE), &notice);
+    if (err != 0 || notice.version == 0 || !scan_member(notice.value, "by", &by) ||
+        !scan_member(notice.value, "ts", &time) ||
+        env_wall_ms(rpc->task->env) - slice_integer(time) >= (int64_t)RESET_WAIT_DAYS * DAY_MS)
+        return err;
+    err = db_list(rpc->task, keys->stream, slice_str(KEYS_CHAT), 1, &chats);
+    if (err != 0 || chats.len == 0) return err;
+    return rpc_fail(rpc, FAULT_QUOTA,
+                    "for %d days after an administrator's reset link, this needs a valid proof: "
+                    "unlock this device, or ask an operator for a reset link",
+                    RESET_WAIT_DAYS);
+}
 
 /* ---- keys.secret ---- */
 
@@ -59,7 +83,7 @@ static int require_unlocked(const struct secret_change *change, struct user_keys
     if (arg_given(rpc->args, "proof")) return check_proof(change, keys);
     for (struct key_device *device = NULL; keys_next(keys, &device);)
         if (keys_is_unlocked(keys, device) && slice_equal(device->login.mark, change->login))
-            return 0;
+            return check_not_taken_over(rpc, keys);
     return rpc_fail(
         rpc, FAULT_DENIED,
         "only an unlocked device can change the recovery key or passkeys: unlock this one first");
@@ -244,6 +268,16 @@ static int replaces_nothing(struct rpc *rpc, bool *exempt)
     return 0;
 }
 
+/* Whether the current master key has signed its own replacement. */
+static bool replacement_is_signed(const struct new_identity *request, const struct user_keys *keys)
+{
+    struct rpc *rpc = request->use.rpc;
+    struct slice statement = task_format(
+        rpc->task, "parley identity %.*s %.*s", (int)rpc->user.len, (const char *)rpc->user.data,
+        (int)request->identity.id.len, (const char *)request->identity.id.data);
+    return signature_valid(keys->identity.id, statement, arg_text(rpc->args, "proof"));
+}
+
 static int approve(struct new_identity *request)
 {
     struct rpc *rpc = request->use.rpc;
@@ -261,7 +295,8 @@ static int approve(struct new_identity *request)
         return refuse_race(rpc);
     if (keys_find(keys, request->use.id) == NULL)
         return device_refuse_unknown(rpc, request->use.id);
-    err = rpc_audit(rpc, rpc->user, slice_str(""));
+    if (!replacement_is_signed(request, keys)) err = check_not_taken_over(rpc, keys);
+    if (err == 0) err = rpc_audit(rpc, rpc->user, slice_str(""));
     request->approved = keys->version;
     return err;
 }
@@ -343,6 +378,10 @@ const struct op_row KEYS_IDENTITY_OPS[] = {
                   .max = KEYS_BATCH_BYTES_MAX),
          OPTIONAL("secrets", OBJECT, "the entries of secret storage: strings, by name",
                   .max = KEYS_OBJECT_BYTES_MAX),
+         OPTIONAL("proof", STRING,
+                  "the current master key's signature on the new one. For 7 days after an "
+                  "administrator's reset link, a replacement without it gets 429 `QUOTA`",
+                  .max = SIGNATURE_CHARS),
          OPTIONAL("old", STRING, "the user's password, to replace an identity",
                   .max = PASSWORD_BYTES_MAX)),
      .answers = FIELDS(ALWAYS("ver", "int", "the new version of the user's keys")),

@@ -7,6 +7,11 @@ import { action, explain, lead, Wizard } from './wizard.js';
 /** @import { Client } from '../../js/client.js' */
 /** @import { Place } from './devices.js' */
 
+const waitAfterResetLink = () =>
+    t(
+        'An administrator recently created a reset link for your account. To protect your messages, you can reset encryption only 7 days after that. Unlock this device instead, or ask the people who run the server for a new link.',
+    );
+
 /**
  * Resolves to whether the identity was replaced.
  * @param {Client} client
@@ -34,6 +39,7 @@ async function reset(client, { title, text, keepHistory, advice, label, first })
         } catch (/** @type {any} */ refusal) {
             // The server asks for the password unless the login is recent.
             if (refusal.t === 'FIELD' && !password) return show(true);
+            if (refusal.t === 'QUOTA') throw { msg: waitAfterResetLink() };
             if (refusal.t !== 'DENIED') throw refusal;
             const msg = password
                 ? t('Your current password is incorrect.')

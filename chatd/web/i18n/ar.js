@@ -75,6 +75,8 @@ export default {
     'Also sent to the channel': 'أُرسل إلى القناة أيضًا',
     'Also sent to the chat': 'أُرسل إلى المحادثة أيضًا',
     'An administrator has muted you.': 'كتمك أحد المسؤولين.',
+    'An administrator recently created a reset link for your account. To protect your messages, you can reset encryption only 7 days after that. Unlock this device instead, or ask the people who run the server for a new link.':
+        'أنشأ أحد المسؤولين مؤخرًا رابط إعادة تعيين لحسابك. لحماية رسائلك، لا يمكنك إعادة تعيين التشفير إلا بعد 7 أيام من ذلك. افتح قفل هذا الجهاز بدلًا من ذلك، أو اطلب رابطًا جديدًا من مشغّلي الخادم.',
     'An archived channel has this name. Unarchive it, or choose another name.':
         'توجد قناة مؤرشفة بهذا الاسم. ألغِ أرشفتها أو اختر اسمًا آخر.',
     'An edit of this message cannot be decrypted': 'تعذّر فك تشفير أحد تعديلات هذه الرسالة',

@@ -79,6 +79,8 @@ export default {
     'Also sent to the channel': 'Auch an den Channel gesendet',
     'Also sent to the chat': 'Auch an den Chat gesendet',
     'An administrator has muted you.': 'Ein Administrator hat dich stummgeschaltet.',
+    'An administrator recently created a reset link for your account. To protect your messages, you can reset encryption only 7 days after that. Unlock this device instead, or ask the people who run the server for a new link.':
+        'Ein Administrator hat kürzlich einen Link zum Zurücksetzen deines Kontos erstellt. Zum Schutz deiner Nachrichten lässt sich die Verschlüsselung erst 7 Tage danach zurücksetzen. Entsperre stattdessen dieses Gerät, oder bitte die Betreiber des Servers um einen neuen Link.',
     'An archived channel has this name. Unarchive it, or choose another name.':
         'Ein archivierter Kanal hat diesen Namen. Hebe die Archivierung auf oder wähle einen anderen Namen.',
     'An edit of this message cannot be decrypted':

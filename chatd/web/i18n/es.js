@@ -77,6 +77,8 @@ export default {
     'Also sent to the channel': 'Enviado también al canal',
     'Also sent to the chat': 'Enviado también al chat',
     'An administrator has muted you.': 'Un administrador te ha silenciado.',
+    'An administrator recently created a reset link for your account. To protect your messages, you can reset encryption only 7 days after that. Unlock this device instead, or ask the people who run the server for a new link.':
+        'Un administrador ha creado hace poco un enlace para restablecer tu cuenta. Para proteger tus mensajes, solo podrás restablecer el cifrado 7 días después. Desbloquea este dispositivo o pide un enlace nuevo a quienes operan el servidor.',
     'An archived channel has this name. Unarchive it, or choose another name.':
         'Un canal archivado tiene este nombre. Desarchívalo o elige otro nombre.',
     'An edit of this message cannot be decrypted':

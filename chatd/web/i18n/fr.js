@@ -79,6 +79,8 @@ export default {
     'Also sent to the channel': 'Également envoyé dans le canal',
     'Also sent to the chat': 'Également envoyé dans la conversation',
     'An administrator has muted you.': 'Un administrateur vous a mis en sourdine.',
+    'An administrator recently created a reset link for your account. To protect your messages, you can reset encryption only 7 days after that. Unlock this device instead, or ask the people who run the server for a new link.':
+        'Un administrateur a récemment créé un lien de réinitialisation pour votre compte. Pour protéger vos messages, vous ne pourrez réinitialiser le chiffrement que 7 jours après. Déverrouillez plutôt cet appareil, ou demandez un nouveau lien aux personnes qui exploitent le serveur.',
     'An archived channel has this name. Unarchive it, or choose another name.':
         'Un canal archivé porte ce nom. Désarchivez-le ou choisissez un autre nom.',
     'An edit of this message cannot be decrypted':

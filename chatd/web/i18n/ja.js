@@ -77,6 +77,8 @@ export default {
     'Also sent to the channel': 'チャンネルにも送信済み',
     'Also sent to the chat': 'チャットにも送信済み',
     'An administrator has muted you.': '管理者によってミュートされています。',
+    'An administrator recently created a reset link for your account. To protect your messages, you can reset encryption only 7 days after that. Unlock this device instead, or ask the people who run the server for a new link.':
+        '管理者が最近、あなたのアカウントのリセットリンクを作成しました。メッセージを保護するため、暗号化をリセットできるのはその7日後からです。代わりにこのデバイスのロックを解除するか、サーバーの運用者に新しいリンクを依頼してください。',
     'An archived channel has this name. Unarchive it, or choose another name.':
         'アーカイブ済みのチャンネルがこの名前を使用しています。アーカイブを解除するか、別の名前にしてください。',
     'An edit of this message cannot be decrypted': 'このメッセージの編集内容を復号できません',

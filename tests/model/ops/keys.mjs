@@ -125,7 +125,7 @@ export default {
             dehydrated: { device_id: t.name('DEHYDRATED'), device_keys: {}, device_data: {} },
         };
         const needsLogin = keys.master && ['account', 'sso'].includes(client.user.kind);
-        const rules = [mayRefuse([403, 422], needsLogin, 'no recent login')];
+        const rules = [mayRefuse([403, 422, 429], needsLogin, 'no recent login')];
         const audit = keys.master ? [{ what: 'keys.identity' }] : [];
         if (!(await t.request(client, 'keys.identity', fields, rules, { audit }))) return;
         if (keys.master) {
@@ -147,7 +147,7 @@ export default {
         const rules = [
             refuse(403, own.devices.length === 0, 'no device'),
             mayRefuse(403, own.counter === undefined, 'perhaps not unlocked'),
-            mayRefuse([403, 422], needsLogin, 'no recent login'),
+            mayRefuse([403, 422, 429], needsLogin, 'no recent login'),
         ];
         if (
             await t.request(client, 'keys.secret', { name, secret, master_key: keys.master }, rules)

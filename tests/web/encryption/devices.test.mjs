@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { User } from '../../lib/client.mjs';
 import { shiftedClock } from '../../lib/environment.mjs';
 import { connectionLost, lying, World } from './harness.mjs';
 
@@ -67,6 +68,38 @@ test('nobody can start writing to an identity that nothing can unlock', async ()
     await alice.send(c, 'welcome');
     await locked.engine.unlock({ recoveryKey });
     assert.deepEqual(await locked.read(c), ['welcome']);
+});
+
+test("after an administrator's reset link, only an unlocked device can destroy the keys", async () => {
+    const { cluster } = world;
+    const password = 'correct horse';
+    const join = { code: await cluster.invite(), name: 'Vic', login: 'vic', password };
+    const { id } = await cluster.visitor().signIn('join', join);
+    const laptop = await world.device(id).start();
+    const recoveryKey = await laptop.engine.createRecoveryKey();
+    const c = await alice.direct(laptop);
+    await alice.send(c, 'first');
+    await cluster.parley('user', 'role', 'boss', 'admin');
+    const boss = new User(cluster.origin(), { token: await world.token('boss') });
+    await boss.ask('user.reset', { user: id });
+
+    const { fields } = laptop.requests.findLast(({ op }) => op === 'keys.secret');
+    const deletion = { ...fields, secret: undefined, proof: undefined, old: password };
+    await assert.rejects(laptop.request('keys.secret', deletion), { t: 'QUOTA' });
+    const locked = await world.device(id).start();
+    await assert.rejects(locked.engine.resetIdentity({ password }), { t: 'QUOTA' });
+    locked.intercept = (op, sent, forward) =>
+        op === 'keys.identity' ? locked.request(op, { ...sent, proof: fields.proof }) : forward();
+    await assert.rejects(locked.engine.resetIdentity({ password }), { t: 'QUOTA' });
+    delete locked.intercept;
+
+    await locked.engine.unlock({ recoveryKey });
+    await locked.engine.resetIdentity({ keepHistory: true, password });
+    assert.deepEqual(await locked.read(c), ['first']);
+
+    // An operator's link ends the wait, for a user who has really lost everything.
+    await cluster.parley('user', 'reset', id, '--url', cluster.origin());
+    await (await world.device(id).start()).engine.resetIdentity({ password });
 });
 
 test('only an unlocked device changes the recovery key, and the others are told', async () => {

@@ -6,6 +6,7 @@ import { readDehydrated } from './dehydrated.js';
 import { refresh } from './directory.js';
 import { EncryptionError, lockedError, throwUnlessRemote } from '../platform/errors.js';
 import { adoptSecrets, pendingSecrets, publishIdentity, validateSecrets } from './identity.js';
+import { identityStatement, sign } from './proofs.js';
 import { reconcile, signedDevices } from './reconcile.js';
 import { decryptEntry } from './secret_storage.js';
 import { catchUp, sync } from './sync.js';
@@ -83,7 +84,9 @@ export async function resetIdentity(device, { keepHistory, password }) {
     }
     const mine = await requireListed(device);
     const secrets = await pendingSecrets(device);
-    await publishIdentity(device, secrets, { if_ver: mine.ver, old: password });
+    const statement = identityStatement(device.user, secrets.masterKey);
+    const proof = keepHistory ? await sign(device, statement) : undefined;
+    await publishIdentity(device, secrets, { if_ver: mine.ver, old: password, proof });
     await adoptSecrets(device, secrets);
     await sync(device).catch(throwUnlessRemote); // The next sync continues it.
 }

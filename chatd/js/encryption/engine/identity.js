@@ -60,7 +60,7 @@ export async function pendingSecrets(device) {
  * a refusal or a lost race changes nothing.
  * @param {Device} device
  * @param {Secrets} secrets
- * @param {{if_ver: unknown, old?: string}} fields
+ * @param {{if_ver: unknown, old?: string, proof?: string}} fields
  */
 export async function publishIdentity(device, { bundle }, fields) {
     const keys = await withScratchMachine(userId(device.user), async (machine) => {

@@ -1,5 +1,5 @@
 /* proofs.js -- statements that a user's master key signs: "this room key is mine", "I added this
- * member", and "store this secret".
+ * member", "store this secret", and "this key replaces me".
  *
  * They are not JSON, so they cannot be confused with anything that the library signs. */
 
@@ -21,6 +21,9 @@ export const addStatement = (c, user, masterKey) => `parley add ${c} ${user} ${m
 /** @param {string} user @param {unknown} ver @param {string} name @param {string} [entry] - none for a deletion */
 export const secretStatement = (user, ver, name, entry = '') =>
     `parley secret ${user} ${ver} ${entry.length} ${entry} ${name}`;
+
+/** @param {string} user @param {string} masterKey - the new one */
+export const identityStatement = (user, masterKey) => `parley identity ${user} ${masterKey}`;
 
 /** @param {Device} device @param {string} statement @returns {Promise<string>} */
 export async function sign({ machine, user, secrets }, statement) {
