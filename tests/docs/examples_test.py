@@ -16,7 +16,10 @@ ETC = WORK / "etc"
 # Commands that can address a cluster get this test's.
 SHELL = """
 parley() {
-    case $1 in ca | cert | data-key | config) command parley "$@" ;; *) command parley "$@" --dir "$DATA" ;; esac
+    case $1:$2 in
+        ca:* | cert:new | data-key:* | config:* | token:alice) command parley "$@" ;;
+        *) command parley "$@" --dir "$DATA" ;;
+    esac
 }
 sudo() { "${@:3}"; }
 """
@@ -39,7 +42,7 @@ def localize(text: str) -> str:
 
 
 class Examples(unittest.TestCase):
-    def check(self, page: str, start: str = "", code: int = 0) -> None:
+    def check(self, page: str, start: str | tuple[str, ...] = "", code: int = 0) -> None:
         """Run the page's commands that begin with `start`."""
         chosen = [example for example in examples(page) if example[0].startswith(start)]
         self.assertTrue(chosen, page)
@@ -65,8 +68,14 @@ class Examples(unittest.TestCase):
         with mock.patch.dict(os.environ, PARLEY_CONFIG=str(WORK / "parley.ini")):
             self.check("configuration", "parley")
         self.check("monitoring")
-        self.check("integrations", "parley")  # webhook_test.py runs curl.
-        for page in "authentication", "admin-console", "import-and-export", "upgrading":
+        # webhook_test.py runs curl, and doctor.test.mjs runs the checks that need a service.
+        self.check("integrations", ("parley bot", "parley webhook", "parley command"))
+        self.check("buttons")
+        (ETC / "shop.secret").write_text("s" * 64)
+        self.check("authentication", ("parley invite", "parley user", "parley org", "parley sso", "parley token"))
+        self.check("notifications", ("parley org", "parley doctor webpush"))
+        self.check("security", ("parley org", "parley cert list", "parley audit --user", "parley retention"))
+        for page in "admin-console", "import-and-export", "upgrading":
             self.check(page)
         (WORK / "parley.ini").rename(ETC / "parley.ini")
         write_settings(ETC / "logd.ini", node=1)
@@ -74,7 +83,7 @@ class Examples(unittest.TestCase):
             self.check("backup-and-recovery")
 
     def test_keys_and_certificates(self) -> None:
-        self.check("security")
+        self.check("security", ("parley ca", "parley cert new"))
         self.check("encryption-at-rest")
 
     def test_errors_in_settings(self) -> None:

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import http from 'node:http';
 import net from 'node:net';
 import { after, before, test } from 'node:test';
@@ -262,6 +263,28 @@ test('--send-to sends one email', async () => {
         s.mailbox.mails.splice(0).map(({ to }) => to),
         ['alice@example.org'],
     );
+});
+
+test("the manual's examples show what a passed check prints", async () => {
+    s.apns.faults.set(NOBODY, [400, { reason: 'BadDeviceToken' }]);
+    s.fcm.faults.set(NOBODY, Fcm.error(400, 'INVALID_ARGUMENT'));
+    const words = (text) => text.trim().replace(/\s+/g, ' ');
+    for (const name of ['authentication', 'integrations', 'notifications']) {
+        const url = new URL(`../../../admin/docs/${name}.md`, import.meta.url);
+        const page = await readFile(url, 'utf8');
+        for (const [, args, shown] of page.matchAll(/\$ parley doctor (.*)\n([^`]*)/g)) {
+            // webpush needs a cluster, so examples_test.py runs it.
+            if (args === 'webpush' || (args === 's3' && !Bucket.there)) continue;
+            const pattern = words(shown).replaceAll('...', '.*');
+            const { stdout } = await s.doctor(
+                args.split(' '),
+                args === 's3' ? { files: 's3' } : {},
+            );
+            assert.match(words(stdout), RegExp(`^${pattern}$`));
+        }
+    }
+    assert.equal(s.mailbox.mails.splice(0).length, 1);
+    await s.fcm.next(NOBODY);
 });
 
 test("a server's text can neither show a secret nor control the terminal", async () => {
