@@ -18,7 +18,7 @@ MUST_CHECK int record_begin(const struct cli *cli, struct cli_link *link, const 
  * NULL and returns 0. */
 MUST_CHECK int record_begin_copy(const struct cli *cli, struct cli_link *link, const char *what,
                                  const char *on, const char *how, struct audit **out);
-/* Record the action's result: 0 or an ERR_*. */
+/* Record the action's result: 0, an ERR_*, or an exit code. */
 void record_end(struct cli_link *link, struct audit *audit, int err);
 
 #endif /* ADMIN_CLI_AUDIT_H_ */

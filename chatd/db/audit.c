@@ -152,7 +152,10 @@ void audit_end(struct audit *audit, int err, void (*ended)(void *arg), void *arg
         audit_free(audit);
         return;
     }
-    const char *end = err == 0 ? "done" : err == ERR_REJECTED ? "refused" : err_text(err);
+    const char *end = err == 0              ? "done"
+                      : err > 0             ? "failed"
+                      : err == ERR_REJECTED ? "refused"
+                                            : err_text(err);
     audit->payload.len--;
     out_key_string(&audit->payload, "end", slice_str(end));
     out_object_end(&audit->payload);

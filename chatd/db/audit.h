@@ -39,9 +39,9 @@ struct audit *audit_make(const struct audit_event *act); /* Copies the contents 
  * iteration. It should perform the action if `err` is 0, and otherwise report the error. */
 void audit_begin(struct audit *audit, struct client *client, void (*begun)(void *arg, int err),
                  void *arg);
-/* Record the outcome (0 or an ERR_*) and free `audit`, which may be NULL. Nothing is recorded
- * unless the begin record was written. The optional callback `ended` runs once, when the write
- * succeeds or fails. It may run before this function returns. */
+/* Record the outcome (0, an ERR_*, or a command's exit code) and free `audit`, which may be NULL.
+ * Nothing is recorded unless the begin record was written. The optional callback `ended` runs once,
+ * when the write succeeds or fails. It may run before this function returns. */
 void audit_end(struct audit *audit, int err, void (*ended)(void *arg), void *arg);
 
 #endif /* CHATD_DB_AUDIT_H_ */
