@@ -27,11 +27,24 @@ class Backups(OneNodeCase):
             Path("bin", name).write_text(f"#!/bin/sh\n{script}\n")
             Path("bin", name).chmod(0o755)
 
-        result = run(ENTRYPOINT, "backups", "backups", "--rate", 64, "--quick",
+        result = run(ENTRYPOINT, "backups", "backups", "--rate", 64, "--quick", "--full",
                      "--settings=settings", "--objects", "settings", "--key", self.cluster.secret,
                      env={**os.environ, "PATH": f"{Path('bin').resolve()}:{os.environ['PATH']}"})
         result.want("the first round makes a backup", 1, "backup 1")
         self.assertIn("revocations/latest", run("diff", "-rq", "first", "backups").stdout, result)
+
+    def test_only_the_first_backup_starts_a_new_folder(self) -> None:
+        Path("bin").mkdir()
+        # Each reading of the clock is in another hour, and the loops end after two backups.
+        stand_ins = {"date": "echo 2001-01-01T$$", "parley": '[ "$2" = revocations ] || echo "$*" >>calls',
+                     "sleep": '[ "$(cat calls | wc -l)" -lt 2 ]'}
+        for name, script in stand_ins.items():
+            Path("bin", name).write_text(f"#!/bin/sh\n{script}\n")
+            Path("bin", name).chmod(0o755)
+        run(ENTRYPOINT, "backups", "backups", "--new-folder", "--rate", 64,
+            env={**os.environ, "PATH": f"{Path('bin').resolve()}:{os.environ['PATH']}"})
+        self.assertEqual([("--new-folder" in line, "--rate 64" in line)
+                          for line in Path("calls").read_text().splitlines()], [(True, True), (False, True)])
 
 
 class ContainerCase(ClusterCase):
@@ -113,7 +126,7 @@ class Continuous(ContainerCase):
     def test_flags_that_would_lose_backups_are_refused(self):
         for words in [], ["backups"], [*self.repository, "--take-over"]:
             run(ENTRYPOINT, "backup-continuous", *words).want("a refusal", 2, "usage")
-        run(ENTRYPOINT, "backup-continuous", *self.repository, "--rate", 1).want("an unknown flag", 2, "--rate")
+        run(ENTRYPOINT, "backup-continuous", *self.repository, "--full").want("an unknown flag", 2, "--full")
 
 
 class Release(ContainerCase):
