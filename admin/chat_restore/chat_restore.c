@@ -37,7 +37,8 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(chat_restore_options, title)},
     {"dry-run", NULL, "Print what would be restored, and change nothing",
      OPTION_FLAG(chat_restore_options, dry_run)},
-    {"salvage", NULL, "Continue even if backup files, attachments or cold history are missing",
+    {"salvage", NULL,
+     "Continue even if backup files, attachments, cold history or records of deletions are missing",
      OPTION_FLAG(chat_restore_options, salvage)},
     {OPTION_GROUP(chat_restore_options, folder, FOLDER_OPTIONS)},
     {OPTION_GROUP(chat_restore_options, cold, COLD_OPTIONS)},
@@ -175,7 +176,7 @@ static int write_audited(struct chat_restore *restore, const char *time)
                           how.data, &audit);
     if (rv != 0) return rv;
     rv = copy_write(restore);
-    record_end(restore->cli->link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    record_end(restore->cli->link, audit, rv);
     return rv;
 }
 

@@ -171,6 +171,19 @@ static int check_tombstone(const struct chat_restore *restore, seq_t first)
     return 0;
 }
 
+/* Require --salvage if events after the backup are gone from the cluster. The revocations lack a
+ * deletion among them if it was removed before their next update, and nothing shows whether it was.
+ */
+static int check_lost_events(const struct chat_restore *restore)
+{
+    if (restore->count.unchecked == 0 || restore->options->salvage) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "the cluster no longer has %" PRIu64
+                    " event%s from after this backup, so deleted messages could come back unless "
+                    "the backup's revocations list them; to accept that, add --salvage",
+                    PLURAL(restore->count.unchecked));
+}
+
 /* ---- members ---- */
 
 static struct member_value saved_member(struct chat_restore *restore, struct slice user)
@@ -380,6 +393,7 @@ int filter_chat(struct chat_restore *restore)
     int rv = chat_restore_check(restore, read_tombstone(restore, &first));
     if (rv == 0) rv = read_all_revocations(restore);
     if (rv == 0) rv = check_tombstone(restore, first);
+    if (rv == 0) rv = check_lost_events(restore);
     if (rv != 0) return rv;
     int err = read_history_rule(restore);
     if (err == 0) err = read_later_events(restore);

@@ -213,7 +213,8 @@ class ChatRestore(MonthlyCase):
             self.bob.send(chat, "x" * 1000)
         self.expire(chat, deletion, "retention", chat, "--bytes", 500)
         self.back_up("--monthly", "--new-folder")
-        result = self.restored(chat, "--title", "Ours")
+        self.run_restore(chat).want("the revocations may have missed one", 1, "could come back", "--salvage")
+        result = self.restored(chat, "--title", "Ours", "--salvage")
         self.assertTrue(result["forever"])
         copy = self.bob.chats()["Ours"]["c"]
         self.assertEqual(texts(self.alice, copy), ["kept"])
