@@ -40,6 +40,9 @@ static const struct command_option OPTIONS[] = {
      "Reapply the deletions and access revocations that a newer backup folder records; with "
      "'none', data deleted after the backup comes back",
      OPTION_NONEMPTY(restore_command_options, restore.revocations)},
+    {"revocations-key", "FILE",
+     "Decrypt the --revocations folder with FILE, as after a change of the key (default: --key)",
+     OPTION_NONEMPTY(restore_command_options, restore.revocations_key)},
     {"objects", "DIR",
      "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
      "DIR name",
@@ -73,6 +76,8 @@ static int run(struct cli *cli)
     const struct restore_command_options *options = cli->options;
     bool dry_run = options->restore.dry_run;
     struct restore_job job;
+    if (options->restore.revocations_key[0] != '\0' && options->restore.revocations[0] == '\0')
+        return cli_fail(EXIT_USAGE, "--revocations-key requires --revocations");
     if (options->drill) return run_drill(cli, options);
     if (options->dir[0] != '\0' || options->port != 0)
         return cli_fail(EXIT_USAGE, "--dir and --port require --drill");

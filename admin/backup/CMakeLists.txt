@@ -40,6 +40,7 @@ target_sources(parley PRIVATE
   revocations_command.c
   revocations_file.c
   revocations_keys.c
+  revocations_lists.c
   revocations_note.c
   revocations_redo.c
   rollback.c

@@ -83,7 +83,7 @@ static void key_decode(struct reader *r, struct revocation *out)
                      !slice_is(out->stream, REPORTS_STREAM)) ||
                     out->user.len > 0;
     else if (out->kind == REVOKED_POLICY || out->kind == REVOKED_GROUP ||
-             out->kind == REVOKED_FORKS)
+             out->kind == REVOKED_FORKS || out->kind == REVOKED_LIST)
         r->failed = out->stream.len == 0 || out->user.len > 0;
     else
         r->failed = out->kind != REVOKED_ACCESS || !access_stream_is(out->stream, &owner) ||

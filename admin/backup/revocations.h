@@ -31,6 +31,7 @@ enum revocation_kind {
     REVOKED_POLICY, /* The retention policy and the legal hold of a stream. */
     REVOKED_GROUP,  /* What a group's settings allow, and whether it is archived. */
     REVOKED_FORKS,  /* The cluster's fork points (fork.h), which are stored like a revocation. */
+    REVOKED_LIST,   /* The custom emoji, or a user's repeating timers, that still exist. */
     REVOKED_KINDS_END
 };
 
@@ -61,7 +62,7 @@ struct revocation {
     bool banned;
     /* For REVOKED_MESSAGES, a varint seq per deleted message. For REVOKED_MEMBER, the user who made
      * the change. For REVOKED_ACCESS and REVOKED_POLICY, a key slice and a value slice per recorded
-     * attribute. */
+     * attribute. For REVOKED_LIST, such a pair per item. */
     struct buf bytes;
 };
 
@@ -194,6 +195,15 @@ struct slice key_lists_merge(struct task *task, struct slice key, struct slice o
  * reset, and mark all others as replaced. Call this only after access_redo has run for every
  * entry. */
 MUST_CHECK int identities_reconcile(struct task *task, struct revocations *all, struct slice user);
+
+/* ---- revocations_lists.c ---- */
+
+/* Whether the stream gets a REVOKED_LIST entry. */
+bool list_stream_is(struct slice stream);
+/* Append the items of such a stream to `out`, in the format of revocation.bytes. */
+MUST_CHECK int list_gather(struct task *task, struct slice stream, struct buf *out);
+/* Remove the items that the REVOKED_LIST entry lacks. */
+MUST_CHECK int list_redo(struct task *task, const struct revocation *one);
 
 /* ---- revocations_redo.c ---- */
 

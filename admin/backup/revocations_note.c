@@ -105,6 +105,15 @@ static int record_forks(struct recorder *recorder)
     return scan->err;
 }
 
+/* Release 0.4 cannot read a file with such an entry, so wait until a downgrade is impossible. */
+static int record_list(struct recorder *recorder)
+{
+    if (client_level(recorder->link->client) < LEVEL_OUTBOX) return 0;
+    struct revocation *one = entry_touch(recorder, REVOKED_LIST, slice_str(""));
+    one->bytes.len = 0;
+    return list_gather(recorder->link->task, recorder->stream, &one->bytes);
+}
+
 static int record_limits(struct recorder *recorder)
 {
     struct group_state state;
@@ -433,6 +442,7 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
     output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(recorder->streams_count));
     recorder->streams_count++;
     if (access_stream_is(stream, &user)) return record_access(recorder, user);
+    if (list_stream_is(stream)) return record_list(recorder);
     if (slice_is(stream, RESTORE_STREAM)) return record_forks(recorder);
     int err = recorder->revocations->has_policies ? record_policy(recorder) : 0;
     bool reports = recorder->revocations->has_policies && slice_is(stream, REPORTS_STREAM);

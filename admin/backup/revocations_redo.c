@@ -436,6 +436,13 @@ static int namespaces_redo(struct replay *replay, const struct revocation *one)
     return err;
 }
 
+/* A cluster that started from an older backup may never have had the items that it does not list.
+ */
+static int lists_redo(struct replay *replay, const struct revocation *one)
+{
+    return replay->history.diverged ? 0 : list_redo(replay->task, one);
+}
+
 /* ---- retention ---- */
 
 static int policy_redo(struct replay *replay, const struct revocation *one)
@@ -523,7 +530,7 @@ int revocations_redo(struct cli_link *link, struct revocations *revocations,
         {REVOKED_POLICY, policy_redo},     {REVOKED_MESSAGES, messages_redo},
         {REVOKED_MEMBER, member_redo},     {REVOKED_GROUP, limits_redo},
         {REVOKED_ACCESS, account_redo},    {REVOKED_ACCESS, resolve_conflicts},
-        {REVOKED_ACCESS, namespaces_redo},
+        {REVOKED_ACCESS, namespaces_redo}, {REVOKED_LIST, lists_redo},
     };
     struct replay replay = {
         .link = link, .own = revocations, .backup = backup, .task = link->task, .redone = out};

@@ -148,7 +148,8 @@ static void warn_of_other_history(const struct backup_folder *folder)
 
 struct adoption {
     struct revocations *own;
-    bool searching; /* Still skipping the subfolders whose revocations are older than `own`. */
+    bool searching;    /* Still skipping the subfolders whose revocations are older than `own`. */
+    bool same_cluster; /* Ignore the subfolders of other clusters. */
     /* A rollback was detected. No further clusters are added after that, because it is unknown
      * whether they were restored from the history before or after the rollback. */
     bool rolled_back;
@@ -211,7 +212,8 @@ static int adopt_revocations(const struct backup_folder *folder, bool second,
     struct revocations later = {0}, *own = adoption->own;
     int err = revocations_read(folder, &later);
     if (err == 0 && adoption->searching) adoption->searching = is_older(&later, own);
-    if (err == 0 && !adoption->searching) {
+    bool ignored = adoption->same_cluster && later.cluster != own->cluster;
+    if (err == 0 && !adoption->searching && !ignored) {
         /* Older revocations files have no lineage (lineage.h). For them, the only sign of a
          * rollback is a second subfolder in the same month. */
         bool same = later.cluster == own->cluster, unproven = same && own->lineage.len == 0;
@@ -255,6 +257,31 @@ int series_update_revocations(const struct backup_folder *folder, struct revocat
 {
     return adopt_series(folder, folder->path + folder->root_len + 1,
                         &(struct adoption){.own = revocations});
+}
+
+int series_update_named_month(const struct backup_folder *folder, struct revocations *revocations)
+{
+    struct backup_folder parent = *folder;
+    const char *name = strrchr(folder->path, '/') + 1;
+    if (series_is_month(name)) series_leave_month(&parent);
+    if (strcmp(parent.path, folder->path) == 0) return 0;
+    return adopt_series(&parent, name,
+                        &(struct adoption){.own = revocations, .same_cluster = true});
+}
+
+int series_enter_revocations(struct backup_folder *folder)
+{
+    struct series series = {0};
+    int err = ERR_NOT_FOUND;
+    int rv = folder->path[folder->root_len] == '\0' ? series_list(folder, &series) : 0;
+    for (size_t i = series.count; rv == 0 && err == ERR_NOT_FOUND && i-- > 0;) {
+        struct revocations found = {0};
+        folder_enter(folder, series.names[i]);
+        err = revocations_read(folder, &found);
+        revocations_free(&found);
+    }
+    free(series.names);
+    return rv;
 }
 
 int series_add_successors(const struct backup_folder *folder, struct revocations *revocations)

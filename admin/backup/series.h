@@ -48,6 +48,10 @@ bool series_is_set_aside(const char *name);
 MUST_CHECK int series_find(const struct folder_options *options, struct cli_link *link,
                            const char *name, int64_t until_ms, struct backup_folder *out);
 
+/* Return the time of the connected cluster's oldest readable backup in the folder or, if it is a
+ * monthly subfolder, in any month. Returns 0 if there is none. */
+int64_t series_oldest_ms(const struct backup_folder *folder);
+
 /* Enter the subfolder for the cluster's next backup. If `fresh` is set, start a new subfolder.
  * Otherwise fail if another cluster has taken the folder, unless `owned` says that it is this
  * cluster's repository. */
@@ -60,6 +64,12 @@ struct revocations;
  * through `next`. */
 MUST_CHECK int series_update_revocations(const struct backup_folder *folder,
                                          struct revocations *revocations);
+/* If the user named a monthly subfolder, update its `revocations` from the later months of the same
+ * cluster. Naming a month is the way to ignore the clusters that were restored from it. */
+MUST_CHECK int series_update_named_month(const struct backup_folder *folder,
+                                         struct revocations *revocations);
+/* If series_find found no backup, enter the newest subfolder that has revocations, if any. */
+MUST_CHECK int series_enter_revocations(struct backup_folder *folder);
 /* Like series_update_revocations, but `revocations` may have been loaded from any folder. Searches
  * `folder` and, if it is a monthly subfolder, the other months too. */
 MUST_CHECK int series_add_successors(const struct backup_folder *folder,

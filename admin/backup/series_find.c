@@ -36,3 +36,38 @@ int series_find(const struct folder_options *options, struct cli_link *link, con
     free(series.names);
     return rv;
 }
+
+static int64_t oldest_ms(const struct backup_folder *folder)
+{
+    uint64_t *numbers;
+    unsigned count;
+    int64_t time_ms = 0;
+    int err = backup_lists(folder->env, folder->path, &numbers, &count);
+    if (err != 0) return 0;
+    err = ERR_NOT_FOUND;
+    for (unsigned i = 0; i < count && folder_is_damage(folder, err); i++) {
+        struct backup backup = {0};
+        err = backup_load(folder->env, folder->path, &folder->key, numbers[i], &backup);
+        if (err == 0 && backup.cluster == client_cluster(folder->link->client))
+            time_ms = backup.time_ms;
+        backup_free(&backup);
+    }
+    free(numbers);
+    return time_ms;
+}
+
+int64_t series_oldest_ms(const struct backup_folder *folder)
+{
+    struct backup_folder month = *folder;
+    struct series series = {0};
+    int64_t time_ms = 0;
+    if (folder->path[folder->root_len] == '\0') return oldest_ms(folder);
+    folder_enter(&month, NULL);
+    int rv = series_list_all(&month, &series);
+    for (size_t i = 0; rv == 0 && time_ms == 0 && i < series.count; i++) {
+        folder_enter(&month, series.names[i]);
+        time_ms = oldest_ms(&month);
+    }
+    free(series.names);
+    return time_ms;
+}

@@ -361,6 +361,15 @@ static bool is_successor_folder(const struct restore_job *job, const struct back
     return found;
 }
 
+static int open_revocations(struct restore_job *job, struct backup_folder *out)
+{
+    struct folder_options options = job->options.folder;
+    const char *key = job->options.revocations_key;
+    if (key != NULL && key[0] != '\0') options.key = key;
+    int rv = series_find(&options, &job->link, job->options.revocations, 0, out);
+    return rv != 0 ? rv : series_enter_revocations(out);
+}
+
 static int collect_revocations(struct restore_job *job)
 {
     const struct restore_options *options = &job->options;
@@ -369,13 +378,14 @@ static int collect_revocations(struct restore_job *job)
     if (strcmp(options->revocations, "none") == 0) return 0;
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
     bool separate = options->revocations[0] != '\0';
-    int rv =
-        separate ? series_find(&options->folder, &job->link, options->revocations, 0, &other) : 0;
+    int rv = separate ? open_revocations(job, &other) : 0;
     bool successor = rv == 0 && separate && is_successor_folder(job, &other);
     const struct backup_folder *source = separate && !successor ? &other : own;
     if (rv == 0) rv = revocations_load(source, &job->backup, &job->revocations);
     if (rv == 0 && source->path[source->root_len] != '\0')
         rv = series_update_revocations(source, &job->revocations);
+    else if (rv == 0 && !separate)
+        rv = series_update_named_month(own, &job->revocations);
     if (rv == 0 && successor && !is_same_series(own, &other))
         rv = series_add_successors(&other, &job->revocations);
     if (rv == 0 && source != own) rv = history_check(job, other.path);

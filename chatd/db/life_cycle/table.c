@@ -229,7 +229,7 @@ const struct stream_kind STREAM_KINDS[] = {
     {CUSTOM_EMOJI_STREAM, .rows = ROWS(
         INTENT_RECORDS,
         {KEYS(CUSTOM_EMOJI_NAME, CUSTOM_EMOJI_PART),
-         ORGANIZATION(DELETED_BY("emoji.remove"), AS_BACKED_UP)},
+         ORGANIZATION(DELETED_BY("emoji.remove"), ON_RESTORE("a removed emoji stays removed"))},
         {KEYS(CUSTOM_EMOJI_UPLOAD), ORGANIZATION(DELETED_BY("emoji.add"), AS_BACKED_UP)},
         {KEYS(CUSTOM_EMOJI_IMPORTED, CUSTOM_EMOJI_FENCE), BOOKKEEPING(PERMANENT)})},
     {HOOKS_STREAM, .rows = ROWS(
@@ -349,7 +349,7 @@ const struct stream_kind STREAM_KINDS[] = {
         {KEYS(TIMER_HEADER, TIMER_DETAILS),
          OWNER_STREAM_USER, DELETED_BY("timer.cancel, or firing"),
          IN("timers", TIMERS), DO(ERASURE_TIMERS), NO("a hold covers a message once it is posted"),
-         ON_RESTORE("scheduled messages are held back, unless they repeat")},
+         ON_RESTORE("scheduled messages are held back; a series continues unless it was canceled")},
         {KEYS(STREAM_RECORDS), BOOKKEEPING(DELETED_BY("later changes"))}),
      .erased_first = true},
     {KEYS_STREAM, .rows = KEYS_ROWS, .erased_first = true},

@@ -1,8 +1,11 @@
 """Access is narrowed after the backup, without anybody being removed for good."""
+import base64
+
 from kit import FRONT, OneNodeCase, cli, main
 
 WIDE = {"join": "open", "history": "all", "preview": "open", "add": "members", "color": "red"}
 POLICIES = {"visibility": "shared", "notices": "none", "encrypt": "default", "second-factor": "everyone"}
+SERIES = {"at": 4000000000000, "repeat": {"every": "day", "start": "2027-01-04T09:30", "tz": "UTC"}}
 
 
 class NarrowedAccess(OneNodeCase):
@@ -45,6 +48,26 @@ class NarrowedAccess(OneNodeCase):
             self.assertIn("127.0.0.2", alice.ask("integrations", kind="command")["integrations"][0]["host"])
         with self.subTest("the organization's policies"):
             self.assertEqual([cli("org", name).ok().stdout for name in POLICIES], policies)
+
+    def test_removed_emoji_and_canceled_series_stay_gone(self) -> None:
+        alice = self.alice
+        cli("user", "role", "u/alice", "admin").ok()
+        for name in "kept", "removed", "replaced":
+            alice.do("emoji.add", name=name, data=base64.b64encode(b"GIF89a the first image").decode())
+            alice.do("timer.remind", id=name, text=name, **SERIES)
+        alice.do("timer.remind", id="once", text="once", at=SERIES["at"])
+        cli("backup", "backups").ok()
+        for name in "removed", "replaced":
+            alice.do("emoji.remove", name=name)
+            alice.do("timer.cancel", id=name)
+        alice.do("emoji.add", name="replaced", data=base64.b64encode(b"GIF89a another image").decode())
+        alice.do("timer.remind", id="replaced", text="another text", **SERIES)
+        self.parley("backup", "revocations", "backups").ok()
+        self.restore("backups")
+        with self.subTest("emoji"):
+            self.assertEqual([one["name"] for one in alice.ask("emoji.list")["emoji"]], ["kept"])
+        with self.subTest("timers"):
+            self.assertEqual({one["id"] for one in alice.ask("timers")["timers"]}, {"kept", "once"})
 
 
 main()

@@ -55,6 +55,19 @@ class Series(MonthlyCase):
         self.assertEqual(self.texts(CHAT), ["kept"])
         self.assertNotIn("keep_ms", cli("retention", CHAT, "--json").json)
 
+    def test_revocations_are_found_from_a_named_month_and_in_months_without_a_backup(self):
+        self.alice.send(CHAT, "kept")
+        deleted = self.alice.send(CHAT, "deleted")
+        self.back_up()
+        Path("backups", *folders()).rename("backups/2001-01")
+        self.alice.send(CHAT, k="del", re=deleted)
+        for folder in "backups", "other":
+            cli("backup", "revocations", folder, "--monthly").ok()
+        for options in [], ["--revocations", "other"]:
+            with self.subTest(options):
+                self.restore("backups/2001-01", *options)
+                self.assertEqual(self.texts(CHAT), ["kept"])
+
     def test_a_stray_backup_beside_the_months_does_not_hide_them(self):
         cli("backup", "backups").ok()
         self.alice.send(CHAT, "later")
