@@ -28,12 +28,10 @@
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/backup_report.h"
+#include "admin/cluster/cold_nodes.h"
 #include "admin/cluster/conditions.h"
 #include "admin/data/hot_rule.h"
 #include "chatd/proto/json.h"
-
-/* The default MiB per second. It leaves disk and network capacity for users. */
-enum { RATE_MIB = 32 };
 
 struct backup_options {
     struct folder_options folder;
@@ -44,8 +42,10 @@ struct backup_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"rate", "MIB", "Limit the transfer rate to MIB mebibytes per second",
-     OPTION_NUMBER(backup_options, rate_mib, 1, 1000000, "MiB per second", RATE_MIB)},
+    {"rate", "MIB",
+     "Limit the transfer rate to MIB mebibytes per second (default: as saved by `parley backup "
+     "init`, or 32)",
+     OPTION_NUMBER(backup_options, rate_mib, 1, BACKUP_RATE_MIB_MAX, "MiB per second", 0)},
     {"quick", NULL,
      "Check only the sizes of the files from earlier backups, instead of reading them",
      OPTION_FLAG(backup_options, quick)},
@@ -207,6 +207,10 @@ static int record_folder(const struct job *job)
         db_json(task, json_pack("{s:I, s:o, s:b}", "time_ms", (json_int_t)job->backup.time_ms,
                                 "uploads_omitted", json_of_uint(job->objects.omitted_count),
                                 "cold_omitted", omits_cold_history(job)));
+    /* `parley cold sweep` must keep the objects that such backups need. */
+    if (job->options->objects[0] == '\0' && cold_nodes_setting(&job->survey, "bucket") != NULL)
+        json_object_set_new(facts, BACKUP_NEEDS_COLD_MS,
+                            json_integer(series_oldest_ms(&job->folder)));
     if (scheduled_is_folder(task, job->cli->words[0])) (void)!scheduled_rules(task, &rules);
     int rv = erasure_forecast(&job->folder, &rules, job->options->monthly, facts);
     int err = repository_record(&job->folder, &job->repository, job->options->monthly,
@@ -271,7 +275,7 @@ static int backup_make(struct job *job)
         int err = backup_save(folder->env, folder->path, &folder->key, &job->backup);
         if (err != 0) rv = folder_fail(folder, path, err);
     }
-    record_end(job->link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    record_end(job->link, audit, rv);
     if (rv == 0) rv = record_folder(job);
     if (rv == 0 && objects_rv == 0) rv = record_success(job);
     if (rv == 0 && job->options->settings[0] != '\0')
@@ -457,6 +461,7 @@ static int run(struct cli *cli)
     int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
     if (rv == 0 && cli->words[0] == NULL) rv = machine_require_own(cli, "backup needs FOLDER");
     if (options.every_s > 0) options.quick |= scheduled_is_on(getenv("PARLEY_BACKUP_QUICK"));
+    if (options.rate_mib == 0) options.rate_mib = scheduled_rate_mib(memory, cli->words[0]);
     options.folder.writes = true;
     if (rv == 0) rv = run_with(cli, &options);
     task_destroy(memory);

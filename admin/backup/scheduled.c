@@ -31,6 +31,16 @@ int64_t scheduled_every_ms(struct task *task, enum scheduled_job job)
     return 1000 * (int64_t)seconds;
 }
 
+uint64_t scheduled_rate_mib(struct task *task, const char *name)
+{
+    const char *why;
+    uint64_t rate_mib = 32; /* This leaves disk and network capacity for users. */
+    if (scheduled_is_folder(task, name))
+        (void)!option_number(scheduled_setting(task, "RATE"), 1, BACKUP_RATE_MIB_MAX, &rate_mib,
+                             &why);
+    return rate_mib;
+}
+
 bool scheduled_is_on(const char *value)
 {
     static const char *const OFF[] = {"", "0", "n", "no", "off", "false"};

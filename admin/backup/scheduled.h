@@ -21,6 +21,8 @@ MUST_CHECK bool scheduled_rules(struct task *task, struct thinning_rules *out);
 /* Return the interval of a periodic job. */
 enum scheduled_job { SCHEDULED_BACKUP, SCHEDULED_REVOCATIONS, SCHEDULED_VERIFY };
 int64_t scheduled_every_ms(struct task *task, enum scheduled_job job);
+/* Return the MiB per second at which to back up to the folder `name`, which may be NULL. */
+uint64_t scheduled_rate_mib(struct task *task, const char *name);
 /* Whether the value of a switch, which may be NULL, turns it on. */
 bool scheduled_is_on(const char *value);
 /* If `name` is the scheduled folder or is inside it, add its key and S3 options. */

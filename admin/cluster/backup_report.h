@@ -6,6 +6,9 @@
 
 #include "admin/cli/cli.h"
 
+/* In a folder's record, the time of its oldest backup, if the backups leave out cold history. */
+#define BACKUP_NEEDS_COLD_MS "needs_cold_since_ms"
+
 /* The end of a sentence about a backup. It takes PLURAL(count). */
 #define BACKUP_OMITS "leaves out %" PRIu64 " upload%s in S3: a restore needs that bucket too\n"
 

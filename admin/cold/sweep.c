@@ -15,10 +15,12 @@
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
+#include "admin/cluster/backup_report.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cold/objects.h"
 #include "admin/cold/pieces.h"
 #include "chatd/db/bulk/batch.h"
+#include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "raft/program/drill.h"
 
@@ -38,7 +40,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_DURATION(sweep_options, after_ms)},
     {"dry-run", NULL, "Report what would be deleted, and change nothing",
      OPTION_FLAG(sweep_options, dry_run)},
-    {"force", NULL, "Proceed even though the latest verified backup is older than --after",
+    {"force", NULL, "Proceed even though a backup that may need the objects is older than --after",
      OPTION_FLAG(sweep_options, force)},
     {"batch", "N", "Examine N objects at a time; each takes 48 bytes of memory",
      OPTION_NUMBER(sweep_options, batch, 1, 100000000, "objects", 1000000)},
@@ -211,8 +213,7 @@ static void object_listed(void *arg, const struct cold_name *name, uint64_t byte
 /* ---- the command ---- */
 
 /* Fail if the latest verified backup is older than --after, because the sweep could delete that
- * backup's objects. Older backups run the same risk. They are not checked, because the cluster
- * records only the latest backup's time. */
+ * backup's objects. */
 static int check_backup(const struct sweep *sweep)
 {
     char age[DATE_TEXT_BYTES];
@@ -228,6 +229,26 @@ static int check_backup(const struct sweep *sweep)
                     duration_text((uint64_t)age_ms, age));
 }
 
+/* Older backups run the same risk, unless they have their own copies of the objects. */
+static int check_older_backups(const struct sweep *sweep)
+{
+    char age[DATE_TEXT_BYTES];
+    const json_t *folders = backup_report_read(sweep->task);
+    for (size_t i = 0; i < json_array_size(folders) && !sweep->options->force; i++) {
+        const json_t *folder = json_array_get(folders, i);
+        int64_t oldest_ms = json_integer_value(json_object_get(folder, BACKUP_NEEDS_COLD_MS));
+        int64_t age_ms = env_wall_ms(sweep->task->env) - oldest_ms;
+        if (oldest_ms > 0 && age_ms >= sweep->options->after_ms)
+            return cli_fail(EXIT_FAILED,
+                            "the oldest backup in %s is %s old and has no copy of cold history, so "
+                            "it may need objects that this sweep would delete: raise --after, or "
+                            "pass --force if you will not restore that backup",
+                            json_member_text(folder, "folder"),
+                            duration_text((uint64_t)age_ms, age));
+    }
+    return 0;
+}
+
 static int sweep_all(struct sweep *sweep)
 {
     struct cli_link *link = sweep->cli->link;
@@ -235,13 +256,14 @@ static int sweep_all(struct sweep *sweep)
     struct audit *audit = NULL;
     duration_text((uint64_t)sweep->options->after_ms, after);
     int rv = check_backup(sweep);
+    if (rv == 0) rv = check_older_backups(sweep);
     if (rv == 0 && !sweep->options->dry_run)
         rv = record_begin(sweep->cli, link, "cold.sweep", "", after, &audit);
     if (rv != 0) return rv;
     int err = objects_list(&sweep->objects, client_cluster(link->client), object_listed, sweep);
     rv = sweep->rv;
     if (rv == 0) rv = err != 0 ? fail(sweep, err) : sweep_batch(sweep, true);
-    if (audit != NULL) record_end(link, audit, rv == 0 ? 0 : ERR_CANCELED);
+    if (audit != NULL) record_end(link, audit, rv);
     return rv;
 }
 

@@ -17,8 +17,8 @@
 
 /* systemd's commands never use the values of the first two, so those may have a comment. */
 static const char *const NAMES[] = {
-    "MONTHS", "QUICK",          "DIR",   "OPTIONS",           "SETTINGS",    "OBJECTS",
-    "KEEP",   "VERIFY_OPTIONS", "EVERY", "REVOCATIONS_EVERY", "VERIFY_EVERY"};
+    "MONTHS", "QUICK",          "DIR",   "OPTIONS",           "SETTINGS",     "OBJECTS",
+    "KEEP",   "VERIFY_OPTIONS", "EVERY", "REVOCATIONS_EVERY", "VERIFY_EVERY", "RATE"};
 enum { COMMENTABLE_COUNT = 2 };
 
 /* A quoted value may span lines. */
@@ -84,6 +84,9 @@ static const char *check_value(const char *name, const char *value)
     if (strstr(name, "EVERY") != NULL &&
         option_number(value, 1, JOB_EVERY_S_MAX, &(uint64_t){0}, &why) != 0)
         return "expected a number of seconds, up to a year";
+    if (strcmp(name, "RATE") == 0 &&
+        option_number(value, 1, BACKUP_RATE_MIB_MAX, &(uint64_t){0}, &why) != 0)
+        return "expected a number of MiB per second";
     for (size_t i = 0; i < ARRAY_COUNT(SWITCHES); i++)
         if (slice_is_nocase(slice_str(value), SWITCHES[i])) return NULL;
     return strcmp(name, "QUICK") == 0 ? "expected yes or no" : NULL;

@@ -9,6 +9,8 @@
 
 #include "admin/cli/cli.h"
 
+enum { BACKUP_RATE_MIB_MAX = 1000000 };
+
 struct backup_env {
     json_t *values;    /* The variables, by their names without PARLEY_BACKUP_. */
     const char *fault; /* Describes an invalid line, or is NULL. */

@@ -1,9 +1,14 @@
 /* admin/backup/repository/init.c -- parley backup init: create, change or take over a repository.
  *
  * The command writes the key, the identity, the cluster's record and backup.env, in that order, so
- * the timers switch only to a folder that works. After an interruption, run it again. */
+ * the timers switch only to a folder that works. After an interruption, run it again.
+ *
+ * With --new-key, the key is first written to NEXT_KEY_FILE. It replaces KEY_FILE only once the new
+ * folder works, so a failure leaves the scheduled backups running. */
+#include <errno.h>
 #include <openssl/rand.h>
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "admin/backup/repository/env_file.h"
@@ -18,12 +23,14 @@
 #include "log/base/level.h"
 
 #define KEY_FILE "backup.key"
+#define NEXT_KEY_FILE KEY_FILE ".new"
 #define DEFAULT_RULES "--keep-hourly 48 --keep-daily 30"
 #define SPECIAL "\t\r\n\"'\\#;*?" /* systemd or the timers' shell would interpret these. */
 
 struct init_options {
     struct thinning_rules rules;
-    bool no_settings, no_objects, take_over;
+    bool no_settings, no_objects, take_over, new_key;
+    uint64_t rate_mib;
     struct folder_options folder;
 };
 
@@ -33,6 +40,12 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(init_options, no_settings)},
     {"no-objects", NULL, "Leave out cold history and uploads that are stored in S3",
      OPTION_FLAG(init_options, no_objects)},
+    {"rate", "MIB", "Limit backups to MIB mebibytes per second (default: 32)",
+     OPTION_NUMBER(init_options, rate_mib, 1, BACKUP_RATE_MIB_MAX, "MiB per second", 0)},
+    {"new-key", NULL,
+     "Replace /etc/parley/backup.key, and keep the old key under another name; FOLDER must be "
+     "empty",
+     OPTION_FLAG(init_options, new_key)},
     {"take-over", NULL,
      "Use the folder even if it belongs to another cluster, as after a restore, or has lost its "
      "backups",
@@ -47,6 +60,8 @@ struct init {
     bool named; /* FOLDER was given. */
     bool needs_new_key;
     char default_key[CLI_PATH_BYTES];
+    const char *old_folder; /* The scheduled folder that FOLDER replaces, or NULL. */
+    const char *old_key;    /* Where --new-key has kept the previous key, or NULL. */
     struct backup_folder folder;
     struct repository repository;
     uint64_t last_writer; /* The cluster that made the folder's newest backup, or 0. */
@@ -70,6 +85,28 @@ static int connect_to_own(struct cli *cli)
                     LEVEL_JOB_REPORTS);
 }
 
+/* One repository has one key, so a new key needs a new folder. A folder that has only an identity
+ * may be from an interrupted run, whose key is then used again. */
+static int open_for_new_key(struct init *init, struct cli_link *link, const char *name)
+{
+    char next[CLI_PATH_BYTES];
+    struct series series = {0};
+    init->options.folder.key = machine_path(KEY_FILE, init->default_key);
+    init->needs_new_key = !machine_has(NEXT_KEY_FILE);
+    int rv = folder_locate(&init->options.folder, link, name, &init->folder);
+    if (rv == 0) rv = series_list_all(&init->folder, &series);
+    free(series.names);
+    if (rv == 0 && (series.count > 0 || init->old_folder == NULL ||
+                    (init->needs_new_key && repository_exists(&init->folder))))
+        return cli_fail(EXIT_FAILED,
+                        "--new-key needs an empty folder that replaces the current repository, "
+                        "because existing backups keep their key; %s is not one",
+                        init->folder.path);
+    if (rv == 0 && !init->needs_new_key)
+        rv = folder_use_key(&init->folder, machine_path(NEXT_KEY_FILE, next));
+    return rv != 0 ? rv : repository_load(&init->folder, &init->repository);
+}
+
 static int open_folder(struct init *init, struct cli_link *link, const char *name)
 {
     struct folder_options *options = &init->options.folder, scheduled = *options;
@@ -77,7 +114,11 @@ static int open_folder(struct init *init, struct cli_link *link, const char *nam
     if (name == NULL) name = dir;
     if (name[0] == '\0')
         return cli_fail(EXIT_USAGE, "pass the FOLDER for the backups, or s3://BUCKET/NAME");
+    if (init->options.new_key && (!init->named || options->key[0] != '\0'))
+        return cli_fail(EXIT_USAGE, "--new-key needs a new FOLDER, and cannot be used with --key");
+    if (dir[0] != '\0' && !scheduled_is_folder(init->task, name)) init->old_folder = dir;
     scheduled_options(init->task, name, options);
+    if (init->options.new_key) return open_for_new_key(init, link, name);
     scheduled_options(init->task, dir, &scheduled);
     options->key = scheduled.key;
     if (options->key[0] == '\0' && init->named) {
@@ -202,6 +243,8 @@ static void plan_contents(struct init *init)
     if (init->named && json_object_get(old, "SETTINGS") == NULL) set(init, "SETTINGS", dir);
     if (init->named && json_object_get(old, "OBJECTS") == NULL && has_daemon)
         set(init, "OBJECTS", dir);
+    if (init->options.rate_mib != 0)
+        set(init, "RATE", task_format(init->task, "%" PRIu64, init->options.rate_mib).data);
     if (init->options.no_settings) set(init, "SETTINGS", "");
     if (init->options.no_objects) set(init, "OBJECTS", "");
 }
@@ -251,12 +294,30 @@ static int plan_rules(struct init *init)
 static int create_key(struct init *init)
 {
     uint8_t secret[SEALED_KEY_BYTES];
-    char text[2 * sizeof(secret) + 1];
+    char text[2 * sizeof(secret) + 1], path[CLI_PATH_BYTES];
     CHECK(RAND_bytes(secret, sizeof(secret)) == 1);
     hex_encode(secret, sizeof(secret), text);
     text[sizeof(text) - 1] = '\n';
-    int rv = backup_env_write_private(init->task, KEY_FILE, (struct slice){text, sizeof(text)});
-    return rv != 0 ? rv : folder_use_key(&init->folder, init->default_key);
+    const char *name = init->options.new_key ? NEXT_KEY_FILE : KEY_FILE;
+    int rv = backup_env_write_private(init->task, name, (struct slice){text, sizeof(text)});
+    return rv != 0 ? rv : folder_use_key(&init->folder, machine_path(name, path));
+}
+
+/* The old key gets the name that parley-server gives it on the other machines. */
+static int replace_key(struct init *init)
+{
+    char dir[CLI_PATH_BYTES], next[CLI_PATH_BYTES], date[32];
+    strftime(date, sizeof(date), "%Y%m%d-%H%M%S", gmtime_r(&(time_t){time(NULL)}, &(struct tm){0}));
+    if (machine_has(KEY_FILE)) {
+        init->old_key = task_format(init->task, "%s.old-%s", init->default_key, date).data;
+        if (link(init->default_key, init->old_key) != 0)
+            return cli_fail(EXIT_FAILED, "cannot write %s: %s", init->old_key, strerror(errno));
+    }
+    int err = env_replace(init->task->env, machine_path("", dir), machine_path(NEXT_KEY_FILE, next),
+                          init->default_key);
+    return err == 0
+               ? 0
+               : cli_fail(EXIT_FAILED, "cannot write %s: %s", init->default_key, err_text(err));
 }
 
 static int save_identity(struct init *init)
@@ -300,6 +361,11 @@ static int print_result(const struct init *init)
         output_text(
             "to include S3 objects, put their settings in logd.ini or chatd.ini beside backup.env, "
             "and run this command again\n");
+    if (init->old_key != NULL) output_text("the previous key is now %s\n", init->old_key);
+    if (init->old_folder != NULL)
+        output_text(
+            "backups in %s no longer expire: delete that folder once you do not need them\n",
+            init->old_folder);
     if (key[0] != '\0')
         output_text("copy %s to a safe place: you cannot restore without it\n", key);
     return 0;
@@ -324,7 +390,9 @@ static int run(struct cli *cli)
     if (rv == 0) plan_contents(&init);
     if (rv == 0 && init.needs_new_key) rv = create_key(&init);
     if (rv == 0) rv = save_identity(&init);
+    if (rv == 0 && given->new_key) rv = replace_key(&init);
     if (rv == 0) rv = backup_env_change(init.task, init.changes);
+    if (rv == 0 && init.old_folder != NULL) repository_record_unused(init.task, init.old_folder);
     if (rv == 0) rv = print_result(&init);
     folder_close(&init.folder);
     return rv;

@@ -11,6 +11,7 @@
 #include "admin/cluster/backup_report.h"
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
+#include "chatd/proto/json.h"
 #include "log/base/pack.h"
 
 #define SUFFIX ".identity"
@@ -146,6 +147,21 @@ int repository_record(const struct backup_folder *folder, const struct repositor
     if (err == ERR_TOO_BIG && (err = delete_oldest_record(task)) == 0)
         err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
     return err;
+}
+
+void repository_record_unused(struct task *task, const char *path)
+{
+    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
+    const char *name;
+    json_object_foreach(all, name, record)
+    {
+        if (!json_is_text(json_object_get(record, "folder"), path)) continue;
+        json_object_set_new(record, "erased_by_ms", json_null());
+        json_object_set_new(record, "erasure",
+                            json_string("another repository has replaced this folder, so erased "
+                                        "data stays until you delete it"));
+        (void)!record_write(task, RECORD_BACKUP_FOLDER, name, record);
+    }
 }
 
 /* ---- comparing the two ---- */

@@ -39,5 +39,7 @@ MUST_CHECK int repository_check(const struct backup_folder *folder,
  * monthly subfolders share one record. Returns 0 or an ERR_*. */
 MUST_CHECK int repository_record(const struct backup_folder *folder,
                                  const struct repository *repository, bool monthly, json_t *facts);
+/* Record that no schedule deletes the backups in `path` any longer. A failure is ignored. */
+void repository_record_unused(struct task *task, const char *path);
 
 #endif /* ADMIN_BACKUP_REPOSITORY_REPOSITORY_H_ */

@@ -4,7 +4,7 @@ import random
 import shutil
 from pathlib import Path
 
-from kit import StrictS3, at, cli, main, overwrite, until
+from kit import StrictS3, at, cli, clock_at, main, overwrite, until
 from with_buckets import CHAT, WithBuckets
 
 KEY, OBJECTS = ["--key", "secret"], ["--objects", "."]
@@ -28,6 +28,14 @@ class Objects(WithBuckets):
 
     def forget(self, folder="backups"):
         return self.parley("backup", "forget", folder, *KEY, "--keep-last", 1, "--json").ok().json["objects_deleted"]
+
+    def test_a_sweep_spares_what_the_oldest_backup_needs(self) -> None:
+        sweep = "cold", "sweep", "--cold-bucket-login", "login", "--after"
+        os.mkdir("backups")
+        cli("backup", "backups/2001-01", *KEY, env=clock_at("-70d")).ok()
+        cli("backup", "backups", "--monthly", *KEY).ok()
+        self.parley(*sweep, "60d").want("too short", 1, "the oldest backup in")
+        self.parley(*sweep, "80d").ok()
 
     def test_uploads_that_are_left_out_are_counted(self):
         self.attach(b"copied")

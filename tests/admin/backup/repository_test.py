@@ -55,6 +55,41 @@ class Repository(MonthlyCase):
         self.parley("backup", "init", "--take-over").ok()
         self.parley("backup").ok()
 
+    def test_a_new_key_goes_with_a_new_repository(self) -> None:
+        key = Path("etc/backup.key")
+        cli("backup", "init", "old", "--keep-monthly", 12).ok()
+        seq = self.alice.send(CHAT, "deleted later")
+        self.alice.send(CHAT, "kept")
+        cli("backup").ok()
+        first = key.read_text()
+        self.parley("backup", "init", "--new-key").want("no folder", 2, "FOLDER")
+        self.parley("backup", "init", "old", "--new-key").want("the same folder", 1, "empty folder")
+        self.parley("backup", "init", "etc/logd.ini/new", "--new-key").want("an unusable folder", 1)
+        self.assertEqual(key.read_text(), first)
+        self.parley("backup", "init", "backups", "--new-key").want("the change", 0, "--keep-monthly 12", "delete ")
+        (old_key,) = Path("etc").glob("backup.key.*")
+        self.assertEqual((old_key.read_text(), key.stat().st_mode & 0o777), (first, 0o600))
+        self.parley("backup", "init", "backups", "--new-key").want("a repeat", 1, "empty folder")
+        self.assertIn("until you delete", cli("status").out, "nothing expires in the old folder")
+
+        self.alice.send(CHAT, k="del", re=seq)
+        cli("backup", "revocations").ok()
+        self.restore("old", "--key", old_key, "--revocations", "backups", "--revocations-key", key)
+        self.assertEqual(self.texts(CHAT), ["kept"])
+        cli("backup", "init", "--take-over").ok()
+        cli("backup").ok()
+        cli("backup", "verify").ok()
+        cli("backup", "verify", "backups", "--key", old_key).want("the old key", 1, "--key does not match")
+
+    def test_the_rate_is_saved_for_every_scheduler(self) -> None:
+        self.parley("backup", "init", "backups", "--rate", 1).ok()
+        self.alice.upload(CHAT, "noise", os.urandom(2500000))
+        started = time.monotonic()
+        self.parley("backup", os.path.abspath("backups"), "--monthly", "--every", 3600).ok()
+        self.assertGreater(time.monotonic() - started, 1)
+        ENV.write_text(ENV.read_text().replace("RATE=1", "RATE=fast"))
+        self.parley("backup").want("an invalid rate", 1, "MiB per second", "was saved")
+
     def test_a_restored_cluster_writes_only_after_taking_over(self) -> None:
         cli("backup", "init", "backups", "--keep-monthly", 12).ok()
         cli("backup").ok()

@@ -65,6 +65,7 @@ class Rollback(MonthlyCase):
     def test_each_history_keeps_its_own_deletions_when_the_operator_goes_on(self):
         (first,) = Path("backups").iterdir()
         self.parley("backup", "backups", "--monthly").want("a timer", 10, "--new-folder")
+        self.assertRegex(self.parley("audit").ok().stdout, "attempted cluster.backup.*: failed")
         reused = self.alice.send(CHAT, "with the number of a lost message")
         self.assertEqual(reused, self.late)
         self.parley("backup", "backups", "--monthly", "--new-folder").ok()
