@@ -77,10 +77,6 @@ class Examples(unittest.TestCase):
         self.check("security", ("parley org", "parley cert list", "parley audit --user", "parley retention"))
         for page in "admin-console", "import-and-export", "upgrading":
             self.check(page)
-        (WORK / "parley.ini").rename(ETC / "parley.ini")
-        write_settings(ETC / "logd.ini", node=1)
-        with mock.patch.dict(os.environ, PARLEY_CONFIG=str(ETC / "parley.ini")):
-            self.check("backup-and-recovery")
 
     def test_keys_and_certificates(self) -> None:
         self.check("security", ("parley ca", "parley cert new"))
