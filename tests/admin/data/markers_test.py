@@ -23,13 +23,14 @@ UNMARKED = {
                          r"|send:fwd|note:to|keys.claim:devices|org.set:channels|mention.mark:.*|hist.batch:pages"
                          r"|usergroup.set:add",
     "a fixed syntax": r".*:(tz|sha256)|push.set:quiet(_days)?|push.add:keys|chat.mine:mute|admin.set:value"
-                      r"|find:has|activity:kinds|hello:v",
+                      r"|find:has|activity:kinds|hello:v|timer\.\w+:repeat",
     "names something that exists": r"usergroup.(get|members|delete):handle|emoji.(get|remove):names?|command:name"
                                    r"|action:(action|value)",
     "belongs to an application, and not to a user": r"stream\..*",
     "needs a browser session; traces_test covers logins": r"me.pass.*|.*:old|user.login:login",
     "needs another server": r"push.add:token|usergroup.set:ldap",
-    "must be a valid signature": r".*:tok|keys.sign:signed|keys.secret:proof",
+    "needs a bot that takes clicks": r"action(.take)?:key",
+    "must be a valid signature": r".*:tok|keys.sign:signed|keys.(secret|identity):proof",
 }
 NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|(command|push.test):text"
 UNTIL_ERASURE = r"me.set:.*|me.prefs:.*|push.add:.*|keys\..*|hello:ua"

@@ -21,7 +21,7 @@ import { newPasskey } from '../../model/ops/passkeys.mjs';
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const PASSWORD = 'correct horse';
 
-let cluster, site, text, api, alice, bob, zoe, shop;
+let cluster, site, text, api, alice, bob, zoe, shop, approver;
 const values = { '<CHAT>': 'd/alice/bob', '<USER>': 'bob' }; // For the examples' placeholders.
 
 const exampleOf = (op, part = 'request') => api.components.schemas[`${op}.${part}`].examples[0];
@@ -53,6 +53,15 @@ const PREPARE = {
         const where = ['--to', values['https://example.org'], '--chat', values['<GROUP>']];
         await cluster.parley('command', 'add', 'deploy', ...where, '--url', cluster.origin());
     },
+    async action() {
+        const { u, token } = await alice.ask('bot.add', { name: 'Approver' });
+        const { c } = await alice.ask('chat.new', { key: 'approvals', users: [u] });
+        const server = ['--to', values['https://example.org'], '--url', cluster.origin()];
+        await cluster.parley('bot', 'actions', u, ...server);
+        approver = cluster.user(u, { token });
+        const b = { text: 'Deploy?', actions: [{ id: 'approve', label: 'Approve', value: '41' }] };
+        return { c, s: (await approver.ask('send', { c, key: 'ask', k: 'msg', b })).s };
+    },
     async 'bot.adopt'() {
         await cluster.parley('user', 'role', 'bob', 'admin');
         values['<SUSPENDED>'] = (await bob.ask('bot.add', { name: 'Orphan' })).u;
@@ -82,6 +91,7 @@ const CREATES = {
 
 function callerOf(op) {
     if (op.startsWith('stream.')) return shop;
+    if (op === 'action.take') return approver;
     if (op === 'chat.encrypt') return cluster.user('frank');
     return /^me\.(pass|sessions)/.test(op) ? zoe : alice;
 }
