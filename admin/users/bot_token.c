@@ -62,7 +62,8 @@ static int run_token(struct cli *cli)
         return output_result(json_pack("{s:s, s:s}", "user", bot.id.data, "token", secret), "%s\n",
                              secret);
     struct slice url = task_format(cli->link->task, "%s/hooks/%s", page, secret);
-    return output_result(json_pack("{s:s, s:o}", "user", bot.id.data, "url", json_of_text(url)),
+    return output_result(json_pack("{s:s, s:s, s:o}", "user", bot.id.data, "token", secret, "url",
+                                   json_of_text(url)),
                          "%s\n", (const char *)url.data);
 }
 
