@@ -171,6 +171,18 @@ static int find_alias_holders(struct task *task, struct slice typed, struct logi
     return err;
 }
 
+int login_find_username(struct task *task, struct slice typed, struct slice *user)
+{
+    char name[LOGIN_STREAM_BYTES];
+    struct slice stream;
+    struct item_view held;
+    if (memchr(typed.data, '@', typed.len) != NULL || !login_typed(typed, name, &stream))
+        return ERR_NOT_FOUND;
+    int err = login_find(task, stream, user);
+    if (err == 0) err = db_get(task, db_name(task, USER_STREAM, *user), stream, &held);
+    return err == 0 && held.version == 0 ? ERR_NOT_FOUND : err;
+}
+
 static bool holders_contain(const struct login_holders *holders, struct slice user)
 {
     for (unsigned i = 0; i < holders->count; i++)

@@ -63,6 +63,9 @@ void login_release(struct task *task, struct slice stream, struct slice user);
 MUST_CHECK int login_release_now(struct task *task, struct slice stream, struct slice user);
 /* Find the user who holds the login. Returns ERR_NOT_FOUND if the login is unclaimed. */
 MUST_CHECK int login_find(struct task *task, struct slice stream, struct slice *user);
+/* Find the user with the username that someone typed into a search. Returns ERR_NOT_FOUND for an
+ * email address, because those are private, and for a login that is only reserved. */
+MUST_CHECK int login_find_username(struct task *task, struct slice typed, struct slice *user);
 
 /* An alias is a name or address with which a user logs in through the company directory. The
  * directory assigns it whether or not it is in use here, so it can have several holders. An alias

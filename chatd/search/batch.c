@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/rows.h"
+#include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "chatd/search/query.h"
 #include "log/base/bytes.h"
@@ -79,28 +80,69 @@ unsigned message_file_names(const struct record_view *record, struct buf *out)
     return has;
 }
 
-/* Whether text has something that the web client shows as a link. */
-static bool has_link(struct slice text)
+/* Remove the text up to the first thing that the web client shows as a link. Returns false if there
+ * is none. */
+static bool skip_to_link(struct slice *text)
 {
-    const char *bytes = text.data;
-    for (size_t at = 0; at < text.len; at++) {
-        struct slice rest = slice_from(text, at);
+    const char *bytes = text->data;
+    for (size_t at = 0; at < text->len; at++) {
+        struct slice rest = slice_from(*text, at);
         char letter = (char)(bytes[at] | ('a' - 'A'));
-        if (letter == 'h' &&
-            (slice_starts_nocase(rest, "http://") || slice_starts_nocase(rest, "https://")))
+        if ((letter == 'h' &&
+             (slice_starts_nocase(rest, "http://") || slice_starts_nocase(rest, "https://"))) ||
+            (letter == 'w' && slice_starts_nocase(rest, "www.") && rest.len > 4 &&
+             bytes[at + 4] != ' ' && (at == 0 || !is_alnum(bytes[at - 1])))) {
+            *text = rest;
             return true;
-        if (letter == 'w' && slice_starts_nocase(rest, "www.") && rest.len > 4 &&
-            bytes[at + 4] != ' ' && (at == 0 || !is_alnum(bytes[at - 1])))
-            return true;
+        }
     }
     return false;
 }
 
+/* If a part of a link has percent-encoded UTF-8, append its decoded form as a line. */
+static void put_decoded(struct slice part, struct buf *out)
+{
+    const uint8_t *bytes = part.data;
+    size_t start = out->len;
+    buf_u8(out, '\n');
+    for (size_t at = 0; at < part.len; at++) {
+        uint8_t byte = bytes[at], decoded;
+        if (byte == '%' && at + 3 <= part.len &&
+            hex_decode(slice_range(part, at + 1, at + 3), &decoded, 1)) {
+            byte = decoded;
+            at += 2;
+        }
+        buf_u8(out, byte < ' ' ? ' ' : byte);
+    }
+    struct slice line = slice_from(buf_bytes(out), start + 1);
+    if (line.len == part.len || utf8_valid_bytes(line) != line.len) out->len = start;
+}
+
+/* Remove the link from the front of *text, and decode its parts, such as the names in its path. */
+static void take_link(struct slice *text, struct buf *decoded)
+{
+    const uint8_t *bytes = text->data;
+    for (size_t at = 0, start = 0;; at++) {
+        bool ends = at == text->len || bytes[at] <= ' ';
+        if (!ends && strchr("/?&=#", bytes[at]) == NULL) continue;
+        put_decoded(slice_range(*text, start, at), decoded);
+        start = at + 1;
+        if (!ends) continue;
+        *text = slice_from(*text, at);
+        return;
+    }
+}
+
 unsigned message_search_text(struct slice body, struct slice names, struct buf *out)
 {
+    struct buf decoded = {0};
+    bool link = false;
     buf_reserve(out, 1);
     string_put(body, "text", out);
-    bool link = has_link(buf_bytes(out));
+    for (struct slice rest = buf_bytes(out); skip_to_link(&rest); link = true)
+        take_link(&rest, &decoded);
+    if (decoded.len > 0) buf_append(out, buf_bytes(&decoded));
+    buf_free(&decoded);
     if (out->len > 0 && names.len > 0) buf_u8(out, '\n');
     if (names.len > 0) buf_put(out, names.data, names.len);
     return link ? QUERY_LINK : 0;

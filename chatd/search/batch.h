@@ -87,8 +87,8 @@ static inline seq_t message_thread(const struct record_view *record)
 /* Append the names of the attached files, one per line. Returns the flag QUERY_FILE if there are
  * any, plus QUERY_IMAGE if one is an image. */
 unsigned message_file_names(const struct record_view *record, struct buf *out);
-/* Write a message's searchable text to `out`: its text, and then the file names. Returns QUERY_LINK
- * if the text contains a link, and otherwise 0. */
+/* Write a message's searchable text to `out`: its text, the decoded form of the percent-encoded
+ * parts of its links, and the file names. Returns QUERY_LINK if it has a link, and otherwise 0. */
 unsigned message_search_text(struct slice body, struct slice names, struct buf *out);
 
 #endif /* CHATD_SEARCH_BATCH_H_ */

@@ -203,7 +203,7 @@ static int find_chats(struct run *run)
     struct search *search = run->search;
     struct slice list = buf_bytes(&search->chats), name;
     sqlite3_stmt *get = run->reader->statements[CHAT_GET];
-    unsigned capacity = 0;
+    unsigned capacity = run->chats_count = 0;
     for (seq_t joined; search_next_chat(search, &list, &name, &joined);) {
         sql_bind(get, 1, name);
         int rc = sqlite3_step(get);
@@ -360,6 +360,7 @@ static void run_search(struct run *run)
     buf_u8(&run->words, 0);
     run->words.len--;
     run->err = find_chats(run);
+    if (run->err == 0 && run->search->exact != 0) run->err = find_chats(run);
     if (run->err != 0) return;
     if (run->words.len > 0 && run->chats_count > 1 && search_all_chats(run)) return;
     if (run->chats_count > 0) qsort(run->chats, run->chats_count, sizeof(run->chats[0]), by_time);

@@ -237,18 +237,14 @@ static int write_matches(struct search *search)
 static int write_by_username(struct search *search, struct slice typed)
 {
     struct task *task = search->rpc->task;
-    char bytes[LOGIN_STREAM_BYTES];
-    struct slice login, user;
-    struct item_view held, off, name;
-    if (memchr(typed.data, '@', typed.len) != NULL || !login_typed(typed, bytes, &login)) return 0;
-    int err = login_find(task, login, &user);
-    if (err != 0) return 0; /* Do not fail the search just because the username lookup failed. */
+    struct slice user;
+    struct item_view off, name;
+    /* Do not fail the search just because the username lookup failed. */
+    if (login_find_username(task, typed, &user) != 0) return 0;
     struct slice stream = db_name(task, USER_STREAM, user);
-    /* Check that the user still has this login, because the lookup may be stale. */
-    err = db_get(task, stream, login, &held);
-    if (err == 0) err = db_get(task, stream, slice_str(USER_OFF), &off);
+    int err = db_get(task, stream, slice_str(USER_OFF), &off);
     if (err == 0) err = db_get(task, stream, slice_str(USER_NAME), &name);
-    if (err != 0 || held.version == 0 || off.version != 0 || name.value.len == 0) return err;
+    if (err != 0 || off.version != 0 || name.value.len == 0) return err;
     if (rpc_session(search->rpc) == NULL) return ERR_CANCELED;
     return write_users(search, &(struct directory_entry){.subject = stream, .title = name.value},
                        1);

@@ -6,9 +6,11 @@
  * the history. A user who came after a message must not find text that was edited out of it. */
 #include <stdlib.h>
 
+#include "chatd/accounts/login.h"
 #include "chatd/chat/edit_privacy.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/preview.h"
+#include "chatd/proto/time_zone.h"
 #include "chatd/search/batch.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/search/index.h"
@@ -24,6 +26,8 @@ enum {
     CHATS_PER_READ = 5000,
     /* The same limit on a user's chats as in chatd/live/person.h. */
     CHATS_MAX = 20 * CHATS_PER_READ,
+    NAMES_PER_READ = 200,
+    NAMES_MAX = 1000,   /* The most directory entries that are read for one name in a filter. */
     ZONE_MAX = 14 * 60, /* The largest UTC offset in use, in minutes. */
     CURSOR_BYTES_MAX = 2 * 21 + CHAT_BYTES_MAX,
 };
@@ -49,7 +53,7 @@ static void read_cursor(struct args *args, struct search_position *after)
     after->chat_len = (uint8_t)len;
 }
 
-static int read_request(struct rpc *rpc, struct search *search)
+static int read_request(struct rpc *rpc, const char *zone, struct search *search)
 {
     struct args *args = rpc->args;
     struct query *query = &search->query;
@@ -58,8 +62,8 @@ static int read_request(struct rpc *rpc, struct search *search)
     search->limit = (unsigned)arg_number(args, "limit");
     search->best = arg_flag(args, "best");
     read_cursor(args, &search->after);
-    if (query_parse(arg_text(args, "q"), (int)arg_number(args, "zone"),
-                    env_wall_ms(rpc->worker->env), query) != 0)
+    struct query_clock clock = {(int)arg_number(args, "zone"), env_wall_ms(rpc->worker->env), zone};
+    if (query_parse(arg_text(args, "q"), clock, query) != 0)
         args_refuse(args, "q",
                     "must have at most 32 words or phrases, 255 words in total, 8 names and 24 "
                     "other filters");
@@ -79,7 +83,7 @@ static int precheck_find(struct rpc *rpc)
 {
     const struct front *front = rpc->worker->front;
     struct fault fault = {0};
-    int err = read_request(rpc, &(struct search){0});
+    int err = read_request(rpc, NULL, &(struct search){0});
     if (err != 0) return err;
     if (front->index == NULL && front->config->index.others_count == 0)
         return rpc_fail(rpc, FAULT_OP, "this server has no search index");
@@ -99,26 +103,45 @@ static void add_user(struct search *search, unsigned name, struct slice user)
     memcpy(one->user, user.data, user.len);
 }
 
-/* Resolve a name in a filter. It matches the user with that id, and the users whose display names
- * contain all its words. */
-static int resolve_name(struct rpc *rpc, struct search *search, unsigned name)
+/* Add the users whose display names contain all the words of `text`. */
+static int add_named_users(struct task *task, struct search *search, unsigned name,
+                           struct slice text)
 {
-    struct slice text = {search->query.names[name].text, search->query.names[name].len}, rows, user;
     char prefix[DIRECTORY_KEY_BYTES];
     struct words words;
-    add_user(search, name, slice_is_nocase(text, "me") ? rpc->user : text);
-    directory_words(rpc->task->client, text, &words);
+    directory_words(task->client, text, &words);
     /* "-" is a placeholder that matches no directory entry. */
-    struct slice word = words.count > 0 ? words.at[0] : slice_str("-");
-    int err = db_list(rpc->task, slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, word),
-                      SEARCH_USERS_PER_NAME_MAX, &rows);
-    struct directory_entry entry;
-    for (struct item_view item; next_item(&rows, &item);)
+    struct slice word = words.count > 0 ? words.at[0] : slice_str("-"), user;
+    for (unsigned i = 1; i < words.count; i++)
+        if (words.at[i].len >= word.len) word = words.at[i];
+    struct db_scan *scan =
+        db_scan(task, query_attributes(slice_str(DIRECTORY_PEOPLE), directory_prefix(prefix, word),
+                                       NAMES_PER_READ));
+    unsigned end = search->users_count + SEARCH_USERS_PER_NAME_MAX;
+    struct item_view item;
+    for (unsigned i = 0; i < NAMES_MAX && search->users_count < end && db_next_item(scan, &item);
+         i++) {
+        struct directory_entry entry;
         if (directory_decode(&item, &entry) == 0 && key_strip(entry.subject, USER_STREAM, &user) &&
             words_match(entry.title, &words))
             add_user(search, name, user);
+    }
     words_free(&words);
-    return err;
+    return scan->err;
+}
+
+/* Resolve a name in a filter to the users who have it as their id, username or display name. */
+static int resolve_name(struct rpc *rpc, struct search *search, unsigned name)
+{
+    const struct query_name *typed = &search->query.names[name];
+    struct slice text = {typed->text, typed->len}, user;
+    bool me = slice_is_nocase(text, "me");
+    if (typed->sigil == '#') return 0;
+    add_user(search, name, me ? rpc->user : text);
+    if (me) return 0;
+    int err = login_find_username(rpc->task, text, &user);
+    if (err == 0) add_user(search, name, user);
+    return err != 0 && err != ERR_NOT_FOUND ? err : add_named_users(rpc->task, search, name, text);
 }
 
 static int list_chats(struct rpc *rpc, struct buf *out)
@@ -431,7 +454,8 @@ static int op_find(struct rpc *rpc)
     struct search *search = task_alloc_with(rpc->task, sizeof(*search), free_search);
     struct hit_chats chats = {0};
     call_holds(rpc->call, sizeof(*search));
-    int err = read_request(rpc, search);
+    struct slice zone = arg_text(rpc->args, "tz");
+    int err = read_request(rpc, zone.len > 0 ? task_copy(rpc->task, zone).data : NULL, search);
     for (unsigned i = 0; i < search->query.names_count && err == 0; i++)
         err = resolve_name(rpc, search, i);
     if (err != 0) return err;
@@ -477,6 +501,11 @@ const struct op_row SEARCH_OPS[] = {
                   "the user's offset from UTC in minutes (positive if ahead), used to interpret "
                   "dates in `q`",
                   .min = -ZONE_MAX, .max = ZONE_MAX),
+         OPTIONAL("tz", STRING,
+                  "the user's time zone, such as `Europe/Berlin`. Unlike `zone`, it is also right "
+                  "for dates across a change of the clocks. If the server does not know the name, "
+                  "it uses `zone`",
+                  .max = TIME_ZONE_BYTES_MAX),
          OPTIONAL("best", BOOL,
                   "`true`: rank the latest 1000 matches by relevance, and return a single "
                   "page of the best ones"),

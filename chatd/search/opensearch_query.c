@@ -422,6 +422,7 @@ int opensearch_search(const struct opensearch *client, struct task *task, const 
     search_begin(search);
     list_chats(&run);
     int err = run.chats_count > 0 ? match_titles(&run) : 0;
+    if (err == 0 && search->exact != 0) err = match_titles(&run);
     if (err == 0 && run.chats_count > 0) err = read_candidates(&run);
     /* Before reporting no hits as a complete result, check that the index has not just been
      * emptied. */

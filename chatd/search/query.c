@@ -6,16 +6,17 @@
 
 #include <stdio.h>
 
+#include "chatd/proto/time_zone.h"
 #include "log/base/bytes.h"
 
 enum { KEYWORD_BYTES = 12 }; /* Enough for a date, or for the value of a `has:` filter. */
+enum { DAY_MS = 24 * 3600 * 1000 };
 
 const char *const QUERY_CONTENTS[3] = {"link", "file", "image"};
 
 struct parser {
     struct query *query;
-    int zone_min;
-    int64_t now_ms;
+    struct query_clock clock;
     bool negated;  /* A minus precedes the next condition. */
     bool after_or; /* The next condition joins the last clause. */
     int err;
@@ -87,9 +88,26 @@ static int64_t days_to(int64_t year, int64_t month)
     return 365 * y + y / 4 - y / 100 + y / 400 + (153 * m + 2) / 5 - 719468;
 }
 
+static int64_t offset_ms_at(struct query_clock clock, int64_t time_ms)
+{
+    int32_t offset_s = clock.zone_min * 60;
+    if (clock.zone != NULL) (void)time_zone_offset(clock.zone, time_ms, &offset_s);
+    return (int64_t)offset_s * 1000;
+}
+
+/* The first moment of a local day, which is counted from 1970-01-01. If the clocks change at
+ * midnight, that day may have two midnights or none. */
+static int64_t day_start_ms(struct query_clock clock, int64_t day)
+{
+    int64_t local_ms = day * DAY_MS, before_ms = offset_ms_at(clock, local_ms - DAY_MS);
+    int64_t after_ms = offset_ms_at(clock, local_ms - before_ms);
+    bool changed = after_ms != before_ms && offset_ms_at(clock, local_ms - after_ms) == after_ms;
+    return local_ms - (changed ? after_ms : before_ms);
+}
+
 /* Parse a year, month or day (2026, 2026-03, 2026-3-17 or 17.3.2026) into a time range. Returns
  * false for anything else. */
-static bool period_parse(struct slice text, int zone_min, struct query_period *out)
+static bool period_parse(struct slice text, struct query_clock clock, struct query_period *out)
 {
     char copy[12] = "", rest = 0;
     int year = 0, month = 0, day = 0;
@@ -109,20 +127,17 @@ static bool period_parse(struct slice text, int zone_min, struct query_period *o
                               : from + 1;
     /* Reject dates such as February 30. */
     if (count > 2 && from >= days_to(year, month + 1)) return false;
-    out->from_ms = (from * 1440 - zone_min) * 60000;
-    out->to_ms = (to * 1440 - zone_min) * 60000;
+    *out = (struct query_period){day_start_ms(clock, from), day_start_ms(clock, to)};
     return true;
 }
 
-static bool relative_day_parse(const struct parser *parser, struct slice text,
+static bool relative_day_parse(struct slice text, struct query_clock clock,
                                struct query_period *out)
 {
-    enum { DAY_MS = 24 * 3600 * 1000 };
     bool yesterday = slice_is_nocase(text, "yesterday");
     if (!yesterday && !slice_is_nocase(text, "today")) return false;
-    int64_t zone_ms = (int64_t)parser->zone_min * 60000;
-    out->from_ms = ((parser->now_ms + zone_ms) / DAY_MS - yesterday) * DAY_MS - zone_ms;
-    out->to_ms = out->from_ms + DAY_MS;
+    int64_t day = (clock.now_ms + offset_ms_at(clock, clock.now_ms)) / DAY_MS - yesterday;
+    *out = (struct query_period){day_start_ms(clock, day), day_start_ms(clock, day + 1)};
     return true;
 }
 
@@ -164,11 +179,12 @@ static bool add_name(struct parser *parser, enum query_kind kind, struct slice v
 {
     struct query *query = parser->query;
     if (value.len == 0) return false;
-    (void)take(&value, '@');
+    char sigil = take(&value, '@') ? '@' : take(&value, '#') ? '#' : 0;
     if (query->names_count == QUERY_NAMES_MAX) parser->err = ERR_TOO_BIG;
     if (parser->err != 0) return true;
     struct query_name *name = &query->names[query->names_count++];
     name->condition = (uint8_t)query->conditions_count;
+    name->sigil = sigil;
     name->len = (uint8_t)(value.len < sizeof(name->text) ? value.len : sizeof(name->text));
     memcpy(name->text, value.data, name->len);
     add_condition(parser, (struct query_condition){.kind = kind});
@@ -197,8 +213,8 @@ enum filter { FROM, IN, HAS, IS, BEFORE, AFTER, ON, FILTERS };
 static bool add_date(struct parser *parser, enum filter filter, struct slice value)
 {
     struct query_period period;
-    if (!relative_day_parse(parser, value, &period) &&
-        !period_parse(value, parser->zone_min, &period))
+    if (!relative_day_parse(value, parser->clock, &period) &&
+        !period_parse(value, parser->clock, &period))
         return false;
     if (filter != ON) {
         /* Turn a negated `before:` or `after:` into the opposite range, which narrow_times can
@@ -210,6 +226,20 @@ static bool add_date(struct parser *parser, enum filter filter, struct slice val
     }
     add_condition(parser, (struct query_condition){QUERY_TIME, .period = period});
     return true;
+}
+
+/* Skip the spaces in `from: anna`, unless an operator or another filter follows them. */
+static void skip_to_value(struct slice *text)
+{
+    char ascii[KEYWORD_BYTES];
+    struct slice start = *text;
+    while (take(&start, ' ')) {
+    }
+    struct slice rest = start;
+    struct token next = take_token(&rest);
+    if (next.quoted || (peek(start) != '-' && !slice_is(token_ascii(next, ascii), "OR") &&
+                        memchr(next.text.data, ':', next.text.len) == NULL))
+        *text = start;
 }
 
 /* Parse a filter such as `from:anna`, and remove it from the front of *text. If there is no valid
@@ -224,6 +254,7 @@ static bool take_filter(struct parser *parser, struct slice *text)
     while (filter < FILTERS && !take_keyword(&rest, NAMES[filter]))
         filter++;
     if (filter == FILTERS) return false;
+    skip_to_value(&rest);
     struct token value = take_token(&rest);
     bool valid = filter == FROM  ? add_name(parser, QUERY_FROM, value.text)
                  : filter == IN  ? add_name(parser, QUERY_IN, value.text)
@@ -283,9 +314,9 @@ static void narrow_times(struct query *query, uint64_t clause)
     if (all.to_ms < query->to_ms) query->to_ms = all.to_ms;
 }
 
-int query_parse(struct slice input, int zone_min, int64_t now_ms, struct query *out)
+int query_parse(struct slice input, struct query_clock clock, struct query *out)
 {
-    struct parser parser = {.query = out, .zone_min = zone_min, .now_ms = now_ms};
+    struct parser parser = {.query = out, .clock = clock};
     *out = (struct query){.from_ms = INT64_MIN, .to_ms = INT64_MAX};
     while (input.len > 0 && parser.err == 0)
         take_condition(&parser, &input);
@@ -313,4 +344,17 @@ int query_parse_title(const struct query_name *name, struct query *out)
         add_phrase(&parser, token);
     }
     return parser.err;
+}
+
+bool query_is_title(const struct query_name *name, struct slice title)
+{
+    struct term_reader typed = terms_of((struct slice){name->text, name->len});
+    struct term_reader actual = terms_of(title);
+    struct term a, b;
+    unsigned count = 0;
+    for (; term_next(&typed, &a); count++)
+        if (!term_next(&actual, &b) || a.own_affixes != b.own_affixes ||
+            !slice_equal((struct slice){a.text, a.len}, (struct slice){b.text, b.len}))
+            return false;
+    return count > 0 && !term_next(&actual, &b) && memchr(name->text, '*', name->len) == NULL;
 }

@@ -46,6 +46,7 @@ struct query_period {
 /* The value of a `from:` or `in:` filter, as typed. */
 struct query_name {
     uint8_t condition; /* Its position in query->conditions. */
+    char sigil;        /* The '@' or '#' that preceded the text, or 0. */
     uint8_t len;
     char text[QUERY_NAME_BYTES_MAX];
 };
@@ -71,12 +72,19 @@ struct query {
     int64_t from_ms, to_ms; /* from_ms <= ts < to_ms */
 };
 
-/* Parse a query. Dates are interpreted in the user's time zone, zone_min minutes ahead of UTC, and
- * now_ms determines `today`. */
-MUST_CHECK int query_parse(struct slice input, int zone_min, int64_t now_ms, struct query *out);
+/* The user's time, which determines what the dates in a query mean. */
+struct query_clock {
+    int zone_min;     /* Minutes ahead of UTC. It applies if `zone` is NULL or unknown. */
+    int64_t now_ms;   /* This determines `today`. */
+    const char *zone; /* A name such as "Europe/Berlin". */
+};
+
+MUST_CHECK int query_parse(struct slice input, struct query_clock clock, struct query *out);
 /* Turn the value of an `in:` filter into a query for chat titles. A title must contain all the
  * words, and the last word may be a prefix. */
 MUST_CHECK int query_parse_title(const struct query_name *name, struct query *out);
+/* Whether the value of an `in:` filter has exactly the words of `title`, and no asterisk. */
+bool query_is_title(const struct query_name *name, struct slice title);
 
 /* The phrases that are not negated. */
 static inline uint64_t query_wanted(const struct query *query)

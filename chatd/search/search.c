@@ -132,6 +132,7 @@ void search_begin(struct search *search)
 {
     const struct query *query = &search->query;
     search->latest_count = 0;
+    search->exact = 0;
     if (query->of_kind[QUERY_IN] == 0) return;
     search->titles = mem_alloc(query->names_count * sizeof(*search->titles));
     for (unsigned i = 0; i < query->names_count; i++)
@@ -139,7 +140,7 @@ void search_begin(struct search *search)
             search->titles[i].of_kind[QUERY_PHRASE] = 0; /* Too complex, so match no title. */
 }
 
-uint64_t search_chat_conditions(const struct search *search, struct slice name, struct slice title)
+uint64_t search_chat_conditions(struct search *search, struct slice name, struct slice title)
 {
     const struct query *query = &search->query;
     struct slice a, b;
@@ -150,10 +151,14 @@ uint64_t search_chat_conditions(const struct search *search, struct slice name, 
         const struct query_name *one = &query->names[i];
         const struct query *wanted = &search->titles[i];
         struct query_matches found;
-        if (slice_equal(name, (struct slice){one->text, one->len}) ||
-            (!direct && query_has_words(wanted) &&
-             query_allows(wanted, UINT64_MAX, query_match_text(wanted, title, &found))))
-            met |= 1ULL << one->condition;
+        uint64_t bit = 1ULL << one->condition & query->of_kind[QUERY_IN];
+        if (slice_equal(name, (struct slice){one->text, one->len})) met |= bit;
+        if (bit == 0 || direct || one->sigil == '@' || !query_has_words(wanted)) continue;
+        bool exact = query_is_title(one, title);
+        if (exact) search->exact |= bit;
+        if (exact || ((search->exact & bit) == 0 &&
+                      query_allows(wanted, UINT64_MAX, query_match_text(wanted, title, &found))))
+            met |= bit;
     }
     return met & query->of_kind[QUERY_IN];
 }

@@ -20,7 +20,8 @@ enum {
     SEARCH_HITS_MAX = 25,
     /* A display name in a filter, as in `from:anna`, matches at most this many users. */
     SEARCH_USERS_PER_NAME_MAX = 50,
-    SEARCH_USERS_MAX = QUERY_NAMES_MAX * (1 + SEARCH_USERS_PER_NAME_MAX),
+    SEARCH_USERS_MAX =
+        QUERY_NAMES_MAX * (2 + SEARCH_USERS_PER_NAME_MAX), /* Plus id and username. */
 };
 
 /* A position in the results, which are sorted by time, then chat, then seq. */
@@ -69,6 +70,7 @@ struct search {
     uint64_t cpu_ns; /* The CPU time that the search has used on the thread pool. */
 
     struct query *titles; /* The title query (query_parse_title) for each of query.names. */
+    uint64_t exact;       /* The `in:` conditions that are known to name some chat's whole title. */
     /* With `best`, the hits that search_end will rank, newest first. The last slot is a spare. */
     struct search_hit *latest[SEARCH_RANKED + 1];
     unsigned latest_count;
@@ -97,8 +99,11 @@ void search_end(struct search *search, bool whole);
 bool search_next_chat(const struct search *search, struct slice *list, struct slice *name,
                       seq_t *joined);
 /* Return a bit for each `in:` condition that matches this chat. A condition can name the chat's id,
- * its title, or either user of a direct chat. */
-uint64_t search_chat_conditions(const struct search *search, struct slice name, struct slice title);
+ * its title, or either user of a direct chat.
+ *
+ * If a condition names a whole title, it is added to search->exact, and stops matching parts of
+ * other titles. If that has changed after all chats, the engine must go through them again. */
+uint64_t search_chat_conditions(struct search *search, struct slice name, struct slice title);
 /* Whether a message with this time is too old to be among the results. */
 bool search_too_old(const struct search *search, int64_t time_ms);
 /* Add a candidate to the results if it matches. Returns false if it is too old. */

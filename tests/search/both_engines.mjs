@@ -17,6 +17,7 @@ export async function expireAll(cluster, c) {
     await cluster.parley('retention', c, '--bytes', 1);
 }
 
+const JULY_15_IN_BERLIN = Date.parse('2020-07-15T00:30+02:00');
 const TEXTS = [
     'Picnic at the Café next week',
     'next to the lake, a week of rain',
@@ -47,6 +48,9 @@ const QUERIES = [
     ['強勉'],
     ['has:link', 2],
     ['from:ben', 7],
+    ['lake from:  ben', 7],
+    ['from: from:ben'],
+    ['has: link', 2],
     ['lake -from:me', 7],
     ['lake in:trip', 1, 7],
     ['lake -in:trip'],
@@ -96,6 +100,38 @@ export const BOTH_ENGINES = {
                 [q, ...positions.reverse().map((i) => TEXTS[i])],
             );
         }
+    },
+
+    async 'usernames, whole titles and encoded links are matched'(site, engine) {
+        const { ann, ben, cluster } = site;
+        await site.startFront(1, [engine]);
+        await ben.ask('me.set', { name: 'Devon Meyer' });
+        const added = await cluster.parley('user', 'add', 'Cleo Berg', '--url', 'https://a.test');
+        const [, id] = added.match(/#reset=(\w+)/);
+        await cluster.parley('user', 'set-login', `u/${id}`, 'cberg');
+        await cluster.user(id).say(`d/${[id, 'ann'].sort().join('/')}`, 'cleo');
+        await ben.say(DIRECT, 'direct');
+        const titles = ['devops', 'Dev', 'dev team'];
+        for (const title of titles) await ann.say(await newGroup(ann, { title }), title);
+        await finds(ann, 'from:devon OR in:de', ['direct', ...titles]);
+        for (const [q, ...texts] of [
+            ['from:@CBerg', 'cleo'],
+            ['in:cberg', 'cleo'],
+            ['from:cber'],
+            ['from:me', ...titles], // Not Meyer.
+            ['in:#dev', 'Dev'],
+            ['in:dev', 'Dev', 'direct'],
+            ['in:@dev', 'direct'],
+            ['in:#dev*', ...titles],
+            ['in:#dev in:#team', 'Dev', 'dev team'],
+            ['-in:#dev', 'cleo', 'direct', 'devops', 'dev team'],
+        ])
+            await finds(ann, q, texts);
+
+        const link = 'https://example.org/Annual%20Report%20%C3%9cber.pdf?q=%ff%';
+        await ann.say(DIRECT, link);
+        for (const q of ['"report uber"', link])
+            await finds(ann, q, [`${link}\nAnnual Report Über.pdf`]);
     },
 
     async 'unusual text is indexed, in requests of less than 1 MB'(site, engine) {
@@ -230,6 +266,7 @@ export const BOTH_ENGINES = {
                     teams: [{ name: team, channels: [{ name: channel }] }],
                 },
             ],
+            ['post', { team, channel, user, message: 'summer', create_at: JULY_15_IN_BERLIN }],
             ...years.map((year) => [
                 'post',
                 { team, channel, user, message: `note ${year}`, create_at: Date.UTC(year, 5) },
@@ -245,6 +282,9 @@ export const BOTH_ENGINES = {
             years.map((year) => `note ${year}`),
         );
         assert.deepEqual(await found(ida, 'on:2020-06'), ['note 2020']);
+        const winter = { q: 'on:2020-07-15', zone: 60 };
+        await finds(ida, { ...winter, tz: 'Europe/Berlin' }, ['summer']);
+        await finds(ida, { ...winter, zone: 120, tz: 'No/Where' }, ['summer']);
         assert.deepEqual(await found(ida, 'before:2020 OR after:2020'), ['note 2019', 'note 2021']);
     },
 

@@ -15,6 +15,8 @@ const PAUSE_MS = 500;
 const BLOCKING = new Set(['locked', 'offline', 'unavailable']);
 const MARKUP = /[*_~`]/g;
 const LINK = /https?:\/\/|\bwww\.\S/i;
+const TERMS =
+    /(-(?!-))?(?:(from|in|has|is|before|after|on):(?:\s+(?!\s|-|OR(?!\S)|\S*:))?)?(?:"([^"]*)"?|(\S+))/gi;
 
 /** Returns a decrypted page. @param {Client} client @param {{c: string, th?: number, from?: number}} place */
 async function pageOf({ session, encryption }, place) {
@@ -90,54 +92,138 @@ const CONTENTS = new Map([
     ],
 ]);
 
-/**
- * Splits a query into words, phrases and filters. An unknown filter is a word.
- * @param {string} query
- * @returns {{wanted: boolean, filter?: string, text: string}[]}
- */
-function termsOf(query) {
-    const parts = query
-        .replace(/[\u201c\u201d\u201e]/g, '"')
-        .matchAll(/(-(?!-))?(?:(from|has):)?(?:"([^"]*)"?|(\S+))/gi);
-    const terms = [...parts].map(([, minus, name, phrase, word]) => {
-        const [wanted, filter] = [!minus, name?.toLowerCase()];
-        if (filter === 'from') return { wanted, filter, text: plain(phrase ?? word).trim() };
-        const text = normalized(phrase ?? word);
-        const isUnknown = filter === 'has' && !CONTENTS.has(text);
-        return isUnknown ? { wanted, text: `has:${text}` } : { wanted, filter, text };
-    });
-    return terms.filter(({ text }) => text !== '');
+/** Returns the start and end of a year, month or day in this device's time zone. @param {string} text @param {number} now */
+function periodOf(text, now) {
+    const today = new Date(now);
+    const back = ['today', 'yesterday'].indexOf(text);
+    const iso = text.replace(/^(\d+)\.(\d+)\.(\d+)$/, '$3-$2-$1');
+    if (back < 0 && !/^\d{4}(-\d\d?){0,2}$/.test(iso)) return undefined;
+    const parts =
+        back < 0
+            ? iso.split('-').map(Number)
+            : [today.getFullYear(), today.getMonth() + 1, today.getDate() - back];
+    /** @param {number[]} date */
+    const startOf = ([year, month = 1, day = 1]) => new Date(year, month - 1, day);
+    const start = startOf(parts);
+    if (back < 0 && start.getMonth() + 1 !== (parts[1] ?? 1)) return undefined; // February 30.
+    parts[parts.length - 1]++;
+    return [start.getTime(), startOf(parts).getTime()];
 }
 
-/** Whether `from:` names this user, by id or by the start of a word of their name. @param {Client} client @param {string} u @param {string} name */
+/** Whether a name refers to this user, by id or by the start of a word of their name. @param {Client} client @param {string} u @param {string} name */
 async function isNamed({ me, people }, u, name) {
-    if (name === 'me') return u === me;
     const wanted = name.replace(/^@/, '');
+    if (wanted === 'me') return u === me;
     if (plain(String(u)) === wanted) return true;
     await people.load([u]);
     return namedLike(people.name(u), wanted);
 }
 
-/** Several `from:` filters mean any of those users. @param {Client} client @param {ReturnType<typeof termsOf>} terms @param {any} ev */
-async function matches(client, terms, ev) {
-    const said = normalized([textOf(ev), ...fileNames(ev)].join(' '));
-    const has = (/** @type {typeof terms[0]} */ { filter, text }) =>
-        filter ? CONTENTS.get(text)?.(ev) : said.includes(text);
-    if (terms.some((term) => term.filter !== 'from' && has(term) !== term.wanted)) return false;
-    const senders = terms.filter(({ filter }) => filter === 'from');
-    const named = [];
-    for (const term of senders) if (await isNamed(client, ev.u, term.text)) named.push(term);
-    if (named.some(({ wanted }) => !wanted)) return false;
-    return named.length > 0 || !senders.some(({ wanted }) => wanted);
+/** @param {string} text */
+const wordsOf = (text) =>
+    normalizePhrase(text)
+        .match(/[\p{L}\p{M}\p{N}\p{So}]+/gu)
+        ?.join(' ');
+
+/** Whether `in:` names this chat. A whole title wins over the parts of others. @param {Client} client @param {string} c @param {string} name */
+async function isIn(client, c, name) {
+    if (c === name) return true;
+    if (c.startsWith('d/')) {
+        const users = name.startsWith('#') ? [] : c.split('/').slice(1);
+        return (await Promise.all(users.map((u) => isNamed(client, u, name)))).includes(true);
+    }
+    if (name.startsWith('@')) return false;
+    const groups = [...client.inbox.rows.keys()].filter((one) => !one.startsWith('d/'));
+    const exact = groups.filter((one) => wordsOf(client.title(one) ?? '') === wordsOf(name));
+    if (exact.length > 0 && !name.includes('*')) return exact.includes(c);
+    return namedLike(client.title(c) ?? '', name);
+}
+
+/** @typedef {(ev: any, said: string) => boolean | Promise<boolean>} Test */
+
+/**
+ * Returns the test for a filter, or nothing if its value is not valid.
+ * @param {Client} client @param {string} c @param {string} filter @param {string} value
+ * @returns {Test | undefined}
+ */
+function filterTest(client, c, filter, value) {
+    /** @type {Promise<boolean> | undefined} */
+    let here;
+    if (filter === 'from') return (ev) => isNamed(client, ev.u, value);
+    if (filter === 'in') return () => (here ??= isIn(client, c, value));
+    if (filter === 'has') return CONTENTS.get(value);
+    if (filter === 'is') return value === 'thread' ? (ev) => Boolean(ev.th) : undefined;
+    const period = periodOf(value, client.now());
+    if (!period) return undefined;
+    return ({ ts, at = ts }) =>
+        filter === (at < period[0] ? 'before' : at < period[1] ? 'on' : 'after');
+}
+
+/**
+ * Splits a query into clauses, as the server does. A message must meet one term of each clause.
+ * @param {Client} client @param {string} c @param {string} query
+ */
+function clausesOf(client, c, query) {
+    /** @type {{wanted: boolean, filter?: string, test: Test}[][]} */
+    const clauses = [];
+    const parts = [...query.replace(/[\u201c\u201d\u201e]/g, '"').matchAll(TERMS)];
+    let afterOr = false;
+    for (const [at, [all, minus, name, phrase, word]] of parts.entries()) {
+        if (all === 'OR' && !afterOr && clauses.length > 0 && at + 1 < parts.length) {
+            afterOr = true;
+            continue;
+        }
+        const [wanted, filter, value] = [!minus, name?.toLowerCase(), phrase ?? word];
+        const test = filter && filterTest(client, c, filter, plain(value).trim());
+        const text = normalized(filter ? all.slice(minus?.length) : value);
+        if (text === '') continue;
+        if (!afterOr) clauses.push([]);
+        afterOr = false;
+        clauses[clauses.length - 1].push(
+            test ? { wanted, filter, test } : { wanted, test: (_, said) => said.includes(text) },
+        );
+    }
+    // Several `from:` filters mean any of those users, and likewise for `in:`.
+    const alike = ['from', 'in'].map((kind) =>
+        clauses.filter((terms) => terms.every(({ wanted, filter }) => wanted && filter === kind)),
+    );
+    const others = clauses.filter((terms) => !alike.flat().includes(terms));
+    return [...others, ...alike.map((all) => all.flat()).filter((terms) => terms.length > 0)];
+}
+
+/** The decoded form of each percent-encoded part of a text's links. @param {string} text */
+const decodedLinks = (text) =>
+    (text.match(/(?:https?:\/\/|\bwww\.)\S+/gi) ?? [])
+        .flatMap((link) => link.split(/[/?&=#]/))
+        .flatMap((part) => {
+            try {
+                return part.includes('%') ? [decodeURIComponent(part)] : [];
+            } catch {
+                return [];
+            }
+        });
+
+/** @param {ReturnType<typeof clausesOf>} clauses @param {any} ev */
+async function matches(clauses, ev) {
+    const text = textOf(ev);
+    const said = normalized([text, ...decodedLinks(text), ...fileNames(ev)].join(' '));
+    for (const terms of clauses) {
+        let met = false;
+        for (const { wanted, test } of terms) met ||= (await test(ev, said)) === wanted;
+        if (!met) return false;
+    }
+    return true;
 }
 
 /** @param {Client} client @param {string} c @param {string} query @param {(ev: any) => void} onHit @param {AbortSignal} [signal] */
 export async function search(client, c, query, onHit, signal) {
-    const terms = termsOf(query);
-    if (!terms.some(({ wanted, filter }) => wanted || filter)) return;
+    const clauses = clausesOf(client, c, query);
+    if (!clauses.flat().some(({ wanted, filter }) => wanted || filter)) return;
+    const places = clauses.filter((terms) => terms.every(({ filter }) => filter === 'in'));
+    if (!(await matches(places, {}))) return;
     for await (const ev of messagesOf(client, c, signal)) {
         if (ev.encryption?.reason || ev.b?.type === 'history') continue;
-        if ((await matches(client, terms, ev)) && !signal?.aborted) onHit(ev);
+        if ((await matches(clauses, ev)) && !signal?.aborted) onHit(ev);
     }
 }
 

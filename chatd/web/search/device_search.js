@@ -9,7 +9,7 @@ const DEVICE_HITS_MAX = 200;
 const BEFORE_MAX = 40; // Characters shown before the first match.
 const EXCERPT_MAX = 300;
 const FILTERS =
-    /(?<!\S)-?(?:from:(?:["\u201c\u201e][^"\u201c\u201d]*|\S+)|has:(?:link|file|image)\b)/gi;
+    /(?<!\S)(?:OR(?!\S)|-?(?:from|in|has|is|before|after|on):\s*(?:["\u201c\u201e][^"\u201c\u201d]*|\S+))/gi;
 
 /** The user's encrypted chats, the most recent first. @param {Client} client @returns {string[]} */
 export const encryptedChats = ({ inbox, encryption }) =>

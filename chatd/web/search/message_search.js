@@ -30,15 +30,19 @@ import { encryptedChats, searchOnDevice } from './device_search.js';
 const PIECES = /[^\s"“-‟«»＂]*["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]?|\S+/g;
 const WORD = /^[\p{L}\p{M}\p{N}]{2,}$/u;
 const LIKE_FILTER = /^-?[a-z]+:[^/:]/i; // Not a URL, or a name such as std::map.
-const DEVICE_FILTER = /^-?(from:|has:(link|file|image)$)/i;
-const SERVER_FILTER = /^-?(in:|is:thread$|(before|after|on):(\p{Nd}|today$|yesterday$))/iu;
+const FILTER =
+    /^-?(from:|in:|has:(link|file|image)$|is:thread$|(before|after|on):(\p{Nd}|today$|yesterday$))/iu;
+const BEFORE_VALUE = /(?<!\S)-?(from|in|has|is|before|after|on):\s+$/i;
 
 /** @param {string} piece */
 const isWord = (piece) =>
     WORD.test(piece.replace(/\p{Cf}/gu, '')) && piece.normalize('NFKC') !== 'OR';
 
 /** A user who types "picnic" also wants to find picnics. @param {string} text */
-const begun = (text) => text.replaceAll(PIECES, (piece) => (isWord(piece) ? `${piece}*` : piece));
+const begun = (text) =>
+    text.replaceAll(PIECES, (piece, at) =>
+        isWord(piece) && !BEFORE_VALUE.test(text.slice(0, at)) ? `${piece}*` : piece,
+    );
 
 export class MessageSearch {
     /** @type {Hit[]} */
@@ -75,9 +79,8 @@ export class MessageSearch {
 
     /** The first part of the query that looks like a filter, but is searched for as text. */
     get #unknownFilter() {
-        const known = this.isLocal ? [DEVICE_FILTER] : [DEVICE_FILTER, SERVER_FILTER];
         const filters = this.query.q.match(PIECES)?.filter((piece) => LIKE_FILTER.test(piece));
-        return filters?.find((piece) => !known.some((one) => one.test(piece.replace(/"/g, ''))));
+        return filters?.find((piece) => !FILTER.test(piece.replace(/"/g, '')));
     }
 
     get status() {
@@ -117,8 +120,9 @@ export class MessageSearch {
     /** @param {string | undefined} next */
     async #page(next) {
         const zone = -new Date().getTimezoneOffset();
+        const tz = Intl.DateTimeFormat().resolvedOptions().timeZone;
         const open = this.client.feat.has('chat.archive') || undefined; // Also channels not joined.
-        const fields = { ...this.query, q: begun(this.query.q) || undefined, open, zone, next };
+        const fields = { ...this.query, q: begun(this.query.q) || undefined, open, zone, tz, next };
         try {
             const page = await this.client.session.request('find', fields);
             this.complete &&= page.whole;

@@ -21,7 +21,7 @@ const NAMES_MAX = 20; // Those that are loaded for the first word of a name.
 
 // A phrase, which may contain anything, or a filter with a quoted or a bare name.
 const PIECES =
-    /["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]|(?<!\S)(-?)(from|in):[@#]?(?:["“-‟«»＂]([^"“-‟«»＂]*)["“-‟«»＂]?|(\S*))/gi;
+    /["“-‟«»＂][^"“-‟«»＂]*["“-‟«»＂]|(?<!\S)(-?)(from|in):(?:\s+(?!\s|-|OR(?!\S)|\S*:))?[@#]?(?:["“-‟«»＂]([^"“-‟«»＂]*)["“-‟«»＂]?|(\S*))/gi;
 
 /** The length of the words at the start of `rest` that continue a name. @param {string} first @param {string} rest @param {string} name */
 function continuation(first, rest, name) {

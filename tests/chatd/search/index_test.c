@@ -63,21 +63,44 @@ Test(index, text_is_split_into_words_in_any_script)
 Test(index, dates_use_the_users_time_zone)
 {
     struct query query;
-    cr_assert_eq(query_parse(slice_str("on:2024-02-29"), 60, 0, &query), 0);
+    cr_assert_eq(
+        query_parse(slice_str("on:2024-02-29"), (struct query_clock){.zone_min = 60}, &query), 0);
     cr_expect_eq(query.from_ms, 1709161200000); /* 23:00 UTC of the day before. */
     cr_expect_eq(query.to_ms - query.from_ms, 86400000);
     const int64_t leap_ms = query.from_ms;
-    cr_assert_eq(query_parse(slice_str("on:29.2.2024"), 60, 0, &query), 0);
+    cr_assert_eq(
+        query_parse(slice_str("on:29.2.2024"), (struct query_clock){.zone_min = 60}, &query), 0);
     cr_expect_eq(query.from_ms, leap_ms);
-    cr_assert_eq(query_parse(slice_str("on:2024-2-29"), 60, 0, &query), 0);
+    cr_assert_eq(
+        query_parse(slice_str("on:2024-2-29"), (struct query_clock){.zone_min = 60}, &query), 0);
     cr_expect_eq(query.from_ms, leap_ms);
-    cr_assert_eq(query_parse(slice_str("on:2023-02-29"), 60, 0, &query), 0);
+    cr_assert_eq(
+        query_parse(slice_str("on:2023-02-29"), (struct query_clock){.zone_min = 60}, &query), 0);
     cr_expect_eq(query.from_ms, INT64_MIN, "there is no such day");
-    cr_assert_eq(query_parse(slice_str("after:2025-12 before:2027"), 0, 0, &query), 0);
+    cr_assert_eq(
+        query_parse(slice_str("after:2025-12 before:2027"), (struct query_clock){0}, &query), 0);
     cr_expect_eq(query.from_ms, 1767225600000);
     cr_expect_eq(query.to_ms, 1798761600000);
-    cr_assert_eq(query_parse(slice_str("on:2024-13"), 0, 0, &query), 0);
+    cr_assert_eq(query_parse(slice_str("on:2024-13"), (struct query_clock){0}, &query), 0);
     cr_expect(query_has_words(&query), "it is text");
+}
+
+Test(index, a_day_in_a_named_zone_follows_the_clock_changes)
+{
+    static const struct {
+        const char *zone, *query;
+        int64_t from_s, hours;
+    } CASES[] = {{"Europe/Berlin", "on:2026-03-29", 1774738800, 23},
+                 {"Europe/Berlin", "on:2026-10-25", 1792879200, 25},
+                 {"America/Sao_Paulo", "on:2018-11-04", 1541300400, 23}, /* No midnight. */
+                 {"America/Havana", "on:2023-11-05", 1699156800, 25}};   /* Two midnights. */
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        struct query query;
+        struct query_clock clock = {.zone = CASES[i].zone};
+        cr_assert_eq(query_parse(slice_str(CASES[i].query), clock, &query), 0);
+        cr_expect_eq(query.from_ms, CASES[i].from_s * 1000, "%s", CASES[i].query);
+        cr_expect_eq(query.to_ms - query.from_ms, CASES[i].hours * 3600000, "%s", CASES[i].query);
+    }
 }
 
 Test(index, today_and_yesterday_follow_the_users_time_zone)
@@ -91,8 +114,13 @@ Test(index, today_and_yesterday_follow_the_users_time_zone)
                  {"before:yesterday", "before:2024-02-28", -480}};
     for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
         struct query a, b;
-        cr_assert_eq(query_parse(slice_str(CASES[i].relative), CASES[i].zone_min, now_ms, &a), 0);
-        cr_assert_eq(query_parse(slice_str(CASES[i].absolute), CASES[i].zone_min, 0, &b), 0);
+        cr_assert_eq(
+            query_parse(slice_str(CASES[i].relative),
+                        (struct query_clock){.zone_min = CASES[i].zone_min, .now_ms = now_ms}, &a),
+            0);
+        cr_assert_eq(query_parse(slice_str(CASES[i].absolute),
+                                 (struct query_clock){.zone_min = CASES[i].zone_min}, &b),
+                     0);
         cr_expect(a.from_ms == b.from_ms && a.to_ms == b.to_ms, "%s", CASES[i].relative);
     }
 }
@@ -108,7 +136,7 @@ Test(index, an_excerpt_includes_the_match)
     buf_put(&text, "needle", 6);
     for (int i = 0; i < 1000; i++)
         buf_put(&text, " \u00e9t\u00e9", 6);
-    cr_assert_eq(query_parse(slice_str("needle"), 0, 0, &query), 0);
+    cr_assert_eq(query_parse(slice_str("needle"), (struct query_clock){0}, &query), 0);
     cr_assert(query_match_text(&query, buf_bytes(&text), &found));
     query_excerpt(buf_bytes(&text), &found, &out);
     buf_u8(&out, 0);
@@ -212,7 +240,7 @@ static void run_search(struct search *search, const char *input)
 {
     struct index_reader *reader;
     char path[INDEX_PATH_BYTES];
-    cr_assert_eq(query_parse(slice_str(input), 0, 0, &search->query), 0);
+    cr_assert_eq(query_parse(slice_str(input), (struct query_clock){0}, &search->query), 0);
     cr_assert_eq(index_store_path(folder, path), 0);
     cr_assert_eq(index_reader_open(path, &file_key, &reader), 0);
     cr_assert_eq(index_reader_search(reader, search), 0);

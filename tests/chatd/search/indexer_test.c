@@ -130,7 +130,7 @@ static bool is_indexed(unsigned seq)
                              .value = listing_encode((struct listing){true, 1}, value)};
     item_encode(&item, &search.chats);
     snprintf(word, sizeof(word), "w%ux", seq);
-    cr_assert_eq(query_parse(slice_str(word), 0, 0, &search.query), 0);
+    cr_assert_eq(query_parse(slice_str(word), (struct query_clock){0}, &search.query), 0);
     cr_assert_eq(reader_pool_search(&readers, &search), 0);
     bool found = search.hits_count > 0;
     search_free(&search);

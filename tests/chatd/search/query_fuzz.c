@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     struct buf out = {0};
     if (bytes == 0) return 0;
     struct slice text = {data, bytes}, input = slice_split(&text, '\n');
-    if (query_parse(input, 0, 0, &query) != 0) return 0;
+    if (query_parse(input, (struct query_clock){0}, &query) != 0) return 0;
     (void)query_allows(&query, UINT64_MAX, query_match_text(&query, text, &found));
     for (unsigned i = 0; i < found.marks_count; i++) {
         CHECK(found.marks[i].at < found.marks[i].end && found.marks[i].end <= text.len);

@@ -92,7 +92,7 @@ static void search(struct slice input, uint64_t hits[CHATS])
     static struct search search;
     search = (struct search){.limit = SEARCH_HITS_MAX};
     memset(hits, 0, CHATS * sizeof(*hits));
-    cr_assert_eq(query_parse(input, 0, 0, &search.query), 0);
+    cr_assert_eq(query_parse(input, (struct query_clock){0}, &search.query), 0);
     for (; search.users_count < search.query.names_count; search.users_count++) {
         const struct query_name *name = &search.query.names[search.users_count];
         search.users[search.users_count] =
@@ -203,7 +203,7 @@ Test(input, the_highlight_covers_what_was_typed)
         struct query query;
         struct query_matches found;
         struct buf out = {0};
-        cr_assert_eq(query_parse(slice_str(CASES[i][1]), 0, 0, &query), 0);
+        cr_assert_eq(query_parse(slice_str(CASES[i][1]), (struct query_clock){0}, &query), 0);
         (void)query_match_text(&query, slice_str(CASES[i][0]), &found);
         query_excerpt(slice_str(CASES[i][0]), &found, &out);
         buf_u8(&out, 0);

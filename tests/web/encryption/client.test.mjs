@@ -155,6 +155,14 @@ test('search and export read the current text', LIMIT, async () => {
     assert.deepEqual(await search('secret -from:alice'), ['secret reply']);
     assert.deepEqual(await search('has:file'), ['two']);
     assert.deepEqual(await search('from:bob -has:file -secret'), ['three', 'one']);
+    const secrets = ['secret reply', 'secret Café', 'secret before'];
+    assert.deepEqual(await search('secret from: bob'), ['secret reply']);
+    assert.deepEqual(await search('secret reply OR before'), ['secret reply', 'secret before']);
+    assert.deepEqual(await search('secret is:thread'), ['secret reply']);
+    for (const all of ['in:#team', 'in:tea', 'after:2020-2', 'on:today OR on:yesterday'])
+        assert.deepEqual(await search(`secret ${all}`), secrets, all);
+    for (const none of ['-in:team', 'in:@team', '-after:1.2.2020', 'after:2020-02-30'])
+        assert.deepEqual(await search(`secret ${none}`), [], none);
     for (const none of ['has:image', 'has:link', 'has:secret', 'from:lice'])
         assert.deepEqual(await search(none), [], none);
     const stop = new AbortController();
@@ -172,6 +180,12 @@ test('pasted text is found and exported without its escapes', LIMIT, async () =>
     const stored = 'secret rm \u2060*a\u2060*';
     alice.say(c, stored);
     await expect(() => alice.texts(c), [stored]);
+    const link = 'secret https://example.org/%C3%9Cber%20uns?q=%ff';
+    alice.say(c, link);
+    await expect(() => alice.texts(c), [stored, link]);
+    const links = [];
+    await alice.encryption.search(c, '"uber uns"', ({ b }) => links.push(b.text));
+    assert.deepEqual(links, [link]);
     const hits = [];
     await alice.encryption.search(c, '"rm *a*"', ({ b }) => hits.push(b.text));
     assert.deepEqual(hits, [stored]);
