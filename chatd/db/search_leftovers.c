@@ -36,6 +36,15 @@ int leftovers_add(struct task *task, struct slice rows, const char *index, const
     return db_commit(txn);
 }
 
+int leftovers_drop(struct task *task, const struct item_view *item)
+{
+    struct db_txn *txn = db_txn(task, slice_str(SEARCH_STREAM));
+    db_if_version(txn, item->key, item->version);
+    db_drop(txn, item->key);
+    int err = db_commit(txn);
+    return err == ERR_REJECTED ? 0 : err;
+}
+
 int leftovers_prune(struct task *task, struct slice rows,
                     const struct opensearch_settings *settings, const char *family,
                     const json_t *listed)
@@ -49,11 +58,8 @@ int leftovers_prune(struct task *task, struct slice rows,
             json_object_get(listed, json_member_text(catalog, "serving")) != NULL ||
             json_object_get(listed, json_member_text(catalog, "building")) != NULL)
             continue;
-        struct db_txn *txn = db_txn(task, slice_str(SEARCH_STREAM));
-        db_if_version(txn, item.key, item.version);
-        db_drop(txn, item.key);
-        int err = db_commit(txn);
-        if (err != 0 && err != ERR_REJECTED) return err;
+        int err = leftovers_drop(task, &item);
+        if (err != 0) return err;
     }
     return 0;
 }

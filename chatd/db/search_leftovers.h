@@ -17,6 +17,8 @@ bool leftovers_same_server(const struct opensearch_settings *settings, const cha
 /* Record an index, unless `rows` has it already or is full. */
 MUST_CHECK int leftovers_add(struct task *task, struct slice rows, const char *index,
                              const char *server);
+/* Drop an attribute, unless it has changed. */
+MUST_CHECK int leftovers_drop(struct task *task, const struct item_view *item);
 /* Drop the attributes whose indexes would be in `listed` if they still existed. `listed` is keyed
  * by index name, and must be newer than `rows`. The catalog of `family` is kept. */
 MUST_CHECK int leftovers_prune(struct task *task, struct slice rows,

@@ -9,7 +9,7 @@ static const struct problem PROBLEMS[] = {
      "Put a valid USER:PASSWORD in the file that opensearch-login names.", .match = "(status 401"},
     {"permissions", "The OpenSearch user lacks a permission.",
      "Grant it all actions on the indexes that start with opensearch-prefix, and "
-     "cluster_composite_ops and cluster_monitor.",
+     "cluster_composite_ops, cluster_monitor and indices:data/read/scroll/clear.",
      .match = "(status 403"},
     {"timeout", "OpenSearch did not answer in time.",
      "Check its load, and the firewalls on the way to it.", .match = "did not answer in time"},
@@ -67,6 +67,29 @@ static void report_blocks(struct doctor *doctor, const char *owner, json_t *bloc
                "Free up disk space on its nodes, or remove the block. Indexing then catches up.");
 }
 
+/* A template or cluster.minimum.index.refresh_interval may have replaced the usual interval. */
+static void check_refresh(struct doctor *doctor, const struct opensearch *client,
+                          const char *prefix)
+{
+    const char *name;
+    json_t *index;
+    json_t *all =
+        get(doctor, client,
+            TEXT(doctor, "%s*,-*-progress/_settings/index.refresh_interval?flat_settings", prefix));
+    json_object_foreach(all, name, index)
+    {
+        const char *interval =
+            json_member_text(json_object_get(index, "settings"), "index.refresh_interval");
+        if (strcmp(interval, "-1") == 0)
+            REPORT(doctor, name, "no-refresh", "New messages never become searchable.",
+                   "Remove refresh_interval = -1 from the template, and run `parley search "
+                   "rebuild`.");
+        else if (interval[0] != '\0' && strcmp(interval, "500ms") != 0)
+            report_note(doctor, "%s shows new messages after up to %.20s, its refresh_interval.",
+                        name, interval);
+    }
+}
+
 static void check_indexes(struct doctor *doctor, const struct opensearch *client)
 {
     const char *prefix = TEXT(doctor, "%s-", opensearch_prefix(&doctor->config->opensearch));
@@ -89,8 +112,8 @@ static void check_indexes(struct doctor *doctor, const struct opensearch *client
                     doctor->config->index.folder != NULL
                         ? "`parley search rebuild --engine opensearch`"
                         : "A running front-end");
-    else
-        (void)get(doctor, client, TEXT(doctor, "%s*/_search?size=0", prefix));
+    else if (get(doctor, client, TEXT(doctor, "%s*/_search?size=0", prefix)) != NULL)
+        check_refresh(doctor, client, prefix);
 }
 
 void check_opensearch(struct doctor *doctor)

@@ -212,6 +212,15 @@ void check_search_failing(const struct health_facts *facts, struct buf *lines)
             buf_printf(lines, "%s" END_OF_SUBJECT "front-end %s cannot use the search index: %s\n",
                        json_member_text(front, "name"), json_member_text(front, "name"),
                        json_member_text(front, "error"));
+        int64_t rejected = health_number(front, "rejected");
+        if (rejected > 0)
+            buf_printf(lines,
+                       "rejected" END_OF_SUBJECT
+                       "search cannot find the messages or titles that OpenSearch has rejected: "
+                       "%lld" ADVICE
+                       "The front-ends' logs have the reason. Fix it, for example in a proxy's "
+                       "content filter, and run `parley search rebuild`\n",
+                       (long long)rejected);
     }
 }
 

@@ -35,6 +35,10 @@ int bulk_check(struct slice actions, struct slice response, struct buf *retry,
         if (status / 100 == 2 || (status == 409 && json_object_get(item, "index") != NULL))
             continue;
         err = opensearch_error(status, json_object_get(result, "error"), error);
+        if (status == 400 &&
+            !json_is_text(json_object_get(json_object_get(result, "error"), "type"),
+                          "index_closed_exception"))
+            err = ERR_REJECTED;
         if (err == ERR_BUSY) buf_put(retry, action.data, action.len);
     }
     json_decref(tree);
@@ -55,6 +59,15 @@ static struct slice first_actions(struct slice actions, size_t bytes_max)
     return slice_range(actions, 0, bytes);
 }
 
+/* Whether a proxy, such as a web application firewall, has refused the request. */
+static bool is_filtered(const struct opensearch_request *request)
+{
+    static const char OWN[] = "_exception"; /* All of OpenSearch's error types end like this. */
+    struct slice text = request->response;
+    return (request->status == 400 || request->status == 403 || request->status == 406) &&
+           (text.len == 0 || memmem(text.data, text.len, OWN, strlen(OWN)) == NULL);
+}
+
 int bulk_send(const struct opensearch *client, struct task *task, const char *target,
               struct buf *actions)
 {
@@ -73,13 +86,14 @@ int bulk_send(const struct opensearch *client, struct task *task, const char *ta
                 target),
             .body = body};
         err = opensearch_send(client, task, &request);
-        if (err == ERR_TOO_BIG && first_actions(body, 0).len < body.len) {
+        if (err == 0) err = bulk_check(body, request.response, left, client->error);
+        if (err == ERR_TOO_BIG || is_filtered(&request)) err = ERR_REJECTED;
+        if (err == ERR_REJECTED && first_actions(body, 0).len < body.len) {
             bytes_max = body.len / 2;
             err = 0;
             continue;
         }
-        if (err != 0) continue;
-        err = bulk_check(body, request.response, left, client->error);
+        if (err != 0 && (err != ERR_BUSY || left->len == 0)) continue;
         if (err == ERR_BUSY && left->len < body.len) err = task_sleep(task, RETRY_MS);
         buf_put(left, actions->data + body.len, actions->len - body.len);
         buf_keep(actions, buf_bytes(left));

@@ -11,13 +11,15 @@
 enum { BULK_BYTES = 512 * 1024 };
 
 /* Send the actions, and empty the buffer. `target` is a path with a query string. If OpenSearch is
- * overloaded and rejects some actions, retry those as long as each attempt makes progress. */
+ * overloaded and rejects some actions, retry those as long as each attempt makes progress.
+ * ERR_REJECTED: OpenSearch or a proxy refuses the first remaining action even on its own, possibly
+ * because of its content. */
 MUST_CHECK int bulk_send(const struct opensearch *client, struct task *task, const char *target,
                          struct buf *actions);
 
 /* Check the response to a bulk request. Returns ERR_BUSY if some actions were temporarily rejected,
  * and appends those to `retry`. An `index` action whose version is outdated counts as
- * successful. */
+ * successful. Returns ERR_REJECTED if a document is invalid for the index. */
 MUST_CHECK int bulk_check(struct slice actions, struct slice response, struct buf *retry,
                           char error[OPENSEARCH_ERROR_BYTES]);
 

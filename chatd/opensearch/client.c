@@ -45,21 +45,26 @@ static int classify(int status, const char *type, const char **cause)
     return ERR_IO;
 }
 
-int opensearch_error(int status, const json_t *error, char text[OPENSEARCH_ERROR_BYTES])
+/* `safe` means that the request had no text of a message or a query. */
+static int describe(int status, const json_t *error, bool safe, char text[OPENSEARCH_ERROR_BYTES])
 {
     const char *type = json_member_text(error, "type"), *cause;
     int err = classify(status, type, &cause);
-    /* Include the reason only for these error types. Others may quote a document or a query, which
-     * must stay out of the log. */
-    bool safe = strstr(type, "block_exception") != NULL ||
-                strcmp(type, "security_exception") == 0 ||
-                strcmp(type, "validation_exception") == 0 ||
-                strcmp(type, "circuit_breaking_exception") == 0;
+    /* Otherwise, include the reason only for these error types. Others may quote a document or a
+     * query, which must stay out of the log. */
+    safe = (safe && type[0] != '\0') || strstr(type, "block_exception") != NULL ||
+           strcmp(type, "security_exception") == 0 || strcmp(type, "validation_exception") == 0 ||
+           strcmp(type, "circuit_breaking_exception") == 0;
     snprintf(text, OPENSEARCH_ERROR_BYTES, "OpenSearch %s (status %d%s%.80s%s%.300s)", cause,
              status, type[0] != '\0' ? ", " : "", type, safe ? ": " : "",
              safe ? json_member_text(error, "reason") : "");
     make_printable(text);
     return err;
+}
+
+int opensearch_error(int status, const json_t *error, char text[OPENSEARCH_ERROR_BYTES])
+{
+    return describe(status, error, false, text);
 }
 
 static void free_json(void *tree)
@@ -113,8 +118,9 @@ static int send_to(const struct opensearch *client, struct task *task, unsigned 
     }
     if (http.status / 100 == 2) return 0;
     if (http.status > 0)
-        return opensearch_error(
-            http.status, json_object_get(parse(task, request->response), "error"), client->error);
+        return describe(http.status, json_object_get(parse(task, request->response), "error"),
+                        strstr(url.data, "/_bulk") == NULL && strstr(url.data, "/_search") == NULL,
+                        client->error);
     snprintf(client->error, OPENSEARCH_ERROR_BYTES, "OpenSearch %s (%.200s: %s)",
              strstr(http.why, "timed out") != NULL ? "did not answer in time" : "is unreachable",
              base, http.why);

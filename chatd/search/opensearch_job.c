@@ -27,6 +27,10 @@ enum {
     CLEANUP_MS = 60000,
     /* How often OpenSearch is told to purge deleted text from its files. */
     PURGE_MS = 6 * 3600 * 1000,
+    /* The indexes in use are marked this often. One of this cluster's earlier indexes is deleted
+     * once it has not been marked for ABANDONED_MS. */
+    TOUCH_MS = 3600 * 1000,
+    ABANDONED_MS = 24 * 3600 * 1000,
     SERVER_BYTES = 512,
     SUFFIX_BYTES = 1 + 16 + 1 + 8, /* An index is named PREFIX-<hash>-<random>. */
     /* A front-end advertises SKILL_ACTIVE if it uses OpenSearch, and SKILL_REACHES if it can
@@ -71,7 +75,8 @@ struct opensearch_job {
      * empty. */
     char leftover[OPENSEARCH_NAME_BYTES];
     bool active, whole;
-    uint64_t settled_ms, create_ms, cleanup_ms, used_ms;
+    uint64_t settled_ms, create_ms, cleanup_ms, used_ms, touch_ms;
+    uint64_t rejected; /* The documents that the serving index has without their text. */
 };
 
 static bool is_primary(const struct opensearch_job *job, struct slice key)
@@ -178,6 +183,8 @@ void opensearch_job_report(const struct opensearch_job *job, json_t *report)
                         json_integer((json_int_t)assignment_self(job->assignment)));
     if (job->leftover[0] != '\0')
         json_object_set_new(report, "leftover", json_string(job->leftover));
+    if (job->rejected > 0)
+        json_object_set_new(report, "rejected", json_integer((json_int_t)job->rejected));
 }
 
 /* The encoded set of partitions that another front-end reports as up to date. It is empty if that
@@ -210,10 +217,18 @@ static bool is_complete(const struct opensearch_job *job, const json_t *peers, i
 
 static int delete_index(struct task *task, struct opensearch_job *job, const char *name)
 {
-    int err = opensearch_call(
-        &job->client, task,
-        (struct opensearch_request){.method = "DELETE", .path = slice_str(name)}, NULL);
+    struct slice both =
+        task_format(task, "%s,%s" OPENSEARCH_PROGRESS "?ignore_unavailable=true", name, name);
+    int err = opensearch_call(&job->client, task,
+                              (struct opensearch_request){.method = "DELETE", .path = both}, NULL);
     if (err == 0) diag_info(job->config.diag, "search", "deleted an index index=%s", name);
+    return err == ERR_NOT_FOUND ? 0 : err;
+}
+
+static int delete_second_index(struct task *task, struct opensearch_job *job, const char *name)
+{
+    struct opensearch_request request = {.method = "DELETE", .path = slice_str(name)};
+    int err = opensearch_call(&job->client, task, request, NULL);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
@@ -241,11 +256,16 @@ static int review_indexes(struct task *task, struct opensearch_job *job, bool de
     job->leftover[0] = '\0';
     for (void *at = json_object_iter(all); at != NULL && err == 0;
          at = json_object_iter_next(all, at)) {
-        const char *name = json_object_iter_key(at);
-        if (strlen(name) != strlen(prefix) + SUFFIX_BYTES ||
-            strspn(name + strlen(prefix), "-0123456789abcdef") != SUFFIX_BYTES)
+        const char *key = json_object_iter_key(at);
+        size_t len = strlen(prefix) + SUFFIX_BYTES;
+        if (strlen(key) < len || strspn(key + strlen(prefix), "-0123456789abcdef") < SUFFIX_BYTES)
             continue;
-        if (!starts_with(name, job->family)) {
+        const char *name = task_copy(task, (struct slice){key, len}).data;
+        if (key[len] != '\0') {
+            /* A second index is created after the first, and is useless without it. */
+            if (strcmp(key + len, OPENSEARCH_PROGRESS) == 0 && json_object_get(all, name) == NULL)
+                err = delete_second_index(task, job, key);
+        } else if (!starts_with(name, job->family)) {
             snprintf(job->leftover, sizeof(job->leftover), "%s", name);
             err = store_failed(job, leftovers_add(task, known, name, settings->urls[0]));
         } else if (deletes && !in_catalog(job, name)) {
@@ -275,11 +295,61 @@ static int purge(struct task *task, struct opensearch_job *job)
     return catalog_write(task, job, &next);
 }
 
+/* Delete the indexes of one of this cluster's earlier catalogs, from before a restore or a change
+ * of prefix or format, if nothing has marked them for a day. The original of a trial restore keeps
+ * marking its indexes. Version 0.4 did not mark them, so its indexes are never deleted here. */
+static int delete_abandoned(struct task *task, struct opensearch_job *job,
+                            const struct item_view *catalog)
+{
+    struct slice family = task_copy(task, slice_from(catalog->key, strlen(SEARCH_INDEXES)));
+    struct opensearch_request request = {
+        .method = "GET",
+        .path = task_format(task, "%s-*/_mapping?filter_path=*.mappings._meta",
+                            (const char *)family.data),
+        .limit_ms = PROBE_MS,
+        .read_only = true};
+    json_t *all = NULL;
+    if (slice_is(family, job->family)) return 0;
+    int err = opensearch_call(&job->client, task, request, &all);
+    if (err != 0 || json_object_size(all) == 0) return err;
+    const char *name;
+    json_t *index;
+    json_object_foreach(all, name, index)
+    {
+        const json_t *meta = json_object_get(json_object_get(index, "mappings"), "_meta");
+        int64_t used_ms = (int64_t)opensearch_number(meta, "used_ms");
+        if (used_ms == 0 || env_wall_ms(task->env) - used_ms < ABANDONED_MS) return 0;
+    }
+    json_object_foreach(all, name, index)
+    {
+        if (err == 0) err = delete_index(task, job, name);
+    }
+    return err != 0 ? err : leftovers_drop(task, catalog);
+}
+
+static int touch_and_expire(struct task *task, struct opensearch_job *job)
+{
+    struct slice known;
+    if (env_now_ms(task->env) < job->touch_ms) return 0;
+    int err = opensearch_index_touch(&job->client, task, job->catalog.names[SERVING]);
+    if (err == 0) err = store_failed(job, leftovers_read(task, &known));
+    if (err != 0) return err;
+    /* After a failure, such as a missing permission for an old prefix, the health check warns. */
+    for (struct item_view item; next_item(&known, &item);)
+        (void)delete_abandoned(task, job, &item);
+    job->touch_ms = env_now_ms(task->env) + TOUCH_MS;
+    return 0;
+}
+
 static void clean_up(struct task *task, struct opensearch_job *job)
 {
     if (env_now_ms(task->env) < job->cleanup_ms) return;
-    int err = review_indexes(task, job, true);
+    int touched = touch_and_expire(task, job), err = review_indexes(task, job, true);
     if (err == 0) err = purge(task, job);
+    if (err == 0)
+        err = opensearch_index_rejected(&job->client, task, job->catalog.names[SERVING],
+                                        &job->rejected);
+    if (err == 0) err = touched;
     /* Version 0.4 did not record the server, and its address may have changed. */
     if (err == 0 && (job->catalog.server[0] == '\0' ||
                      !leftovers_same_server(job->config.servers->settings, job->catalog.server)))
@@ -321,7 +391,7 @@ static int record_abandoned(struct task *task, struct opensearch_job *job)
     return store_failed(job, err);
 }
 
-/* Create, promote and delete indexes as needed. `probes` has the result of opensearch_index_probe
+/* Create, promote and delete indexes as needed. `probes` has the result of opensearch_index_verify
  * for each slot. */
 static int coordinate(struct task *task, struct opensearch_job *job, const json_t *peers,
                       const int probes[SLOTS])
@@ -397,8 +467,8 @@ static void update_indexers(struct task *task, struct opensearch_job *job)
                                         .memory_bytes = job->config.memory_bytes / 8,
                                         .is_assigned = is_assigned,
                                         .arg = job};
-        opensearch_engine_init(&index->engine, &job->client, job->catalog.names[slot],
-                               job->cluster);
+        opensearch_engine_init(&index->engine, &job->client, job->catalog.names[slot], job->cluster,
+                               job->config.diag);
         index->indexer = indexer_create(task->scheduler, &config);
     }
 }
@@ -418,7 +488,7 @@ static int maintain(struct task *task, struct opensearch_job *job, const json_t 
     job->used_ms = env_now_ms(task->env);
     for (int slot = 0; slot < SLOTS && has_index(job, slot); slot++)
         probes[slot] =
-            opensearch_index_probe(&job->client, task, job->catalog.names[slot], PROBE_MS);
+            opensearch_index_verify(&job->client, task, job->catalog.names[slot], PROBE_MS);
     if (job->assignment == NULL) return ERR_CANCELED;
     bool reaches = has_index(job, SERVING) ? probes[SERVING] == 0 || probes[SERVING] == ERR_CORRUPT
                                            : job->used_ms >= job->create_ms;
@@ -428,6 +498,7 @@ static int maintain(struct task *task, struct opensearch_job *job, const json_t 
         err = coordinate(task, job, peers, probes);
     } else {
         job->leftover[0] = job->cleanup_error[0] = '\0';
+        job->rejected = 0;
         if (has_index(job, SERVING)) job->create_error[0] = '\0';
     }
     announce(job, probes[SERVING] == 0 && is_complete(job, peers, SERVING));

@@ -104,6 +104,7 @@ export class OpenSearch {
                 'transport.port': transportPort(i),
                 'path.data': `${folder}/data`,
                 'path.logs': `${folder}/logs`,
+                'path.repo': `${this.folder(1)}/tmp`, // For snapshots.
                 // Otherwise, a disk that is 90% full gets no new index.
                 'cluster.routing.allocation.disk.threshold_enabled': false,
                 // Otherwise, garbage that awaits a full collection makes requests fail with 429.

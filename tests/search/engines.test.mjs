@@ -7,6 +7,7 @@ import { after, describe, it } from 'node:test';
 import { NEEDS_OPENSEARCH, OpenSearch } from '../lib/opensearch.mjs';
 import { BOTH_ENGINES } from './both_engines.mjs';
 import { COMPARISON } from './comparison.mjs';
+import { CLUSTER_WIDE, MAINTENANCE } from './maintenance.mjs';
 import { OUTAGES } from './outages.mjs';
 import { REBUILDS, SWITCHES } from './rebuilds.mjs';
 import { SHARING } from './sharing.mjs';
@@ -30,10 +31,14 @@ function register(engine, cases) {
     }
 }
 
-// The cases spend most of their time waiting for timers.
-describe('search', { concurrency: 3 }, () => {
+describe('search', () => {
     after(async () => (await starting)?.stop());
-    for (const engine of ['sqlite', 'opensearch'])
-        register(engine, { ...BOTH_ENGINES, ...REBUILDS });
-    register('opensearch', { ...COMPARISON, ...OUTAGES, ...SHARING, ...SWITCHES, ...TLS });
+    // The cases spend most of their time waiting for timers.
+    describe('together', { concurrency: 3 }, () => {
+        for (const engine of ['sqlite', 'opensearch'])
+            register(engine, { ...BOTH_ENGINES, ...REBUILDS });
+        register('opensearch', { ...COMPARISON, ...OUTAGES, ...SHARING, ...SWITCHES, ...TLS });
+        register('opensearch', MAINTENANCE);
+    });
+    describe('alone', () => register('opensearch', CLUSTER_WIDE));
 });

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { notYet, until } from '../lib/until.mjs';
 import { newGroup, repeat, times } from '../limits/setup.mjs';
 import { edit, remove } from './both_engines.mjs';
-import { DIRECT, finds, textsOf } from './site.mjs';
+import { DIRECT, documented, finds, textsOf } from './site.mjs';
 
 const FAILING = /search index/;
 
@@ -91,7 +91,9 @@ export const OUTAGES = {
             diagnose: () =>
                 Promise.all([
                     site.reports(/OpenSearch is unreachable/),
-                    site.doctorFails(/unreachable|connect/),
+                    site
+                        .doctorFails(/unreachable|connect/)
+                        .then((output) => documented('doctor', 'doctor opensearch', output)),
                 ]),
             end: () => site.proxy.open(),
         }),

@@ -6,7 +6,7 @@ import { notYet, until } from '../lib/until.mjs';
 import { repeat, times } from '../limits/setup.mjs';
 import { edit, remove } from './both_engines.mjs';
 import { isBulk } from './proxy.mjs';
-import { DIRECT, finds, found, textsOf } from './site.mjs';
+import { DIRECT, documented, finds, found, textsOf } from './site.mjs';
 
 const HISTORY = times(24, (i) => `history ${i}`).sort();
 
@@ -101,7 +101,10 @@ async function cancelStuckRebuild(site, engines) {
     proxy.intercept = (request) => proxy.refuseItems(request, 'history');
     await Promise.all([
         assert.rejects(start(), { code: 1, stderr: /was canceled/ }),
-        site.reports(/is overloaded/).then(cancel),
+        site
+            .reports(/is overloaded/)
+            .then(cancel)
+            .then((output) => documented('search', 'search rebuild --cancel', output)),
     ]);
     assert.deepEqual(await hasIndexes(site, names.length), names);
     for (const { engine, building, error } of await site.searchStatus())

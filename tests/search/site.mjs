@@ -1,6 +1,7 @@
 /* tests/search/site.mjs -- a cluster whose front-ends search with either engine. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
 import { Cluster } from '../lib/cluster.mjs';
@@ -43,6 +44,24 @@ export const finds = (user, query, texts) =>
         const actual = await found(user, query);
         return isDeepStrictEqual(actual, texts.toSorted()) || notYet(actual);
     });
+
+/* Asserts that a page of the manual shows this output for a command. Addresses and names may differ. */
+export function documented(page, command, output) {
+    const text = readFileSync(new URL(`../../admin/docs/${page}.md`, import.meta.url), 'utf8');
+    const general = (one) =>
+        one
+            .replace(/\S+:\d{4,5}\S*|(parley|test\w{8})(?=-)/g, 'X')
+            .replace(/\s+/g, ' ')
+            .trim();
+    const patterns = [...text.matchAll(/\$ parley (.*)\n([^]*?)```/g)]
+        .filter((example) => example[1] === command)
+        .map((example) =>
+            general(example[2])
+                .replace(/[*+?()[\]]/g, '\\$&')
+                .replace(/ ?\.\.\. ?/g, '.*'),
+        );
+    assert.match(general(output), new RegExp(`^(${patterns.join('|')})$`));
+}
 
 export class Site {
     prefix = `test${randomUUID().slice(0, 8)}`;
@@ -96,7 +115,8 @@ export class Site {
     }
 
     async indexNames() {
-        return Object.keys(await this.index('GET', '/_settings'));
+        const names = Object.keys(await this.index('GET', '/_settings'));
+        return names.filter((name) => !name.endsWith('-progress'));
     }
 
     /* Whether OpenSearch has a document with this word, stored or only indexed. */
@@ -154,12 +174,13 @@ export class Site {
             stdout,
             stderr,
         } = await run(PARLEY, ['doctor', 'opensearch', '--config', file]).catch((error) => error);
-        return { code, output: stdout + stderr };
+        return { code, stdout, output: stdout + stderr };
     }
 
     async doctorFails(cause, settings) {
-        const { code, output } = await this.doctor(settings);
+        const { code, stdout, output } = await this.doctor(settings);
         assert.match(output, cause);
         assert.equal(code, 1, output);
+        return stdout;
     }
 }

@@ -6,7 +6,7 @@ import { copyFile } from 'node:fs/promises';
 import { run } from '../lib/environment.mjs';
 import { notYet, until } from '../lib/until.mjs';
 import { repeat } from '../limits/setup.mjs';
-import { DIRECT, finds, found } from './site.mjs';
+import { DIRECT, documented, finds, found } from './site.mjs';
 
 const PASSWORD = 'p@ss "word"%20';
 
@@ -74,8 +74,9 @@ export const TLS = {
         cluster.signal('chatd-1', 'SIGHUP');
         await finds(ann, 'finished', ['finished']);
         assert.equal((await found(ann, 'note')).length, 20);
-        const { code, output } = await site.doctor(settings);
+        const { code, stdout, output } = await site.doctor(settings);
         assert.equal(code, 0, output);
+        documented('doctor', 'doctor opensearch', stdout);
         await site.doctorFails(/certificate/, {
             ...settings,
             opensearch: url.replace('127.0.0.1', 'localhost'),
