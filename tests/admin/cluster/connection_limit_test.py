@@ -31,7 +31,12 @@ class ConnectionLimit(ClusterCase):
             return len(os.listdir(f"/proc/{front.pid}/fd"))
 
         idle = descriptors()
-        clients = [self.connect(i) for i in range(limit)]
+        clients = []
+        for i in range(limit):
+            clients.append(self.connect(i))
+            if len(clients) % 100 == 0:  # On a busy machine, the first ones would time out before the last connects.
+                for client in clients:
+                    client.pong()
         until(lambda: descriptors() <= idle + limit, "each client has one descriptor")
         self.assertEqual(metric(OPS, "chatd_connections_limit"), limit)
 

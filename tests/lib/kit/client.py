@@ -142,6 +142,11 @@ class WebSocket:
     def __exit__(self, *_):
         self.stream.close()
 
+    def pong(self):
+        """Show the server that the connection is alive."""
+        self.stream.write(b"\x8a\x80" + bytes(4))
+        self.stream.flush()
+
     def do(self, op, **fields):
         """Return the result of a request that must succeed. Pushes are discarded."""
         self.requests += 1
