@@ -222,9 +222,10 @@ static void reload(void *arg)
         diag_error(&d->diag, "chatd", "reload failed, keeping the current configuration: %s", why);
         return;
     }
-    const char *fixed = front_config_fixed(&d->settings->older->config, &d->settings->config);
-    if (fixed != NULL)
-        diag_warn(&d->diag, "chatd", "changing this option requires a restart option=%s", fixed);
+    const struct settings *first = d->settings;
+    while (first->older != NULL)
+        first = first->older;
+    front_config_warn_restart(&d->diag, &first->config, &d->settings->config);
     d->diag.level = d->settings->config.logging.level;
     index_reload(d->index, &d->settings->data_keys, &d->settings->config.opensearch);
     data_keys_wipe(&d->settings->older->data_keys);

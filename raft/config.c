@@ -1,5 +1,6 @@
 /* raft/config.c -- see config.h. */
 #include "raft/config.h"
+#include "raft/program/start.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -291,25 +292,31 @@ int config_read(int argc, char **argv, struct config *out, char why[OPTIONS_WHY_
     return out->help || out->version ? 0 : config_whole(out, why);
 }
 
-const char *config_fixed(const struct config *old, const struct config *new)
+void config_warn_restart(struct diag *diag, const struct config *old, const struct config *new)
 {
-    if (old->node != new->node) return "node";
-    if (strcmp(old->dir, new->dir) != 0) return "dir";
-    if (!same_address(&old->client, &new->client)) return "client";
-    if (!same_address(&old->peer, &new->peer)) return "peer";
-    if (!same_address(&old->listen_client, &new->listen_client)) return "listen-client";
-    if (!same_address(&old->listen_peer, &new->listen_peer)) return "listen-peer";
-    if (strcmp(old->zone, new->zone) != 0) return "zone";
-    if (!same_address(&old->ops, &new->ops)) return "ops";
-    if (strcmp(old->cold.url, new->cold.url) != 0) return "cold-bucket";
-    if (strcmp(old->cold.region, new->cold.region) != 0) return "cold-bucket-region";
-    if (strcmp(old->cold.login, new->cold.login) != 0) return "cold-bucket-login";
-    if (strcmp(old->cold.proxy, new->cold.proxy) != 0) return "outbound-proxy";
-    if (strcmp(old->cold.proxy_login, new->cold.proxy_login) != 0) return "outbound-proxy-login";
-    if (old->tls.mode != new->tls.mode) return "cluster-tls";
-    if (old->trust_clock != new->trust_clock) return "trust-clock";
-    if (old->logging.json != new->logging.json) return "log-format";
-    return old->memory_bytes != new->memory_bytes ? "memory" : NULL;
+    start_warn_restart(diag, "logd", old->node != new->node, "node");
+    start_warn_restart(diag, "logd", strcmp(old->dir, new->dir) != 0, "dir");
+    start_warn_restart(diag, "logd", !same_address(&old->client, &new->client), "client");
+    start_warn_restart(diag, "logd", !same_address(&old->peer, &new->peer), "peer");
+    start_warn_restart(diag, "logd", !same_address(&old->listen_client, &new->listen_client),
+                       "listen-client");
+    start_warn_restart(diag, "logd", !same_address(&old->listen_peer, &new->listen_peer),
+                       "listen-peer");
+    start_warn_restart(diag, "logd", strcmp(old->zone, new->zone) != 0, "zone");
+    start_warn_restart(diag, "logd", !same_address(&old->ops, &new->ops), "ops");
+    start_warn_restart(diag, "logd", strcmp(old->cold.url, new->cold.url) != 0, "cold-bucket");
+    start_warn_restart(diag, "logd", strcmp(old->cold.region, new->cold.region) != 0,
+                       "cold-bucket-region");
+    start_warn_restart(diag, "logd", strcmp(old->cold.login, new->cold.login) != 0,
+                       "cold-bucket-login");
+    start_warn_restart(diag, "logd", strcmp(old->cold.proxy, new->cold.proxy) != 0,
+                       "outbound-proxy");
+    start_warn_restart(diag, "logd", strcmp(old->cold.proxy_login, new->cold.proxy_login) != 0,
+                       "outbound-proxy-login");
+    start_warn_restart(diag, "logd", old->tls.mode != new->tls.mode, "cluster-tls");
+    start_warn_restart(diag, "logd", old->trust_clock != new->trust_clock, "trust-clock");
+    start_warn_restart(diag, "logd", old->logging.json != new->logging.json, "log-format");
+    start_warn_restart(diag, "logd", old->memory_bytes != new->memory_bytes, "memory");
 }
 
 void config_usage(void)

@@ -31,8 +31,8 @@ struct config {
 MUST_CHECK int config_read(int argc, char **argv, struct config *out, char why[OPTIONS_WHY_BYTES]);
 /* The node number of a StatefulSet's pod: logd-0 is node 1. Returns as in struct option. */
 MUST_CHECK int config_node_of_host(const char *host, uint64_t *node, const char **why);
-/* The name of an option that differs between them and cannot change while logd runs; NULL: none. */
-const char *config_fixed(const struct config *old, const struct config *new);
+/* Warn of each option that differs between them, but cannot change while logd runs. */
+void config_warn_restart(struct diag *diag, const struct config *old, const struct config *new);
 void config_usage(void); /* To stdout. */
 
 #endif /* RAFT_CONFIG_H_ */

@@ -119,10 +119,7 @@ static void daemon_reload(void *arg)
     node_use_data_keys(daemon->node, &daemon->data_keys);
     daemon->data_key_error[0] = '\0';
     data_key_file_warn(&daemon->diag, config.data_key);
-    const char *fixed = config_fixed(&daemon->config, &config);
-    if (fixed != NULL)
-        diag_warn(&daemon->diag, "logd", "changing this option requires a restart option=%s",
-                  fixed);
+    config_warn_restart(&daemon->diag, &daemon->config, &config);
     daemon->config.logging.level = daemon->diag.level = config.logging.level;
     diag_info(&daemon->diag, "logd", "configuration reloaded");
     cert_watch_set(&daemon->cert, tls_keys_until_ms(daemon->keys));
@@ -217,6 +214,14 @@ static int daemon_open_bucket(struct daemon *daemon)
                          daemon->why);
 }
 
+/* A running node rewrites `peers` every few seconds (node_clock.c). */
+static void daemon_wait_for_clock(struct daemon *daemon)
+{
+    char path[sizeof(daemon->config.dir) + sizeof("/peers")];
+    snprintf(path, sizeof(path), "%s/peers", daemon->config.dir);
+    start_wait_for_clock(&daemon->diag, path, env_wall_ms(env_uv_env(daemon->uv)));
+}
+
 static int daemon_run(struct daemon *daemon)
 {
     raise_files_limit();
@@ -226,6 +231,7 @@ static int daemon_run(struct daemon *daemon)
     logging_open(&daemon->config.logging, env_uv_env(daemon->uv), &daemon->diag);
     (void)start_warn_hidden(&daemon->diag, "client", &daemon->config.listen_client);
     (void)start_warn_hidden(&daemon->diag, "peer", &daemon->config.listen_peer);
+    daemon_wait_for_clock(daemon);
     int err = daemon_read_keys(daemon);
     if (err == 0) data_key_file_warn(&daemon->diag, daemon->config.data_key);
     if (err == 0) err = daemon_open_bucket(daemon);

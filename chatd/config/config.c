@@ -14,6 +14,7 @@
 #include "raft/program/drill.h"
 #include "raft/program/shared_settings.h"
 #include "raft/program/small_file.h"
+#include "raft/program/start.h"
 
 enum {
     OIDC_DAYS_DEFAULT = 7,
@@ -850,32 +851,38 @@ static bool same_text(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-const char *front_config_fixed(const struct front_config *old, const struct front_config *new)
+void front_config_warn_restart(struct diag *diag, const struct front_config *old,
+                               const struct front_config *new)
 {
-    if (!same_address(&old->listen, &new->listen)) return "listen";
-    if (!same_address(&old->ops, &new->ops)) return "ops";
-    if (!same_address(&old->http, &new->http)) return "http";
-    if (!same_text(old->acme, new->acme)) return "acme";
-    if ((old->tls_cert == NULL) != (new->tls_cert == NULL)) return "tls-cert";
-    if (old->tls.mode != new->tls.mode) return "cluster-tls";
-    if (old->idle_timeout_s != new->idle_timeout_s) return "idle-timeout";
-    if (old->limits.memory_bytes != new->limits.memory_bytes ||
-        old->limits.memory_is_set != new->limits.memory_is_set)
-        return "memory";
-    if (old->workers_count != new->workers_count) return "workers";
-    if (old->logging.json != new->logging.json) return "log-format";
-    if (!same_text(old->web, new->web)) return "web";
-    if (!same_text(old->index.folder, new->index.folder)) return "index";
-    if ((old->opensearch.urls_count == 0) != (new->opensearch.urls_count == 0)) return "opensearch";
-    if (!same_text(old->opensearch.prefix, new->opensearch.prefix)) return "opensearch-prefix";
+    start_warn_restart(diag, "chatd", !same_address(&old->listen, &new->listen), "listen");
+    start_warn_restart(diag, "chatd", !same_address(&old->ops, &new->ops), "ops");
+    start_warn_restart(diag, "chatd", !same_address(&old->http, &new->http), "http");
+    start_warn_restart(diag, "chatd", !same_text(old->acme, new->acme), "acme");
+    start_warn_restart(diag, "chatd", (old->tls_cert == NULL) != (new->tls_cert == NULL),
+                       "tls-cert");
+    start_warn_restart(diag, "chatd", old->tls.mode != new->tls.mode, "cluster-tls");
+    start_warn_restart(diag, "chatd", old->idle_timeout_s != new->idle_timeout_s, "idle-timeout");
+    start_warn_restart(diag, "chatd",
+                       old->limits.memory_bytes != new->limits.memory_bytes ||
+                           old->limits.memory_is_set != new->limits.memory_is_set,
+                       "memory");
+    start_warn_restart(diag, "chatd", old->workers_count != new->workers_count, "workers");
+    start_warn_restart(diag, "chatd", old->logging.json != new->logging.json, "log-format");
+    start_warn_restart(diag, "chatd", !same_text(old->web, new->web), "web");
+    start_warn_restart(diag, "chatd", !same_text(old->index.folder, new->index.folder), "index");
+    start_warn_restart(diag, "chatd",
+                       (old->opensearch.urls_count == 0) != (new->opensearch.urls_count == 0),
+                       "opensearch");
+    start_warn_restart(diag, "chatd", !same_text(old->opensearch.prefix, new->opensearch.prefix),
+                       "opensearch-prefix");
     bool alike = old->proxies_count == new->proxies_count;
     for (size_t i = 0; i < old->proxies_count && alike; i++)
         alike = strcmp(old->proxies[i], new->proxies[i]) == 0;
-    if (!alike) return "proxy";
+    start_warn_restart(diag, "chatd", !alike, "proxy");
     bool same = old->nodes_count == new->nodes_count;
     for (unsigned i = 0; i < old->nodes_count && same; i++)
         same = same_address(&old->nodes[i], &new->nodes[i]);
-    return same ? NULL : "nodes";
+    start_warn_restart(diag, "chatd", !same, "nodes");
 }
 
 void front_config_free(struct front_config *config)

@@ -108,9 +108,9 @@ static inline bool front_config_indexes(const struct front_config *config)
 /* Defaults, then the file of --config, then the flags; then what must be there is checked. */
 MUST_CHECK int front_config_read(int argc, char **argv, struct front_config *config,
                                  char why[OPTIONS_WHY_BYTES]);
-/* The name of an option that differs between them and cannot change while chatd runs; NULL: none.
- */
-const char *front_config_fixed(const struct front_config *old, const struct front_config *new);
+/* Warn of each option that differs between them, but cannot change while chatd runs. */
+void front_config_warn_restart(struct diag *diag, const struct front_config *old,
+                               const struct front_config *new);
 void front_config_usage(void);
 void front_config_free(struct front_config *config);
 

@@ -7,10 +7,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/sysinfo.h>
+#include <sys/timex.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { BACKLOG = 64 };
+enum { BACKLOG = 64, CLOCK_GAP_S = 3600, CLOCK_UPTIME_S = 120, CLOCK_POLL_MS = 100 };
 
 int start_failed(const char *program, int err, const char *why)
 {
@@ -34,6 +38,35 @@ void start_notify(const char *state)
     if (fd < 0 || sendto(fd, state, strlen(state), 0, (struct sockaddr *)&to, to_bytes) < 0)
         fprintf(stderr, "cannot notify the service manager at %s: %s\n", path, strerror(errno));
     if (fd >= 0) close(fd);
+}
+
+static bool awaits_ntp(void)
+{
+    struct sysinfo machine;
+    struct timex query = {0};
+    return sysinfo(&machine) == 0 && machine.uptime < CLOCK_UPTIME_S &&
+           adjtimex(&query) == TIME_ERROR;
+}
+
+/* Timestamps never decrease, so one write under a hardware clock that is a month ahead would date
+ * a month of messages. A long downtime looks the same, and only NTP can tell the two apart. */
+void start_wait_for_clock(struct diag *diag, const char *path, int64_t wall_ms)
+{
+    struct stat file;
+    if (stat(path, &file) != 0 || wall_ms / 1000 - file.st_mtime <= CLOCK_GAP_S) return;
+    for (int polls = 0; polls < CLOCK_UPTIME_S * 1000 / CLOCK_POLL_MS && awaits_ntp(); polls++) {
+        if (polls == 0)
+            diag_warn(diag, "start",
+                      "waiting up to two minutes for NTP to confirm the clock, which is over an "
+                      "hour ahead of the last run");
+        (void)nanosleep(&(struct timespec){.tv_nsec = CLOCK_POLL_MS * 1000000L}, NULL);
+    }
+}
+
+void start_warn_restart(struct diag *diag, const char *program, bool changed, const char *option)
+{
+    if (changed)
+        diag_warn(diag, program, "changing this option requires a restart option=%s", option);
 }
 
 /* What address resolves to: the caller's to freeaddrinfo. NULL: nothing. */

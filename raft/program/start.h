@@ -20,6 +20,14 @@ int start_failed(const char *program, int err, const char *why);
  * unless NOTIFY_SOCKET is set. A failure is reported on stderr. */
 void start_notify(const char *state);
 
+/* After a boot, let NTP correct the clock before anything is dated by it. This waits only if the
+ * file at `path` is over an hour older than wall_ms, and only until the kernel reports that the
+ * clock is synchronized or the machine has been up for two minutes. Blocks. */
+void start_wait_for_clock(struct diag *diag, const char *path, int64_t wall_ms);
+
+/* If `changed` is set, warn that a reload cannot apply this option. */
+void start_warn_restart(struct diag *diag, const char *program, bool changed, const char *option);
+
 /* Put numbers in place of a name: an IPv4 address, if it has one. ERR_NAME. out may be address. */
 MUST_CHECK int start_resolve(const struct env_address *address, struct env_address *out);
 

@@ -8,6 +8,9 @@
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+#include <sys/sysinfo.h>
+#include <sys/timex.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -83,4 +86,40 @@ Test(start, a_port_is_taken_once)
                  ERR_ADDR_IN_USE);
     cr_expect_eq(start_listen(&(struct env_address){"192.0.2.1", 1}, &second), ERR_ADDRESS);
     close(fd);
+}
+
+/* ---- the clock after a boot: each poll stands for a second of uptime ---- */
+
+static long uptime_s, synchronized_s;
+
+int sysinfo(struct sysinfo *info)
+{
+    *info = (struct sysinfo){.uptime = ++uptime_s};
+    return 0;
+}
+
+int adjtimex(struct timex *query)
+{
+    (void)query;
+    return uptime_s < synchronized_s ? TIME_ERROR : TIME_OK;
+}
+
+/* Return the uptime at which a daemon that last ran gap_s ago may continue. */
+static long continues_at(long started_s, long gap_s)
+{
+    struct stat file;
+    struct diag quiet = {0};
+    cr_assert_eq(stat("/", &file), 0);
+    uptime_s = started_s;
+    start_wait_for_clock(&quiet, "/", (file.st_mtime + gap_s) * 1000);
+    return uptime_s;
+}
+
+Test(start, a_clock_that_jumped_during_a_boot_waits_for_ntp_but_not_forever)
+{
+    synchronized_s = 13;
+    cr_expect_eq(continues_at(10, 30L * 86400), 13);
+    cr_expect_eq(continues_at(10, 600), 10, "an ordinary reboot does not wait");
+    synchronized_s = 1000;
+    cr_expect_eq(continues_at(117, 30L * 86400), 120, "this machine has no NTP");
 }

@@ -2,7 +2,7 @@
 import os
 from pathlib import Path
 
-from kit import ClusterCase, OneNodeCase, User, at, cli, clock_at, main, until, watch
+from kit import ClusterCase, OneNodeCase, User, at, cli, clock_at, main, until, watch, write_settings
 
 CHAT = "d/alice/alice"
 
@@ -68,6 +68,19 @@ class Settings(ClusterCase):
         watch("cert", "list").until("all three are new", lambda listed: listed.out.count("valid for") == 3)
         self.assertNotIn("certificate", cli("status").ok().out)
         cli("cert", "renew", ".").want("nothing is due", 0, "no certificate")
+
+    def test_each_reload_names_all_settings_that_wait_for_a_restart(self) -> None:
+        for name in "logd", "chatd":
+            write_settings(self.cluster.dir / f"{name}.ini", log_level="info")
+        node = self.cluster.node(1, "--config", self.cluster.dir / "logd.ini")
+        self.cluster.init(at(1), "--partitions", 1)
+        front = self.cluster.front(1, "--config", self.cluster.dir / "chatd.ini", nodes=at(1))
+        write_settings(self.cluster.dir / "logd.ini", zone="a", trust_clock="on")
+        write_settings(self.cluster.dir / "chatd.ini", idle_timeout=99, proxy="127.0.0.9")
+        for daemon in node, front:
+            daemon.reload()
+            daemon.reload()
+            self.assertEqual(daemon.out.count("requires a restart"), 4, daemon.out)
 
     def test_a_new_node_gets_no_data_until_its_settings_match(self):
         os.environ["PARLEY_NODES"] = at(1)
