@@ -294,7 +294,7 @@ static int post_to_admins(struct task *task, const struct announcer *announcer, 
 {
     struct slice bot;
     const char *problem, *user;
-    const json_t *unused;
+    const json_t *unused, *address;
     uint64_t hash = 0;
     json_object_foreach(announcer->settled, problem, unused)
     {
@@ -303,12 +303,18 @@ static int post_to_admins(struct task *task, const struct announcer *announcer, 
     struct slice key = task_format(task, "%" PRIx64 ":%" PRIx64, announcer->posted_version, hash);
     int err = find_bot(task, &bot);
     if (err != 0) return err;
-    json_object_foreach(announcer->admins, user, unused)
+    struct slice with_note = task_format(
+        task,
+        "%.*s\n\nYou get no email about problems, because your account has no confirmed email "
+        "address. During an outage, this message cannot reach you either.",
+        (int)text.len, (const char *)text.data);
+    json_object_foreach(announcer->admins, user, address)
     {
         char chat[CHAT_BYTES_MAX];
+        bool misses_email = can_mail(announcer) && json_string_length(address) == 0;
         struct buf *fields = task_buf(task);
-        hook_send_fields(fields, chat_direct(bot, slice_str(user), chat), key.data, text,
-                         slice_str(""));
+        hook_send_fields(fields, chat_direct(bot, slice_str(user), chat), key.data,
+                         misses_email ? with_note : text, slice_str(""));
         int status = rpc_call(task, announcer->worker, bot, "send", buf_bytes(fields)).status;
         if (status != 200)
             diag_warn(&announcer->worker->diag, "health", "cannot post to user=%s code=%d", user,

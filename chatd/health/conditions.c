@@ -337,7 +337,9 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                                    "A replica has stopped", CORE, .of_node = check_replica_stopped,
                                    .advice = LOGD_LOG},
     [CONDITION_SENDS_FAILING] = {"sends_failing", "ParleyUnhealthy", "Messages cannot be sent",
-                                 CORE, .of_cluster = check_partitions},
+                                 CORE, .of_cluster = check_partitions,
+                                 .advice = "Fix any node that `parley status` reports. If all are "
+                                           "ok, find the slow one with `parley top`"},
     [CONDITION_REPLICA_MISSING] =
         {"replica_missing", "ParleyNeedsAttention", "A replica is missing",
          CORE | CONDITION_ALL_NODES, .of_cluster = check_replication,

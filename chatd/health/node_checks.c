@@ -11,6 +11,7 @@ enum {
 };
 
 #define JOIN_ADVICE "`parley-server join --replace %u`"
+#define FOREIGN_ADVICE "Check `dir` in its logd.ini, and see `journalctl -u logd` on its machine"
 
 /* ---- nodes that do not serve ---- */
 
@@ -84,11 +85,12 @@ static void describe_silent(const struct health_facts *facts, const struct healt
                             struct buf *text)
 {
     if (node->err == ERR_FOREIGN && node->cluster != 0 && node->cluster != facts->map->cluster) {
-        buf_printf(text, "down: it belongs to another cluster, %016" PRIx64, node->cluster);
+        buf_printf(text, "down: it belongs to another cluster, %016" PRIx64 ADVICE FOREIGN_ADVICE,
+                   node->cluster);
     } else if (node->err == ERR_FOREIGN) {
         buf_str(text,
                 "down: its data directory belongs to another cluster; start logd with the "
-                "right directory, or with an empty one");
+                "right directory, or with an empty one" ADVICE FOREIGN_ADVICE);
     } else if (node->err != 0 && facts->connected[(uint8_t)node->number]) {
         buf_printf(text,
                    "down: %s, but other nodes can reach it. Open its client port in the firewall, "

@@ -66,6 +66,13 @@ class Advice(ClusterCase):
         cli("cluster", "add", at(2), at(3), "--nodes", at(1)).ok()
         watch("status", "--nodes", at(1, 2, 3)).want("the cluster has grown", 0, "\nhealthy")
 
+        self.cluster.kill(3)
+        watch("status", "--nodes", at(1)).says("for node 3: Run `systemctl start logd`")
+        self.cluster.wipe(3)
+        self.cluster.start(3)
+        cli("cluster", "init", "--nodes", at(3), "--single-node", "--partitions", 1).ok()
+        watch("status", "--nodes", at(1)).says("another cluster").want("a stray node", 10, "for node 3: Check `dir`")
+
     def lose_a_disk(self):
         self.cluster.stop(3)
         self.cluster.wipe(3)

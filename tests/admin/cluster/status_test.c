@@ -119,6 +119,8 @@ Test(status, a_handover_is_healthy_but_a_missing_leader_is_not)
     cr_expect_eq(status_of(NEW_THIRD), 0);
     leaderless_polls = UINT_MAX;
     cr_expect_eq(status_of(NEW_THIRD), EXIT_UNHEALTHY);
+    look = "--json | grep -q 'no leader.*parley top'"; /* Administrators get this text by email. */
+    cr_expect_eq(status_of(NEW_THIRD), 0);
 }
 
 Test(status, a_node_whose_peer_port_is_blocked_is_named)

@@ -64,6 +64,7 @@ Test(health, a_failing_backup_is_announced_once_and_so_is_its_end)
     cr_expect_eq(occurrences("Warning: A backup job has failed"), 1);
     cr_expect_eq(occurrences("/no/such/key"), 1);
     cr_expect_eq(occurrences("Resolved"), 0);
+    cr_expect_eq(occurrences("no confirmed email address"), 0, "email is not set up");
     cr_expect_eq(occurrences("no recent backup"), 0, "a new server gets a day for that");
     must("bob#", "inbox", "");
     cr_expect_eq(occurrences("'d/"), 0, "only administrators are told");
@@ -110,6 +111,7 @@ Test(health, only_administrators_are_emailed_when_a_backup_fails_its_verificatio
     cluster_restart_chatd_with(&cluster, 1, text);
     join_with_confirmed_address(&mailbox, "ann", "--admin");
     join_with_confirmed_address(&mailbox, "bob", "");
+    scene_make_admin("ann#"); /* Another account, which has no address. */
 
     back_up("", 0);
     snprintf(text, sizeof(text), "%s/backups/00000001-000.rows", cluster.dir.path);
@@ -123,5 +125,7 @@ Test(health, only_administrators_are_emailed_when_a_backup_fails_its_verificatio
     cr_expect(strstr(email, "Error: The backup is damaged"), "%s", email);
     cr_expect_eq(poll(&(struct pollfd){.fd = mailbox.listener, .events = POLLIN}, 1, MINUTE), 0,
                  "there is a second email");
+    read_announcements();
+    cr_expect_eq(occurrences("no confirmed email address"), 1);
     receiver_close(&mailbox);
 }
