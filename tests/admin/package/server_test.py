@@ -130,7 +130,9 @@ class Server(unittest.TestCase):
         before = set(os.listdir(server.ETC))
         for name in before - {"backup.key"}:
             (server.ETC / name).unlink()
-        server.restore_settings(server.restore_source(options))
+        with mock.patch("builtins.print") as printed:
+            server.restore_settings(server.restore_source(options))
+        self.assertRegex(str(printed.call_args_list), "Warning: new backups go to .*s3://safe/chat.*--backup-dir")
         self.assertEqual(set(os.listdir(server.ETC)), before - {"cluster-id"})
         self.assertFalse(server.has_grown())
         self.assertTrue(server.manages_https(), "a load balancer did that for the three")
@@ -140,6 +142,16 @@ class Server(unittest.TestCase):
         options.backup_dir = str(self.work / "local")
         server.configure_backups(options)
         helper("backup", server.backup_setting("DIR"), *server.backup_setting("OPTIONS").split())
+
+    def test_a_later_backup_folder_gets_the_s3_objects_unless_they_are_turned_off(self) -> None:
+        server = self.server
+        server.DEFAULT_BACKUPS = str(self.work / "default")
+        for folder, objects in (None, ""), (server.DEFAULT_BACKUPS, ""), (str(self.work / "mount"), str(server.ETC)):
+            server.configure_backups(argparse.Namespace(backup_dir=folder))
+            self.assertEqual(server.backup_setting("OBJECTS"), objects)
+        server.change(server.BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [""]})
+        server.configure_backups(argparse.Namespace(backup_dir=str(self.work / "mount")))
+        self.assertEqual(server.backup_setting("OBJECTS"), "")
 
     def test_a_rate_limit_is_named_although_certbot_crashes(self):
         server = self.server

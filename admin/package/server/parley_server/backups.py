@@ -61,8 +61,6 @@ def configure_backups(options: argparse.Namespace) -> None:
             write(BACKUP_KEY, secrets.token_hex(32) + "\n")
         write(BACKUP_SETTINGS, f"PARLEY_BACKUP_DIR={DEFAULT_BACKUPS}\nPARLEY_BACKUP_OPTIONS=--key {BACKUP_KEY}\n"
                                "PARLEY_BACKUP_QUICK=1\nPARLEY_BACKUP_MONTHS=2\n")
-        if options.backup_dir:  # The default folder shares the data's disk, where the objects may not fit.
-            change(BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [str(ETC)]})
     if "--key" in backup_setting("OPTIONS") and not values(BACKUP_SETTINGS, "PARLEY_BACKUP_SETTINGS"):
         change(BACKUP_SETTINGS, {"PARLEY_BACKUP_SETTINGS": [str(ETC)]})
     folder = options.backup_dir or backup_setting("DIR")
@@ -78,6 +76,10 @@ def configure_backups(options: argparse.Namespace) -> None:
             options.s3_login = str(BACKUP_LOGIN)
         change(BACKUP_SETTINGS, {"PARLEY_BACKUP_OPTIONS": [" ".join(bucket_options(options))]})
     change(BACKUP_SETTINGS, {"PARLEY_BACKUP_DIR": [folder] if folder else []})
+    # The default folder shares the data's disk, where the objects may not fit. An empty value means --no-objects.
+    if options.backup_dir and Path(folder) != Path(DEFAULT_BACKUPS) and not values(BACKUP_SETTINGS,
+                                                                                   "PARLEY_BACKUP_OBJECTS"):
+        change(BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [str(ETC)]})
 
 
 def warn_of_files_without_backup() -> None:

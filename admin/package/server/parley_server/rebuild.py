@@ -86,11 +86,12 @@ def restore_settings(source: list[str], backup_dir: str | None = None, *, replac
             change(draft / "chatd.ini", {"proxy": [], "tls-key": [], **https_settings()})
             make_standalone(draft)
         if (draft / BACKUP_SETTINGS.name).exists():
-            moves = not backup_dir and values(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_DIR") != [DEFAULT_BACKUPS]
-            if moves and values(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_OBJECTS"):
-                change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_OBJECTS": []})
-                print("New backups leave out S3 objects, which may not fit on this disk. To include them, use "
-                      f"--backup-dir, and add PARLEY_BACKUP_OBJECTS={ETC} to {BACKUP_SETTINGS}.")
+            previous = value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_DIR")
+            if not backup_dir and previous not in ("", DEFAULT_BACKUPS):
+                print(f"Warning: new backups go to this machine's disk, because the old server may still be using "
+                      f"{previous}. They leave out S3 objects. To change that, run setup again with --backup-dir.")
+                if value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_OBJECTS"):
+                    change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_OBJECTS": []})
             # The old server may still be running and writing to its folder or bucket.
             change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_DIR": [DEFAULT_BACKUPS]})
         # server.ini goes first, so that the next run accepts what an interrupted one left.
