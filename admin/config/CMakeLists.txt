@@ -8,6 +8,7 @@ target_sources(parley PRIVATE
   ini.c
   local.c
   merge.c
+  replace_key.c
   set.c
   status.c
   stored.c

@@ -205,7 +205,9 @@ int vault_read(struct vault *vault, const char *name, struct vault_document *out
         out->version = version;
         if (sealed.len > 0 && out->serial == 0)
             return cli_fail(EXIT_FAILED,
-                            "%s does not open the cluster's \"%s\" document. If the key is right, "
+                            "%s does not open the cluster's \"%s\" document. If `parley config "
+                            "replace-key` ran on another machine, copy the key from there. If it "
+                            "was interrupted, run it again. If the key is right, "
                             "the document was tampered with: run `parley vault discard %s`, and "
                             "the machines put their copy back",
                             vault->key_path, name, name);
@@ -262,4 +264,32 @@ int vault_discard(struct vault *vault, const char *name)
     int rv = check_name(name);
     if (rv == 0) rv = load(vault, name, &sealed, &version);
     return rv != 0 || version == 0 ? rv : store(vault, name, slice_str(""), version);
+}
+
+static int reencrypt(struct vault *vault, struct vault *fresh, const char *name)
+{
+    struct vault_document document;
+    struct slice sealed = {0};
+    uint64_t version = 0;
+    int rv = load(vault, name, &sealed, &version);
+    if (rv != 0) return rv;
+    if (unseal(fresh, name, sealed).serial != 0) return copy_write(fresh, name, sealed);
+    if (!is_permanent(name) && unseal(vault, name, sealed).serial == 0) return 0;
+    rv = vault_read(vault, name, &document);
+    return rv != 0 || document.serial == 0 ? rv : vault_write(fresh, name, &document);
+}
+
+int vault_reencrypt(struct vault *vault, struct vault *fresh)
+{
+    json_t *names;
+    int rv = vault_list(vault, "", &names);
+    for (void *at = json_object_iter(names); at != NULL && rv == 0;
+         at = json_object_iter_next(names, at)) {
+        rv = EXIT_CONFLICT;
+        for (unsigned i = 0; i < READ_TRIES && rv == EXIT_CONFLICT; i++)
+            rv = reencrypt(vault, fresh, json_object_iter_key(at));
+    }
+    return rv == EXIT_CONFLICT
+               ? cli_fail(EXIT_FAILED, "other commands keep changing the settings; try again")
+               : rv;
 }

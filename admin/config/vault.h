@@ -48,5 +48,8 @@ MUST_CHECK int vault_write(struct vault *vault, const char *name,
 MUST_CHECK int vault_list(struct vault *vault, const char *prefix, json_t **out);
 /* Delete a document from the cluster, even if this key does not open it. */
 MUST_CHECK int vault_discard(struct vault *vault, const char *name);
+/* Encrypt the documents again, with the key of `fresh`. It is safe to repeat this. Temporary
+ * documents that neither key opens, such as those of tokens, stay as they are. */
+MUST_CHECK int vault_reencrypt(struct vault *vault, struct vault *fresh);
 
 #endif /* ADMIN_CONFIG_VAULT_H_ */

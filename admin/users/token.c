@@ -73,14 +73,21 @@ static void warn_if_login(struct cli *cli, const char *dir, const char *user)
     cli_close(&link);
 }
 
-static void use_chatd_key(struct task *task, struct token_options *options)
+static int use_chatd_key(struct task *task, struct token_options *options)
 {
     struct default_signer signer = default_signer(task);
-    if (signer.path[0] == '\0') return;
+    if (signer.path[0] == '\0')
+        return cli_fail(EXIT_FAILED,
+                        "found no key to sign with: there is no data/secret from `parley dev`, and "
+                        "this machine's chatd does not have exactly one HS256 `key` setting. A "
+                        "server accepts these tokens only with such a setting; name its file with "
+                        "--secret or --key. For a bot's token, run `parley bot add`. For a login "
+                        "link, run `parley user reset`");
     options->secret = signer.path;
     options->dir[0] = '\0';
     if (options->issuer[0] == '\0') options->issuer = signer.issuer;
     if (options->audience[0] == '\0') options->audience = signer.audience;
+    return 0;
 }
 
 static int run(struct cli *cli)
@@ -93,7 +100,7 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "%s", why);
     int rv = cli_start_loop(cli);
     if (rv == 0 && unnamed && access("data/secret", F_OK) != 0)
-        use_chatd_key(cli->link->task, &options);
+        rv = use_chatd_key(cli->link->task, &options);
     if (rv == 0) rv = cli_read_secret(options.secret, options.dir, &secret);
     if (rv != 0) return rv;
     task_defer(cli->link->task, free, secret);

@@ -88,6 +88,29 @@ class Settings(ClusterCase):
         self.assertEqual([self.two.apply()["changed"], self.two.apply()["changed"]], [True, False])
         self.assertEqual(self.two.secrets(), {})
 
+    def test_the_key_is_replaced_even_after_an_interruption(self) -> None:
+        key = self.one.dir / "config.key"
+        self.one.config("set", *MAIL, f"mail-login={self.secret}").ok()
+        settings = self.one.config("get").stdout
+        self.one.apply()
+        self.two.apply()
+        shutil.rmtree(self.one.dir / "vault")
+        (self.one.dir / "vault").touch()  # The command fails partway, when it saves its copy of the settings.
+        (self.one.dir / "config.key.new").write_text("n" * 64)
+        self.one.config("replace-key").want("an interruption", 1)
+        (self.one.dir / "vault").unlink()
+        for expected in "n" * 64, "[0-9a-f]{64}":
+            self.one.config("replace-key", build=TESTED).want("a new key", 0, "copy it")
+            self.assertRegex(key.read_text(), expected)
+        self.assertEqual(key.stat().st_mode & 0o777, 0o600)
+        for command in "get", "replace-key":
+            self.two.config(command).want("the old key", 1, "does not open", "copy the key")
+        self.assertFalse((self.two.dir / "config.key.new").exists())
+        shutil.copy(key, self.two.dir)
+        self.assertEqual(self.two.config("get").ok().stdout, settings)
+        self.assertEqual([machine.report()["state"] for machine in (self.one, self.two)], ["current"] * 2)
+        self.assertEqual(list(self.two.secrets().values()), [SECRET])
+
     def test_an_idle_run_writes_nothing(self) -> None:
         def versions() -> object:
             self.one.apply()
@@ -244,6 +267,7 @@ class Settings(ClusterCase):
 
     def test_commands_find_the_origin_the_key_and_the_authority(self) -> None:
         self.one.parley("invite").want("no origin yet", 2, "--url")
+        self.one.parley("token", "alice").want("no key yet", 1, "`key` setting", "parley bot add")
         self.one.config("set", "origin=https://a.example/,https://b.example", f"key=HS256:app:{DATA}/secret").ok()
         self.one.apply()
         self.one.parley("invite", build=TESTED).want("a link", 0, "https://a.example/#join=")
