@@ -5,3 +5,6 @@ parley_add_test(docs_links_test unit COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_D
 parley_add_test(docs_examples_test process NEEDS release
   ENV PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/lib PARLEY_BUILD=${CMAKE_SOURCE_DIR}/build
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py)
+parley_add_test(docs_operations_test process NEEDS release
+  ENV PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/lib PARLEY_BUILD=${CMAKE_SOURCE_DIR}/build
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/operations_test.py)

@@ -6,9 +6,8 @@ import os
 import re
 import unittest
 from collections.abc import Iterator
-from unittest import mock
 
-from kit import BUILD, DATA, TOP, WORK, User, at, cli, dev, helper, main, run, until, write_settings
+from kit import BUILD, DATA, TOP, WORK, User, cli, dev, helper, main, run, until
 
 DOCS = TOP / "admin/docs"
 PAGES = {page.stem: page.read_text().replace("\\\n", "") for page in sorted(DOCS.glob("*.md"))}
@@ -62,12 +61,6 @@ class Examples(unittest.TestCase):
         assert zoe
         helper("user", "set-login", f"u/{zoe[1]}", "zoe")
         until(lambda: cli("status", "--dir", DATA).code == 0, "the cluster is healthy")
-        (WORK / "config.key").write_text("k" * 64)
-        write_settings(WORK / "parley.ini", nodes=at(1), cluster_cert=DATA / "certs/operator.pem",
-                       cluster_ca=DATA / "certs/ca.pem")
-        with mock.patch.dict(os.environ, PARLEY_CONFIG=str(WORK / "parley.ini")):
-            self.check("configuration", "parley")
-        self.check("monitoring")
         # webhook_test.py runs curl, and doctor.test.mjs runs the checks that need a service.
         self.check("integrations", ("parley bot", "parley webhook", "parley command"))
         self.check("buttons")

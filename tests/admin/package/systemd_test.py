@@ -270,7 +270,7 @@ def one_machine():
     check_failures(machine)
 
     step("the manual's command gives HTTPS and the first administrator")
-    command = re.search(r"^\$ (parley-server setup .*)", (TOP / "admin/docs/one-machine.md").read_text(), re.M)[1]
+    command = re.search(r"^ *\$ (parley-server setup .*)", (TOP / "admin/docs/one-machine.md").read_text(), re.M)[1]
     output = machine.run(f"umask 077; {command} --acme-server {ACME}")
     print(output)
     code = re.search(rf"https://{HOST}/#join=(\S+)", output)[1]
