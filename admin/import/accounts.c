@@ -234,6 +234,9 @@ static int choose_address(struct import *import, sqlite3_stmt *person, struct ma
                                      : "rows of the --emails file for accounts that are in use");
         else if (match->login.len > 0 || match->link.len > 0)
             remark(import, person, SUPPLIED_PLACE, "added", "addresses from the --emails file");
+        if (match->link.len > 0)
+            remark(import, person, SUPPLIED_PLACE, "note",
+                   "users whose chats the --emails file gives to an existing account");
     } else if (err == ERR_EXISTS) {
         remark(import, person, PLACE, "left out", SKIP_SHARED_EMAIL);
     } else if (err == ERR_NOT_FOUND && !sqlite3_column_int(person, GONE)) {

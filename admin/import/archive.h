@@ -24,6 +24,9 @@ struct archive {
      * source_recognize. */
     char *lines;
     uint64_t damaged; /* The number of files and records that were skipped as unreadable. */
+    uint64_t strays;  /* The number of messages that were skipped because they have no chat. */
+    uint64_t others;  /* The number of further exports in the archive, which are not read. */
+    bool keep_public; /* The option --keep-public. */
     FILE *file;       /* Private. The open archive file, or NULL if the archive is a folder. */
 };
 

@@ -15,6 +15,7 @@
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
 #include "admin/import/report.h"
+#include "chatd/admin/retention.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
@@ -160,6 +161,21 @@ static int write_events(struct plan *plan)
     return err != 0 ? err : events_write(plan);
 }
 
+/* Skip the messages that are too old for the chat's retention policy. Appended after newer events,
+ * they would stay until those expire. */
+static int exclude_expired(struct plan *plan)
+{
+    enum { POLICY_KEYS_MAX = 16 };
+    struct slice policy;
+    int err = db_list(plan->task, plan->chat, slice_str(KEEP_PREFIX), POLICY_KEYS_MAX, &policy);
+    if (err != 0 || find_item(policy, slice_str(KEEP_HOLD)).version != 0) return err;
+    struct item_view own = find_item(policy, slice_str(KEEP_MS));
+    uint64_t keep_ms = keep_number(own.value);
+    if (own.version == 0) err = retention_default_of(plan->task, plan->chat, &keep_ms);
+    if (keep_ms > 0) plan->expired_ms = env_wall_ms(plan->task->env) - (int64_t)keep_ms;
+    return err;
+}
+
 /* Compare the archive's chat with the stored chat. Two Mattermost servers can have channels with
  * the same name, and those must not be merged. So return ERR_FOREIGN if the chats share no message
  * and the import would add members. */
@@ -169,7 +185,9 @@ static int compare_chat(struct imported_chat *chat, struct plan *plan)
     plan->chat = chat->id;
     plan->replaced_version = chat->replaced_version;
     plan->ignore_stream = chat->import->dry_run && (!chat->exists || chat->emptied);
-    int err = stored_sync(plan);
+    plan->only_notices = chat->adopted;
+    int err = chat->listed && !chat->emptied ? exclude_expired(plan) : 0;
+    if (err == 0) err = stored_sync(plan);
     if (err == 0) err = members_compare(chat, plan, &related);
     if (err != 0 || related || (chat->adopted && !chat->listed) ||
         chat->import->source->unique_keys)

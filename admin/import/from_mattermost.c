@@ -84,14 +84,16 @@ static int import_channel(struct mattermost *from, json_t *channel)
     if (!has_text(channel, "name"))
         return skip(from, STAGED_CHAT, SKIP_NAMELESS_CHATS, json_member_text(channel, name));
     bool several = json_object_size(from->teams) > 1;
-    bool open = strcmp(json_member_text(channel, "type"), "O") == 0 &&
-                (!several || json_is_true(json_object_get(team, "allow_open_invite")));
     snprintf(title, sizeof(title), "%s%s%s", several ? json_member_text(team, "display_name") : "",
              several ? ": " : "", json_member_text(channel, name));
+    enum staged_kind kind =
+        strcmp(json_member_text(channel, "type"), "O") == 0 ? STAGED_OPEN : STAGED_PRIVATE;
+    if (kind == STAGED_OPEN && several && !json_is_true(json_object_get(team, "allow_open_invite")))
+        kind = source_limited_channel(from->archive, title);
     stage_chat(
         from->stage,
         channel_key(key, json_member_text(channel, "team"), json_member_text(channel, "name")),
-        open ? STAGED_OPEN : STAGED_PRIVATE, title, time_of(channel, "deleted_at") > 0);
+        kind, title, time_of(channel, "deleted_at") > 0);
     stage_topic(from->stage, key, json_member_text(channel, "header"),
                 json_member_text(channel, "purpose"));
     return 0;
@@ -339,8 +341,10 @@ static int import_thread(struct mattermost *from, json_t *post, const char *chat
 static int thread_skip(struct mattermost *from, const json_t *post, const char *reason,
                        const char *detail)
 {
-    for (size_t i = 0; i <= json_array_size(json_object_get(post, "replies")); i++)
+    for (size_t i = 0; i <= json_array_size(json_object_get(post, "replies")); i++) {
         stage_skip(from->stage, STAGED_MESSAGE, reason, detail);
+        from->archive->strays++;
+    }
     return 0;
 }
 

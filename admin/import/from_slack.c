@@ -3,7 +3,11 @@
  * The export has users.json, a list file for each kind of chat, and a folder per chat with one
  * message file per day. It contains the URLs of attachments, but not their contents. Attachments
  * that were downloaded separately are found by their Slack file id, which must be a folder name or
- * the start of the file name. */
+ * the start of the file name.
+ *
+ * An Enterprise Grid export has org_users.json and the shared chats at the top, and a folder
+ * teams/NAME with the same layout for each workspace. */
+#include <fnmatch.h>
 #include <stdlib.h>
 
 #include "admin/import/owners.h"
@@ -14,7 +18,11 @@
 #include "chatd/slack/convert.h"
 #include "log/base/bytes.h"
 
-#define DAYS "*/[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"
+#define DAY "[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"
+#define DAYS "*/" DAY
+#define TEAMS "teams/"
+
+static const char *const USERS[] = {"users.json", "org_users.json"};
 
 /* The files that list chats, and the JSON member that names each chat's folder. */
 static const struct list {
@@ -29,6 +37,9 @@ static const struct list {
 struct slack {
     struct archive *archive;
     struct stage *stage;
+    /* The folders that have lists: "" for the top, and then "teams/NAME/" for each workspace. */
+    json_t *folders;
+    const char *folder;      /* The one that is being read. */
     const struct list *list; /* The list that is being read. */
 };
 
@@ -50,6 +61,10 @@ static int read_user(void *arg, json_t *user)
         stage_skip(slack->stage, STAGED_USER, SKIP_NAMELESS_USERS, name);
         return 0;
     }
+    if (slack->folder[0] != '\0' &&
+        stage_row(slack->stage,
+                  stage_query(slack->stage, "SELECT 1 FROM people WHERE key = ?", "s", key)))
+        return 0;
     stage_person(slack->stage,
                  &(struct staged_person){.key = key,
                                          .name = name,
@@ -88,20 +103,38 @@ static void read_topic(struct slack *slack, const char *key, const json_t *chat)
     buf_free(&texts[1]);
 }
 
+/* Stage a chat. If the export has several workspaces, a title starts with the workspace's name, and
+ * public channels become private, because Slack showed them only to some workspaces. */
+static void add_chat(struct slack *slack, const json_t *chat, const char *name)
+{
+    struct buf title = {0};
+    enum staged_kind kind = slack->list->kind;
+    bool several = json_array_size(slack->folders) > 2;
+    if (several && name[0] != '\0' && slack->folder[0] != '\0') {
+        const char *workspace = slack->folder + strlen(TEAMS);
+        buf_printf(&title, "%.*s: ", (int)strlen(workspace) - 1, workspace);
+    }
+    buf_put(&title, name, strlen(name) + 1);
+    if (kind == STAGED_OPEN && is_true(chat, "is_private")) kind = STAGED_PRIVATE;
+    if (kind == STAGED_OPEN && several)
+        kind = source_limited_channel(slack->archive, (const char *)title.data);
+    stage_chat(slack->stage, json_member_text(chat, "id"), kind, (const char *)title.data,
+               is_true(chat, "is_archived"));
+    buf_free(&title);
+}
+
 static int read_chat(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
     const char *key = json_member_text(chat, "id"), *creator = json_member_text(chat, "creator");
     const char *title = slack->list->titled ? json_member_text(chat, "name") : "";
-    enum staged_kind kind = slack->list->kind;
     size_t i;
     json_t *member;
     if (!is_named(slack, chat)) {
         stage_skip(slack->stage, STAGED_CHAT, SKIP_NAMELESS_CHATS, first_of(title, key));
         return 0;
     }
-    if (kind == STAGED_OPEN && is_true(chat, "is_private")) kind = STAGED_PRIVATE;
-    stage_chat(slack->stage, key, kind, title, is_true(chat, "is_archived"));
+    add_chat(slack, chat, title);
     owners_note_creator(slack->stage, key, creator);
     json_array_foreach(json_object_get(chat, "members"), i, member)
     {
@@ -155,17 +188,21 @@ static json_t *pins_of(const json_t *chat)
 static int read_days(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
-    struct buf folder = {0};
+    struct buf listed = {0}, folder = {0};
     int rv = 0;
     if (!is_named(slack, chat)) return 0;
     struct slack_chat days = {slack->archive, json_member_text(chat, "id"), pins_of(chat)};
-    uint64_t line = (uint64_t)slack->stage->line;
-    archive_find(slack->archive, json_member_text(chat, slack->list->folder), &folder);
+    int64_t file = slack->stage->file, line = slack->stage->line;
+    buf_printf(&listed, "%s%s%c", slack->folder, json_member_text(chat, slack->list->folder), 0);
+    archive_find(slack->archive, (const char *)listed.data, &folder);
+    /* Subfolders are left alone, or a channel named "teams" would get every workspace's files. */
     while (rv == 0) {
         sqlite3_stmt *row =
             stage_query(slack->stage,
                         "SELECT path FROM entries WHERE path > ?1 || '/'"
-                        " AND path < ?1 || '0' AND path GLOB '" DAYS "' ORDER BY path",
+                        " AND path < ?1 || '0' AND substr(path, length(?1) + 2) GLOB '" DAY
+                        "'"
+                        " ORDER BY path",
                         "s", (const char *)folder.data);
         if (!stage_row(slack->stage, row)) break;
         char *day = mem_string(sql_text(row, 0));
@@ -173,11 +210,13 @@ static int read_days(void *arg, json_t *chat)
         stage_do(slack->stage, "DELETE FROM entries WHERE path = ?", "s", day);
         free(day);
     }
-    stage_place(slack->stage, slack->list->path, line);
+    slack->stage->file = file;
+    slack->stage->line = line;
     for (void *pin = json_object_iter(days.pins); pin; pin = json_object_iter_next(days.pins, pin))
         stage_skip(slack->stage, STAGED_PIN, "pins of files, or of messages that are not imported",
                    json_object_iter_key(pin));
     json_decref(days.pins);
+    buf_free(&listed);
     buf_free(&folder);
     return rv;
 }
@@ -185,7 +224,7 @@ static int read_days(void *arg, json_t *chat)
 /* ---- unsupported content ---- */
 
 struct extra {
-    struct stage *stage;
+    struct archive *archive;
     const char *path;
 };
 
@@ -201,77 +240,148 @@ static int skip_extra(void *arg, json_t *record)
     const char *reason = "records in other files of the export";
     for (size_t i = 0; i < ARRAY_COUNT(REASONS); i++)
         if (strstr(extra->path, REASONS[i][0]) != NULL) reason = REASONS[i][1];
-    stage_skip(extra->stage, STAGED_OTHER, reason,
+    stage_skip(extra->archive->stage, STAGED_OTHER, reason,
                first_of(json_member_text(record, "title"), extra->path));
     return 0;
 }
 
-/* Report unsupported content. Damage in these files is ignored, because they are not imported. */
-static int skip_extras(struct slack *slack)
+static int skip_stray(void *arg, json_t *record)
 {
+    const struct extra *extra = arg;
+    if (json_member_text(record, "ts")[0] == '\0') return 0;
+    extra->archive->strays++;
+    stage_skip(extra->archive->stage, STAGED_MESSAGE,
+               "messages in files that belong to no listed chat", extra->path);
+    return 0;
+}
+
+/* Return the path relative to the folder of its workspace, if it has one. */
+static const char *within_workspace(const struct slack *slack, const char *path)
+{
+    for (size_t i = 1; i < json_array_size(slack->folders); i++) {
+        const char *folder = json_string_value(json_array_get(slack->folders, i));
+        if (starts_with(path, folder)) return path + strlen(folder);
+    }
+    return path;
+}
+
+static bool is_list(const char *name)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(LISTS); i++)
+        if (strcmp(name, LISTS[i].path) == 0) return true;
+    return strcmp(name, USERS[0]) == 0 || strcmp(name, USERS[1]) == 0;
+}
+
+/* Report a file that was not read. It may be a daily file that was renamed or moved, so count the
+ * messages in it. Damage is ignored in files whose content Parley does not support. */
+static int skip_file(struct slack *slack, const char *path)
+{
+    struct extra extra = {slack->archive, path};
+    const char *name = within_workspace(slack, path);
+    if (is_list(name)) return 0;
     uint64_t damaged = slack->archive->damaged;
+    bool day = fnmatch(DAYS, path, 0) == 0;
+    bool json = fnmatch("*.[jJ][sS][oO][nN]", path, 0) == 0;
+    bool unsupported = fnmatch("[a-z]*.json", name, FNM_PATHNAME) == 0 ||
+                       fnmatch("*/canvas_in_the_conversation.json", path, 0) == 0;
+    stage_place(slack->stage, path, 0);
+    if (!unsupported)
+        stage_skip(slack->stage, STAGED_OTHER,
+                   day    ? "days of chats that the archive does not list"
+                   : json ? "JSON files that are not named after a day"
+                          : "files that are neither JSON nor named after a Slack file id",
+                   path);
+    if (!json) return 0;
+    int rv = values_each(slack->archive, path, unsupported ? skip_extra : skip_stray, &extra);
+    if (!day) slack->archive->damaged = damaged;
+    return rv;
+}
+
+/* Report every file that is left, except for hidden files and attachments. */
+static int skip_unread_files(struct slack *slack)
+{
     int rv = 0;
-    sqlite3_stmt *row = stage_query(
-        slack->stage,
-        "SELECT path FROM entries WHERE path GLOB '*/canvas_in_the_conversation.json'"
-        " OR (path GLOB '[a-z]*.json' AND path NOT GLOB '*/*' AND path NOT IN ('users.json',"
-        "  'org_users.json', 'channels.json', 'groups.json', 'mpims.json', 'dms.json'))",
-        "");
+    sqlite3_stmt *row =
+        stage_query(slack->stage,
+                    "SELECT path FROM entries WHERE path NOT GLOB '/*' AND '/' || path NOT GLOB"
+                    " '*/.*' AND '/' || path NOT GLOB '" SLACK_ATTACHMENTS "'",
+                    "");
     while (rv == 0 && stage_row(slack->stage, row))
-        rv = values_each(slack->archive, stage_text(row, 0), skip_extra,
-                         &(struct extra){slack->stage, stage_text(row, 0)});
-    slack->archive->damaged = damaged;
+        rv = skip_file(slack, stage_text(row, 0));
     return rv;
 }
 
 /* ---- the whole export ---- */
+
+static json_t *find_folders(struct stage *stage)
+{
+    json_t *folders = json_pack("[s]", "");
+    sqlite3_stmt *row = stage_query(
+        stage,
+        "SELECT DISTINCT rtrim(path, replace(path, '/', '')) AS folder FROM entries"
+        " WHERE path GLOB '" TEAMS
+        "*/*' AND path NOT GLOB '*/*/*/*' AND substr(path,"
+        "  length(folder) + 1) IN ('channels.json', 'groups.json', 'mpims.json', 'dms.json')",
+        "");
+    while (stage_row(stage, row))
+        json_array_append_new(folders, json_string(stage_text(row, 0)));
+    return folders;
+}
+
+/* Call `each` for the records of the file `name` in every folder that has one. */
+static int read_list(struct slack *slack, const char *name, int (*each)(void *arg, json_t *record))
+{
+    struct buf path = {0};
+    int rv = 0;
+    for (size_t i = 0; i < json_array_size(slack->folders) && rv == 0; i++, path.len = 0) {
+        slack->folder = json_string_value(json_array_get(slack->folders, i));
+        buf_printf(&path, "%s%s%c", slack->folder, name, 0);
+        const char *text = (const char *)path.data;
+        if (archive_has(slack->archive, text))
+            rv = values_require(slack->archive, text, each, slack, each != read_days);
+    }
+    buf_free(&path);
+    return rv;
+}
 
 static int lists_each(struct slack *slack, int (*each)(void *arg, json_t *chat))
 {
     int rv = 0;
     for (size_t i = 0; i < ARRAY_COUNT(LISTS) && rv == 0; i++) {
         slack->list = &LISTS[i];
-        if (archive_has(slack->archive, LISTS[i].path))
-            rv = values_require(slack->archive, LISTS[i].path, each, slack, each == read_chat);
+        rv = read_list(slack, LISTS[i].path, each);
     }
     return rv;
 }
 
-/* Report JSON files that were not read, because they may be daily message files that were renamed.
- * Skip attachments, which have a Slack file id in their path. */
-static void report_unread_files(struct stage *stage)
+/* Slack does not list Slackbot as a user, so it is staged in advance. Keep it only if it occurs. */
+static void drop_unused_slackbot(struct stage *stage)
 {
-    sqlite3_stmt *row =
-        stage_query(stage,
-                    "SELECT path, path GLOB '" DAYS "' FROM entries WHERE path GLOB '" DAYS
-                    "'"
-                    " OR (path GLOB '[^/]*/*.json' AND '/' || path NOT GLOB '*/F[0-9A-Z][0-9A-Z]*'"
-                    "  AND path NOT GLOB '*/canvas_in_the_conversation.json')",
-                    "");
-    while (stage_row(stage, row)) {
-        stage_place(stage, stage_text(row, 0), 0);
-        stage_skip(stage, STAGED_OTHER,
-                   sqlite3_column_int(row, 1) ? "days of chats that the archive does not list"
-                                              : "JSON files that are not named after a day",
-                   stage_text(row, 0));
-    }
+    sqlite3_stmt *statement = stage_query(
+        stage,
+        "DELETE FROM people WHERE key = ?1 AND NOT EXISTS (SELECT 1 FROM members WHERE person = ?1)"
+        " AND NOT EXISTS (SELECT 1 FROM events WHERE person = ?1 OR instr(mentions, ?1))",
+        "s", SLACKBOT);
+    (void)stage_row_with_progress(stage, statement, "counting the users");
 }
 
 static int read_export(struct archive *archive)
 {
-    static const char *const USERS[] = {"users.json", "org_users.json"};
-    struct slack slack = {.archive = archive, .stage = archive->stage};
+    struct slack slack = {
+        .archive = archive, .stage = archive->stage, .folders = find_folders(archive->stage)};
     files_by_id(slack.stage);
     stage_person(slack.stage,
-                 &(struct staged_person){.key = "USLACKBOT", .name = "Slackbot", .bot = true});
+                 &(struct staged_person){.key = SLACKBOT, .name = "Slackbot", .bot = true});
     int rv = 0;
+    /* A user's first record counts. In a Grid export, that must be the organization's. */
+    bool grid = json_array_size(slack.folders) > 1;
     for (size_t i = 0; i < ARRAY_COUNT(USERS) && rv == 0; i++)
-        if (archive_has(archive, USERS[i]))
-            rv = values_require(archive, USERS[i], read_user, &slack, true);
+        rv = read_list(&slack, USERS[grid ? 1 - i : i], read_user);
     if (rv == 0) rv = lists_each(&slack, read_chat);
     if (rv == 0) rv = lists_each(&slack, read_days);
-    if (rv == 0) rv = skip_extras(&slack);
-    report_unread_files(slack.stage);
+    if (rv == 0) rv = skip_unread_files(&slack);
+    drop_unused_slackbot(slack.stage);
+    json_decref(slack.folders);
     return rv;
 }
 

@@ -13,7 +13,7 @@
 
 struct import_options {
     const char *files, *emails, *report, *replace;
-    bool unconfirmed, dry_run;
+    bool unconfirmed, keep_public, dry_run;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -24,6 +24,9 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(import_options, emails)},
     {"unconfirmed", NULL, "Also match accounts by email addresses that are not confirmed",
      OPTION_FLAG(import_options, unconfirmed)},
+    {"keep-public", NULL,
+     "Let everyone read public channels that only some workspaces or teams could read",
+     OPTION_FLAG(import_options, keep_public)},
     {"dry-run", NULL, "Print what would be imported and skipped, but change nothing",
      OPTION_FLAG(import_options, dry_run)},
     {"report", "FILE",
@@ -171,6 +174,19 @@ static int check_complete(const struct import *import)
                         "%s Importing an intact copy later adds what is missing",
                         import->archive.path, PLURAL(import->archive.damaged),
                         import->dry_run ? "The rest would be imported." : "The rest was imported.");
+    const char *rest = import->dry_run ? "The rest would be imported" : "The rest was imported";
+    if (import->archive.others > 0)
+        return cli_fail(EXIT_FAILED,
+                        "skipped %" PRIu64
+                        " other export%s in %s; unpack the archive, and import "
+                        "each export by itself. %s",
+                        PLURAL(import->archive.others), import->archive.path, rest);
+    if (import->archive.strays > 0)
+        return cli_fail(EXIT_FAILED,
+                        "skipped %" PRIu64
+                        " message%s whose chat is not listed in %s. %s. "
+                        "Importing a complete export later adds what is missing",
+                        PLURAL(import->archive.strays), import->archive.path, rest);
     if (import->count.chats_other == 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "left %" PRIu64
@@ -202,7 +218,9 @@ static int import_archive(struct cli *cli, struct import *import)
 static int run(struct cli *cli)
 {
     const struct import_options *options = cli->options;
-    struct import import = {.archive = {.stage = &import.stage, .path = cli->words[0]},
+    struct import import = {.archive = {.stage = &import.stage,
+                                        .path = cli->words[0],
+                                        .keep_public = options->keep_public},
                             .dry_run = options->dry_run};
     int rv = cli_acts(cli);
     if (rv != 0) return rv;

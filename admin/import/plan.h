@@ -44,6 +44,8 @@ struct plan {
     struct slice chat;
     bool ignore_stream; /* Treat the chat as empty. Set in a dry run for a new or replaced chat. */
     bool live;          /* The chat's first import is complete, so users can write in it. */
+    /* The chat is an adopted channel, and the records up to `scanned` are all notices. */
+    bool only_notices;
     uint64_t replaced_version; /* The version of CHAT_IMPORT_REPLACED that chat_locate read. */
     struct buf *times;         /* The value of KEEP_TIMES. */
     seq_t scanned;             /* The last record that was read into the `stored` table. */

@@ -83,7 +83,8 @@ static void find_slack(struct stage *stage)
              " FROM entries u WHERE (path GLOB '*users.json' AND substr(path, length(top) + 1)"
              " IN ('users.json', 'org_users.json')) AND EXISTS (SELECT 1 FROM entries WHERE path IN"
              " (top || 'channels.json', top || 'groups.json', top || 'dms.json',"
-             "  top || 'mpims.json'))",
+             "  top || 'mpims.json') UNION ALL SELECT 1 FROM entries WHERE path > top || 'teams/'"
+             "  AND path < top || 'teams0' AND path GLOB '*/channels.json')",
              "");
 }
 
@@ -159,6 +160,23 @@ static void strip_root_folder(struct stage *stage, const char *top)
     stage_do(stage, "UPDATE entries SET path = substr(path, 2)", "");
 }
 
+/* Report the exports that were not chosen, except for workspaces and attachments of the chosen one.
+ */
+static void skip_other_exports(struct archive *archive, const char *top, const char *lines)
+{
+    struct stage *stage = archive->stage;
+    sqlite3_stmt *row = stage_query(
+        stage,
+        "SELECT top || lines FROM exports WHERE top || lines != ?1 || ?2 AND instr(top, ?1 || ?3)"
+        " != 1 AND '/' || substr(top || lines, iif(instr(top, ?1) = 1, length(?1), 0) + 1)"
+        " NOT GLOB '" SLACK_ATTACHMENTS "'",
+        "sss", top, lines, lines[0] == '\0' ? "teams/" : "data/");
+    for (; stage_row(stage, row); archive->others++) {
+        stage_place(stage, stage_text(row, 0), 0);
+        stage_skip(stage, STAGED_OTHER, "other exports in the archive", stage_text(row, 0));
+    }
+}
+
 int source_recognize(struct archive *archive, const struct source **source)
 {
     enum { TOP, LINES, RANK };
@@ -178,6 +196,7 @@ int source_recognize(struct archive *archive, const struct source **source)
         rv = cli_fail(EXIT_FAILED,
                       "%s has several exports, such as %s%s and %s%s; import one at a time",
                       archive->path, top, lines, stage_text(row, TOP), stage_text(row, LINES));
+    if (rv == 0) skip_other_exports(archive, top, lines);
     if (rv == 0 && top[0] != '\0') strip_root_folder(stage, top);
     *source = lines[0] == '\0' ? &SOURCE_SLACK : &SOURCE_MATTERMOST;
     archive->lines = lines;

@@ -109,6 +109,9 @@ static int choose_chat(struct imported_chat *chat, bool replaced)
     if (!chat->exists) return refuse(chat, "it has not been imported");
     if (chat->import->archive.damaged > 0)
         return refuse(chat, "the archive is damaged, so messages could be lost for good");
+    if (chat->import->archive.strays > 0)
+        return refuse(chat,
+                      "the archive has messages without a chat, which could be lost for good");
     chat->import->replace_key = mem_string(slice_str(chat->key));
     chat->import->replace_id = mem_string(chat->id);
     return check_chat(chat);

@@ -34,7 +34,10 @@ static const char *remark_text(const char *value)
 {
     static const char *const TEXTS[][2] = {
         {"left out", "skipped"},
-        {"made groups", "imported as groups"},
+        {"made groups", "imported as separate chats"},
+        {"bots as members of groups", "bots as members of channels"},
+        {"guessed owners of groups that already have an owner",
+         "guessed owners of channels that already have an owner"},
         {"direct chats of two who have one here already",
          "direct chats between users who already have one"},
         {"mail addresses that two people have", "email addresses shared by two users"},

@@ -100,7 +100,7 @@ static const char *read_author(struct stage *stage, const json_t *message)
 {
     const char *user = json_member_text(message, "user");
     if (user[0] == '\0') user = json_member_text(json_object_get(message, "comment"), "user");
-    const char *key = first_of(user, first_of(json_member_text(message, "bot_id"), "USLACKBOT"));
+    const char *key = first_of(user, first_of(json_member_text(message, "bot_id"), SLACKBOT));
     const json_t *profile = json_object_get(message, "user_profile");
     const char *name = first_of(
         first_of(json_member_text(profile, "real_name"), json_member_text(profile, "name")),

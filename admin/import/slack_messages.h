@@ -11,6 +11,8 @@
  * id. */
 #define SLACK_FILE_BY_ID "/file/"
 
+#define SLACKBOT "USLACKBOT" /* Its user id in every workspace. */
+
 struct slack_chat {
     struct archive *archive;
     const char *key;

@@ -20,6 +20,19 @@ extern const struct source SOURCE_SLACK, SOURCE_MATTERMOST;
  * 0, or an exit code after printing an error. */
 MUST_CHECK int source_recognize(struct archive *archive, const struct source **source);
 
+/* Matches "/" and the path of a downloaded attachment, which has a Slack file id in it. */
+#define SLACK_ATTACHMENTS "*/F[0-9A-Z][0-9A-Z]*"
+
+/* Return the kind for a public channel that only some teams or workspaces could see. */
+static inline enum staged_kind source_limited_channel(struct archive *archive, const char *title)
+{
+    if (archive->keep_public) return STAGED_OPEN;
+    stage_remark(archive->stage, "made private",
+                 "public channels of one of several workspaces or teams (see --keep-public)",
+                 title);
+    return STAGED_PRIVATE;
+}
+
 /* Reasons for skipping a record, shared by all sources. */
 #define SKIP_SYSTEM_MESSAGES "notices, such as who joined"
 #define SKIP_UNDATED "messages without a valid timestamp"

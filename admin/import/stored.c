@@ -204,6 +204,10 @@ static void add_record(struct scan_state *reading, const struct record_view *rec
     int64_t written_ms = imported && at_ms < record->time_ms ? at_ms : record->time_ms;
     bool clamped = message && producer_device(record->producer).len == DEVICE_0_2_BYTES &&
                    at_ms > record->time_ms - CLOCK_SKEW_MS;
+    /* Retention removes only the start of a chat. The notices of who joined an adopted channel
+     * therefore get no date, or they would keep the older messages after them from expiring. */
+    plan->only_notices &= !imported && !event_posted(record) && plan->times->len == 0;
+    if (plan->only_notices) written_ms = 0;
     if (plan->newest_ms < written_ms) plan->newest_ms = written_ms;
     stage_do(plan->stage,
              "INSERT INTO stored VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?,"

@@ -162,6 +162,8 @@ class Channels(unittest.TestCase):
             self.assertEqual((texts(boss, general), texts(boss, busy)), (["secret"], ["ours"]))
         self.assertEqual(roles(boss, general)[boss.id], "owner")
         parley("invite", "--group", "general")
+        helper("retention", general, "--days", 30)
+        until(lambda: texts(boss, general) == [], "the notices before the old message do not keep it")
 
 
 main(on_dev=True)

@@ -75,7 +75,7 @@ class Slack(unittest.TestCase):
         cls.archive = zipped("one.zip", {"__MACOSX/._users.json": b"\0",
                                          **{f"export/{k}": v for k, v in files.items()}})
         cls.files = files
-        cls.told = parley("import", cls.archive)
+        cls.told = parley("import", cls.archive, code=1)
         cls.alice, cls.bob = User.named("alice@one.example"), User.named("bob one")
         cls.chats = cls.alice.chats()
         cls.cafe = cls.chats["caf\u00e9"]["c"]
@@ -84,6 +84,7 @@ class Slack(unittest.TestCase):
         self.assertIn("Slack: 4 chats, 10 messages, 1 file, 3 accounts", self.told)
         self.assertRegex(self.told, r"files .*: 1\b.* lost\.pdf")
         self.assertIn("stray/2017-07-14.json", self.told)
+        self.assertIn("skipped 1 message whose chat is not listed", self.told)
         self.assertRegex(helper("audit"), "import.* Slack")
 
     def test_messages_come_in_the_order_of_their_times_with_all_about_them(self):
@@ -133,7 +134,7 @@ class Slack(unittest.TestCase):
     def test_twice_is_once(self):
         before = self.alice.events(self.cafe)
         self.assertIn("0 chats, 0 messages, 0 files, 0 accounts",
-                      parley("import", unpacked("one", self.files)))
+                      parley("import", unpacked("one", self.files), code=1))
         self.assertEqual(self.alice.events(self.cafe), before)
 
 
@@ -289,7 +290,7 @@ class Guards(unittest.TestCase):
         before = people_count()
         self.assertIn("alice@here.example, bob@here.example", parley("import", archive, code=1))
         self.assertEqual(people_count(), before)
-        self.assertIn("imported as groups", parley("import", archive, "--unconfirmed"))
+        self.assertIn("imported as separate chats", parley("import", archive, "--unconfirmed"))
         self.assertEqual(texts(bob.events(direct(alice, bob))), ["said here"])
         (event,) = alice.events(until(lambda: alice.chats().get("alice here, bob here"))["c"])
         self.assertEqual((event["u"], event["b"]["text"]), (bob.id, "said there"))

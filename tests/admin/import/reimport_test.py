@@ -261,6 +261,16 @@ class Later(unittest.TestCase):
         until(lambda: "records 4 to 4" in helper("keep", chat))
         self.assertEqual(imported(archive, build=BUILD)["messages"], (4, 0, 1, 3))
 
+    def test_a_message_that_is_too_old_for_the_policy_is_not_appended(self):
+        team = Team("policy")
+        recent = team.said("alice", int(time.time()) - THEN - DAY, "recent")
+        _, chat = team.first([recent])
+        helper("retention", chat, "--days", 30)
+        archive = team.archive([team.said("alice", 10, "old"), recent])
+        self.assertEqual(imported(archive)["messages"], (2, 0, 1, 1))
+        helper("hold", "add", chat)
+        self.assertEqual(imported(archive)["messages"], (2, 1, 1, 0))
+
     def test_replace_starts_over_unless_somebody_has_written(self):
         team = Team("again")
         alice, old = team.first([team.said("alice", 10, "garbled")], private=[team.said("bob", 10, "garbled")])

@@ -129,6 +129,74 @@ class Slack(unittest.TestCase):
         self.assertNotIn("lists.json", json.dumps(self.remarks))
 
 
+class Layouts(unittest.TestCase):
+    @staticmethod
+    def grid(org: str, *workspaces: str) -> dict:
+        """The channel at the top has the same name as the folder of the workspaces."""
+        everyone = [f"W{org}{name}" for name in workspaces]
+        files = {"org_users.json": [member(key, f"{key}@grid.example") for key in everyone],
+                 "channels.json": [{"id": f"C{org}", "name": "teams", "members": everyone}],
+                 f"teams/{DAY}": [said(everyone[0], 1, "shared")]}
+        for name, key in zip(workspaces, everyone, strict=True):
+            files |= {f"teams/{name}/users.json": [member(key, deleted=True)],
+                      f"teams/{name}/channels.json": [{"id": f"C{key}", "name": org, "members": [key]}],
+                      f"teams/{name}/groups.json": [{"id": f"G{key}", "name": "pay", "members": [key]}],
+                      f"teams/{name}/canvases.json": [{"title": "Plan"}],
+                      f"teams/{name}/{org}/{DAY}": [said(key, 2, f"in {name}")],
+                      f"teams/{name}/pay/{DAY}": [said(key, 3, "secret")]}
+        return files
+
+    @staticmethod
+    def dry_run(files: dict, code: int = 0) -> dict:
+        return json.loads(parley("import", zipped("layout.zip", files), "--json", "--dry-run", code=code).splitlines()[0])
+
+    def test_a_grid_export_brings_every_workspace_and_keeps_them_apart(self) -> None:
+        remarks = imported(zipped("grid.zip", self.grid("acme", "east", "west")))
+        east, west = User.named("Wacmeeast@grid.example"), User.named("Wacmewest@grid.example")
+        chats = east.chats()
+        self.assertEqual({title: texts(east.events(entry["c"])) for title, entry in chats.items()},
+                         {"teams": ["shared"], "east: acme": ["in east"], "east: pay": ["secret"]})
+        self.assertEqual(west.ask("chat.join", c=chats["east: acme"]["c"])["code"], 404)
+        self.assertIn("west: acme", named(remarks, "--keep-public"))
+        self.assertEqual(len(remarks), 2, "the other remark is about canvases")
+
+    def test_a_grid_export_can_stay_public_and_needs_no_shared_chats(self) -> None:
+        files = self.grid("open", "east", "west")
+        del files["channels.json"], files[f"teams/{DAY}"]
+        imported(zipped("open.zip", files), "--keep-public")
+        east, west = User.named("Wopeneast@grid.example"), User.named("Wopenwest@grid.example")
+        west.do("chat.join", c=east.chats()["east: open"]["c"])
+        self.assertEqual(west.ask("chat.join", c=east.chats()["east: pay"]["c"])["code"], 404)
+
+    def test_messages_without_a_chat_are_counted_and_fail_the_import(self) -> None:
+        export = {"users.json": [member("Ulost")], "channels.json": [{"id": "Clost", "name": "a"}]}
+        day = [said("Ulost", 1, "one"), said("Ulost", 2, "two")]
+        for path in f"renamed/{DAY}", "a/2017-07-14 (1).json", "a/2017-07-14.JSON", DAY, f"teams/x/a/{DAY}":
+            with self.subTest(path):
+                self.assertEqual(self.dry_run({**export, path: day}, code=1)["records"]["messages"]["skipped"], 2)
+        post = {"type": "post", "post": {"team": "t", "channel": "gone", "user": "a", "message": "x", "create_at": 1}}
+        self.dry_run({"import.jsonl": f'{{"type":"version","version":1}}\n{json.dumps(post)}'.encode()}, code=1)
+
+    def test_other_exports_and_unknown_files_are_reported(self) -> None:
+        export, version = {"users.json": [], "channels.json": []}, b'{"type":"version","version":1}'
+        nested = {f"{folder}/{name}": [] for folder in ("a", "b/c") for name in export}
+        for files in nested, {"import.jsonl": version, "more.jsonl": version}:
+            self.assertIn("other exports", str(self.dry_run(files, code=1)["remarks"]))
+        self.assertIn("east.zip", str(self.dry_run({**export, "teams/east.zip": b"PK"})["remarks"]))
+
+    def test_slackbot_counts_only_if_it_occurs(self) -> None:
+        export = {"users.json": [member("Ubot")], "channels.json": [{"id": "Cbot", "name": "a", "members": ["Ubot"]}]}
+        for message, users in (said("Ubot", 1, "hi"), 1), (said("USLACKBOT", 1, "hi"), 2):
+            self.assertEqual(self.dry_run({**export, f"a/{DAY}": [message]})["records"]["users"]["read"], users)
+
+    def test_a_dry_run_names_existing_accounts_that_the_emails_file_gives_chats(self) -> None:
+        parley("import", zipped("first.zip", {"users.json": [member("Uhere", "here@x.example")], "channels.json": []}))
+        (WORK / "typo.csv").write_text("username,email\nuthere,here@x.example\n")
+        remarks = imported(zipped("typo.zip", {"users.json": [member("Uthere")], "channels.json": []}),
+                           "--emails", WORK / "typo.csv", "--dry-run")
+        self.assertEqual(named(remarks, "to an existing account"), "Uthere (here@x.example)")
+
+
 class Mattermost(unittest.TestCase):
     def test_webhooks_guests_edits_and_odd_lines(self):
         def line(kind, **fields):
