@@ -17,6 +17,7 @@
 #include "chatd/db/rows.h"
 #include "chatd/limits/load.h"
 #include "log/base/level.h"
+#include "raft/part/keep.h"
 
 enum {
     ROOM_RETRY_MS = 1000,
@@ -166,6 +167,8 @@ static void item_apply(struct room *room, const struct item_view *item)
         room->bans = item->version;
     else if (slice_equal(item->key, slice_str(CHAT_MENTIONS_ALL)))
         room->alls = true;
+    else if (slice_equal(item->key, slice_str(KEEP_HOLD)))
+        room->maybe_held = true;
     else if (slice_equal(item->key, slice_str(CHAT_KIND)))
         kind_item(room, item);
     else if (slice_equal(item->key, slice_str(TXN_TRIMMED)) && item->value.len >= TXN_STAMP_BYTES)

@@ -5,6 +5,7 @@
 
 #include "chatd/chat/members.h"
 #include "chatd/db/rows.h"
+#include "raft/part/keep.h"
 
 enum {
     /* The most users per query. Their keys fit into one query even with the longest ids. */
@@ -17,9 +18,9 @@ enum {
     USER_BYTES = 2048,
 };
 
-static const char *const DESCRIPTION[] = {CHAT_KIND,    CHAT_TITLE,        CHAT_SETTINGS,
-                                          CHAT_ROSTER,  CHAT_MENTIONS_ALL, MEETING_KEY,
-                                          CHAT_REPLIES, TXN_TRIMMED,       CHAT_IMPORT};
+static const char *const DESCRIPTION[] = {
+    CHAT_KIND,   CHAT_TITLE,   CHAT_SETTINGS, CHAT_ROSTER, CHAT_MENTIONS_ALL,
+    MEETING_KEY, CHAT_REPLIES, TXN_TRIMMED,   CHAT_IMPORT, KEEP_HOLD};
 
 struct summary_query {
     struct client_query request;

@@ -9,7 +9,7 @@
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
-enum { PAGE_ROWS = 500 };
+enum { PAGE_ROWS = 500, PARALLEL_COPIES_MAX = 64 };
 
 int hold_read(struct task *task, struct slice chat, bool *held)
 {
@@ -36,15 +36,15 @@ static int read_record(struct task *task, struct slice stream, seq_t seq, struct
     return next_record(&rows, out) && !(out->flags & RECORD_ERASED) ? 0 : ERR_NOT_FOUND;
 }
 
-/* Save a copy under `key`, unless there already is one. */
-static int write_copy(struct task *task, struct slice chat, struct slice key, struct slice payload)
+/* Build a transaction that saves a copy under `key`. It replaces an earlier copy, which after a
+ * restore may be of another event with the same seq. */
+static struct db_txn *copy_txn(struct task *task, struct slice chat, struct slice key,
+                               struct slice payload)
 {
     struct db_txn *txn = db_txn(task, db_name(task, HELD_STREAM, chat));
-    db_if_absent(txn, key);
     db_put(txn, (struct txn_set){.key = key, .flags = TXN_SET_STAMP});
     db_append(txn, (struct txn_record){.kind = HELD_PAYLOAD, .payload = payload});
-    int err = db_commit(txn);
-    return err == ERR_REJECTED ? 0 : err;
+    return txn;
 }
 
 static int read_copy(struct task *task, struct slice chat, struct slice key, struct slice *payload)
@@ -64,12 +64,39 @@ static int copy_payload(struct task *task, struct slice chat, seq_t seq)
     const struct task_block *mark = task_mark(task);
     struct record_view record;
     int err = read_record(task, chat, seq, &record);
-    if (err == 0) err = write_copy(task, chat, event_key(task, seq), record.payload);
+    if (err == 0) err = db_commit(copy_txn(task, chat, event_key(task, seq), record.payload));
     task_free_since(task, mark);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
-static int copy_edits(struct task *task, struct slice chat, seq_t seq)
+/* Copy the events at the ascending seqs in `picks`, several at a time. */
+static int copy_picked(struct task *task, struct slice chat, struct slice picks)
+{
+    const struct task_block *mark = task_mark(task);
+    for (; picks.len > 0; task_free_since(task, mark)) {
+        struct db_txn *txns[PARALLEL_COPIES_MAX];
+        size_t count = 0;
+        struct store_query query = query_page(STORE_PICKED, chat, PARALLEL_COPIES_MAX);
+        query.picks = picks;
+        int err = db_query(task, &query);
+        if (err != 0) return err;
+        struct slice rows = buf_bytes(&query.rows);
+        seq_t last = 0;
+        for (struct record_view record; next_record(&rows, &record); last = record.seq) {
+            CHECK(count < PARALLEL_COPIES_MAX);
+            if (!(record.flags & RECORD_ERASED))
+                txns[count++] = copy_txn(task, chat, event_key(task, record.seq), record.payload);
+        }
+        if (count > 0) err = db_commit_all(txns, NULL, count);
+        if (err != 0) return err;
+        while (picks.len > 0 && (!query.more || get_u64(picks.data) <= last))
+            picks = slice_from(picks, sizeof(seq_t));
+    }
+    return 0;
+}
+
+/* Copy the edits, reactions and pins of the message at `seq`, which are erased along with it. */
+static int copy_dependents(struct task *task, struct slice chat, seq_t seq)
 {
     const struct task_block *mark = task_mark(task);
     uint8_t after[QUERY_AFTER_BYTES] = {0};
@@ -77,6 +104,7 @@ static int copy_edits(struct task *task, struct slice chat, seq_t seq)
     put_u64(after, seq);
     for (bool more = true; more && err == 0; task_free_since(task, mark)) {
         struct store_query query = query_page(STORE_ABOUT, chat, PAGE_ROWS);
+        struct buf *picks = task_buf(task);
         query.picks = (struct slice){after, sizeof(seq)};
         query.after = (struct slice){after, sizeof(after)};
         err = db_query(task, &query);
@@ -87,10 +115,16 @@ static int copy_edits(struct task *task, struct slice chat, seq_t seq)
             ref_decode(&r, &ref);
             if (r.failed) return ERR_CORRUPT;
             put_u64(after + sizeof(seq), ref.seq);
-            if (ref.kind == EVENT_EDIT) err = copy_payload(task, chat, ref.seq);
+            if (hold_keeps_change(ref.kind)) buf_u64(picks, ref.seq);
         }
+        if (err == 0) err = copy_picked(task, chat, buf_bytes(picks));
     }
     return err;
+}
+
+bool hold_keeps_change(unsigned kind)
+{
+    return kind == EVENT_EDIT || kind == EVENT_REACT || kind == EVENT_PIN;
 }
 
 int hold_preserve(struct task *task, struct slice chat, seq_t seq)
@@ -99,7 +133,14 @@ int hold_preserve(struct task *task, struct slice chat, seq_t seq)
     int err = hold_read(task, chat, &held);
     if (err != 0 || !held || seq == 0) return err;
     err = copy_payload(task, chat, seq);
-    return err != 0 ? err : copy_edits(task, chat, seq);
+    return err != 0 ? err : copy_dependents(task, chat, seq);
+}
+
+int hold_preserve_change(struct task *task, struct slice chat, seq_t seq, struct slice payload)
+{
+    bool held;
+    int err = hold_read(task, chat, &held);
+    return err != 0 || !held ? err : db_commit(copy_txn(task, chat, event_key(task, seq), payload));
 }
 
 int hold_recover(struct task *task, struct slice chat, struct record_view *record)
@@ -115,7 +156,7 @@ int hold_preserve_name(struct task *task, struct slice chat, struct slice user)
     int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_NAME), &name);
     if (err != 0 || name.value.len == 0) return err != 0 ? err : ERR_NOT_FOUND;
     if (client_level(task->client) < LEVEL_LIFE_CYCLE) return ERR_LEVEL;
-    return write_copy(task, chat, KEY(HELD_NAME, user), name.value);
+    return db_commit(copy_txn(task, chat, KEY(HELD_NAME, user), name.value));
 }
 
 int hold_recover_name(struct task *task, struct slice chat, struct slice user, struct slice *name)

@@ -3,8 +3,8 @@
  *
  * The attribute KEEP_HOLD suspends retention, the deletion of the group, and the garbage collection
  * of its files. Members can still delete messages, and see no difference. But the payload of each
- * event and of its edits is first copied to HELD_STREAM, which only an operator's export reads. So
- * is the name of an erased user. A chat cannot be encrypted during a hold.
+ * event and of its changes is first copied to HELD_STREAM, which only an operator's export reads.
+ * So is the name of an erased user. A chat cannot be encrypted during a hold.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: hold_test. */
 #ifndef CHATD_DB_HOLD_H_
@@ -17,9 +17,16 @@ extern const struct intent_kind HOLD_LIFT_INTENT; /* Queue this before lifting a
 /* Set *held to whether the chat is under a legal hold. */
 MUST_CHECK int hold_read(struct task *task, struct slice chat, bool *held);
 
-/* If the chat is under a legal hold, save a copy of the event at `seq` and of its edits. Call this
- * before erasing the event. */
+/* Whether events of this kind are changes to a message that a hold keeps along with it. */
+bool hold_keeps_change(unsigned kind);
+
+/* If the chat is under a legal hold, save a copy of the event at `seq` and of its changes. Call
+ * this before erasing the event. */
 MUST_CHECK int hold_preserve(struct task *task, struct slice chat, seq_t seq);
+/* If the chat is under a legal hold, save `payload` as the copy of the change at `seq`. Call this
+ * before acknowledging a change, because a deletion may already have made its copies. */
+MUST_CHECK int hold_preserve_change(struct task *task, struct slice chat, seq_t seq,
+                                    struct slice payload);
 
 /* Restore the payload of an erased *record from its saved copy, if there is one. The payload is in
  * the task's memory. */

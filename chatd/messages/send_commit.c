@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include "chatd/chat/reactions.h"
 
+#include "chatd/db/hold.h"
 #include "chatd/db/roster.h"
 #include "chatd/messages/forward.h"
 #include "chatd/messages/group_mentions.h"
@@ -352,6 +353,22 @@ static void finish_keeping_unread(struct task *task, struct send *send)
         send_ok(send);
 }
 
+/* Whether the send has just stored an edit, a reaction or a pin that a legal hold may need. */
+static bool may_need_copy(const struct send *send)
+{
+    if (send->commit.outcome.last == 0 || !hold_keeps_change(send->kind)) return false;
+    struct seat *seat = send_seat(send);
+    return seat == NULL || !seat_is_known(seat) || seat->room->maybe_held;
+}
+
+/* The event is stored, so it is acknowledged even if this fails. A later deletion copies it too. */
+static void finish_with_copy(struct task *task, struct send *send)
+{
+    (void)!hold_preserve_change(task, send_chat(send), send->commit.outcome.last,
+                                buf_bytes(&send->payload));
+    send_ok(send);
+}
+
 static void answer(struct send *send)
 {
     const struct outcome *outcome = &send->commit.outcome;
@@ -371,6 +388,8 @@ static void answer(struct send *send)
         refuse_reused(send);
     } else if (outcome->status != 0) { /* ERR_NO_STREAM, from a `void` sent to a missing chat. */
         send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
+    } else if (!outcome->duplicate && may_need_copy(send)) {
+        send_run(send, finish_with_copy);
     } else if (!outcome->duplicate && leaves_own_event_unread(send)) {
         send_run(send, finish_keeping_unread);
     } else if (!outcome->duplicate && send->reply.joined) {

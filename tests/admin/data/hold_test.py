@@ -1,4 +1,5 @@
 """A legal hold keeps everything that was said in a chat, until an operator lifts it."""
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from kit import OneNodeCase, cli, lines, main, until
@@ -37,6 +38,42 @@ class Hold(OneNodeCase):
         self.parley("hold", "add", "Falcon").ok()
         exported = self.export()
         self.assertEqual([text for text in evidence if text in exported], [])
+
+    def test_reactions_and_pins_are_kept_with_their_message(self) -> None:
+        message = self.bob.send(self.chat, "agreed?")
+        reactions = {f":sign{i}:" for i in range(70)}  # More than are copied at a time.
+        for i, emoji in enumerate(reactions):
+            (self.alice, self.bob)[i % 2].do("send", c=self.chat, key=emoji, k="react", re=message, b={"e": emoji})
+        self.alice.do("send", c=self.chat, key="pin", k="pin", re=message, b={"on": True})
+        self.parley("hold", "add", "Falcon").ok()
+        self.bob.send(self.chat, k="del", re=message)
+        self.export()
+        kept = [event for event in lines(Path("export-1/chat-1/events.jsonl")) if "b" in event]
+        self.assertEqual({event["b"]["e"] for event in kept if event["k"] == "react"}, reactions)
+        self.assertIn("pin", [event["k"] for event in kept])
+        self.assertNotIn(":sign", str(self.alice.events(self.chat)))
+
+    def test_an_edit_during_the_deletion_is_kept(self) -> None:
+        self.parley("hold", "add", "Falcon").ok()
+        accepted = []
+
+        def edit_until_refused(message: int, editor: int) -> None:
+            for i in range(20):
+                text = f"edit {message}.{editor}.{i};"
+                if "s" not in self.bob.ask("send", c=self.chat, key=text, k="edit", re=message, b={"text": text}):
+                    return
+                accepted.append(text)
+
+        for _ in range(3):
+            message, before = self.bob.send(self.chat, "first wording"), len(accepted)
+            with ThreadPoolExecutor() as pool:
+                editors = [pool.submit(edit_until_refused, message, editor) for editor in range(4)]
+                until(lambda before=before: len(accepted) > before)
+                self.alice.send(self.chat, k="del", re=message)
+            for editor in editors:
+                editor.result()
+        exported = self.export()
+        self.assertEqual([text for text in accepted if text not in exported], [])
 
     def test_a_refused_deletion_is_not_kept_as_one(self):
         self.parley("hold", "add", "Falcon").ok()
