@@ -130,7 +130,7 @@ static int print_result(const struct chat_restore *restore, bool written)
         output_text("the messages are from %s to %s\n", date_text(restore->first_ms, first),
                     date_text(restore->last_ms, last));
     print_omissions(restore);
-    output_text("the new group %s private%s\n", dry_run ? "would be" : "is",
+    output_text("the new channel %s private%s\n", dry_run ? "would be" : "is",
                 restore->archived ? " and archived" : "");
     if (restore->forever)
         output_text(

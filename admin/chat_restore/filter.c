@@ -164,7 +164,7 @@ static int check_tombstone(const struct chat_restore *restore, seq_t first)
     if (!restore->deleted || !restore->diverged || first <= restore->saved.last) return 0;
     const char *risk =
         "the cluster was restored or rolled back, and may have lost the last changes before this "
-        "group's deletion, so deleted messages and removed members could come back";
+        "channel's deletion, so deleted messages and removed members could come back";
     if (!restore->options->salvage)
         return cli_fail(EXIT_FAILED, "%s; to accept that, add --salvage", risk);
     fprintf(stderr, "parley: warning: %s\n", risk);

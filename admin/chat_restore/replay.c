@@ -301,7 +301,7 @@ static int write_all(struct replay *replay)
     if (replay->err != ERR_REJECTED) return chat_restore_check(restore, replay->err);
     return cli_fail(EXIT_FAILED,
                     "the chat was not restored, because an erasure or another restore changed the "
-                    "new group; run the same command again");
+                    "new channel; run the same command again");
 }
 
 int replay_events(struct chat_restore *restore, struct buf *times)

@@ -206,13 +206,14 @@ static int find_title(struct chat_restore *restore, const struct series *series,
                    date_text(sqlite3_column_int64(row, 1), time));
     }
     if (count == 0)
-        return cli_fail(EXIT_FAILED,
-                        "no group has the exact title \"%.80s\" in the backups in %s; `parley chat "
-                        "list deleted` shows the ids of deleted groups",
-                        title, restore->folder.path);
+        return cli_fail(
+            EXIT_FAILED,
+            "no channel has the exact title \"%.80s\" in the backups in %s; `parley chat "
+            "list deleted` shows the ids of deleted channels",
+            title, restore->folder.path);
     if (count == 1) return 0;
     return cli_fail(EXIT_USAGE,
-                    "several groups had the title \"%.80s\"; use one of their ids: %.*s", title,
+                    "several channels had the title \"%.80s\"; use one of their ids: %.*s", title,
                     (int)list->len, (const char *)list->data);
 }
 

@@ -73,7 +73,7 @@ static int visit_stream(void *arg, struct slice stream, const struct stream_head
     struct title_search *search = arg;
     (void)head;
     if (++search->streams_count > STREAMS_MAX) return TOO_MANY;
-    output_progress("searching titles: %" PRIu64 " group%s read", PLURAL(search->groups_count));
+    output_progress("searching titles: %" PRIu64 " channel%s read", PLURAL(search->groups_count));
     if (chat_parse(stream, NULL, NULL) != CHAT_GROUP) return 0;
     if (++search->groups_count > GROUPS_MAX) return TOO_MANY;
     snprintf(search->pending[search->pending_count++], sizeof(search->pending[0]), "%.*s",
@@ -103,9 +103,11 @@ static int report_failure(struct title_search *search, enum find_kind kind, int 
     int exit_code = kind == FIND_STREAM ? EXIT_FAILED : EXIT_USAGE;
     struct buf *list = search->exact.count > 0 ? &search->exact.text : &search->similar.text;
     if (search->exact.count > 0)
-        return cli_fail(exit_code, "%u groups have the title \"%.80s\"; use one of their ids: %.*s",
+        return cli_fail(exit_code,
+                        "%u channels have the title \"%.80s\"; use one of their ids: %.*s",
                         search->exact.count, typed, (int)list->len, (const char *)list->data);
-    const char *subject = kind == FIND_STREAM ? "no stream has the name, and no group" : "no group";
+    const char *subject =
+        kind == FIND_STREAM ? "no stream has the name, and no channel" : "no channel";
     if (search->similar.count > 0)
         return cli_fail(exit_code, "%s has the exact title \"%.80s\"; similar titles: %.*s",
                         subject, typed, (int)list->len, (const char *)list->data);
@@ -122,7 +124,7 @@ static int find_by_title(struct cli_link *link, const char *typed, enum find_kin
     int rv = err == 0 && search.exact.count == 1 ? 0 : report_failure(&search, kind, err);
     if (rv == 0) {
         *id = task_copy(link->task, slice_str(search.found)).data;
-        output_note("parley: using group %s\n", *id);
+        output_note("parley: using channel %s\n", *id);
     }
     words_free(&search.words);
     buf_free(&search.exact.text);
@@ -141,7 +143,8 @@ int find_chat_check(const char *typed, enum find_kind kind)
     if (typed[0] == '\0') return cli_fail(EXIT_USAGE, "the chat's id or title is empty");
     if (!looks_like_id(typed) || kind == FIND_STREAM || parsed == CHAT_GROUP) return 0;
     if (kind == FIND_GROUP)
-        return cli_fail(EXIT_USAGE, "%.80s is not a group id: expected c/<id>, or a title", typed);
+        return cli_fail(EXIT_USAGE, "%.80s is not a channel id: expected c/<id>, or a title",
+                        typed);
     if (parsed == CHAT_DIRECT) return 0;
     return cli_fail(EXIT_USAGE,
                     "%.80s is not a chat id: expected c/<id>, or d/<a>/<b> with the two user ids "

@@ -9,7 +9,7 @@
 /* How many times to try the change. It is retried after a concurrent write or a leader change. */
 enum { ATTEMPTS_MAX = 8 };
 
-#define GROUP_ARGUMENT_HELP "GROUP is a channel's id from `parley chat list`, or its exact title."
+#define GROUP_ARGUMENT_HELP "CHANNEL is a channel's id from `parley chat list`, or its exact title."
 
 static const struct {
     const char *audited, *done;
@@ -95,7 +95,7 @@ static int run_delete(struct cli *cli)
 
 const struct command COMMAND_CHAT_ARCHIVE = {
     .name = "chat archive",
-    .arguments = "GROUP",
+    .arguments = "CHANNEL",
     .summary = "Make a channel read-only, and hide it from the public channel list",
     .details = "Its members can still read and search it. " GROUP_ARGUMENT_HELP,
     .example = "parley chat archive 'Summer party'",
@@ -105,7 +105,7 @@ const struct command COMMAND_CHAT_ARCHIVE = {
 
 const struct command COMMAND_CHAT_UNARCHIVE = {
     .name = "chat unarchive",
-    .arguments = "GROUP",
+    .arguments = "CHANNEL",
     .summary = "Let the members of an archived channel write again",
     .details = GROUP_ARGUMENT_HELP,
     .example = "parley chat unarchive 'Summer party'",
@@ -115,7 +115,7 @@ const struct command COMMAND_CHAT_UNARCHIVE = {
 
 const struct command COMMAND_CHAT_DELETE = {
     .name = "chat delete",
-    .arguments = "GROUP",
+    .arguments = "CHANNEL",
     .summary = "Delete a channel with all its messages and files",
     .details =
         "Only `parley chat restore` can bring it back, from a backup. A channel cannot "

@@ -103,10 +103,10 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_CHAT_OWNER = {
     .name = "chat owner",
-    .arguments = "GROUP USER",
+    .arguments = "CHANNEL USER",
     .summary = "Make a member the owner of a channel",
     .details =
-        "The former owner becomes an admin of the channel, and the members are told. GROUP is a "
+        "The former owner becomes an admin of the channel, and the members are told. CHANNEL is a "
         "channel's id from `parley chat list`, or its exact title. " USER_ARGUMENT_HELP,
     .example = "parley chat owner sales anna@example.org",
     .shared = CLI_CLUSTER,

@@ -15,7 +15,7 @@ enum { RULE_TEXT_BYTES = 96 };
 
 static const struct {
     const char *key, *field, *name;
-} KINDS[HOT_KINDS] = {{KEEP_HOT GROUP_STREAM, "groups", "groups"},
+} KINDS[HOT_KINDS] = {{KEEP_HOT GROUP_STREAM, "groups", "channels"},
                       {KEEP_HOT DIRECT_STREAM, "direct", "direct chats"}};
 
 int hot_rule_parse(void *field, const char *value, const char **why)

@@ -22,6 +22,8 @@ static const struct command_option OPTIONS[] = {
     {0},
 };
 
+static const char *const KIND_NAMES[RETENTION_KINDS] = {"channels", "direct chats"};
+
 static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days)
 {
     struct cli_link *link = cli->link;
@@ -50,7 +52,7 @@ static int print_rules(struct cli_link *link, json_t *amount)
             return cli_fail(
                 EXIT_FAILED,
                 "the retention of %s was set for only some chats of that kind; set it again",
-                retention_kind_name(i));
+                KIND_NAMES[i]);
     }
     struct hot_rule hot[HOT_KINDS];
     int err = hot_rules_read(link, hot);
@@ -59,9 +61,9 @@ static int print_rules(struct cli_link *link, json_t *amount)
                           json_of_uint(ms[1]), "cold", hot_rules_json(hot), "deleting", amount));
     for (unsigned i = 0; i < RETENTION_KINDS; i++) {
         if (ms[i] == 0)
-            output_text("%s: forever\n", retention_kind_name(i));
+            output_text("%s: forever\n", KIND_NAMES[i]);
         else
-            output_text("%s: %" PRIu64 " day%s\n", retention_kind_name(i), PLURAL(ms[i] / DAY_MS));
+            output_text("%s: %" PRIu64 " day%s\n", KIND_NAMES[i], PLURAL(ms[i] / DAY_MS));
     }
     if (hot_rules_any(hot)) hot_rules_print(hot);
     return EXIT_FINE;
@@ -72,12 +74,13 @@ static int run(struct cli *cli)
     const struct org_retention_options *options = cli->options;
     json_t *amount = NULL;
     const char *word = cli->words[0] == NULL ? "" : cli->words[0];
-    enum retention_kind kind = strcmp(word, "groups") == 0   ? RETENTION_GROUPS
+    enum retention_kind kind = strcmp(word, "channels") == 0 || strcmp(word, "groups") == 0
+                                   ? RETENTION_GROUPS
                                : strcmp(word, "direct") == 0 ? RETENTION_DIRECT
                                                              : RETENTION_KINDS;
     bool writes = options->days > 0 || options->forever;
     if (cli->words[0] != NULL && kind == RETENTION_KINDS)
-        return cli_fail(EXIT_USAGE, "unknown kind of chat \"%.80s\": expected groups or direct",
+        return cli_fail(EXIT_USAGE, "unknown kind of chat \"%.80s\": expected channels or direct",
                         cli->words[0]);
     if (options->days > 0 && options->forever)
         return cli_fail(EXIT_USAGE, "--forever cannot be used with --days");
@@ -98,12 +101,12 @@ static int run(struct cli *cli)
 const struct command COMMAND_ORG_KEEP = {
     .name = "org retention",
     .alias = "org keep",
-    .arguments = "[groups|direct]",
+    .arguments = "[channels|direct]",
     .summary = "Show or set the default retention of chats",
     .details =
         "Without an argument, the command applies to both channels and direct messages. To "
         "override the default for one chat, use `parley retention`. --hot-days deletes nothing: "
-        "moved messages stay readable.",
+        "moved messages stay readable. `groups` is an alias of `channels`.",
     .example =
         "parley org retention direct --days 365\n"
         "parley org retention --hot-days 90",

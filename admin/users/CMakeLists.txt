@@ -24,4 +24,5 @@ target_sources(parley PRIVATE
   user_reset.c
   user_role.c
   user_show.c
-  user_silence.c)
+  user_silence.c
+  usergroup.c)

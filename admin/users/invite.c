@@ -19,8 +19,8 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(invite_options, admin)},
     {"guest", NULL, "Make the new users guests, who see only the channels they are added to",
      OPTION_FLAG(invite_options, guest)},
-    {"group", "CHAT", "Add the new users to the channel with this id or title",
-     OPTION_TEXT(invite_options, group)},
+    {"channel", "CHAT", "Add the new users to the channel with this id or title",
+     OPTION_TEXT(invite_options, group), .alias = "group"},
     PAGE_URL_OPTION(invite_options),
     {0},
 };
@@ -62,7 +62,7 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
     rv = invite.chat.len > 0 ? find_owner(link->task, group, &invite.by) : 0;
     if (rv == 0 && invite.chat.len > 0)
         rv = find_chat_plain(link, group,
-                             "invite people without --group, and let a channel admin add them");
+                             "invite people without --channel, and let a channel admin add them");
     if (rv != 0) return rv;
 
     struct audit *audit;

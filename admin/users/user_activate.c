@@ -12,7 +12,7 @@ static void warn_about_owned_channels(struct task *task, const char *user)
         output_note("parley: cannot list the channels that the user owns: %s\n", err_text(err));
     if (owned.count == 0) return;
     output_note(
-        "parley: the user owns these channels%s; name new owners with `parley chat owner GROUP "
+        "parley: the user owns these channels%s; name new owners with `parley chat owner CHANNEL "
         "USER`:\n",
         owned.more ? ", and perhaps more" : "");
     for (unsigned i = 0; i < owned.count; i++) {

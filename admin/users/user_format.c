@@ -23,7 +23,7 @@ const char *user_state(const struct person_view *user, int64_t now_ms, char out[
     if (silenced) cert_date(user->silent_ms, date);
     int len =
         snprintf(out, USER_STATE_BYTES, "%s%s%s%s%s", user->off ? ", deactivated" : "", role,
-                 user->ldap ? ", linked to LDAP" : "", silenced ? ", silenced until " : "", date);
+                 user->ldap ? ", linked to LDAP" : "", silenced ? ", muted until " : "", date);
     return len > 0 ? out + strlen(", ") : out;
 }
 

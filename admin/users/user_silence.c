@@ -1,4 +1,4 @@
-/* admin/users/user_silence.c -- parley user silence. */
+/* admin/users/user_silence.c -- parley user mute, which is also called user silence. */
 #include "admin/users/user_change.h"
 
 enum { HOUR_MS = 3600 * 1000 };
@@ -17,7 +17,7 @@ static int run(struct cli *cli)
 {
     uint64_t hours = ((const struct silence_options *)cli->options)->hours;
     if (hours == OPTION_UNSET)
-        return cli_fail(EXIT_USAGE, "--hours N is required; use 0 to unsilence the user");
+        return cli_fail(EXIT_USAGE, "--hours N is required; use 0 to unmute the user");
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
@@ -25,24 +25,25 @@ static int run(struct cli *cli)
         .action = "user.silence",
         .details = "no longer",
         .state.sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, 0)}},
-        .result = "is no longer silenced",
+        .result = "is no longer muted",
         .json_key = "hours",
         .json_value = json_of_uint(hours)};
     if (hours > 0) {
         change.state.sets[0].value =
             db_time(task, env_wall_ms(task->env) + (int64_t)hours * HOUR_MS);
         change.details = task_format(task, "for %" PRIu64 " hour%s", PLURAL(hours)).data;
-        change.result = task_format(task, "is silenced %s", change.details).data;
+        change.result = task_format(task, "is muted %s", change.details).data;
     }
     return user_change(cli, &change);
 }
 
 const struct command COMMAND_USER_SILENCE = {
-    .name = "user silence",
+    .name = "user mute",
+    .alias = "user silence",
     .arguments = "USER",
     .summary = "Stop a user from writing, reacting and calling for a while",
     .details = USER_ARGUMENT_HELP,
-    .example = "parley user silence mallory --hours 24",
+    .example = "parley user mute mallory --hours 24",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(silence_options, OPTIONS),
     .run = run,

@@ -179,6 +179,24 @@ struct db_txn *user_group_txn(struct task *task, const struct user_group *group)
     return txn;
 }
 
+int user_groups_check_count(struct task *task, uint64_t *fence)
+{
+    struct item_view item;
+    struct user_group *all;
+    size_t count;
+    int err = db_get(task, slice_str(USERGROUPS_STREAM), slice_str(USERGROUPS_FENCE), &item);
+    if (err == 0) err = user_groups_list(task, &all, &count);
+    if (err != 0) return err;
+    *fence = item.version;
+    return count < USER_GROUPS_MAX ? 0 : ERR_TOO_BIG;
+}
+
+void user_groups_fence(struct db_txn *txn, uint64_t fence)
+{
+    db_if_version(txn, slice_str(USERGROUPS_FENCE), fence);
+    db_set(txn, slice_str(USERGROUPS_FENCE), slice_str(VALUE_SET));
+}
+
 struct db_txn *user_group_delete_txn(struct task *task, const struct user_group *group)
 {
     struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));

@@ -61,6 +61,11 @@ MUST_CHECK int user_groups_list(struct task *task, struct user_group **groups, s
 /* Build a transaction that stores the group. It fails if the group has changed since it was
  * read. */
 struct db_txn *user_group_txn(struct task *task, const struct user_group *group);
+/* Call this before creating a group. Returns ERR_TOO_BIG if there are USER_GROUPS_MAX already. Pass
+ * *fence to user_groups_fence. */
+MUST_CHECK int user_groups_check_count(struct task *task, uint64_t *fence);
+/* Make the creation of a group fail if another one was created since user_groups_check_count. */
+void user_groups_fence(struct db_txn *txn, uint64_t fence);
 /* Build a transaction that deletes the group. */
 struct db_txn *user_group_delete_txn(struct task *task, const struct user_group *group);
 /* Describe the group for the audit log, for example "@oncall (3 members)". */

@@ -15,14 +15,10 @@ static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
 /* ---- changing ---- */
 
-/* Validate a new group's handle, and check the limit on the number of groups. *fence receives the
- * version of USERGROUPS_FENCE. The caller must make its commit conditional on that version, or
- * concurrent requests could exceed the limit. */
+/* Validate a new group's handle, and check the limit on the number of groups. *fence is for
+ * user_groups_fence. */
 static int check_new(struct rpc *rpc, const struct user_group *group, uint64_t *fence)
 {
-    struct item_view item;
-    struct user_group *all;
-    size_t count;
     const char *why =
         group->key.len == 0 ? "is too long" : handle_validate(rpc->task, group->handle);
     if (why != NULL) return rpc_bad_field(rpc, "handle", why);
@@ -30,12 +26,8 @@ static int check_new(struct rpc *rpc, const struct user_group *group, uint64_t *
     if (err == ERR_EXISTS)
         return rpc_fail(rpc, FAULT_TAKEN,
                         "handle already mentions a user or a whole channel: choose another");
-    if (err == 0)
-        err = db_get(rpc->task, slice_str(USERGROUPS_STREAM), slice_str(USERGROUPS_FENCE), &item);
-    if (err == 0) err = user_groups_list(rpc->task, &all, &count);
-    if (err != 0) return err;
-    *fence = item.version;
-    if (count < USER_GROUPS_MAX) return 0;
+    if (err == 0) err = user_groups_check_count(rpc->task, fence);
+    if (err != ERR_TOO_BIG) return err;
     return rpc_fail(rpc, FAULT_QUOTA, "there can be at most %d user groups: delete one first",
                     USER_GROUPS_MAX);
 }
@@ -105,10 +97,7 @@ static int try_set(struct rpc *rpc, bool first, bool erased[])
     if (err == 0 && first) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
     if (err != 0) return err;
     struct db_txn *txn = user_group_txn(rpc->task, &group);
-    if (group.version == 0) {
-        db_if_version(txn, slice_str(USERGROUPS_FENCE), fence);
-        db_set(txn, slice_str(USERGROUPS_FENCE), slice_str(VALUE_SET));
-    }
+    if (group.version == 0) user_groups_fence(txn, fence);
     return db_commit(txn);
 }
 

@@ -166,6 +166,7 @@ class Every(unittest.TestCase):
     def test_the_help_teaches_the_name_and_the_alias_works_too(self):
         for name, alias in [("retention", "keep"), ("org retention", "org keep"), ("webhook add", "hook add"),
                             ("org notifications", "org notices"), ("org visibility", "org people"),
+                            ("user mute", "user silence"),
                             ("bench reconnect", "bench back"), ("bench fanout", "bench fan")]:
             self.assertEqual((name.split() in COMMANDS, alias.split() in COMMANDS), (True, False))
             self.assertIn(f"usage: parley {name} ", run(*alias.split(), "--help").stdout)
@@ -173,7 +174,7 @@ class Every(unittest.TestCase):
         for words, name, alias in [("audit", "--user=a", "--who=a"), ("audit", "--action=a", "--what=a"),
                                    ("chat list", "--user=a", "--who=a"), ("retention", "--default", "--as-all"),
                                    ("dev", "--frontends=1", "--fronts=1"), ("cluster add", "--dry-run", "--plan"),
-                                   ("cluster init", "--single-node", "--alone"),
+                                   ("cluster init", "--single-node", "--alone"), ("invite", "--channel=a", "--group=a"),
                                    ("cluster replace", "--address=a:1", "--at=a:1")]:
             usage = run(*words.split(), name, alias, "--help").stdout
             listed = [left.split()[0] for left in entries(usage)]
@@ -254,7 +255,10 @@ class WithAChat(unittest.TestCase):
         (WORK / "config.key").write_text("k" * 64)
         looking += [["namespace", "tokens", f"{new}-keys"], ["vault", "list", "--key", "config.key"]]
         changing += [["namespace", "add-token", f"{new}-keys"], ["namespace", "revoke", f"{new}-keys", token]]
-        afterward = [["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
+        team = f"team-{new}"
+        changing += [["usergroup", "create", team], ["usergroup", "add", team, "alice"],
+                     ["usergroup", "remove", team, "alice"], ["usergroup", "delete", team]]
+        afterward = [["usergroup", "list"], ["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
                      ["stream", "tail", stream, "--limit", 1]]
         return [(words, words in changing) for words in looking + changing + afterward]
 

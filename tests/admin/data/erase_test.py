@@ -158,7 +158,7 @@ class Many(unittest.TestCase):
         dave.send(group, "new")
         helper("keep", held, "--forever")
         self.assertEqual(parley("org", "keep", "groups", "--days", 30),
-                         "groups: 30 days\ndirect chats: forever\n")
+                         "channels: 30 days\ndirect chats: forever\n")
         until(lambda: retention(group) == {"first": 3, "last": 3, "keep_ms": 30 * 86400000})
         self.assertEqual(retention(direct(carol, dave)), {"first": 1, "last": 1})
         self.assertEqual(retention(held), {"first": 1, "last": 2})
@@ -166,7 +166,7 @@ class Many(unittest.TestCase):
         parley("org", "keep", "--days", 40)
         until(lambda: "no records" in helper("keep", direct(carol, dave)))
         until(lambda: "no records" in helper("keep", held))
-        self.assertEqual(parley("org", "keep", "--forever"), "groups: forever\ndirect chats: forever\n")
+        self.assertEqual(parley("org", "keep", "--forever"), "channels: forever\ndirect chats: forever\n")
 
 
 main(on_dev=True)

@@ -105,7 +105,7 @@ class Ledger:
         shown = self.machines.parley("org", "retention")
         if len(allowed) > 1 and shown.has(1, "set it again"):  # The partitions come from different times.
             shown = self.machines.set_retention(policy(self.facts))
-        days = int(re.search(r"groups: (\d*)", shown.ok().stdout)[1] or 0)
+        days = int(re.search(r"(?:channels|groups): (\d*)", shown.ok().stdout)[1] or 0)
         assert days in allowed, f"the retention policy is {days} days instead of {allowed}"
         # Whether a deletion in a lost object has survived shows only when the object is back.
         unknown = {fact.subject for fact in others if self.is_reported(fact)}

@@ -150,7 +150,7 @@ Test(audit_log, events_are_printed_as_sentences)
     char *out = NULL, *save, *code = invite(&b, "--uses 2");
     static const char *const WORDS[] = {"created an invitation: 2 uses until ",
                                         "signed up by an invitation", "made Ben (u",
-                                        "silenced Ben (u"};
+                                        "muted Ben (u"};
     size_t i = 0;
     cr_assert_eq(join(&b, code, "Ben", ""), 200);
     cr_assert_eq(cluster_parley(&cluster, &out, "user role %s admin", said(&b, "user")), 0);

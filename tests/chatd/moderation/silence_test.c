@@ -134,7 +134,7 @@ Test(silence, only_operators_can_silence_administrators)
 {
     say(&alice, "{\"i\":2,\"user.silence\":{\"user\":\"alice\",\"until\":" FAR_FUTURE "}}");
     expect_err(&alice, 2, 403, "DENIED");
-    parley(0, "user silence alice --hours 2", "alice is silenced");
+    parley(0, "user mute alice --hours 2", "alice is muted");
     await(&alice, 423);
     parley(0, "user silence alice --hours 0 --json", "{\"user\":\"alice\",\"hours\":0}");
     await(&alice, 0);

@@ -39,6 +39,29 @@ before(async () => {
 
 after(() => world?.stop());
 
+test('the command changes the same groups as the operations, within their rules', async () => {
+    const usergroup = (...words) => cluster.parley('usergroup', ...words);
+    await ann.ask('me.set', { name: 'ann' });
+    await usergroup('create', 'pager', 'ann', 'ann', '--about', 'By command');
+    await boss.ask('usergroup.set', { handle: 'pager', add: ['never-seen', 'stays'] });
+    await usergroup('add', '@Pager', 'boss');
+    await usergroup('remove', 'pager', 'never-seen');
+    const { about, users } = await boss.ask('usergroup.get', { handle: 'pager' });
+    assert.deepEqual([about, users], ['By command', ['ann', 'stays', 'boss']]);
+    await boss.ask('usergroup.set', { handle: 'pager', ldap: 'cn=pager,dc=example' });
+    for (const [words, why] of [
+        [['create', 'Pager'], /already exists/],
+        [['create', 'channel'], /already mentions/],
+        [['create', 'two words'], /letters and digits/],
+        [['create', 'typo', 'nobody-at-all'], /no user matches/],
+        [['add', 'typo', 'ann'], /no such user group/],
+        [['add', 'pager', 'ann'], /LDAP/],
+    ])
+        await assert.rejects(usergroup(...words), why);
+    await usergroup('delete', 'pager');
+    await assert.rejects(boss.ask('usergroup.get', { handle: 'pager' }), { t: 'GONE' });
+});
+
 test('a mention reaches only the members who can read the chat or the thread', async () => {
     const c = await channel('bob', 'eve');
     const { s: th } = await ann.say(c, 'help', ment('ONCALL', 'oncall', 'unknown'));

@@ -1,0 +1,284 @@
+/* admin/users/usergroup.c -- parley usergroup: manage user groups (chatd/db/user_groups.h). */
+#include "admin/cli/audit.h"
+#include "admin/users/people.h"
+#include "chatd/db/user_groups.h"
+#include "chatd/proto/out.h"
+#include "chatd/usergroups/handle.h"
+#include "log/base/bytes.h"
+
+enum change { CREATE, ADD, REMOVE };
+
+struct create_options {
+    const char *about;
+};
+
+static const struct command_option CREATE_OPTIONS[] = {
+    {"about", "TEXT", "Describe the group in up to 128 bytes", OPTION_TEXT(create_options, about)},
+    {0},
+};
+
+/* The first argument without its @. It is NUL-terminated. */
+static struct slice typed_handle(const struct cli *cli)
+{
+    return slice_str(cli->words[0] + (cli->words[0][0] == '@'));
+}
+
+static int fail(const struct cli *cli, const char *why)
+{
+    return cli_fail(EXIT_FAILED, "@%.80s: %s", (const char *)typed_handle(cli).data, why);
+}
+
+static int read_existing(struct cli *cli, struct user_group *group)
+{
+    int err = user_group_read(cli->link->task, typed_handle(cli), group);
+    if (err != 0) return fail(cli, err_text(err));
+    return group->version != 0 ? 0 : fail(cli, "no such user group; see `parley usergroup list`");
+}
+
+static json_t *group_json(const struct user_group *group)
+{
+    return json_pack("{s:o, s:o, s:o, s:o}", "handle", json_of_text(group->handle), "about",
+                     json_of_text(group->about), "count",
+                     json_of_uint(group->users_count + group->omitted_count), "ldap",
+                     json_of_text(group->dn));
+}
+
+/* ---- reading ---- */
+
+static int run_list(struct cli *cli)
+{
+    struct output_table table = {0};
+    struct user_group *groups;
+    size_t count;
+    int rv = cli_connect(cli);
+    if (rv != 0) return rv;
+    struct task *task = cli->link->task;
+    int err = user_groups_list(task, &groups, &count);
+    if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the user groups: %s", err_text(err));
+    output_row(&table, NULL, "handle\tmembers\tdescription");
+    for (const struct user_group *group = groups; group < groups + count; group++)
+        output_row(&table, group_json(group), "@%s\t%" PRIu64 "%s\t%s",
+                   (const char *)task_copy(task, group->handle).data,
+                   group->users_count + group->omitted_count, group->dn.len > 0 ? " (LDAP)" : "",
+                   (const char *)task_copy(task, group->about).data);
+    output_table_print(&table);
+    return EXIT_FINE;
+}
+
+static int run_members(struct cli *cli)
+{
+    enum { PAGE_USERS = 50 };
+    struct output_table table = {0};
+    struct user_group group;
+    int err = 0, rv = cli_connect(cli);
+    if (rv == 0) rv = read_existing(cli, &group);
+    if (rv != 0) return rv;
+    output_row(&table, NULL, "name\tid");
+    for (unsigned at = 0; at < group.users_count && err == 0;) {
+        struct person_view page[PAGE_USERS] = {0};
+        unsigned count = 0;
+        for (; count < PAGE_USERS && at < group.users_count; at++)
+            memcpy(page[count++].id, group.users[at].data, group.users[at].len);
+        err = people_read(cli->link->task, page, count);
+        for (const struct person_view *user = page; user < page + count && err == 0; user++)
+            output_row(&table,
+                       json_pack("{s:s, s:s*, s:b}", "user", user->id, "name", user->name, "active",
+                                 !user->off),
+                       "%s%s\t%s", user->name != NULL ? user->name : user->id,
+                       user->off ? " (deactivated)" : "", user->id);
+        people_free(page, count);
+    }
+    output_table_print(&table);
+    return err == 0 ? EXIT_FINE : fail(cli, err_text(err));
+}
+
+/* ---- changing ---- */
+
+/* Resolve the arguments after the handle to ids. The members of `group` match by id first, because
+ * the API also accepts the id of a user who has never logged in. */
+static int find_users(struct cli *cli, const struct user_group *group, struct slice users[],
+                      unsigned *count)
+{
+    struct task *task = cli->link->task;
+    for (*count = 0; *count + 1 < COMMAND_WORDS_MAX && cli->words[*count + 1] != NULL; ++*count) {
+        const char *typed = cli->words[*count + 1];
+        users[*count] = slice_str(typed);
+        if (slice_in(users[*count], group->users, group->users_count)) continue;
+        struct person_view *user = person_new(task);
+        bool erased;
+        int rv = people_find(cli->link, typed, false, user);
+        if (rv != 0) return rv;
+        users[*count] = slice_str(user->id);
+        int err = users_have(task, &users[*count], 1, USER_ERASED, &erased);
+        if (err != 0 || erased)
+            return cli_fail(EXIT_FAILED, "%.80s: %s", typed,
+                            err != 0 ? err_text(err) : "the user has been erased");
+    }
+    return 0;
+}
+
+static void apply(struct task *task, struct user_group *group, enum change change,
+                  const struct slice users[], unsigned count)
+{
+    struct slice *members = task_alloc(task, (group->users_count + count + 1) * sizeof(*members));
+    unsigned kept = 0;
+    for (unsigned i = 0; i < group->users_count; i++)
+        if (change != REMOVE || !slice_in(group->users[i], users, count))
+            members[kept++] = group->users[i];
+    for (unsigned i = 0; i < count && change != REMOVE; i++)
+        if (!slice_in(users[i], members, kept)) members[kept++] = users[i];
+    group->users = members;
+    group->users_count = kept;
+}
+
+static int prepare_new(struct cli *cli, struct user_group *group, uint64_t *fence)
+{
+    struct task *task = cli->link->task;
+    struct slice handle = typed_handle(cli);
+    struct slice about = slice_str(((const struct create_options *)cli->options)->about);
+    if (client_level(task->client) < LEVEL_USER_GROUPS) return fail(cli, err_text(ERR_LEVEL));
+    if (about.len > USER_GROUP_ABOUT_BYTES_MAX || utf8_valid_bytes(about) < about.len)
+        return cli_fail(EXIT_USAGE, "--about must be at most %d bytes of UTF-8",
+                        USER_GROUP_ABOUT_BYTES_MAX);
+    const char *why = handle.len > USER_GROUP_HANDLE_BYTES_MAX ? "is too long"
+                      : utf8_valid_bytes(handle) < handle.len  ? "must be UTF-8"
+                                                               : handle_validate(task, handle);
+    int err = why == NULL ? user_group_read(task, handle, group) : 0;
+    if (why == NULL && err == 0 && group->key.len == 0) why = "is too long";
+    if (why != NULL) return cli_fail(EXIT_USAGE, "the handle \"%.80s\" %s", cli->words[0], why);
+    if (err == 0 && group->version != 0) return fail(cli, "the user group already exists");
+    if (err == 0) err = handle_check_unused(task, handle);
+    if (err == ERR_EXISTS) return fail(cli, "this already mentions a user or a whole channel");
+    if (err == 0) err = user_groups_check_count(task, fence);
+    if (err == ERR_TOO_BIG) return fail(cli, "there can be at most 200 user groups");
+    group->handle = handle;
+    group->about = about;
+    return err == 0 ? 0 : fail(cli, err_text(err));
+}
+
+/* Commit and audit a change, and print the result. */
+static int commit(struct cli *cli, const struct user_group *group, struct db_txn *txn, bool deletes)
+{
+    struct task *task = cli->link->task;
+    struct audit *audit;
+    struct slice text = task_copy(task, user_group_text(task, group));
+    int rv = record_begin(cli, cli->link, deletes ? "usergroup.delete" : "usergroup.set", "",
+                          text.data, &audit);
+    if (rv != 0) return rv;
+    int err = db_commit(txn);
+    record_end(cli->link, audit, err);
+    if (err == ERR_REJECTED) return fail(cli, "another change came first; run the command again");
+    if (err != 0) return fail(cli, err_text(err));
+    output_json(group_json(group));
+    output_text("%s ", deletes ? "deleted" : "saved");
+    output_escaped(text);
+    output_text("\n");
+    return EXIT_FINE;
+}
+
+static int run_change(struct cli *cli, enum change change)
+{
+    struct user_group group = {0};
+    struct slice users[COMMAND_WORDS_MAX];
+    unsigned count = 0;
+    uint64_t fence = 0;
+    int rv = cli_connect_to_change(cli);
+    if (rv == 0)
+        rv = change == CREATE ? prepare_new(cli, &group, &fence) : read_existing(cli, &group);
+    if (rv == 0 && group.dn.len > 0)
+        rv = fail(cli, "the members come from LDAP, so change them in the directory");
+    if (rv == 0) rv = find_users(cli, &group, users, &count);
+    if (rv != 0) return rv;
+    struct task *task = cli->link->task;
+    for (unsigned i = 0; i < count && change == REMOVE; i++)
+        if (!slice_in(users[i], group.users, group.users_count))
+            output_note("parley: %.*s was not a member\n", (int)users[i].len,
+                        (const char *)users[i].data);
+    apply(task, &group, change, users, count);
+    if (group.users_count > user_group_members_max(task))
+        return cli_fail(EXIT_FAILED, "a user group can have at most %u members",
+                        user_group_members_max(task));
+    struct db_txn *txn = user_group_txn(task, &group);
+    if (change == CREATE) user_groups_fence(txn, fence);
+    return commit(cli, &group, txn, false);
+}
+
+static int run_create(struct cli *cli)
+{
+    return run_change(cli, CREATE);
+}
+
+static int run_add(struct cli *cli)
+{
+    return run_change(cli, ADD);
+}
+
+static int run_remove(struct cli *cli)
+{
+    return run_change(cli, REMOVE);
+}
+
+static int run_delete(struct cli *cli)
+{
+    struct user_group group;
+    int rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = read_existing(cli, &group);
+    return rv != 0 ? rv : commit(cli, &group, user_group_delete_txn(cli->link->task, &group), true);
+}
+
+const struct command COMMAND_USERGROUP_LIST = {
+    .name = "usergroup list",
+    .summary = "List the user groups",
+    .example = "parley usergroup list",
+    .shared = CLI_CLUSTER,
+    .run = run_list,
+};
+
+const struct command COMMAND_USERGROUP_MEMBERS = {
+    .name = "usergroup members",
+    .arguments = "HANDLE",
+    .summary = "List the members of a user group",
+    .example = "parley usergroup members oncall",
+    .shared = CLI_CLUSTER,
+    .run = run_members,
+};
+
+const struct command COMMAND_USERGROUP_CREATE = {
+    .name = "usergroup create",
+    .arguments = "HANDLE [USER ...]",
+    .summary = "Create a user group, which people mention as @HANDLE",
+    .details = USER_ARGUMENT_HELP,
+    .example = "parley usergroup create oncall ana bob --about 'On duty this week'",
+    .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(create_options, CREATE_OPTIONS),
+    .run = run_create,
+};
+
+const struct command COMMAND_USERGROUP_ADD = {
+    .name = "usergroup add",
+    .arguments = "HANDLE USER ...",
+    .summary = "Add members to a user group",
+    .details = USER_ARGUMENT_HELP,
+    .example = "parley usergroup add oncall carol@example.org",
+    .shared = CLI_CLUSTER,
+    .run = run_add,
+};
+
+const struct command COMMAND_USERGROUP_REMOVE = {
+    .name = "usergroup remove",
+    .arguments = "HANDLE USER ...",
+    .summary = "Remove members from a user group",
+    .details = USER_ARGUMENT_HELP,
+    .example = "parley usergroup remove oncall bob",
+    .shared = CLI_CLUSTER,
+    .run = run_remove,
+};
+
+const struct command COMMAND_USERGROUP_DELETE = {
+    .name = "usergroup delete",
+    .arguments = "HANDLE",
+    .summary = "Delete a user group",
+    .example = "parley usergroup delete oncall",
+    .shared = CLI_CLUSTER,
+    .run = run_delete,
+};
