@@ -212,6 +212,7 @@ static int import_archive(struct cli *cli, struct import *import)
     import->stage.yield = NULL;
     task_destroy(heartbeat.task);
     if (rv == 0) rv = report_finish(import, options->report);
+    if (rv == 0 && !import->dry_run) rv = erased_check_again(import);
     return rv != 0 ? rv : check_complete(import);
 }
 

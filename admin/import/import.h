@@ -66,6 +66,10 @@ MUST_CHECK int accounts_create(struct import *import);
  * this between accounts_match and accounts_create. */
 MUST_CHECK int erased_find(struct import *import);
 
+/* Fail if a user was erased after erased_find, because the erasure may have missed what the import
+ * wrote. Returns 0, or an exit code after printing an error for each such user. */
+MUST_CHECK int erased_check_again(struct import *import);
+
 /* Find the chat that --replace names, and check that it can be replaced. This writes nothing.
  * Returns 0, or an exit code after printing an error. */
 MUST_CHECK int replace_check(struct import *import, const char *typed);

@@ -1,6 +1,7 @@
 """A legal hold also stops commands that are already running.
 
 A relay in front of the node adds the hold just before it forwards the destructive transaction.
+It can also erase a user.
 """
 import contextlib
 import os
@@ -13,8 +14,8 @@ from pathlib import Path
 from kit import PORT, TESTED, ClusterCase, at, cli, main, zipped
 
 
-def archive(text):
-    messages = [{"user": "Ubob", "ts": "1500000000.000100", "text": text,
+def archive(text, second=0):
+    messages = [{"user": "Ubob", "ts": f"150000000{second}.000100", "text": text,
                  "reactions": [{"name": "tada", "users": ["Ubob"]}]}]
     members = ["Ualice", "Ubob"]
     return zipped("archive.zip", {
@@ -28,6 +29,7 @@ class HoldRace(ClusterCase):
     def setUp(self):
         super().setUp()
         self.trigger = ()  # A chat, and the attributes that identify the transaction.
+        self.interfere = lambda chat: cli("hold", "add", chat).ok()
         server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", PORT + 1), self.relay, False))
         server.allow_reuse_address = server.daemon_threads = True
         server.server_bind()
@@ -45,7 +47,7 @@ class HoldRace(ClusterCase):
             while data := (source := select.select([client, node], [], [])[0][0]).recv(1 << 20):
                 if source is client and self.trigger and all(text.encode() in data for text in self.trigger):
                     chat, self.trigger = self.trigger[0], ()
-                    cli("hold", "add", chat).ok()
+                    self.interfere(chat)
                 (node if source is client else client).sendall(data)
 
     def assert_preserved(self, chat):
@@ -67,6 +69,14 @@ class HoldRace(ClusterCase):
         cli("hold", "lift", self.channel).ok()
         cli("import", archive("new")).ok()
         self.assertNotIn("evidence", cli("chat", "tail", self.channel).ok().out)
+
+    def test_an_import_reports_a_user_who_is_erased_while_it_writes(self) -> None:
+        self.trigger = self.channel, "too late"
+        self.interfere = lambda _: cli("user", "erase", "bob@a.example", "--nodes", at(2)).ok()
+        result = cli("import", archive("too late", second=1), build=TESTED)
+        result.want("the import fails", 1, "erased during the import")
+        cli("user", "erase", result.stderr.rpartition("parley user erase ")[2].partition("`")[0]).ok()
+        self.assertNotIn("too late", cli("chat", "tail", self.channel).ok().out)
 
     def test_an_erasure_stops_and_the_next_run_keeps_copies(self):
         self.trigger = self.channel, "erased"
