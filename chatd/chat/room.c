@@ -168,7 +168,7 @@ static void item_apply(struct room *room, const struct item_view *item)
     else if (slice_equal(item->key, slice_str(CHAT_MENTIONS_ALL)))
         room->alls = true;
     else if (slice_equal(item->key, slice_str(KEEP_HOLD)))
-        room->maybe_held = true;
+        room->about.maybe_held = true;
     else if (slice_equal(item->key, slice_str(CHAT_KIND)))
         kind_item(room, item);
     else if (slice_equal(item->key, slice_str(TXN_TRIMMED)) && item->value.len >= TXN_STAMP_BYTES)

@@ -136,6 +136,7 @@ struct room_about {
     struct chat_rules rules; /* What the settings say. */
     bool archived;           /* Nobody may write. */
     bool imported;           /* It has CHAT_IMPORT. */
+    bool maybe_held;         /* It has or had a legal hold. */
     enum old_dm old_dm;      /* Cached by old_dm.c. */
     uint64_t version;        /* The version at which any of the above last changed. */
     struct roster roster;
@@ -186,7 +187,6 @@ struct room {
     uint64_t bans;             /* Version of the last ban; 0: there was none. */
     uint64_t reactions_erased; /* The version of CHAT_REACTIONS_ERASED; 0: there is none. */
     seq_t replies_since;       /* The seq in CHAT_REPLIES; 0: there is none. */
-    bool maybe_held;           /* The chat has or had a legal hold. */
     bool alls;                 /* Some message mentioned everybody. */
     bool settled;              /* All sessions on it were told. meeting.c writes it, */
     struct meeting *meeting;   /* and who is in its call; NULL: there never was one. */

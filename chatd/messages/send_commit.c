@@ -358,7 +358,7 @@ static bool may_need_copy(const struct send *send)
 {
     if (send->commit.outcome.last == 0 || !hold_keeps_change(send->kind)) return false;
     struct seat *seat = send_seat(send);
-    return seat == NULL || !seat_is_known(seat) || seat->room->maybe_held;
+    return seat == NULL || !seat_is_known(seat) || seat->room->about.maybe_held;
 }
 
 /* The event is stored, so it is acknowledged even if this fails. A later deletion copies it too. */

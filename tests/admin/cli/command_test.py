@@ -258,8 +258,8 @@ class WithAChat(unittest.TestCase):
         team = f"team-{new}"
         changing += [["usergroup", "create", team], ["usergroup", "add", team, "alice"],
                      ["usergroup", "remove", team, "alice"], ["usergroup", "delete", team]]
-        afterward = [["usergroup", "list"], ["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
-                     ["stream", "tail", stream, "--limit", 1]]
+        afterward = [["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
+                     ["stream", "tail", stream, "--limit", 1], ["usergroup", "list"]]
         return [(words, words in changing) for words in looking + changing + afterward]
 
 

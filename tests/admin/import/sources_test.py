@@ -148,7 +148,8 @@ class Layouts(unittest.TestCase):
 
     @staticmethod
     def dry_run(files: dict, code: int = 0) -> dict:
-        return json.loads(parley("import", zipped("layout.zip", files), "--json", "--dry-run", code=code).splitlines()[0])
+        output = parley("import", zipped("layout.zip", files), "--json", "--dry-run", code=code)
+        return json.loads(output.splitlines()[0])
 
     def test_a_grid_export_brings_every_workspace_and_keeps_them_apart(self) -> None:
         remarks = imported(zipped("grid.zip", self.grid("acme", "east", "west")))
