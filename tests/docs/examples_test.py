@@ -7,7 +7,7 @@ import re
 import unittest
 from collections.abc import Iterator
 
-from kit import BUILD, DATA, TOP, WORK, User, cli, dev, helper, main, run, until
+from kit import BUILD, DATA, TOP, WORK, User, cli, dev, helper, main, run, until, zipped
 
 DOCS = TOP / "admin/docs"
 PAGES = {page.stem: page.read_text().replace("\\\n", "") for page in sorted(DOCS.glob("*.md"))}
@@ -40,6 +40,15 @@ def localize(text: str) -> str:
     return text.replace("/etc/parley", str(ETC)).replace(" /backup", " backup")
 
 
+def write_slack_export() -> None:
+    names = ["Ana", "Bob"]
+    day = [{"user": name, "ts": f"150000000{i}.0", "text": "hello"} for i, name in enumerate(names)]
+    zipped("slack-export.zip", {
+        "users.json": [{"id": name, "name": name, "profile": {"email": f"{name}@example.org"}} for name in names],
+        "channels.json": [{"id": "C1", "name": "launch", "members": names}],
+        "launch/2017-07-14.json": [*day, {"subtype": "channel_join"}]})
+
+
 class Examples(unittest.TestCase):
     def check(self, page: str, start: str | tuple[str, ...] = "", code: int = 0) -> None:
         """Run the page's commands that begin with `start`."""
@@ -68,7 +77,8 @@ class Examples(unittest.TestCase):
         self.check("authentication", ("parley invite", "parley user", "parley org", "parley sso", "parley token"))
         self.check("notifications", ("parley org", "parley doctor webpush"))
         self.check("security", ("parley org", "parley cert list", "parley audit --user", "parley retention"))
-        for page in "admin-console", "import-and-export", "upgrading":
+        write_slack_export()
+        for page in "admin-console", "import-and-export", "user-groups", "upgrading":
             self.check(page)
 
     def test_keys_and_certificates(self) -> None:
