@@ -6,6 +6,33 @@ const SAMPLE_BYTES = 16_384;
 const WESTERN = 'windows-1252';
 const NOT_LATIN = /[^\P{L}\p{sc=Latin}\p{sc=Common}]/u;
 const RARE = /[\x80-\x9f¤¦¨¬¯´¶¸¼¾‰†‡ƒˆ˜‹]/g; // Mostly the result of a wrong encoding.
+const WORDS_MIN = 30; // Different words with bytes outside ASCII.
+const GARBLED = [
+    RARE,
+    /[\p{Co}\uff61-\uff9f]/gu, // Private use, and half-width katakana.
+    /[\x80-\u02ff]{3,}/g, // A run of accented letters.
+    /\p{L}(?![\0-\x7f])[\p{S}\p{No}]\p{L}/gu, // odp³ywa
+    /(?<!\p{L})(?=\p{L})[\x80-\u0fff]\d/gu, // Ł1.99
+    /[a-z][\u0370-\u0fff\u3040-\ud7ff]|[\u0370-\u0fff\u3040-\ud7ff][a-z]/g, // Hйlиne
+    /\p{Ll}\p{Lu}(?<![a-zA-Z]{2})/gu, // пАРОМ
+];
+
+/** The code pages in which Windows saves text, by language. The other languages use WESTERN. */
+const CODE_PAGES = [
+    ['ja', 'shift_jis'],
+    ['zh-(TW|HK|MO|Hant)', 'big5'],
+    ['zh', 'gb18030'],
+    ['ko', 'euc-kr'],
+    ['th', 'windows-874'],
+    ['bs|cs|hr|hu|pl|ro|sk|sl|sq|sr-Latn', 'windows-1250'],
+    ['be|bg|kk|mk|mn|ru|sr|uk', 'windows-1251'],
+    ['el', 'windows-1253'],
+    ['az|tr', 'windows-1254'],
+    ['he', 'windows-1255'],
+    ['ar|fa|ur', 'windows-1256'],
+    ['et|lt|lv', 'windows-1257'],
+    ['vi', 'windows-1258'],
+];
 
 /** The encodings that the viewer offers, by the names that TextDecoder reports. */
 export const ENCODINGS = [
@@ -30,13 +57,11 @@ function utf16Of(bytes) {
     return zeros[1] > zeros[0] ? 'utf-16le' : 'utf-16be';
 }
 
-/** Returns the encodings that the bytes are valid in, the most likely first. @param {Uint8Array} sample */
-const candidatesOf = (sample) =>
-    analyse(sample).flatMap(({ name }) => {
-        // These two differ in a few letters only, and the Windows one is far more common.
-        const windows = name === 'ISO-8859-2' && !sample.includes(0xb1) && !sample.includes(0xb6);
+/** Returns the text in each of these encodings that the bytes are valid in. @param {Uint8Array} sample @param {string[]} names */
+const readingsOf = (sample, names) =>
+    names.flatMap((name) => {
         try {
-            const decoder = new TextDecoder(windows ? 'windows-1250' : name, { fatal: true });
+            const decoder = new TextDecoder(name, { fatal: true });
             const { encoding } = decoder;
             if (encoding.startsWith('utf') || !ENCODINGS.includes(encoding)) return [];
             return [{ encoding, text: decoder.decode(sample, { stream: true }) }];
@@ -45,17 +70,43 @@ const candidatesOf = (sample) =>
         }
     });
 
-/** The library's statistics are unreliable for short texts, so this checks its results. @param {Uint8Array} sample */
-function legacyOf(sample) {
-    const onlyAccents = !/\P{ASCII}{3}/u.test(new TextDecoder(WESTERN).decode(sample));
-    const plausible = candidatesOf(sample).find(({ text }) =>
+/** Returns the most likely encoding by the library's statistics, if any is plausible. @param {Uint8Array} sample @param {string} western */
+function detectedIn(sample, western) {
+    // These two differ in a few letters only, and the Windows one is far more common.
+    const latin2 = sample.includes(0xb1) || sample.includes(0xb6) ? 'ISO-8859-2' : 'windows-1250';
+    const names = analyse(sample).map(({ name }) => (name === 'ISO-8859-2' ? latin2 : name));
+    const onlyAccents = !/\P{ASCII}{3}/u.test(western);
+    return readingsOf(sample, names).find(({ text }) =>
         onlyAccents ? !NOT_LATIN.test(text) : 4 * count(text, RARE) < count(text, /\P{ASCII}/gu),
-    );
-    return plausible?.encoding ?? WESTERN;
+    )?.encoding;
 }
 
-/** @param {Uint8Array} bytes */
-export function encodingOf(bytes) {
+/** @param {string} language - such as `zh-TW` */
+const codePageOf = (language) =>
+    CODE_PAGES.find(([languages]) => new RegExp(`^(${languages})\\b`, 'i').test(language))?.[1];
+
+/**
+ * Statistics need many different words. With fewer, the reading that looks least garbled wins, and
+ * a tie goes to the code pages of the user's languages.
+ * @param {Uint8Array} sample @param {readonly string[]} languages
+ */
+function legacyOf(sample, languages) {
+    const western = new TextDecoder(WESTERN).decode(sample);
+    const detected = detectedIn(sample, western) ?? WESTERN;
+    const words = western.split(/[\0-@]+/).filter((word) => /\P{ASCII}/u.test(word));
+    if (new Set(words).size >= WORDS_MIN) return detected;
+    // Browsers everywhere are set to English, so that says nothing.
+    const local = languages
+        .filter((language) => !/^en\b/i.test(language))
+        .map((language) => codePageOf(language) ?? WESTERN);
+    const readings = readingsOf(sample, [...local, detected, WESTERN]);
+    /** @param {{text: string}} reading */
+    const flaws = ({ text }) => GARBLED.reduce((sum, pattern) => sum + count(text, pattern), 0);
+    return readings.sort((a, b) => flaws(a) - flaws(b))[0].encoding;
+}
+
+/** @param {Uint8Array} bytes @param {readonly string[]} languages - the user's, the preferred one first */
+export function encodingOf(bytes, languages = []) {
     const start = bytes.subarray(0, SAMPLE_BYTES);
     const utf16 = utf16Of(start);
     if (utf16) return utf16;
@@ -66,7 +117,7 @@ export function encodingOf(bytes) {
     const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(sample);
     // A log in UTF-8 may have a few broken characters.
     const isUtf8 = text[0] === '\ufeff' || 4 * count(text, /\ufffd/g) <= count(text, /\P{ASCII}/gu);
-    return isUtf8 ? 'utf-8' : legacyOf(sample);
+    return isUtf8 ? 'utf-8' : legacyOf(sample, languages);
 }
 
 /** Whether decoded text has too many control characters to be text. @param {string} text */

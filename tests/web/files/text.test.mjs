@@ -36,6 +36,41 @@ test('the encoding is found from the content', () => {
         assert.equal(pagesOf(encoded(text, encoding))[0].text, text.replace('\ufeff', ''));
 });
 
+test("a table with few different words is read in the code page of the browser's language", () => {
+    const read = (text, encoding, ...languages) =>
+        assert.equal(pagesOf(encoded(text, encoding), { languages })[0].text, text, `${languages}`);
+    const table = (...rows) => rows.map((row) => `${row},1200`).join('\n');
+    const tables = [
+        ['ja', 'CP932', table('田中,営業部', '鈴木,総務部', '佐藤,経理部')],
+        ['ja-JP', 'CP932', table('林,iPhoneケース')],
+        ['zh-CN', 'GBK', table('王伟,销售部', '李娜,财务部', '张敏,人事部')],
+        ['zh-TW', 'BIG5', table('王偉,銷售部', '李娜,財務部')],
+        ['ko', 'CP949', table('김민준,영업부')],
+        ['cs', 'CP1250', table('Dvořák,Plzeň', 'Černý,Příbram')],
+        ['pl', 'CP1250', table('Wójcik,Łódź')],
+        ['tr', 'CP1254', table('Yılmaz,Muğla', 'Işık,İzmir')],
+        ['th', 'CP874', table('สมชาย,ฝ่ายขาย')],
+        ['uk', 'CP1251', table('Іван,Київ')],
+        ['el', 'CP1253', table('Νίκος,Αθήνα')],
+        ['he', 'CP1255', table('דוד,חיפה')],
+        ['ar', 'CP1256', table('أحمد,المبيعات')],
+        ['lt', 'CP1257', table('Šarūnas,Klaipėda')],
+        ['es', 'CP1252', table('Peña,Logroño')],
+    ];
+    const prices = Array.from({ length: 200 }, (_, n) => `A${n},Product ${n},£1.99`).join('\n');
+    for (const [language, encoding, text] of tables) {
+        read(text, encoding, 'en-US', language);
+        read(prices, 'CP1252', language);
+    }
+    read(prices, 'CP1252', 'en-GB');
+    // A file from abroad is not forced into the local code page.
+    for (const language of ['ja', 'zh-CN', 'ru', 'th'])
+        read('id,name\n1,Peña\n2,Hélène\n3,Søren', 'CP1252', language);
+    for (const language of ['de', 'cs', 'tr', 'not a language'])
+        read('Паром отправляется от северного причала в девять часов.', 'CP1251', language);
+    read('Prom odpływa z północnego pomostu, a bilety są już w sprzedaży.', 'CP1250', 'en');
+});
+
 test('the user can choose another encoding', () => {
     assert.equal(pagesOf(encoded('да', 'CP866'), { encoding: 'ibm866' })[0].text, 'да');
 });
