@@ -52,6 +52,12 @@ export class Completion {
         });
         area.setAttributes({ 'aria-autocomplete': 'list', 'aria-controls': id });
         area.addEventListener('blur', () => this.close());
+        this.composing = false; // An input method is writing the word, so it must not be replaced yet.
+        area.addEventListener('compositionstart', () => (this.composing = true));
+        area.addEventListener('compositionend', () => {
+            this.composing = false;
+            requestAnimationFrame(() => this.word && this.update());
+        });
         for (const what of ['keyup', 'pointerup'])
             area.addEventListener(what, () => this.word && this.moved() && this.update());
     }
@@ -95,7 +101,7 @@ export class Completion {
     show(found, certain = false) {
         const before = this.found[this.at]?.text;
         this.found = found;
-        if (certain && found.length > 0) {
+        if (certain && found.length > 0 && !this.composing) {
             this.choose(found[0], '');
             return;
         }

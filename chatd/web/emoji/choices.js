@@ -85,9 +85,11 @@ export async function suggest(store, wanted, show) {
         return { text: emoji, label, chosen: () => use.add(emoji) };
     };
     const groups = await loadEmoji().catch(() => []); // The next letter asks again.
-    const code = wanted.replace(/:$/, '');
+    // A Japanese or Chinese keyboard types full-width colons and letters, which no message would show as an emoji.
+    const isWide = wanted.endsWith('\uff1a');
+    const code = isWide ? foldName(wanted.slice(0, -1)) : wanted.replace(/:$/, '');
     const isShort = wanted.length < 2 && !/[\u3040-\ud7a3]/.test(wanted); // There, one character is a word.
-    if (isShort || customEmoji.has(`:${foldName(wanted)}`)) {
+    if (isShort || (!isWide && customEmoji.has(`:${foldName(wanted)}`))) {
         show([]); // It may be a face, :D. A custom emoji stays as it is typed.
         return;
     }

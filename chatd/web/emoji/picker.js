@@ -52,7 +52,8 @@ export async function pickEmoji({ client }, event, chosen) {
 export const emojiSource = ({ client }) => ({
     optional: true, // As in "meet at :30" and "the column :name".
     // As in a message, no emoji follows the signs in /users/:id and [:x:].
-    pattern: /(?<=^|[^!-~\p{L}\p{N}\u2060]|[(*_~!?,]):([\p{L}\p{N}+][\p{L}\p{M}\p{N}_+-]*:?|-1:)$/u,
+    pattern:
+        /(?<=^|[^!-~\p{L}\p{N}\u2060]|[(*_~!?,])[:\uff1a]([\p{L}\p{N}+][\p{L}\p{M}\p{N}_+-]*[:\uff1a]?|-1:)$/u,
     find: (wanted, show) =>
         loadChoices().then(
             ({ suggest }) => suggest(client.store, wanted, show),

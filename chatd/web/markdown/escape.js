@@ -6,7 +6,8 @@ import { proseOf, read } from './markdown.js';
 import { asSent } from './typed.js';
 
 // What may start a mention or an emoji.
-const SIGNS = /(?<![\w.+-])[@\uff20](?=\S)|(?<![\p{L}\p{N}]):(?=[\w+-]{1,60}:)/gu;
+const SIGNS =
+    /(?<![\w.+-])[@\uff20](?=\S)|(?:(?<![\p{L}\p{N}]):|:(?=[\u3040-\u9fff]))(?=[\p{L}\p{M}\p{N}_+-]{1,60}:)/gu;
 const MARKUP = /[*~[]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])|\](?=\()|(https?:\/\/|www\.)/u;
 const MARKS = new RegExp(`${MARKUP.source}|${SIGNS.source}`, 'giu');
 const BLOCK_START = /^[ \t]*(?=(?:[-+\u2022]|>+|#+|\d+[.)])(?:\s|$)|\[[ xX]\] |[-:|][-:| \t]+$)/gm;

@@ -157,6 +157,21 @@ test('large GIFs stay as they are, and names work in any script and case', async
     await image(page, '.completion', 'grüezi_wohl').waitFor();
     await messageBox(page).fill(':承');
     await image(page, '.completion', '承知').waitFor();
+    await messageBox(page).fill('');
+    const devtools = await page.context().newCDPSession(page);
+    for (const [text, expected] of [
+        ['：承知：', ':承知:'],
+        ['。：ｔａｄａ：', ':承知:。🎉'],
+    ]) {
+        const cursor = { selectionStart: text.length, selectionEnd: text.length };
+        await devtools.send('Input.imeSetComposition', { text, ...cursor });
+        await page.locator('.thread .completion [role=option]').waitFor();
+        await devtools.send('Input.insertText', { text });
+        await until(
+            `the box has ${expected}`,
+            async () => (await messageBox(page).inputValue()) === expected,
+        );
+    }
     await messageBox(page).fill('はい:承知:です :Grüezi_Wohl: :ShipIt2: :Ünknown: a:shipit2:');
     await messageBox(page).press('Enter');
     const fresh = await pages.visit(2, 'bob'); // One response cannot hold the three images.

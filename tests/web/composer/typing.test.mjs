@@ -116,6 +116,12 @@ test('commands, paths, globs, URLs and amounts arrive as they were typed or past
     }
 });
 
+test('a pasted emoji name stays text in any script', () => {
+    for (const text of ['はい:承知:です', ':grüezi:'])
+        for (const piece of piecesOf(convert({ text }).plain))
+            assert.equal(piece.match(SHORTCODE), null, text);
+});
+
 test('the signs that were reported, and their neighbors, stay', () => {
     for (const text of [
         'rm build/*.o dist/*.map',
