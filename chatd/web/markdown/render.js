@@ -21,6 +21,7 @@ import { read } from './markdown.js';
  * @property {boolean} everyone - it mentions the whole channel
  * @property {string[]} [groups] - the handles of the user groups that it mentions
  * @property {boolean} [inGroup] - it mentions me through one of them
+ * @property {boolean} [guest] - I am a guest, and cannot list their members
  * @property {boolean} [missed] - it mentions those who were online, and I was not
  * @property {{c: string, name: string}[]} channels
  *
@@ -136,6 +137,7 @@ function linkerOf({
     channels,
     groups = [],
     inGroup,
+    guest,
     missed,
 } = NO_REFERENCES) {
     const named = usersByName(Object.keys(people), (user) => people[user].name);
@@ -153,7 +155,11 @@ function linkerOf({
         const button = { dir: 'auto', role: 'button', tabindex: '0' };
         if (meant.length === 0) {
             const tag = (handle ? inGroup : !missed) ? 'mark.reference.me' : 'mark.reference';
-            return h(tag, handle ? { ...button, 'data-group': handle } : { dir: 'auto' }, typed);
+            return h(
+                tag,
+                handle && !guest ? { ...button, 'data-group': handle } : { dir: 'auto' },
+                typed,
+            );
         }
         const user = meant.includes(me) ? me : meant[0];
         const name = isAccount(typed.slice(1)) ? `@${people[user].name}` : typed;

@@ -178,6 +178,7 @@ export function referencesOf(b, { ment = [], ment_groups, ment_users, mentioned 
         people: Object.fromEntries(users.map((user) => [user, faceOf(user)])),
         everyone: mentions({ b, ment }, '@all'),
         groups: ment_groups,
+        ...(ment_groups && faceOf(me).guest && { guest: true }),
         inGroup: ment_users?.includes(me) ?? mentioned,
         missed: mentioned === false,
         channels: channels.filter(({ c = '', name }) => name && isChat(c)),

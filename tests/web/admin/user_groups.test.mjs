@@ -125,6 +125,15 @@ test('a mention and People show the members, and a status shows where people wri
     await tab.locator('.absence').waitFor({ state: 'detached' });
 });
 
+test('a guest, who cannot list a group, does not get a button for it', async () => {
+    await pages.cluster.parley('user', 'role', 'bob', 'guest');
+    const tab = await pages.visit(2, 'bob', OPTIONS);
+    await openChat(tab);
+    await tab.locator('.thread mark.me:not([role])', { hasText: '@oncall' }).first().waitFor();
+    await tab.context().close();
+    await pages.cluster.parley('user', 'role', 'bob', 'member');
+});
+
 test('a large group and @here are highlighted only for those whom they reached', async () => {
     const staff = Array.from({ length: 60 }, (_, i) => `staff${i}`);
     const users = ['bob', 'late', ...staff];
