@@ -61,7 +61,7 @@ async function sendTyped(registration, context, { reply: typed, notification }) 
     try {
         await saveReply(reply);
     } catch {
-        const outcome = await sendReply(request, reply, context.encrypted);
+        const outcome = await sendReply(request, reply, context, registration);
         return outcome === 'sent' ? undefined : report(context.labels.lost);
     }
     // This comes first, in case the browser stops the service worker in the middle of a request.

@@ -20,6 +20,7 @@ const labels = () => ({
     decline: t('Decline'),
     waiting: t('Reply not sent yet. Open Parley to send it.'),
     lost: t('Reply not sent'),
+    unnotified: t('{mention} did not notify anyone.', { mention: '{mention}' }),
     started: t('Call started'),
     ringing: t('Incoming call'),
     missed: t('Missed call'),

@@ -2,7 +2,9 @@
  * the service worker or a page. Its idempotency key lets both try at once. */
 
 import { CACHE, load, save } from './push_account.js';
+import { mentionsIn } from './push_mentions.js';
 
+/** @import { Context } from './push_context.js' */
 /** @import { Request } from './push_request.js' */
 
 /**
@@ -62,16 +64,26 @@ export const isTemporary = ({ code, lost, retry }) =>
  * encrypted or the server has rejected the reply.
  * @param {Request} request
  * @param {Reply} reply
- * @param {string[]} encrypted - the chats that this browser knows to be encrypted
+ * @param {Context} context
+ * @param {ServiceWorkerRegistration} registration - shows which mentions have notified nobody
  * @returns {Promise<'sent' | 'waiting' | 'held'>}
  */
-export async function sendReply(request, reply, encrypted) {
+export async function sendReply(request, reply, { encrypted, labels }, registration) {
     const { key, c, th, text } = reply;
     try {
         // The server rejects plain text in an encrypted chat, but by then it has seen the text.
-        if (encrypted.includes(c) || (await request('chat.get', { c })).encrypted) return 'held';
-        const message = { c, key, k: 'msg', b: { text }, keep_unread: true };
-        await request('send', { ...message, ...(th && { th }) });
+        const chat = encrypted.includes(c) ? null : await request('chat.get', { c });
+        if (!chat || chat.encrypted) return 'held';
+        const { mentions, ment, missed } = await mentionsIn(request, reply, chat);
+        const b = { text, ...(mentions.length > 0 && { mentions }) };
+        const message = { c, key, k: 'msg', b, keep_unread: true };
+        await request('send', { ...message, ...(th && { th }), ...(ment.length > 0 && { ment }) });
+        // A context that an older page has saved lacks this label.
+        if (missed.length > 0 && labels.unnotified) {
+            const title = labels.unnotified.replace('{mention}', () => missed.join(', '));
+            const options = { body: text, tag: `unnotified ${c}`, data: { c, th } };
+            await registration.showNotification(title, options).catch(() => {});
+        }
     } catch (error) {
         return isTemporary(error) ? 'waiting' : 'held';
     }
@@ -82,13 +94,13 @@ export async function sendReply(request, reply, encrypted) {
 /**
  * Tries to send a user's saved replies, in order. Returns whether any is worth another try.
  * @param {Request} request
- * @param {{user: string, encrypted: string[]}} context
+ * @param {Context} context
  * @param {ServiceWorkerRegistration} registration
  * @param {(reply: Reply) => Promise<boolean>} [takeOver] - gets a held reply, and returns whether it has removed it
  */
-export async function sendSaved(request, { user, encrypted }, registration, takeOver) {
-    for (const reply of await savedReplies(user)) {
-        const outcome = await sendReply(request, reply, encrypted);
+export async function sendSaved(request, context, registration, takeOver) {
+    for (const reply of await savedReplies(context.user)) {
+        const outcome = await sendReply(request, reply, context, registration);
         if (outcome === 'waiting') return true;
         if (outcome === 'sent') await removeReply(reply);
         else if (!(await takeOver?.(reply))) continue;

@@ -115,6 +115,21 @@ test('Mark as read and Reply leave earlier messages unread, and a reply goes to 
     assert.deepEqual([replies, (await row()).read], [[['Yes', th]], 0]);
 });
 
+test('a reply in a channel mentions those whom it names, and reports the other names', async () => {
+    await ask('cleo', 'me.set', { name: 'Cleo Marsh' });
+    await ask('dirk', 'me.set', { name: 'Dirk Outside' });
+    const users = ['bob', 'cleo'];
+    const { c: team } = await ask('alice', 'chat.new', { key: 'team', title: 'team', users });
+    await pages.cluster.user('alice').say(team, 'Who can help?', { ment: ['bob'] });
+    await deliver((push) => push.c === team);
+    const reply = '@Cleo Marsh or @Dirk can, not `@alice`. @here';
+    const { texts } = await inWorker({ tag: team, action: 'reply', reply });
+    const { b, ment } = (await ask('bob', 'hist', { c: team })).ev.findLast(({ k }) => k === 'msg');
+    assert.deepEqual([b.text, b.mentions, ment], [reply, ['cleo'], ['@online']]);
+    assert.match(texts.join(), /^\W?@Dirk\W? did not notify anyone/);
+    await inWorker({ tag: `unnotified ${team}` });
+});
+
 test('the page encrypts a late reply, and does not repeat one whose response was lost', async () => {
     await say(alice, 'Three');
     await deliver(({ text }) => text === 'Three');
