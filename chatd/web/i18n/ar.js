@@ -1033,6 +1033,8 @@ export default {
     '{name}: {status}': '{name}: {status}',
     '{name}: {status}, until {time}': '{name}: {status}، حتى {time}',
     '{name} has paused notifications until {time}.': 'إشعارات {name} متوقفة مؤقتًا حتى {time}.',
+    '{name} is part of your note, and does not choose who is reminded. You can remind yourself, or a chat that you are in.':
+        '{name} جزء من ملاحظتك، ولا يحدد من يتلقى التذكير. يمكنك تذكير نفسك أو محادثة أنت عضو فيها.',
     'Never': 'أبدًا',
     'New chat': 'محادثة جديدة',
     'New direct message': 'رسالة مباشرة جديدة',
@@ -1427,6 +1429,7 @@ export default {
     'Send reset link': 'إرسال رابط إعادة التعيين',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'أرسل هذا الرابط إلى زملائك للانضمام به. الحد الأقصى لعدد الأشخاص: {uses}. مدة الصلاحية بالأيام: {days}.',
+    'Send without notifying': 'الإرسال دون إشعار',
     'Sender and message': 'المرسل والرسالة',
     'Sender only': 'المرسل فقط',
     'Sending': 'جارٍ الإرسال',
@@ -1574,6 +1577,7 @@ export default {
     'The verification was canceled on the other device.': 'أُلغي التحقق من الجهاز الآخر.',
     'The viewer could not be loaded. Try again later.': 'تعذر تحميل العارض. حاول مرة أخرى لاحقًا.',
     'Theme': 'السمة',
+    'There are more messages for you below.': 'توجد رسائل أخرى لك في الأسفل.',
     'There are more results. Add words to narrow your search.':
         'توجد نتائج أخرى. أضف كلمات لتضييق البحث.',
     'There are no messages on or after this date.': 'لا توجد رسائل في هذا التاريخ أو بعده.',

@@ -962,6 +962,8 @@ export default {
     '{name}: {status}, until {time}': '{name}: {status}, bis {time}',
     '{name} has paused notifications until {time}.':
         '{name} hat Benachrichtigungen bis {time} pausiert.',
+    '{name} is part of your note, and does not choose who is reminded. You can remind yourself, or a chat that you are in.':
+        '{name} gehört zu deiner Notiz und legt nicht fest, wer erinnert wird. Du kannst dich selbst erinnern oder einen Chat, in dem du Mitglied bist.',
     'Never': 'Nie',
     'New chat': 'Neuer Chat',
     'New direct message': 'Neue Direktnachricht',
@@ -1345,6 +1347,7 @@ export default {
     'Send reset link': 'Link zum Zurücksetzen senden',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Sende diesen Link an dein Team. Bis zu {uses} Personen können in den nächsten {days} Tagen damit beitreten.',
+    'Send without notifying': 'Ohne Benachrichtigung senden',
     'Sender and message': 'Absender und Nachricht',
     'Sender only': 'Nur Absender',
     'Sending': 'Wird gesendet',
@@ -1500,6 +1503,7 @@ export default {
     'The viewer could not be loaded. Try again later.':
         'Die Dateiansicht konnte nicht geladen werden. Versuche es später erneut.',
     'Theme': 'Design',
+    'There are more messages for you below.': 'Weiter unten stehen noch Nachrichten für dich.',
     'There are more results. Add words to narrow your search.':
         'Es gibt weitere Ergebnisse. Grenze die Suche mit mehr Wörtern ein.',
     'There are no messages on or after this date.':

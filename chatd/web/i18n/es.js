@@ -950,6 +950,8 @@ export default {
     '{name}: {status}, until {time}': '{name}: {status}, hasta {time}',
     '{name} has paused notifications until {time}.':
         '{name} ha pausado las notificaciones hasta {time}.',
+    '{name} is part of your note, and does not choose who is reminded. You can remind yourself, or a chat that you are in.':
+        '{name} forma parte de tu nota y no determina quién recibe el recordatorio. Puedes crearlo para ti o para un chat en el que estés.',
     'Never': 'Nunca',
     'New chat': 'Nuevo chat',
     'New direct message': 'Nuevo mensaje directo',
@@ -1328,6 +1330,7 @@ export default {
     'Send reset link': 'Enviar enlace de restablecimiento',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Envía este enlace a tus compañeros. Hasta {uses} personas pueden unirse con él en los próximos {days} días.',
+    'Send without notifying': 'Enviar sin notificar',
     'Sender and message': 'Remitente y mensaje',
     'Sender only': 'Solo el remitente',
     'Sending': 'Enviando',
@@ -1481,6 +1484,7 @@ export default {
     'The viewer could not be loaded. Try again later.':
         'No se pudo cargar el visor. Inténtalo más tarde.',
     'Theme': 'Tema',
+    'There are more messages for you below.': 'Hay más mensajes para ti más abajo.',
     'There are more results. Add words to narrow your search.':
         'Hay más resultados. Añade palabras para acotar la búsqueda.',
     'There are no messages on or after this date.': 'No hay mensajes en esta fecha ni después.',

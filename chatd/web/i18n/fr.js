@@ -964,6 +964,8 @@ export default {
     '{name}: {status}, until {time}': '{name}\u00a0: {status}, jusqu’à {time}',
     '{name} has paused notifications until {time}.':
         '{name} a suspendu ses notifications jusqu’à {time}.',
+    '{name} is part of your note, and does not choose who is reminded. You can remind yourself, or a chat that you are in.':
+        '{name} fait partie de votre note et ne désigne pas le destinataire du rappel. Vous pouvez créer un rappel pour vous-même ou pour une discussion dont vous faites partie.',
     'Never': 'Jamais',
     'New chat': 'Nouvelle conversation',
     'New direct message': 'Nouveau message direct',
@@ -1358,6 +1360,7 @@ export default {
     'Send reset link': 'Envoyer le lien de réinitialisation',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Envoyez ce lien à vos collègues. Jusqu’à {uses} personnes peuvent l’utiliser dans les {days} prochains jours.',
+    'Send without notifying': 'Envoyer sans notifier',
     'Sender and message': 'Expéditeur et message',
     'Sender only': 'Expéditeur uniquement',
     'Sending': 'Envoi en cours',
@@ -1512,6 +1515,7 @@ export default {
     'The viewer could not be loaded. Try again later.':
         'Impossible de charger la visionneuse. Réessayez plus tard.',
     'Theme': 'Thème',
+    'There are more messages for you below.': 'Il y a d’autres messages pour vous plus bas.',
     'There are more results. Add words to narrow your search.':
         'Il y a d’autres résultats. Ajoutez des mots pour affiner la recherche.',
     'There are no messages on or after this date.':

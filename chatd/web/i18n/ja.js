@@ -934,6 +934,8 @@ export default {
     '{name}: {status}': '{name}：{status}',
     '{name}: {status}, until {time}': '{name}：{status}（{time}まで）',
     '{name} has paused notifications until {time}.': '{name}は{time}まで通知を一時停止しています。',
+    '{name} is part of your note, and does not choose who is reminded. You can remind yourself, or a chat that you are in.':
+        '{name} はメモの一部であり、リマインドする相手の指定にはなりません。リマインドできるのは自分か、参加しているチャットです。',
     'Never': 'なし',
     'New chat': '新しいチャット',
     'New direct message': '新しいダイレクトメッセージ',
@@ -1309,6 +1311,7 @@ export default {
     'Send reset link': 'リセット用リンクを送信',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'このリンクを同僚に送ってください。{days}日以内に最大{uses}人が参加できます。',
+    'Send without notifying': '通知せずに送信',
     'Sender and message': '送信者とメッセージ',
     'Sender only': '送信者のみ',
     'Sending': '送信中',
@@ -1459,6 +1462,7 @@ export default {
     'The viewer could not be loaded. Try again later.':
         'ビューアーを読み込めませんでした。後でもう一度お試しください。',
     'Theme': 'テーマ',
+    'There are more messages for you below.': 'この下にもあなた宛てのメッセージがあります。',
     'There are more results. Add words to narrow your search.':
         'ほかにも結果があります。単語を追加して絞り込んでください。',
     'There are no messages on or after this date.': 'この日付以降のメッセージはありません。',

@@ -17,6 +17,7 @@ import { Unread } from './unread.js';
 
 const RELOAD_MS = 1000; // A card in a busy chat is requested at most this often.
 const RETRY_MS = 10000;
+const SLACK_PX = 4; // A row's padding.
 // A message that cannot be decrypted for one of these reasons will be readable later.
 const TEMPORARY = new Set(['offline', 'load-failed', 'crashed', 'storage-blocked']);
 
@@ -44,6 +45,7 @@ export class Card {
     drawnTo = 0; // The last seq that the drawn rows account for. Done reads no further.
     drawnFull = false; // The drawn link says "Open to see the rest". It lags behind a load.
     count = 0;
+    lastAddressed = 0; // The seq of the last drawn message that is for the user.
     isDecrypting = false;
     /** @type {Composer | null} Set while the user replies here. */
     composer = null;
@@ -124,6 +126,23 @@ export class Card {
         if (react) pickEmoji(this.view.app, /** @type {any} */ ({ under }), (e) => react(e, true));
     }
 
+    /** Scrolls by up to a screen toward a message for the user that ends below it. Returns whether there is one. */
+    scrollToUnseen() {
+        const { messages, root } = this;
+        const row = messages.all.find(({ kind, s }) => kind === 'msg' && s === this.lastAddressed);
+        const scroller = root.closest('.scroll');
+        const last = row && messages.elements.get(row.key)?.element;
+        if (!scroller || !last) return false;
+        const { top, bottom } = scroller.getBoundingClientRect();
+        // The card's header and the Inbox's footer cover the messages.
+        const covered = scroller.querySelector('.inbox-foot')?.clientHeight ?? 0;
+        const page = bottom - top - covered - 2 * (root.firstElementChild?.clientHeight ?? 0);
+        const hidden = last.getBoundingClientRect().bottom - (bottom - covered);
+        const before = scroller.scrollTop;
+        if (hidden > SLACK_PX) scroller.scrollTop += Math.min(hidden, page);
+        return scroller.scrollTop > before;
+    }
+
     dismiss() {
         return this.unread.dismiss(this.drawnTo);
     }
@@ -175,6 +194,9 @@ export class Card {
         );
         this.drawnFull = unread.isFull;
         this.messages.drawShown(shown);
+        const pending = new Set(unread.pending.map(({ s }) => s));
+        this.lastAddressed =
+            shown.waiting.findLast(({ s }) => unread.isAddressed || pending.has(s))?.s ?? 0;
         // Only the main chat has a count of the messages that are not loaded.
         const counted = this.th ? 0 : outsideThreads(unread.row).unread;
         this.count = shown.hasGap ? counted : shown.waiting.length;

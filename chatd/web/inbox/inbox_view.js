@@ -292,6 +292,10 @@ export class InboxView {
     done(card) {
         const entry = this.entries.find((one) => one.card === card);
         if (!entry || !card.mayDismiss || this.isOffline()) return;
+        if (card instanceof Card && card.scrollToUnseen()) {
+            toast(t('There are more messages for you below.'));
+            return;
+        }
         if (card === this.replying) this.endReply();
         this.queue.done(entry);
         this.select(entry);

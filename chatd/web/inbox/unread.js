@@ -27,7 +27,7 @@ const eventsOf = (page) => page?.ev.map((ev) => Object.assign(ev, { asOf: page.h
 export class Unread {
     /** @type {any[]} The latest messages. */
     latest = [];
-    /** @type {any[]} The thread's root, and the mentions before `latest`. */
+    /** @type {any[]} The thread's root, and the mentions and marked messages before `latest`. */
     earlier = [];
     /** @type {Set<number>} The seqs that were loaded for `earlier`, also if they had no message. */
     answered = new Set();
@@ -39,6 +39,7 @@ export class Unread {
     head = 0; // The messages are current as of this seq. It is 0 until they are loaded.
     lo = 0; // `latest` has every unread message from this seq on.
     from = Infinity; // The first seq after the read position.
+    markedTo = 0; // The messages that the user has marked as unread are loaded up to this seq.
     isPartial = false; // A request of the last load failed.
     isExhausted = false; // Everything that was loaded has been seen, but earlier replies have not.
     isFull = false; // Asking for more would not help.
@@ -121,7 +122,11 @@ export class Unread {
         const seen = ranges.findLast((/** @type {{th?: number}} */ range) => !range.th);
         if (!th && seen?.to > seen?.from) requests.push({ c, back: true, limit, from: seen.from });
         const asked = seqs.filter((s) => !secret.includes(s));
-        const promises = read([...requests, ...asked.map((s) => pageOfMessage(c, s))]);
+        // In a channel, the marked message is enough: Done may dismiss the others unseen.
+        const marks = isMarked
+            ? [{ c, from: row.unread_from, limit: this.isAddressed ? limit : 1 }]
+            : [];
+        const promises = read([...requests, ...marks, ...asked.map((s) => pageOfMessage(c, s))]);
         const local = secret.map(async (s) => {
             const { message } = await readMessage(client, { c, s, keyword: true });
             return message?.s ? [{ ...message, asOf: row.head }] : [];
@@ -130,11 +135,16 @@ export class Unread {
         const results = await Promise.all(
             promises.map((promise, at) => (at === 0 ? promise : promise.catch(() => undefined))),
         );
-        const singles = results.slice(requests.length);
+        const singles = results.slice(requests.length + marks.length);
+        const marked = eventsOf(isMarked ? results[requests.length] : undefined);
         /** @type {Page} */
         const empty = { ev: [], head: row.head, prev: 1 };
         const [page = empty, before] = results.slice(0, requests.length);
-        const earlier = [...singles.flatMap(eventsOf), ...(await Promise.all(local)).flat()];
+        const earlier = [
+            ...marked,
+            ...singles.flatMap(eventsOf),
+            ...(await Promise.all(local)).flat(),
+        ];
         const position =
             th && !isLocal ? (page.read ?? (await client.threads.state(c, th)).read) : 0;
 
@@ -145,6 +155,8 @@ export class Unread {
         this.head = page.head;
         this.latest = [before, page].flatMap(eventsOf);
         this.earlier = earlier;
+        this.markedTo = isMarked && results[requests.length] ? (marked.at(-1)?.s ?? page.head) : 0;
+        if (this.markedTo >= this.lo - 1) this.lo = Math.min(this.lo, marks[0]?.from ?? Infinity);
         this.answered = new Set([...secret, ...asked.filter((_, at) => singles[at])]);
         this.failed = new Set(asked.filter((_, at) => !singles[at]));
         this.failedMost = Math.max(this.failedMost, this.failed.size);
@@ -234,6 +246,13 @@ export class Unread {
         return client.mentions.hasRanges && from > first ? from : 0;
     }
 
+    /** Where "Mark as unread" continues after Done, because the card has not loaded those messages. */
+    get firstMarkedLeft() {
+        const { row, lo, markedTo } = this;
+        const from = Math.max(row.unread_from ?? Infinity, markedTo + 1);
+        return from < lo && (this.isAddressed || from === row.unread_from) ? from : Infinity;
+    }
+
     /**
      * The parts of the conversation that Done reads.
      * @param {number} last @param {number[]} left - the mentions that stay unread
@@ -270,8 +289,8 @@ export class Unread {
             const refusal = await mentions.mark(c, { unread: [one.s], th: one.th });
             if (refusal) throw refusal;
         }
-        // Mentions before the read position stay unread only while the chat is marked as unread.
-        const marked = Math.min(...left.filter((s) => s <= row.read));
+        // Messages before the read position stay unread only while the chat is marked as unread.
+        const marked = Math.min(...[...left, this.firstMarkedLeft].filter((s) => s <= row.read));
         for (const { from, to } of ranges) {
             if (from) await session.request('mark.range', { c, from, to, ...(th && { th }) });
             else if (th) await session.request('thread.mark', { c, th, read: to });

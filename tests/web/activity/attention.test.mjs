@@ -343,6 +343,7 @@ test('answering leaves skipped direct messages unread', async () => {
     await badge('1');
     await shot('inbox');
     assert.equal(await shown(DIRECT, first), false);
+    await card.evaluate((root) => root.scrollIntoView({ block: 'end' }));
     await card.getByRole('button', { name: 'Done' }).click();
     await allRead([first]);
     await badge('');

@@ -585,6 +585,26 @@ describe('G14', { concurrency: 20 }, () => {
         );
     });
 
+    for (const kind of ['channel', 'direct chat'])
+        test(`${kind}: Done clears "Mark as unread" only after showing what was marked`, async () => {
+            const { c, sender, reader } = await Scene.create(kind);
+            const seqs = await sayMany(sender, c, 70);
+            await ask(reader, 'mark', { c, read: seqs.at(-1) });
+            await reader.setMine(c, { unseen: true, unread_from: seqs[1] });
+            const shown = new Set();
+            for (let round = 0; rowOf(reader, c).unseen; round++) {
+                assert.ok(round < 4);
+                const card = await loadCard(reader, c);
+                for (const { s } of card.shown().waiting) shown.add(s);
+                await card.dismiss(card.last);
+            }
+            const marked = kind === 'channel' ? [seqs[1]] : seqs.slice(1);
+            assert.deepEqual(
+                marked.filter((s) => !shown.has(s)),
+                [],
+            );
+        });
+
     test('a mention whose range is dropped is unread until it is shown again', async () => {
         const scene = await Scene.create('channel');
         const { c, reader, phone } = scene;

@@ -220,6 +220,7 @@ test('Done leaves the mentions that did not fit into the card', async () => {
     await openInbox();
     await selected('#ops');
     const shown = await textsIn(card(c))();
+    await card(c).evaluate((root) => root.scrollIntoView({ block: 'end' }));
     await press('e');
     const left = Array.from({ length: 30 }, (_, i) => `task ${i + 1}`).filter(
         (text) => !shown.includes(text),
@@ -262,6 +263,22 @@ test('Down scrolls through a tall card before it leaves it, and Copy text keeps 
     await last.click({ button: 'right' });
     await page.getByRole('menuitem', { name: 'Copy text' }).click();
     await sees('the clipboard', () => page.evaluate(() => navigator.clipboard.readText()), text);
+});
+
+test('Done scrolls to the direct messages below the screen before it dismisses them', async () => {
+    me = 'reader9';
+    const c = direct('alice');
+    for (let i = 0; i < 7; i++) await say('alice', c, `Part ${i}${'\nmore'.repeat(10)}`);
+    await openInbox();
+    await selected('alice');
+    await press('e');
+    await page.getByText('There are more messages for you below.').waitFor();
+    assert.equal((await rowOf(c)).unread, 7);
+    await until('Done dismisses the card', async () => {
+        await press('e');
+        return (await card(c).count()) === 0;
+    });
+    await sees('what is unread', async () => (await rowOf(c)).unread, 0);
 });
 
 test('a slip on Esc or Shift+Esc does not dismiss an unseen mention', async () => {

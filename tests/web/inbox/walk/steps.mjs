@@ -135,6 +135,10 @@ async function visitInbox(walk) {
 /** Dismisses the selected card, by key or by mouse. @param {Walk} walk @param {boolean} undo */
 async function done(walk, undo) {
     const { reader, writer, oracle, choose } = walk;
+    // Done only scrolls while a message for the reader is below the screen.
+    await reader.page.evaluate(() =>
+        document.querySelector('.inbox-card.is-selected')?.scrollIntoView({ block: 'end' }),
+    );
     if (choose([true, false])) await reader.press('e');
     else await reader.click('.inbox-card.is-selected button', { text: 'Done' });
     const dismissed = await oracle.update();
