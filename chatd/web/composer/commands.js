@@ -167,7 +167,8 @@ export class Commands {
     /** @param {string} typed @param {string} text */
     remind(typed, text) {
         const { one, th } = this.composer;
-        queueMicrotask(() => this.composer.giveBack(one, typed)); // The composer clears itself first.
+        // The composer clears itself first. A bare command is not worth keeping as a draft.
+        if (text) queueMicrotask(() => this.composer.giveBack(one, typed));
         timerDialog(t('New reminder'), (forms, dialog) =>
             forms.remindCommand(this.composer, dialog, { c: one.c, th, typed, text }),
         );
@@ -189,8 +190,9 @@ export class Commands {
             const why = unknown
                 ? t('/{name} is not a command in this chat.', { name })
                 : whyNot(refusal);
-            this.composer.giveBack(one, typed);
-            if (unknown && name === POLL && this.polls)
+            const isPoll = unknown && name === POLL && this.polls;
+            if (text || !isPoll) this.composer.giveBack(one, typed);
+            if (isPoll)
                 return lazyDialog(t('Create poll'), import('./poll_form.js'), (forms, dialog) =>
                     forms.pollForm(this.composer, dialog, { one, th, typed, text }),
                 );

@@ -379,7 +379,8 @@ export class Composer {
         return { b, ment, missed };
     }
 
-    submit(event) {
+    /* hasChosen: the user has answered the warning about `@channel` in a reply. */
+    submit(event, hasChosen = false) {
         event?.preventDefault();
         if (this.paste.delaysSending()) return;
         if (this.area.value === this.edited?.original) return this.editEnd();
@@ -409,6 +410,8 @@ export class Composer {
             this.editEnd();
             return;
         }
+        const choice = !hasChosen && this.root.querySelector('.mention-hint .link');
+        if (choice instanceof HTMLElement) return choice.focus();
         const wait = waitOf(this.one);
         if (!wait.free) {
             this.app.say(wait.text);
@@ -416,7 +419,7 @@ export class Composer {
         }
         if (!this.sendMedia(b, files, ment)) return;
         this.mentions.sent(this.one);
-        this.showHint(missed, { b });
+        this.showHint(hasChosen ? { ...missed, group: '' } : missed, { b });
         this.clear(files);
     }
 

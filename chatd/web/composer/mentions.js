@@ -184,16 +184,29 @@ export class Mentions {
         );
     }
 
-    /** Warns before a reply is sent that its `@channel` or `@here` has no effect. */
+    /** Warns that a reply's `@channel` or `@here` has no effect, and lets the user choose how to send it. */
     threadWarning() {
-        const { one, th, area } = this.composer;
+        const { one, th, area, edited, broadcast } = this.composer;
         const likely =
             one && th && !one.direct && /[@＠](channel|here|all|everyone)/i.test(area.value);
         const mention = likely && this.read(one, this.composer.text).missed.group;
         if (!mention) return undefined;
+        /** @param {string} label @param {boolean} also */
+        const choice = (label, also) => {
+            const send = () => {
+                broadcast.checked = also;
+                this.composer.focus();
+                this.composer.submit(undefined, true);
+            };
+            return html`<button type="button" class="link" @click=${send}>${label}</button>`;
+        };
+        const choices = [
+            choice(t('Send without notifying'), false),
+            isRestricted(one) ? '' : choice(t('Also send to channel'), true),
+        ];
         return html`<div class="mention-hint">
             ${glyph('info')}
-            <p>${this.whyNotAll(one, mention)}</p>
+            <p>${this.whyNotAll(one, mention)}<br />${edited ? '' : choices}</p>
         </div>`;
     }
 

@@ -4,6 +4,7 @@ import { html, nothing } from 'lit-html';
 
 import { unescaped } from '../../js/base/escapes.js';
 import { bytesOf, cleanText, isVisible, linkTo, randomId } from '../../js/base/ids.js';
+import { byName, referencesIn } from '../../js/base/mentions.js';
 import { t } from '../i18n/i18n.js';
 import { sourceOf } from '../markdown/body.js';
 import { asSent } from '../markdown/typed.js';
@@ -75,8 +76,9 @@ const defaultNote = (client, c) =>
  * The field that chooses between the user and a whole chat.
  * @param {Composer} composer
  * @param {{c: string, th?: number}} [about] - the composer's chat; without it, any channel can be chosen
+ * @param {string} [to] - the chat that is chosen at first
  */
-function recipientField(composer, about) {
+function recipientField(composer, about, to = '') {
     const { client } = composer.app;
     if (!client.feat.has('timer.repeat')) return nothing;
     const encrypted = hint(
@@ -99,11 +101,12 @@ function recipientField(composer, about) {
         form.elements.note.required = Boolean(value) || !about;
         if (value) composer.mentions.prepare(client.open(value)); // Mentions need its members.
     };
+    if (to) composer.mentions.prepare(client.open(to));
     const omitsSome = !about && [...client.inbox.rows.values()].some((row) => row.encrypted);
     return html`<div class="fields" @change=${chosen}>
-        ${labeled(t('Who to remind'), choice('to', [['', t('Only me')], ...choices], ''))}
+        ${labeled(t('Who to remind'), choice('to', [['', t('Only me')], ...choices], to))}
         ${omitsSome ? encrypted : nothing}
-        <p class="quiet-text" hidden>${t('It is posted under your name.')}</p>
+        <p class="quiet-text" ?hidden=${!to}>${t('It is posted under your name.')}</p>
     </div>`;
 }
 
@@ -112,12 +115,32 @@ function chatReminder(composer, c, note) {
     const { client } = composer.app;
     if (client.encryption.isEncrypted(c))
         throw { msg: t('This is not available in an encrypted chat.') };
-    const { b, ment } = composer.bodyOf(client.open(c), `${t('Reminder')}: ${note}`);
+    const one = client.open(c);
+    const { b, ment, missed } = composer.bodyOf(one, `${t('Reminder')}: ${note}`);
+    if (missed.group && !one.direct) throw { msg: composer.mentions.whyNotAll(one, missed.group) };
     const stopped = t('Your reminder for {chat} could not be posted, and has stopped.', {
         chat: quotedName(client, c),
     });
     const notice = `${stopped}\n[${t('View the message')}](${location.origin}/#page=later)`;
     return { c, b: { ...b, reminder: true }, ment, notice };
+}
+
+/**
+ * Reads whom the text of a /remind command starts with.
+ * @param {Client} client @param {string} text
+ * @returns {{note: string, to?: string, ignored?: string}} ignored: a name that cannot be reminded
+ */
+function addressee(client, text) {
+    const channels = client.feat.has('timer.repeat') ? ownChannels(client) : [];
+    const chats = byName(channels.map(([c, label]) => [label.slice(1), c]));
+    const [first] = [
+        ...referencesIn(text, '#', chats),
+        ...referencesIn(text, '@', () => undefined),
+    ].filter(({ from }) => from === 0);
+    if (!first) return { note: text };
+    if (first.target?.length === 1)
+        return { note: text.slice(first.to).replace(/^[\s:,]+/, ''), to: first.target[0] };
+    return { note: text, ignored: text.slice(0, first.to) };
 }
 
 /**
@@ -139,20 +162,30 @@ export function reminderForm(client, dialog, { about, timer, given, composer, sa
         ? `[${about.s ? t('View the message') : t('Open the chat')}](${linkTo(location.href, { th: 0, ...about })})`
         : (LINK_LINE.exec(old)?.[0].trim() ?? '');
     const note = old.replace(LINK_LINE, '').replaceAll('\n', ' ');
+    const { note: typedNote, to, ignored } = addressee(client, given ?? '');
+    const here = to ? undefined : about; // A channel that the command names takes the place of this chat.
     const input = html`<input
         name="note"
         dir="auto"
         autocomplete="off"
         maxlength=${NOTE_LETTERS_MAX}
-        ?required=${!link}
-        value=${given?.replace(/\s*\n\s*/g, ' ') ?? unescaped(note)}
+        ?required=${!link || Boolean(to)}
+        value=${given ? typedNote.replace(/\s*\n\s*/g, ' ') : unescaped(note)}
     />`;
     const when = new ScheduleFields(client, timer);
     const fields = [
         when.element,
         given ? hint(t('Choose the time here. It is not read from your note.')) : nothing,
         labeled(t('Note'), input),
-        composer ? recipientField(composer, about) : nothing,
+        ignored
+            ? hint(
+                  t(
+                      '{name} is part of your note, and does not choose who is reminded. You can remind yourself, or a chat that you are in.',
+                      { name: `\u2068${ignored}\u2069` },
+                  ),
+              )
+            : nothing,
+        composer ? recipientField(composer, here, to) : nothing,
         about && client.encryption.isEncrypted(about.c)
             ? hint(
                   t(
@@ -173,7 +206,7 @@ export function reminderForm(client, dialog, { about, timer, given, composer, sa
                 id,
                 ...schedule,
                 ...message,
-                th: about?.th || undefined,
+                th: here?.th || undefined,
             });
         } else
             await request(client, timer ? 'timer.set' : 'timer.remind', { id, ...schedule, text });
@@ -205,7 +238,7 @@ export function remindCommand(composer, dialog, { c, th, typed, text }) {
         composer.commands.ask(typed, { name: 'remind', text });
     };
     if (composer.commands.able) client.groups.commands(c).then(giveWay, () => {});
-    return reminderForm(client, dialog, { about, given: text, composer: about && composer, saved });
+    return reminderForm(client, dialog, { about, given: text, composer, saved });
 }
 
 /** Deletes a reminder that is due. @param {Client} client @param {Due} reminder */

@@ -41,6 +41,12 @@ const shows = (within, expected) =>
         return `${found}` === expected || notYet(found);
     });
 
+test('a canceled /poll leaves no draft', async () => {
+    await say(alice, '/poll ');
+    await alice.getByRole('dialog').getByLabel('Question').press('Escape');
+    assert.equal(await messageBox(alice).inputValue(), '');
+});
+
 test('a poll counts one changeable vote per person, live and after a reload', async () => {
     await say(alice, '/poll \u201cWhere *to*?\u201d "<b>Pizza</b>" "Soup"');
     const form = alice.getByRole('dialog');

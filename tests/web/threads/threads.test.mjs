@@ -151,7 +151,7 @@ test("a thread's narrow box has the rarer formats in a menu", async () => {
     await area.fill('');
 });
 
-test("a message's menu opens its thread, which warns about @channel before sending", async () => {
+test("a message's menu opens its thread, which asks about @channel before sending", async () => {
     await alice.say(c, 'Any questions?');
     const row = page.locator('.thread .msg', { hasText: 'Any questions?' });
     await row.hover();
@@ -169,6 +169,20 @@ test("a message's menu opens its thread, which warns about @channel before sendi
     await pane.locator('.mention-hint').waitFor();
     await messageBox(pane.page(), '.replies').fill('`@here` look');
     await pane.locator('.mention-hint').waitFor({ state: 'detached' });
+    for (const [choice, ment] of [
+        ['Send without notifying', undefined],
+        ['Also send to channel', ['@all']],
+    ]) {
+        const text = `@channel ${choice}`;
+        await messageBox(page, '.replies').fill(text);
+        await page.keyboard.press('Enter');
+        await pane.locator('button:focus', { hasText: 'Send without notifying' }).waitFor();
+        await pane.getByRole('button', { name: choice }).click();
+        const reply = await until('the reply is stored', async () =>
+            (await alice.ask('hist', { c, back: true })).ev.find(({ b }) => b?.text === text),
+        );
+        assert.deepEqual([reply.ment, Boolean(reply.broadcast)], [ment, Boolean(ment)]);
+    }
     assert.deepEqual(pages.complaints, []);
 });
 

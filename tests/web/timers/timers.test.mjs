@@ -381,6 +381,28 @@ test('/remind and a message to the bot open the form, which keeps the text until
     assert.equal(ev.at(-1).b.text, 'Stretch');
 });
 
+test('/remind #channel chooses that channel, and any other name is pointed out', async () => {
+    const remind = async (text) => {
+        await messageBox(page).fill(text);
+        await messageBox(page).press('Enter');
+    };
+    await openChat('d/bob/bot:reminders', 'Stretch');
+    await remind('/remind #launch Send the invoices');
+    assert.equal(await dialog().getByLabel('Note').inputValue(), 'Send the invoices');
+    await submit('Save');
+    const timer = (await timers()).find(({ b }) => b?.text === 'Reminder: Send the invoices');
+    assert.equal(timer.c, c);
+    await bob.ask('timer.cancel', { id: timer.id });
+    for (const name of ['#nowhere', '@alice']) {
+        await remind(`/remind ${name} Call back`);
+        await dialog().getByText('does not choose who is reminded').waitFor();
+        await page.keyboard.press('Escape');
+    }
+    await remind('/remind ');
+    await dialog().locator('select:focus').press('Escape');
+    assert.equal(await messageBox(page).inputValue(), '');
+});
+
 test('a channel that has its own /remind keeps it', async (t) => {
     const server = createServer((_, response) => response.end('{"text":"Noted by the bot"}'));
     await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
