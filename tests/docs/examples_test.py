@@ -73,6 +73,8 @@ class Examples(unittest.TestCase):
         # webhook_test.py runs curl, and doctor.test.mjs runs the checks that need a service.
         self.check("integrations", ("parley bot", "parley webhook", "parley command"))
         self.check("buttons")
+        User("alice").ask("send", c="d/alice/bob", key="hello", k="msg", b={"text": "Hello"})
+        self.check("limits", "parley top")
         (ETC / "shop.secret").write_text("s" * 64)
         self.check("authentication", ("parley invite", "parley user", "parley org", "parley sso", "parley token"))
         self.check("notifications", ("parley org", "parley doctor webpush"))

@@ -52,6 +52,7 @@ class Operations(ClusterCase):
         cluster.init(at(1, 2, 3))
         cluster.front(1, nodes=at(1, 2, 3))
         self.check("configuration", "config")
+        self.check("limits", "config")
         (cluster.dir / "config.key").unlink()  # The other pages describe a cluster without agents.
         self.check("monitoring", "")
         self.assertIn(("curl http://127.0.0.1:8101/readyz", request(f"http://{at(1101)}/readyz")[2].decode()),
