@@ -201,7 +201,7 @@ export class Mentions {
             return html`<button type="button" class="link" @click=${send}>${label}</button>`;
         };
         const choices = [
-            choice(t('Send without notifying'), false),
+            choice(t('Send only to the thread'), false),
             isRestricted(one) ? '' : choice(t('Also send to channel'), true),
         ];
         return html`<div class="mention-hint">

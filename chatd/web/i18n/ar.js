@@ -1425,11 +1425,11 @@ export default {
     'Send a direct message': 'إرسال رسالة مباشرة',
     'Send a meeting link': 'إرسال رابط اجتماع',
     'Send a message': 'إرسال رسالة',
+    'Send only to the thread': 'الإرسال إلى سلسلة الردود فقط',
     'Send photos at full size': 'إرسال الصور بالحجم الكامل',
     'Send reset link': 'إرسال رابط إعادة التعيين',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'أرسل هذا الرابط إلى زملائك للانضمام به. الحد الأقصى لعدد الأشخاص: {uses}. مدة الصلاحية بالأيام: {days}.',
-    'Send without notifying': 'الإرسال دون إشعار',
     'Sender and message': 'المرسل والرسالة',
     'Sender only': 'المرسل فقط',
     'Sending': 'جارٍ الإرسال',

@@ -1343,11 +1343,11 @@ export default {
     'Send a direct message': 'Direktnachricht senden',
     'Send a meeting link': 'Meeting-Link senden',
     'Send a message': 'Nachricht senden',
+    'Send only to the thread': 'Nur an den Thread senden',
     'Send photos at full size': 'Fotos in Originalgröße senden',
     'Send reset link': 'Link zum Zurücksetzen senden',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Sende diesen Link an dein Team. Bis zu {uses} Personen können in den nächsten {days} Tagen damit beitreten.',
-    'Send without notifying': 'Ohne Benachrichtigung senden',
     'Sender and message': 'Absender und Nachricht',
     'Sender only': 'Nur Absender',
     'Sending': 'Wird gesendet',

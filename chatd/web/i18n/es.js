@@ -1326,11 +1326,11 @@ export default {
     'Send a direct message': 'Enviar un mensaje directo',
     'Send a meeting link': 'Enviar un enlace de reunión',
     'Send a message': 'Enviar un mensaje',
+    'Send only to the thread': 'Enviar solo al hilo',
     'Send photos at full size': 'Enviar las fotos en tamaño original',
     'Send reset link': 'Enviar enlace de restablecimiento',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Envía este enlace a tus compañeros. Hasta {uses} personas pueden unirse con él en los próximos {days} días.',
-    'Send without notifying': 'Enviar sin notificar',
     'Sender and message': 'Remitente y mensaje',
     'Sender only': 'Solo el remitente',
     'Sending': 'Enviando',

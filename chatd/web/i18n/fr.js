@@ -1356,11 +1356,11 @@ export default {
     'Send a direct message': 'Envoyer un message direct',
     'Send a meeting link': 'Envoyer un lien de réunion',
     'Send a message': 'Envoyer un message',
+    'Send only to the thread': 'Envoyer uniquement dans le fil',
     'Send photos at full size': 'Envoyer les photos en taille d’origine',
     'Send reset link': 'Envoyer le lien de réinitialisation',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Envoyez ce lien à vos collègues. Jusqu’à {uses} personnes peuvent l’utiliser dans les {days} prochains jours.',
-    'Send without notifying': 'Envoyer sans notifier',
     'Sender and message': 'Expéditeur et message',
     'Sender only': 'Expéditeur uniquement',
     'Sending': 'Envoi en cours',

@@ -1307,11 +1307,11 @@ export default {
     'Send a direct message': 'ダイレクトメッセージを送信',
     'Send a meeting link': 'ミーティングのリンクを送信',
     'Send a message': 'メッセージを送信',
+    'Send only to the thread': 'スレッドにのみ送信',
     'Send photos at full size': '写真を元のサイズで送信',
     'Send reset link': 'リセット用リンクを送信',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'このリンクを同僚に送ってください。{days}日以内に最大{uses}人が参加できます。',
-    'Send without notifying': '通知せずに送信',
     'Sender and message': '送信者とメッセージ',
     'Sender only': '送信者のみ',
     'Sending': '送信中',

@@ -170,13 +170,13 @@ test("a message's menu opens its thread, which asks about @channel before sendin
     await messageBox(pane.page(), '.replies').fill('`@here` look');
     await pane.locator('.mention-hint').waitFor({ state: 'detached' });
     for (const [choice, ment] of [
-        ['Send without notifying', undefined],
+        ['Send only to the thread', undefined],
         ['Also send to channel', ['@all']],
     ]) {
         const text = `@channel ${choice}`;
         await messageBox(page, '.replies').fill(text);
         await page.keyboard.press('Enter');
-        await pane.locator('button:focus', { hasText: 'Send without notifying' }).waitFor();
+        await pane.locator('button:focus', { hasText: 'Send only to the thread' }).waitFor();
         await pane.getByRole('button', { name: choice }).click();
         const reply = await until('the reply is stored', async () =>
             (await alice.ask('hist', { c, back: true })).ev.find(({ b }) => b?.text === text),
