@@ -10,6 +10,7 @@ import { arrange, h } from '../ui/dom.js';
 import { showProfile } from '../users/profile_card.js';
 import { actionsOf, unsentActions } from './actions.js';
 import { ColdNotice } from './cold_notice.js';
+import { contained } from './error_boundary.js';
 import { showReceipts } from './message_menu.js';
 import { callRowMenu } from './moderate.js';
 import { mayHaveCards } from './quotes.js';
@@ -62,7 +63,11 @@ const isOnItsWay = ({ chat, client, phase }, s) =>
  * @param {{first?: boolean, text?: string}} row @param {number} width
  */
 function guessHeight({ first, text = '' }, width) {
-    const lines = text.split('\n', 40).map((line) => Math.ceil((8 * line.length) / width));
+    const start = contained(
+        () => text.split('\n', 40),
+        () => [''],
+    );
+    const lines = start.map((line) => Math.ceil((8 * line.length) / width));
     return (first ? 26 : 4) + 20 * lines.reduce((sum, count) => sum + count, 0);
 }
 
