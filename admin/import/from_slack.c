@@ -21,6 +21,9 @@
 #define DAY "[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].json"
 #define DAYS "*/" DAY
 #define TEAMS "teams/"
+/* The comments on a canvas or list are in a folder FC:<file id>:<title>. Unpacking it on Windows
+ * replaces the colons. */
+#define FILE_COMMENTS "FC[:_]F*/" DAY
 
 static const char *const USERS[] = {"users.json", "org_users.json"};
 
@@ -226,6 +229,7 @@ static int read_days(void *arg, json_t *chat)
 struct extra {
     struct archive *archive;
     const char *path;
+    bool comments; /* The file matches FILE_COMMENTS. */
 };
 
 static int skip_extra(void *arg, json_t *record)
@@ -237,7 +241,8 @@ static int skip_extra(void *arg, json_t *record)
                                              {"huddle_transcripts.json", "huddle transcripts"},
                                              {"integration_logs.json", "app activity logs"}};
     const struct extra *extra = arg;
-    const char *reason = "records in other files of the export";
+    const char *reason =
+        extra->comments ? "comments on files" : "records in other files of the export";
     for (size_t i = 0; i < ARRAY_COUNT(REASONS); i++)
         if (strstr(extra->path, REASONS[i][0]) != NULL) reason = REASONS[i][1];
     stage_skip(extra->archive->stage, STAGED_OTHER, reason,
@@ -276,13 +281,13 @@ static bool is_list(const char *name)
  * messages in it. Damage is ignored in files whose content Parley does not support. */
 static int skip_file(struct slack *slack, const char *path)
 {
-    struct extra extra = {slack->archive, path};
     const char *name = within_workspace(slack, path);
+    struct extra extra = {slack->archive, path, fnmatch(FILE_COMMENTS, name, 0) == 0};
     if (is_list(name)) return 0;
     uint64_t damaged = slack->archive->damaged;
-    bool day = fnmatch(DAYS, path, 0) == 0;
+    bool day = !extra.comments && fnmatch(DAYS, path, 0) == 0;
     bool json = fnmatch("*.[jJ][sS][oO][nN]", path, 0) == 0;
-    bool unsupported = fnmatch("[a-z]*.json", name, FNM_PATHNAME) == 0 ||
+    bool unsupported = extra.comments || fnmatch("[a-z]*.json", name, FNM_PATHNAME) == 0 ||
                        fnmatch("*/canvas_in_the_conversation.json", path, 0) == 0;
     stage_place(slack->stage, path, 0);
     if (!unsupported)

@@ -178,6 +178,13 @@ class Layouts(unittest.TestCase):
         post = {"type": "post", "post": {"team": "t", "channel": "gone", "user": "a", "message": "x", "create_at": 1}}
         self.dry_run({"import.jsonl": f'{{"type":"version","version":1}}\n{json.dumps(post)}'.encode()}, code=1)
 
+    def test_comments_on_a_canvas_are_reported_and_do_not_fail_the_import(self) -> None:
+        export = {"users.json": [member("Unote", "note@x.example")], "channels.json": [],
+                  "file_conversations.json": [{"id": "Cnote", "name": "FC:F0123456789:Plan"}]}
+        for folder in "FC:F0123456789:Plan", "FC_F0123456789_Plan":  # Windows allows no colons in a name.
+            result = self.dry_run({**export, f"{folder}/{DAY}": [said("Unote", 1, "looks good")]})
+            self.assertEqual([remark["what"] for remark in result["remarks"]], ["comments on files"])
+
     def test_other_exports_and_unknown_files_are_reported(self) -> None:
         export, version = {"users.json": [], "channels.json": []}, b'{"type":"version","version":1}'
         nested = {f"{folder}/{name}": [] for folder in ("a", "b/c") for name in export}
