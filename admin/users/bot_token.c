@@ -6,10 +6,16 @@
 #include "chatd/db/user_codec.h"
 
 struct token_options {
+    bool new_url;
     const char *url;
 };
 
-static const struct command_option TOKEN_OPTIONS[] = {PAGE_URL_OPTION(token_options), {0}};
+static const struct command_option TOKEN_OPTIONS[] = {
+    {"new-url", NULL, "Replace the URL of an incoming webhook or a slash command instead",
+     OPTION_FLAG(token_options, new_url)},
+    PAGE_URL_OPTION(token_options),
+    {0},
+};
 
 /* Find the bot that the first argument names. Returns the exit code. */
 static int find_bot(struct cli *cli, struct bot *bot)
@@ -37,34 +43,59 @@ static int change_bot(struct cli *cli, const char *action, struct bot *bot,
                     err == ERR_NOT_FOUND ? "no such bot, or it was removed" : err_text(err));
 }
 
-/* If the bot has a webhook URL, set bot->chat to its channel. Returns the exit code. */
+/* Issue a new token, and make the operator the bot's owner. A webhook's bot keeps its owner,
+ * because the webhook's URL does not change. */
+static int replace_token(struct task *task, struct bot *bot)
+{
+    int err = bot_adopt(task, bot);
+    if (err != ERR_NOT_FOUND) return err;
+    err = bot_renew(task, bot);
+    if (err == 0)
+        output_note(
+            "parley: the webhook's URL is unchanged; to replace it, run `parley bot token %s "
+            "--new-url`\n",
+            (const char *)bot->id.data);
+    return err;
+}
+
+/* Set bot->chat to the channel of the bot's webhook. Returns the exit code. */
 static int find_webhook_chat(struct task *task, struct bot *bot)
 {
     struct item_view hook;
     struct slice hash;
     int err = db_get(task, db_name(task, USER_STREAM, bot->id), slice_str(USER_HOOK), &hook);
-    if (err == 0 && hook.version != 0) err = hook_decode(hook.value, &hash, &bot->chat);
+    if (err == 0 && hook.version == 0)
+        return cli_fail(EXIT_FAILED,
+                        "this bot has no URL; leave out --new-url to replace its token");
+    if (err == 0) err = hook_decode(hook.value, &hash, &bot->chat);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
+}
+
+static int replace_url(struct cli *cli, struct bot *bot, const char *given_page)
+{
+    char page[CLI_PATH_BYTES];
+    int rv = find_webhook_chat(cli->link->task, bot);
+    if (rv == 0) rv = page_url(cli, given_page, page);
+    if (rv == 0) rv = change_bot(cli, "bot.token", bot, bot_adopt);
+    if (rv != 0) return rv;
+    struct slice url =
+        task_format(cli->link->task, "%s/hooks/%s", page, (const char *)bot->token.data);
+    return output_result(json_pack("{s:s, s:o}", "user", bot->id.data, "url", json_of_text(url)),
+                         "%s\n", (const char *)url.data);
 }
 
 static int run_token(struct cli *cli)
 {
     const struct token_options *options = cli->options;
     struct bot bot = {0};
-    char page[CLI_PATH_BYTES];
     int rv = find_bot(cli, &bot);
-    if (rv == 0) rv = find_webhook_chat(cli->link->task, &bot);
-    if (rv == 0 && bot.chat.len > 0) rv = page_url(cli, options->url, page);
-    if (rv == 0) rv = change_bot(cli, "bot.token", &bot, bot_adopt);
     if (rv != 0) return rv;
-    const char *secret = bot.token.data;
-    if (bot.chat.len == 0)
-        return output_result(json_pack("{s:s, s:s}", "user", bot.id.data, "token", secret), "%s\n",
-                             secret);
-    struct slice url = task_format(cli->link->task, "%s/hooks/%s", page, secret);
-    return output_result(json_pack("{s:s, s:s, s:o}", "user", bot.id.data, "token", secret, "url",
-                                   json_of_text(url)),
-                         "%s\n", (const char *)url.data);
+    if (options->new_url) return replace_url(cli, &bot, options->url);
+    rv = change_bot(cli, "bot.token", &bot, replace_token);
+    if (rv != 0) return rv;
+    const char *token = bot.token.data;
+    return output_result(json_pack("{s:s, s:s}", "user", bot.id.data, "token", token), "%s\n",
+                         token);
 }
 
 static int remove_bot(struct task *task, struct bot *bot)
@@ -87,8 +118,8 @@ const struct command COMMAND_BOT_TOKEN = {
     .arguments = "BOT",
     .summary = "Print a new token for a bot, and revoke the old one",
     .details =
-        "For an incoming webhook, or a slash command in Parley's format, this replaces the "
-        "URL instead, and prints the new one. A suspended bot or webhook works again.",
+        "A suspended bot works again. The URL of an incoming webhook, or of a slash command in "
+        "Parley's format, is a separate secret. --new-url replaces that, and resumes the webhook.",
     .example = "parley bot token Deployer",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(token_options, TOKEN_OPTIONS),

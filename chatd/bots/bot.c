@@ -85,6 +85,13 @@ static int commit_and_revoke_tokens(struct db_txn *txn)
     return browser_log_out(txn, (struct browser_filter){.devices = &DEVICE_REMOVAL_INTENT});
 }
 
+int bot_renew(struct task *task, struct bot *bot)
+{
+    struct db_txn *txn = active_bot_txn(task, bot->id);
+    put_token(txn, bot, false);
+    return commit_and_revoke_tokens(txn);
+}
+
 int bot_adopt(struct task *task, struct bot *bot)
 {
     struct db_txn *txn = active_bot_txn(task, bot->id);

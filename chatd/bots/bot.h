@@ -36,9 +36,11 @@ struct bot {
 /* Create a bot from the `name`, `owner`, `chat`, `mentions` and `provisional` fields, and fill in
  * `id` and `token`. */
 MUST_CHECK int bot_create(struct task *task, struct bot *bot);
-/* Make bot->owner the new owner of bot->id. This replaces the token, because the previous owner
- * knows it, and closes the connections that use it. For a webhook, bot->chat must be set, or the
- * result is ERR_NOT_FOUND. */
+/* Issue a new token for bot->id. This revokes the old token and closes the connections that use
+ * it. */
+MUST_CHECK int bot_renew(struct task *task, struct bot *bot);
+/* Make bot->owner the new owner of bot->id. Like bot_renew, this replaces the token, because the
+ * previous owner knows it. For a webhook, bot->chat must be set, or the result is ERR_NOT_FOUND. */
 MUST_CHECK int bot_adopt(struct task *task, struct bot *bot);
 /* End the setup of a provisional bot. Keep it if `err` is 0, and otherwise remove it and return
  * `err`. Returns ERR_BUSY if the setup took so long that the outbox has removed the bot. */

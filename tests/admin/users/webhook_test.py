@@ -6,7 +6,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from kit import FRONT, PORT, WORK, User, dev, helper, main, request, serve, until
+from kit import FRONT, HERE, PORT, WORK, User, cli, dev, helper, main, request, serve, until
 
 MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
 ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
@@ -39,10 +39,14 @@ class LeakedUrl(unittest.TestCase):
     def test_bot_token_replaces_it(self) -> None:
         hook = Webhook("leaked")
         post = """curl URL -d '{"text":"hello"}'"""
-        url = helper("bot", "token", "leaked", "--url", FRONT).strip()
+        renewed = cli("bot", "token", "leaked", *HERE).ok()
+        self.assertRegex(renewed.stdout, "^bot:")
+        self.assertRegex(renewed.stderr, "URL is unchanged.*--new-url")
+        self.assertEqual(hook.shell(post), "ok")
+        url = helper("bot", "token", "leaked", "--new-url", "--url", FRONT).strip()
         self.assertEqual(hook.shell(post), "no_service")
         hook.url = url
-        self.assertEqual((hook.shell(post), hook.texts()), ("ok", ["hello"]))
+        self.assertEqual((hook.shell(post), hook.texts()), ("ok", ["hello", "hello"]))
 
 
 class Curl(unittest.TestCase):
