@@ -41,7 +41,8 @@ async function start(fragment = '') {
     page = await pages.tab(context, 'ann');
     cdp = await context.newCDPSession(page);
     await page.goto(pages.cluster.url(1) + fragment);
-    await page.locator('.dot.online').waitFor({ state: 'attached' });
+    // The list, which has the connection's state, is not drawn while a chat hides it.
+    await page.locator('.dot.online, .thread .msg').first().waitFor({ state: 'attached' });
     await page.waitForFunction(() => document.documentElement.style.getPropertyValue('--keyboard'));
 }
 

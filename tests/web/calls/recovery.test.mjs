@@ -100,10 +100,15 @@ async function startCall(t, kind, faults = {}) {
 const states = (page) => page.evaluate(() => window.connections.map((one) => one.connectionState));
 
 async function connected(all, peers = all.length - 1) {
+    const shown = new Set();
     for (const page of all)
         await until(`${peers} peers are connected`, async () => {
             const now = await states(page);
-            return now.filter((state) => state === 'connected').length === peers || notYet(now);
+            // The page says why a call has ended, but only for a few seconds.
+            for (const text of await page.locator('.call-state').allTextContents())
+                shown.add(text.replace(/[\d:]+/, '').trim());
+            const count = now.filter((state) => state === 'connected').length;
+            return count === peers || notYet([now, shown]);
         });
 }
 

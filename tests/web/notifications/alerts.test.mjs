@@ -126,7 +126,10 @@ test('a phone shows a banner that leads to the message, and a badge on Back that
     await page.locator('.replies').waitFor({ state: 'hidden' });
 
     await me.ask('me.set', { dnd: Date.now() + 3600000 });
-    await page.locator('.state-text', { hasText: 'Do not disturb' }).waitFor({ state: 'attached' });
+    await button(page, 'Back to chats, 1 unread').click();
+    await page.locator('.state-text', { hasText: 'Do not disturb' }).waitFor();
+    await row(page, c).click();
+    await has(page, 'Behind the thread');
     await ann.say(direct, 'Never mind');
     await button(page, 'Back to chats, 2 unread').waitFor();
     assert.equal(await banner.count(), 0);

@@ -109,7 +109,7 @@ test('a due reminder stays in Later until it is done or snoozed, by keyboard', a
         for (const name of names) await page.keyboard.press(name);
     };
     await openLater();
-    await entry('Reminder: #launch').getByText('Who has the keys?').waitFor();
+    await due('Reminder: #launch').getByText('Who has the keys?').waitFor();
     await bob.ask('timer.remind', { id: 'plants', at: 0, text: 'Water the plants' });
     await entry('Water the plants').getByText('Due').waitFor();
     const badge = page.locator('.chat', { hasText: 'Reminders' }).locator('.badge');
