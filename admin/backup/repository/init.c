@@ -100,7 +100,8 @@ static int open_for_new_key(struct init *init, struct cli_link *link, const char
                     (init->needs_new_key && repository_exists(&init->folder))))
         return cli_fail(EXIT_FAILED,
                         "--new-key needs an empty folder that replaces the current repository, "
-                        "because existing backups keep their key; %s is not one",
+                        "because existing backups keep their key; %s is not one. If an earlier run "
+                        "was interrupted after it replaced the key, repeat it without --new-key",
                         init->folder.path);
     if (rv == 0 && !init->needs_new_key)
         rv = folder_use_key(&init->folder, machine_path(NEXT_KEY_FILE, next));
