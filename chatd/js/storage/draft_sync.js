@@ -258,7 +258,7 @@ export class DraftSync {
         } else if (theirHash !== base.hash) {
             const unchanged = ourHash === base.hash;
             if (unchanged && !remote && !this.#plain.has(c)) return () => this.#confirmPlain(c);
-            if (draft.at === 0 && this.drafts.excess().length > 0) return; // Adding it would evict another.
+            if (draft.at === 0 && this.drafts.isFull()) return;
             const next = unchanged ? theirs : merge(text, theirs);
             base = { hash: theirHash, files: base.files, merged: next !== text && next !== theirs };
             if (next !== text) this.drafts.set(c, th, (text = next));

@@ -87,10 +87,9 @@ export class Drafts {
         this.unkept.delete(key);
         if (before.text || draft.text) this.sync?.changed(c, !draft.text);
         if (isEmpty(draft)) return this.store.delete(key);
-        if (isEmpty(before))
-            for (const old of this.excess()) this.store.delete(keyOf(old.c, old.th));
+        const fits = sizeOf(draft) <= ONE_MAX && (this.store.get(key) || !this.isFull());
         // The last version that did fit stays in the store.
-        if (sizeOf(draft) > ONE_MAX || !this.store.set(key, draft)) this.unkept.set(key, draft);
+        if (!fits || !this.store.set(key, draft)) this.unkept.set(key, draft);
     }
 
     /** Whether the draft would survive a reload. @param {string} c */
@@ -120,13 +119,11 @@ export class Drafts {
             .sort((a, b) => b.at - a.at);
     }
 
-    /** Returns the oldest drafts, which a new one would evict. */
-    excess() {
-        let chars = 0;
-        return this.list().filter((draft, place) => {
-            chars += Math.min(sizeOf(draft), ONE_MAX);
-            return place + 1 >= KEPT_MAX || chars > ALL_MAX;
-        });
+    /** Whether the store has no room for another draft. */
+    isFull() {
+        const saved = this.list().filter(({ c, th }) => this.store.get(keyOf(c, th)));
+        const chars = saved.reduce((sum, draft) => sum + Math.min(sizeOf(draft), ONE_MAX), 0);
+        return saved.length >= KEPT_MAX || chars > ALL_MAX;
     }
 }
 

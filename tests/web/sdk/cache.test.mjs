@@ -275,7 +275,7 @@ test('a page goes on without what is damaged, forbidden, or of a newer version',
 const opened = (request) =>
     new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
 
-test('a draft outlives the page, in each of its tabs; the oldest make room', () => {
+test('a draft outlives the page, in each of its tabs, and evicts no other', () => {
     const memory = new Memory();
     const login = new Login(memory, new Memory());
     const drafts = () => new Drafts(login.storeOf('bob'));
@@ -286,11 +286,18 @@ test('a draft outlives the page, in each of its tabs; the oldest make room', () 
     assert.deepEqual([drafts().get(CHAT), drafts().get(CHAT, 7)], ['hello', 'in a thread']);
     drafts().set(CHAT, 0, '');
     assert.equal(drafts().get(CHAT), '');
+    const many = drafts();
     for (let at = 0; at < 150; at++) {
         mock.timers.tick(1);
-        drafts().set(`c/${at}`, 0, 'x');
+        many.set(`c/${at}`, 0, 'x');
     }
-    assert.deepEqual([memory.size, drafts().get('c/149'), drafts().get('c/1')], [100, 'x', '']);
+    // A draft that finds no room says so, and never replaces another.
+    assert.deepEqual([memory.size, drafts().get(CHAT, 7)], [100, 'in a thread']);
+    assert.deepEqual([many.get('c/149'), many.isSaved('c/149')], ['x', false]);
+    many.set('c/1', 0, 'changed');
+    many.set('c/2', 0, '');
+    many.set('c/149', 0, 'xy');
+    assert.deepEqual([drafts().get('c/1'), drafts().get('c/149')], ['changed', 'xy']);
 
     const full = drafts();
     memory.setItem = () => {
