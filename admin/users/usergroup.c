@@ -56,11 +56,13 @@ static int run_list(struct cli *cli)
     int err = user_groups_list(task, &groups, &count);
     if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the user groups: %s", err_text(err));
     output_row(&table, NULL, "handle\tmembers\tdescription");
-    for (const struct user_group *group = groups; group < groups + count; group++)
+    for (size_t i = 0; i < count; i++) {
+        const struct user_group *group = &groups[i];
         output_row(&table, group_json(group), "@%s\t%" PRIu64 "%s\t%s",
                    (const char *)task_copy(task, group->handle).data,
                    group->users_count + group->omitted_count, group->dn.len > 0 ? " (LDAP)" : "",
                    (const char *)task_copy(task, group->about).data);
+    }
     output_table_print(&table);
     return EXIT_FINE;
 }
