@@ -81,7 +81,7 @@
     X(SESSIONS_OPS)      /* accounts/ */   \
     X(IDENTITY_OPS)      /* admin/ */      \
     X(INVITE_OPS)        /* accounts/ */   \
-    X(RESET_OPS)         /* accounts/ */   \
+    X(RESET_OPS)         /* login/ */      \
     X(STREAM_APPEND_OPS) /* streams/ */    \
     X(STREAM_READ_OPS)   /* streams/ */    \
     X(STREAM_FEED_OPS)                     \

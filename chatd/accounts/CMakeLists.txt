@@ -15,7 +15,6 @@ target_sources(parley_chat PRIVATE
   op_sessions.c
   passkey.c
   password.c
-  password_reset.c
   qr_request.c
   reauth.c
   reset_link.c

@@ -1,3 +1,4 @@
 target_sources(parley_chat PRIVATE
   ldap_login.c
+  password_reset.c
   route_login.c)

@@ -65,7 +65,10 @@ before(async () => {
     await run('npm', ['install', '--offline', path.join(packs, packed)], { cwd: folder });
     await installPython(path.join(folder, 'python'));
     await writeFile(path.join(folder, 'bot.mjs'), await example('chatd/js/README.md', 'js'));
-    await writeFile(path.join(folder, 'python/bot.py'), await example('admin/docs/first-bot.md', 'python'));
+    await writeFile(
+        path.join(folder, 'python/bot.py'),
+        await example('admin/docs/first-bot.md', 'python'),
+    );
     const installed = path.join(folder, 'node_modules/parley-client/node.js');
     library = await import(pathToFileURL(installed).href);
 });

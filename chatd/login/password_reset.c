@@ -1,4 +1,4 @@
-/* chatd/accounts/password_reset.c -- resetting a password.
+/* chatd/login/password_reset.c -- resetting a password.
  *
  * The user gets a link (reset_link.h) by email from POST /v1/forgot, from an administrator
  * (user.reset), or from an operator (`parley user reset`). POST /v1/reset redeems it. One
