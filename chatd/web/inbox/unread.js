@@ -290,7 +290,7 @@ export class Unread {
             if (refusal) throw refusal;
         }
         // Messages before the read position stay unread only while the chat is marked as unread.
-        const marked = Math.min(...[...left, this.firstMarkedLeft].filter((s) => s <= row.read));
+        const marked = Math.min(this.firstMarkedLeft, ...left.filter((s) => s <= row.read));
         for (const { from, to } of ranges) {
             if (from) await session.request('mark.range', { c, from, to, ...(th && { th }) });
             else if (th) await session.request('thread.mark', { c, th, read: to });
