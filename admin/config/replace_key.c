@@ -16,14 +16,14 @@
 static int create_key(struct cli *cli, const char *path)
 {
     uint8_t key[VAULT_KEY_BYTES];
-    char text[2 * VAULT_KEY_BYTES + 1];
+    char line[2 * VAULT_KEY_BYTES + 1];
     struct stored stored;
     int rv = stored_open(&stored, cli);
     if (rv != 0) return rv;
     randombytes_buf(key, sizeof(key));
-    struct slice line =
-        task_format(stored.task, "%s\n", (const char *)hex_encode(key, sizeof(key), text).data);
-    return replace_file(path, line, 0600, (gid_t)-1);
+    hex_encode(key, sizeof(key), line);
+    line[sizeof(line) - 1] = '\n';
+    return replace_file(path, (struct slice){line, sizeof(line)}, 0600, (gid_t)-1);
 }
 
 static int resume(struct cli *cli)
