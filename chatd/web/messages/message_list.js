@@ -495,7 +495,9 @@ export class MessagesView {
         const { root, reader, from, all, ends, spaceBelow: below } = this;
         if (!reader) return;
         const above = root.scrollTop;
-        this.place = ends && reader.joined && below < NEAR_END_PX ? null : this.placeAt(above);
+        // A list may be only a little taller than the screen. Its top must not count as its end.
+        const nearEnd = below < Math.min(NEAR_END_PX, above + 1);
+        this.place = ends && reader.joined && nearEnd ? null : this.placeAt(above);
         // Unreadable messages take up no room, so there would be no end of loading them.
         const isMessage = (/** @type {any} */ { kind, count }) => kind === 'msg' || count > 0;
         const [first, last] = [all.find(isMessage), all.findLast(isMessage)];

@@ -279,6 +279,24 @@ test('a reload shows the end, and scrolling back the beginning', async () => {
     await showsLine(bob, 'written offline');
 });
 
+test('a reader stays at the top of a list that is only a little taller than the screen', async () => {
+    const lines = Array.from({ length: 12 }, (_, at) => `short ${at + 1}`);
+    await writeMany(cluster.user('carol'), 'd/alice/carol', lines);
+    await alice.locator('.chat', { hasText: lines.at(-1) }).click();
+    await has(alice, lines.at(-1));
+    await dismissSkipped(alice);
+    const list = alice.locator('.thread .messages');
+    const size = alice.viewportSize();
+    const free = await list.evaluate((box) => parseFloat(getComputedStyle(box.querySelector('.rows')).marginTop));
+    await alice.setViewportSize({ ...size, height: size.height - Math.round(free) - 40 });
+    await until('the list is at its end', () => list.evaluate((box) => box.scrollTop > 30));
+    const before = await placeOf(alice, lines[0], 0);
+    await cluster.user('carol').ask('send', { c: 'd/alice/carol', n: 1, k: 'edit', re: 5, b: { text: 'changed' } });
+    await has(alice, 'changed');
+    assert.equal(await placeOf(alice, lines[0]), before);
+    await alice.setViewportSize(size);
+});
+
 const rowsIn = (page) => page.locator('.thread .row').count();
 
 test('a long chat begins at what is new; the latest, and any message, is one step away', async () => {
