@@ -35,9 +35,12 @@ static void fail_as_cold(struct client_query *request, int err)
 }
 
 static seq_t lost_seq; /* Its piece of cold history is lost. */
+static bool all_is_lost;
+static unsigned lost_reads;
 static void fail_as_lost(struct client_query *request, int err)
 {
     (void)err;
+    lost_reads++;
     search_done(request, ERR_COLD_LOST);
 }
 
@@ -63,7 +66,7 @@ void __wrap_client_query(struct client *client, struct client_query *request)
     if (is_search && all_is_cold && request->query.hot_only) {
         search_done = request->done;
         request->done = fail_as_cold;
-    } else if (is_search && reads_lost_piece(&request->query)) {
+    } else if (is_search && (all_is_lost || reads_lost_piece(&request->query))) {
         search_done = request->done;
         request->done = fail_as_lost;
     } else if (is_search && bucket_stalls) {
@@ -320,6 +323,19 @@ Test(unread, a_mention_is_found_before_a_lost_piece_of_history)
     all_is_cold = true;
     lost_seq = cold_piece_last(1) + 1;
     expect_buried_mention_is_found();
+}
+
+Test(unread, the_search_gives_up_if_all_history_is_lost)
+{
+    enum { REPLIES = 400 };
+    all_is_cold = all_is_lost = tiny_pages = true;
+    int root = write_in("bob#", 0, "");
+    (void)write_in("ann#", 0, TO_BOB);
+    for (int i = 0; i < REPLIES; i++)
+        (void)write_in("ann#", root, "");
+    connect_bob();
+    cluster_advance(10 * SECOND_MS);
+    cr_expect(lost_reads > 0 && lost_reads <= 100, "%u reads of lost history", lost_reads);
 }
 
 Test(unread, connections_take_turns_to_search_cold_history)
