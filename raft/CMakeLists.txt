@@ -171,6 +171,7 @@ add_library(parley_s3 STATIC
   http/url.c
   s3/bucket.c
   s3/credentials.c
+  s3/lifecycle.c
   s3/operations.c
   s3/request.c
   s3/s3_store.c

@@ -10,6 +10,7 @@
 #include "chatd/s3/transport.h"
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
+#include "raft/s3/lifecycle.h"
 #include "raft/s3/operations.h"
 
 /* The clock skew that triggers a warning. S3 rejects requests at 15 minutes. */
@@ -123,6 +124,40 @@ static bool store_object(struct trial *trial)
     return false;
 }
 
+/* Return after how many days the bucket deletes old versions, or 0 if it does not or will not say.
+ * The first `root_len` bytes of its path are taken to name the bucket, and the rest a folder. */
+static int64_t read_expiry_days(struct s3_session *session, size_t root_len)
+{
+    struct s3_request request = {0};
+    struct bucket_link link = {"GET", slice_str(""), .fields = {{"lifecycle", slice_str("")}},
+                               .path_len = root_len};
+    const char *folder = session->bucket->path + root_len;
+    int64_t days = s3_send(session, link, &request) == 0
+                       ? lifecycle_expiry_days(buf_bytes(&request.response), folder)
+                       : 0;
+    buf_free(&request.response);
+    return days;
+}
+
+static void check_old_versions(struct trial *trial)
+{
+    /* The URL may be https://HOST/BUCKET or https://BUCKET.HOST/FOLDER. */
+    const char *path = trial->session.bucket->path;
+    int64_t days =
+        path[1] == '\0' ? 0 : read_expiry_days(&trial->session, strcspn(path + 1, "/") + 2);
+    if (days == 0) days = read_expiry_days(&trial->session, 1);
+    if (days > 0)
+        report_note(trial->doctor, "The bucket keeps deleted files for %" PRId64 " more day%s.",
+                    days, days == 1 ? "" : "s");
+    else
+        REPORT(trial->doctor, NULL, "versioning",
+               "The bucket keeps old versions, so files that users delete are only hidden.",
+               "Turn versioning off, or add a lifecycle rule that deletes old versions: "
+               "NoncurrentVersionExpiration, or daysFromHidingToDeleting on Backblaze B2. To have "
+               "the rule checked, allow GetLifecycleConfiguration for the key in s3-login.",
+               .warning = true);
+}
+
 static void read_and_delete(struct trial *trial)
 {
     struct s3_session *session = &trial->session;
@@ -135,12 +170,7 @@ static void read_and_delete(struct trial *trial)
                     (const char *)trial->object.data);
         return;
     }
-    if (trial->versioned)
-        REPORT(trial->doctor, NULL, "versioning",
-               "The bucket keeps old versions, so files that users delete are only hidden.",
-               "Turn versioning off, or make sure that a lifecycle rule deletes old versions: "
-               "NoncurrentVersionExpiration, or daysFromHidingToDeleting on Backblaze B2.",
-               .warning = true);
+    if (trial->versioned) check_old_versions(trial);
     /* Test ListBucket by reading the deleted object. Without that permission, Amazon reports a
      * missing object as AccessDenied. */
     if (s3_get(session, trial->object, 0, 1, content) != ERR_NOT_FOUND)

@@ -8,38 +8,14 @@
 #include "admin/backup/scheduled.h"
 #include "admin/cli/dates.h"
 #include "log/base/bytes.h"
+#include "raft/s3/lifecycle.h"
 #include "raft/s3/xml.h"
 
 #define LIFECYCLE_RULE "a lifecycle rule with NoncurrentVersionExpiration"
 
-enum { DAY_MS = 24 * 3600 * 1000, DAYS_MAX = 1000000 };
+enum { DAY_MS = 24 * 3600 * 1000 };
 
 /* ---- versions in a bucket ---- */
-
-static int64_t count_in(struct slice xml, const char *name)
-{
-    uint64_t count;
-    return slice_number(xml_raw(xml, name), &count) ? (int64_t)MIN(count, DAYS_MAX) : 0;
-}
-
-/* Return after how many days all old versions below `prefix` expire, or 0 if they do not. */
-static int64_t lifecycle_days(struct task *task, struct slice xml, const char *prefix)
-{
-    int64_t fewest = 0;
-    for (struct slice rule, expiry; xml_next(&xml, "Rule", &rule);) {
-        bool covers = slice_is(xml_raw(rule, "Status"), "Enabled") &&
-                      starts_with(prefix, xml_text(rule, "Prefix", task_buf(task))) &&
-                      xml_raw(rule, "Key").len == 0 &&
-                      count_in(rule, "ObjectSizeGreaterThan") == 0 &&
-                      count_in(rule, "ObjectSizeLessThan") == 0;
-        if (!covers || !xml_next(&rule, "NoncurrentVersionExpiration", &expiry) ||
-            count_in(expiry, "NewerNoncurrentVersions") > 0)
-            continue;
-        int64_t days = count_in(expiry, "NoncurrentDays");
-        if (days > 0 && (fewest == 0 || days < fewest)) fewest = days;
-    }
-    return fewest;
-}
 
 /* Postpone *due_ms until the deleted objects' versions expire. The last of them is written at
  * `written_ms`. Returns why they may never expire, or NULL. */
@@ -58,10 +34,9 @@ static const char *add_versions(const struct backup_folder *root, int64_t writte
                " (allow GetLifecycleConfiguration and GetBucketObjectLockConfiguration to have "
                "that checked)";
     const char *path = task_format(task, "%s/", root->path + strlen(REMOTE_SCHEME)).data;
-    int64_t days = lifecycle_days(task, buf_bytes(lifecycle), strchr(path, '/') + 1);
+    int64_t days = lifecycle_expiry_days(buf_bytes(lifecycle), strchr(path, '/') + 1);
     if (days == 0) return "the bucket keeps deleted files as versions forever: add " LIFECYCLE_RULE;
-    int64_t locked_days =
-        count_in(buf_bytes(lock), "Days") + 366 * count_in(buf_bytes(lock), "Years");
+    int64_t locked_days = lifecycle_locked_days(buf_bytes(lock));
     /* S3 rounds an expiration up to the next midnight. */
     *due_ms = MAX(*due_ms + days * DAY_MS, written_ms + locked_days * DAY_MS) + DAY_MS;
     return NULL;

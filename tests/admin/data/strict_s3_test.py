@@ -156,6 +156,19 @@ class Doctor(Case):
             self.store.delete_headers = {"x-amz-delete-marker": "true", "x-amz-version-id": version}
             self.assertEqual(self.problems(), expected)
 
+    def test_a_rule_that_deletes_old_versions_ends_the_warning(self) -> None:
+        for virtual_host in False, True:
+            self.open_store(locked=False, virtual_host=virtual_host)
+            self.store.delete_headers = {"x-amz-delete-marker": "true", "x-amz-version-id": "3HL4kqtJ"}
+            self.url = self.store.url + ("/chat/files" if virtual_host else "/bucket/chat/files")
+            for status, prefix, expected in (200, "chat/", "ok"), (200, "other/", "warning"), (403, "", "warning"):
+                rules = (f"<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>{prefix}</Prefix>"
+                         "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays>"
+                         "</NoncurrentVersionExpiration></Rule></LifecycleConfiguration>")
+                self.store.intercept = lambda request, answer=(status, rules): (
+                    answer if "lifecycle" in request.query and not request.key else None)
+                self.assertEqual(self.problems()[0], expected, (virtual_host, status, prefix))
+
     def test_object_lock_fails_as_it_does_for_browsers(self):
         self.open_store()
         self.assertEqual(self.problems(), ["failed", "object-lock"])

@@ -1,0 +1,15 @@
+/* raft/s3/lifecycle.h -- reads from a bucket's configuration how long it keeps deleted objects.
+ *
+ * Thread: any; no state. Tests: repository_test, strict_s3_test. */
+#ifndef RAFT_S3_LIFECYCLE_H_
+#define RAFT_S3_LIFECYCLE_H_
+
+#include "log/base/codec.h"
+
+/* Return after how many days the lifecycle configuration `xml` deletes all old versions of the
+ * objects below `prefix`, or 0 if it does not. */
+int64_t lifecycle_expiry_days(struct slice xml, const char *prefix);
+/* Return for how many days at most the Object Lock configuration `xml` protects a new object. */
+int64_t lifecycle_locked_days(struct slice xml);
+
+#endif /* RAFT_S3_LIFECYCLE_H_ */
