@@ -334,7 +334,10 @@ Test(unread, the_search_gives_up_if_all_history_is_lost)
     for (int i = 0; i < REPLIES; i++)
         (void)write_in("ann#", root, "");
     connect_bob();
-    cluster_advance(10 * SECOND_MS);
+    for (unsigned before = REPLIES; before != lost_reads && lost_reads < REPLIES / 2;) {
+        before = lost_reads;
+        cr_assert_eq(listen_for(&bob, 2 * SECOND_MS), 0);
+    }
     cr_expect(lost_reads > 0 && lost_reads <= 100, "%u reads of lost history", lost_reads);
 }
 
