@@ -131,7 +131,9 @@ def check_failover(machines, writer):
     wait_until_healthy(lost, 3)
     lost = holder(machines)
     writer.survives(f"only the front-end of {lost.name} stops", lambda: lost.run("systemctl stop chatd"))
+    until(lambda: "chatd is not running" in lost.run("parley status", None))
     lost.run("systemctl start chatd")
+    until(lambda: "chatd is not running" not in lost.run("parley status", None))
 
 
 def check_settings(machines):

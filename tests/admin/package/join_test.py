@@ -113,6 +113,7 @@ def form_cluster():
     until(lambda: "only 1 of 3 machines" in first.run("parley status", None))
     check_test_restore(first, third)
     expect(join(third, tokens[1], "--reset"), "The cluster has 3 machines")
+    assert "only 1 of 3 machines" not in third.run("parley status", None)
     wait_until_healthy(second, 3)
     for machine in machines:
         until(lambda: machine.embeds("a.example.org"))

@@ -401,6 +401,17 @@ class Server(unittest.TestCase):
             agent.check_units()
             self.assertEqual([problem.split()[0] for problem in agent.problems], wanted)
 
+    def test_the_agent_reports_a_front_end_that_stays_stopped(self):
+        server, agent = self.server, self.server.Agent()
+        for seconds, active, enabled, reported in ((0, False, True, False), (50, True, True, False),
+                                                   (100, False, True, False), (110, False, True, False),
+                                                   (150, False, True, True), (200, False, False, False)):
+            server.is_active, server.is_enabled = mock.Mock(return_value=active), mock.Mock(return_value=enabled)
+            agent.problems = []
+            with mock.patch("time.monotonic", return_value=seconds):
+                agent.check_front_end()
+            self.assertEqual(bool(agent.problems), reported, seconds)
+
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt
         server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)

@@ -20,18 +20,19 @@ from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import own_client, own_number, save, saved
 from .floating import ADDRESS_UNIT, ELECTION_SECONDS, hold_floating_address
 from .https import is_due, manages_https
-from .join import MACHINES_MAX
+from .join import MACHINES_MAX, TOO_FEW_MACHINES
 from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
                       list_at_floating_address, record_address, stop_machine)
 from .network import probe_port
 from .paths import BACKUP_LOGIN, BACKUP_SETTINGS
 from .sharing import apply_settings, install_options
-from .system import Failure, attempt, is_enabled, machine_lock, reload_if_pending, systemctl, wait_until
+from .system import Failure, attempt, is_active, is_enabled, machine_lock, reload_if_pending, systemctl, wait_until
 from .tokens import expire_tokens
 
 REPORT_SECONDS = 60
 RETRY_SECONDS = 5
 ROUND_SECONDS_MAX = 600  # After this, SIGALRM ends a stuck agent, and systemd starts a new one.
+STOPPED_SECONDS = 30  # A front-end that is down for less may just be restarting.
 RENEWAL_RETRY_SECONDS = 3600  # Let's Encrypt allows five failures per hour.
 
 
@@ -40,6 +41,7 @@ class Agent:
         self.cluster = Cluster()
         self.problems: list[str] = []
         self.next_renewal = 0.0
+        self.front_end_down_since: float | None = None
 
     @contextlib.contextmanager
     def step(self) -> Iterator[None]:
@@ -78,7 +80,7 @@ class Agent:
         if len(status.nodes) == 1 < len(machines["members"]):
             wanted = max(wanted, 3)
         if wanted > len(status.nodes) and own_number() == min(status.up, default=0):
-            self.problems.append(f"the data is on only {len(status.nodes)} of {wanted} machines; run `parley-server "
+            self.problems.append(f"{TOO_FEW_MACHINES} {len(status.nodes)} of {wanted} machines; run `parley-server "
                                  "join` on the missing ones, or `parley-server token --revoke` to do without them")
         return status
 
@@ -116,6 +118,15 @@ class Agent:
         if floating and not wait_until(lambda: probe_port(floating, 443) == "open", 2 * ELECTION_SECONDS):
             self.problems.append(f"no front-end responds at {floating}; see `journalctl -u {ADDRESS_UNIT}`")
 
+    def check_front_end(self) -> None:
+        """The cluster does not miss a front-end that was stopped cleanly, but the floating address may need it."""
+        if is_active("chatd") or not is_enabled("chatd"):
+            self.front_end_down_since = None
+        elif self.front_end_down_since is None:
+            self.front_end_down_since = time.monotonic()
+        elif time.monotonic() - self.front_end_down_since > STOPPED_SECONDS:
+            self.problems.append("chatd is not running; run `systemctl start chatd` there")
+
     def maintain(self) -> None:
         with self.step():
             renew_internal_certificates()
@@ -131,6 +142,7 @@ class Agent:
                 expire_tokens(self.cluster, status)
             reload_if_pending()
         self.check_units()
+        self.check_front_end()
 
     def round(self, documents: Document) -> bool:
         """Return False if another command is changing this machine, so that the round must be repeated soon."""

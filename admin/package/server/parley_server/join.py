@@ -7,6 +7,7 @@
 """
 import argparse
 import itertools
+import re
 import shutil
 import time
 from pathlib import Path
@@ -23,10 +24,12 @@ from .network import check_ports, is_own_address, own_address, probe_port, with_
 from .node import adoptable_number, complete_settings, has_data, set_identity
 from .paths import AUTHORITY, CACHE, CLUSTER_ID, DATA, ETC, MANUAL, TRUSTED, WEBROOT, WEB_CERTIFICATE
 from .sharing import apply_settings, check_shareable, digest, import_settings, install_options
-from .system import Failure, is_active, machine_lock, reload_if_pending, show, systemctl, wait_until
+from .system import Failure, attempt, is_active, machine_lock, reload_if_pending, show, systemctl, wait_until
 from .tokens import KEY_FILES, Token, read_token
 
 MACHINES_MAX = 7  # Larger clusters consist of node groups, which are added several nodes at a time.
+TOO_FEW_MACHINES = "the data is on only"  # This starts a report of the agent, and a number follows.
+REPORT_WAIT_SECONDS = 60
 ADD_TRIES = 10
 NEW_TOKEN = "Nothing was changed. Run `parley-server token` on a machine of the cluster to get a new one."
 
@@ -211,6 +214,12 @@ def start_machine(cluster: Cluster) -> None:
               "VRRP (IP protocol 112) and multicast between the machines.")
 
 
+def reports_fewer_machines(count: int) -> bool:
+    """Whether an agent's report still says that the cluster has fewer than `count` machines."""
+    reported = re.findall(rf"{TOO_FEW_MACHINES} (\d+)", attempt("parley", "status").stdout)
+    return any(int(number) < count for number in reported)
+
+
 def finish_joining() -> None:
     cluster, number = Cluster(), own_number()
     renew_internal_certificates()
@@ -237,6 +246,7 @@ def finish_joining() -> None:
         wait_for_https()
     else:
         print(f"This front-end listens on {value(ETC / 'chatd.ini', 'listen')}; list it in your load balancer.")
+    wait_until(lambda: not reports_fewer_machines(len(nodes)), REPORT_WAIT_SECONDS)
     print(f"Machine {number} has joined. The cluster has {len(nodes)} machines." if joined else
           f"Machine {number} is ready, and gets its copy of the data when the third machine joins.")
 
