@@ -8,6 +8,7 @@
  *     and chatd.ini. If D has data.key, all daemons encrypt their files with it.
  * Invariant: --fresh deletes the data only after everything that can be checked has been. */
 #include <errno.h>
+#include <unistd.h>
 
 #include "admin/backup/verify.h"
 #include "admin/cli/dates.h"
@@ -92,10 +93,22 @@ int dev_find_programs(struct dev *dev)
     return 0;
 }
 
+/* The daemons are in packages of their own, so a machine may have only the `parley` command. */
+static int require_daemon(const struct dev *dev, const char *name)
+{
+    char path[PATH_BYTES + sizeof("/chatd")];
+    snprintf(path, sizeof(path), "%s/%s", dev->bin, name);
+    if (access(path, F_OK) == 0) return 0;
+    return cli_fail(EXIT_FAILED, "%s is missing: install the packages parley-logd and parley-chatd",
+                    path);
+}
+
 int dev_start(struct dev *dev)
 {
     bool fresh = dev->options->fresh;
-    int rv = dev_folder_open(dev);
+    int rv = require_daemon(dev, "logd");
+    if (rv == 0) rv = require_daemon(dev, "chatd");
+    if (rv == 0) rv = dev_folder_open(dev);
     if (rv != 0) return rv;
     dev_page_set(dev);
     if (fresh || dev_folder_has_settings(dev)) rv = dev_check_configuration(dev);

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from kit import (PORT, TOP, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, listening, main, request,
+from kit import (BUILD, PORT, TOP, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, listening, main, request,
                  until, watch, write_settings, zipped)
 
 CHAT = "d/alice/alice"
@@ -156,6 +156,14 @@ class Drill(DrillCase):
             os.chmod("dev", 0o700)
             os.chown("dev", 65534, -1)
             self.drill("backups").want("the owner could read it", 2, "another user")
+
+    def test_it_names_the_missing_packages(self) -> None:
+        cli("backup", "backups").ok()
+        os.mkdir("bin")
+        shutil.copy(BUILD / "parley", "bin")
+        cli("restore", "backups", "--drill", "--dir", "copy", build=Path("bin").resolve()).want(
+            "only the command is installed", 1, "parley-logd and parley-chatd")
+        self.assertFalse(Path("copy").exists())
 
     def test_an_interruption_stops_its_node(self) -> None:
         bucket, _ = self.recording_server()
