@@ -42,7 +42,7 @@ struct credential {
 #define REFUSAL_TABLE(X)                                                                        \
     X(DEVICE, "this device was removed from the account", true)                                 \
     X(TOKEN, "this token was used by a device that has been removed", true)                     \
-    X(CUT, "all earlier tokens of this user were revoked", true)                                \
+    X(CUT, "all earlier sessions and tokens of this user were revoked", true)                   \
     X(ENDED, "this browser is no longer logged in", true)                                       \
     X(EXPIRED, "the single sign-on session has expired: log in again", true)                    \
     X(OFF, "this account is deactivated", false)                                                \
