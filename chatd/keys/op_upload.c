@@ -147,23 +147,6 @@ static void drop_absent_devices(struct task *task, struct user_keys *keys, int64
             keys_drop_device(keys, device, true);
 }
 
-static int try_remove(struct task *task, void *arg)
-{
-    struct device_use *use = arg;
-    int err = keys_read(task, use->rpc->user, &use->keys);
-    if (err != 0) return err;
-    struct key_device *device = keys_find(use->keys, use->id);
-    if (device == NULL) return 0;
-    if (device->dehydrated && !device->retired)
-        return rpc_bad_field(use->rpc, "device",
-                             "is the current dehydrated device: upload its replacement first");
-    err = keys_edit(task, use->keys);
-    if (err != 0) return err;
-    if (device->dehydrated) drop_absent_devices(task, use->keys, device->created_ms);
-    keys_drop_device(use->keys, device, false);
-    return keys_commit(use->keys);
-}
-
 /* Trim the queue records that predate all remaining dehydrated devices. */
 static int trim_queue(struct task *task, struct slice user, struct user_keys *keys)
 {
@@ -177,6 +160,26 @@ static int trim_queue(struct task *task, struct slice user, struct user_keys *ke
     return txn->txn.trim <= 1 ? 0 : db_commit(txn);
 }
 
+static int try_remove(struct task *task, void *arg)
+{
+    struct device_use *use = arg;
+    int err = keys_read(task, use->rpc->user, &use->keys);
+    if (err != 0) return err;
+    struct key_device *device = keys_find(use->keys, use->id);
+    if (device == NULL) return 0;
+    if (device->dehydrated && !device->retired)
+        return rpc_bad_field(use->rpc, "device",
+                             "is the current dehydrated device: upload its replacement first");
+    err = keys_edit(task, use->keys);
+    if (err != 0) return err;
+    bool dehydrated = device->dehydrated;
+    if (dehydrated) drop_absent_devices(task, use->keys, device->created_ms);
+    keys_drop_device(use->keys, device, false);
+    /* Trim first, because a retry could not tell which kind of device is gone. */
+    if (dehydrated) err = trim_queue(task, use->rpc->user, use->keys);
+    return err == 0 || err == ERR_NO_STREAM ? keys_commit(use->keys) : err;
+}
+
 static int op_keys_remove(struct rpc *rpc)
 {
     struct device_use use;
@@ -185,7 +188,6 @@ static int op_keys_remove(struct rpc *rpc)
     if (err == 0) err = RETRY_CONFLICTS(rpc->task, try_remove(rpc->task, &use));
     /* Remove any other devices that used the revoked login, and update the chats' rosters. */
     if (err == 0) err = key_logins_expire(rpc->task, rpc->worker, rpc->user);
-    if (err == 0) err = trim_queue(rpc->task, rpc->user, use.keys);
     return err == ERR_NO_STREAM ? 0 : err;
 }
 

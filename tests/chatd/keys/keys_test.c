@@ -340,6 +340,20 @@ Test(keys, a_queue_has_each_request_once_until_its_dehydrated_device_is_removed)
     expect_contents("Y", 0, "[5,6]");
 }
 
+Test(keys, removing_a_device_keeps_the_messages_of_the_others)
+{
+    add_device(&alice, "A");
+    add_device(&alice, "OLD");
+    add_device(&bob, "A");
+    OK(&bob, "keys.send", SEND "{'alice':{'A':{'n':1}}}", "A", 1, 1);
+    OK(&alice, "keys.mine", "'device':'A'");
+    OK(&alice, "keys.identity", IDENTITY, "A", number("ok.ver"), "M", "X");
+    for (int attempt = 0; attempt < 2; attempt++) {
+        OK(&alice, "keys.remove", "'device':'OLD'");
+        expect_contents("A", 0, "[1]");
+    }
+}
+
 /* ---- identities ---- */
 
 #define BACKUP                           \
