@@ -61,9 +61,14 @@ export class Reader {
         return { c: fields.get('chat'), th: Number(fields.get('th')) };
     }
 
+    /** On a phone, the list is not drawn while a chat covers it. */
+    get hidesList() {
+        return this.page.viewportSize().width < 500 && this.place.c !== null;
+    }
+
     async started() {
-        const selectors = [this.online ? '.dot.online' : '.dot', '.list .chat[data-chat]'];
-        for (const one of selectors)
+        const inList = [this.online ? '.dot.online' : '.dot', '.list .chat[data-chat]'];
+        for (const one of this.hidesList ? ['.thread .bar-title'] : inList)
             await this.page.locator(one).first().waitFor({ state: 'attached' });
     }
 
@@ -144,6 +149,9 @@ export class Reader {
         if (!online) await context.route((url) => !url.pathname.startsWith('/v1/'), serve);
         await context.setOffline(!online);
         if (online) await context.unrouteAll({ behavior: 'wait' });
-        await this.page.locator('.dot.online').waitFor({ state: online ? 'attached' : 'detached' });
+        const [sign, present] = this.hidesList
+            ? [this.page.locator('.thread .bar-sub', { hasText: 'You are offline' }), !online]
+            : [this.page.locator('.dot.online'), online];
+        await sign.waitFor({ state: present ? 'attached' : 'detached' });
     }
 }
