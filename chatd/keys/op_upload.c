@@ -139,12 +139,24 @@ static int end_login(struct device_use *use)
 
 /* Remove the devices that were offline for the whole lifetime of a retired dehydrated device. The
  * messages queued in that period are about to be trimmed, so those devices would miss too many. */
-static void drop_absent_devices(struct task *task, struct user_keys *keys, int64_t since_ms)
+static int try_drop_absent_devices(struct task *task, void *arg)
 {
-    for (struct key_device *device = NULL; keys_next(keys, &device);)
-        if (!device->dehydrated && device->seen_ms < since_ms &&
-            device->seen_ms < env_wall_ms(task->env) - AWAY_MS_MIN)
-            keys_drop_device(keys, device, true);
+    struct device_use *use = arg;
+    struct user_keys *keys;
+    int err = keys_read(task, use->rpc->user, &keys);
+    if (err != 0) return err;
+    const struct key_device *retired = keys_find(keys, use->id);
+    if (retired == NULL || !retired->retired) return 0;
+    bool dropped = false;
+    err = keys_edit(task, keys);
+    for (struct key_device *device = NULL; err == 0 && keys_next(keys, &device);) {
+        if (device->dehydrated || device->seen_ms >= retired->created_ms ||
+            device->seen_ms >= env_wall_ms(task->env) - AWAY_MS_MIN)
+            continue;
+        keys_drop_device(keys, device, true);
+        dropped = true;
+    }
+    return dropped ? keys_commit(keys) : err;
 }
 
 /* Trim the queue records that predate all remaining dehydrated devices. */
@@ -173,9 +185,8 @@ static int try_remove(struct task *task, void *arg)
     err = keys_edit(task, use->keys);
     if (err != 0) return err;
     bool dehydrated = device->dehydrated;
-    if (dehydrated) drop_absent_devices(task, use->keys, device->created_ms);
     keys_drop_device(use->keys, device, false);
-    /* Trim first, because a retry could not tell which kind of device is gone. */
+    /* Trim first, because a retry would not know that the removed device was dehydrated. */
     if (dehydrated) err = trim_queue(task, use->rpc->user, use->keys);
     return err == 0 || err == ERR_NO_STREAM ? keys_commit(use->keys) : err;
 }
@@ -185,6 +196,7 @@ static int op_keys_remove(struct rpc *rpc)
     struct device_use use;
     int err = device_use_open(rpc, &use);
     if (err == 0) err = end_login(&use);
+    if (err == 0) err = RETRY_CONFLICTS(rpc->task, try_drop_absent_devices(rpc->task, &use));
     if (err == 0) err = RETRY_CONFLICTS(rpc->task, try_remove(rpc->task, &use));
     /* Remove any other devices that used the revoked login, and update the chats' rosters. */
     if (err == 0) err = key_logins_expire(rpc->task, rpc->worker, rpc->user);
