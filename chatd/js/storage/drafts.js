@@ -86,7 +86,18 @@ export class Drafts {
         const draft = { ...before, ...fields, at: Date.now() };
         this.unkept.delete(key);
         if (before.text || draft.text) this.sync?.changed(c, !draft.text);
-        if (isEmpty(draft)) return this.store.delete(key);
+        if (!isEmpty(draft)) return this.#save(key, draft);
+        this.store.delete(key);
+        for (const [other, waiting] of [...this.unkept]) {
+            if (this.isFull()) break;
+            this.unkept.delete(other);
+            this.#save(other, waiting);
+            if (!this.unkept.has(other)) this.sync?.changed(other.split(' ')[0], false);
+        }
+    }
+
+    /** @param {string} key @param {Draft} draft */
+    #save(key, draft) {
         const fits = sizeOf(draft) <= ONE_MAX && (this.store.get(key) || !this.isFull());
         // The last version that did fit stays in the store.
         if (!fits || !this.store.set(key, draft)) this.unkept.set(key, draft);

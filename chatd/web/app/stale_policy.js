@@ -35,8 +35,9 @@ async function fetchSources(cache) {
 const loaded = fetchSources('default');
 
 /** Drafts and unsent messages survive a reload, but these may not. @param {import('./app.js').App} app */
-const isBusy = ({ calls, meet, thread, replies }) =>
+const isBusy = ({ calls, client, meet, thread, replies }) =>
     calls.busy ||
+    client.drafts.unkept.size > 0 ||
     (meet.meeting !== null && !meet.meeting.over) ||
     document.querySelector('dialog[open]') !== null ||
     [thread.composer, replies.composer].some(

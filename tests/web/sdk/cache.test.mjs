@@ -296,8 +296,11 @@ test('a draft outlives the page, in each of its tabs, and evicts no other', () =
     assert.deepEqual([many.get('c/149'), many.isSaved('c/149')], ['x', false]);
     many.set('c/1', 0, 'changed');
     many.set('c/2', 0, '');
-    many.set('c/149', 0, 'xy');
-    assert.deepEqual([drafts().get('c/1'), drafts().get('c/149')], ['changed', 'xy']);
+    // The draft that has waited longest takes the free place.
+    assert.deepEqual(
+        [drafts().get('c/1'), drafts().get('c/99'), many.isSaved('c/99')],
+        ['changed', 'x', true],
+    );
 
     const full = drafts();
     memory.setItem = () => {
