@@ -99,7 +99,7 @@ class Settings(ClusterCase):
         (self.one.dir / "config.key.new").write_text("n" * 64)
         self.one.config("replace-key").want("an interruption", 1)
         (self.one.dir / "vault").unlink()
-        for expected in "n" * 64, "[0-9a-f]{64}":
+        for expected in "n" * 64, r"\A[0-9a-f]{64}\n\Z":
             self.one.config("replace-key", build=TESTED).want("a new key", 0, "copy it")
             self.assertRegex(key.read_text(), expected)
         self.assertEqual(key.stat().st_mode & 0o777, 0o600)

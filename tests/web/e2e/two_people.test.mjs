@@ -279,7 +279,7 @@ test('a reload shows the end, and scrolling back the beginning', async () => {
     await showsLine(bob, 'written offline');
 });
 
-test('a reader stays at the top of a list that is only a little taller than the screen', async () => {
+test('a reader stays at the top of a list that is only a little taller than the screen', async (t) => {
     const lines = Array.from({ length: 12 }, (_, at) => `short ${at + 1}`);
     await writeMany(cluster.user('carol'), 'd/alice/carol', lines);
     await alice.locator('.chat', { hasText: lines.at(-1) }).click();
@@ -287,14 +287,15 @@ test('a reader stays at the top of a list that is only a little taller than the 
     await dismissSkipped(alice);
     const list = alice.locator('.thread .messages');
     const size = alice.viewportSize();
+    t.after(() => alice.setViewportSize(size));
     const free = await list.evaluate((box) => parseFloat(getComputedStyle(box.querySelector('.rows')).marginTop));
     await alice.setViewportSize({ ...size, height: size.height - Math.round(free) - 40 });
     await until('the list is at its end', () => list.evaluate((box) => box.scrollTop > 30));
     const before = await placeOf(alice, lines[0], 0);
+    await alice.getByRole('button', { name: 'Jump to latest' }).waitFor();
     await cluster.user('carol').ask('send', { c: 'd/alice/carol', n: 1, k: 'edit', re: 5, b: { text: 'changed' } });
     await has(alice, 'changed');
     assert.equal(await placeOf(alice, lines[0]), before);
-    await alice.setViewportSize(size);
 });
 
 const rowsIn = (page) => page.locator('.thread .row').count();

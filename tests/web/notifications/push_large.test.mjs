@@ -110,13 +110,14 @@ test('@channel notifies every member once, and other chats do not wait for it', 
 test('members who do not want a message cost no reads', LIMIT, async (t) => {
     const mentionLast = async () => reaches(await say(channel, 'Hello', [ids.at(-1)]), 1);
     await mentionLast();
-    // Background jobs can only add to a message's own reads, so the lowest count is the closest.
-    let count = Infinity;
-    for (let i = 0; i < 5; i++) {
+    // Background jobs add bursts of reads, so the median counts.
+    const counts = [];
+    while (counts.length < 7) {
         const readsBefore = await reads();
         await mentionLast();
-        count = Math.min(count, (await reads()) - readsBefore);
+        counts.push((await reads()) - readsBefore);
     }
+    const count = counts.sort((a, b) => a - b)[3];
     t.diagnostic(`${count} reads`);
     assert.ok(count > 0 && count < 150, `${count} reads`);
 });

@@ -150,7 +150,12 @@ export class Reader {
         await context.setOffline(!online);
         if (online) await context.unrouteAll({ behavior: 'wait' });
         const [sign, present] = this.hidesList
-            ? [this.page.locator('.thread .bar-sub', { hasText: 'You are offline' }), !online]
+            ? [
+                  this.page.locator('.thread .bar-sub', {
+                      hasText: /You are offline|Cannot reach/,
+                  }),
+                  !online,
+              ]
             : [this.page.locator('.dot.online'), online];
         await sign.waitFor({ state: present ? 'attached' : 'detached' });
     }
