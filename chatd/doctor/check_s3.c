@@ -124,8 +124,9 @@ static bool store_object(struct trial *trial)
     return false;
 }
 
-/* Return after how many days the bucket deletes old versions, or 0 if it does not or will not say.
- * The first `root_len` bytes of its path are taken to name the bucket, and the rest a folder. */
+/* Return the number of days after which old versions are deleted, or 0 if there is no such rule or
+ * it cannot be read. The first `root_len` bytes of the path name the bucket, and the rest a folder.
+ */
 static int64_t read_expiry_days(struct s3_session *session, size_t root_len)
 {
     struct s3_request request = {0};
@@ -150,12 +151,13 @@ static void check_old_versions(struct trial *trial)
         report_note(trial->doctor, "The bucket keeps deleted files for %" PRId64 " more day%s.",
                     days, days == 1 ? "" : "s");
     else
-        REPORT(trial->doctor, NULL, "versioning",
-               "The bucket keeps old versions, so files that users delete are only hidden.",
-               "Turn versioning off, or add a lifecycle rule that deletes old versions: "
-               "NoncurrentVersionExpiration, or daysFromHidingToDeleting on Backblaze B2. To have "
-               "the rule checked, allow GetLifecycleConfiguration for the key in s3-login.",
-               .warning = true);
+        REPORT(
+            trial->doctor, NULL, "versioning",
+            "The bucket keeps old versions, so files that users delete are only hidden.",
+            "Turn versioning off, or add a lifecycle rule that deletes old versions: "
+            "NoncurrentVersionExpiration, or daysFromHidingToDeleting on Backblaze B2. To let "
+            "this command check the rule, allow GetLifecycleConfiguration for the key in s3-login.",
+            .warning = true);
 }
 
 static void read_and_delete(struct trial *trial)

@@ -6,10 +6,10 @@
 
 #include "log/base/codec.h"
 
-/* Return after how many days the lifecycle configuration `xml` deletes all old versions of the
- * objects below `prefix`, or 0 if it does not. */
+/* Return the number of days after which the lifecycle configuration `xml` deletes all old versions
+ * of the objects below `prefix`, or 0 if it has no such rule. */
 int64_t lifecycle_expiry_days(struct slice xml, const char *prefix);
-/* Return for how many days at most the Object Lock configuration `xml` protects a new object. */
+/* Return the most days for which the Object Lock configuration `xml` protects a new object. */
 int64_t lifecycle_locked_days(struct slice xml);
 
 #endif /* RAFT_S3_LIFECYCLE_H_ */

@@ -119,13 +119,13 @@ class Agent:
             self.problems.append(f"no front-end responds at {floating}; see `journalctl -u {ADDRESS_UNIT}`")
 
     def check_front_end(self) -> None:
-        """The cluster does not miss a front-end that was stopped cleanly, but the floating address may need it."""
+        """A cleanly stopped front-end triggers no other warning, but it cannot take over the floating address."""
         if is_active("chatd") or not is_enabled("chatd"):
             self.front_end_down_since = None
         elif self.front_end_down_since is None:
             self.front_end_down_since = time.monotonic()
         elif time.monotonic() - self.front_end_down_since > STOPPED_SECONDS:
-            self.problems.append("chatd is not running; run `systemctl start chatd` there")
+            self.problems.append("chatd is not running; run `systemctl start chatd` there, or see its journal")
 
     def maintain(self) -> None:
         with self.step():
