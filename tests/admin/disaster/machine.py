@@ -85,7 +85,7 @@ class Machines:
             if not node.running:
                 raise Refused(node.wait())
 
-    def start_front(self, give_up=lambda: False):
+    def start_front(self, give_up=lambda: False, what="chatd is ready"):
         def ready():
             if request(f"http://{at(1101)}/readyz")[0] == 200:
                 return True
@@ -93,7 +93,7 @@ class Machines:
                 raise Refused("chatd does not become ready")
 
         self.cluster.front(1, nodes=self.addresses, workers=1, wait=False, env=self.environment()).listens(at(1101))
-        until(ready, "chatd is ready")
+        until(ready, what)
 
     def start_services(self, only=None):
         """The services share the repository's folder, as they would on a network mount."""

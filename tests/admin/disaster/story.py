@@ -176,7 +176,8 @@ class Story:
         try:
             self.machines.start_nodes()
             self.machines.start_front(give_up=lambda: not self.machines.cluster.nodes[1].running or
-                                      "damaged file" in self.parley("status").out)
+                                      "damaged file" in self.parley("status").out,
+                                      what="chatd is not ready, and status does not report the damage")
             self.ledger.check()
             self.do(self.write, self.admin.back_up)
         except Refused as refusal:
