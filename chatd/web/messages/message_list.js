@@ -89,6 +89,7 @@ export class MessagesView {
         /** @type {Place | null} */
         this.place = null; // Where one reads; null: at the end.
         this.endTop = 0; // The position at which the list was last scrolled to its end.
+        this.leftEndBy = 0; // The distance from the end, if the reader went nearer to the top.
         /** @type {any[]} */
         this.all = []; // The reader's rows.
         this.rowsTo = 0; // The chat's last seq when they were made.
@@ -147,7 +148,7 @@ export class MessagesView {
         this.reader = reader;
         this.place = place;
         this.all = this.shown = [];
-        this.from = this.rowsTo = 0;
+        this.from = this.rowsTo = this.leftEndBy = 0;
         this.elements.clear();
         this.unfolded.clear();
         this.pointed = this.focused = '';
@@ -495,8 +496,11 @@ export class MessagesView {
         const { root, reader, from, all, ends, spaceBelow: below } = this;
         if (!reader) return;
         const above = root.scrollTop;
-        // A list may be only a little taller than the screen. Its top must not count as its end.
-        const nearEnd = below < Math.min(NEAR_END_PX, above + 1);
+        // A list may be only a little taller than the screen. A reader at its top has left the end,
+        // and returns only by scrolling down, however many rows are then added above.
+        const staysUp = this.leftEndBy > 0 && below > this.leftEndBy - 1;
+        this.leftEndBy = below >= 1 && (below >= above + 1 || staysUp) ? below : 0;
+        const nearEnd = below < NEAR_END_PX && this.leftEndBy === 0;
         this.place = ends && reader.joined && nearEnd ? null : this.placeAt(above);
         // Unreadable messages take up no room, so there would be no end of loading them.
         const isMessage = (/** @type {any} */ { kind, count }) => kind === 'msg' || count > 0;
