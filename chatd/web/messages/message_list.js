@@ -217,6 +217,8 @@ export class MessagesView {
 
     /** @param {[number, number]} range - indexes into this.all @param {boolean} onlyMoved */
     drawRange([from, to], onlyMoved) {
+        const { place } = this;
+        const heightBefore = this.losesHeader ? this.placeHeight : 0;
         this.from = from;
         this.shown = this.all.slice(from, to);
         const elements = this.shown.map(
@@ -234,7 +236,23 @@ export class MessagesView {
         arrange(this.rows, elements);
         const keys = new Set(this.shown.map(({ key }) => key));
         for (const key of this.elements.keys()) if (!keys.has(key)) this.elements.delete(key);
+        if (place && heightBefore > 0 && this.placeHeight > 0)
+            this.place = { s: place.s, top: place.top + heightBefore - this.placeHeight };
         this.restore();
+    }
+
+    /* Whether older rows take the author's name from the row being read. Its text must not move. */
+    get losesHeader() {
+        const { place, shown, all } = this;
+        const isRead = (/** @type {{s?: number}} */ { s }) => s === place?.s;
+        if (!place || !shown.find(isRead)?.first) return false;
+        return !(all.find(isRead) ?? { first: true }).first;
+    }
+
+    /* The height of the row being read, or 0 if it is not in the page. */
+    get placeHeight() {
+        const at = this.shown.findIndex(({ s }) => s === this.place?.s);
+        return /** @type {HTMLElement} */ (this.rows.children[at])?.offsetHeight ?? 0;
     }
 
     /**
