@@ -463,10 +463,12 @@ Test(timers, a_hundred_thousand_cause_no_requests_and_no_delay)
                                        .sets = sets,
                                        .sets_count = BATCH});
     }
-    remind("tea", in(RECOVERY_MS + 20000));
+    long long at = in(RECOVERY_MS + 20000);
+    remind("tea", at);
     cluster_advance(RECOVERY_MS);
     requests_count = 0;
-    cluster_advance(19900);
+    /* Loading the index moved the virtual clock too, so wait until just before the due time. */
+    cluster_advance((int)(at - in(100)));
     cr_expect_eq(requests_count, 0);
     cluster_advance(PROMISED_MS);
     cr_expect(requests_count > 0 && requests_count < 10, "%u requests", requests_count);

@@ -485,6 +485,8 @@ test('completing or snoozing an occurrence leaves its series alone', async () =>
     await until('it is waiting again', async () => (await series()).at === original.at);
     assert.deepEqual(await series(), original);
 
+    // The form starts from the time in the row, which follows the server a moment later.
+    await entry('Every day at 7:00 AM').getByText('Next: Jan 3, 2090, 7:00 AM').waitFor();
     await entry('Every day at 7:00 AM').locator('.entry').press('Enter');
     await dialog().getByLabel('Repeat').selectOption('Does not repeat');
     await submit('Save');
