@@ -54,6 +54,7 @@ struct view {
     uint8_t *status;
     uint8_t *alerts;  /* What the alerts reported in each second, as SAID_* flags. */
     uint8_t *readyz;  /* The SAID_* flags of all front-ends, combined. */
+    uint8_t *chatted; /* For each second, whether any front-end answered a chat message. */
     uint32_t *served; /* For each second, the number of logs on which a send was answered. */
     uint8_t *scratch;
 };
@@ -71,7 +72,10 @@ static void view_fill(struct view *view)
         if (op->f != OP_SEND) continue;
         send_note(&view->logs, op->log, op);
         /* An application's appends have no user, and must not hide that chat messages fail. */
-        if (op->node != 0 && op->user != 0) send_note(&view->fronts, op->node, op);
+        if (op->node == 0 || op->user == 0) continue;
+        send_note(&view->fronts, op->node, op);
+        size_t s = (size_t)(op->done_ns / SECOND);
+        if (send_answered(op) && s < view->logs.seconds) view->chatted[s] = true;
     }
     for (name_t log = 0; log < history_names(h); log++)
         for (size_t s = 0; view->logs.by_name[log] != NULL && s < view->logs.seconds; s++)
@@ -129,7 +133,7 @@ static void ready_but_not_serving(struct view *view)
     for (name_t front = 0; front < history_names(v->history); front++) {
         if (view->fronts.by_name[front] == NULL) continue;
         for (size_t s = 0; s < view->logs.seconds; s++)
-            view->scratch[s] = view->served[s] > 0 ? view->fronts.by_name[front][s] : 0;
+            view->scratch[s] = view->chatted[s] ? view->fronts.by_name[front][s] : 0;
         int64_t at_ns = stretch_find(view, TRIED, SAID_GOOD, v->limits.without_s);
         if (at_ns >= 0)
             found(v, CHECK_HEALTH, 0, at_ns, NULL, 0,
@@ -210,6 +214,7 @@ void check_health(struct verdict *verdict)
                         .status = mem_zero(seconds),
                         .alerts = mem_zero(seconds),
                         .readyz = mem_zero(seconds),
+                        .chatted = mem_zero(seconds),
                         .served = mem_zero(seconds * sizeof(uint32_t)),
                         .scratch = mem_zero(seconds)};
     view_fill(&view);
@@ -229,6 +234,7 @@ void check_health(struct verdict *verdict)
     free(view.status);
     free(view.alerts);
     free(view.readyz);
+    free(view.chatted);
     free(view.served);
     free(view.scratch);
 }

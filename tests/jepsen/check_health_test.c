@@ -99,6 +99,19 @@ SCENARIO(a_front_end_that_serves_nobody_must_not_be_ready, CHECK_HEALTH)
     }
 }
 
+SCENARIO(a_front_end_is_not_blamed_if_no_other_serves_a_chat, CHECK_HEALTH)
+{
+    name_t ann = t->ann;
+    fault(t, true, 0);
+    for (int s = 0; s < 20; s++) {
+        t->ann = ann;
+        attempt(t, "c/1", "f1", s, false);
+        if (!anomaly) t->ann = 0; /* An application's append has no user. */
+        attempt(t, "s/1", "f2", s, true);
+        sample(t, HEALTH_READYZ, "f1", s, true);
+    }
+}
+
 SCENARIO(a_partial_outage_must_leave_a_front_end_ready, CHECK_HEALTH)
 {
     for (int s = 0; s < 8; s++) {
