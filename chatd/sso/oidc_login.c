@@ -187,14 +187,65 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
     return err != 0 ? err : intent_finish(txn, directory);
 }
 
-/* Set account->user to the login's owner. If there is none, reserve the login for a new user id.
- * Returns ERR_EXISTS if an unfinished link still reserves the login. */
-static int find_or_claim(struct task *task, struct account *account, bool *claimed)
+/* An account that has the same subject under another issuer. It is never used for the login,
+ * because two providers may give the same subject to different people. */
+struct namesake {
+    const char *issuer; /* NULL if there is no such account. */
+    struct slice user;
+    bool same_login; /* It also has the same email address or username. */
+};
+
+static int has_login(struct task *task, struct slice user, struct slice subject_key,
+                     struct slice login, bool *found)
 {
+    struct item_view first, latest;
+    int err = db_get(task, KEY(USER_STREAM, user), subject_key, &first);
+    if (err == 0) err = db_get(task, KEY(USER_STREAM, user), slice_str(LOGIN_EMAIL), &latest);
+    *found = err == 0 && (slice_equal(first.value, login) || slice_equal(latest.value, login));
+    return err;
+}
+
+/* Prefer an account that also has the same login. */
+static int find_namesake(struct oidc_call *call, const struct account *account,
+                         struct namesake *out)
+{
+    struct task *task = call->rpc->task;
+    struct issuer *all;
+    unsigned count;
+    int err = issuers_list(task, &all, &count);
+    for (unsigned i = 0; err == 0 && i < count && !out->same_login; i++) {
+        struct slice key, user;
+        err = issuer_login(task, &all[i], call->person.subject, &key);
+        if (err != 0 || slice_equal(key, account->login_stream)) continue;
+        err = subject_find(task, key, &user);
+        if (err == 0) *out = (struct namesake){.issuer = all[i].url, .user = user};
+        if (err == 0) err = has_login(task, user, key, account->login, &out->same_login);
+        if (err == ERR_NOT_FOUND) err = 0;
+    }
+    return err;
+}
+
+/* Set account->user to the login's owner. If there is none, reserve the login for a new user id.
+ * Returns ERR_EXISTS if an unfinished link still reserves the login, and ERR_PERM if the user seems
+ * to have an account under another issuer. */
+static int find_or_claim(struct oidc_call *call, struct account *account, struct namesake *namesake,
+                         bool *claimed)
+{
+    struct task *task = call->rpc->task;
     char id[ACCOUNT_ID_BYTES + 1];
     int err = subject_find(task, account->login_stream, &account->user);
     *claimed = err == ERR_NOT_FOUND;
     if (!*claimed) return err;
+    err = find_namesake(call, account, namesake);
+    if (err != 0) return err;
+    if (namesake->same_login) {
+        snprintf(call->why, sizeof(call->why),
+                 "%.*s has this subject and login under another issuer. Link that account with "
+                 "`parley sso link`, or if only the URL has changed, run: parley sso move %s %s",
+                 (int)namesake->user.len, (const char *)namesake->user.data, namesake->issuer,
+                 call->settings->issuer);
+        return ERR_PERM;
+    }
     account_id(slice_str(""), id);
     account->user = task_copy(task, slice_str(id));
     err = login_claim(task, slice_str(""), account->login_stream, account->user);
@@ -204,27 +255,15 @@ static int find_or_claim(struct task *task, struct account *account, bool *claim
     return err == ERR_NOT_FOUND ? ERR_EXISTS : err;
 }
 
-/* Log a warning if a new account's subject also exists under another issuer. The accounts are not
- * merged, because two providers may give the same subject to different people. */
-static void warn_of_second_account(struct oidc_call *call, struct slice user)
+static void warn_of_second_account(struct oidc_call *call, struct slice user,
+                                   const struct namesake *first)
 {
-    struct task *task = call->rpc->task;
-    struct issuer *all;
-    unsigned count;
-    if (issuers_list(task, &all, &count) != 0) return;
-    for (unsigned i = 0; i < count; i++) {
-        struct slice login, first;
-        if (issuer_login(task, &all[i], call->person.subject, &login) != 0 ||
-            subject_find(task, login, &first) != 0 || slice_equal(first, user))
-            continue;
-        diag_warn(&call->rpc->worker->diag, "chatd",
-                  "single sign-on created a second account for a subject of another issuer "
-                  "user=%.*s first=%.*s advice=\"if the provider has only changed its URL, run: "
-                  "parley sso move %s %s\"",
-                  (int)user.len, (const char *)user.data, (int)first.len, (const char *)first.data,
-                  all[i].url, call->settings->issuer);
-        return;
-    }
+    diag_warn(&call->rpc->worker->diag, "chatd",
+              "single sign-on created a second account for a subject of another issuer "
+              "user=%.*s first=%.*s advice=\"if the provider has only changed its URL, run: "
+              "parley sso move %s %s\"",
+              (int)user.len, (const char *)user.data, (int)first->user.len,
+              (const char *)first->user.data, first->issuer, call->settings->issuer);
 }
 
 /* Log the user in, and create the account if necessary. If a front-end died after reserving the
@@ -233,10 +272,11 @@ static void warn_of_second_account(struct oidc_call *call, struct slice user)
 static int log_in_or_create(struct oidc_call *call, struct account *account)
 {
     struct task *task = call->rpc->task;
+    struct namesake namesake = {0};
     bool claimed;
     /* If the login fails after the sign-up, a guest must not be welcomed as a member. */
     if (call->person.guest) account->rank = slice_str(RANK_GUEST);
-    int err = find_or_claim(task, account, &claimed);
+    int err = find_or_claim(call, account, &namesake, &claimed);
     if (err != 0) return err;
     err = claimed ? ERR_NOT_FOUND : log_in(call, account, false);
     bool created = false;
@@ -253,7 +293,7 @@ static int log_in_or_create(struct oidc_call *call, struct account *account)
     if (call->person.has_session)
         oidc_session_record(task, slice_str(call->person.session), account->user,
                             call->settings->days);
-    if (created) warn_of_second_account(call, account->user);
+    if (created && namesake.issuer != NULL) warn_of_second_account(call, account->user, &namesake);
     if (created) (void)welcome_user(call->rpc, account->user, slice_str(""));
     return 0;
 }
@@ -264,7 +304,7 @@ static int find_login(struct oidc_call *call, struct slice *stream)
     struct issuer issuer;
     int err = issuer_read(task, call->settings->issuer, &issuer);
     if (err != 0) return err;
-    /* Record the issuer for warn_of_second_account. On failure, the next login tries again. */
+    /* Record the issuer for find_namesake. On failure, the next login tries again. */
     if (issuer.version == 0) (void)!issuer_write(task, &issuer);
     return issuer_login(task, &issuer, call->person.subject, stream);
 }
@@ -291,6 +331,7 @@ static enum oidc_result admit(struct oidc_call *call, const char *linker)
     if (err == 0) return linking ? OIDC_LINKED : OIDC_OK;
     if (err == ERR_NOT_FOUND) return linking ? OIDC_EXPIRED : OIDC_DEACTIVATED;
     if (err == ERR_EXISTS && linking) return OIDC_TAKEN;
+    if (err == ERR_PERM && call->why[0] != '\0') return OIDC_INVALID;
     snprintf(call->why, sizeof(call->why), "%s",
              err == ERR_EXISTS ? WHY_SUBJECT_RESERVED : err_text(err));
     return OIDC_BUSY;

@@ -332,14 +332,26 @@ test('accounts follow the provider to a new URL, but only once that is declared'
     const [zoe, max] = [await singleSignOn('zoe'), await singleSignOn('max')];
     assert.doesNotMatch(cluster.log, /second account/);
     const second = await switchProvider();
+    assert.equal((await visitProvider('zoe')).hash, '#signin=odd');
+    const advice = `parley sso move ${first} ${second}`;
+    await until('the advice', () => cluster.log.includes(advice));
+    assert.doesNotMatch(cluster.log, /second account/);
+
+    // With another address, the same subject may be another person.
+    const provider = providers.at(-1);
+    const claimsOf = provider.claimsOf.bind(provider);
+    provider.claimsOf = (id) => ({ ...claimsOf(id), email: `${id}@new.example.org` });
     const [duplicate, hired] = [await singleSignOn('zoe'), await singleSignOn('hired')];
+    provider.claimsOf = claimsOf;
     assert.notEqual(duplicate.id, zoe.id);
-    await until('the warning', () => cluster.log.includes(`parley sso move ${first} ${second}`));
+    await until('the warning', () => new RegExp(`second account.*${advice}`).test(cluster.log));
     await cluster.parley('sso', 'move', `${first}/`, second);
     assert.equal((await singleSignOn('zoe')).id, zoe.id);
 
     const third = await switchProvider();
-    assert.notEqual((await singleSignOn('max')).id, max.id);
+    await cluster.parley('user', 'deactivate', max.id);
+    assert.equal((await visitProvider('max')).hash, '#signin=odd', 'a leaver gets no new account');
+    await cluster.parley('user', 'activate', max.id);
     await cluster.parley('sso', 'move', second, third);
     for (const [name, { id }] of Object.entries({ zoe, max, hired }))
         assert.equal((await singleSignOn(name)).id, id);
@@ -351,7 +363,9 @@ test('accounts follow the provider to a new URL, but only once that is declared'
     await registered.backchannelLogout('zoe');
     assert.deepEqual([await zoe.status('factor'), await duplicate.status('factor')], [401, 401]);
     await cluster.parley('sso', 'move', second, third, '--undo');
-    assert.notEqual((await singleSignOn('zoe')).id, zoe.id);
+    assert.equal((await visitProvider('zoe')).hash, '#signin=odd');
+    await cluster.parley('sso', 'link', max.id, third, 'max');
+    assert.equal((await singleSignOn('max')).id, max.id);
 });
 
 test('unlinking your own account ends the other sessions that came from the provider', async () => {
