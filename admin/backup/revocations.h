@@ -31,7 +31,7 @@ enum revocation_kind {
     REVOKED_POLICY, /* The retention policy and the legal hold of a stream. */
     REVOKED_GROUP,  /* What a group's settings allow, and whether it is archived. */
     REVOKED_FORKS,  /* The cluster's fork points (fork.h), which are stored like a revocation. */
-    REVOKED_LIST,   /* The custom emoji, or a user's repeating timers, that still exist. */
+    REVOKED_LIST,   /* The custom emoji, or a user's timers, that still exist. */
     REVOKED_KINDS_END
 };
 

@@ -1,8 +1,9 @@
 /* admin/backup/revocations_lists.c -- keeps removed custom emoji and canceled repeating timers from
  * coming back; see revocations.h.
  *
- * Timers that fire only once are not listed. Firing removes them too, and the restore may have lost
- * the message that they posted. */
+ * A restored timer that fires only once is always kept. Firing removes it too, and the restore may
+ * have lost the message that it posted. Such timers are listed only because the backup may have
+ * them as series. */
 #include "admin/backup/revocations.h"
 #include "admin/cli/sync.h"
 #include "chatd/db/custom_emoji.h"
@@ -29,13 +30,15 @@ bool list_stream_is(struct slice stream)
 
 static int gather_timers(struct task *task, struct slice user, struct buf *out)
 {
-    uint8_t key[8];
+    uint8_t key[8], at[8];
     struct timers *timers;
     int err = timers_read(task, user, &timers);
     for (unsigned i = 0; err == 0 && i < TIMERS_MAX; i++) {
-        if (!timer_repeats(&timers->slots[i])) continue;
-        buf_slice(out, key_of(&timers->slots[i], key));
-        buf_slice(out, slice_str(""));
+        const struct timer *timer = &timers->slots[i];
+        if (timer->version == 0) continue;
+        put_u64(at, (uint64_t)timer->at_ms);
+        buf_slice(out, key_of(timer, key));
+        buf_slice(out, (struct slice){at, timer_repeats(timer) ? 0 : sizeof(at)});
     }
     return err;
 }
@@ -52,16 +55,31 @@ int list_gather(struct task *task, struct slice stream, struct buf *out)
     return scan->err;
 }
 
-static int redo_timers(struct task *task, struct slice user, const struct buf *listed)
+/* Remove a series that was canceled, or end one that was changed to fire only once more. */
+static int redo_series(struct task *task, const struct timers *timers, struct timer *timer,
+                       const struct buf *listed)
 {
     uint8_t key[8];
+    struct txn_set latest;
+    if (!pair_find(listed, key_of(timer, key), &latest))
+        return sync_commit(timer_txn(task, timers, timer, TIMER_REMOVAL));
+    if (latest.value.len == 0) return 0;
+    struct reader r = reader_of(latest.value);
+    uint64_t at_ms = read_u64(&r);
+    if (r.failed || at_ms > INT64_MAX / 2) return ERR_CORRUPT;
+    timer->at_ms = (int64_t)at_ms;
+    timer->repeat = (struct recurrence){0};
+    if (timer->state == TIMER_FIRING) timer->state = TIMER_WAITING;
+    return sync_commit(timer_txn(task, timers, timer, TIMER_STATE));
+}
+
+static int redo_timers(struct task *task, struct slice user, const struct buf *listed)
+{
     struct timers *timers;
     int err = timers_read(task, user, &timers);
-    for (unsigned i = 0; err == 0 && i < TIMERS_MAX; i++) {
-        const struct timer *timer = &timers->slots[i];
-        if (timer_repeats(timer) && !pair_has(listed, key_of(timer, key)))
-            err = sync_commit(timer_txn(task, timers, timer, TIMER_REMOVAL));
-    }
+    for (unsigned i = 0; err == 0 && i < TIMERS_MAX; i++)
+        if (timer_repeats(&timers->slots[i]))
+            err = redo_series(task, timers, &timers->slots[i], listed);
     return err;
 }
 

@@ -56,7 +56,13 @@ class NarrowedAccess(OneNodeCase):
             alice.do("emoji.add", name=name, data=base64.b64encode(b"GIF89a the first image").decode())
             alice.do("timer.remind", id=name, text=name, **SERIES)
         alice.do("timer.remind", id="once", text="once", at=SERIES["at"])
+        chat = alice.ask("chat.new", key="k", title="K")["c"]
+        alice.do("timer.remind", id="last-reminder", text="last", **SERIES)
+        alice.do("timer.send", id="last-message", c=chat, b={"text": "last"}, **SERIES)
         cli("backup", "backups").ok()
+        last = SERIES["at"] + 1234
+        for name in "last-reminder", "last-message":
+            alice.do("timer.set", id=name, at=last, repeat={})
         for name in "removed", "replaced":
             alice.do("emoji.remove", name=name)
             alice.do("timer.cancel", id=name)
@@ -66,8 +72,12 @@ class NarrowedAccess(OneNodeCase):
         self.restore("backups")
         with self.subTest("emoji"):
             self.assertEqual([one["name"] for one in alice.ask("emoji.list")["emoji"]], ["kept"])
+        timers = {one["id"]: one for one in alice.ask("timers")["timers"]}
         with self.subTest("timers"):
-            self.assertEqual({one["id"] for one in alice.ask("timers")["timers"]}, {"kept", "once"})
+            self.assertEqual(set(timers), {"kept", "once", "last-reminder", "last-message"})
+        for name, error in ("last-reminder", None), ("last-message", "RESTORED"):
+            with self.subTest("a series that was changed to fire once more", name=name):
+                self.assertEqual([timers[name].get(key) for key in ("at", "repeat", "error")], [last, None, error])
 
 
 main()
