@@ -192,17 +192,23 @@ static int log_in(struct oidc_call *call, const struct account *account, bool cr
 struct namesake {
     const char *issuer; /* NULL if there is no such account. */
     struct slice user;
-    bool same_login; /* It also has the same email address or username. */
+    bool same_login; /* Its email address or username is the same too, or cannot be compared. */
 };
 
-static int has_login(struct task *task, struct slice user, struct slice subject_key,
-                     struct slice login, bool *found)
+/* An account stores its subject in place of a login that the provider has not sent. */
+static int compare_logins(struct oidc_call *call, struct slice subject_key, struct namesake *other)
 {
+    struct task *task = call->rpc->task;
+    const struct oidc_person *person = &call->person;
     struct item_view first, latest;
-    int err = db_get(task, KEY(USER_STREAM, user), subject_key, &first);
-    if (err == 0) err = db_get(task, KEY(USER_STREAM, user), slice_str(LOGIN_EMAIL), &latest);
-    *found = err == 0 && (slice_equal(first.value, login) || slice_equal(latest.value, login));
-    return err;
+    int err = db_get(task, KEY(USER_STREAM, other->user), subject_key, &first);
+    if (err == 0)
+        err = db_get(task, KEY(USER_STREAM, other->user), slice_str(LOGIN_EMAIL), &latest);
+    if (err != 0) return err;
+    bool unknown = person->login[0] == '\0' || slice_is(first.value, person->subject);
+    other->same_login =
+        unknown || slice_is(first.value, person->login) || slice_is(latest.value, person->login);
+    return 0;
 }
 
 /* Prefer an account that also has the same login. */
@@ -219,7 +225,7 @@ static int find_namesake(struct oidc_call *call, const struct account *account,
         if (err != 0 || slice_equal(key, account->login_stream)) continue;
         err = subject_find(task, key, &user);
         if (err == 0) *out = (struct namesake){.issuer = all[i].url, .user = user};
-        if (err == 0) err = has_login(task, user, key, account->login, &out->same_login);
+        if (err == 0) err = compare_logins(call, key, out);
         if (err == ERR_NOT_FOUND) err = 0;
     }
     return err;
@@ -240,10 +246,10 @@ static int find_or_claim(struct oidc_call *call, struct account *account, struct
     if (err != 0) return err;
     if (namesake->same_login) {
         snprintf(call->why, sizeof(call->why),
-                 "%.*s has this subject and login under another issuer. Link that account with "
+                 "the account %.*s has the subject %.64s under another issuer. Link it with "
                  "`parley sso link`, or if only the URL has changed, run: parley sso move %s %s",
-                 (int)namesake->user.len, (const char *)namesake->user.data, namesake->issuer,
-                 call->settings->issuer);
+                 (int)namesake->user.len, (const char *)namesake->user.data, call->person.subject,
+                 namesake->issuer, call->settings->issuer);
         return ERR_PERM;
     }
     account_id(slice_str(""), id);

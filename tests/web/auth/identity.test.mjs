@@ -337,9 +337,12 @@ test('accounts follow the provider to a new URL, but only once that is declared'
     await until('the advice', () => cluster.log.includes(advice));
     assert.doesNotMatch(cluster.log, /second account/);
 
-    // With another address, the same subject may be another person.
     const provider = providers.at(-1);
     const claimsOf = provider.claimsOf.bind(provider);
+    provider.claimsOf = (sub) => ({ sub });
+    assert.equal((await visitProvider('zoe')).hash, '#signin=odd', 'without an address');
+
+    // With another address, the same subject may be another person.
     provider.claimsOf = (id) => ({ ...claimsOf(id), email: `${id}@new.example.org` });
     const [duplicate, hired] = [await singleSignOn('zoe'), await singleSignOn('hired')];
     provider.claimsOf = claimsOf;
