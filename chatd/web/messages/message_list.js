@@ -515,7 +515,7 @@ export class MessagesView {
         if (!reader) return;
         const above = root.scrollTop;
         // A list may be only a little taller than the screen. A reader at its top has left the end,
-        // and returns only by scrolling down, however many rows are then added above.
+        // and stays away until the end comes closer, however many rows are then added above.
         const staysUp = this.leftEndBy > 0 && below > this.leftEndBy - 1;
         this.leftEndBy = below >= 1 && (below >= above + 1 || staysUp) ? below : 0;
         const nearEnd = below < NEAR_END_PX && this.leftEndBy === 0;
