@@ -3,6 +3,7 @@
 
 #include "chatd/health/checks.h"
 #include "raft/program/cert.h"
+#include "raft/program/drill.h"
 
 enum {
     HOUR_MS = 3600 * 1000,
@@ -129,7 +130,7 @@ static void ldap_sync_failed(const struct health_facts *facts, struct buf *lines
 
 static void backup_old(const struct health_facts *facts, struct buf *lines)
 {
-    if (facts->reports == NULL) return;
+    if (facts->reports == NULL || drill_is_active()) return; /* A drill refuses backups. */
     if (facts->verified_ms == 0)
         buf_str(lines, "there is no verified backup yet: see `parley backup --help`\n");
     else if (facts->now_ms - facts->verified_ms > BACKUP_AGE_MS_MAX)

@@ -12,7 +12,7 @@ kit_tests(backup_manual_test cut_test repository_test restore_layout_test)
 kit_test(superseded_test process superseded_test NEEDS logd)
 kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test second_restore_test)
 kit_test_per_class(restore process repartition_test)
-kit_test(drill_test process drill_test Drill DryRun MissingContent)
+kit_test(drill_test process drill_test Drill DryRun MissingContent NEEDS sanitized)
 kit_test(drill_release_test upgrade drill_test Release FIXTURES release_0_4)
 web_tests(process release restore)
 

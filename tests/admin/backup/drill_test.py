@@ -201,6 +201,7 @@ class Drill(DrillCase):
         self.drill("missing").want("a mistake leaves the drill running", 1)
         self.assertEqual(user.ask("org.get")["name"], "[Drill] Parley")
         self.assertNotIn("supersedes", cli("status", "--json", *DRILL).json["nodes"][0]["status"]["map"])
+        self.assertNotIn("verified backup", cli("status", *DRILL).stdout, "a drill cannot be backed up")
         self.assertEqual(os.stat("dev").st_mode & 0o777, 0o700)
         self.assertEqual(self.drill("backups", "--partitions", 2, "--json").ok().json["partitions_count"], 2)
         cli("dev", "--fresh", *DRILL).want("a drill's folder", 2, "holds a restore drill")
