@@ -135,8 +135,8 @@ endfunction()
 
 # parley_fuzz(NAME LIBRARY RUNS FILE...): one libFuzzer target (clang only). It replays the seed inputs
 # of tests/fuzz, then mutates them for RUNS runs from a fixed random seed, which should take about a
-# second; tests/soak runs it longer.
-set(FUZZ_OPTIONS "-rss_limit_mb=1024 -timeout=10 -print_final_stats=0 -verbosity=0")
+# second; tests/soak runs it longer. By default, a crash exits with 77, which ctest would count as a skip.
+set(FUZZ_OPTIONS "-error_exitcode=1 -rss_limit_mb=1024 -timeout=10 -print_final_stats=0 -verbosity=0")
 function(parley_fuzz name library runs)
   if(CMAKE_C_COMPILER_ID MATCHES Clang AND SANITIZE MATCHES address)
     add_executable(${name})

@@ -432,6 +432,7 @@ static void outcome_get(struct reader *r, struct producer_base *base, struct pro
     out->first = records == 0 ? 0 : base->last + read_varint(r);
     out->last = records == 0 ? 0 : out->first + records - 1;
     out->version = base->version + unzigzag(read_varint(r));
+    if (records != 0 && out->first == 0) r->failed = true; /* Seqs start at 1. */
     if (records != 0) base->last = out->last;
     base->version = out->version;
 }
