@@ -21,6 +21,12 @@ const EXIT_UNHEALTHY = 10;
 const numbers = (count) => Array.from({ length: count }, (_, i) => i + 1);
 const hasExited = (child) => child.exitCode !== null || child.signalCode !== null;
 
+/* libfaketime's shared memory outlives a killed process, and would break another with that pid. */
+function removeFakeClock(pid) {
+    for (const file of [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`])
+        fs.rmSync(`/dev/shm/${file}`, { force: true });
+}
+
 export class Cluster {
     nodes = [1];
     #children = new Map(); // By name, as are the next two.
@@ -238,6 +244,7 @@ export class Cluster {
         const child = spawn(path.join(build, name.split('-')[0]), args, settings);
         fs.closeSync(log);
         assert.ok(child.pid, `cannot start ${child.spawnfile}`);
+        if (settings.env.LD_PRELOAD) child.once('exit', () => removeFakeClock(child.pid));
         fs.writeFileSync(this.path(`${name}.pid`), `${child.pid}\n`);
         this.#children.set(name, child);
         this.#lastOptions.set(name, options);

@@ -1,6 +1,5 @@
 /* tests/model/deployment.mjs -- a cluster with two front-ends, its stand-in servers, and its
  * clock. */
-import { rmSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
@@ -74,11 +73,6 @@ export class Deployment {
             ? ['--opensearch', this.opensearch, '--opensearch-prefix', 'model']
             : ['--index', this.cluster.path(`index-${front}`)];
         await this.cluster.startFront(front, [...this.options, ...search]);
-        // libfaketime's shared memory would outlive a kill, and then break a process with that pid.
-        for (const name of this.cluster.running()) {
-            rmSync(`/dev/shm/faketime_shm_${this.cluster.pid(name)}`, { force: true });
-            rmSync(`/dev/shm/sem.faketime_sem_${this.cluster.pid(name)}`, { force: true });
-        }
         this.#clients.get(front)?.close();
         this.#clients.set(front, new User(this.origin(front)));
     }
