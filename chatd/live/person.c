@@ -132,6 +132,9 @@ static void person_item(void *arg, const struct item_view *item)
         person->seen_ms = slice_integer(item->value);
     } else if (slice_equal(item->key, slice_str(USER_QUIET))) {
         person->privacy.quiet_ms = slice_integer(item->value);
+    } else if (slice_is(item->key, USER_ERASED)) {
+        person->privacy.erased = !item->dropped;
+        env_defer(person->worker->env, &person->timers.push);
     } else if (slice_equal(item->key, slice_str(USER_PROFILE_VERSION))) {
         person_profile(person, item->version);
     } else if (key_strip(item->key, USER_BLOCK, &user)) {
@@ -302,8 +305,10 @@ void person_write(const struct person *person, struct slice watcher, struct buf 
     if (!person->seen || !person->loaded) return;
     out_object(out);
     out_key_string(out, "u", person_user(person));
-    if (block_contains(person, watcher)) {
+    bool blocked = block_contains(person, watcher);
+    if (blocked || person->privacy.erased) {
         out_key_bool(out, "on", false);
+        if (!blocked && person->profile > 0) out_key_uint(out, "ver", person->profile);
         out_object_end(out);
         return;
     }

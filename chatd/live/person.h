@@ -65,6 +65,7 @@ struct person_timers {
 struct person_privacy {
     int64_t quiet_ms;  /* Do not disturb until then. */
     bool receipts_off; /* Others must not see how far they have read. */
+    bool erased;       /* They appear offline to everybody, because their block list is gone. */
 };
 
 struct person {

@@ -187,3 +187,23 @@ Test(propagation, a_login_that_a_deactivation_overtakes_is_closed)
     ws_close(&eve.ws);
     free(token);
 }
+
+/* Erasure deletes the block list, possibly before the user's connections have closed. */
+Test(propagation, erasing_a_user_shows_no_presence_to_those_they_blocked)
+{
+    struct talker ann;
+    must("ann#", "send", DIRECT ",'key':'k','k':'msg','b':{'text':'hi'}");
+    must("bob#", "me.block", "'user':'ann#'");
+    scene_connect(&ann, "ann#");
+    submit(&ann, "open", DIRECT);
+    cr_assert_eq(status_of(&ann), 200);
+    submit(&ann, "pres.watch", DIRECT ",'users':['bob#']");
+    cr_assert_eq(status_of(&ann), 200);
+    hold_link();
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase u/bob1"), 0);
+    release_link();
+    cr_assert_eq(listen_for(&ann, 3000), 0);
+    cr_expect_gt(occurrences("'on':false"), 0);
+    cr_expect_eq(occurrences("'on':true") + occurrences("'last':1"), 0);
+    ws_close(&ann.ws);
+}
