@@ -205,7 +205,8 @@ static int compare_logins(struct oidc_call *call, struct slice subject_key, stru
     if (err == 0)
         err = db_get(task, KEY(USER_STREAM, other->user), slice_str(LOGIN_EMAIL), &latest);
     if (err != 0) return err;
-    bool unknown = person->login[0] == '\0' || slice_is(first.value, person->subject);
+    bool unknown =
+        person->incomplete || person->login[0] == '\0' || slice_is(first.value, person->subject);
     other->same_login =
         unknown || slice_is(first.value, person->login) || slice_is(latest.value, person->login);
     return 0;
@@ -246,8 +247,8 @@ static int find_or_claim(struct oidc_call *call, struct account *account, struct
     if (err != 0) return err;
     if (namesake->same_login) {
         snprintf(call->why, sizeof(call->why),
-                 "the account %.*s has the subject %.64s under another issuer. Link it with "
-                 "`parley sso link`, or if only the URL has changed, run: parley sso move %s %s",
+                 "the account %.*s has the subject %.64s under another issuer. If only the URL "
+                 "has changed, run: parley sso move %s %s; otherwise link or unlink that account",
                  (int)namesake->user.len, (const char *)namesake->user.data, call->person.subject,
                  namesake->issuer, call->settings->issuer);
         return ERR_PERM;

@@ -344,6 +344,9 @@ test('accounts follow the provider to a new URL, but only once that is declared'
 
     // With another address, the same subject may be another person.
     provider.claimsOf = (id) => ({ ...claimsOf(id), email: `${id}@new.example.org` });
+    provider.userinfoStatus = 503;
+    assert.equal((await visitProvider('zoe')).hash, '#signin=odd', 'with incomplete claims');
+    provider.userinfoStatus = 200;
     const [duplicate, hired] = [await singleSignOn('zoe'), await singleSignOn('hired')];
     provider.claimsOf = claimsOf;
     assert.notEqual(duplicate.id, zoe.id);
