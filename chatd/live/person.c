@@ -123,6 +123,7 @@ static void person_item(void *arg, const struct item_view *item)
     struct person *person = arg;
     struct slice chat, user;
     struct listing listing;
+    if (slice_is(item->key, USER_OFF)) person->privacy.deactivated = !item->dropped;
     if (!item->cursor && key_strip(item->key, USER_CHAT, &chat)) {
         if (listing_decode(item->value, &listing) == 0)
             person_chat_item(person, chat, listing.member, item->version);
@@ -306,7 +307,7 @@ void person_write(const struct person *person, struct slice watcher, struct buf 
     out_object(out);
     out_key_string(out, "u", person_user(person));
     bool blocked = block_contains(person, watcher);
-    if (blocked || person->privacy.erased) {
+    if (blocked || (person->privacy.erased && person->privacy.deactivated)) {
         out_key_bool(out, "on", false);
         if (!blocked && person->profile > 0) out_key_uint(out, "ver", person->profile);
         out_object_end(out);
