@@ -202,7 +202,7 @@ MUST_CHECK int identities_reconcile(struct task *task, struct revocations *all, 
 bool list_stream_is(struct slice stream);
 /* Append the items of such a stream to `out`, in the format of revocation.bytes. */
 MUST_CHECK int list_gather(struct task *task, struct slice stream, struct buf *out);
-/* Remove the items that the REVOKED_LIST entry lacks. */
+/* Remove the items that the REVOKED_LIST entry lacks, and end the series that no longer repeat. */
 MUST_CHECK int list_redo(struct task *task, const struct revocation *one);
 
 /* ---- revocations_redo.c ---- */
