@@ -33,7 +33,12 @@ export class Cluster {
     #devArguments = new Map();
     #lastOptions = new Map();
     #ports;
-    #killAll = () => this.running().forEach((name) => this.signal(name, 'SIGKILL'));
+    #killAll = () => {
+        for (const name of this.running()) {
+            this.signal(name, 'SIGKILL');
+            if (process.env.LD_PRELOAD) removeFakeClock(this.pid(name)); // No exit event may follow.
+        }
+    };
 
     /* Only a folder and ports, and whatever setUp(cluster) adds. `build` is the programs' folder. */
     static async create({ build = BUILD } = {}, setUp = () => {}) {
