@@ -205,8 +205,10 @@ static int compare_logins(struct oidc_call *call, struct slice subject_key, stru
     if (err == 0)
         err = db_get(task, KEY(USER_STREAM, other->user), slice_str(LOGIN_EMAIL), &latest);
     if (err != 0) return err;
+    /* Without the userinfo response, the login may be a username that stands in for the address. */
+    bool provisional = person->incomplete && !person->email_is_verified;
     bool unknown =
-        person->incomplete || person->login[0] == '\0' || slice_is(first.value, person->subject);
+        provisional || person->login[0] == '\0' || slice_is(first.value, person->subject);
     other->same_login =
         unknown || slice_is(first.value, person->login) || slice_is(latest.value, person->login);
     return 0;
@@ -247,8 +249,10 @@ static int find_or_claim(struct oidc_call *call, struct account *account, struct
     if (err != 0) return err;
     if (namesake->same_login) {
         snprintf(call->why, sizeof(call->why),
-                 "the account %.*s has the subject %.64s under another issuer. If only the URL "
-                 "has changed, run: parley sso move %s %s; otherwise link or unlink that account",
+                 "%sthe account %.*s has the subject %.64s under another issuer. For a new "
+                 "provider, see parley sso link. If only the URL has changed, run: "
+                 "parley sso move %s %s",
+                 call->person.incomplete ? "the userinfo request failed, and " : "",
                  (int)namesake->user.len, (const char *)namesake->user.data, call->person.subject,
                  namesake->issuer, call->settings->issuer);
         return ERR_PERM;

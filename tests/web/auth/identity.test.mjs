@@ -17,8 +17,9 @@ const EMAIL_KEY = 'login/email'; // Both an SSO login and an unlink write it whe
 let cluster, mailbox, boss;
 
 /* Each provider has its own URL, and all of them use a person's name as the subject. */
-async function switchProvider() {
+async function switchProvider(options) {
     const provider = await IdentityProvider.start([cluster.url(1), cluster.url(1)]);
+    if (options) provider.renew('first', options);
     if (providers.push(provider) > 1) await cluster.stopFront(1);
     await cluster.startFront(1, [
         ...['--oidc', provider.issuer, '--oidc-client', provider.client],
@@ -344,9 +345,6 @@ test('accounts follow the provider to a new URL, but only once that is declared'
 
     // With another address, the same subject may be another person.
     provider.claimsOf = (id) => ({ ...claimsOf(id), email: `${id}@new.example.org` });
-    provider.userinfoStatus = 503;
-    assert.equal((await visitProvider('zoe')).hash, '#signin=odd', 'with incomplete claims');
-    provider.userinfoStatus = 200;
     const [duplicate, hired] = [await singleSignOn('zoe'), await singleSignOn('hired')];
     provider.claimsOf = claimsOf;
     assert.notEqual(duplicate.id, zoe.id);
@@ -510,4 +508,19 @@ test('accounts that come back with a second restore regain no revoked access', a
     const returned = await singleSignOn('returning');
     assert.equal(await returned.status('invites'), 403);
     await returned.ask('hist', { c });
+});
+
+test('without userinfo, only a verified address tells two users of one subject apart', async () => {
+    await switchProvider();
+    const quinn = await singleSignOn('quinn');
+    await switchProvider({ idClaims: ['preferred_username', 'email', 'email_verified'] });
+    const provider = providers.at(-1);
+    provider.userinfoStatus = 503;
+
+    provider.claimsOf = (sub) => ({ sub, preferred_username: 'quinn.k' });
+    assert.equal((await visitProvider('quinn')).hash, '#signin=odd');
+    await until('the reason', () => /userinfo request failed.*subject quinn/.test(cluster.log));
+
+    provider.claimsOf = (sub) => ({ sub, email: 'another@example.org', email_verified: true });
+    assert.notEqual((await singleSignOn('quinn')).id, quinn.id);
 });

@@ -72,8 +72,9 @@ export class IdentityProvider {
     }
 
     /* It forgets everybody, and signs by another key from now on. With groupsScope, groups
-     * have a scope of their own. metadata is added to the client's registration. */
-    renew(kid, { keyType = 'rsa', groupsScope = false, metadata = {} } = {}) {
+     * have a scope of their own. metadata is added to the client's registration, and
+     * idClaims to the claims of the ID token. */
+    renew(kid, { keyType = 'rsa', groupsScope = false, metadata = {}, idClaims = [] } = {}) {
         const client = {
             client_id: CLIENT,
             client_secret: SECRET,
@@ -88,7 +89,7 @@ export class IdentityProvider {
             cookies: { keys: ['signs cookies'] },
             scopes: groupsScope ? ['openid', 'email', 'profile', 'groups'] : ['openid'],
             claims: {
-                openid: ['sub', 'roles'], // Only these are in the ID token.
+                openid: ['sub', 'roles', ...idClaims], // Only these are in the ID token.
                 email: ['email', 'email_verified'],
                 ...(groupsScope
                     ? { profile: ['name'], groups: ['groups'] }
