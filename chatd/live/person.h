@@ -65,7 +65,8 @@ struct person_timers {
 struct person_privacy {
     int64_t quiet_ms;  /* Do not disturb until then. */
     bool receipts_off; /* Others must not see how far they have read. */
-    /* While both are set, the user appears offline to everybody: their block list is gone. */
+    /* Erasure deletes the block list, so an erased user appears offline to everybody, unless an
+     * operator activates the account again. */
     bool erased, deactivated;
 };
 

@@ -205,5 +205,13 @@ Test(propagation, erasing_a_user_shows_no_presence_to_those_they_blocked)
     cr_assert_eq(listen_for(&ann, 3000), 0);
     cr_expect_gt(occurrences("'on':false"), 0);
     cr_expect_eq(occurrences("'on':true") + occurrences("'last':1"), 0);
+
+    /* An account that is activated again has a presence like any other. */
+    struct talker returned;
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user activate u/bob1"), 0);
+    connect_as(&returned, &cluster, "bob1", "phone", 2);
+    cr_assert_eq(listen_for(&ann, 3000), 0);
+    cr_expect_gt(occurrences("'on':true"), 0);
+    ws_close(&returned.ws);
     ws_close(&ann.ws);
 }
