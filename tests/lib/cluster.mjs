@@ -36,7 +36,7 @@ export class Cluster {
     #killAll = () => {
         for (const name of this.running()) {
             this.signal(name, 'SIGKILL');
-            if (process.env.LD_PRELOAD) removeFakeClock(this.pid(name)); // No exit event may follow.
+            removeFakeClock(this.pid(name)); // No exit event may follow.
         }
     };
 
