@@ -250,8 +250,8 @@ static int find_or_claim(struct oidc_call *call, struct account *account, struct
     if (namesake->same_login) {
         snprintf(call->why, sizeof(call->why),
                  "%sthe account %.*s has the subject %.64s under another issuer. For a new "
-                 "provider, see parley sso link. If only the URL has changed, run: "
-                 "parley sso move %s %s",
+                 "provider, link it to its owner, who may be someone else. If only the URL has "
+                 "changed, run: parley sso move %s %s",
                  call->person.incomplete ? "the userinfo request failed, and " : "",
                  (int)namesake->user.len, (const char *)namesake->user.data, call->person.subject,
                  namesake->issuer, call->settings->issuer);

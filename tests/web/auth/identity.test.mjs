@@ -521,6 +521,11 @@ test('without userinfo, only a verified address tells two users of one subject a
     assert.equal((await visitProvider('quinn')).hash, '#signin=odd');
     await until('the reason', () => /userinfo request failed.*subject quinn/.test(cluster.log));
 
+    provider.claimsOf = (sub) => ({ sub, email: 'quinn@example.org', email_verified: true });
+    assert.equal((await visitProvider('quinn')).hash, '#signin=odd', 'the same address');
+    provider.claimsOf = (sub) => ({ sub, email: 'another@example.org', email_verified: false });
+    assert.equal((await visitProvider('quinn')).hash, '#signin=odd', 'an unverified address');
+
     provider.claimsOf = (sub) => ({ sub, email: 'another@example.org', email_verified: true });
     assert.notEqual((await singleSignOn('quinn')).id, quinn.id);
 });
