@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(parley VERSION 0.5.0 LANGUAGES C)
+project(parley VERSION 0.6.0 LANGUAGES C)
 
 set(SANITIZE "" CACHE STRING "Sanitizers to build with: empty, address,undefined or thread")
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
