@@ -15,7 +15,6 @@
 #include "chatd/db/directory.h"
 #include "log/base/bytes.h"
 #include "log/base/escape.h"
-#include "log/base/level.h"
 
 enum { UNCONFIRMED_SHOWN_MAX = 10 };
 
@@ -253,17 +252,14 @@ static int choose_address(struct import *import, sqlite3_stmt *person, struct ma
  * existing account's role. */
 static int report_guest(struct import *import, sqlite3_stmt *person, const struct match *match)
 {
-    struct item_view guest = {.version = client_level(import->link->client) >= LEVEL_GUESTS};
+    struct item_view guest = {0};
     struct slice stream = db_name(import->task, USER_STREAM, match->id);
     int err = match->exists ? db_get(import->task, stream, slice_str(USER_GUEST), &guest) : 0;
-    if (guest.version != 0)
+    if (!match->exists || guest.version != 0)
         remark(import, person, PLACE, "note", "guests, who can see only their own chats");
-    else if (match->exists)
-        remark(import, person, PLACE, "left out",
-               "guest roles of users who already have a member's account");
     else
         remark(import, person, PLACE, "left out",
-               "guest roles, which need `parley cluster upgrade`");
+               "guest roles of users who already have a member's account");
     return err;
 }
 
@@ -366,8 +362,7 @@ static int create_account(struct import *import, sqlite3_stmt *person)
                               .name = sql_text(person, NAME),
                               .confirmed = true,
                               .off = sqlite3_column_int(person, GONE) != 0};
-    if (sqlite3_column_int(person, GUEST) && client_level(import->link->client) >= LEVEL_GUESTS)
-        account.rank = slice_str(RANK_GUEST);
+    if (sqlite3_column_int(person, GUEST)) account.rank = slice_str(RANK_GUEST);
     int err = claim_login(import, person, &account.login_stream);
     if (account.login_stream.len > 0) account.login = sql_text(person, LOGIN);
     return err != 0 ? err : account_create(import->task, &account);

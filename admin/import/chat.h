@@ -10,8 +10,7 @@
 #include "chatd/db/lists.h"
 
 /* The size of the CHAT_IMPORT attribute, which holds the chat's `origin` followed by eight zero
- * bytes. Version 0.2 expects a hash of the events in those bytes. The zeroes never match, so the
- * 0.2 importer leaves the chat alone. */
+ * bytes. Those bytes are never read: in a chat that version 0.2 imported, they hold a hash. */
 enum { ORIGIN_BYTES = 16 };
 
 struct imported_chat {

@@ -21,7 +21,6 @@
 #include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/stream/times.h"
 
 /* ---- creating the chat ---- */
@@ -67,20 +66,15 @@ static int open_chat(struct imported_chat *chat)
 
 /* ---- writing the chat ---- */
 
-/* Give a channel the settings that match Slack's and Mattermost's behavior, as far as the cluster
- * level allows. Below LEVEL_WORKPLACE, channels cannot be archived, so an archived channel becomes
- * one where only admins can post. */
+/* Give a channel the settings that match Slack's and Mattermost's behavior. */
 static void describe_channel(const struct imported_chat *chat, struct db_txn *txn)
 {
-    bool upgraded = client_level(chat->task->client) >= LEVEL_WORKPLACE;
-    bool open = chat->kind == STAGED_OPEN;
-    struct slice settings =
-        task_format(chat->task, "{\"history\":\"all\"%s%s%s%s}", open ? ",\"join\":\"open\"" : "",
-                    chat->archived && !upgraded ? ",\"send\":\"admins\"" : "",
-                    open && upgraded ? ",\"preview\":\"open\"" : "",
-                    open && upgraded ? ",\"add\":\"members\",\"topic\":\"members\"" : "");
-    group_write_settings(txn, settings.data, chat->archived && upgraded);
-    if (chat->topic.len > 0 && upgraded) db_set(txn, slice_str(CHAT_TOPIC), chat->topic);
+    const char *settings = chat->kind == STAGED_OPEN
+                               ? "{\"history\":\"all\",\"join\":\"open\",\"preview\":\"open\","
+                                 "\"add\":\"members\",\"topic\":\"members\"}"
+                               : "{\"history\":\"all\"}";
+    group_write_settings(txn, settings, chat->archived);
+    if (chat->topic.len > 0) db_set(txn, slice_str(CHAT_TOPIC), chat->topic);
 }
 
 /* Mark the chat as complete, which makes it usable. The two members of a direct chat are added only
@@ -245,9 +239,6 @@ static int import_chat(struct imported_chat *chat)
     struct item_view deleted = {0};
     if (err == 0) err = db_get(chat->task, chat->id, slice_str(CHAT_DELETED), &deleted);
     if (deleted.version != 0) return skip_chat(chat, &plan, "chats that have been deleted here");
-    if (chat->topic.len > 0 && client_level(chat->task->client) < LEVEL_WORKPLACE)
-        stage_left_out(chat->stage, "channel topics, which need `parley cluster upgrade`",
-                       chat->title.data);
     if (err == 0) err = write_chat(chat, &plan);
     if (err != ERR_FOREIGN) return err;
     import->count.chats_other++;

@@ -38,12 +38,8 @@ static int write_one(struct import *import, const struct store_query *list, cons
     struct item_view earlier;
     const char *reason = read_image(import, path, &image);
     if (reason != NULL) return skip(import, reason, text);
-    if (client_level(task->client) < LEVEL_CUSTOM_EMOJI)
-        return skip(import, "custom emoji, which need cluster level 10", text);
     if (!custom_emoji_name_valid(name))
         return skip(import, "custom emoji with invalid names", text);
-    if (client_level(task->client) < custom_emoji_level(name, image.len))
-        return skip(import, "custom emoji whose size or name needs cluster level 14", text);
     int err =
         db_get(task, slice_str(CUSTOM_EMOJI_STREAM), KEY(CUSTOM_EMOJI_IMPORTED, name), &earlier);
     if (err != 0) return err;

@@ -9,7 +9,6 @@
 #include "admin/import/emails.h"
 #include "admin/import/owners.h"
 #include "admin/import/report.h"
-#include "log/base/level.h"
 
 struct import_options {
     const char *files, *emails, *report, *replace;
@@ -100,8 +99,6 @@ static int read_archive(struct import *import, const struct import_options *opti
 /* Run all checks that can reject the import. This writes nothing. */
 static int check_cluster(struct import *import, const struct import_options *options)
 {
-    if (client_level(import->link->client) < LEVEL_LISTS)
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     int err = chats_find_earlier(import);
     int rv = err == 0 ? accounts_match(import, options->unconfirmed) : 0;
     if (err == 0 && rv == 0) err = erased_find(import);

@@ -12,11 +12,9 @@
 #include "chatd/db/org_profile.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
-    LEVEL_ADOPTED_CHANNELS = LEVEL_HOLDS,
     /* Cut a title to this length, so that it still fits in 256 bytes with a suffix such as "-2". */
     STEM_BYTES_MAX = 240,
     SUFFIXES_MAX = 100,
@@ -44,9 +42,7 @@ static int may_adopt(const struct imported_chat *chat, struct slice id, bool *ma
     struct org_profile org;
     struct group_state state;
     *may = false;
-    if (chat->archived || chat->generation > 0 ||
-        client_level(chat->task->client) < LEVEL_ADOPTED_CHANNELS)
-        return 0;
+    if (chat->archived || chat->generation > 0) return 0;
     int err = org_profile_read(chat->task, &org);
     if (err != 0 || !slice_in(id, org.channels, org.channels_count)) return err;
     err = group_state_read(chat->task, id, &state);

@@ -16,8 +16,8 @@
 enum {
     TITLE_BYTES_MAX = 256, /* The same limit as in chat.new. */
     FILES_MAX = 10,        /* The most files per message, as in the `send` operation. */
-    /* The most reactions to import per message. Below cluster level 10, a message can have only
-     * 1,000 reactions, edits and pins in total, so leave some room. */
+    /* The most reactions to import per message. This is well below the server's limit, so that
+     * users can still react to the message. */
     REACTIONS_MAX = 900,
     EMOJI_BYTES_MAX = 64,
 };
