@@ -215,8 +215,7 @@ static int record_folder(const struct job *job)
     int rv = erasure_forecast(&job->folder, &rules, job->options->monthly, facts);
     int err = repository_record(&job->folder, &job->repository, job->options->monthly,
                                 json_incref(facts));
-    if (err != 0 && err != ERR_LEVEL)
-        folder_warn(job->folder.path, err, "`parley status` will not show this backup");
+    if (err != 0) folder_warn(job->folder.path, err, "`parley status` will not show this backup");
     return rv;
 }
 
@@ -339,19 +338,7 @@ static int nodes_check(const struct job *job)
     if (survey_cluster(&job->survey) == 0)
         return cli_fail(EXIT_UNHEALTHY,
                         "nothing to back up: none of the reachable nodes belongs to a cluster yet");
-    for (unsigned i = 0; i < job->cli->nodes_count; i++)
-        if (survey_number(job->survey.nodes[i].tree, "backup") > 0) return 0;
-    return cli_fail(EXIT_FAILED,
-                    "none of the reachable nodes supports backups: upgrade them to this version");
-}
-
-static int disks_check(const struct job *job)
-{
-    for (unsigned i = 0; i < job->cli->nodes_count; i++)
-        if (rows_copy_can_use(&job->survey, i)) return 0;
-    return cli_fail(EXIT_FAILED,
-                    "all nodes have full disks, and need Parley 0.4 or later to be backed up like "
-                    "that. Upgrade one, or stop logd and copy its data directory");
+    return 0;
 }
 
 static int warn_of_months(const struct backup_folder *folder)
@@ -419,7 +406,6 @@ static int run_with(struct cli *cli, struct backup_options *options)
     int rv = nodes_poll(cli, &job.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&job);
-    if (rv == 0) rv = disks_check(&job);
     if (rv == 0) rv = cli_connect(cli);
     job.link = cli->link;
     if (rv == 0) rv = enter_destination(&job, options);

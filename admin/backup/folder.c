@@ -105,8 +105,7 @@ static int key_read(const char *path, struct sealed_key *out)
 }
 
 /* Choose the key for this folder. Version 0.2 treated a byte order mark in the key file as part of
- * the key. Folders created by 0.2 keep using that key, so that 0.2 can still restore from them
- * after a downgrade. */
+ * the key. Folders created by 0.2 keep using that key. */
 static void key_choose(struct backup_folder *folder)
 {
     struct sealed_key older = {.given = true};

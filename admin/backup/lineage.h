@@ -6,7 +6,7 @@
  * counters. Counters never decrease within one history, so a lower counter proves a rollback.
  *
  * A lineage is the list of these counters, each encoded as {u64 folder, u64 generation}. It is
- * empty while the cluster level is below LEVEL_HOLDS.
+ * empty in a revocations file of version 1.
  *
  * Thread: the functions block, and run the event loop. Errors: 0, or an ERR_*. Tests:
  * rollback_test. */

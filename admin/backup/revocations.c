@@ -170,7 +170,7 @@ uint64_t revocations_digest(const struct revocations *revocations)
 void revocations_encode(const struct revocations *revocations, struct buf *out)
 {
     buf_put(out, magic, sizeof(magic));
-    buf_u32(out, revocations->has_policies ? VERSION_POLICIES : VERSION_FIRST);
+    buf_u32(out, VERSION_POLICIES);
     buf_u64(out, revocations->cluster);
     buf_u64(out, (uint64_t)revocations->time_ms);
     buf_varint(out, revocations->parts_count);
@@ -178,7 +178,7 @@ void revocations_encode(const struct revocations *revocations, struct buf *out)
         buf_u64(out, revocations->marks[i].index);
         buf_u64(out, (uint64_t)revocations->marks[i].time_ms);
     }
-    if (revocations->has_policies) buf_slice(out, buf_bytes(&revocations->lineage));
+    buf_slice(out, buf_bytes(&revocations->lineage));
     for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
         buf_put(out, one->key.data, one->key.len);
         buf_varint(out, one->index);

@@ -8,7 +8,6 @@
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
 #include "admin/cluster/conditions.h"
-#include "log/base/level.h"
 
 #define SUFFIX ".revocations"
 
@@ -153,14 +152,12 @@ static int record_changes(struct cli_link *link, enum revocations_mode mode,
     if (err != 0) return err;
     if (!lineage_follows(buf_bytes(lineage), buf_bytes(&known->lineage))) return ERR_RESET;
     bool older = !known->has_policies && known->parts_count > 0;
-    known->has_policies = client_level(link->client) >= LEVEL_HOLDS;
     err = revocations_note(link, known);
-    if (err != 0 || !older || (mode != REVOCATIONS_REBUILD && !known->has_policies)) return err;
+    if (err != 0 || !older) return err;
     /* The file was version 1, so scan the whole cluster again. That version has no retention
      * policies, and no lineage (lineage.h) to prove that the cluster was not rolled back. */
     if (mode == REVOCATIONS_REBUILD) revocations_free(known);
     memset(known->marks, 0, sizeof(known->marks));
-    known->has_policies = client_level(link->client) >= LEVEL_HOLDS;
     return revocations_note(link, known);
 }
 
@@ -181,7 +178,7 @@ static int refresh(const struct backup_folder *folder, enum revocations_mode mod
     known->time_ms = time_ms;
     *changed = mode != REVOCATIONS_TRY || revocations_digest(known) != digest;
     if (!*changed) memcpy(known->marks, marks, sizeof(known->marks));
-    if (err == 0 && *changed && known->has_policies) {
+    if (err == 0 && *changed) {
         err = lineage_advance(folder);
         if (err == 0) err = lineage_read(folder->link, &known->lineage);
     }

@@ -8,9 +8,6 @@
 #include "admin/cli/sync.h"
 #include "chatd/db/keys.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
-
-enum { LEVEL_LOST_IDENTITIES = LEVEL_HOLDS };
 
 struct slice identity_recorded(const struct buf *pairs)
 {
@@ -114,7 +111,7 @@ int identities_reconcile(struct task *task, struct revocations *all, struct slic
     struct db_txn *txn = db_txn(task, keys->stream);
     if (earlier->len > keys->earlier.len)
         db_set(txn, slice_str(KEYS_EARLIER), list_tail(buf_bytes(earlier), KEY_EARLIER_MAX));
-    if (lost->len > 0 && client_level(task->client) >= LEVEL_LOST_IDENTITIES)
+    if (lost->len > 0)
         db_set(txn, slice_str(KEYS_LOST), list_tail(buf_bytes(lost), KEY_EARLIER_MAX));
     return txn->txn.sets_count > 0 ? sync_commit(txn) : 0;
 }

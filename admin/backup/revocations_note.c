@@ -16,7 +16,6 @@
 #include "chatd/db/keys.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/client/restored.h"
 #include "raft/part/keep.h"
@@ -79,10 +78,8 @@ int access_gather(struct cli_link *link, struct slice stream, struct buf *out)
     return err;
 }
 
-static int record_access(struct recorder *recorder, struct slice user)
+static int record_access(struct recorder *recorder)
 {
-    bool in_version_1 = user.len > 0 || slice_is(recorder->stream, INVITES_STREAM);
-    if (!in_version_1 && !recorder->revocations->has_policies) return 0;
     struct revocation *one = entry_touch(recorder, REVOKED_ACCESS, slice_str(""));
     one->bytes.len = 0;
     if (slice_starts(recorder->stream, USER_STREAM)) {
@@ -94,7 +91,6 @@ static int record_access(struct recorder *recorder, struct slice user)
 
 static int record_forks(struct recorder *recorder)
 {
-    if (!recorder->revocations->has_policies) return 0;
     struct revocation *one = entry_touch(recorder, REVOKED_FORKS, slice_str(""));
     struct db_scan *scan = scan_attributes(recorder->link->task, recorder->stream, "");
     one->bytes.len = 0;
@@ -105,10 +101,8 @@ static int record_forks(struct recorder *recorder)
     return scan->err;
 }
 
-/* Release 0.4 cannot read a file with such an entry, so wait until a downgrade is impossible. */
 static int record_list(struct recorder *recorder)
 {
-    if (client_level(recorder->link->client) < LEVEL_OUTBOX) return 0;
     struct revocation *one = entry_touch(recorder, REVOKED_LIST, slice_str(""));
     one->bytes.len = 0;
     return list_gather(recorder->link->task, recorder->stream, &one->bytes);
@@ -117,7 +111,7 @@ static int record_list(struct recorder *recorder)
 static int record_limits(struct recorder *recorder)
 {
     struct group_state state;
-    if (recorder->limits_recorded || !recorder->revocations->has_policies) return 0;
+    if (recorder->limits_recorded) return 0;
     recorder->limits_recorded = true;
     int err = group_state_read(recorder->link->task, recorder->stream, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
@@ -158,11 +152,11 @@ static int record_policy(struct recorder *recorder)
 /* ---- members ---- */
 
 /* Whether to record that `user` joined the group. A join matters if the user was a member before. A
- * version 2 file also records every bot's join: when a bot's owner changes, the bot rejoins without
- * leaving first (chatd/bots/membership.h). */
+ * bot's join always matters: when a bot's owner changes, the bot rejoins without leaving first
+ * (chatd/bots/membership.h). */
 static bool join_matters(struct recorder *recorder, struct slice user)
 {
-    if (id_is_bot(user) && recorder->revocations->has_policies) return true;
+    if (id_is_bot(user)) return true;
     return revocations_find(recorder->revocations, REVOKED_MEMBER, recorder->stream, user, false) !=
            NULL;
 }
@@ -180,7 +174,7 @@ static int record_member(struct recorder *recorder, struct slice user, struct sl
     if (err != 0) return err;
     struct revocation *one = entry_touch(recorder, REVOKED_MEMBER, user);
     one->role = member.role;
-    one->first = recorder->revocations->has_policies ? member.joined : 0;
+    one->first = member.joined;
     one->banned = ban.version != 0;
     buf_keep(&one->bytes, by);
     return 0;
@@ -378,7 +372,7 @@ static int record_page(struct recorder *recorder, struct store_query *query)
 
 /* Record the revocations among the chat's events since the previous scan. The first query finds the
  * starting record by its timestamp. In later queries, the nodes filter out messages, edits and
- * reactions, if the cluster level supports that. */
+ * reactions. */
 static int record_events(struct recorder *recorder, seq_t last)
 {
     uint8_t skipped_kinds[6];
@@ -387,13 +381,12 @@ static int record_events(struct recorder *recorder, seq_t last)
     put_u16(skipped_kinds + 4, EVENT_REACT);
     struct store_query query = query_page(STORE_RECORDS_AT, recorder->stream, 1);
     query.from = (uint64_t)recorder->since_ms;
-    query.hot_only = client_level(recorder->link->client) >= LEVEL_COLD;
+    query.hot_only = true;
     int err = record_page(recorder, &query);
     query.kind = STORE_RECORDS;
     query.limit_count = SCAN_PAGE_ROWS;
     query.to = last;
-    if (client_level(recorder->link->client) >= LEVEL_LISTS &&
-        !slice_is(recorder->stream, REPORTS_STREAM))
+    if (!slice_is(recorder->stream, REPORTS_STREAM))
         query.prefix = (struct slice){skipped_kinds, sizeof(skipped_kinds)};
     while (err == 0 && query.from != 0 && query.from <= last)
         err = record_page(recorder, &query);
@@ -422,7 +415,7 @@ static int record_expired_events(struct recorder *recorder)
     struct store_query query = query_page(STORE_RECORDS_AT, recorder->stream, 1);
     if (chat_parse(recorder->stream, NULL, NULL) != CHAT_GROUP) return 0;
     query.from = (uint64_t)recorder->since_ms;
-    query.hot_only = client_level(recorder->link->client) >= LEVEL_COLD;
+    query.hot_only = true;
     int err = db_query(recorder->link->task, &query);
     /* ERR_COLD is not an error here, because record_cold_history will then record the membership.
      */
@@ -441,11 +434,11 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
     recorder->admins_recorded = recorder->limits_recorded = false;
     output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(recorder->streams_count));
     recorder->streams_count++;
-    if (access_stream_is(stream, &user)) return record_access(recorder, user);
+    if (access_stream_is(stream, &user)) return record_access(recorder);
     if (list_stream_is(stream)) return record_list(recorder);
     if (slice_is(stream, RESTORE_STREAM)) return record_forks(recorder);
-    int err = recorder->revocations->has_policies ? record_policy(recorder) : 0;
-    bool reports = recorder->revocations->has_policies && slice_is(stream, REPORTS_STREAM);
+    int err = record_policy(recorder);
+    bool reports = slice_is(stream, REPORTS_STREAM);
     if (err != 0 || (!reports && chat_parse(stream, NULL, NULL) == CHAT_INVALID)) return err;
     if (head->first > 1)
         entry_touch(recorder, REVOKED_MESSAGES, slice_str(""))->first = head->first;
@@ -462,6 +455,7 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
 int revocations_note(struct cli_link *link, struct revocations *revocations)
 {
     struct recorder recorder = {.link = link, .revocations = revocations};
+    revocations->has_policies = true;
     revocations->cluster = client_cluster(link->client);
     revocations->parts_count = client_partitions(link->client);
     for (unsigned i = 0; i < revocations->parts_count; i++) {

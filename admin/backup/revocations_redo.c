@@ -22,7 +22,6 @@
 #include "chatd/proto/out.h"
 #include "chatd/streams/namespace.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
@@ -129,7 +128,7 @@ static int page_delete(struct replay *replay, struct slice chat, const seq_t seq
     for (size_t i = *at; i < end; i++)
         if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(picks, seqs[i]);
     query.picks = buf_bytes(picks);
-    query.hot_only = client_level(replay->link->client) >= LEVEL_COLD;
+    query.hot_only = true;
     int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     seq_t seq = 0;

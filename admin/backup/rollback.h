@@ -3,8 +3,8 @@
  *
  * Such a cluster reuses Raft indexes for different writes, so an incremental backup would mix two
  * histories. Each backup therefore stores its number in the cluster, and a rollback loses that
- * number. A missing number suggests a rollback, but does not prove it. From cluster level
- * LEVEL_HOLDS on, lineage.h can prove a rollback, as long as the revocations file is intact.
+ * number. A missing number suggests a rollback, but does not prove it. lineage.h can prove a
+ * rollback, as long as the revocations file is intact.
  *
  * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
  * Format: log/FORMAT.md, chapter "A backup". Tests: backup_damage_test. */

@@ -58,9 +58,8 @@ static void add_name(void *arg, const char *name)
     memcpy(series->names[series->count++], name, strlen(name) + 1);
 }
 
-/* Whether a subfolder's name may come from a wrong clock. Below cluster level LEVEL_HOLDS,
- * scheduled backups took the month from the system clock instead of the cluster's trusted time
- * (db_expiry_ms). */
+/* Whether a subfolder's name may come from a wrong clock. If its revocations file is version 1,
+ * the month came from the system clock instead of the cluster's trusted time (db_expiry_ms). */
 static bool may_be_misdated(const struct backup_folder *folder, const char *name)
 {
     struct backup_folder subfolder = *folder;
@@ -139,10 +138,9 @@ int series_list(const struct backup_folder *folder, struct series *out)
 static void warn_of_other_history(const struct backup_folder *folder)
 {
     fprintf(stderr,
-            "parley: warning: %s was written after a rollback, or after a restore below cluster "
-            "level 10, so its deletions, bans, erasures and password changes are not applied: "
-            "repeat them, or restore a "
-            "backup from that folder\n",
+            "parley: warning: %s was written after a rollback, or after a restore that did not "
+            "record where it diverged, so its deletions, bans, erasures and password changes are "
+            "not applied: repeat them, or restore a backup from that folder\n",
             folder->path);
 }
 

@@ -6,7 +6,6 @@
 
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "raft/wire/links_msg.h"
 
 enum {
@@ -116,15 +115,13 @@ int transfer_fetch(struct task *task, struct window *window, struct client_rows 
                    int (*take)(void *arg, struct slice bytes), void *arg)
 {
     struct transfer_queue queue = {0};
-    bool pipelined = client_level(task->client) >= LEVEL_SCALE;
     uint64_t next = 0;
     unsigned tries = 0;
     int err = 0;
     while (err == 0 && rows->offset < rows->run_bytes) {
         if (queue.first == NULL)
             next = read_start(chunk_add(&queue, task, window), rows, rows->offset);
-        while (pipelined && next < rows->run_bytes &&
-               queue_has_space(&queue, task, window, INSTALL_CHUNK_BYTES))
+        while (next < rows->run_bytes && queue_has_space(&queue, task, window, INSTALL_CHUNK_BYTES))
             next = read_start(chunk_add(&queue, task, window), rows, next);
         err = chunk_wait(queue.first);
         struct slice bytes = buf_bytes(&queue.first->bytes);
@@ -149,9 +146,8 @@ static void write_done(struct client_seed *write, int err)
     chunk_end(CONTAINER_OF(write, struct transfer_chunk, write), err);
 }
 
-static void write_start(const struct transfer_sender *sender, struct transfer_chunk *chunk)
+static void write_start(struct transfer_chunk *chunk)
 {
-    chunk->write.seed.step = sender->support == TRANSFER_NO_OFFSETS ? SEED_BYTES : SEED_BYTES_AT;
     chunk_begin(chunk, chunk->bytes.len);
     client_seed(chunk->task->client, &chunk->write);
 }
@@ -164,7 +160,7 @@ static void writes_repeat(struct task *task, struct transfer_sender *sender)
         (void)chunk_wait(chunk);
     (void)!task_sleep(task, BUSY_PAUSE_MS);
     for (struct transfer_chunk *chunk = sender->queue.first; chunk != NULL; chunk = chunk->next)
-        write_start(sender, chunk);
+        write_start(chunk);
 }
 
 /* Wait until the node accepts the oldest chunk, and resend it for as long as the node is busy. This
@@ -172,16 +168,12 @@ static void writes_repeat(struct task *task, struct transfer_sender *sender)
 static int write_finish(struct task *task, struct transfer_sender *sender)
 {
     int err;
-    while ((err = chunk_wait(sender->queue.first)) != 0) {
-        bool unknown_step = err == ERR_CORRUPT && sender->support == TRANSFER_UNKNOWN;
-        if (!unknown_step && err != ERR_BUSY) {
-            queue_clear(&sender->queue);
-            return err;
-        }
-        if (unknown_step) sender->support = TRANSFER_NO_OFFSETS;
+    while ((err = chunk_wait(sender->queue.first)) == ERR_BUSY)
         writes_repeat(task, sender);
+    if (err != 0) {
+        queue_clear(&sender->queue);
+        return err;
     }
-    if (sender->support == TRANSFER_UNKNOWN) sender->support = TRANSFER_OFFSETS;
     queue_pop(&sender->queue);
     return 0;
 }
@@ -192,21 +184,19 @@ int transfer_send(struct task *task, struct transfer_sender *sender, unsigned no
     struct transfer_queue *queue = &sender->queue;
     while (queue->first != NULL) {
         bool refused = !queue->first->open && queue->first->err != 0;
-        if (!refused && sender->support == TRANSFER_OFFSETS &&
-            queue_has_space(queue, task, &sender->window, bytes.len))
-            break;
+        if (!refused && queue_has_space(queue, task, &sender->window, bytes.len)) break;
         int err = write_finish(task, sender);
         if (err != 0) return err;
     }
     struct transfer_chunk *chunk = chunk_add(queue, task, &sender->window);
     buf_put(&chunk->bytes, bytes.data, bytes.len);
-    chunk->write =
-        (struct client_seed){.node = node,
-                             .seed = {.from = sender->offset, .bytes = buf_bytes(&chunk->bytes)},
-                             .deadline_ms = SEND_MS,
-                             .done = write_done};
+    chunk->write = (struct client_seed){
+        .node = node,
+        .seed = {.step = SEED_BYTES_AT, .from = sender->offset, .bytes = buf_bytes(&chunk->bytes)},
+        .deadline_ms = SEND_MS,
+        .done = write_done};
     sender->offset += bytes.len;
-    write_start(sender, chunk);
+    write_start(chunk);
     return 0;
 }
 

@@ -1,8 +1,6 @@
 /* admin/backup/transfer.h -- transfers rows from a node for a backup, or to a node for a restore,
  * with several chunks in flight.
  *
- * A node of version 0.2 or earlier gets one request at a time.
- *
  * Borrows: the task, whose event loop these functions run while they wait.
  * Errors:  those of the client library, or of the caller's callback.
  * Bounds:  a flow control window (raft/wire/window.h) limits the bytes in flight, and
@@ -34,7 +32,6 @@ struct transfer_sender {
     struct transfer_queue queue;
     struct window window;
     uint64_t offset; /* Where the next chunk starts. */
-    enum { TRANSFER_UNKNOWN, TRANSFER_OFFSETS, TRANSFER_NO_OFFSETS } support;
 };
 
 /* Send the next bytes of a backup file's rows (see raft/wire/seed.h) to a node. `node` is an index

@@ -151,8 +151,6 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
                   int64_t revocations_ms, const struct verify_options *options, struct cold *cold,
                   bool *damaged)
 {
-    /* Always look for cold history, even if the manifest's cluster level is too low for it, because
-     * the level may have been raised during the backup. */
     struct chain_reader reader = {
         .folder = folder, .backup = backup, .each_row = chain_pieces_row, .arg = &cold->pieces};
     char time[DATE_TEXT_BYTES], revoked[DATE_TEXT_BYTES];

@@ -10,7 +10,6 @@
 #include "admin/bench/free_space.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
-#include "log/base/level.h"
 
 enum {
     NAME_BYTES = 48,
@@ -307,11 +306,6 @@ static int report(struct appending *load, int read_err)
 static int measure(struct bench *bench)
 {
     struct appending *load = CONTAINER_OF(bench, struct appending, bench);
-    if (bench->options.packed && client_level(bench->client) < LEVEL_PACKED)
-        return cli_fail(EXIT_FAILED,
-                        "--packed needs cluster level %d, but this cluster is at level %u: "
-                        "upgrade all nodes, then run `parley cluster upgrade`",
-                        LEVEL_PACKED, client_level(bench->client));
     int err = env_uv_on_term(bench->cli->link->uv, interrupt, load);
     if (err != 0) return cli_fail(EXIT_FAILED, "cannot handle signals: %s", err_text(err));
     prepare(load);

@@ -199,10 +199,8 @@ static void hello_take(struct page *page, const struct value *ok)
     page_load(page);
 }
 
-/* The sidebar needs more than a chat's inbox row. Request the other user's profile and presence for
- * a direct chat, or the missing title for a group. */
-static void row_show(struct page *page, unsigned action, struct page_chat *chat,
-                     const struct value *row)
+/* For a direct chat, the sidebar also needs the other user's profile and presence. */
+static void row_show(struct page *page, unsigned action, struct page_chat *chat)
 {
     chat->listed = true;
     if (is_direct(chat)) {
@@ -212,8 +210,6 @@ static void row_show(struct page *page, unsigned action, struct page_chat *chat,
         watch_add(page, chat, peer);
         watch_from(page, action, at);
         profile_get(page, action, peer);
-    } else if (value_member(row, "title") == NULL) { /* Servers up to 0.3 omit the title. */
-        request_send(page, "chat.get", (struct request){action, .chat = chat});
     }
 }
 
@@ -231,7 +227,7 @@ static void inbox_take(struct page *page, unsigned action, const struct value *i
         if (chat->recv < number_of(row, "recv")) chat->recv = number_of(row, "recv");
         if (chat->read < number_of(row, "read")) chat->read = number_of(row, "read");
         mark_received(page, chat, value_member(row, "last"), number_of(row, "head"));
-        if (!chat->listed) row_show(page, action, chat, row);
+        if (!chat->listed) row_show(page, action, chat);
     }
 }
 

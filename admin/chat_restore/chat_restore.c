@@ -6,7 +6,6 @@
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "chatd/proto/out.h"
-#include "log/base/level.h"
 
 static const char TABLES[] =
     /* For search.c: the backup files already searched, and the groups whose title matched. */
@@ -218,8 +217,6 @@ static int run(struct cli *cli)
     int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = options->dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
     if (rv != 0) return rv;
-    if (client_level(cli->link->client) < LEVEL_WORKPLACE)
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
 
     struct chat_restore restore = {.cli = cli, .options = options, .task = cli->link->task};
     stage_open(&restore.stage);

@@ -19,7 +19,6 @@
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 #define OPERATOR "operator"
 /* A fake seq that sorts the final "This chat was restored" message after all original events. */
@@ -93,8 +92,7 @@ static void append(struct replay *replay, struct slice user, struct txn_record r
     require_succession(replay, txn);
     db_set(txn, slice_str(CHAT_IMPORT_WRITER), task_format(txn->task, "%" PRIu64, ++replay->last));
     db_append(txn, record);
-    if ((record.flags & RECORD_DEPENDENT) && client_level(txn->task->client) >= LEVEL_DEPENDENTS)
-        txn->txn.dependents_max = DEPENDENTS_MAX;
+    if (record.flags & RECORD_DEPENDENT) txn->txn.dependents_max = DEPENDENTS_MAX;
     if (replay->last > replay->timed)
         original_times_add(&replay->times, 0,
                            (struct keep_time){++replay->timed, (uint64_t)replay->newest_ms});

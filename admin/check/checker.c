@@ -16,7 +16,6 @@
 #include "chatd/erasure/erase.h"
 #include "chatd/outbox/kinds.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     PARALLEL_MAX = 32,
@@ -209,7 +208,6 @@ static int check_stream(void *arg, struct slice stream, const struct stream_head
 void check_copies(struct check *check)
 {
     struct client *client = check->task->client;
-    if (client_level(client) < LEVEL_WORKPLACE) check->err = ERR_LEVEL;
     add(check, &RETENTION_RULE, slice_str(RULE_STREAMS), slice_str(""));
     for (; check->part < client_partitions(client) && check->err == 0; check->part++) {
         struct client_changed walk = {.part = (part_t)check->part};

@@ -29,7 +29,7 @@ struct check {
     struct comparison *suspects;
 };
 
-/* Run the check. It needs LEVEL_WORKPLACE, and otherwise sets check->err to ERR_LEVEL. */
+/* Run the check. An error ends it early, and is stored in check->err. */
 void check_copies(struct check *check);
 
 #endif /* ADMIN_CHECK_CHECKER_H_ */

@@ -2,7 +2,6 @@
 #include "admin/cold/pieces.h"
 
 #include "admin/cli/sync.h"
-#include "log/base/level.h"
 
 enum { PAGE_PIECES = 1000 };
 
@@ -45,7 +44,7 @@ int pieces_of_stream(struct task *task, struct slice stream, pieces_cb *each, vo
     const struct task_block *mark = task_mark(task);
     struct store_query query = query_page(STORE_PIECES, stream, PAGE_PIECES);
     int err = 0;
-    for (bool more = client_level(task->client) >= LEVEL_COLD; more && err == 0;) {
+    for (bool more = true; more && err == 0;) {
         err = db_query(task, &query);
         /* Retention removed records during the listing, so skip past them. */
         if (err == ERR_RESET && query.from < query.head.first) {

@@ -9,7 +9,6 @@
 
 #include "admin/cli/replace_file.h"
 #include "chatd/db/cluster.h"
-#include "log/base/level.h"
 #include "raft/program/small_file.h"
 
 enum {
@@ -29,11 +28,6 @@ int vault_open(struct vault *vault, struct task *task, const char *key_path)
     uint8_t memory[4096];
     struct slice secret;
     *vault = (struct vault){.task = task, .key_path = key_path};
-    if (client_level(task->client) < LEVEL_VAULT)
-        return cli_fail(EXIT_FAILED,
-                        "this needs cluster level %d: upgrade all machines, and run "
-                        "`parley cluster upgrade`",
-                        LEVEL_VAULT);
     if (!small_file_secret(key_path, memory, sizeof(memory), &secret))
         return cli_fail(EXIT_FAILED, "cannot read %s: %s; %s", key_path, strerror(errno),
                         errno == ENOENT ? "`parley-server setup` creates this key"

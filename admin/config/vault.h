@@ -36,7 +36,7 @@ struct vault_document {
     uint64_t version; /* The stored attribute's version, which detects concurrent writes. */
 };
 
-/* Read the key, and check the cluster's level. `key_path` is borrowed. */
+/* Read the key. `key_path` is borrowed. */
 MUST_CHECK int vault_open(struct vault *vault, struct task *task, const char *key_path);
 /* Read a document. A name has up to 64 lowercase letters, digits, hyphens and slashes. */
 MUST_CHECK int vault_read(struct vault *vault, const char *name, struct vault_document *out);

@@ -4,7 +4,6 @@
 #include "admin/data/deletion_preview.h"
 #include "chatd/db/group_state.h"
 #include "log/base/escape.h"
-#include "log/base/level.h"
 
 /* How many times to try the change. It is retried after a concurrent write or a leader change. */
 enum { ATTEMPTS_MAX = 8 };
@@ -46,8 +45,6 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
     struct audit *audit;
     int rv = find_chat_check(chat, FIND_GROUP);
     if (rv == 0) rv = dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
-    if (rv == 0 && client_level(cli->link->client) < LEVEL_WORKPLACE)
-        rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     if (rv == 0) rv = find_chat(cli->link, chat, FIND_GROUP, &chat);
     if (rv != 0) return rv;
 

@@ -7,7 +7,6 @@
 #include "chatd/db/cluster.h"
 #include "chatd/erasure/erase.h"
 #include "chatd/files/file.h"
-#include "log/base/level.h"
 
 enum {
     COUNT_MS_MAX = 10 * 1000, /* Stop counting after this long, and show the confirmation prompt. */
@@ -76,11 +75,8 @@ static const char *holds_text(const struct deletion_count *count)
     if (holds == 0) return "";
     return task_format(count->link->task,
                        " Legal holds would keep their messages and files in %" PRIu64
-                       " chat%s (see `parley hold list`), %s.",
-                       PLURAL(holds),
-                       client_level(count->link->client) >= LEVEL_LIFE_CYCLE
-                           ? "with their name"
-                           : "but not their name, unless you run `parley cluster upgrade` first")
+                       " chat%s (see `parley hold list`), with their name.",
+                       PLURAL(holds))
         .data;
 }
 

@@ -10,7 +10,6 @@
 #include "chatd/db/outbox/queue.h"
 #include "chatd/db/roster.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 struct lift_options {
     bool dry_run;
@@ -43,8 +42,7 @@ static int change(struct cli *cli, const char *chat, bool held, seq_t encrypted,
     if (rv != 0) return rv;
     struct db_txn *txn = db_txn(cli->link->task, slice_str(chat));
     const char *value = held ? VALUE_SET : "";
-    if (encrypted != 0 && client_level(cli->link->client) >= LEVEL_LIFE_CYCLE)
-        value = HOLD_OF_ENCRYPTED;
+    if (encrypted != 0) value = HOLD_OF_ENCRYPTED;
     if (held && encrypted == 0) roster_if_plain(txn);
     db_set_or_drop(txn, slice_str(KEEP_HOLD), slice_str(value));
     const struct intent lift = {&HOLD_LIFT_INTENT, .stream = slice_str(chat)};
@@ -69,8 +67,6 @@ static int run_add(struct cli *cli)
 {
     const char *chat;
     int rv = find_existing(cli, true, &chat);
-    if (rv == 0 && client_level(cli->link->client) < LEVEL_HOLDS)
-        rv = cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     if (rv != 0) return rv;
     struct roster roster;
     int err = roster_read(cli->link->task, slice_str(chat), &roster);

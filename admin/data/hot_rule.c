@@ -9,7 +9,6 @@
 #include "chatd/admin/retention.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum { RULE_TEXT_BYTES = 96 };
 
@@ -46,7 +45,6 @@ int hot_rules_read(struct cli_link *link, struct hot_rule out[HOT_KINDS])
 {
     char name[SYNC_STREAM_BYTES];
     memset(out, 0, HOT_KINDS * sizeof(out[0]));
-    if (client_level(link->client) < LEVEL_COLD) return 0;
     for (unsigned part = 0; part < client_partitions(link->client); part++) {
         struct slice rows;
         int err = db_list(link->task, sync_stream_in(link, (part_t)part, RULE_STREAMS, name),
@@ -158,11 +156,6 @@ int hot_rules_set(struct cli *cli, enum hot_kind kind, struct hot_rule rule)
 {
     char text[RULE_TEXT_BYTES], how[RULE_TEXT_BYTES + 32];
     struct audit *audit;
-    if (client_level(cli->link->client) < LEVEL_COLD)
-        return cli_fail(EXIT_FAILED,
-                        "cold history requires cluster level %d: "
-                        "upgrade all nodes, then run `parley cluster upgrade`",
-                        LEVEL_COLD);
     /* Check the nodes only when history is to be moved, so that pausing works even if the bucket is
      * down. */
     int rv = rule.mode == HOT_MOVE ? check_nodes(cli) : 0;

@@ -1,10 +1,8 @@
 /* admin/data/keep.c -- parley retention: show or set the retention policy of a stream. */
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
-#include "admin/cli/survey.h"
 #include "admin/data/expiry.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 struct keep_options {
     uint64_t days, bytes;
@@ -23,19 +21,6 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(keep_options, dry_run)},
     {0},
 };
-
-/* Below LEVEL_TRIM no node would apply the policy. Level 0 means that there is no cluster, which
- * cli_connect reports. */
-static int check_level(struct cli *cli)
-{
-    struct survey survey;
-    int rv = survey_make(cli, &survey);
-    if (rv != 0) return rv;
-    unsigned level = survey_level(&survey);
-    survey_free(&survey);
-    if (level == 0 || level >= LEVEL_TRIM) return 0;
-    return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(ERR_LEVEL));
-}
 
 /* policy: the stream's attributes under KEEP_PREFIX. */
 static int print_policy(struct cli_link *link, const struct store_query *policy, json_t *amount)
@@ -96,9 +81,7 @@ static int run(struct cli *cli)
                         STREAM_NAME_BYTES_MAX);
     if (options->dry_run && !writes)
         return cli_fail(EXIT_USAGE, "--dry-run requires --days, --bytes, --forever or --default");
-    int rv = writes && !options->dry_run ? cli_acts(cli) : 0;
-    if (rv == 0 && writes) rv = check_level(cli);
-    if (rv == 0) rv = cli_connect(cli);
+    int rv = writes && !options->dry_run ? cli_connect_to_change(cli) : cli_connect(cli);
     if (rv == 0) rv = find_chat(cli->link, name, FIND_STREAM, &name);
     if (rv == 0 && limits) rv = refuse_key_queue(cli->link->task, name);
     if (rv != 0) return rv;

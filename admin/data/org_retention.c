@@ -2,7 +2,6 @@
 #include "admin/cli/audit.h"
 #include "admin/data/expiry.h"
 #include "admin/data/hot_rule.h"
-#include "log/base/level.h"
 
 struct org_retention_options {
     uint64_t days;
@@ -28,8 +27,6 @@ static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days)
 {
     struct cli_link *link = cli->link;
     struct audit *audit;
-    if (client_level(link->client) < LEVEL_TOLD)
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     const char *how = retention_default_text(link->task, kind, days).data;
     int rv = record_begin(cli, link, "org.keep", "", how, &audit);
     if (rv != 0) return rv;

@@ -8,7 +8,6 @@
 #include "admin/data/deletion_preview.h"
 #include "admin/users/people.h"
 #include "chatd/erasure/erase.h"
-#include "log/base/level.h"
 
 /* Nodes remove erased payloads from their disks within this time. */
 enum { PURGE_MS = 24 * 3600 * 1000 };
@@ -38,12 +37,6 @@ static void print_result(const struct erasure *erasure, const struct person_view
         fprintf(stderr,
                 "parley: legal holds keep the user's name for the exports of %" PRIu64 " chat%s\n",
                 PLURAL(erasure->held_names_count));
-    if (erasure->pins_left == 0) return;
-    fprintf(stderr,
-            "parley: %" PRIu64
-            " pin%s cannot be erased below cluster level %d: run `parley cluster upgrade`, then "
-            "`parley user erase %s` again\n",
-            PLURAL(erasure->pins_left), LEVEL_DELETE_ANY, person->id);
 }
 
 static void print_progress(const struct erasure *erasure)
@@ -62,8 +55,6 @@ static int erase_person(struct cli *cli, const struct person_view *person)
     struct audit *audit;
     if (id_is_bot(erasure.user) && !person->off)
         return cli_fail(EXIT_FAILED, "%s is a bot; run `parley bot remove` first", person->id);
-    if (client_level(cli->link->client) < LEVEL_FORGET)
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     char *who = person_text(person);
     int rv = deletion_preview_user(cli->link, erasure.user, who, options->dry_run);
     free(who);

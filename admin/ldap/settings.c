@@ -16,7 +16,5 @@ int ldap_command_begin(struct cli *cli, const char *path, bool dry_run,
     rv = doctor_settings_read(path, path[0] != '\0' ? "" : cli->dir, false, config);
     if (rv == 0 && config->ldap.urls_count == 0)
         return cli_fail(EXIT_USAGE, "the front-end's settings have no ldap-url");
-    if (rv == 0 && client_level(cli->link->client) < LEVEL_MANAGED)
-        return cli_fail(EXIT_FAILED, "LDAP: %s", err_text(ERR_LEVEL));
     return rv;
 }

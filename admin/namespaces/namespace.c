@@ -3,7 +3,6 @@
 #include "admin/cli/dates.h"
 #include "admin/cli/prompt.h"
 #include "admin/cli/size_text.h"
-#include "chatd/health/conditions.h"
 #include "chatd/proto/json.h"
 #include "chatd/streams/usage.h"
 
@@ -280,15 +279,6 @@ static json_t *token_json(const struct cli *cli, const struct namespace_token *t
                      token->created_ms != 0 ? json_integer(token->created_ms) : json_null());
 }
 
-static void warn_about_old_front_ends(struct task *task)
-{
-    const json_t *all = db_sessions(task, slice_str(HEALTH_STREAM));
-    for (size_t i = 0; i < json_array_size(all); i++)
-        if (health_number(json_array_get(all, i), "level") < LEVEL_APPLICATIONS)
-            output_note("front-end %s rejects this token until it is upgraded\n",
-                        json_member_text(json_array_get(all, i), "name"));
-}
-
 static int run_add_token(struct cli *cli)
 {
     struct namespace_token token = *(const struct namespace_token *)cli->options;
@@ -305,7 +295,6 @@ static int run_add_token(struct cli *cli)
     int err = namespace_add_token(task, slice_str(namespace.name), &token);
     record_end(cli->link, audit, err);
     if (err != 0) return fail(namespace.name, err);
-    warn_about_old_front_ends(task);
     return print_token(token_json(cli, &token), text);
 }
 
@@ -400,9 +389,7 @@ const struct command COMMAND_NAMESPACE_ADD_TOKEN = {
     .name = "namespace add-token",
     .arguments = "NAME",
     .summary = "Print another token for a namespace, and keep the existing ones",
-    .details =
-        "The token is shown only once. A namespace can have 8 added tokens. Front-ends of version "
-        "0.4 reject them.",
+    .details = "The token is shown only once. A namespace can have 8 added tokens.",
     .example = "parley namespace add-token shop --read-only --label reports",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(namespace_token, TOKEN_OPTIONS),

@@ -195,7 +195,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} is not rewriting its data with the current key"
-          description: Check `parley status`, the cluster level and the free disk space.
+          description: Check `parley status` and the free disk space.
       - alert: ParleyBackupOld
         expr: time() - max(parley_logd_backup_verified_timestamp_seconds) > 36 * 3600
         for: 1h

@@ -178,7 +178,7 @@ static int save_fork_point(struct restore_job *job)
     const struct backup *backup = &job->backup;
     const struct chain_reader reader = {.folder = &job->folder, .backup = backup};
     struct revocations_mark ends[PARTITIONS_MAX];
-    if (client_level(job->link.client) < LEVEL_HOLDS || restore_is_from_rollback(job)) return 0;
+    if (restore_is_from_rollback(job)) return 0;
     for (unsigned i = 0; i < backup->parts_count; i++) {
         term_t term;
         ends[i] =
@@ -198,7 +198,7 @@ static void repair_copies(struct task *task)
 {
     struct check check = {task, .options = &(struct check_options){.repair = true}};
     check_copies(&check);
-    if (check.err != ERR_LEVEL && (check.err != 0 || check.repaired_count < check.problems_count))
+    if (check.err != 0 || check.repaired_count < check.problems_count)
         fprintf(stderr, "parley: warning: some derived data may be wrong; run `parley check`\n");
 }
 
@@ -419,8 +419,7 @@ static int parts_choose(struct restore_job *job)
 
 static int bootstrap_cluster(struct restore_job *job)
 {
-    /* Older nodes would not recognize a drill. */
-    struct form_data data = {.level = drill_is_active() ? LEVEL_MAX : job->backup.level,
+    struct form_data data = {.level = job->backup.level,
                              .shape.partitions = job->parts_count,
                              .choose = restore_choose_nodes,
                              .fill = job->options.dry_run ? NULL : restore_seed,

@@ -6,7 +6,6 @@
 #include "admin/cli/sync.h"
 #include "admin/restore/restore.h"
 #include "admin/restore/survivor.h"
-#include "log/base/level.h"
 #include "log/store/repartition.h"
 
 enum { STEP_MS = 30 * 1000, RETRY_MS = 10 };
@@ -186,9 +185,6 @@ int restore_seed(void *arg, uint64_t cluster, unsigned level, const uint8_t *pla
 {
     struct restore_job *job = arg;
     int rv = 0;
-    if (job->parts_count != job->backup.parts_count && level < LEVEL_SCALE)
-        return cli_fail(EXIT_FAILED,
-                        "--partitions needs Parley 0.3 or later on every node: upgrade them first");
     job->cluster = cluster;
     for (unsigned i = 0; i < job->backup.parts_count && rv == 0; i++)
         for (unsigned place = 0; place < job->cli->nodes_count && rv == 0; place++) {

@@ -5,7 +5,6 @@
 #include "admin/cluster/cold_nodes.h"
 #include "admin/data/hot_rule.h"
 #include "admin/restore/restore.h"
-#include "log/base/level.h"
 #include "raft/program/drill.h"
 
 static int64_t revoked_until_ms(const struct restore_job *job)
@@ -118,11 +117,8 @@ static void result_print(const struct restore_job *job)
     else
         printf(
             "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
-            "%s\n",
-            client_level(job->link.client) >= LEVEL_SUPERSEDE
-                ? "A lost node that returns stops as soon as it reaches a new node at one of the "
-                  "old cluster's addresses"
-                : "If a lost machine returns, move its data directory aside before logd starts");
+            "A lost node that returns stops as soon as it reaches a new node at one of the old "
+            "cluster's addresses\n");
 }
 
 /* Warn about problems with cold history. The warnings go to stderr, even with --json. */

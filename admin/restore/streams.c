@@ -46,8 +46,7 @@ int streams_mark_restored(struct restore_job *job)
     struct task *task = job->link.task;
     struct stream_head registry;
     int err = db_head(task, slice_str(NAMESPACES_STREAM), &registry);
-    if (err != 0 || registry.version == 0 || client_level(task->client) < LEVEL_APPLICATIONS)
-        return err;
+    if (err != 0 || registry.version == 0) return err;
     struct history_ends ends = {.cluster = job->backup.cluster,
                                 .rolled_back = restore_is_from_rollback(job),
                                 .parts_count = job->backup.parts_count};

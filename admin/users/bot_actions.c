@@ -68,8 +68,6 @@ static int run(struct cli *cli)
     if (rv == 0 && !options->remove) rv = page_url(cli, options->url, site);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
-    if (client_level(cli->link->client) < LEVEL_ACTIONS)
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     struct person_view *bot = person_new(cli->link->task);
     rv = people_find(cli->link, cli->words[0], false, bot);
     if (rv != 0) return rv;

@@ -9,7 +9,6 @@
 #include "chatd/bots/membership.h"
 #include "chatd/bots/relay.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 int bot_groups_add(void *field, const char *value, const char **why)
 {
@@ -69,8 +68,6 @@ int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
     const struct bot_groups *groups = &options->groups;
     int rv = display_name(cli->words[0] != NULL ? cli->words[0] : options->app, &setup->bot.name);
     if (rv == 0) rv = cli_connect_to_change(cli);
-    if (rv == 0 && options->slack && client_level(cli->link->client) < LEVEL_SLACK_APPS)
-        return cli_fail(EXIT_FAILED, "--format slack: %s", err_text(ERR_LEVEL));
     if (rv == 0 && has_app(options)) rv = find_app(cli->link, options->app, setup);
     for (unsigned i = 0; i < groups->count && rv == 0; i++) {
         struct stream_head head;

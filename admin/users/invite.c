@@ -6,7 +6,6 @@
 #include "admin/users/page_url.h"
 #include "chatd/accounts/invite.h"
 #include "chatd/db/chat_codec.h"
-#include "log/base/level.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 };
 
@@ -43,8 +42,6 @@ int invite_issue(struct cli *cli, const struct invite_options *options, struct s
     struct cli_link *link = cli->link;
     if (options->admin && options->guest)
         return cli_fail(EXIT_USAGE, "--admin and --guest cannot be used together");
-    if (options->guest && client_level(link->client) < LEVEL_GUESTS)
-        return cli_fail(EXIT_FAILED, "--guest: %s", err_text(ERR_LEVEL));
     const char *group = options->group;
     int rv = group[0] == '\0' ? 0 : find_chat(link, group, FIND_GROUP, &group);
     if (rv == 0 && group[0] != '\0') rv = find_chat_channel(link, group, "choose a channel");

@@ -9,11 +9,6 @@ static int store(struct cli *cli, const struct org_setting *setting, const char 
     const struct org_value *value = setting_value(setting, slice_str(name));
     if (value == NULL) return cli_fail(EXIT_USAGE, "%.80s: expected %s", name, setting->expected);
     int rv = cli_connect_to_change(cli);
-    if (rv == 0 && !setting_available(cli->link->client, setting, value))
-        return cli_fail(EXIT_FAILED,
-                        "%s: not available until the cluster upgrade is finalized; see `parley "
-                        "cluster upgrade`",
-                        name);
     if (rv == 0) rv = record_begin(cli, cli->link, setting->action, "", name, &audit);
     if (rv != 0) return rv;
     int err = setting_write(cli->link->task, setting, value);

@@ -8,7 +8,6 @@
 #include "chatd/db/photo.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 struct profile_options {
     const char *name, *logo, *channels, *meeting_link;
@@ -70,9 +69,6 @@ static int change_profile(struct cli *cli, struct org_change *change)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
-    if (client_level(task->client) < LEVEL_WORKPLACE ||
-        (change->has_meeting_link && client_level(task->client) < LEVEL_MEETING_LINK))
-        return cli_fail(EXIT_FAILED, "%s", err_text(ERR_LEVEL));
     if (change->has_logo) rv = read_logo(task, options->logo, &change->logo);
     if (rv == 0 && change->has_channels) rv = read_channels(cli->link, options->channels, change);
     const char *details = task_copy(task, org_change_text(task, change)).data;

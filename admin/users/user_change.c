@@ -13,8 +13,6 @@ static int apply(struct cli *cli, const struct user_change *change, struct perso
     int rv = change->restricts ? people_find_to_restrict(link, cli->words[0], user)
                                : people_find(link, cli->words[0], change->allow_new, user);
     if (rv != 0) return rv;
-    if (client_level(link->client) < change->level)
-        return cli_fail(EXIT_FAILED, "%s: %s", change->details, err_text(ERR_LEVEL));
     rv = record_begin(cli, link, change->action, user->id, change->details, &audit);
     if (rv != 0) return rv;
 

@@ -8,7 +8,6 @@
 struct user_change {
     const char *action, *details; /* For the audit log. */
     struct user_state state;
-    unsigned level; /* The cluster level that the change needs. */
     bool allow_new; /* The user need not have logged in yet. */
     bool restricts; /* The change revokes rights, so find the user with people_find_to_restrict. */
     const char *result;   /* Printed after the user's name. */

@@ -5,7 +5,6 @@
 #include "admin/users/page_url.h"
 #include "admin/users/people.h"
 #include "chatd/accounts/reset_link.h"
-#include "log/base/level.h"
 
 struct link_options {
     const char *url;
@@ -37,15 +36,14 @@ static int user_reset(struct cli *cli)
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
     struct person_view *user = person_new(task);
-    bool factor = options->factor && client_level(task->client) >= LEVEL_WORKPLACE;
     rv = people_find(cli->link, cli->words[0], false, user);
     if (rv == 0)
-        rv = record_begin(cli, cli->link, "user.reset", user->id, factor ? RESET_WITH_FACTOR : "",
-                          &audit);
+        rv = record_begin(cli, cli->link, "user.reset", user->id,
+                          options->factor ? RESET_WITH_FACTOR : "", &audit);
     if (rv != 0) return rv;
 
     struct reset_link link = {
-        .kind = RESET_OPERATOR, .user = slice_str(user->id), .factor = factor};
+        .kind = RESET_OPERATOR, .user = slice_str(user->id), .factor = options->factor};
     int err = reset_link_create(task, &link);
     record_end(cli->link, audit, err);
     if (err == 0) return print_link(task, page, &link);

@@ -1,6 +1,5 @@
 /* admin/users/user_role.c -- parley user role. */
 #include "admin/users/user_change.h"
-#include "log/base/level.h"
 
 static int run(struct cli *cli)
 {
@@ -24,7 +23,6 @@ static int run(struct cli *cli)
         change.result = "is now an administrator of the organization";
     } else if (guest) {
         change.restricts = true;
-        change.level = LEVEL_GUESTS;
         change.result = "is now a guest, and sees only their own channels";
     }
     return user_change(cli, &change);

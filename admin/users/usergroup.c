@@ -138,7 +138,6 @@ static int prepare_new(struct cli *cli, struct user_group *group, uint64_t *fenc
     struct task *task = cli->link->task;
     struct slice handle = typed_handle(cli);
     struct slice about = slice_str(((const struct create_options *)cli->options)->about);
-    if (client_level(task->client) < LEVEL_USER_GROUPS) return fail(cli, err_text(ERR_LEVEL));
     if (about.len > USER_GROUP_ABOUT_BYTES_MAX || utf8_valid_bytes(about) < about.len)
         return cli_fail(EXIT_USAGE, "--about must be at most %d bytes of UTF-8",
                         USER_GROUP_ABOUT_BYTES_MAX);

@@ -23,7 +23,7 @@ int cut_take(struct cli_link *link, struct cut *cut)
     cut->pinned = false;
     cut->parts_count = client_partitions(link->client);
     while ((err = ask_cut(link->task, client_cut, &request)) != 0) {
-        if (err == ERR_LEVEL || err == ERR_ROLE || env_now_ms(link->env) >= until_ms) return err;
+        if (err == ERR_ROLE || env_now_ms(link->env) >= until_ms) return err;
         /* The pause is random, because two backups can spoil each other's attempts. */
         cli_sleep(link, pause_ms + env_random_below(link->env, pause_ms));
         if (pause_ms < TAKE_PAUSE_MS_MAX) pause_ms *= 2;

@@ -23,8 +23,8 @@ struct cut {
     struct window windows[UINT8_MAX + 1];  /* Private: flow control, by node number. */
 };
 
-/* Take a cut, which replaces the previous one. Retries for a few seconds. Returns ERR_LEVEL if the
- * cluster's level is too low for cuts, and ERR_ROLE without an operator's rights. */
+/* Take a cut, which replaces the previous one. Retries for a few seconds. Returns ERR_ROLE without
+ * an operator's rights. */
 MUST_CHECK int cut_take(struct cli_link *link, struct cut *cut);
 /* Fetch the rows of a partition whose `index` is above its `from`. Calls `begin` once, and then
  * `take` with the run's bytes in order. Their arguments are valid only during the call, and an

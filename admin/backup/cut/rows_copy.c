@@ -29,8 +29,6 @@ enum {
     /* The timeout for preparing rows: enough for a node to merge about 100 GB of runs. */
     PREPARE_TIMEOUT_MS = 2 * 3600 * 1000,
     ATTEMPTS_MAX = 3, /* Attempts per node. */
-    /* From this version of the backup protocol on, a node needs no free space to send rows. */
-    BACKUP_STREAMS = 2,
     /* If writes arrive at a tenth of the transfer rate, this is enough for a copy of days. */
     ROUNDS_MAX = 6,
     CUT_TRANSFER_S = CUT_PIN_MS / 2000, /* The other half is for preparing and verifying files. */
@@ -188,14 +186,6 @@ static int rows_fetch(struct rows_file *file, struct client_rows *rows)
     return err;
 }
 
-bool rows_copy_can_use(const struct survey *survey, unsigned place)
-{
-    const json_t *node = survey->nodes[place].tree;
-    uint64_t version = survey_number(node, "backup");
-    return version >= BACKUP_STREAMS ||
-           (version > 0 && !json_is_true(json_object_get(node, "disk_low")));
-}
-
 /* Returns the partition's leader, or 0 if no node reports one. */
 static uint64_t leader_of(const struct rows_copy *copy, part_t part)
 {
@@ -217,7 +207,7 @@ static unsigned node_choose(const struct rows_copy *copy, part_t part, unsigned 
     for (unsigned rank = 0; rank < 3; rank++)
         for (unsigned i = 0; i < count; i++) {
             unsigned place = (part + i) % count;
-            if (!rows_copy_can_use(copy->survey, place)) continue;
+            if (copy->survey->nodes[place].tree == NULL) continue;
             bool leads = survey_node(copy->survey, place) == leader;
             bool holds = survey_holds(&copy->survey->nodes[place], part);
             if ((leads ? 1u : holds ? 0u : 2u) == rank) order[found++] = place;
@@ -295,7 +285,7 @@ static int rounds_run(struct rows_copy *copy)
         int err = cut_copy(copy, &rv);
         for (part_t i = 0; i < backup->parts_count && err != 0 && rv == 0; i++)
             if (!has_file_since(&backup->parts[i], backup->number)) rv = partition_copy(copy, i);
-        if (rv != 0 || err == 0 || err == ERR_LEVEL || backup->parts_count == 1) break;
+        if (rv != 0 || err == 0 || backup->parts_count == 1) break;
         if (round == ROUNDS_MAX) {
             fprintf(stderr,
                     "parley: warning: the partitions were copied at different times, so this "

@@ -3,8 +3,8 @@
  *
  * Borrows: everything that the struct points to.
  * Thread: the functions block, and run the event loop of the folder's link.
- * Errors: 0, or an exit code after printing an error. If no cut is possible although the cluster's
- * level allows one, the rows are still copied, with a warning. */
+ * Errors: 0, or an exit code after printing an error. If no cut is possible, the rows are still
+ * copied, with a warning. */
 #ifndef ADMIN_BACKUP_CUT_ROWS_COPY_H_
 #define ADMIN_BACKUP_CUT_ROWS_COPY_H_
 
@@ -39,8 +39,5 @@ struct rows_copy {
 MUST_CHECK int rows_copy_run(struct rows_copy *copy);
 /* Afterward, apply the same limits on rate and free space to other data. `arg` is the struct. */
 MUST_CHECK int rows_copy_admit(void *arg, uint64_t bytes);
-/* Whether a node can send rows. Nodes older than 0.4 first write the rows to their own disk, so
- * they cannot send while the disk is full. */
-bool rows_copy_can_use(const struct survey *survey, unsigned place);
 
 #endif /* ADMIN_BACKUP_CUT_ROWS_COPY_H_ */

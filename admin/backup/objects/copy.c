@@ -477,15 +477,12 @@ int object_copy_omit(struct object_copy *copy)
 {
     struct copier copier = {.copy = copy, .task = copy->folder->link->task};
     struct inventory old = {0};
-    bool saves = copy->backup->level >= LEVEL_JOB_REPORTS;
-    if (copy->quick && !saves) return 0;
     if (copy->quick) load_omitted(&copier, &old);
     int rv = list_changed_uploads(&copier);
     add_unchanged(&copier, &old);
     inventory_sort(&copier.needed);
     copy->omitted_count = copier.needed.count;
-    int err =
-        rv == 0 && saves ? omitted_save(copy->folder, copy->backup->number, &copier.needed) : 0;
+    int err = rv == 0 ? omitted_save(copy->folder, copy->backup->number, &copier.needed) : 0;
     backup_free(&copier.previous);
     buf_free(&copier.changed_files);
     free(copier.needed.entries);

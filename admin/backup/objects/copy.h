@@ -26,8 +26,8 @@ struct object_copy {
  * that this backup needs. Returns 0, or an exit code after printing an error. The rest of the
  * backup is usable even after an error. */
 MUST_CHECK int object_copy_run(struct object_copy *copy);
-/* Copy nothing, but count the uploads that the backup therefore lacks (omitted.h). Below cluster
- * level 13, a quick backup does not count them. Returns like object_copy_run. */
+/* Copy nothing, but count the uploads that the backup therefore lacks (omitted.h). Returns like
+ * object_copy_run. */
 MUST_CHECK int object_copy_omit(struct object_copy *copy);
 
 /* The rows of a continuous backup's segment that can refer to S3 objects. It starts as zeroes. */

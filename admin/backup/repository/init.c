@@ -20,7 +20,6 @@
 #include "admin/cluster/advice.h"
 #include "chatd/db/cluster.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 #define KEY_FILE "backup.key"
 #define NEXT_KEY_FILE KEY_FILE ".new"
@@ -78,11 +77,7 @@ static int connect_to_own(struct cli *cli)
     if (rv != 0) return rv;
     bool restoring = survey.restoring;
     survey_free(&survey);
-    rv = restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
-    if (rv != 0 || client_level(cli->link->client) >= LEVEL_JOB_REPORTS) return rv;
-    return cli_fail(EXIT_FAILED,
-                    "a repository needs cluster level %d: run `parley cluster upgrade` first",
-                    LEVEL_JOB_REPORTS);
+    return restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
 }
 
 /* One repository has one key, so a new key needs a new folder. A folder that has only an identity

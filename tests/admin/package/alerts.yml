@@ -338,7 +338,7 @@ tests:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
               summary: a is not rewriting its data with the current key
-              description: Check `parley status`, the cluster level and the free disk space.
+              description: Check `parley status` and the free disk space.
   - interval: 1m
     input_series: # b fails once.
       - series: chatd_s3_failures_total{instance="a"}

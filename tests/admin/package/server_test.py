@@ -187,7 +187,7 @@ class Server(unittest.TestCase):
 
     def test_a_joining_machine_takes_no_running_or_reserved_number(self):
         server, members = self.server, {"4": {"joining": "add", "client": "d:7001"}}
-        whole = server.Status("", 13, {1: "a:7001", 2: "b:7001", 3: "c:7001"}, {1, 2, 3})
+        whole = server.Status("", {1: "a:7001", 2: "b:7001", 3: "c:7001"}, {1, 2, 3})
         server.probe_port = lambda *_: ""
         damaged = whole._replace(up={1, 3})
         for status, host, replace, number in ((whole, "e", None, 5), (whole, "d", None, 4), (whole, "e", 4, 4),
@@ -248,7 +248,7 @@ class Server(unittest.TestCase):
     def test_one_node_cannot_drop_machines_or_redirect_them(self):
         def answer(number, version, *nodes):
             return {"node": number, "address": f"m{number}:7001", "cluster": "1", "map": {
-                "cluster": "1", "level": 13, "version": version,
+                "cluster": "1", "version": version,
                 "nodes": [{"node": node, "client": f"m{node}:7001"} for node in nodes]}}
 
         agent, members = self.agent_of_three()
@@ -265,7 +265,7 @@ class Server(unittest.TestCase):
         server, (agent, _) = self.server, self.agent_of_three()
         server.save({"floating-address": "192.0.2.50"})
         server.probe_port, server.is_own_address = lambda *_: "open", lambda _: False
-        agent.cluster.status = lambda: server.Status("", 13, {1: "", 2: "", 3: ""}, {1, 2})
+        agent.cluster.status = lambda: server.Status("", {1: "", 2: "", 3: ""}, {1, 2})
         server.Cluster = lambda nodes: mock.Mock(get=lambda _: {"members": {"1": {"id": "new"}}})
         self.assertRaises(SystemExit, agent.follow_members)
         server.stop_machine.assert_called_once()
@@ -280,7 +280,7 @@ class Server(unittest.TestCase):
 
         old = number("priority") + number("weight")
         server.save({"rebuilding": "yes"})
-        server.enroll(mock.MagicMock(), server.Status("", 13, {1: ""}, {1}))
+        server.enroll(mock.MagicMock(), server.Status("", {1: ""}, {1}))
         self.assertGreater(number("priority"), old)
 
     def test_an_interrupted_setup_recognizes_its_own_floating_address(self):
@@ -307,7 +307,7 @@ class Server(unittest.TestCase):
         for file in server.DATA / "identity", server.BACKUP_SETTINGS:
             file.touch()
         server.save({"recovering-from": "/old"})
-        server.Cluster.status = lambda _: server.Status("02", 13, {}, set())
+        server.Cluster.status = lambda _: server.Status("02", {}, set())
         report = {"nodes": [{"status": {"cluster": "02", "partitions": [{"leads": True}]}}],
                   "conditions": [{"name": "restore_unfinished"}]}
         server.attempt = lambda *_: mock.Mock(stdout=json.dumps(report))
@@ -331,7 +331,7 @@ class Server(unittest.TestCase):
     def test_tokens_expire_by_the_clusters_clock(self):
         machines = {"tokens": {"expired": {"expires": 900}, "valid": {"expires": 1100}, "ahead": {"expires": 10**6}}}
         cluster = mock.MagicMock(update=lambda _, edit: edit(machines) or machines)
-        self.server.expire_tokens(cluster, self.server.Status("", 13, {}, set(), 1000))
+        self.server.expire_tokens(cluster, self.server.Status("", {}, set(), 1000))
         self.assertEqual(list(machines["tokens"]), ["valid"])
 
     def fake_units(self, *enabled):
@@ -354,9 +354,7 @@ class Server(unittest.TestCase):
     def test_timers_run_only_while_the_folder_is_not_a_repository(self):
         server, units, folder = self.server, self.fake_units(), self.work / "backups"
         self.configure_backups(folder)
-        self.assertFalse(server.start_backups(as_repository=False))
-        self.assertEqual(units, set(server.BACKUP_TIMERS))
-        for schedule in lambda: server.start_backups(as_repository=True), lambda: server.follow_backups(take_over=True):
+        for schedule in server.start_backups, lambda: server.follow_backups(take_over=True):
             helper("backup", folder, "--key", server.BACKUP_KEY)  # Without --monthly, this makes `init` fail.
             schedule()
             self.assertEqual(units, set(server.BACKUP_UNITS))
@@ -371,7 +369,7 @@ class Server(unittest.TestCase):
         units = self.fake_units(*server.BACKUP_TIMERS)
         login.write_text("parley:a-secret-word\n")
         self.configure_backups("s3://safe/new", s3_endpoint=store.url, s3_login=str(login))
-        self.assertTrue(server.start_backups(as_repository=True))
+        self.assertTrue(server.start_backups())
         self.assertEqual((units, server.backup_setting("KEEP")), ({server.CONTINUOUS_UNIT}, "--keep-months 2"))
         server.check_shareable({"files": {"backup.env": server.content(server.BACKUP_SETTINGS)}})
 
@@ -380,14 +378,14 @@ class Server(unittest.TestCase):
         self.configure_backups(folder)
         server.save({"backup-mount": str(folder), "rebuilding": "yes"})
         server.shares_destination = lambda: False
-        self.assertRaisesRegex(server.Failure, "is not mounted", server.start_backups, as_repository=True)
+        self.assertRaisesRegex(server.Failure, "is not mounted", server.start_backups)
         self.assertEqual(units, {server.CONTINUOUS_UNIT})
         units.clear()
         server.follow_backups(take_over=True)
         self.assertEqual((units, os.listdir(folder)), ({server.CONTINUOUS_UNIT}, []))
         self.assertNotIn("start", [call.args[0] for call in server.systemctl.call_args_list])
         server.shares_destination = lambda: True
-        self.assertTrue(server.start_backups(as_repository=True))
+        self.assertTrue(server.start_backups())
 
     def test_the_agent_reports_only_the_backup_units_that_should_run(self):
         server = self.server

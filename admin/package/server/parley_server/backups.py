@@ -1,7 +1,7 @@
 """Configures and schedules the backups.
 
-From cluster level 13, every machine runs the continuous backup, which does all the work for a repository. The timers
-run only for a folder that could not become one. The continuous backup then keeps warning the administrators.
+Every machine runs the continuous backup, which does all the work for a repository. The timers run only for a folder
+that could not become one. The continuous backup then keeps warning the administrators.
 """
 import argparse
 import re
@@ -119,27 +119,27 @@ def init_repository(*, take_over: bool) -> bool:
     return done.returncode == 0
 
 
-def enable_backups(*, continuous: bool, timers: bool) -> None:
-    wanted = [*(BACKUP_TIMERS if timers else []), *([CONTINUOUS_UNIT] if continuous else [])]
+def enable_backups(*, timers: bool) -> None:
+    wanted = [*(BACKUP_TIMERS if timers else []), CONTINUOUS_UNIT]
     systemctl("enable", "--now", *wanted)
-    if unwanted := [unit for unit in BACKUP_UNITS if unit not in wanted]:
-        systemctl("disable", "--now", *unwanted)
-    if not timers:  # No later run would clear a failure.
+    if not timers:
+        systemctl("disable", "--now", *BACKUP_TIMERS)
+        # No later run would clear a failure.
         attempt("systemctl", "reset-failed", *BACKUP_SERVICES)
 
 
-def start_backups(*, as_repository: bool) -> bool:
+def start_backups() -> bool:
     """Make a backup for `setup`, and schedule the next ones even if that fails. Return whether they are continuous."""
     run("systemctl", "stop", *BACKUP_UNITS, "parley-backup-revocations", "parley-backup-verify")
-    timers = not as_repository
+    timers = False
     try:
         if lacks_mount():
             raise Failure(f"{backup_setting('DIR')} should be a network mount, but is not mounted. Mount it, or pass "
                           "--backup-dir to use a local folder.")
-        timers = timers or not init_repository(take_over=bool(saved("rebuilding")))
+        timers = not init_repository(take_over=bool(saved("rebuilding")))
         systemctl("start", "parley-backup")
     finally:
-        enable_backups(continuous=as_repository, timers=timers)
+        enable_backups(timers=timers)
     return not timers
 
 
@@ -156,7 +156,7 @@ def follow_backups(*, take_over: bool) -> None:
         print(f"Warning: {folder} should be a network mount. This machine makes no backups until it is mounted.")
     elif not shares_destination():
         timers = not init_repository(take_over=take_over)
-    enable_backups(continuous=True, timers=timers)
+    enable_backups(timers=timers)
     if timers:
         systemctl("start", "--no-block", "parley-backup")
     save({"backup-dir": folder})

@@ -21,7 +21,6 @@ from .system import Failure, attempt
 Document = dict[str, Any]
 
 LOCAL_NODE = "127.0.0.1:7001"
-LEVEL_VAULT = 13
 EXIT_CONFLICT = 11
 UPDATE_TRIES = 20
 SEEDS_MAX = 7  # A front-end discovers the other nodes.
@@ -29,7 +28,6 @@ SEEDS_MAX = 7  # A front-end discovers the other nodes.
 
 class Status(NamedTuple):
     cluster: str
-    level: int
     nodes: dict[int, str]  # The client address of each member.
     up: set[int]  # The members that respond, and have their data.
     time: int = 0  # The median of their clocks, in seconds.
@@ -67,7 +65,7 @@ class Cluster:
         if not nodes or not all(re.fullmatch(r"[\w.:\[\]-]+:\d+", client, re.ASCII) for client in nodes.values()):
             raise Failure("the cluster map has an invalid address; see `parley status`")
         clocks = [int(answer["clock"]["wall_ms"]) for answer in answers if "clock" in answer]
-        return Status(f"{int(newest['cluster'], 16):016x}", int(newest["level"]), nodes,
+        return Status(f"{int(newest['cluster'], 16):016x}", nodes,
                       {answer["node"] for answer in answers} & set(nodes),
                       statistics.median_low(clocks or [0]) // 1000,
                       frozenset(answer["address"] for answer in answers if nodes_of(answer["map"]) == nodes))

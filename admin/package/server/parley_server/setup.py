@@ -9,7 +9,7 @@ from pathlib import Path
 
 from .backups import backup_setting, configure_backups, shares_destination, start_backups, warn_of_files_without_backup
 from .certificates import public_key, renew_internal_certificates
-from .cluster import Cluster, LEVEL_VAULT, LOCAL_NODE, Status, has_agent, set_nodes
+from .cluster import Cluster, LOCAL_NODE, Status, has_agent, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
 from .floating import ADDRESS_UNIT, check_floating_address, hold_floating_address
 from .https import LETS_ENCRYPT, READY_SECONDS, manages_https, renew_web_certificate, wait_for_https
@@ -26,7 +26,6 @@ from .tokens import invite_machines
 def adopt(folder: Path) -> None:
     """Take over a machine that was installed step by step. `folder` has its certificate authority."""
     number, status = adoptable_number(), Cluster().status()
-    require_level(status)
     check_unmanaged()
     if content(TRUSTED).count("BEGIN") != 1:
         raise Failure(f"nothing was changed: {TRUSTED} must have exactly one authority, because all machines get it")
@@ -41,12 +40,6 @@ def adopt(folder: Path) -> None:
     renew_internal_certificates()
     set_identity(ETC, number)
     set_nodes(status.nodes.values())
-
-
-def require_level(status: Status) -> None:
-    if status.level < LEVEL_VAULT:
-        raise Failure("finish the upgrade first: install this version on all machines, and run "
-                      "`parley cluster upgrade`")
 
 
 def check_setup(options: argparse.Namespace, host: str, floating: str) -> None:
@@ -79,8 +72,6 @@ def start_cluster(options: argparse.Namespace) -> Status:
         reload_if_pending()
         start_node(restore)
     status = cluster.status()
-    if (options.machines or 1) > 1:
-        require_level(status)
     # Otherwise, this run would undo what another machine has changed.
     if has_agent() and not saved("rebuilding") and (stored := cluster.get("server")):
         install_options(cluster, stored)
@@ -88,15 +79,14 @@ def start_cluster(options: argparse.Namespace) -> Status:
     configure_backups(options)
     if options.backup_dir or shares_destination():
         save({"backup-mount": backup_setting("DIR") if shares_destination() else ""})
-    if status.level >= LEVEL_VAULT:
-        enroll(cluster, status)
-        apply_settings()
+    enroll(cluster, status)
+    apply_settings()
     return status
 
 
 def set_origin(host: str, obsolete: str = "") -> None:
     origins = values(ETC / "chatd.ini", "origin")
-    stored = [] if origins or not has_agent() else json.loads(
+    stored = [] if origins else json.loads(
         run("parley", "config", "get", "origin", "--json"))["values"]
     wanted = [origin for origin in origins + stored if origin != f"https://{obsolete}"]
     if f"https://{host}" not in wanted:
@@ -123,8 +113,7 @@ def start_https(options: argparse.Namespace, host: str) -> None:
     set_origin(host)
     previous = saved("host")
     save({"host": host, "acme-server": server, "email": email})
-    if has_agent():
-        publish_options(Cluster())
+    publish_options(Cluster())
     if previous not in ("", host):  # Until the new name is stored, the agents would go back to the old one.
         set_origin(host, obsolete=previous)
     systemctl("enable", "--now", "parley-renew.timer")
@@ -165,17 +154,14 @@ def setup(options: argparse.Namespace) -> None:
     host = options.host or saved("host")
     systemctl("enable", "--now", "chatd")
     print("Parley is running.")
-    pace = "continuously" if start_backups(as_repository=status.level >= LEVEL_VAULT) else "every hour"
+    pace = "continuously" if start_backups() else "every hour"
     backups = backup_setting("DIR")
     print(f"Backups go to {backups} {pace}, and are verified every night.")
     start_https(options, host)
     save({"rebuilding": ""})
-    if has_agent():
-        apply_settings()  # This records the settings with which chatd has started.
-        systemctl("enable", "--now", AGENT_UNIT)
-        print_tokens(options, status, host)
-    else:
-        print("To use `parley config` or add machines, run `parley cluster upgrade`, and then this command again.")
+    apply_settings()  # This records the settings with which chatd has started.
+    systemctl("enable", "--now", AGENT_UNIT)
+    print_tokens(options, status, host)
 
     warn_of_files_without_backup()
     print(f"Copy {BACKUP_KEY} to a safe place now: you cannot restore a backup without it.")
