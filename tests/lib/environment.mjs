@@ -29,9 +29,11 @@ export function shiftedClock(offset) {
     return { LD_PRELOAD: FAKETIME, FAKETIME: offset, FAKETIME_DONT_FAKE_MONOTONIC: '1' };
 }
 
-/* The build folder of release 0.2, and the options of a case that needs it. */
-export const { RELEASE_0_2 } = process.env;
-export const NEEDS_0_2 = { skip: !RELEASE_0_2 && 'only tests/run --soak builds release 0.2' };
+/* The build folder of the previous release, for tests that require the fixture release_0_5. */
+export const PREVIOUS_RELEASE = here('../../build/b90fab4');
+export const PREVIOUS_RELEASE_MISSING =
+    !existsSync(`${PREVIOUS_RELEASE}/complete`) &&
+    'release 0.5 is not built; it needs the git history';
 
 /* Reserves a range of ports until release() or the end of this process. See ./reserve_ports. */
 export async function reservePorts() {

@@ -37,13 +37,13 @@ class Cache(ClusterCase):
         self.env = {"PATH": f"{Path.cwd()}/bin:{os.environ['PATH']}", "XDG_CACHE_HOME": "cache"}
 
     def build(self, clone="a", **env):
-        return run(f"{clone}/tests/upgrade/build_release", "0.1", env={**self.env, **env})
+        return run(f"{clone}/tests/upgrade/build_release", "0.5", env={**self.env, **env})
 
     def folder(self, clone="a", **env):
         return Path(self.build(clone, **env).ok().stdout.strip()).resolve(strict=True)
 
     def start(self, clone):
-        return self.cluster.spawn(clone, f"{clone}/tests/upgrade/build_release", "0.1", env=self.env)
+        return self.cluster.spawn(clone, f"{clone}/tests/upgrade/build_release", "0.5", env=self.env)
 
     def start_paused(self):
         Path("pause").touch()
@@ -74,7 +74,7 @@ class Cache(ClusterCase):
         self.assertEqual(builds(), 4)
 
     def test_a_folder_in_the_clone_is_replaced(self):
-        os.makedirs("b/build/8066e5a/source")
+        os.makedirs("b/build/b90fab4/source")
         self.assertEqual(self.folder("a"), self.folder("b"))
 
     def test_without_the_history_only_a_matching_build_is_used(self):

@@ -1,6 +1,6 @@
 """The order service of admin/docs/streams.md survives everything that operators do.
 
-Two instances and a customer run from release 0.4 on, and the seed orders the operator's actions. A seed fails if an
+Two instances and a customer run from release 0.5 on, and the seed orders the operator's actions. A seed fails if an
 instance exits, the customer gets an undocumented error, a read model differs from the log, or a paid order is not
 shipped exactly once.
 """
@@ -22,7 +22,7 @@ LIBRARY = TOP / "chatd/python"
 sys.path.insert(0, str(LIBRARY))
 from parley_client import Refused, Streams  # noqa: E402
 
-OLD = TOP / "build" / "a8a4845"
+OLD = TOP / "build" / "b90fab4"
 NODES = at(1, 2, 3)
 URLS = [f"http://{at(1000 + number)}" for number in (1, 2)]
 MEMBERS = {"node": (1, 2, 3), "front": (1, 2), "instance": (1, 2)}
@@ -63,7 +63,7 @@ class Customer:
         self.written.append((epoch, (order, self.streams.append(order, [text], expect=last)), text))
 
 
-@unittest.skipUnless((OLD / "complete").exists(), "release 0.4 is not built; it needs the git history")
+@unittest.skipUnless((OLD / "complete").exists(), "release 0.5 is not built; it needs the git history")
 class Orders(ClusterCase):
     def story(self, seed):
         self.random, self.instances, self.log, self.backups = random.Random(seed), {}, {}, 0

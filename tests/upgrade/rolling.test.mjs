@@ -1,4 +1,4 @@
-/* tests/upgrade/rolling.test.mjs -- a rolling upgrade from OLD_RELEASE (0.3 or 0.4), on data that it wrote.
+/* tests/upgrade/rolling.test.mjs -- a rolling upgrade from the previous release, on data that it wrote.
  *
  * The cases build on each other. Alice's browser is closed during the upgrade, and later starts from
  * its profile on disk. Bob's stays open, and keeps running the old web client. */
@@ -7,12 +7,10 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
 import { Cluster } from '../lib/cluster.mjs';
-import { BUILD, run } from '../lib/environment.mjs';
+import { BUILD, PREVIOUS_RELEASE as OLD, PREVIOUS_RELEASE_MISSING, run } from '../lib/environment.mjs';
 import { notYet, until } from '../lib/until.mjs';
-import { newGroup, repeat, send } from '../limits/setup.mjs';
 import { appCodes } from '../web/lib/authenticator_app.mjs';
 import { Bucket } from '../web/lib/bucket.mjs';
 import { ColdHistory } from '../web/lib/cold.mjs';
@@ -26,27 +24,21 @@ import {
     texts,
     writeTo,
 } from '../web/lib/pages.mjs';
-import { FEATURES, hasReminder, startDirectory } from './level_10.mjs';
 
-const RELEASE = process.env.OLD_RELEASE ?? '0.4';
-const [COMMIT, OLD_LEVEL] = { 0.3: ['006b99a', 9], 0.4: ['a8a4845', 10] }[RELEASE];
-const OLD = fileURLToPath(new URL(`../../build/${COMMIT}`, import.meta.url));
+const RELEASE = '0.5';
+const [OLD_LEVEL, NEW_LEVEL] = [14, 15];
 const DIRECT = 'd/alice/bob';
 const SIDE_CHAT = 'd/carol/erik';
 const ACCOUNT = { login: 'dana', password: 'a long enough password' };
 const CONTENT = Buffer.from(`zanzibar ${randomBytes(100000).toString('hex')}`);
 const PHOTO = path.join(OLD, 'web/icon-192.png');
 
-const skip =
-    (!fs.existsSync(`${OLD}/complete`) &&
-        `release ${RELEASE} is not built; it needs the git history`) ||
-    (!Bucket.there && 'MinIO is not installed');
+const skip = PREVIOUS_RELEASE_MISSING || (!Bucket.there && 'MinIO is not installed');
 const pages = new Pages();
 const profiles = [];
 const posted = []; // The texts of the plain channel.
 const secrets = []; // The texts of the encrypted chat.
-const features = []; // The checks that FEATURES returned.
-let cluster, cold, directory, channel, file, factor, alice, bob, recoveryKey, backedUp, broken;
+let cluster, cold, channel, file, factor, alice, bob, recoveryKey, broken;
 
 function step(name, body) {
     test(name, { skip }, async (t) => {
@@ -58,13 +50,9 @@ function step(name, body) {
     });
 }
 
-const stepAtLevel9 = OLD_LEVEL === 9 ? step : () => {};
-const stepFromLevel10 = OLD_LEVEL >= 10 ? step : () => {};
-
 after(async () => {
     for (const profile of profiles) await profile.close();
     await cold?.close();
-    await directory?.close();
     await cluster?.stop();
 });
 
@@ -73,21 +61,16 @@ after(async () => {
 const json = async (...words) => JSON.parse(await cluster.parley(...words, '--json'));
 const dataKey = () => ['--data-key', cluster.path('data.key')];
 const bucketLogin = () => ['--cold-bucket-login', cluster.path('s3.login')];
-const backup = (name) => [cluster.path(name), '--key', cluster.path('backup.key')];
-const objects = () => ['--objects', cluster.path('etc')];
-const monthly = OLD_LEVEL >= 10 ? ['--monthly'] : [];
-const wholeService = () =>
-    OLD_LEVEL >= 10 ? [...monthly, '--settings', cluster.path('etc'), ...objects()] : [];
+const backup = () => [cluster.path('backup'), '--key', cluster.path('backup.key')];
+const wholeService = () => ['--monthly', '--settings', cluster.path('etc'), '--objects', cluster.path('etc')];
 const settled = () =>
     until('any node may stop', () => cluster.parley('upgrade-check').catch(notYet));
 
 function startFront(j) {
     const web = cluster.build === OLD ? `${OLD}/web` : cluster.path('web');
     const folders = ['--web', web, '--index', cluster.path(`index-${j}`)];
-    const ldap = directory ? ['--config', directory.config] : [];
     return cluster.startFront(j, [
         ...folders,
-        ...ldap,
         ...dataKey(),
         '--origin',
         cluster.origin(j),
@@ -113,16 +96,6 @@ async function changeNode(i, build) {
     const { nodes } = await until('the cluster is healthy', () => json('status').catch(notYet));
     assert.equal(`logd ${nodes[i - 1].version}\n`, stdout);
     await checkChannel();
-    await readFeatures();
-}
-
-async function readFeatures() {
-    for (const feature of features) await feature.read();
-}
-
-async function useFeatures() {
-    await readFeatures();
-    for (const feature of features) await feature.use();
 }
 
 /* ---- the plain channel ---- */
@@ -142,16 +115,16 @@ async function addColdHistory() {
     await cold.move(async () => (await coldRecords()) > before);
 }
 
-async function checkChannel(front, expected = posted) {
+async function checkChannel(front) {
     const user = carol(front);
     const found = [];
     for (let page = { next: 1, more: true }; page.more && page.next < 1000;) {
         page = await user.ask('hist', { c: channel, from: page.next, limit: 500 });
         found.push(...page.ev.filter(({ k }) => k === 'msg').map(({ b }) => b.text));
     }
-    assert.deepEqual(found, expected);
+    assert.deepEqual(found, posted);
     assert.ok((await user.fetch('GET', `/v1/files/${file}?c=${channel}`)).body.equals(CONTENT));
-    for (const q of [expected[0], expected.at(-1)])
+    for (const q of [posted[0], posted.at(-1)])
         await until(
             `search finds ${q}`,
             async () => (await user.ask('find', { q })).hits.length === 1,
@@ -252,7 +225,6 @@ step(
             ]);
         await cluster.parley('cluster', 'init', '--partitions', 4);
         await settled();
-        if (OLD_LEVEL >= 10) directory = await startDirectory();
         for (const j of [1, 2]) await startFront(j);
         channel = (await carol().ask('chat.new', { key: 'k', title: 'Plans', users: ['erik'] })).c;
         file = await carol().upload(channel, CONTENT);
@@ -273,11 +245,6 @@ step(`${RELEASE} sets up a second factor`, async () => {
         old: ACCOUNT.password,
     });
     factor = { secret, codes, session: await logIn(codes[0]) };
-});
-
-stepFromLevel10(`${RELEASE} stores streams, timers, a hold, an LDAP account and more`, async () => {
-    for (const write of FEATURES) features.push(await write({ cluster, json, directory }));
-    await readFeatures();
 });
 
 step(`the web client of ${RELEASE} starts an encrypted chat`, async () => {
@@ -312,10 +279,10 @@ step(`${RELEASE} makes an encrypted backup`, async () => {
         `[logd]\ncold-bucket = ${cold.bucket.url}\ncold-bucket-login = ${bucketLogin()[1]}\n`,
     );
     const { s } = await carol().say(SIDE_CHAT, 'deleted after the backup');
-    await cluster.parley('backup', ...backup('backup'), ...wholeService());
+    await cluster.parley('backup', ...backup(), ...wholeService());
     await carol().ask('send', { c: SIDE_CHAT, key: 'del', k: 'del', re: s });
-    await cluster.parley('backup', 'revocations', ...backup('backup'), ...monthly);
-    fs.cpSync(cluster.path('backup'), cluster.path('old-backup'), { recursive: true });
+    await cluster.parley('backup', 'revocations', ...backup(), '--monthly');
+});
     backedUp = [...posted];
 });
 
@@ -328,6 +295,10 @@ step('nodes are upgraded one at a time, and one is rolled back in between', asyn
     await changeNode(2, BUILD);
     await changeNode(1, OLD);
     await changeNode(3, BUILD);
+    await assert.rejects(cluster.parley('cluster', 'upgrade'), {
+        code: 10,
+        stderr: new RegExp(`node 1 supports only cluster level ${OLD_LEVEL}`),
+    });
     await changeNode(1, BUILD);
 });
 
@@ -343,12 +314,11 @@ step('front-ends are upgraded one at a time, and the open page carries on', asyn
         await startFront(j);
         await post(j);
         for (const front of [1, 2]) await checkChannel(front);
-        await readFeatures();
         await sendSecret(bob);
     }
 });
 
-stepFromLevel10(`a new front-end fires a timer that ${RELEASE} set`, async () => {
+step(`a new front-end fires a timer that ${RELEASE} set`, async () => {
     const user = cluster.user('tom', { front: 3 });
     let delayMs = 1000;
     // Try a longer delay if the old front-end could have fired the timer itself.
@@ -359,50 +329,44 @@ stepFromLevel10(`a new front-end fires a timer that ${RELEASE} set`, async () =>
         await cluster.stopFront(3);
         return Date.now() < at && `due at ${at}`;
     });
-    await hasReminder(cluster.user('tom'), text);
+    await until('the reminder arrives', () =>
+        cluster.user('tom').ask('hist', { c: 'd/bot:reminders/tom', from: 1 }).then(({ ev }) => ev.some(({ b }) => b?.text === text), notYet));
 });
 
-stepAtLevel9('edits, reactions and pins share one limit until the level is raised', async () => {
-    const user = cluster.user('erin');
-    const me = await user.connect();
-    const c = await newGroup(me);
-    const re = await send(me, c);
-    const kinds = ['edit', 'react', 'pin'];
-    const change = (k) => send(me, c, { k, re, b: { e: 'yes' } });
-    await repeat(1000, (i) => change(kinds[i % kinds.length]));
-    for (const k of kinds)
-        await assert.rejects(change(k), { t: 'BIG', msg: /1000 edits, reactions and pins/ });
-    await cluster.parley('cluster', 'upgrade');
-    for (const k of kinds) await until(`another ${k} fits`, () => change(k).catch(notYet));
-    user.close();
+step('all nodes can be rolled back until the level is raised', async () => {
+    for (const build of [OLD, BUILD]) for (const i of cluster.nodes) await changeNode(i, build);
+    assert.equal((await json('status')).level, OLD_LEVEL);
 });
 
-stepFromLevel10(`level 11 adds prefix reads, also of records that ${RELEASE} wrote`, async () => {
-    for (const feature of features) await feature.beforeLevel11?.();
-    assert.match(await cluster.parley('cluster', 'upgrade'), /level is 14/);
-    for (const feature of features) await feature.atLevel11?.();
-    await readFeatures();
+step(`after the level is raised, logd of ${RELEASE} refuses the data directory`, async () => {
+    for (let attempt = 0; attempt < 2; attempt++)
+        assert.match(await cluster.parley('cluster', 'upgrade'), RegExp(`level is ${NEW_LEVEL}`));
+    assert.equal(await cluster.end('logd-3', 'SIGTERM'), 0);
+    const node = ['--node', '3', '--dir', cluster.path('logd-3'), ...dataKey()];
+    const addresses = ['--client', cluster.address(3), '--peer', cluster.address(103)];
+    await assert.rejects(run(`${OLD}/logd`, [...node, ...addresses], { timeout: PATIENCE_MS }), {
+        code: 2,
+        stderr: /identity/,
+    });
+    await cluster.startNode(3, undefined, { build: BUILD });
+    await settled();
+    await checkChannel();
 });
 
 /* ---- after the upgrade ---- */
 
 step('cold history and encryption at rest keep working at the highest level', async () => {
-    await cluster.parley('cluster', 'upgrade');
     await addColdHistory();
     await cluster.parley('cold', 'verify', ...bucketLogin());
     await checkChannel();
     await checkEncryptedAtRest();
 });
 
-async function checkSecondFactor() {
+step('the session, the authenticator app and the unused recovery codes still work', async () => {
+    assert.equal((await factor.session.ask('factor')).codes_left, 9);
     for (const otp of [undefined, factor.codes[0]]) await assert.rejects(logIn(otp), { t: 'OTP' });
     await logIn(appCodes(factor.secret)[1]);
     await logIn(factor.codes[1]);
-}
-
-step('the session, the authenticator app and the unused recovery codes still work', async () => {
-    assert.equal((await factor.session.ask('factor')).codes_left, 9);
-    await checkSecondFactor();
 });
 
 step('the profile opens the old client, updates itself, and keeps its keys', async () => {
@@ -437,40 +401,12 @@ step('the recovery key unlocks the whole chat in a new browser', async () => {
     assert.equal(ev.filter(({ b }) => b?.encrypted).length, secrets.length);
 });
 
-async function restore(name, expected, ...options) {
+step(`a backup continues the one of ${RELEASE}, and is restored`, async () => {
+    await cluster.parley('backup', ...backup(), ...wholeService());
     await cluster.replaceNodes(1);
-    await cluster.parley('restore', ...backup(name), ...options);
+    await cluster.parley('restore', ...backup());
     await startFront(1);
-    await checkChannel(1, expected);
+    await checkChannel(1);
     const { ev } = await carol().ask('hist', { c: SIDE_CHAT, from: 1 });
     assert.doesNotMatch(JSON.stringify(ev), /deleted after the backup/);
-    await useFeatures();
-}
-
-step(`a backup continues the one of ${RELEASE}`, async () => {
-    await cluster.parley('backup', ...backup('backup'), ...wholeService());
-});
-
-stepFromLevel10('the streams, timers, hold and LDAP account keep working', useFeatures);
-
-step('the new backup is restored', () => restore('backup', posted));
-
-stepFromLevel10('the old backup has the lost settings and S3 objects', async () => {
-    await cluster.endAll('SIGKILL');
-    await cold.close();
-    const settings = () => fs.readFileSync(cluster.path('etc/logd.ini'), 'utf8');
-    const before = settings();
-    for (const name of ['etc', 's3']) fs.rmSync(cluster.path(name), { recursive: true });
-    cold.bucket = await Bucket.open(cluster);
-    const offline = (verb, word) =>
-        run(`${BUILD}/parley`, ['backup', verb, ...backup('old-backup'), word]);
-    await offline('settings', cluster.path('etc'));
-    assert.equal(settings(), before);
-    const verified = JSON.parse((await offline('verify', '--json')).stdout);
-    assert.ok(verified.objects > 0);
-});
-
-step(`the backup of ${RELEASE} is restored`, async () => {
-    await restore('old-backup', backedUp, ...(OLD_LEVEL >= 10 ? objects() : []));
-    await checkSecondFactor();
 });

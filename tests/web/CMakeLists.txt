@@ -161,13 +161,9 @@ web_test(doctor_test process doctor/doctor sanitized)
 web_test(web_access_soak soak e2e/access release)
 web_test(web_walk_soak soak inbox/walk release)
 web_test(web_push_large_soak soak notifications/push_large release)
-# These add the cases that need release 0.2.
-web_test(sdk_encryption_soak soak encryption/interruptions release)
+# This adds the case that needs release 0.5.
 web_test(web_push_failover_soak soak notifications/push_failover sanitized)
-set_property(TEST sdk_encryption_soak web_push_failover_soak PROPERTY FIXTURES_REQUIRED release_0_2)
-set_property(TEST sdk_encryption_soak web_push_failover_soak
-  APPEND PROPERTY ENVIRONMENT RELEASE_0_2=${CMAKE_SOURCE_DIR}/build/594cd2a)
-parley_needs(sdk_encryption_soak build:parley-client)
+set_property(TEST web_push_failover_soak PROPERTY FIXTURES_REQUIRED release_0_5)
 
 # Firefox runs in a network namespace that has only loopback, together with the cluster.
 # Its calls find no ICE candidates without a default route and an address other than 127.0.0.1.

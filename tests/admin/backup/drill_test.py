@@ -5,19 +5,17 @@ import select
 import shutil
 import signal
 import socket
-import unittest
 import uuid
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from kit import (BUILD, PORT, TOP, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, listening, main, request,
+from kit import (BUILD, PORT, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, listening, main, request,
                  until, watch, write_settings, zipped)
 
 CHAT = "d/alice/alice"
 DRILL = ["--dir", "dev"]  # The kit stops a cluster in this folder.
-RELEASE = TOP / "build/a8a4845"
 OLD_S = 1500000000
 # The subscription of RFC 8291, section 5.
 PUSH_KEYS = {"p256dh": "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4",
@@ -262,17 +260,6 @@ class MissingContent(ClusterCase):
         for status, headers, body in responses:
             self.assertEqual((status, "etag" in headers), (200, True) if body == content else (404, False))
         self.assertTrue(any(b"no longer stored" in body for _, _, body in responses))
-
-
-@unittest.skipUnless((RELEASE / "parley").exists(), "version 0.4 has not been built")
-class Release(DrillCase):
-    def test_version_0_4_cannot_use_a_drill(self) -> None:
-        cli("backup", "backups").ok()
-        self.stop()
-        self.drill("backups").ok()
-        cli("backup", "new", *DRILL, build=RELEASE).want("its clients", 3)
-        cli("dev", "--stop", *DRILL).ok()
-        self.cluster.node(1, dir="dev/logd-1", build=RELEASE, wait=False).wait().want("its nodes", 2, "identity")
 
 
 main()

@@ -6,7 +6,6 @@ from pathlib import Path
 from kit import BUILD, TOP, ClusterCase, OneNodeCase, at, cli, main, run, until, watch
 
 ENTRYPOINT = TOP / "admin/container/entrypoint"
-RELEASE = TOP / "build/a8a4845"
 
 
 class Backups(OneNodeCase):
@@ -127,28 +126,6 @@ class Continuous(ContainerCase):
         for words in [], ["backups"], [*self.repository, "--take-over"]:
             run(ENTRYPOINT, "backup-continuous", *words).want("a refusal", 2, "usage")
         run(ENTRYPOINT, "backup-continuous", *self.repository, "--full").want("an unknown flag", 2, "--full")
-
-
-class Release(ContainerCase):
-    def setUp(self):
-        super().setUp()
-        self.cluster.wipe(1)
-        self.cluster.node(1, build=RELEASE)
-        cli("cluster", "init", "--nodes", at(1), "--partitions", 1, build=RELEASE).ok()
-        watch("backup", *self.repository, "--monthly", build=RELEASE).ok()
-        self.cluster.stop(1)
-        self.cluster.start(1)
-
-    def test_a_volume_of_0_4_gets_backups_before_the_upgrade_and_keeps_all(self):
-        container = self.start("--keep-last", 1, "--keep-daily=1", "--no-objects")
-        container.says("making hourly backups", "contains every write")
-        self.stop(container)
-        container = self.start()
-        container.says("contains every write")
-        cli("cluster", "upgrade").ok()
-        container.says("retention: all backups are kept")
-        self.wait_for_segment(container, "Survivor")
-        self.assertNotIn("sleep", self.processes(container), "the hourly loops have ended")
 
 
 main()

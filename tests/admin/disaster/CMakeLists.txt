@@ -15,4 +15,3 @@ string(JOIN "," cluster_events writer_lost machine_replaced lose_majority servic
 kit_test(disaster_three_nodes_soak soak disaster_test --count 100 --continuous --nodes 3
   --require ${service_events},${cluster_events})
 kit_test(disaster_soak soak disaster_test --count 200 --require ${events},damage_in_status,expiry)
-kit_test(disaster_0_3_soak soak known_bugs_test FIXTURES release_0_3)

@@ -24,17 +24,12 @@ class Administrator:
         self.repair_due = False  # A verification has failed since then.
         self.rolled_back = False  # The administrator has not chosen one of the two histories yet.
         self.clock_was_ahead = False  # Printed times then do not say what was lost.
-        self.restores = 0
-
-    def folder(self):
-        """Release 0.3 has no --monthly, and needs a new folder after a restore."""
-        return BACKUPS / str(self.restores) if self.machines.is_0_3 else BACKUPS
 
     def place(self, *options):
         """Return the arguments that select the backups. A repository needs none, which implies --quick."""
         if self.machines.continuous and self.quick:
             return []
-        return [self.folder(), *self.machines.backup_key, *([] if self.machines.is_0_3 else options)]
+        return [BACKUPS, *self.machines.backup_key, *options]
 
     def job(self, *words):
         """Return whether it succeeded. Only a rollback is a reason to fail."""
@@ -113,8 +108,7 @@ class Administrator:
             self.reached.add("failed_verification")
             return
         self.backup_damaged = self.repair_due = False
-        if not self.machines.is_0_3:
-            self.parley("backup", "forget", *self.place("--keep-daily", 2)).ok()
+        self.parley("backup", "forget", *self.place("--keep-daily", 2)).ok()
 
     def verify_bucket(self):
         result = self.parley("cold", "verify", *self.machines.bucket_login, "--json")
@@ -146,7 +140,7 @@ class Administrator:
     def restore(self):
         self.machines.destroy()
         self.machines.start_nodes()
-        self.rebuild(["restore", self.folder(), "--nodes", self.machines.addresses, *self.machines.backup_key])
+        self.rebuild(["restore", BACKUPS, "--nodes", self.machines.addresses, *self.machines.backup_key])
 
     def replace(self, number):
         self.machines.destroy([number])
@@ -174,7 +168,7 @@ class Administrator:
         assert command, f"there is no advice for the damage: {advice}"
         old = self.set_aside(1)
         words = command[1].replace("OLD-FOLDER", str(old)).replace("--backup FOLDER", "").split()
-        backup = [] if self.saved is None else ["--backup", self.folder(), *self.machines.backup_key]
+        backup = [] if self.saved is None else ["--backup", BACKUPS, *self.machines.backup_key]
         self.rebuild([*words, *backup, *self.machines.data_key])
 
     def rebuild(self, words, surviving=frozenset()):
@@ -210,7 +204,6 @@ class Administrator:
                 if fact.time * 1000 < (complete_ms if fact.kind == "sent" else revoked_ms)}
 
     def resume(self, promised):
-        self.restores += 1
         self.machines.start_front()
         if self.machines.bucket.objects or self.ledger.lost_ranges:
             self.verify_bucket()

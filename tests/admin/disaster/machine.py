@@ -37,8 +37,7 @@ class Machines:
     def __init__(self, cluster, later, count, encrypted, continuous):
         self.numbers = range(1, count + 1)
         self.offset, self.clock_errors = FIRST_DAY - int(time.time()), dict.fromkeys(self.numbers, 0)
-        self.is_0_3 = "--trust-clock" not in run(BUILD / "logd", "--help").out
-        self.cluster, self.bucket = cluster, StrictS3(later, locked=not self.is_0_3)
+        self.cluster, self.bucket = cluster, StrictS3(later)
         self.addresses = os.environ["PARLEY_NODES"] = at(*self.numbers)
         for number in self.numbers:
             data_dir(number).parent.mkdir()

@@ -134,9 +134,8 @@ class Story:
         saved = {path: path.read_bytes() for path in (data_dir(number) / "peers" for number in self.machines.numbers)}
         self.machines.offset += (days or self.plan.choice([2, 25, 40])) * DAY
         self.ledger.apply_policy()
-        self.machines.start(*([] if self.machines.is_0_3 else ["--trust-clock", "on"]))
-        until(lambda: self.machines.is_0_3 or all(path.read_bytes() != old for path, old in saved.items()),
-              "the nodes save the time")
+        self.machines.start("--trust-clock", "on")
+        until(lambda: all(path.read_bytes() != old for path, old in saved.items()), "the nodes save the time")
         if self.machines.continuous and self.chance(0.5) and not self.admin.backup_damaged:
             self.machines.await_jobs(*DAILY_JOBS.values())
 

@@ -1,7 +1,4 @@
-"""`parley import` more than once: later archives, --dry-run, --replace, and the report.
-
-FIRST_IMPORTER is the folder of another `parley` for the first import of a test, such as that of version 0.2.
-"""
+"""`parley import` more than once: later archives, --dry-run, --replace, and the report."""
 import csv
 import http.server
 import json
@@ -15,7 +12,6 @@ import time
 import unittest
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 from kit import BUILD, SEED, TESTED, WORK, User, command, direct, helper, main, parley, unpacked, until, zipped
 
@@ -23,12 +19,6 @@ THEN = 1500000000  # Seconds.
 DAY = 86400
 signal.signal(signal.SIGINT, signal.default_int_handler)  # In the background, children would ignore it.
 REPORT = WORK / "report.csv"
-FIRST_IMPORTER = Path(os.environ.get("FIRST_IMPORTER", BUILD))
-
-
-def setUpModule():
-    if not (FIRST_IMPORTER / "parley").exists():
-        raise unittest.SkipTest(f"{FIRST_IMPORTER} has not been built")
 
 
 def ts(second):
@@ -61,7 +51,7 @@ class Team:
 
     def first(self, *words, **how):
         """Import an archive, and return alice and the channel."""
-        parley("import", self.archive(*words, **how), build=FIRST_IMPORTER)
+        helper("import", self.archive(*words, **how))
         alice = self.user("alice")
         return alice, alice.chats()[self.name]["c"]
 
@@ -428,7 +418,7 @@ class RacesAndInterruptions(unittest.TestCase):
         archive = team.archive([team.said("carol", 10, "erased"), team.said("bob", 20, "stays"),
                                 team.said("carol", 30, "erased too"), team.said("bob", future, "future")],
                                members=["alice", "bob", "carol"])
-        parley("import", archive, "--unconfirmed", build=FIRST_IMPORTER)
+        helper("import", archive, "--unconfirmed")
         helper("user", "erase", carol.id)
         counts = imported(archive)
         self.assertEqual((counts["messages"], counts["users"][1], counts["members"][1]), ((4, 0, 2, 2), 0, 0))

@@ -14,6 +14,6 @@ foreach(release 12 13)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test ${release} TIMEOUT 7200)
 endforeach()
 
-# The packages under a real systemd. The upgrades start from the builds of 0.2 and 0.4, where there are any.
+# The packages under a real systemd. The upgrades start from the build of 0.5, if there is one.
 parley_add_test(systemd_soak soak-system COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systemd_test.py
-  NEEDS build:all FIXTURES release_0_2 release_0_4 TIMEOUT 7200)
+  NEEDS build:all FIXTURES release_0_5 TIMEOUT 7200)

@@ -210,7 +210,7 @@ def three_machines():
         assert_nothing_failed(machine)
 
 
-def set_up_with_0_4(machines):
+def set_up_with_0_5(machines):
     first = machines[0]
     output = setup(first)
     first.run("echo 'embed-origin = https://intranet.example.org' >>/etc/parley/chatd.ini")
@@ -269,22 +269,20 @@ def check_rebuild(old, key, writer):
 
 
 def adoption():
-    if not any((WORK / "debs/0.4").iterdir()):
-        print("skipped: 0.4 has no packages for this system")
+    if not any((WORK / "debs/old").iterdir()):
+        print("skipped: 0.5 has no packages for this system")
         return
     trust = start_pebble()
     start_minio()
-    step("0.4 sets up one machine, and grows to three")
-    machines = [new_machine(number, "0.4") for number in (1, 2, 3)]
-    first, writer = machines[0], Writer(trust, set_up_with_0_4(machines))
-    step("after the upgrade, everything works as before, without the agent")
+    step("0.5 sets up one machine, and grows to three")
+    machines = [new_machine(number, "old") for number in (1, 2, 3)]
+    first, writer = machines[0], Writer(trust, set_up_with_0_5(machines))
+    step("after the upgrade, everything works as before")
     for machine in machines:
         machine.run(f"{INSTALL} --allow-downgrades --reinstall /debs/new/*.deb")
         wait_until_healthy(machine, 3)
-    first.run("systemctl start parley-renew parley-backup")
-    expect(setup(first), "run `parley cluster upgrade`")
-    assert first.show("parley-agent", "ActiveState") == "inactive"
-    assert_backup_units(first, timers=True)
+    first.run("systemctl start parley-renew")
+    assert_backup_units(first)
 
     step("parley-server adopts the other two")
     first.run("parley cluster upgrade")

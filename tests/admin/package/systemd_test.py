@@ -3,9 +3,9 @@
 
   lint            lintian finds no errors
   one_machine     parley-server: failures, HTTPS, renewal, backups, memory, reboot, growth to three machines, restore
-  life_cycle      install 0.2, upgrade, reload, logd@N, remove, purge
+  life_cycle      install 0.5, upgrade, reload, logd@N, remove, purge
   three_machines  join, grow to five, settings, failover, 400 days, replacement
-  adoption        parley-server takes over a cluster that 0.4 set up; backups to a bucket, and a rebuild from it
+  adoption        parley-server takes over a cluster that 0.5 set up; backups to a bucket, and a rebuild from it
 
 Method: the machines (machines.py) start as a minimal Debian, so a missing dependency fails. The certificate authority
 is pebble. Set PARLEY_DEBS or PARLEY_OLD_DEBS to a folder to use packages that are already built, and PARLEY_DEBIAN to
@@ -348,9 +348,9 @@ def life_cycle():
     check_each_package_alone(machine)
     has_old = any((WORK / "debs/old").iterdir())
     if not has_old:
-        print("skipped: the upgrade from 0.2, which has no packages for this system")
-    step("install " + ("0.2" if has_old else "this version"))
-    machine.run(f"""{INSTALL} iproute2 {'/debs/old/*.deb' if has_old else THREE_PACKAGES}
+        print("skipped: the upgrade from 0.5, which has no packages for this system")
+    step("install " + ("0.5" if has_old else "this version"))
+    machine.run(f"""{INSTALL} iproute2 {THREE_PACKAGES.replace('/new/', '/old/') if has_old else THREE_PACKAGES}
         parley setup 127.0.0.1; cp parley-setup/1/* /etc/parley/; chown parley /etc/parley/*
         systemctl enable --now logd chatd""")
     until(lambda: listens(machine, 7001))
@@ -410,15 +410,11 @@ def collect_packages(work):
     old.mkdir(parents=True)
     new.mkdir()
     sh(f"cp {os.environ['PARLEY_DEBS']}/*.deb {new}" if "PARLEY_DEBS" in os.environ else [TOP / "admin/debs", new])
-    release = TOP / "build/594cd2a"  # tests/upgrade/build_release builds it.
+    release = TOP / "build/b90fab4"  # tests/upgrade/build_release builds it.
     if "PARLEY_OLD_DEBS" in os.environ:
         sh(f"cp {os.environ['PARLEY_OLD_DEBS']}/*.deb {old}")
-    elif DEBIAN == "12" and (release / "parley").exists():
+    elif DEBIAN == platform.freedesktop_os_release()["VERSION_ID"] and (release / "parley").exists():
         sh(f"cd {old} && cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages", timeout=1800)
-    (work / "debs/0.4").mkdir()
-    release = TOP / "build/a8a4845"
-    if DEBIAN == platform.freedesktop_os_release()["VERSION_ID"] and (release / "parley").exists():
-        sh(f"cd {work}/debs/0.4 && cpack --config {release}/CPackConfig.cmake && rm -r _CPack_Packages", timeout=1800)
 
 
 def prepare_root(work):
@@ -430,7 +426,6 @@ def prepare_root(work):
         apt-get update; {INSTALL} systemd libfaketime
         {INSTALL} --download-only ./debs/new/*.deb
         {INSTALL} --download-only $(find ./debs/old -name '*.deb')
-        {INSTALL} --download-only $(find ./debs/0.4 -name '*.deb')
         echo 'Binary::apt-get::APT::Keep-Downloaded-Packages "true";' >/etc/apt/apt.conf.d/keep"""], timeout=1800)
     (work / "layers").write_text(f"{layer}/upper:{sh([debian_root, DEBIAN], timeout=1800).strip()}")
 

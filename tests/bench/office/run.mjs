@@ -7,7 +7,7 @@
  *     load=200        a page load with that many channels
  *
  *     --earlier DIR   alternate with the release in DIR and its own client;
- *                     `tests/upgrade/build_release 0.3 --optimized` prints such a folder
+ *                     `tests/upgrade/build_release 0.5 --optimized` prints such a folder
  *     --runs 1        print the medians and ranges of this many runs
  *     --nodes 3, --frontends 2
  *     --counts        run one node behind a proxy that counts transactions exactly, and do not

@@ -61,9 +61,7 @@ async function timeSteps(phone, round) {
         return sleep(PAUSE_MS);
     };
     const [first, second] = phone.team.channels.slice(2 * round);
-    // Version 0.4 never shows the message, and each attempt would take 10 s.
-    if (figures.get('tapped notification, ms')?.[phones.indexOf(phone)][0] !== Infinity)
-        await note('tapped notification', await phone.tapNotification(slowdown));
+    await note('tapped notification', await phone.tapNotification(slowdown));
     await note('cached chats', await phone.start(slowdown), false);
     await sleep(STARTED_MS - PAUSE_MS);
     await note('first channel, not cached', await phone.open(first));

@@ -1,16 +1,16 @@
-/* tests/web/encryption/interruptions.test.mjs -- the library's encrypted chats across closed tabs, killed bots,
- * a restore, and other versions of the library. */
+/* tests/web/encryption/interruptions.test.mjs -- the library's encrypted chats across closed tabs, killed bots
+ * and a restore. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cp, mkdir, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 
 import { inherit } from '../../../chatd/js/device.js';
 import { Memory } from '../../../chatd/js/node.js';
-import { NEEDS_0_2, RELEASE_0_2, run } from '../../lib/environment.mjs';
+import { run } from '../../lib/environment.mjs';
 import { expect, frames, LIMIT, World } from './clients.mjs';
 
 const TOP = fileURLToPath(new URL('../../..', import.meta.url));
@@ -89,28 +89,6 @@ test(
                 await expect(() => bob.texts(DIRECT), all);
                 await expect(() => browser.under('out').get(`${dev}/${DIRECT}`).encrypted, []);
             }
-    },
-);
-
-test(
-    'version 0.2 shows a placeholder, and its messages are refused',
-    { ...LIMIT, ...NEEDS_0_2 },
-    async () => {
-        const { Parley } = await import(
-            pathToFileURL(path.join(RELEASE_0_2, 'source/chatd/js/parley.js')).href
-        );
-        const old = new Parley(world.cluster.origin(), world.token('bob'));
-        world.open.add(old);
-        await expect(() => bob.marksWait, false);
-        alice.say(DIRECT, 'secret news');
-        const { value: message } = await old.messages().next();
-        assert.equal(message.text, 'Encrypted message');
-        await assert.rejects(message.answer('plain'), {
-            code: 403,
-            t: 'ENCRYPTED',
-            message: /end-to-end encrypted/,
-        });
-        old.close();
     },
 );
 

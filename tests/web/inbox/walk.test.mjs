@@ -2,16 +2,7 @@
  *
  * It checks guarantee G14 from the screen's geometry: whatever the sender sees as "Read" was visible
  * and uncovered, or was dismissed, and everything else is in the Inbox. The seed determines the
- * steps, but not their timing. PARLEY_SEED and STEPS choose another walk, and VERBOSE=1 prints it.
- *
- * It also runs against release 0.4, where it must fail. From the top of the repository:
- *
- *     PARLEY=$(tests/upgrade/build_release 0.4 --optimized)/parley \
- *         node --test tests/web/inbox/walk.test.mjs
- *
- * There, seed 1 finds that a message behind a file is read, and that an answer written offline reads
- * what arrived meanwhile. Seed 3 finds that 100 replies push a mention out of Activity. With
- * PARLEY_SEED=2, it finds that forwarding to a chat reads its unseen messages. */
+ * steps, but not their timing. PARLEY_SEED and STEPS choose another walk, and VERBOSE=1 prints it. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 

@@ -9,7 +9,12 @@ import http from 'node:http';
 import { after, before, test } from 'node:test';
 
 import { Cluster } from '../../lib/cluster.mjs';
-import { NEEDS_0_2, program, RELEASE_0_2, run } from '../../lib/environment.mjs';
+import {
+    PREVIOUS_RELEASE,
+    PREVIOUS_RELEASE_MISSING,
+    program,
+    run,
+} from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
 import { Apns } from '../lib/push_providers.mjs';
 
@@ -133,8 +138,13 @@ test('a new front-end inherits retries, but none that is outdated', LIMIT, async
 });
 
 test(
-    'a front-end of 0.2 shares the feeds, and takes over',
-    { ...LIMIT, ...NEEDS_0_2 },
+    'a front-end of 0.5 shares the feeds, and takes over',
+    {
+        ...LIMIT,
+        skip: process.env.PARLEY_SOAK
+            ? PREVIOUS_RELEASE_MISSING
+            : 'only --soak runs release 0.5 here',
+    },
     async () => {
         const chats = await createChats('old');
         const notifyAll = () =>
@@ -144,7 +154,7 @@ test(
             });
         await cluster.stopFront(1);
         await cluster.stopFront(2);
-        await cluster.startFront(2, apns.options, { env: apns.env, build: RELEASE_0_2 });
+        await cluster.startFront(2, apns.options, { env: apns.env, build: PREVIOUS_RELEASE });
         await notifyAll();
         await start(1);
         await notifyAll();

@@ -1,20 +1,18 @@
 /* tests/web/sdk/stream_recovery.test.mjs -- the Streams class of both libraries through a restart, a
- * token rotation and a restore. With OLD_RELEASE=0.4, the servers are those of that release. */
+ * token rotation and a restore. With USE_PREVIOUS_RELEASE=1, the servers are those of 0.5. */
 import assert from 'node:assert/strict';
-import { existsSync, renameSync } from 'node:fs';
+import { renameSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
 import { User } from '../../lib/client.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
+import { PREVIOUS_RELEASE, PREVIOUS_RELEASE_MISSING } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
 import { DRIVERS } from './drivers.mjs';
 import { faultyProxy } from './faulty_proxy.mjs';
 
-const OLD =
-    process.env.OLD_RELEASE && fileURLToPath(new URL('../../../build/a8a4845', import.meta.url));
-const skip =
-    OLD && !existsSync(`${OLD}/complete`) && 'release 0.4 is not built; it needs the git history';
+const OLD = process.env.USE_PREVIOUS_RELEASE && PREVIOUS_RELEASE;
+const skip = OLD && PREVIOUS_RELEASE_MISSING;
 const OPTIONS = { timeout: 180000, skip };
 
 let cluster, token;
@@ -90,12 +88,9 @@ test('a token function may get the new token late', OPTIONS, async (t) => {
 
 const lost = (call) =>
     assert.rejects(call, ({ t, err }) => {
-        assert.deepEqual([t, err?.common], ['GONE', OLD ? undefined : 1]);
+        assert.deepEqual([t, err?.common], ['GONE', 1]);
         return true;
     });
-
-/* Release 0.4 cannot tell that a position has survived. */
-const survives = async (call, result) => (OLD ? lost(call) : assert.deepEqual(await call, result));
 
 /* The stream holds "kept" and "lost" before each `yield`, and "kept" and "new" after it. */
 const RESTORES = {
@@ -145,13 +140,13 @@ const RESTORES = {
         await lost(client.first('read', [stream], { start: gone }));
         await lost(client.call('append', [stream, ['x']], { expect: gone }));
         await lost(client.call('commit', [stream, 'mailer', gone]));
-        await survives(client.first('follow', [stream], { start: kept }), ['new']);
+        assert.deepEqual(await client.first('follow', [stream], { start: kept }), ['new']);
     },
     async *'a follower that saw no lost record continues'(client, stream) {
         await client.first('follow', [`${stream}-quiet`]);
         yield;
         await append(`${stream}-quiet`, 'new');
-        await survives(client.take(1), ['new']);
+        assert.deepEqual(await client.take(1), ['new']);
     },
 };
 
