@@ -9,7 +9,12 @@ import path from 'node:path';
 import { after, test } from 'node:test';
 
 import { Cluster } from '../lib/cluster.mjs';
-import { BUILD, PREVIOUS_RELEASE as OLD, PREVIOUS_RELEASE_MISSING, run } from '../lib/environment.mjs';
+import {
+    BUILD,
+    PREVIOUS_RELEASE as OLD,
+    PREVIOUS_RELEASE_MISSING,
+    run,
+} from '../lib/environment.mjs';
 import { notYet, until } from '../lib/until.mjs';
 import { appCodes } from '../web/lib/authenticator_app.mjs';
 import { Bucket } from '../web/lib/bucket.mjs';
@@ -62,19 +67,20 @@ const json = async (...words) => JSON.parse(await cluster.parley(...words, '--js
 const dataKey = () => ['--data-key', cluster.path('data.key')];
 const bucketLogin = () => ['--cold-bucket-login', cluster.path('s3.login')];
 const backup = () => [cluster.path('backup'), '--key', cluster.path('backup.key')];
-const wholeService = () => ['--monthly', '--settings', cluster.path('etc'), '--objects', cluster.path('etc')];
+const wholeService = () => [
+    '--monthly',
+    '--settings',
+    cluster.path('etc'),
+    '--objects',
+    cluster.path('etc'),
+];
 const settled = () =>
     until('any node may stop', () => cluster.parley('upgrade-check').catch(notYet));
 
 function startFront(j) {
     const web = cluster.build === OLD ? `${OLD}/web` : cluster.path('web');
     const folders = ['--web', web, '--index', cluster.path(`index-${j}`)];
-    return cluster.startFront(j, [
-        ...folders,
-        ...dataKey(),
-        '--origin',
-        cluster.origin(j),
-    ]);
+    return cluster.startFront(j, [...folders, ...dataKey(), '--origin', cluster.origin(j)]);
 }
 
 /* The new client gets its own file names, so that browsers replace the old one even if it is the same. */
@@ -283,8 +289,6 @@ step(`${RELEASE} makes an encrypted backup`, async () => {
     await carol().ask('send', { c: SIDE_CHAT, key: 'del', k: 'del', re: s });
     await cluster.parley('backup', 'revocations', ...backup(), '--monthly');
 });
-    backedUp = [...posted];
-});
 
 /* ---- the upgrade ---- */
 
@@ -330,7 +334,11 @@ step(`a new front-end fires a timer that ${RELEASE} set`, async () => {
         return Date.now() < at && `due at ${at}`;
     });
     await until('the reminder arrives', () =>
-        cluster.user('tom').ask('hist', { c: 'd/bot:reminders/tom', from: 1 }).then(({ ev }) => ev.some(({ b }) => b?.text === text), notYet));
+        cluster
+            .user('tom')
+            .ask('hist', { c: 'd/bot:reminders/tom', from: 1 })
+            .then(({ ev }) => ev.some(({ b }) => b?.text === text), notYet),
+    );
 });
 
 step('all nodes can be rolled back until the level is raised', async () => {
